@@ -93,6 +93,7 @@ async function bundleOne(program, scratch) {
   });
   shortenSourcePaths(`${code}.map`);
   giveClassesTheirNames(code);
+  if (program.name === "slot") listClasses(code);
   await writeEntry(program, scratch, readFileSync(code, "latin1"));
   const inputs = Object.keys(metafile.inputs);
   assertUsed(inputs);
@@ -105,12 +106,26 @@ function giveClassesTheirNames(code) {
   const found = [...text.matchAll(/\bvar ([A-Z]\w*)=class _\1\b/g)].map(([, name]) => name);
   // Seen from the end, undici's FormData is Node's: to look at that loads Node's own undici, which took each program longer than all of ours.
   const names = found.filter((name) => !(name in globalThis));
-  const end = text.lastIndexOf(TAIL);
   // Classes inside a module that is run later are not to be seen here.
   const lines = names.map(
     (name) => `typeof ${name}==="function"&&Object.defineProperty(${name},"name",{value:"${name}"});\n`,
   );
-  writeFileSync(code, text.slice(0, end) + lines.join("") + text.slice(end), "latin1");
+  append(code, text, lines.join(""));
+}
+
+/** For `hidden-classes.ts`. Classes inside a module that is run later are not to be seen here. */
+function listClasses(code) {
+  const text = readFileSync(code, "latin1");
+  const names = [...text.matchAll(/\bvar\s(\w+)=\s?class\b/g)].map(([, name]) => name);
+  if (names.length === 0) throw new Error(`bundle: no class is found in ${basename(code)}`);
+  const items = names.map((name) => `typeof ${name}==="function"&&${name}`).join(",\n");
+  append(code, text, `function __bundledClasses(){return[${items}].filter(Boolean)}\n`);
+}
+
+/** Writes the program with more statements at its end, where they move nothing that the map knows. */
+function append(code, text, statements) {
+  const end = text.lastIndexOf(TAIL);
+  writeFileSync(code, text.slice(0, end) + statements + text.slice(end), "latin1");
 }
 
 /** The entry: `loadCode` bundled with the code's place and hash, and the program's exports by name. */

@@ -96,6 +96,23 @@ export function editedCut(parsed: ParsedFunction, edits: readonly Edit[]): Cut {
   };
 }
 
+/** The text with other texts in place of some parts, where the whole of one is asked for. They are in the order of the text; one inside of another is left to that. */
+export function replacing<P extends Pick<AnyNode, "start" | "end">>(
+  cut: Cut,
+  parts: readonly P[],
+  textOf: (part: P) => string,
+): Cut {
+  return (from, to) => {
+    let [text, at] = ["", from];
+    for (const part of parts) {
+      if (part.start < at || part.end > to) continue;
+      text += cut(at, part.start) + textOf(part);
+      at = part.end;
+    }
+    return text + cut(at, to);
+  };
+}
+
 function isInWord(character: string | undefined): boolean {
   return character !== undefined && /[\p{ID_Continue}$]/u.test(character);
 }

@@ -6,7 +6,7 @@
  */
 
 import type { AnyNode } from "../closure/syntax.js";
-import type { Cut } from "./body-text.js";
+import { type Cut, replacing } from "./body-text.js";
 import { nodesOf } from "./param-pattern.js";
 import { isIdentifier, isNamed } from "./vector-places.js";
 
@@ -48,15 +48,7 @@ export function unrolled(root: AnyNode, cut: Cut): Cut {
   const loops = [...nodesOf(root)].map(countedLoop).filter((loop) => loop !== undefined);
   if (loops.length === 0) return cut;
   loops.sort((a, b) => a.start - b.start);
-  return (from, to) => {
-    let [text, at] = ["", from];
-    for (const loop of loops) {
-      if (loop.start < from || loop.end > to) continue;
-      text += cut(at, loop.start) + textOf(loop, cut);
-      at = loop.end;
-    }
-    return text + cut(at, to);
-  };
+  return replacing(cut, loops, (loop) => textOf(loop, cut));
 }
 
 function textOf({ index, first, limit, body }: CountedLoop, cut: Cut): string {

@@ -9,6 +9,7 @@ import { type CodeWriter, mentions } from "./code-writer.js";
 import { type ElementKey, type Path, stepsText } from "./column-reads.js";
 import type { Reach } from "./field-reads.js";
 import type { InlineFunction } from "./inline-function.js";
+import { DIVIDEND, REMAINDER } from "./large-remainders.js";
 import { elementsOf, type Field, namesOf, type Pattern, type Question } from "./param-pattern.js";
 import type { PipelineDraft } from "./pipeline-draft.js";
 import { partAt, partOf, type RowRef, recordText, tupleRef, valueRef } from "./row-ref.js";
@@ -93,6 +94,7 @@ export function writeNames(
   args: readonly RowRef[],
   given: Given,
 ): void {
+  if (inline.hasRemainders) w.line(`let ${DIVIDEND}; const ${REMAINDER} = ${draft.constant("t.remainder")};`);
   for (const [index, capture] of inline.captures.entries())
     w.line(`const ${capture} = ${draft.constant(`${constants}?.[${index}]`)};`);
   for (const [index, param] of inline.params.entries())

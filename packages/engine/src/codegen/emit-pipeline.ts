@@ -8,6 +8,7 @@ import { assert } from "../lib/assert.js";
 import { operatorOf } from "../operators/define-operator.js";
 import type { EmitNext, RowFragments, Sink, SinkFragments } from "../operators/operator.js";
 import type { RddNode } from "../rdd/node.js";
+import { CHUNK_ROWS } from "../task/chunked-rows.js";
 import { emitRowWriter } from "./emit-row-writer.js";
 import { rowOfReads } from "./narrow-row.js";
 import { OperatorEmitter } from "./operator-emitter.js";
@@ -66,7 +67,8 @@ export function emitPipeline(
     );
   const takesEach = head.kind === "operator" && chain.every(takesEachRow);
   draft.readsParts = takesEach && takesParts(end);
-  const last = endFragments(draft, end);
+  const isChunked = end.kind === "rows" && !isAsync && mayRunAhead(head, chain);
+  const last = isChunked ? rowChunks(draft, end.reads) : endFragments(draft, end);
   const count = last.rows !== undefined && chain.length === 0 ? countOf(draft, head) : undefined;
   const ends: (() => void)[] = [];
   if (count !== undefined && last.rows !== undefined) last.rows(count);
@@ -84,7 +86,7 @@ export function emitPipeline(
     for (const write of ends) write();
     return last.end?.();
   });
-  return textOf(draft, source, takesEach && !chain.some(keepsState));
+  return textOf(draft, isChunked ? oneByOne(source) : source, takesEach && !chain.some(keepsState));
 }
 
 function textOf({ bindings, inputs, sites }: PipelineDraft, source: string, takesEachRow: boolean): PipelineText {
@@ -134,12 +136,7 @@ interface EndFragments {
 function endFragments(draft: PipelineDraft, end: PipelineEnd): EndFragments {
   switch (end.kind) {
     case "rows":
-      return {
-        row(row) {
-          const given = end.reads === undefined ? row : rowOfReads(end.reads, row);
-          draft.body.line(`yield ${wholeText(given)};`);
-        },
-      };
+      return { row: (row) => draft.body.line(`yield ${givenText(row, end.reads)};`) };
     case "pairs":
       return pairBatches(draft, end.consumer);
     case "fill":
@@ -180,8 +177,35 @@ function cachedBatches(draft: PipelineDraft, e: OperatorEmitter<unknown>): strin
   return draft.isAsync ? `t.cachedBatchesAsync(${e.cached()})` : `t.cachedBatches(${e.cached()})`;
 }
 
-/** Pairs that one batch hands over: enough that the hand-over costs nothing, few enough that rows of a megabyte fit. */
-const BATCH_PAIRS = 128;
+/** Whether nobody can tell that rows are made before they are asked for: they lie in batches, and meet no function of the user's. */
+function mayRunAhead(head: PipelineHead, chain: readonly RddNode[]): boolean {
+  if (!chain.every((node) => takesEachRow(node) && operatorOf(node).bindings === undefined)) return false;
+  if (head.kind !== "operator") return head.kind === "cached";
+  const operator = operatorOf(head.node);
+  if (operator.shape === "exchange") return operator.emitPairBatches !== undefined;
+  return operator.shape === "source" && operator.emitBlock !== undefined;
+}
+
+/** Rows gathered in arrays, for `ChunkedRows`. */
+function rowChunks(draft: PipelineDraft, reads: Reads | undefined): EndFragments {
+  const [chunk, count] = [draft.let("chunk", "t.emptyChunk()"), draft.let("n", "0")];
+  return {
+    row(row) {
+      draft.body.line(`${chunk}[${count}++] = ${givenText(row, reads)};`);
+      draft.body.line(`if (${count} === ${CHUNK_ROWS}) { yield ${chunk}; ${chunk} = t.emptyChunk(); ${count} = 0; }`);
+    },
+    end: () => void draft.body.line(`if (${count} > 0) yield ${chunk}.slice(0, ${count});`),
+  };
+}
+
+/** The source of a pipeline that gives rows, of one that gives chunks of them. */
+function oneByOne(source: string): string {
+  return `((chunks) => (t, b, p) => t.oneByOne(chunks(t, b, p)))${source}`;
+}
+
+function givenText(row: RowRef, reads: Reads | undefined): string {
+  return wholeText(reads === undefined ? row : rowOfReads(reads, row));
+}
 
 /** Keys and values gathered in two arrays: a pair is built and asked for one by one no more. */
 function pairBatches(draft: PipelineDraft, consumer: RddNode): EndFragments {
@@ -192,7 +216,7 @@ function pairBatches(draft: PipelineDraft, consumer: RddNode): EndFragments {
     row(row) {
       const [key, value] = e.pair(row);
       e.w.line(`${keys}.push(${wholeText(key)});`);
-      e.w.block(`if (${values}.push(${wholeText(value)}) === ${BATCH_PAIRS})`, () =>
+      e.w.block(`if (${values}.push(${wholeText(value)}) === ${CHUNK_ROWS})`, () =>
         e.w.line(`${hand} ${keys} = []; ${values} = [];`),
       );
     },

@@ -17,6 +17,7 @@ import { FieldEdits, type FieldUse, fieldUses, type Reach } from "./field-reads.
 import { type FreshVectors, freshVectors, type ScratchUse } from "./fresh-vectors.js";
 import { helperCalls } from "./helper-calls.js";
 import { keptByText } from "./kept-by-text.js";
+import { largeRemainders, withRemainders } from "./large-remainders.js";
 import { LITERAL_NAMES, movableBody, STRICT_WORDS } from "./movable-code.js";
 import { namesOf, type Pattern, patternOf, withPattern } from "./param-pattern.js";
 import { type SpreadLiterals, spreadLiterals } from "./spread-literals.js";
@@ -71,6 +72,8 @@ export interface InlineFunction extends BodyText {
   readonly scratches: readonly ScratchUse[];
   /** Of the properties that `$spread0`, `$spread1`, ... in the text add to an object. */
   readonly spreads: readonly (readonly string[])[];
+  /** Whether the text may need the names of `large-remainders.ts`. */
+  readonly hasRemainders: boolean;
   /** Names of parameters and of their elements that the body uses by their fields only, or gives as they are (`givenNames`). */
   readonly openNames: readonly string[];
   readonly givenNames: ReadonlySet<string>;
@@ -130,6 +133,7 @@ export function inlineText(text: string, isGenerator = false): InlineFunction | 
     length: node.body.end - node.body.start,
     scratches: fresh.scratches,
     spreads: spreads.names,
+    hasRemainders: largeRemainders(node.body, []).length > 0,
     ...whole,
     openNames: [...nameToUses.keys()],
     givenNames: new Set(given.keys()),
@@ -165,6 +169,6 @@ function textWith(
   { exitToScratch }: FreshVectors,
 ): BodyText | undefined {
   const node = parsed.node as FunctionNode;
-  const cut = unrolled(node.body, editedCut(parsed, edits));
+  const cut = unrolled(node.body, withRemainders(largeRemainders(node.body, edits), editedCut(parsed, edits)));
   return isGenerator ? yieldText(node, cut) : bodyText(node, cut, exitToScratch);
 }

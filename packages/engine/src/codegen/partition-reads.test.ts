@@ -126,7 +126,9 @@ describe("functions of whole partitions", () => {
       .cache();
     const mapped = cached.mapPartitions(f);
     expect(await mapped.collect()).toEqual([...f(structuredClone(ORDERS).values())]);
-    const given = /yield (.*);/.exec((await mapped.explain()).split("pipeline 1")[1] as string)?.[1];
+    const given = /\$chunk\d+\[\$n\d+\+\+\] = (.*);/.exec(
+      (await mapped.explain()).split("pipeline 1")[1] as string,
+    )?.[1];
     expect(given).toMatch(name in NARROW ? /\$col|^\[\]/ : /^\$v\d+/);
   });
 

@@ -46,18 +46,18 @@ const ANY_NULL = IS_NULL | IS_UNDEFINED | IS_MISSING;
 
 /** Analyzes the rows of a batch as one column, or what lies in them at a depth. Throws BatchTooLarge. */
 export function analyzeColumn(
-  values: readonly unknown[],
+  values: ArrayLike<unknown>,
   count: number,
   classes: ClassRegistry,
   depth = 0,
 ): ColumnPlan {
-  return new Analyzer(classes).column(values, count, depth, false);
+  return planTyped(values) ?? new Analyzer(classes).column(values as readonly unknown[], count, depth, false);
 }
 
 /** Analyzes rows [key, value] that were never made. Throws BatchTooLarge. */
 export function analyzePairs(
-  keys: readonly unknown[],
-  values: readonly unknown[],
+  keys: ArrayLike<unknown>,
+  values: ArrayLike<unknown>,
   count: number,
   classes: ClassRegistry,
 ): ColumnPlan {
@@ -67,7 +67,7 @@ export function analyzePairs(
 /** The same where the keys have been analyzed. */
 export function analyzeKeyed(keys: ColumnPlan, values: ArrayLike<unknown>, classes: ClassRegistry): ColumnPlan {
   const { count } = keys;
-  const children = [keys, planTyped(values) ?? analyzeColumn(values as readonly unknown[], count, classes, 1)];
+  const children = [keys, analyzeColumn(values, count, classes, 1)];
   return planParts(undefined, children, count);
 }
 
@@ -318,28 +318,14 @@ function kindsOf(values: readonly unknown[], count: number): number {
   let kinds = 0;
   for (let i = 0; i < count; i++) {
     const value = values[i];
-    switch (typeof value) {
-      case "string":
-        kinds |= IS_STRING;
-        break;
-      case "number":
-        kinds |= IS_NUMBER;
-        break;
-      case "object":
-        kinds |= value === null ? IS_NULL : IS_OBJECT;
-        break;
-      case "undefined":
-        kinds |= IS_UNDEFINED;
-        break;
-      case "boolean":
-        kinds |= IS_BOOLEAN;
-        break;
-      case "bigint":
-        kinds |= IS_BIGINT;
-        break;
-      default:
-        kinds |= value === MISSING ? IS_MISSING : IS_REFUSED;
-    }
+    // No switch: for that V8 makes the name of the type, and compares texts.
+    if (typeof value === "string") kinds |= IS_STRING;
+    else if (typeof value === "number") kinds |= IS_NUMBER;
+    else if (typeof value === "object") kinds |= value === null ? IS_NULL : IS_OBJECT;
+    else if (value === undefined) kinds |= IS_UNDEFINED;
+    else if (typeof value === "boolean") kinds |= IS_BOOLEAN;
+    else if (typeof value === "bigint") kinds |= IS_BIGINT;
+    else kinds |= value === MISSING ? IS_MISSING : IS_REFUSED;
   }
   return kinds;
 }

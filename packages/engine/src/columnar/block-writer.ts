@@ -21,6 +21,7 @@ import { hasSharing } from "./find-sharing.js";
 import { pickedColumns } from "./picked-columns.js";
 import { RecordColumns, type RecordShape } from "./record-columns.js";
 import type { ClassRegistry, RowSource } from "./types.js";
+import { WaitingValues } from "./waiting-values.js";
 
 export interface BlockWriterOptions {
   /** Most rows of a batch. */
@@ -54,10 +55,10 @@ export class BlockWriter {
   #batches: WrittenBatch[] = [];
   /** Batches before this one have been put away. */
   #awayCount = 0;
-  /** Rows that wait to become a batch, or the keys and values of pairs: there are never both. Filled anew for each batch, since arrays that grow cost as much as the rest. */
-  #rows: unknown[] = [];
-  #keys: unknown[] = [];
-  #values: unknown[] = [];
+  /** Rows that wait to become a batch, or the keys and values of pairs: there are never both. */
+  readonly #rows = new WaitingValues();
+  readonly #keys = new WaitingValues();
+  readonly #values = new WaitingValues();
   #waitingRows = 0;
   #waitingPairs = 0;
   /** Rows of this batch wait by their indices. */
@@ -110,17 +111,16 @@ export class BlockWriter {
     if (this.#picks.length > 0) this.#takePicks();
     if (this.#waitingPairs > 0) this.flush();
     if (this.#records !== undefined) this.#takeRecords(this.#records);
-    place(this.#rows, this.#waitingRows, row);
+    this.#rows.put(this.#waitingRows, row);
     if (++this.#waitingRows >= this.#waitingMax) this.#full();
   }
 
   /** Takes the row [key, value] without making it. */
   pushPair(key: unknown, value: unknown): void {
-    if (this.#picks.length > 0) this.#takePicks();
-    if (this.#waitingRows > 0 || this.#records !== undefined) this.flush();
+    if (this.#waitingPairs === 0 || this.#picks.length > 0) this.flush();
     const at = this.#waitingPairs++;
-    place(this.#keys, at, key);
-    place(this.#values, at, value);
+    this.#keys.put(at, key);
+    this.#values.put(at, value);
     if (at + 1 >= this.#waitingMax) this.#full();
   }
 
@@ -197,7 +197,7 @@ export class BlockWriter {
   close(): number {
     assert(this.#closed === undefined, "a block is finished once");
     this.flush();
-    [this.#rows, this.#keys, this.#values] = [[], [], []];
+    for (const waiting of [this.#rows, this.#keys, this.#values]) waiting.clear();
     [this.#picksOf, this.#pickReader] = [undefined, undefined];
     this.#closed = new ClosedBlock(this.#types.all, this.#batches, this.#dictionaries);
     this.#batches = [];
@@ -232,8 +232,8 @@ export class BlockWriter {
 
   #full(): void {
     if (this.#writtenRows > 0 || this.#waitingMax > 1) return this.flush();
-    const waits = this.#waitingRows > 0 ? this.#rows : this.#records?.rows();
-    const first = waits === undefined ? [this.#keys[0], this.#values[0]] : waits[0];
+    const waits = this.#waitingRows > 0 ? [this.#rows.first] : this.#records?.rows();
+    const first = waits === undefined ? [this.#keys.first, this.#values.first] : waits[0];
     this.#waitingMax = this.#rowsOfBatch(estimateSize(first), FIRST_BATCH_ROWS);
     if (this.#waitingMax === 1) this.flush();
   }
@@ -247,9 +247,9 @@ export class BlockWriter {
     this.#takePicks();
     const [rows, pairs] = [this.#waitingRows, this.#waitingPairs];
     [this.#waitingRows, this.#waitingPairs] = [0, 0];
-    if (rows > 0) this.#writeBatch(cut(this.#rows, rows));
+    if (rows > 0) this.#writeBatch(this.#rows.take(rows) as readonly unknown[]);
     if (pairs > 0) {
-      const [keys, values] = [cut(this.#keys, pairs), cut(this.#values, pairs)];
+      const [keys, values] = [this.#keys.take(pairs), this.#values.take(pairs)];
       this.#writePairs({ values: keys }, values, () => analyzePairs(keys, values, pairs, this.#classes));
     }
     const records = this.#records;
@@ -280,8 +280,7 @@ export class BlockWriter {
   }
 
   #writePairs(keys: { values: ArrayLike<unknown> }, values: ArrayLike<unknown>, analyze: () => ColumnPlan): void {
-    const { values: own } = keys;
-    this.#writeParts(analyze, () => Array.from(values, (value, index) => [own[index], value]));
+    this.#writeParts(analyze, () => Array.from(values, (value, index) => [keys.values[index], value]));
   }
 
   /** Writes rows that were never made; `rows` makes them, where columns will not do. */
@@ -335,18 +334,6 @@ function byteLengthOf({ buffers }: EncodedColumns): number {
   let bytes = 0;
   for (const buffer of buffers) bytes += buffer.byteLength;
   return bytes;
-}
-
-/** Puts a row into an array that is filled anew. V8 gives up on a store that now changes an array and now makes it longer: each is then a look-up. */
-function place(rows: unknown[], at: number, row: unknown): void {
-  if (at === rows.length) rows.push(row);
-  else rows[at] = row;
-}
-
-/** Without what is left of a longer batch. */
-function cut(rows: unknown[], count: number): unknown[] {
-  if (rows.length > count) rows.length = count;
-  return rows;
 }
 
 /** The block of some rows. */

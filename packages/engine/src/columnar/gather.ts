@@ -25,7 +25,7 @@ export type NumbersGather = (rows: readonly unknown[], count: number, columns: r
 
 const numbersGathers = new Map<number, NumbersGather>();
 
-/** A number that goes from one array of values to another is put into a box of its own on the way; into a typed column it is copied. */
+/** A number that goes from one array of values to another is put into a box of its own on the way; into a typed column it is copied. For `at` see `planItems`. */
 export function numbersGather(width: number): NumbersGather {
   return remembered(numbersGathers, width, () => {
     const indices = indicesBelow(width);
@@ -34,7 +34,7 @@ export function numbersGather(width: number): NumbersGather {
       for (let i = 0; i < count; i++) {
         const row = rows[i];
         ${tupleCheck(width)}
-        ${indices.map((index) => `const v${index} = row[${index}]; if (typeof v${index} !== "number") return i; c${index}[i] = v${index};`).join("\n        ")}
+        ${indices.map((index) => `const v${index} = row.at(${index}); if (typeof v${index} !== "number") return i; c${index}[i] = v${index};`).join("\n        ")}
       }
       return count;
     }`;

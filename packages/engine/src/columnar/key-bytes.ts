@@ -83,21 +83,25 @@ export class KeyBytes {
 
   /** The same hash as that of the string. */
   hashAt(slot: number): number {
-    if (this.#kinds[slot] !== ASCII) return hashString(this.textAt(slot));
+    if (this.#kinds[slot] !== ASCII) return hashString(this.#wideText(slot));
     const start = this.startOf(slot);
     return hashAscii(this.#bytes, start, start + this.lengthOf(slot));
   }
 
-  /** Copies texts one after the other to the start of `target`, without the zeros between them; `offsets` gets where each begins, and the end. */
+  /** Copies texts one after the other to the start of `target`, which has room for a word more, without the zeros between them; `offsets` gets where each begins, and the end. */
   copyTexts(slots: Uint32Array, target: Uint8Array, offsets: Int32Array): void {
-    const [bytes, starts, lengths] = [this.#bytes, this.#starts, this.#lengths];
+    const { words } = this;
+    const view = new DataView(target.buffer, target.byteOffset, target.byteLength);
     let at = 0;
     for (let i = 0; i < slots.length; i++) {
       const slot = slots[i] as number;
-      const start = (starts[slot] as number) * 4;
-      const length = lengths[slot] as number;
-      if (length > COPY_LOOP_MAX) target.set(bytes.subarray(start, start + length), at);
-      else for (let index = 0; index < length; index++) target[at + index] = bytes[start + index] as number;
+      const first = this.#starts[slot] as number;
+      const length = this.#lengths[slot] as number;
+      if (length > COPY_LOOP_MAX) target.set(this.#bytes.subarray(first * 4, first * 4 + length), at);
+      // What is too much of the last word is overwritten by the next text.
+      else
+        for (let done = 0; done < length; done += 4)
+          view.setInt32(at + done, words[first + (done >> 2)] as number, true);
       at += length;
       offsets[i + 1] = at;
     }
@@ -131,7 +135,8 @@ export class KeyBytes {
     }
     if (index < until) {
       let word = 0;
-      for (let shift = 0; index < until; shift += 8) word |= (source[index++] as number) << shift;
+      if (length >= 4) word = view.getInt32(until - 4, true) >>> ((index + 4 - until) << 3);
+      else for (let shift = 0; index < until; shift += 8) word |= (source[index++] as number) << shift;
       high |= word;
       words[at] = word;
     }

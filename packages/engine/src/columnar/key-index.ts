@@ -74,7 +74,7 @@ export class KeyIndex {
     if (typeof key === "string") {
       if (this.#mode === STRINGS) return this.#strings.slotOf(key);
     } else if (typeof key === "number") {
-      if (this.#mode === INTS && (key | 0) === key) return this.#ints.slotOf(key);
+      if (this.#mode === INTS && (key | 0) === key) return this.#ints.slotOf(key | 0);
       if (this.#mode === DOUBLES) return this.#doubles.slotOf(key);
     } else if (this.#mode === TUPLES) {
       const slot = (this.#tuples as TupleTable).slotOf(key, true);
@@ -220,7 +220,7 @@ export class KeyIndex {
     if (this.#mode === MIXED) return (this.#mixed as ValueTable).find(key);
     if (typeof key === "string") return this.#mode === STRINGS ? this.#strings.find(key) : -1;
     if (typeof key === "number") {
-      if (this.#mode === INTS) return (key | 0) === key ? this.#ints.find(key) : -1;
+      if (this.#mode === INTS) return (key | 0) === key ? this.#ints.find(key | 0) : -1;
       return this.#mode === DOUBLES ? this.#doubles.find(key) : -1;
     }
     if (this.#mode === TUPLES) {

@@ -3,6 +3,7 @@ import { type ColumnPlan, plan, planParts, withValues } from "./column-plan.js";
 import type { KeyBytes } from "./key-bytes.js";
 import type { KeyIndex } from "./key-index.js";
 import { planTyped } from "./plan-values.js";
+import { WORD_BYTES } from "./text-words.js";
 import type { TupleTable } from "./tuple-table.js";
 
 /** A number with an entry beside it takes 12 or 16 bytes. */
@@ -57,9 +58,12 @@ function planNumbers(numbers: Int32Array | Float64Array, slots: Uint32Array): Co
 function planTexts(texts: KeyBytes, slots: Uint32Array): ColumnPlan {
   let byteLength = 0;
   for (let i = 0; i < slots.length; i++) byteLength += texts.lengthOf(slots[i] as number);
-  const [data, offsets] = [new Uint8Array(byteLength), new Int32Array(slots.length + 1)];
+  const [data, offsets] = [new Uint8Array(byteLength + WORD_BYTES), new Int32Array(slots.length + 1)];
   texts.copyTexts(slots, data, offsets);
-  const column = plan({ kind: "utf8", nulls: "none" }, [], slots.length, { data, offsets });
+  const column = plan({ kind: "utf8", nulls: "none" }, [], slots.length, {
+    data: data.subarray(0, byteLength),
+    offsets,
+  });
   return withValues(column, () => Array.from(slots, (slot) => texts.textAt(slot)));
 }
 

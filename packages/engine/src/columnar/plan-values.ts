@@ -7,28 +7,35 @@ import { encodeStrings } from "./utf8-encode.js";
 
 /** Undefined when not all are numbers. */
 export function planNumbers(values: readonly unknown[], count: number): ColumnPlan | undefined {
-  let ints = 0;
-  while (ints < count && isInt(values[ints])) ints++;
-  if (ints === count) return plan({ kind: "int32", nulls: "none" }, values, count, { data: intsOf(values, count) });
+  const doubles = doublesOf(values, count);
+  return doubles && numbersPlan(doubles);
+}
+
+function doublesOf(values: readonly unknown[], count: number): Float64Array | undefined {
   const doubles = new Float64Array(count);
   for (let i = 0; i < count; i++) {
     const value = values[i];
     if (typeof value !== "number") return undefined;
     doubles[i] = value;
   }
-  return plan({ kind: "float64", nulls: "none" }, values, count, { data: doubles });
+  return doubles;
 }
 
-function isInt(value: unknown): boolean {
-  if (typeof value !== "number") return false;
-  const int = value | 0;
-  return int === value && (int !== 0 || 1 / value > 0);
-}
-
-function intsOf(values: readonly unknown[], count: number): Int32Array {
+/** The first `count` numbers; undefined unless all of them are int32. */
+export function intsOf(doubles: Float64Array, count: number): Int32Array | undefined {
+  // Most columns of fractions tell so at one of their ends.
+  if (count > 0 && !(isInt(doubles[0] as number) && isInt(doubles[count - 1] as number))) return undefined;
   const ints = new Int32Array(count);
-  for (let i = 0; i < count; i++) ints[i] = values[i] as number;
+  for (let i = 0; i < count; i++) {
+    const value = doubles[i] as number;
+    if (!isInt(value)) return undefined;
+    ints[i] = value;
+  }
   return ints;
+}
+
+function isInt(value: number): boolean {
+  return (value | 0) === value && !Object.is(value, -0);
 }
 
 /** The items of lists, `total` of them, as one column; undefined when not all are numbers. Rows that are no lists have none. */
@@ -37,18 +44,17 @@ export function planItems(rows: readonly unknown[], count: number, total: number
   if (first === undefined || typeof (first as readonly unknown[])[0] !== "number") return undefined;
   const doubles = new Float64Array(total);
   let at = 0;
-  let areInts = true;
   for (let i = 0; i < count; i++) {
     const row = rows[i];
     if (!Array.isArray(row)) continue;
     for (let j = 0; j < row.length; j++) {
-      const item: unknown = row[j];
+      // Where `row[j]` has once met an array of objects, V8 turns each array of numbers that comes there into such a one: twenty times the time, in all later jobs.
+      const item: unknown = row.at(j);
       if (typeof item !== "number") return undefined;
       doubles[at++] = item;
-      areInts &&= isInt(item);
     }
   }
-  return numbersPlan(doubles, areInts);
+  return numbersPlan(doubles);
 }
 
 /** Tuples of `width` numbers as a column for each place; undefined when they are not all that. Undefined is not an error: other plans fit. */
@@ -56,27 +62,20 @@ export function planNumberTuples(rows: readonly unknown[], count: number, width:
   if (!(rows[0] as readonly unknown[]).every((value) => typeof value === "number")) return undefined;
   const columns = Array.from({ length: width }, () => new Float64Array(count));
   if (numbersGather(width)(rows, count, columns) < count) return undefined;
-  return columns.map((column) => numbersPlan(column, areInts(column)));
+  return columns.map(numbersPlan);
 }
 
 /** Numbers that lie in a typed array already; undefined for other values. */
 export function planTyped(values: ArrayLike<unknown>): ColumnPlan | undefined {
   if (values instanceof Int32Array)
     return plan({ kind: "int32", nulls: "none" }, asValues(values), values.length, { data: values });
-  return values instanceof Float64Array ? numbersPlan(values, areInts(values)) : undefined;
-}
-
-function areInts(column: Float64Array): boolean {
-  for (let i = 0; i < column.length; i++) if (!isInt(column[i])) return false;
-  return true;
+  return values instanceof Float64Array ? numbersPlan(values) : undefined;
 }
 
 /** A typed array does as a list of the values that it holds. */
-function numbersPlan(doubles: Float64Array, areInts: boolean): ColumnPlan {
-  const count = doubles.length;
-  if (!areInts) return plan({ kind: "float64", nulls: "none" }, asValues(doubles), count, { data: doubles });
-  const ints = new Int32Array(doubles);
-  return plan({ kind: "int32", nulls: "none" }, asValues(ints), count, { data: ints });
+function numbersPlan(doubles: Float64Array): ColumnPlan {
+  const data = intsOf(doubles, doubles.length) ?? doubles;
+  return plan({ kind: data === doubles ? "float64" : "int32", nulls: "none" }, asValues(data), data.length, { data });
 }
 
 function asValues(numbers: Float64Array | Int32Array): readonly unknown[] {
@@ -86,18 +85,16 @@ function asValues(numbers: Float64Array | Int32Array): readonly unknown[] {
 export function planNullableNumbers(values: readonly unknown[], count: number, nulls: NullKind): ColumnPlan {
   const doubles = new Float64Array(count);
   let nullCount = 0;
-  let areInts = true;
   for (let i = 0; i < count; i++) {
     const value = values[i];
     if (typeof value === "number") {
       doubles[i] = value;
-      areInts &&= (value | 0) === value && (value !== 0 || 1 / value > 0);
     } else {
       nullCount++;
     }
   }
-  if (areInts) return plan({ kind: "int32", nulls }, values, count, { data: Int32Array.from(doubles), nullCount });
-  return plan({ kind: "float64", nulls }, values, count, { data: doubles, nullCount });
+  const data = intsOf(doubles, count) ?? doubles;
+  return plan({ kind: data === doubles ? "float64" : "int32", nulls }, values, count, { data, nullCount });
 }
 
 export function planStrings(values: readonly unknown[], count: number, nulls: NullKind): ColumnPlan {
@@ -145,7 +142,7 @@ export function planDates(
     if (typeof value !== "object" || value === null) continue;
     if (Object.getPrototypeOf(value) !== Date.prototype || Object.keys(value).length > 0) return undefined;
     const time = (value as Date).getTime();
-    words[i * 2] = Number.isNaN(time) ? 0 : time % 4294967296;
+    words[i * 2] = Number.isNaN(time) ? 0 : time | 0;
     words[i * 2 + 1] = Number.isNaN(time) ? -0x80000000 : Math.floor(time / 4294967296);
   }
   return plan({ kind: "date", nulls }, values, count, { data: words, nullCount });

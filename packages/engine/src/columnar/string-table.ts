@@ -7,28 +7,29 @@
  */
 import { freshPlaces } from "../lib/fresh-places.js";
 import { KeyBytes } from "./key-bytes.js";
+import { areShortWords, hashOfWords, hashWords, MASKS, noteProbes, SHORT_LENGTH_MAX } from "./text-probes.js";
 import type { TextRows } from "./text-rows.js";
-import type { TextViews } from "./text-views.js";
+import { BYTES_BEHIND, TextViews } from "./text-views.js";
 import type { CodedTexts, TextColumn } from "./types.js";
 
 const BITS_MIN = 6;
 /** Words of a place: three of characters, and slot + 1 (0: free); for longer strings hash, first word and bytes, and -(slot + 1). */
 const PLACE_WORDS = 4;
-const SHORT_LENGTH_MAX = 12;
 const LOAD_MAX = 0.6;
 /** In place of a slot: the text is not a short one. */
 const LONG = -2;
 
-/** By length, for each of three words: the bytes that a short string of this length has in it. */
-const MASKS = new Int32Array((SHORT_LENGTH_MAX + 1) * 4);
-for (let length = 0; length <= SHORT_LENGTH_MAX; length++) {
-  for (let at = 0; at < length; at++) MASKS[length * 4 + (at >> 2)] = (2 ** (8 * ((at & 3) + 1)) - 1) | 0;
-}
+/** Places of so many words stay in the processor's caches: to read them ahead gains nothing. */
+const CACHED_WORDS = 1 << 16;
+/** Fewer texts of a column are looked up one by one. */
+const LOCATED_MIN = 256;
 
 export class StringTable {
   #places = new Int32Array(PLACE_WORDS << BITS_MIN);
   #shift = 32 - BITS_MIN;
   readonly #keys = new KeyBytes();
+  /** For columns. */
+  #views: TextViews | undefined;
   /** Nobody asks for it: without it V8 would leave out the reads of `locate`. */
   // biome-ignore lint/correctness/noUnusedPrivateClassMembers: it is there to be written to
   #read = 0;
@@ -62,12 +63,25 @@ export class StringTable {
     if ("codes" in column) return this.#slotsOfCodes(column, slots, insert);
     const { bytes, offsets, count } = column;
     const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
-    let start = offsets[0] as number;
-    for (let i = 0; i < count; i++) {
-      const end = offsets[i + 1] as number;
-      slots[i] = this.#slotOfBytes(bytes, view, start, end, insert);
-      start = end;
+    let row = 0;
+    // Texts are read by words, whatever follows them: so not the last ones.
+    let located = count;
+    while (located > 0 && (offsets[located] as number) + BYTES_BEHIND > bytes.byteLength) located--;
+    if (located >= LOCATED_MIN) {
+      this.#views ??= new TextViews();
+      for (; row < located; row += this.#views.count) {
+        this.#views.show(bytes, view, offsets.subarray(row, located + 1));
+        this.#slotsOfViews(this.#views, slots.subarray(row), insert);
+      }
+      this.#views.clear();
     }
+    for (; row < count; row++)
+      slots[row] = this.#slotOfBytes(bytes, view, offsets[row] as number, offsets[row + 1] as number, insert);
+  }
+
+  #slotsOfViews(texts: TextViews, slots: Int32Array, insert: boolean): void {
+    this.locate(texts);
+    for (let i = 0; i < texts.count; i++) slots[i] = this.slotOfView(texts, i, insert);
   }
 
   /** Each text is looked up when its first row comes: new ones have their slots in the order of the rows. */
@@ -112,46 +126,57 @@ export class StringTable {
    * come from memory at once, and not one after the other.
    */
   locate(texts: TextViews): void {
-    const { view, starts, ends, count, probes, areShort } = texts;
-    for (let i = 0, at = 0; i < count; i++, at += 4) {
-      const start = starts[i] as number;
-      const length = (ends[i] as number) - start;
-      areShort[i] = 0;
-      if (length > SHORT_LENGTH_MAX) continue;
-      const mask = length << 2;
-      const [m0, m1, m2] = [MASKS[mask] as number, MASKS[mask + 1] as number, MASKS[mask + 2] as number];
-      const first = view.getInt32(start, true) & m0;
-      const second = view.getInt32(start + 4, true) & m1;
-      const third = view.getInt32(start + 8, true) & m2;
-      if (!areShortWords(first, second, third, m0, m1, m2)) continue;
-      probes[at] = first;
-      probes[at + 1] = second;
-      probes[at + 2] = third;
-      probes[at + 3] = hashOfWords(first, second, third);
-      areShort[i] = 1;
-    }
-    const [places, shift] = [this.#places, this.#shift];
-    let read = 0;
-    // A loop of its own: the shorter it is, the more reads are under way at once.
-    for (let at = 3; at < count * 4; at += 4) read |= places[(((probes[at] as number) >>> shift) << 2) + 3] as number;
-    this.#read = read;
+    noteProbes(texts);
+    if (this.#places.length > CACHED_WORDS) this.#read = this.#readPlaces(texts) | this.#readLongKeys(texts);
   }
 
-  /** The slot of one of the texts that were located last; a new one gets the next. */
-  slotOfView(texts: TextViews, index: number): number {
-    const { probes, starts, ends } = texts;
-    const [start, end] = [starts[index] as number, ends[index] as number];
-    if (texts.areShort[index] !== 1)
-      return this.#longSlot(this.#keys.writeBytes(texts.bytes, texts.view, start, end), true);
+  /** A loop of its own: the shorter it is, the more reads are under way at once. */
+  #readPlaces({ probes, count }: TextViews): number {
+    const places = this.#places;
+    const shift = this.#shift;
+    let read = 0;
+    for (let at = 3; at < count * 4; at += 4) read |= places[(((probes[at] as number) >>> shift) << 2) + 3] as number;
+    return read;
+  }
+
+  /** Of the keys at these places, those that lie elsewhere; for the others the first word of all, which spares a branch. */
+  #readLongKeys({ probes, count }: TextViews): number {
+    const places = this.#places;
+    const shift = this.#shift;
+    const { words } = this.#keys;
+    let read = 0;
+    for (let at = 3; at < count * 4; at += 4) {
+      const place = ((probes[at] as number) >>> shift) << 2;
+      read |= words[(places[place + 1] as number) & ((places[place + 3] as number) >> 31)] as number;
+    }
+    return read;
+  }
+
+  /** The slot of one of the texts that were located last; a new one gets the next, or -1 without `insert`. */
+  slotOfView(texts: TextViews, index: number, insert = true): number {
+    const { probes } = texts;
+    const start = texts.starts[index] as number;
+    const end = texts.ends[index] as number;
     const at = index << 2;
-    const [first, second, third] = [probes[at] as number, probes[at + 1] as number, probes[at + 2] as number];
-    return this.#shortSlot(probes[at + 3] as number, first, second, third, end - start, true);
+    const hash = probes[at + 3] as number;
+    if (texts.areShort[index] !== 1)
+      return this.#hashedSlot(hash, this.#keys.writeBytes(texts.bytes, texts.view, start, end), insert);
+    return this.#shortSlot(
+      hash,
+      probes[at] as number,
+      probes[at + 1] as number,
+      probes[at + 2] as number,
+      end - start,
+      insert,
+    );
   }
 
   /** `LONG` for what `#slotOf` too would not take as a short string: bytes beyond ASCII, or zeros. */
   #shortSlotIn(view: DataView, start: number, length: number, insert: boolean): number {
     const mask = length << 2;
-    const [m0, m1, m2] = [MASKS[mask] as number, MASKS[mask + 1] as number, MASKS[mask + 2] as number];
+    const m0 = MASKS[mask] as number;
+    const m1 = MASKS[mask + 1] as number;
+    const m2 = MASKS[mask + 2] as number;
     const first = view.getInt32(start, true) & m0;
     const second = view.getInt32(start + 4, true) & m1;
     const third = view.getInt32(start + 8, true) & m2;
@@ -198,10 +223,13 @@ export class StringTable {
 
   /** Of the text of so many bytes that was written behind the keys. */
   #longSlot(length: number, insert: boolean): number {
+    return this.#hashedSlot(hashWords(this.#keys.words, this.#keys.top, length), length, insert);
+  }
+
+  #hashedSlot(hash: number, length: number, insert: boolean): number {
     const keys = this.#keys;
     const { words, top } = keys;
     const count = (length + 3) >>> 2;
-    const hash = hashWords(words, top, count, length);
     const places = this.#places;
     const mask = places.length - 1;
     let at = (hash >>> this.#shift) << 2;
@@ -249,40 +277,7 @@ function copyOf(bytes: Uint8Array, start: number, end: number): DataView {
   return new DataView(copy.buffer);
 }
 
-/** Whether the words of a short text are ASCII and have no zeros but those behind it; `m0` to `m2` are its masks. */
-function areShortWords(first: number, second: number, third: number, m0: number, m1: number, m2: number): boolean {
-  const zeros = zerosIn(first | ~m0) | zerosIn(second | ~m1) | zerosIn(third | ~m2);
-  return (((first | second | third) & 0x80808080) | zeros) === 0;
-}
-
-/** Not zero when one of a word's bytes is. */
-function zerosIn(word: number): number {
-  return (word - 0x01010101) & ~word & 0x80808080;
-}
-
 function areEqual(words: Int32Array, first: number, second: number, count: number): boolean {
   for (let i = 0; i < count; i++) if (words[first + i] !== words[second + i]) return false;
   return true;
-}
-
-/** Of use in tables only: high bits count, and all words reach them (murmur3's last steps). */
-export function hashOfWords(first: number, second: number, third: number): number {
-  return finalize(Math.imul(first, 0x9e3779b1) ^ Math.imul(second, 0x85ebca77) ^ Math.imul(third, 0xc2b2ae3d));
-}
-
-function hashWords(words: Int32Array, start: number, count: number, length: number): number {
-  let hash = length;
-  const end = start + count;
-  for (let i = start; i < end; i++) {
-    const word = Math.imul(words[i] as number, 0xcc9e2d51);
-    hash ^= Math.imul((word << 15) | (word >>> 17), 0x1b873593);
-    hash = (Math.imul((hash << 13) | (hash >>> 19), 5) + 0xe6546b64) | 0;
-  }
-  return finalize(hash);
-}
-
-function finalize(hash: number): number {
-  let mixed = Math.imul(hash ^ (hash >>> 15), 0x2c1b3c6d);
-  mixed = Math.imul(mixed ^ (mixed >>> 13), 0x297a2d39);
-  return mixed ^ (mixed >>> 16);
 }

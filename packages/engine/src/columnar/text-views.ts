@@ -17,10 +17,13 @@ export const TEXTS_MAX = 1024;
 /** Bytes that follow the last text, so that short ones can be read as words. */
 export const BYTES_BEHIND = 12;
 
+const NO_BYTES = new Uint8Array(BYTES_BEHIND);
+const NO_VIEW = new DataView(NO_BYTES.buffer);
+
 export class TextViews {
   /** Sound UTF-8, with `BYTES_BEHIND` more. */
-  bytes: Uint8Array = new Uint8Array(BYTES_BEHIND);
-  view = new DataView(this.bytes.buffer);
+  bytes: Uint8Array = NO_BYTES;
+  view: DataView = NO_VIEW;
   /** Whether all of the bytes are ASCII. */
   isAscii = true;
   readonly starts = new Int32Array(TEXTS_MAX);
@@ -30,6 +33,23 @@ export class TextViews {
   readonly probes = new Int32Array(TEXTS_MAX * 4);
   /** 1 where these are all that has to be compared. */
   readonly areShort = new Uint8Array(TEXTS_MAX);
+
+  /** Takes the first texts of a column, as many as there is room for. */
+  show(bytes: Uint8Array, view: DataView, offsets: Int32Array): void {
+    this.bytes = bytes;
+    this.view = view;
+    this.isAscii = false;
+    this.count = Math.min(TEXTS_MAX, offsets.length - 1);
+    this.starts.set(offsets.subarray(0, this.count));
+    this.ends.set(offsets.subarray(1, this.count + 1));
+  }
+
+  /** Lets go of the bytes, which may be part of a large block. */
+  clear(): void {
+    this.bytes = NO_BYTES;
+    this.view = NO_VIEW;
+    this.count = 0;
+  }
 
   at(index: number): string {
     const [start, end] = [this.starts[index] as number, this.ends[index] as number];

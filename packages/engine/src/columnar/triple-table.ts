@@ -1,7 +1,7 @@
 /** From three int32 to dense slot numbers, as Int32Table. Who has fewer leaves the others 0. */
 import { freshPlaces } from "../lib/fresh-places.js";
 import { LOAD_MAX } from "./int32-table.js";
-import { hashOfWords } from "./string-table.js";
+import { hashOfWords } from "./text-probes.js";
 
 const BITS_MIN = 6;
 const SMALL_PLACES = 1 << 17;

@@ -35,7 +35,7 @@ const HIGH_WORD = 1 - LOW_WORD;
 /** Hash of a key, an integer from 0 to 2^32 - 1. Throws UNSUPPORTED_KEY for what is no key. */
 export function hashKey(value: unknown): number {
   if (typeof value === "string") return hashString(value);
-  if (typeof value === "number") return (value | 0) === value ? hashInt32(value) : hashDouble(value);
+  if (typeof value === "number") return (value | 0) === value ? hashInt32(value | 0) : hashDouble(value);
   return hashOther(value, 0) >>> 0;
 }
 
@@ -50,6 +50,11 @@ export function hashRecord(value: object): number {
   return hashObject(value as Readonly<Record<string, unknown>>, 1) >>> 0;
 }
 
+/** `hash % numPartitions`. Unless it is told that all three are whole, V8 divides them as doubles: 24 ns instead of 2. */
+export function partitionOfHash(hash: number, numPartitions: number): number {
+  return ((hash >>> 0) % (numPartitions >>> 0)) | 0;
+}
+
 /** Hash of a number that is an int32. */
 export function hashInt32(value: number): number {
   return finalize(value) >>> 0;
@@ -57,7 +62,7 @@ export function hashInt32(value: number): number {
 
 /** Hash of any number. */
 export function hashDouble(value: number): number {
-  if ((value | 0) === value) return finalize(value) >>> 0;
+  if ((value | 0) === value) return finalize(value | 0) >>> 0;
   if (value !== value) return HASH_NAN;
   scratchDouble[0] = value;
   return (

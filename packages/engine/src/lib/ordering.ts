@@ -26,6 +26,12 @@ export function compareValues(a: unknown, b: unknown): number {
   return compareAt(a, b, 0);
 }
 
+/** `compareValues(a, b) > 0`. Strings are compared once for it, and not twice. */
+export function isGreater(a: unknown, b: unknown): boolean {
+  if (typeof a === "number" && typeof b === "number" && a === a) return a > b;
+  return typeof a === "string" && typeof b === "string" ? a > b : compareAt(a, b, 0) > 0;
+}
+
 /** Numbers by size, NaN last, -0 equal to 0. */
 export function compareNumbers(a: number, b: number): number {
   if (a < b) return -1;

@@ -47,7 +47,8 @@ function sampled(items: readonly unknown[], length: number, depth: number): numb
   let total = 0;
   let count = 0;
   for (let index = 0; index < length; index += step) {
-    const item = items[index];
+    // Not `items[index]`: see `planItems`.
+    const item = items.at(index);
     const size = estimateSize(item, depth + 1);
     total += size === POINTER ? 0 : size;
     count++;

@@ -53,9 +53,9 @@ export function emitPartition<P extends KeyedParams>(
   held: RowRef = valueRef(key),
 ): string {
   const { partitioner } = e.params;
-  if (partitioner instanceof LateHashPartitioner) return `${hashText(held, key)} % ${e.late(0)}`;
+  if (partitioner instanceof LateHashPartitioner) return `t.partitionOfHash(${hashText(held, key)}, ${e.late(0)})`;
   if (placesByHash(partitioner)) {
-    return partitioner.numPartitions === 1 ? "0" : `${hashText(held, key)} % ${e.binding(0)}`;
+    return partitioner.numPartitions === 1 ? "0" : `t.partitionOfHash(${hashText(held, key)}, ${e.binding(0)})`;
   }
   if (partitioner instanceof RangePartitioner) {
     return `t.rangeOf(${key}, ${e.late(0)}, ${e.binding(1)}, ${partitioner.ascending})`;

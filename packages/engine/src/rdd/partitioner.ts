@@ -2,9 +2,9 @@
  * Which reduce partition a key goes to (Spark's Partitioner). Two RDDs whose partitioners are equal need no shuffle to be joined.
  */
 
-import { hashKey } from "../lib/hash.js";
+import { hashKey, partitionOfHash } from "../lib/hash.js";
 import { orderBothWays } from "../lib/order-both-ways.js";
-import { compareValues } from "../lib/ordering.js";
+import { compareValues, isGreater } from "../lib/ordering.js";
 import { VolleyError } from "../wire/errors.js";
 
 /**
@@ -52,7 +52,7 @@ function checkedCount(count: number): number {
 export class HashPartitioner extends Partitioner {
   /** The key's portable hash modulo the number of partitions. Throws UNSUPPORTED_KEY. */
   getPartition(key: unknown): number {
-    return hashKey(key) % this.numPartitions;
+    return partitionOfHash(hashKey(key), this.numPartitions);
   }
 
   /** @internal False while `numPartitions` is an estimate. */
@@ -159,12 +159,12 @@ export function rangeOf(
   compare: Compare | undefined,
   ascending: boolean,
 ): number {
-  const order = compare === undefined ? compareValues : orderBothWays(compare as typeof compareValues);
+  const order = compare === undefined ? undefined : orderBothWays(compare as typeof compareValues);
   let low = 0;
   let high = bounds.length;
   while (low < high) {
     const middle = (low + high) >>> 1;
-    if (order(key, bounds[middle]) > 0) low = middle + 1;
+    if (order === undefined ? isGreater(key, bounds[middle]) : order(key, bounds[middle]) > 0) low = middle + 1;
     else high = middle;
   }
   return ascending ? low : bounds.length - low;

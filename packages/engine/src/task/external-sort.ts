@@ -9,8 +9,9 @@ import { PairsBatch } from "../columnar/pairs-batch.js";
 import { PairBatches } from "../columnar/sort-batches.js";
 import { sortIndices } from "../columnar/sort-indices.js";
 import type { BatchView, ClassRegistry } from "../columnar/types.js";
-import { compareValues } from "../lib/ordering.js";
+import { isGreater } from "../lib/ordering.js";
 import { MemoryWatch } from "./memory-watch.js";
+import { type IsAfter, mergeRuns } from "./merge-runs.js";
 import type { SpillFile, TaskIo } from "./task-io.js";
 
 type Order = (a: unknown, b: unknown) => number;
@@ -55,11 +56,7 @@ export function* sortPairs(
   }
   const last = passing(io, sorted(classes, held, reader, order).batches());
   if (runs.length === 0) yield* last;
-  else {
-    const sign = order.ascending ? 1 : -1;
-    const pairs = [...runs.map((run) => readRun(run, classes)), pairsOf(last)];
-    yield* mergeRuns(pairs, order.compare ?? compareValues, sign);
-  }
+  else yield* mergeRuns([...runs.map((run) => readRun(run, classes)), last], isAfterIn(order));
   watch.reset();
 }
 
@@ -111,15 +108,6 @@ function inOrder(keys: readonly unknown[], values: readonly unknown[], order: Ar
   return new PairsBatch(sortedKeys, sortedValues);
 }
 
-type Pair = readonly [unknown, unknown];
-
-function* pairsOf(batches: Iterable<BatchView>): Generator<Pair> {
-  for (const batch of batches) {
-    const [keys, values] = [batch.column(0), batch.column(1)];
-    for (let index = 0; index < batch.rowCount; index++) yield [keys[index], values[index]];
-  }
-}
-
 function writeRun(io: TaskIo, blocks: Iterable<Uint8Array>): SpillFile {
   const file = io.createSpill();
   for (const block of passing(io, blocks)) file.write(block);
@@ -136,61 +124,12 @@ function* blocksOf(batch: BatchView, classes: ClassRegistry): Generator<Uint8Arr
   }
 }
 
-function* readRun(file: SpillFile, classes: ClassRegistry): Generator<Pair> {
-  for (const bytes of file.read())
-    for (const batch of readBatches(bytes, classes)) yield* batch.rows() as readonly Pair[];
+function* readRun(file: SpillFile, classes: ClassRegistry): Generator<BatchView> {
+  for (const bytes of file.read()) yield* readBatches(bytes, classes);
   file.remove();
 }
 
-interface Head {
-  readonly iterator: Iterator<Pair>;
-  readonly run: number;
-  pair: Pair;
-}
-
-/** Always takes the least head; among equal keys that of the earliest run. */
-function* mergeRuns(runs: readonly Iterator<Pair>[], order: Order, sign: number): Generator<BatchView> {
-  const heap: Head[] = [];
-  const before = (a: Head, b: Head): boolean => {
-    const difference = sign * order(a.pair[0], b.pair[0]);
-    return difference < 0 || (difference === 0 && a.run < b.run);
-  };
-  const sink = (from: number): void => {
-    const head = heap[from] as Head;
-    let at = from;
-    for (;;) {
-      let child = 2 * at + 1;
-      if (child >= heap.length) break;
-      if (child + 1 < heap.length && before(heap[child + 1] as Head, heap[child] as Head)) child++;
-      if (!before(heap[child] as Head, head)) break;
-      heap[at] = heap[child] as Head;
-      at = child;
-    }
-    heap[at] = head;
-  };
-  runs.forEach((iterator, run) => {
-    const first = iterator.next();
-    if (!first.done) heap.push({ iterator, run, pair: first.value });
-  });
-  for (let index = (heap.length >> 1) - 1; index >= 0; index--) sink(index);
-  let keys: unknown[] = [];
-  let values: unknown[] = [];
-  while (heap.length > 0) {
-    const head = heap[0] as Head;
-    keys.push(head.pair[0]);
-    values.push(head.pair[1]);
-    if (keys.length === RUN_BATCH_ROWS) {
-      yield new PairsBatch(keys, values);
-      [keys, values] = [[], []];
-    }
-    const next = head.iterator.next();
-    if (!next.done) head.pair = next.value;
-    else {
-      const last = heap.pop() as Head;
-      if (heap.length === 0) break;
-      if (last !== head) heap[0] = last;
-    }
-    sink(0);
-  }
-  yield new PairsBatch(keys, values);
+function isAfterIn({ compare, ascending }: SortOrder): IsAfter {
+  const isAfter: IsAfter = compare === undefined ? isGreater : (a, b) => compare(a, b) > 0;
+  return ascending ? isAfter : (a, b) => isAfter(b, a);
 }

@@ -1,24 +1,31 @@
 import type { Prng } from "../lib/prng.js";
 
-/** An even sample of at most `size` items from a stream of unknown length (Vitter's algorithm R). */
+/** An even sample of at most `size` items from a stream of unknown length (Li's algorithm L: what is drawn is how many items to pass over). */
 export class Reservoir {
   readonly items: unknown[] = [];
   seen = 0;
   readonly #size: number;
   readonly #random: Prng;
+  /** The number, from 1, of the next item that is taken. */
+  #next: number;
+  /** The chance of an item to be taken. */
+  #chance = 1;
 
   constructor(size: number, random: Prng) {
     this.#size = size;
+    this.#next = size > 0 ? 1 : Number.POSITIVE_INFINITY;
     this.#random = random;
   }
 
   add(item: unknown): void {
-    this.seen++;
-    if (this.items.length < this.#size) {
-      this.items.push(item);
-      return;
-    }
-    const place = Math.floor(this.#random.nextDouble() * this.seen);
-    if (place < this.#size) this.items[place] = item;
+    if (++this.seen >= this.#next) this.#take(item);
+  }
+
+  #take(item: unknown): void {
+    const random = this.#random;
+    if (this.items.length === this.#size) this.items[Math.floor(random.nextDouble() * this.#size)] = item;
+    else if (this.items.push(item) < this.#size) return;
+    this.#chance *= (1 - random.nextDouble()) ** (1 / this.#size);
+    this.#next = this.seen + 1 + Math.floor(Math.log1p(-random.nextDouble()) / Math.log1p(-this.#chance));
   }
 }

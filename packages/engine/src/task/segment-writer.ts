@@ -22,6 +22,12 @@ const WAITING_BYTES = 16 << 20;
 /** Smaller batches would be mostly heads. */
 const BATCH_BYTES_MIN = 8 << 10;
 const BATCH_BYTES_MAX = 1 << 20;
+/**
+ * Rows that wait as values take several times their bytes in the heap, and the collector copies all that it meets there: so many bytes of them, all segments
+ * together, mostly die before it comes. Below the least for one segment, more batches cost more than that.
+ */
+const YOUNG_BYTES = 256 << 10;
+const YOUNG_BYTES_MIN = 48 << 10;
 /** Asked of the task's memory at once: each request that cannot be met makes cached blocks move. */
 const RESERVE_BYTES = 1 << 20;
 /** Less is not worth a spill. */
@@ -45,6 +51,7 @@ export class SegmentWriter {
   readonly #started = new Set<number>();
   /** Bytes that a batch should have. */
   readonly batchBytes: number;
+  readonly #youngBytes: number;
   /** The keys of the tables that were written, of which each key is a row. */
   readonly keys = new KeyDigest();
   readonly #held: HeldPairs;
@@ -61,6 +68,7 @@ export class SegmentWriter {
     this.#classes = classes;
     this.#writers = new Array<BlockWriter | undefined>(numPartitions).fill(undefined);
     this.batchBytes = Math.min(BATCH_BYTES_MAX, Math.max(BATCH_BYTES_MIN, Math.floor(WAITING_BYTES / numPartitions)));
+    this.#youngBytes = Math.max(YOUNG_BYTES_MIN, Math.floor(YOUNG_BYTES / numPartitions));
     const writerOf = (partition: number) => this.#writers[partition] ?? this.#start(partition);
     this.#held = new HeldPairs({ numPartitions, batchBytes: this.batchBytes, keysApart, writerOf }, classes);
   }
@@ -98,7 +106,7 @@ export class SegmentWriter {
 
   #start(partition: number): BlockWriter {
     const writer: BlockWriter = new BlockWriter(this.#classes, {
-      batchBytes: this.batchBytes,
+      batchBytes: Math.min(this.batchBytes, this.#youngBytes),
       keysApart: this.#keysApart,
       onBatch: (bytes) => {
         this.#hold(bytes);

@@ -9,6 +9,10 @@ import { hasPairs, keysOf, slotsOf, slotsOfColumn, valuesOf } from "../columnar/
 import { textMatches, valueMatches } from "../columnar/text-matches.js";
 import type { BatchView, Element, Matches, RowSource } from "../columnar/types.js";
 import { apart } from "../lib/apart.js";
+import { hashKey, hashPair, hashRecord, partitionOfHash } from "../lib/hash.js";
+import { keysEqual } from "../lib/keys-equal.js";
+import { rangeOf } from "../rdd/partitioner.js";
+import { ChunkedRows, emptyChunk } from "./chunked-rows.js";
 import type { Entries } from "./entries.js";
 import { JoinTable } from "./join-table.js";
 import type { SegmentWriter } from "./segment-writer.js";
@@ -17,6 +21,19 @@ import { TaskFiles } from "./task-files.js";
 import { writeTable } from "./write-table.js";
 
 export class TaskBatches extends TaskFiles {
+  readonly hash = hashKey;
+  readonly hashPair = hashPair;
+  readonly hashRecord = hashRecord;
+  readonly partitionOfHash = partitionOfHash;
+  readonly rangeOf = rangeOf;
+  readonly keysEqual = keysEqual;
+  readonly emptyChunk = emptyChunk;
+
+  /** The rows of chunks. */
+  oneByOne(chunks: Generator<readonly unknown[], void>): ChunkedRows {
+    return new ChunkedRows(chunks);
+  }
+
   /** One row of a batch, for an error message. */
   rowOf(batch: BatchView | undefined, index: number): unknown {
     return batch?.rows()[index];

@@ -11,14 +11,12 @@ import { PairsBatch } from "../columnar/pairs-batch.js";
 import type { BatchView, ClassRegistry } from "../columnar/types.js";
 import { assert } from "../lib/assert.js";
 import { BoundedHeap } from "../lib/bounded-heap.js";
-import { hashKey, hashPair, hashRecord } from "../lib/hash.js";
-import { keysEqual } from "../lib/keys-equal.js";
 import { orderBothWays } from "../lib/order-both-ways.js";
 import { compareValues } from "../lib/ordering.js";
 import { mixSeed, Prng } from "../lib/prng.js";
+import { remainder } from "../lib/remainder.js";
 import { roundRobinStart } from "../lib/round-robin.js";
 import { estimateSize } from "../lib/size-estimate.js";
-import { rangeOf } from "../rdd/partitioner.js";
 import { type Entries, noEntries, roomFor } from "./entries.js";
 import { ExactDraws } from "./exact-draws.js";
 import { sortPairs } from "./external-sort.js";
@@ -58,13 +56,9 @@ export type OpenPipeline = (
 type CachedInput = TaskInput & { readonly kind: "cached" };
 
 export class TaskRuntime extends TaskBatches {
-  readonly hash = hashKey;
-  readonly hashPair = hashPair;
-  readonly hashRecord = hashRecord;
   readonly compare = compareValues;
   readonly orderBothWays = orderBothWays;
-  readonly rangeOf = rangeOf;
-  readonly keysEqual = keysEqual;
+  readonly remainder = remainder;
   readonly lent = new LentRows();
   /** The values of a side that a join keeps though it has none. */
   readonly missing: readonly undefined[] = [undefined];

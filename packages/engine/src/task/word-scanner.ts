@@ -3,12 +3,11 @@
 import { TEXTS_MAX, type TextViews } from "../columnar/text-views.js";
 import type { LineCut } from "./line-cut.js";
 
-/** What a byte is. */
-const IN_WORD = 0;
+/** What a byte is: 0 in a word, and odd where one may end. */
 const BETWEEN = 1;
-const LINE_END = 2;
+const LINE_END = 3;
 /** Begins a character beyond ASCII, which has to be looked at. */
-const WIDE = 3;
+const WIDE = 5;
 
 const LF = 10;
 /** Units beyond ASCII. Halves of a pair stand for the pair: no cut tells one pair from another. */
@@ -78,7 +77,10 @@ export class WordScanner {
   readonly #end: number;
   readonly #separators: Separators;
   readonly #kinds: Uint8Array;
+  /** Bytes before it have been marked. */
   #at = 0;
+  /** Where the next word begins. */
+  #start = 0;
   /** How many lines have ended so far. */
   lines = 0;
 
@@ -91,36 +93,35 @@ export class WordScanner {
 
   /** Puts the next words into `views`; false when there are none left. */
   next(views: TextViews): boolean {
-    const [bytes, end, kinds] = [this.#bytes, this.#end, this.#kinds];
+    views.count = 0;
+    while (views.count === 0 && this.#at < this.#end) {
+      const marks = mark(this.#bytes, this.#at, this.#end, this.#kinds, views.ends);
+      this.#at = marks < TEXTS_MAX ? this.#end : (views.ends[marks - 1] as number) + 1;
+      views.count = this.#cut(views, marks);
+    }
+    return views.count > 0;
+  }
+
+  /** Makes the ends of words of the places that were marked; returns how many there are. */
+  #cut({ starts, ends }: TextViews, marks: number): number {
+    const bytes = this.#bytes;
+    const kinds = this.#kinds;
     const { runs, keepsEmpty } = this.#separators;
-    const { starts, ends } = views;
-    let start = this.#at;
-    let at = start;
     let count = 0;
-    while (at < end && count < TEXTS_MAX) {
+    for (let index = 0; index < marks; index++) {
+      const at = ends[index] as number;
+      const start = this.#start;
       const kind = kinds[bytes[at] as number] as number;
-      if (kind === IN_WORD) {
-        at++;
-        continue;
-      }
       const width = kind === WIDE ? this.#widthOfSeparator(at) : 1;
-      if (width === 0) {
-        at += widthOf(bytes[at] as number);
-        continue;
-      }
+      if (width === 0 || at < start) continue;
       if (keepsEmpty || at > start) {
         starts[count] = start;
         ends[count++] = at;
       }
-      at += width;
-      if (kind === LINE_END) this.lines++;
-      else if (runs) at = this.#afterRun(at);
-      start = at;
+      this.lines += Number(kind === LINE_END);
+      this.#start = runs && kind !== LINE_END ? this.#afterRun(at + width) : at + width;
     }
-    // Words that were begun when there was no more room are begun again.
-    this.#at = start;
-    views.count = count;
-    return count > 0;
+    return count;
   }
 
   #afterRun(from: number): number {
@@ -140,6 +141,28 @@ export class WordScanner {
     for (let next = 1; next < width; next++) codePoint = (codePoint << 6) | ((bytes[at + next] as number) & 0x3f);
     return this.#separators.hasWide(codePoint) ? width : 0;
   }
+}
+
+/** Fills `marks` with the places where words may end; returns how many. Without a branch: the processor would guess wrong at the end of each word. */
+function mark(bytes: Uint8Array, from: number, end: number, kinds: Uint8Array, marks: Int32Array): number {
+  let count = 0;
+  let at = from;
+  // Four bytes a round: what V8 checks in each round takes longer than a byte does.
+  for (; at + 4 <= end && count + 4 <= marks.length; at += 4) {
+    marks[count] = at;
+    count += (kinds[bytes[at] as number] as number) & 1;
+    marks[count] = at + 1;
+    count += (kinds[bytes[at + 1] as number] as number) & 1;
+    marks[count] = at + 2;
+    count += (kinds[bytes[at + 2] as number] as number) & 1;
+    marks[count] = at + 3;
+    count += (kinds[bytes[at + 3] as number] as number) & 1;
+  }
+  for (; at < end && count < marks.length; at++) {
+    marks[count] = at;
+    count += (kinds[bytes[at] as number] as number) & 1;
+  }
+  return count;
 }
 
 /** Bytes of a character, by its first one. */

@@ -2,6 +2,7 @@
 
 import type { KeyIndex } from "../columnar/key-index.js";
 import { haveColumns } from "../columnar/key-plan.js";
+import { partitionOfHash } from "../lib/hash.js";
 import { byPartition } from "./by-partition.js";
 import type { Entries } from "./entries.js";
 import { pushKeyColumns } from "./key-columns.js";
@@ -58,7 +59,7 @@ function partitionsOf(keys: KeyIndex, numPartitions: number, digest: KeyDigest):
   for (let slot = 0; slot < hashes.length; slot++) {
     const hash = hashes[slot] as number;
     digest.add(hash);
-    partitions[slot] = hash % numPartitions;
+    partitions[slot] = partitionOfHash(hash, numPartitions);
   }
   return partitions;
 }

@@ -12,6 +12,7 @@
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import { VolleyError } from "@volley/engine/wire/errors.js";
+import { keepingHiddenClasses } from "../task/hidden-classes.js";
 import type { ProcessMemory } from "./process-memory.js";
 
 /** Bytes that may have become garbage between two collections. */
@@ -117,7 +118,7 @@ function collectAll(): void {
   const startedAt = now();
   bytesSinceMajor = 0;
   // Without options it is a full collection; "major" is not understood by the V8 of Node 20, which then makes a young one.
-  collect();
+  keepingHiddenClasses(() => collect());
   majorEndedAt = now();
   majorMs = majorEndedAt - startedAt;
 }

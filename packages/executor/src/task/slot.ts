@@ -19,6 +19,7 @@ import { RememberedOutputs } from "../shuffle/remembered-outputs.js";
 import { createCodeHost } from "./code-host.js";
 import { writeThrough } from "./console-output.js";
 import { failureOf } from "./failure.js";
+import { keepingHiddenClasses } from "./hidden-classes.js";
 import { watchIntrinsics } from "./intrinsics.js";
 import { withLateCertificates } from "./late-certificates.js";
 import { SlotChannel } from "./slot-channel.js";
@@ -38,7 +39,7 @@ export function startSlot(createStageRunner: CreateStageRunner): void {
   const slot = new Slot(data, post, createStageRunner);
   writeThrough();
   watchExits(post, slot);
-  port.on("message", (message: ToSlot) => slot.receive(message));
+  port.on("message", (message: ToSlot) => keepingHiddenClasses(() => slot.receive(message)));
   post({ type: "ready" });
 }
 
@@ -217,18 +218,22 @@ class Slot {
         runMs: 0,
       };
     }
-    this.#later(() => {
-      // A late error has spoken for this run already.
-      if (this.running !== message) return;
-      this.running = undefined;
-      // Before the end is told: then the main thread sends another one ahead.
-      const next = this.#next === undefined || this.#isTakenBack(this.#next) ? undefined : this.#next;
-      this.#next = undefined;
-      this.#channel.post(said);
-      this.#tasksOfJob++;
-      if (next !== undefined && this.#begin(next)) return;
-      if (this.#tasksOfJob <= FEW_TASKS) this.#lookPlanned = this.#after(() => this.#look(), LOOK_AFTER_MS);
-    });
+    this.#later(() => keepingHiddenClasses(() => this.#tell(message, said)));
+  }
+
+  /** Tells how a task has ended, and begins the next. */
+  #tell(message: RunTask, said: FromSlot): void {
+    // A late error has spoken for this run already.
+    if (this.running !== message) return;
+    this.running = undefined;
+    // Before the end is told: then the main thread sends another one ahead.
+    const next = this.#next === undefined || this.#isTakenBack(this.#next) ? undefined : this.#next;
+    this.#next = undefined;
+    this.#channel.post(said);
+    this.#tasksOfJob++;
+    if (next !== undefined && this.#begin(next)) return;
+    if (this.#tasksOfJob <= FEW_TASKS)
+      this.#lookPlanned = this.#after(() => keepingHiddenClasses(() => this.#look()), LOOK_AFTER_MS);
   }
 
   #runnerOf(stageKey: number): StageRunner {
