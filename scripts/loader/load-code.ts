@@ -11,7 +11,7 @@ import { mkdirSync, readdirSync, readFileSync, realpathSync, renameSync, rmSync,
 import { createRequire } from "node:module";
 import { basename, dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { cachedDataVersionTag, setFlagsFromString } from "node:v8";
+import { cachedDataVersionTag } from "node:v8";
 import { Script } from "node:vm";
 import { isMainThread } from "node:worker_threads";
 import * as zlib from "node:zlib";
@@ -63,7 +63,8 @@ export function loadCode(entryMeta: ImportMeta, path: string, hash: string): obj
   const missed = cachedData === undefined || script.cachedDataRejected === true;
   if (missed && enabled) {
     const write = (): void => {
-      if (hasTag(tag)) writeCache(cacheFolder, name, cacheFile, script);
+      // A cache is good under the flags that it was made under only.
+      if (cachedDataVersionTag() === tag) writeCache(cacheFolder, name, cacheFile, script);
     };
     // At the end, when what is used has been compiled: the cache holds just that. A worker thread is terminated, without an end of its own.
     if (isMainThread) process.once("exit", write);
@@ -91,15 +92,6 @@ function readCache(path: string): Buffer | undefined {
   }
   const data = bytes.subarray(CHECKSUM_BYTES);
   return checksum(data).equals(bytes.subarray(0, CHECKSUM_BYTES)) ? data : undefined;
-}
-
-/**
- * Does V8 have the flags of the start? A cache is good under the flags that it was made under only. The executor's threads switch `gc` on while they run; at the
- * end of the main thread it can be switched off again.
- */
-function hasTag(tag: number): boolean {
-  if (cachedDataVersionTag() !== tag && isMainThread) setFlagsFromString("--no-expose-gc");
-  return cachedDataVersionTag() === tag;
 }
 
 function writeCache(folder: string, name: string, path: string, script: Script): void {

@@ -26,7 +26,7 @@ export function messageOf(metadata: Uint8Array): Uint8Array {
 }
 
 export function padded(length: number): number {
-  return Math.ceil(length / 8) * 8;
+  return length + ((8 - (length & 7)) & 7);
 }
 
 /** One column's length and nulls: two entries a node. Buffers: lengths only, they lie one after the other, each padded to 8 bytes. */
@@ -87,7 +87,7 @@ function writeTemplate(target: DataView, at: number, template: Uint16Array): voi
 }
 
 function setLong(target: DataView, at: number, value: number): void {
-  target.setUint32(at, value % 4294967296, true);
+  target.setUint32(at, value >>> 0, true);
   target.setUint32(at + 4, value / 4294967296, true);
 }
 

@@ -56,7 +56,9 @@ export class FlatbufferReader {
     this.#check(at, 8);
     const high = this.#view.getInt32(at + 4, true);
     if (high < 0 || high >= 0x200000) throw corruptBlock("a length out of range");
-    return high * 4294967296 + this.#view.getUint32(at, true);
+    const low = this.#view.getInt32(at, true);
+    // What is computed with 2^32 is a double to V8, however small, and so would be every count and every loop that comes of it.
+    return high === 0 && low >= 0 ? low : high * 4294967296 + (low >>> 0);
   }
 
   /** A table, string or vector that a field refers to, or 0. */

@@ -3,16 +3,13 @@
  * bytes stay (measured: 400 buffers of 10 MB, each dropped at once, came to 4 GB). So each thread counts what passes through its
  * hands and asks for a collection itself; a young one costs about a millisecond.
  *
- * A full collection that is asked for costs far more than its time. V8 lets go of the hidden classes that have no object at that moment, which
- * are those of all that a task is made of, and with them of the optimized code: the next task starts in the interpreter, and compiler threads take the
- * other slots' cores (measured: half the time of warm aggregations). Collections that V8 begins itself, step by step, keep them. So full ones
- * are asked for only when the process holds much more than what is counted; a thread that rests makes V8 begin one.
+ * A full collection that is asked for costs more than its time: of the code that V8 has optimized, what knows the hidden classes of users' objects may go
+ * (`hidden-classes.ts` keeps Volley's own). Collections that V8 begins itself, step by step, keep all. So full ones are asked for only when the process holds
+ * much more than what is counted; a thread that rests makes V8 begin one.
  */
 
-import { setFlagsFromString } from "node:v8";
-import { runInNewContext } from "node:vm";
 import { VolleyError } from "@volley/engine/wire/errors.js";
-import { keepingHiddenClasses } from "../task/hidden-classes.js";
+import { collectWhole, collectYoung } from "./garbage-collector.js";
 import type { ProcessMemory } from "./process-memory.js";
 
 /** Bytes that may have become garbage between two collections. */
@@ -29,10 +26,6 @@ const PRESSURE_BYTES = 128 << 20;
 /** Its steps take some milliseconds in all. */
 const STEPS_MS = 500;
 
-type Collect = (options?: { type: "minor" }) => void;
-
-setFlagsFromString("--expose-gc");
-const collect = runInNewContext("gc") as Collect;
 // User code in this thread may replace these.
 const now = performance.now.bind(performance);
 const later = setTimeout;
@@ -56,7 +49,7 @@ export function allocateShared(length: number): Uint8Array {
   try {
     return new Uint8Array(new SharedArrayBuffer(length));
   } catch {
-    collect();
+    collectWhole();
   }
   try {
     return new Uint8Array(new SharedArrayBuffer(length));
@@ -81,7 +74,7 @@ export function noteShared(bytes: number): void {
   bytesSinceCollection = 0;
   lastAt = now();
   if (bytesSinceMajor >= MAJOR_AFTER_BYTES && majorDueInMs() <= 0 && isShort()) return collectAll();
-  collect({ type: "minor" });
+  collectYoung();
   planMajor();
 }
 
@@ -117,8 +110,7 @@ function majorDueInMs(): number {
 function collectAll(): void {
   const startedAt = now();
   bytesSinceMajor = 0;
-  // Without options it is a full collection; "major" is not understood by the V8 of Node 20, which then makes a young one.
-  keepingHiddenClasses(() => collect());
+  collectWhole();
   majorEndedAt = now();
   majorMs = majorEndedAt - startedAt;
 }
@@ -147,8 +139,8 @@ function pressV8(): boolean {
     return false;
   }
   // It looks at what it has counted when a young collection ends.
-  collect({ type: "minor" });
-  collect({ type: "minor" });
+  collectYoung();
+  collectYoung();
   // Node 20 cannot give it back, but its V8 does so in that very collection.
   pressure.transfer?.(0);
   return true;

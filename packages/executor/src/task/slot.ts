@@ -12,6 +12,7 @@ import type { CodeHost, CreateStageRunner, StageRunner, TaskOutcome } from "@vol
 import type { MapOutput } from "@volley/engine/task/task-io.js";
 import type { StageSpec } from "@volley/engine/task/task-spec.js";
 import { VolleyError } from "@volley/engine/wire/errors.js";
+import { keepingHiddenClasses } from "../blocks/hidden-classes.js";
 import { KnownGarbage } from "../blocks/known-garbage.js";
 import { ProcessMemory } from "../blocks/process-memory.js";
 import { collectFreed, noteWork, watchSharedMemory } from "../blocks/shared-memory.js";
@@ -19,7 +20,6 @@ import { RememberedOutputs } from "../shuffle/remembered-outputs.js";
 import { createCodeHost } from "./code-host.js";
 import { writeThrough } from "./console-output.js";
 import { failureOf } from "./failure.js";
-import { keepingHiddenClasses } from "./hidden-classes.js";
 import { watchIntrinsics } from "./intrinsics.js";
 import { withLateCertificates } from "./late-certificates.js";
 import { SlotChannel } from "./slot-channel.js";
