@@ -133,11 +133,7 @@ export class ExecutorLink {
   pump(): void {
     if (this.#busy || this.#closed) return;
     this.#busy = true;
-    this.#run()
-      .catch((error: unknown) => this.#host.defect(error))
-      .finally(() => {
-        this.#busy = false;
-      });
+    this.#run().catch((error: unknown) => this.#host.defect(error));
   }
 
   close(): void {
@@ -150,11 +146,16 @@ export class ExecutorLink {
   }
 
   async #run(): Promise<void> {
-    while (!this.#closed) {
-      if (this.#waiting.length > 0) await this.#sendLaunch(this.#waiting.splice(0));
-      else if (this.#kills.length > 0) await this.#sendKills(this.#kills.splice(0));
-      else if (this.#removals.length > 0) await this.#sendRemovals(this.#removals.splice(0, REMOVALS_PER_MESSAGE));
-      else return;
+    try {
+      while (!this.#closed) {
+        if (this.#waiting.length > 0) await this.#sendLaunch(this.#waiting.splice(0));
+        else if (this.#kills.length > 0) await this.#sendKills(this.#kills.splice(0));
+        else if (this.#removals.length > 0) await this.#sendRemovals(this.#removals.splice(0, REMOVALS_PER_MESSAGE));
+        else return;
+      }
+    } finally {
+      // In the turn that found nothing to send: a job that the last answer has ended may be followed by another in the next.
+      this.#busy = false;
     }
   }
 
@@ -163,6 +164,7 @@ export class ExecutorLink {
     if (missing.length > 0)
       this.#host.launchFailed(this, missing, new VolleyError("CANCELLED", "the job ended before its task was sent"));
     if (request.tasks.length === 0) return;
+    const hadEnded = this.client.hasEndedMidCall;
     try {
       const { reply, frames: answered } = await this.client.launch(request, frames);
       if (!reply.accepted)
@@ -172,10 +174,10 @@ export class ExecutorLink {
       if (!VolleyError.is(error)) throw error;
       for (const { stageKey } of request.stages) this.#sentStages.delete(stageKey);
       for (const { envelopeId } of request.envelopes) this.#sentEnvelopes.delete(envelopeId);
-      if (!this.#closed) {
-        const ids = request.tasks.map((task) => task.taskId);
-        this.#host.launchFailed(this, ids, error);
-      }
+      // Then its tasks go with the executor, and are charged: one that ends every process at once must not run for ever.
+      if (this.#closed || (!hadEnded && this.client.hasEndedMidCall)) return;
+      const ids = request.tasks.map((task) => task.taskId);
+      this.#host.launchFailed(this, ids, error);
     }
   }
 

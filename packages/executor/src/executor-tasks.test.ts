@@ -82,6 +82,10 @@ describe("tasks of an executor", () => {
     await executor.ends([second.taskId]);
     const told = driver.reports.map(({ seq }) => seq);
     expect([first, second].map(({ report }) => told.filter((seq) => seq === report.seq).length)).toEqual([0, 1]);
+    // An answer that was lost: the next launch has not heard of it.
+    heard = second.report.seq + 1;
+    const [lost] = [await toldWithAnswer(), await toldWithAnswer()];
+    await executor.ends([lost.taskId]);
   });
 
   test("get as many slots as were asked for, on however few cores", async () => {

@@ -39,6 +39,7 @@ export class ExecutorClient {
   readonly #authorization: string;
 
   readonly #hasTls: boolean;
+  #hasEndedMidCall = false;
 
   constructor(address: ExecutorAddress, secret: string, tls?: Tls) {
     this.address = address;
@@ -53,6 +54,11 @@ export class ExecutorClient {
       connect: { timeout: CONNECT_TIMEOUT_MS, ...(tls === undefined ? {} : clientTls(tls)) },
       keepAliveTimeout: KEEP_ALIVE_MS,
     });
+  }
+
+  /** A call was cut off, and then nobody listened any more: what it asked for may have begun, and been the end of the process. */
+  get hasEndedMidCall(): boolean {
+    return this.#hasEndedMidCall;
   }
 
   /** Resolves once the executor has the tasks, not when they are done; with its report, if they were within a moment. */
@@ -133,7 +139,13 @@ export class ExecutorClient {
     } catch (error) {
       if (!isReset(error)) throw this.#lost(error);
     }
-    return this.#guard(() => this.#pool.request(options));
+    try {
+      return await this.#pool.request(options);
+    } catch (error) {
+      if ((error as { code?: string }).code !== "ECONNREFUSED") throw this.#lost(error);
+      this.#hasEndedMidCall = true;
+      throw this.#error("EXECUTOR_LOST", "has ended before it answered", error);
+    }
   }
 
   async #guard<T>(call: () => Promise<T>): Promise<T> {

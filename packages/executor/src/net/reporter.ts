@@ -84,15 +84,13 @@ export class Reporter {
   /** The driver knows this executor from now on. */
   start(epoch: number, heartbeatIntervalMs: number): void {
     this.#epoch = epoch;
-    this.#timer = setInterval(() => {
-      this.#heartbeatDue = true;
-      this.#pump();
-    }, heartbeatIntervalMs);
+    this.#timer = setInterval(() => this.#beat(), heartbeatIntervalMs);
     this.#pump();
   }
 
   /** The next report, if this executor has no task left within a moment. */
   withAnswer(): Promise<Report | undefined> {
+    if (this.#answered !== undefined) return Promise.resolve(undefined);
     return new Promise((resolve) => {
       this.#answer = resolve;
       setTimeout(() => {
@@ -101,9 +99,16 @@ export class Reporter {
     });
   }
 
-  /** Reports numbered below this have arrived. */
+  /** Reports numbered below this have arrived. A later one that went with an answer was lost with it. */
   heard(seq: number): void {
-    if (this.#answered !== undefined && this.#answered.request.seq < seq) this.#answered = undefined;
+    if (this.#answered === undefined) return;
+    if (this.#answered.request.seq < seq) this.#answered = undefined;
+    else this.#beat();
+  }
+
+  #beat(): void {
+    this.#heartbeatDue = true;
+    this.#pump();
   }
 
   task(report: TaskReport): void {
