@@ -5,7 +5,7 @@ const sumOperator: SinkOperator<object> = {
   kind: "sum",
   shape: "sink",
   emit(e) {
-    const total = e.let("total", "0");
+    const total = e.sum();
     return {
       row(row) {
         const whole = e.whole(row);

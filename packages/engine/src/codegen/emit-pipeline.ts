@@ -10,7 +10,7 @@ import type { EmitNext, RowFragments, Sink, SinkFragments } from "../operators/o
 import type { RddNode } from "../rdd/node.js";
 import { CHUNK_ROWS } from "../task/chunked-rows.js";
 import { emitRowWriter } from "./emit-row-writer.js";
-import { rowOfReads } from "./narrow-row.js";
+import { rowToRead } from "./narrow-row.js";
 import { OperatorEmitter } from "./operator-emitter.js";
 import type { Reads } from "./param-reads.js";
 import { type BindingRef, type InputRef, PipelineDraft, type SiteRef } from "./pipeline-draft.js";
@@ -204,7 +204,7 @@ function oneByOne(source: string): string {
 }
 
 function givenText(row: RowRef, reads: Reads | undefined): string {
-  return wholeText(reads === undefined ? row : rowOfReads(reads, row));
+  return wholeText(rowToRead(reads, row));
 }
 
 /** Keys and values gathered in two arrays: a pair is built and asked for one by one no more. */

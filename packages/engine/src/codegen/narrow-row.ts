@@ -9,12 +9,17 @@ import { partAt, type RowRef, valueRef, wholeText } from "./row-ref.js";
 
 /** The row for the user function `f`. */
 export function narrowRow(f: unknown, row: RowRef): RowRef {
-  return row.kind === "columns" && typeof f === "function" ? rowOfReads(readsOfParam(f, 0), row) : row;
+  return liesInColumns(row) && typeof f === "function" ? rowToRead(readsOfParam(f, 0), row) : row;
+}
+
+/** A stand-in for a row of a batch, which can be made later by its index; any other row as it is. */
+export function rowOfReads(reads: Reads, row: RowRef): RowRef {
+  return row.kind === "columns" ? rowToRead(reads, row) : row;
 }
 
 /** The row for who reads no more than this of it. */
-export function rowOfReads(reads: Reads, row: RowRef): RowRef {
-  if (row.kind !== "columns" || reads === undefined) return row;
+export function rowToRead(reads: Reads, row: RowRef): RowRef {
+  if (!liesInColumns(row) || reads === undefined) return row;
   const text = literalOf(
     reads,
     [],
@@ -22,4 +27,9 @@ export function rowOfReads(reads: Reads, row: RowRef): RowRef {
     (path) => wholeText(partAt(row, path) as RowRef),
   );
   return text === undefined ? row : valueRef(text);
+}
+
+/** Pairs that come out of a shuffle do, key and value apart. */
+function liesInColumns(row: RowRef): boolean {
+  return row.kind === "columns" || (row.kind === "tuple" && row.items.every(liesInColumns));
 }

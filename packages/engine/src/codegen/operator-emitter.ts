@@ -15,6 +15,9 @@ import type { PipelineDraft } from "./pipeline-draft.js";
 import { isKeyOfItems, partOf, type RowRef, tupleRef, valueRef, wholeText } from "./row-ref.js";
 import type { ValueType } from "./value-type.js";
 
+/** So few that V8 has seen a lap end before it optimizes the loop. */
+const LAP_ROWS = 512;
+
 /** A variable of the whole function that values are merged into. */
 export interface EmittedTotal {
   /** Statement that gives it its first value. */
@@ -66,6 +69,11 @@ export class OperatorEmitter<P> {
     return this.#draft.let(prefix, init);
   }
 
+  /** @internal A variable of the whole function that numbers are added to, from 0. */
+  sum(): string {
+    return this.#draft.total("total");
+  }
+
   /** A variable of one round of the loop over rows that is being written. */
   local(prefix: string): string {
     return this.#draft.local(prefix);
@@ -74,6 +82,19 @@ export class OperatorEmitter<P> {
   /** A loop over rows, whose body `body` writes; `tail` ends it instead of `}`. */
   loop(head: string, body: () => void, tail?: string): void {
     this.#draft.loop(head, body, tail);
+  }
+
+  /** @internal A loop over the whole numbers between two variables, as rows. Totals want it in laps, as other rows come in batches. */
+  count(from: string, until: string, body: (index: string) => void): void {
+    const i = this.fresh("i");
+    const loop = (start: string, end: string) =>
+      this.loop(`for (let ${i} = ${start}; ${i} < ${end}; ${i}++)`, () => body(i));
+    if (!this.#draft.hasTotals) return loop(from, until);
+    const [lap, end] = [this.fresh("lap"), this.fresh("until")];
+    this.w.block(`for (let ${lap} = ${from}; ${lap} < ${until}; ${lap} += ${LAP_ROWS})`, () => {
+      this.w.line(`const ${end} = Math.min(${until}, ${lap} + ${LAP_ROWS});`);
+      loop(lap, end);
+    });
   }
 
   /** A name for a variable inside the loop. */

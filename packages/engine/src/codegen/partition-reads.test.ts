@@ -132,6 +132,17 @@ describe("functions of whole partitions", () => {
     expect(given).toMatch(name in NARROW ? /\$col|^\[\]/ : /^\$v\d+/);
   });
 
+  it.each<[string, (pairs: Iterable<[number, Order]>) => unknown[], RegExp]>([
+    ["keys", (pairs) => [...pairs].map(([key]) => key), /= \[\$col\d+\[\$i\d+\]\];/],
+    ["a field", (pairs) => [...pairs].map((pair) => pair[1].qty), /= \[undefined, \{ "qty": \$col/],
+    ["the length", (pairs) => [...pairs].map((pair) => pair.length + pair[0]), /= \[\$v\d+, \$v\d+\];/],
+  ])("get what they read of pairs that come out of a shuffle: %s", async (_, f, given) => {
+    const pairs = ORDERS.map((row): [number, Order] => [row.id, row]);
+    const mapped = new LocalContext(1).parallelize(pairs.toReversed(), 2).sortByKey().mapPartitions(f);
+    expect(await mapped.collect()).toEqual(f(pairs));
+    expect(await mapped.explain()).toMatch(given);
+  });
+
   it("get it of each of several parents", async () => {
     const vc = new LocalContext(1);
     const cached = vc

@@ -123,6 +123,7 @@ export class PipelineDraft {
   #scope = this.#function;
   readonly #constants = new Map<string, string>();
   readonly #scratches: Scratch[] = [];
+  readonly #totals: string[] = [];
   #names = 0;
   #inlined = 0;
   #stops = false;
@@ -137,6 +138,17 @@ export class PipelineDraft {
     const name = this.fresh(prefix);
     this.#function.variables.push(init === undefined ? name : `${name} = ${init}`);
     return name;
+  }
+
+  /** A variable of the whole function that rows are added to; starts as 0, since one that begins as undefined would take its numbers as objects. */
+  total(prefix: string): string {
+    const name = this.let(prefix, "0");
+    this.#totals.push(name);
+    return name;
+  }
+
+  get hasTotals(): boolean {
+    return this.#totals.length > 0;
   }
 
   /** A variable of one round of the loop that is being written. */
@@ -168,6 +180,7 @@ export class PipelineDraft {
     } finally {
       this.#scope = outer;
     }
+    if (outer === this.#function) this.#unboxTotals();
     this.body.block(
       head,
       () => {
@@ -179,6 +192,15 @@ export class PipelineDraft {
     );
   }
 
+  /**
+   * Changes nothing, but V8 leaves out a call that was never made, and so knows that a number enters the loop. Otherwise it makes an object of each new sum where
+   * the total came from a call, or from code that was not yet optimized: see docs/decisions/0017-warm-code.md.
+   */
+  #unboxTotals(): void {
+    for (const total of this.#totals)
+      this.body.line(`${total} = typeof ${total} === "number" ? ${total} * 1 : t.same(${total});`);
+  }
+
   binding(owner: RddNode | Sink, index: number, late: boolean): string {
     const known = this.bindings.findIndex((ref) => ref.owner === owner && ref.index === index && ref.late === late);
     return `$b${known >= 0 ? known : this.bindings.push({ owner, index, late }) - 1}`;
@@ -186,7 +208,7 @@ export class PipelineDraft {
 
   /** Writes something that may turn out not to pay: gives its lines, or undefined with all traces of it gone. */
   attempt(write: () => boolean): readonly string[] | undefined {
-    const lists: unknown[][] = [this.bindings, this.inputs, this.sites, this.#scratches];
+    const lists: unknown[][] = [this.bindings, this.inputs, this.sites, this.#scratches, this.#totals];
     for (const scope of new Set([this.#function, this.#scope])) {
       lists.push(scope.variables, scope.records, scope.calls, scope.objects);
     }

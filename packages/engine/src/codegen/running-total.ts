@@ -37,10 +37,9 @@ export class RunningTotal implements TotalPlace {
 
   /** `f`: the merging function. */
   constructor(draft: PipelineDraft, f: unknown) {
-    [this.text, this.own] = [draft.let("v", "0"), draft.let("own", "false")];
-    // A variable that begins as undefined would take its numbers as objects.
+    [this.text, this.own] = [draft.total("v"), draft.let("own", "false")];
     const keys = partsFold(f)?.keys ?? [];
-    this.#parts = new Map(keys.length > PARTS_MAX ? [] : keys.map((key) => [key, draft.let("part", "0")]));
+    this.#parts = new Map(keys.length > PARTS_MAX ? [] : keys.map((key) => [key, draft.total("part")]));
   }
 
   get ref(): RowRef {

@@ -31,8 +31,7 @@ const rangeOperator = defineOperator<RangeParams>({
       e.binding(2),
       e.binding(3),
     );
-    const i = e.fresh("i");
-    e.loop(`for (let ${i} = ${index}; ${i} < ${until}; ${i}++)`, () => {
+    e.count(index, until, (i) => {
       next(e.assign(isCount(e.params) ? i : `${e.binding(0)} + ${i} * ${e.binding(1)}`, "number"));
     });
   },

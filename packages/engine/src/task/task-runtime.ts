@@ -16,6 +16,7 @@ import { compareValues } from "../lib/ordering.js";
 import { mixSeed, Prng } from "../lib/prng.js";
 import { remainder } from "../lib/remainder.js";
 import { roundRobinStart } from "../lib/round-robin.js";
+import { same } from "../lib/same.js";
 import { estimateSize } from "../lib/size-estimate.js";
 import { type Entries, noEntries, roomFor } from "./entries.js";
 import { ExactDraws } from "./exact-draws.js";
@@ -59,6 +60,7 @@ export class TaskRuntime extends TaskBatches {
   readonly compare = compareValues;
   readonly orderBothWays = orderBothWays;
   readonly remainder = remainder;
+  readonly same = same;
   readonly lent = new LentRows();
   /** The values of a side that a join keeps though it has none. */
   readonly missing: readonly undefined[] = [undefined];
