@@ -8,32 +8,42 @@ import type { Workload } from "../kit/workload.ts";
 import { WORKLOADS } from "../workloads/list.ts";
 
 const IDS = ["w2", "w3", "w4", "w5", "w6a", "w6b", "w7"];
-/** The first one warms up. */
-const RUNS = 4;
+/** Until V8 has compiled what is hot, its threads take the core that one slot leaves free: what a second slot brings in these rounds is told apart. */
+const EARLY_ROUNDS = 4;
+const ROUNDS = 11;
 const [SMALL, LARGE] = [0.1, 1];
 
-async function timeOf(workload: Workload, slots: number, scale: number): Promise<number> {
-  for (const dataSet of workload.dataSets ?? []) await makeData(dataSet, scale);
-  const vc = await VolleyContext.create({ master: `local[${slots}]` });
-  const times: number[] = [];
-  for (let run = 0; run < RUNS; run++) {
-    const start = performance.now();
-    const { time } = new PartTimer(() => 0);
-    await workload.volley({ vc, scale, time, file: (dataSet) => dataPath(dataSet, scale) });
-    times.push(performance.now() - start);
+/** Of each setting the times of its rounds. Settings take turns, so that all meet the same machine. */
+async function timesOf(workload: Workload, settings: readonly { slots: number; scale: number }[]): Promise<number[][]> {
+  const sides: { vc: VolleyContext; scale: number; times: number[] }[] = [];
+  for (const { slots, scale } of settings) {
+    for (const dataSet of workload.dataSets ?? []) await makeData(dataSet, scale);
+    sides.push({ vc: await VolleyContext.create({ master: `local[${slots}]` }), scale, times: [] });
   }
-  await vc.stop();
-  return median(times.slice(1));
+  for (let round = 0; round < ROUNDS; round++) {
+    for (const { vc, scale, times } of sides) {
+      const start = performance.now();
+      const { time } = new PartTimer(() => 0);
+      await workload.volley({ vc, scale, time, file: (dataSet) => dataPath(dataSet, scale) });
+      times.push(performance.now() - start);
+    }
+  }
+  for (const { vc } of sides) await vc.stop();
+  return sides.map(({ times }) => times);
 }
 
 for (const id of IDS) {
   const workload = WORKLOADS.find((candidate) => candidate.id === id);
   if (workload === undefined) throw new Error(`no workload ${id}`);
-  const [small, two, one] = [
-    await timeOf(workload, 2, SMALL),
-    await timeOf(workload, 2, LARGE),
-    await timeOf(workload, 1, LARGE),
-  ];
+  const all = await timesOf(workload, [
+    { slots: 2, scale: SMALL },
+    { slots: 2, scale: LARGE },
+    { slots: 1, scale: LARGE },
+  ]);
+  const medians = (from: number, until: number) =>
+    all.map((times) => median(times.slice(from, until))) as [number, number, number];
+  const [small, two, one] = medians(EARLY_ROUNDS, ROUNDS);
+  const [, earlyTwo, earlyOne] = medians(1, EARLY_ROUNDS);
   const name = workload.title.split(" ")[0];
   // 1.7 times as fast is 0.59 of the time.
   printFigure({
@@ -41,7 +51,7 @@ for (const id of IDS) {
     value: two / one,
     unit: "times",
     goal: 0.59,
-    note: `${two.toFixed(0)} of ${one.toFixed(0)} ms`,
+    note: `${two.toFixed(0)} of ${one.toFixed(0)} ms; in rounds 2 to ${EARLY_ROUNDS}: ${(earlyTwo / earlyOne).toFixed(2)}`,
   });
   printFigure({
     name: `${name}: time for ten times the rows`,

@@ -3,8 +3,9 @@
  * exceed it by; where it is small, blocks and tasks leave room for it.
  */
 
-/** Of the budget, what the whole process should stay within. */
-const PROCESS_SHARE = 1.3;
+/** What the whole process may hold beyond the budget: a share of it, and so many bytes at least. */
+const EXCESS_SHARE = 0.15;
+const EXCESS_BYTES_MIN = 76 << 20;
 /** Node with its code, measured idle with two slots: 85 to 90 MiB. */
 const NODE_BYTES = 90 << 20;
 /** Measured: a young generation of 16 MiB, up to 32 of known garbage before it is collected, what is read and written, pages that are not full. */
@@ -13,6 +14,6 @@ const SLOT_BYTES = 72 << 20;
 const COUNTED_SHARE_MIN = 0.35;
 
 export function countedBudget(slots: number, budgetBytes: number): number {
-  const left = budgetBytes * PROCESS_SHARE - NODE_BYTES - slots * SLOT_BYTES;
+  const left = budgetBytes + Math.max(budgetBytes * EXCESS_SHARE, EXCESS_BYTES_MIN) - NODE_BYTES - slots * SLOT_BYTES;
   return Math.floor(Math.min(budgetBytes, Math.max(left, budgetBytes * COUNTED_SHARE_MIN)));
 }
