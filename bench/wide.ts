@@ -105,7 +105,7 @@ async function compareAll(): Promise<void> {
   for (const { name } of WIDE_JOBS.filter((job) => isChosen(job.name))) {
     const [volley, node] = [await runApart("volley", name), await runApart("node", name)];
     if (volley.answer !== node.answer) throw new Error(`${name}: Volley says ${volley.answer}, Node ${node.answer}`);
-    // The table comes at the end, and all jobs together take a quarter of an hour.
+    // The table comes at the end, and all jobs together take ten minutes.
     console.error(`${name}: ${(warmOf(volley) / warmOf(node)).toFixed(2)}`);
     rows.push({ ratio: warmOf(volley) / warmOf(node), text: tableRow(name, volley, node) });
   }

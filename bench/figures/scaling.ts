@@ -13,22 +13,31 @@ const EARLY_ROUNDS = 4;
 const ROUNDS = 11;
 const [SMALL, LARGE] = [0.1, 1];
 
-/** Of each setting the times of its rounds. Settings take turns, so that all meet the same machine. */
-async function timesOf(workload: Workload, settings: readonly { slots: number; scale: number }[]): Promise<number[][]> {
-  const sides: { vc: VolleyContext; scale: number; times: number[] }[] = [];
+interface Setting {
+  /** Of each of the contexts that run the whole workload at the same time. */
+  readonly slots: readonly number[];
+  readonly scale: number;
+}
+
+/** Of each setting the times of its rounds, for one workload. Settings take turns, so that all meet the same machine. */
+async function timesOf(workload: Workload, settings: readonly Setting[]): Promise<number[][]> {
+  const sides: { contexts: VolleyContext[]; scale: number; times: number[] }[] = [];
   for (const { slots, scale } of settings) {
     for (const dataSet of workload.dataSets ?? []) await makeData(dataSet, scale);
-    sides.push({ vc: await VolleyContext.create({ master: `local[${slots}]` }), scale, times: [] });
+    const contexts = await Promise.all(slots.map((count) => VolleyContext.create({ master: `local[${count}]` })));
+    sides.push({ contexts, scale, times: [] });
   }
   for (let round = 0; round < ROUNDS; round++) {
-    for (const { vc, scale, times } of sides) {
+    for (const { contexts, scale, times } of sides) {
       const start = performance.now();
       const { time } = new PartTimer(() => 0);
-      await workload.volley({ vc, scale, time, file: (dataSet) => dataPath(dataSet, scale) });
-      times.push(performance.now() - start);
+      await Promise.all(
+        contexts.map((vc) => workload.volley({ vc, scale, time, file: (dataSet) => dataPath(dataSet, scale) })),
+      );
+      times.push((performance.now() - start) / contexts.length);
     }
   }
-  for (const { vc } of sides) await vc.stop();
+  for (const vc of sides.flatMap(({ contexts }) => contexts)) await vc.stop();
   return sides.map(({ times }) => times);
 }
 
@@ -36,13 +45,15 @@ for (const id of IDS) {
   const workload = WORKLOADS.find((candidate) => candidate.id === id);
   if (workload === undefined) throw new Error(`no workload ${id}`);
   const all = await timesOf(workload, [
-    { slots: 2, scale: SMALL },
-    { slots: 2, scale: LARGE },
-    { slots: 1, scale: LARGE },
+    { slots: [2], scale: SMALL },
+    { slots: [2], scale: LARGE },
+    { slots: [1], scale: LARGE },
+    // They wait for nothing of each other's: what the machine's second core is worth for this work.
+    { slots: [1, 1], scale: LARGE },
   ]);
   const medians = (from: number, until: number) =>
-    all.map((times) => median(times.slice(from, until))) as [number, number, number];
-  const [small, two, one] = medians(EARLY_ROUNDS, ROUNDS);
+    all.map((times) => median(times.slice(from, until))) as [number, number, number, number];
+  const [small, two, one, apart] = medians(EARLY_ROUNDS, ROUNDS);
   const [, earlyTwo, earlyOne] = medians(1, EARLY_ROUNDS);
   const name = workload.title.split(" ")[0];
   // 1.7 times as fast is 0.59 of the time.
@@ -51,7 +62,7 @@ for (const id of IDS) {
     value: two / one,
     unit: "times",
     goal: 0.59,
-    note: `${two.toFixed(0)} of ${one.toFixed(0)} ms; in rounds 2 to ${EARLY_ROUNDS}: ${(earlyTwo / earlyOne).toFixed(2)}`,
+    note: `${two.toFixed(0)} of ${one.toFixed(0)} ms; in rounds 2 to ${EARLY_ROUNDS}: ${(earlyTwo / earlyOne).toFixed(2)}; two executors with a job each: ${(apart / one).toFixed(2)}`,
   });
   printFigure({
     name: `${name}: time for ten times the rows`,
