@@ -12,7 +12,7 @@ import { promisify } from "node:util";
 import type { Figure } from "./kit/figure.ts";
 
 const HERE = dirname(fileURLToPath(import.meta.url));
-const SCRIPT_MS_MAX = 10 * 60 * 1000;
+const SCRIPT_MS_MAX = 5 * 60 * 1000;
 
 async function measure(script: string): Promise<Figure[]> {
   const path = join(HERE, "figures", `${script}.ts`);
