@@ -12,6 +12,7 @@ import {
   STAND_IN,
 } from "@volley/engine/closure/factory-text.js";
 import { readerParams } from "@volley/engine/codegen/reader-params.js";
+import { NO_TUNING, tuningOf } from "@volley/engine/codegen/tuned-text.js";
 import { assert } from "@volley/engine/lib/assert.js";
 import type { CaptureRun } from "./capture-run.js";
 import { parentOf } from "./class-nodes.js";
@@ -216,7 +217,8 @@ function makeTemplate(
     details !== undefined
       ? ({ kind: "class", readerParams: "" } as const)
       : ({ kind: "function", readerParams: readerParams(capture.analysis) } as const);
-  return factoryTemplate(made, capture.place, names, late, { ...said, assignsNothing });
+  const tuning = late === 0 && taken.selfNames.length === 0 ? tuningOf(capture.analysis, made) : NO_TUNING;
+  return factoryTemplate(made, capture.place, names, late, { ...said, assignsNothing, tuning });
 }
 
 function nestedFactory(run: CaptureRun, node: GraphNode, extrasOf: ExtrasOf): string {

@@ -1,8 +1,12 @@
 /** What revived functions have captured, for who puts a function's body in place of its call. */
 
+import type { Factory } from "./factories.js";
+
 interface Captured {
   readonly names: readonly string[];
   readonly values: readonly unknown[];
+  /** What has made the function of these values. */
+  readonly factory: Factory | undefined;
 }
 
 const capturedByFunction = new WeakMap<Function, Captured>();
@@ -37,6 +41,10 @@ export function constantsOf(fn: Function, names: readonly string[]): readonly un
   return values.some((value) => value instanceof Cell) ? undefined : values;
 }
 
+export function capturedBy(fn: Function): Captured | undefined {
+  return capturedByFunction.get(fn);
+}
+
 /** Whether a function is known to be strict code: writing to what is read-only throws there, and is ignored elsewhere. */
 export function isStrict(fn: Function): boolean {
   return strictFunctions.has(fn);
@@ -57,9 +65,14 @@ export function rememberStrict(fn: Function): void {
   strictFunctions.add(fn);
 }
 
-/** @internal Said by revival for each function that it gives captured values. */
-export function rememberCaptured(fn: Function, names: readonly string[], values: readonly unknown[]): void {
-  capturedByFunction.set(fn, { names, values });
+/** @internal Said by revival for each function that gets all that it captures at once. */
+export function rememberCaptured(
+  fn: Function,
+  names: readonly string[],
+  values: readonly unknown[],
+  factory?: Factory,
+): void {
+  capturedByFunction.set(fn, { names, values, factory });
 }
 
 /** @internal Said of functions that get some of their values after they are made. */

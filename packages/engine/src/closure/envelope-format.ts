@@ -118,6 +118,15 @@ export interface Template {
   readonly readerParams: string;
   /** It assigns to nothing that it captures: what it remembers from call to call lies elsewhere. */
   readonly assignsNothing: boolean;
+  readonly tuning: Tuning;
+}
+
+/** How a function that a stage calls can be made faster (`codegen/tuned-text.ts`). */
+export interface Tuning {
+  /** An expression that takes `lib/remainder.ts` and gives another factory; empty where the text stays. */
+  readonly text: string;
+  /** Free names that the function does nothing with but call. */
+  readonly calledNames: readonly string[];
 }
 
 /** What a class's factory gives. */

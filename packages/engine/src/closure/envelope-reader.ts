@@ -108,10 +108,16 @@ export class EnvelopeReader {
     const bodyStart = reader.varint();
     const bodyEnd = reader.varint();
     const lateCount = reader.varint();
+    const names = this.#names(reader);
+    const tuning = { calledNames: this.#names(reader), text: this.#string(reader) };
+    const said = { readerParams: this.#string(reader), assignsNothing, tuning };
+    return { text, file, line, column, kind, bodyStart, bodyEnd, lateCount, names, ...said };
+  }
+
+  #names(reader: ByteReader): string[] {
     const names: string[] = [];
     for (let rest = reader.varint(); rest > 0; rest--) names.push(this.#string(reader));
-    const readerParams = this.#string(reader);
-    return { text, file, line, column, kind, bodyStart, bodyEnd, lateCount, names, readerParams, assignsNothing };
+    return names;
   }
 
   #slot(reader: ByteReader): Slot {

@@ -247,8 +247,11 @@ export class EnvelopeWriter {
     head.varint(template.bodyStart);
     head.varint(template.bodyEnd);
     head.varint(template.lateCount);
-    head.varint(template.names.length);
-    for (const name of template.names) head.varint(this.#stringIndex(name));
+    for (const names of [template.names, template.tuning.calledNames]) {
+      head.varint(names.length);
+      for (const name of names) head.varint(this.#stringIndex(name));
+    }
+    head.varint(this.#stringIndex(template.tuning.text));
     head.varint(this.#stringIndex(template.readerParams));
   }
 }

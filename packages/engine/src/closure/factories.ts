@@ -1,5 +1,6 @@
 /** Factories of functions and classes (`factory-text.ts`), compiled once a thread. */
 
+import { remainder } from "../lib/remainder.js";
 import type { Template } from "./envelope-format.js";
 import type { ReviveHost } from "./types.js";
 
@@ -13,11 +14,25 @@ const factories = new Map<string, Factory>();
 const STRICT_FACTORY = /^\([^)]*\)=>\{"use strict";/;
 const strictFactories = new WeakSet<Factory>();
 
+/** A `Tuning`, compiled. */
+interface Tuned {
+  /** Takes the same values; the factory itself where the text stays. */
+  readonly factory: Factory;
+  readonly calledNames: readonly string[];
+}
+const factoryToTuned = new WeakMap<Factory, Tuned>();
+
 export function compiledFactory(template: Template, host: ReviveHost): Factory {
   const key = `${template.file}\n${template.line}:${template.column}\n${template.text}`;
   let factory = factories.get(key);
   if (factory === undefined) {
-    factory = host.compile(template.text, template.file, template.line, template.column) as Factory;
+    const compile = (text: string) => host.compile(text, template.file, template.line, template.column) as Factory;
+    factory = compile(template.text);
+    const { text, calledNames } = template.tuning;
+    factoryToTuned.set(factory, {
+      factory: text === "" ? factory : (compile(text)(remainder) as Factory),
+      calledNames,
+    });
     if (STRICT_FACTORY.test(template.text)) strictFactories.add(factory);
     if (factories.size >= FACTORIES_MAX) factories.delete(factories.keys().next().value as string);
     factories.set(key, factory);
@@ -27,4 +42,8 @@ export function compiledFactory(template: Template, host: ReviveHost): Factory {
 
 export function givesStrictCode(factory: Factory): boolean {
   return strictFactories.has(factory);
+}
+
+export function tunedOf(factory: Factory): Tuned {
+  return factoryToTuned.get(factory) as Tuned;
 }

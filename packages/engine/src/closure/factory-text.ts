@@ -172,7 +172,7 @@ export function factoryTemplate(
   place: { readonly file: string; readonly line: number; readonly column: number },
   names: readonly string[],
   lateCount: number,
-  said: Pick<Template, "kind" | "readerParams" | "assignsNothing">,
+  said: Pick<Template, "kind" | "readerParams" | "assignsNothing" | "tuning">,
 ): Template {
   return {
     text: made.text,

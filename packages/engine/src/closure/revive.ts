@@ -248,7 +248,7 @@ class Revival {
         : values.length === 2
           ? factory(values[0], values[1])
           : factory(...values);
-    if (values.length > 0) rememberCaptured(fn as Function, names, values);
+    rememberCaptured(fn as Function, names, values, factory);
     if (givesStrictCode(factory)) rememberStrict(fn as Function);
     if (isBare) this.#kept.keep(factory, values, fn, fn as Function);
     return fn as object;

@@ -11,15 +11,15 @@ import { BatchTooLarge } from "./batch-too-large.js";
 import { type ColumnPlan, countNulls, isNull, plan, planAny, planParts } from "./column-plan.js";
 import { type NullKind, type StructField, TUPLE_WIDTH_MAX, TYPE_DEPTH_MAX } from "./column-type.js";
 import { type Column, gatherOptional, MISSING, structGather, tupleGather } from "./gather.js";
+import { NumberGathers } from "./number-gathers.js";
 import { BYTES, planBytes, planVectors, VECTORS } from "./plan-binary.js";
 import {
+  numbersPlan,
   planBigints,
   planBooleans,
   planDates,
-  planItems,
   planNullableNumbers,
   planNumbers,
-  planNumberTuples,
   planStrings,
   planTyped,
 } from "./plan-values.js";
@@ -88,6 +88,10 @@ class Analyzer {
 
   constructor(classes: ClassRegistry) {
     this.#classes = classes;
+  }
+
+  get #numbers(): NumberGathers {
+    return this.#classes.numberGathers ?? new NumberGathers();
   }
 
   /** `inList`: lengths of lists' items are not bounded by the batch's rows, so each must take some bytes. */
@@ -183,8 +187,8 @@ class Analyzer {
     const { filled, count, nullCount } = objects;
     const width = (filled[0] as readonly unknown[]).length;
     if (width === 0 || width > TUPLE_WIDTH_MAX) return this.#lists(objects);
-    const numbers = nullCount === 0 ? planNumberTuples(filled, count, width) : undefined;
-    if (numbers !== undefined) return this.#tuples(objects, numbers);
+    const numbers = nullCount === 0 ? this.#numbers.tuples(filled, count, width) : undefined;
+    if (numbers !== undefined) return this.#tuples(objects, numbers.map(numbersPlan));
     const columns = emptyColumns(width, count);
     if (tupleGather(width)(filled, count, Array.prototype, columns) < count) return this.#lists(objects);
     if (columns.some((column, index) => hasHole(filled, column, count, index))) return undefined;
@@ -211,7 +215,8 @@ class Analyzer {
       }
       offsets[i + 1] = total;
     }
-    const child = planItems(values, count, total) ?? this.column(flatten(values, count, total), total, depth + 1, true);
+    const numbers = this.#numbers.items(values, count, total);
+    const child = numbers ? numbersPlan(numbers) : this.column(flatten(values, count, total), total, depth + 1, true);
     return plan({ kind: "list", item: child.type, nulls }, values, count, { nullCount, children: [child], offsets });
   }
 }

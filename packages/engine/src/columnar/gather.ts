@@ -17,46 +17,18 @@ const tupleGathers = new Map<number, Gather>();
 const structGathers = new Map<string, Gather>();
 
 export function tupleGather(width: number): Gather {
-  return remembered(tupleGathers, width, () => generate(tupleCheck(width), indicesBelow(width), []));
+  const gather = tupleGathers.get(width) ?? generate(tupleCheck(width, "i"), indicesBelow(width), []);
+  tupleGathers.set(width, gather);
+  return gather;
 }
 
-/** Gathers tuples of numbers into typed columns until a row is none, or one of another width; returns how many fitted. */
-export type NumbersGather = (rows: readonly unknown[], count: number, columns: readonly Float64Array[]) => number;
-
-const numbersGathers = new Map<number, NumbersGather>();
-
-/** A number that goes from one array of values to another is put into a box of its own on the way; into a typed column it is copied. For `at` see `planItems`. */
-export function numbersGather(width: number): NumbersGather {
-  return remembered(numbersGathers, width, () => {
-    const indices = indicesBelow(width);
-    const source = `return function gatherNumbers(rows, count, columns) {
-      ${indices.map((index) => `const c${index} = columns[${index}];`).join(" ")}
-      for (let i = 0; i < count; i++) {
-        const row = rows[i];
-        ${tupleCheck(width)}
-        ${indices.map((index) => `const v${index} = row.at(${index}); if (typeof v${index} !== "number") return i; c${index}[i] = v${index};`).join("\n        ")}
-      }
-      return count;
-    }`;
-    return (new Function("isArray", source) as (isArray: unknown) => NumbersGather)(Array.isArray);
-  });
-}
-
-function tupleCheck(width: number): string {
-  return `if (!isArray(row) || row.length !== ${width} || row.constructor !== Array || row.index !== undefined || row.raw !== undefined) return i;`;
+/** A statement that gives `otherwise` unless `row` is a bare array of this length. */
+export function tupleCheck(width: number, otherwise: string): string {
+  return `if (!isArray(row) || row.length !== ${width} || row.constructor !== Array || row.index !== undefined || row.raw !== undefined) return ${otherwise};`;
 }
 
 function indicesBelow(width: number): string[] {
   return Array.from({ length: width }, (_, index) => String(index));
-}
-
-function remembered<G>(gathers: Map<number, G>, width: number, make: () => G): G {
-  let gather = gathers.get(width);
-  if (gather === undefined) {
-    gather = make();
-    gathers.set(width, gather);
-  }
-  return gather;
 }
 
 /** For objects whose own properties are exactly `names`, in that order. `areNumbers`: which of them are numbers in every row; their columns are Float64Arrays. */

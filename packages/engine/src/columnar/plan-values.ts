@@ -2,7 +2,6 @@
 
 import { type ColumnPlan, countNulls, plan, planAny } from "./column-plan.js";
 import type { NullKind } from "./column-type.js";
-import { numbersGather } from "./gather.js";
 import { encodeStrings } from "./utf8-encode.js";
 
 /** Undefined when not all are numbers. */
@@ -38,33 +37,6 @@ function isInt(value: number): boolean {
   return (value | 0) === value && !Object.is(value, -0);
 }
 
-/** The items of lists, `total` of them, as one column; undefined when not all are numbers. Rows that are no lists have none. */
-export function planItems(rows: readonly unknown[], count: number, total: number): ColumnPlan | undefined {
-  const first = rows.find((row) => Array.isArray(row) && row.length > 0);
-  if (first === undefined || typeof (first as readonly unknown[])[0] !== "number") return undefined;
-  const doubles = new Float64Array(total);
-  let at = 0;
-  for (let i = 0; i < count; i++) {
-    const row = rows[i];
-    if (!Array.isArray(row)) continue;
-    for (let j = 0; j < row.length; j++) {
-      // Where `row[j]` has once met an array of objects, V8 turns each array of numbers that comes there into such a one: twenty times the time, in all later jobs.
-      const item: unknown = row.at(j);
-      if (typeof item !== "number") return undefined;
-      doubles[at++] = item;
-    }
-  }
-  return numbersPlan(doubles);
-}
-
-/** Tuples of `width` numbers as a column for each place; undefined when they are not all that. Undefined is not an error: other plans fit. */
-export function planNumberTuples(rows: readonly unknown[], count: number, width: number): ColumnPlan[] | undefined {
-  if (!(rows[0] as readonly unknown[]).every((value) => typeof value === "number")) return undefined;
-  const columns = Array.from({ length: width }, () => new Float64Array(count));
-  if (numbersGather(width)(rows, count, columns) < count) return undefined;
-  return columns.map(numbersPlan);
-}
-
 /** Numbers that lie in a typed array already; undefined for other values. */
 export function planTyped(values: ArrayLike<unknown>): ColumnPlan | undefined {
   if (values instanceof Int32Array)
@@ -73,7 +45,7 @@ export function planTyped(values: ArrayLike<unknown>): ColumnPlan | undefined {
 }
 
 /** A typed array does as a list of the values that it holds. */
-function numbersPlan(doubles: Float64Array): ColumnPlan {
+export function numbersPlan(doubles: Float64Array): ColumnPlan {
   const data = intsOf(doubles, doubles.length) ?? doubles;
   return plan({ kind: data === doubles ? "float64" : "int32", nulls: "none" }, asValues(data), data.length, { data });
 }

@@ -8,6 +8,7 @@
 
 import type { DictionaryTexts } from "./dictionary-texts.js";
 import type { FlatVectors } from "./flat-vectors.js";
+import type { NumberGathers } from "./number-gathers.js";
 
 /** How instances of one class with private members are read and made, from outside the class. */
 export interface PrivateFields {
@@ -27,6 +28,8 @@ export interface ClassRegistry {
   byId(classId: number): Function;
   /** For a class (or one with a parent) that has private members; undefined where they cannot be reached. */
   privateFields?(constructor: Function): PrivateFields | undefined;
+  /** For arrays of numbers, which V8 tells apart as it does classes: the same in all tasks of a stage. */
+  readonly numberGathers?: NumberGathers;
 }
 
 /** One record batch, read lazily: what is not asked for is not decoded. */

@@ -3,6 +3,7 @@
 import { knownValueOf } from "../closure/known-classes.js";
 import { type Envelope, openEnvelope } from "../closure/revive.js";
 import type { ReviveHost } from "../closure/types.js";
+import { NumberGathers } from "../columnar/number-gathers.js";
 import { assert } from "../lib/assert.js";
 import { Prng } from "../lib/prng.js";
 import { openShared } from "./shared-inputs.js";
@@ -57,7 +58,8 @@ export function createStageRunner(
     }
     return opened;
   };
-  return { run: (task, io) => runTask(spec, task, io, host, compiledOf, envelopeOf) };
+  const numberGathers = new NumberGathers();
+  return { run: (task, io) => runTask(spec, task, io, host, compiledOf, envelopeOf, numberGathers) };
 }
 
 function runTask(
@@ -67,6 +69,7 @@ function runTask(
   host: CodeHost,
   compiledOf: (pipeline: PipelineSpec) => Compiled,
   envelopeOf: (id: number) => Envelope,
+  numberGathers: NumberGathers,
 ): TaskOutcome | Promise<TaskOutcome> {
   const handles = new TaskHandles(io);
   const reviveHost: ReviveHost = {
@@ -82,7 +85,7 @@ function runTask(
   };
   const classes = new TaskClasses((classId) => {
     openEnvelope(io.readBlock({ kind: "class", classId })).revive([0], reviveHost);
-  });
+  }, numberGathers);
   const used = pipelinesOf(task);
   const bindings = reviveBindings(spec, used, envelopeOf, reviveHost);
   const start = (pipeline: number, inputs: readonly TaskInput[]): unknown => {

@@ -1,6 +1,7 @@
 /** The classes that a task's rows are instances of: those its closures brought, and those it asks the driver for. */
 
 import { revivedPrivateFields } from "../closure/revive-classes.js";
+import type { NumberGathers } from "../columnar/number-gathers.js";
 import type { ClassRegistry, PrivateFields } from "../columnar/types.js";
 import { assert } from "../lib/assert.js";
 
@@ -11,12 +12,14 @@ const packages = new Map<number, boolean>();
 const classToPrivates = new WeakMap<Function, PrivateFields>();
 
 export class TaskClasses implements ClassRegistry {
+  readonly numberGathers: NumberGathers;
   readonly #idToClass = new Map<number, Function>();
   readonly #load: (classId: number) => void;
 
   /** `load` revives the class of an id, which registers it. */
-  constructor(load: (classId: number) => void) {
+  constructor(load: (classId: number) => void, numberGathers: NumberGathers) {
     this.#load = load;
+    this.numberGathers = numberGathers;
   }
 
   register(classId: number, constructor: Function): void {

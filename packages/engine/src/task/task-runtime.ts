@@ -4,6 +4,7 @@
  */
 
 import { constantsOf, isStrict, rememberLate } from "../closure/captured-values.js";
+import { withTunedCopies } from "../closure/tuned-copies.js";
 import { countRows, readBatches } from "../columnar/block-reader.js";
 import { BlockWriter, encodeRows } from "../columnar/block-writer.js";
 import { KeyIndex } from "../columnar/key-index.js";
@@ -362,7 +363,8 @@ export class TaskRuntime extends TaskBatches {
    * strict code and is not known to be.
    */
   constants(f: Function, names: readonly string[], mustBeStrict = false): readonly unknown[] | undefined {
-    return mustBeStrict && !isStrict(f) ? undefined : constantsOf(f, names);
+    const values = mustBeStrict && !isStrict(f) ? undefined : constantsOf(f, names);
+    return values && withTunedCopies(f, names, values);
   }
 
   /** The function that `f` calls by a name that it has captured, or by a member of that; one whose captured names may change where it is not known. */
