@@ -52,6 +52,7 @@ const runs = Number(options.runs);
 const repeat = Number(options.repeat);
 const scale = Number(options.scale);
 const engines = options.engines.split(",");
+const peerFailures = new Set<string>();
 
 /** How to run a workload `repeat` times in a fresh process of an engine; undefined where the engine is not there or has no version of it. */
 function commandOf(engine: string, workload: Workload): Command | undefined {
@@ -136,8 +137,15 @@ async function compare(workload: Workload): Promise<Map<string, Measured>> {
       const command = commandOf(engine, workload);
       if (command === undefined) continue;
       const measured = results.get(engine) ?? { partToSpent: new Map(), answers: [], peakBytes: [], cpuSeconds: [] };
-      results.set(engine, measured);
-      await runOnce(workload, command, measured);
+      try {
+        await runOnce(workload, command, measured);
+        results.set(engine, measured);
+      } catch (error) {
+        if (engine === "volley") throw error;
+        // A peer that runs out of memory is a finding, and no reason to lose the other figures.
+        console.error(error);
+        peerFailures.add(`${engine} has failed in ${workload.title}.`);
+      }
     }
   }
   checkAnswers(workload, results);
@@ -216,7 +224,7 @@ function writeResults(lines: readonly string[], loadBefore: number): void {
   mkdirSync(join(HERE, "results"), { recursive: true });
   writeFileSync(
     join(HERE, `results/compare-${scale}.md`),
-    `# Volley, Spark and Node\n\n<!-- Written by \`npm run bench -- --workloads ... --write\`. -->\n\n${machine}. ${how} ${loadText(loadBefore)}.\n\n${lines.join("\n")}\n`,
+    `# Volley, Spark and Node\n\n<!-- Written by \`npm run bench -- --workloads ... --write\`. -->\n\n${machine}. ${how} ${loadText(loadBefore)}.\n\n${[lines.join("\n"), ...peerFailures].join("\n\n")}\n`,
   );
 }
 

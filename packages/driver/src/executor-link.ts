@@ -10,7 +10,7 @@ import { VolleyError } from "@volley/engine/wire/errors.js";
 import type { LaunchRequest, RemoveRequest, ReportRequest } from "@volley/engine/wire/messages.js";
 import type { TaskOrder } from "./core/events.js";
 import { LaunchSupplies, type SupplyHost } from "./launch-supplies.js";
-import type { ExecutorClient } from "./net/executor-client.js";
+import { EndedMidCall, type ExecutorClient } from "./net/executor-client.js";
 
 /** In one message, so that it stays far below what a server takes: a removal names a block or two. */
 const REMOVALS_PER_MESSAGE = 4_000;
@@ -164,7 +164,6 @@ export class ExecutorLink {
     if (missing.length > 0)
       this.#host.launchFailed(this, missing, new VolleyError("CANCELLED", "the job ended before its task was sent"));
     if (request.tasks.length === 0) return;
-    const hadEnded = this.client.hasEndedMidCall;
     try {
       const { reply, frames: answered } = await this.client.launch(request, frames);
       if (!reply.accepted)
@@ -175,7 +174,7 @@ export class ExecutorLink {
       for (const { stageKey } of request.stages) this.#sentStages.delete(stageKey);
       for (const { envelopeId } of request.envelopes) this.#sentEnvelopes.delete(envelopeId);
       // Then its tasks go with the executor, and are charged: one that ends every process at once must not run for ever.
-      if (this.#closed || (!hadEnded && this.client.hasEndedMidCall)) return;
+      if (this.#closed || error instanceof EndedMidCall) return;
       const ids = request.tasks.map((task) => task.taskId);
       this.#host.launchFailed(this, ids, error);
     }

@@ -39,7 +39,6 @@ export class ExecutorClient {
   readonly #authorization: string;
 
   readonly #hasTls: boolean;
-  #hasEndedMidCall = false;
 
   constructor(address: ExecutorAddress, secret: string, tls?: Tls) {
     this.address = address;
@@ -54,11 +53,6 @@ export class ExecutorClient {
       connect: { timeout: CONNECT_TIMEOUT_MS, ...(tls === undefined ? {} : clientTls(tls)) },
       keepAliveTimeout: KEEP_ALIVE_MS,
     });
-  }
-
-  /** A call was cut off, and then nobody listened any more: what it asked for may have begun, and been the end of the process. */
-  get hasEndedMidCall(): boolean {
-    return this.#hasEndedMidCall;
   }
 
   /** Resolves once the executor has the tasks, not when they are done; with its report, if they were within a moment. */
@@ -143,8 +137,7 @@ export class ExecutorClient {
       return await this.#pool.request(options);
     } catch (error) {
       if ((error as { code?: string }).code !== "ECONNREFUSED") throw this.#lost(error);
-      this.#hasEndedMidCall = true;
-      throw this.#error("EXECUTOR_LOST", "has ended before it answered", error);
+      throw new EndedMidCall(this.address, error);
     }
   }
 
@@ -176,6 +169,13 @@ export class ExecutorClient {
       ...(cause === undefined ? {} : { cause }),
       details: { executorId: this.address.executorId },
     });
+  }
+}
+
+/** A call was cut off, and then nobody listened any more: what it asked for may have begun, and been the end of the process. */
+export class EndedMidCall extends VolleyError {
+  constructor({ executorId }: ExecutorAddress, cause: unknown) {
+    super("EXECUTOR_LOST", `executor ${executorId} has ended before it answered`, { cause, details: { executorId } });
   }
 }
 

@@ -1,4 +1,4 @@
-import { rowOfReads } from "../codegen/narrow-row.js";
+import { standInRow } from "../codegen/narrow-row.js";
 import { noteRow } from "../codegen/note-row.js";
 import { comparedReads } from "../codegen/param-reads.js";
 import { wholeText } from "../codegen/row-ref.js";
@@ -22,7 +22,7 @@ const extremeOperator: SinkOperator<ExtremeParams> = {
     return {
       row(row) {
         const held = row.kind === "columns" ? row : e.whole(row);
-        const value = wholeText(e.assign(wholeText(rowOfReads(comparedReads(e.params.compare), held))));
+        const value = wholeText(e.assign(wholeText(standInRow(comparedReads(e.params.compare), held))));
         e.mark(row);
         const take = `${shown} = ${value}; ${noteRow(held, best, at)}`;
         e.w.line(`if (!${seen} || ${compare}(${value}, ${shown}) ${better}) { ${take} ${seen} = true; }`);

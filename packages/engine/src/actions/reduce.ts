@@ -1,4 +1,4 @@
-import { rowOfReads } from "../codegen/narrow-row.js";
+import { standInRow } from "../codegen/narrow-row.js";
 import { noteRow } from "../codegen/note-row.js";
 import type { OperatorEmitter } from "../codegen/operator-emitter.js";
 import { keptText, wholeText } from "../codegen/row-ref.js";
@@ -40,7 +40,7 @@ function pick(e: OperatorEmitter<ReduceParams>): SinkFragments {
     row(row) {
       const held = row.kind === "columns" ? row : e.whole(row);
       const take = () => {
-        e.w.line(`${shown} = ${wholeText(rowOfReads(e.functions.pickReads(0), held))};`);
+        e.w.line(`${shown} = ${wholeText(standInRow(e.functions.pickReads(0), held))};`);
         e.w.line(noteRow(held, best, at));
       };
       e.w.branch(

@@ -1,5 +1,5 @@
 import { stepsText } from "../codegen/column-reads.js";
-import { rowOfReads } from "../codegen/narrow-row.js";
+import { standInRow } from "../codegen/narrow-row.js";
 import { comparedReads } from "../codegen/param-reads.js";
 import { wholeText } from "../codegen/row-ref.js";
 import type { Sink, SinkOperator } from "../operators/operator.js";
@@ -21,7 +21,7 @@ const smallestOperator: SinkOperator<SmallestParams> = {
     e.w.line(`${heap} = t.boundedHeap(${e.binding(0)}, ${order}, ${e.params.descending});`);
     return {
       row(row) {
-        const value = wholeText(e.assign(wholeText(rowOfReads(comparedReads(e.params.compare), row))));
+        const value = wholeText(e.assign(wholeText(standInRow(comparedReads(e.params.compare), row))));
         e.mark(row);
         if (row.kind !== "columns") return e.w.line(`if (${heap}.takes(${value})) ${heap}.add(${value}, ${value});`);
         e.w.line(`if (${heap}.takes(${value})) ${heap}.addIndex(${row.reads.index}, ${value});`);

@@ -6,8 +6,8 @@
  */
 
 import type { AnyNode } from "../closure/syntax.js";
-import { type Cut, replacing } from "./body-text.js";
 import { nodesOf } from "./param-pattern.js";
+import { type Cut, replacing } from "./text-cut.js";
 import { isIdentifier, isNamed } from "./vector-places.js";
 
 const ROUNDS = 4;
@@ -49,6 +49,15 @@ export function unrolled(root: AnyNode, cut: Cut): Cut {
   if (loops.length === 0) return cut;
   loops.sort((a, b) => a.start - b.start);
   return replacing(cut, loops, (loop) => textOf(loop, cut));
+}
+
+/** The lines of such a loop that the compiler writes itself: `round` for each `index` below `length`. `end` is a name for that. */
+export function countedLines(index: string, end: string, length: string, round: string): readonly string[] {
+  const start = `let ${index} = 0; const ${end} = ${length};`;
+  const rest = `for (; ${index} < ${end}; ${index}++) { ${round} }`;
+  if (round.length > BODY_LENGTH_MAX) return [start, rest];
+  const rounds = new Array<string>(ROUNDS).fill(`  { ${round} } ${index}++;`);
+  return [start, `while (${index} + ${ROUNDS - 1} < ${end}) {`, ...rounds, "}", rest];
 }
 
 function textOf({ index, first, limit, body }: CountedLoop, cut: Cut): string {

@@ -1,4 +1,5 @@
 import type { CodeWriter } from "./code-writer.js";
+import { countedLines } from "./counted-loops.js";
 import type { ElementwiseFold } from "./elementwise-fold.js";
 import type { PipelineDraft } from "./pipeline-draft.js";
 
@@ -13,9 +14,8 @@ export function emitElementwise(
   const [at, end] = [draft.fresh("at"), draft.fresh("end")];
   w.block("", () => {
     w.line(`const ${merge.other} = ${value};`);
-    w.block(`for (let ${at} = 0, ${end} = ${total}.length; ${at} < ${end}; ${at}++)`, () => {
-      w.line(`const ${merge.element} = ${total}[${at}]${merge.index === undefined ? "" : `, ${merge.index} = ${at}`};`);
-      w.line(`${total}[${at}] = (${merge.text});`);
-    });
+    const names = `${merge.element} = ${total}[${at}]${merge.index === undefined ? "" : `, ${merge.index} = ${at}`}`;
+    const round = `const ${names}; ${total}[${at}] = (${merge.text});`;
+    for (const line of countedLines(at, end, `${total}.length`, round)) w.line(line);
   });
 }

@@ -136,7 +136,7 @@ interface EndFragments {
 function endFragments(draft: PipelineDraft, end: PipelineEnd): EndFragments {
   switch (end.kind) {
     case "rows":
-      return { row: (row) => draft.body.line(`yield ${givenText(row, end.reads)};`) };
+      return { row: (row) => draft.body.line(`yield ${wholeText(rowToRead(end.reads, row))};`) };
     case "pairs":
       return pairBatches(draft, end.consumer);
     case "fill":
@@ -191,7 +191,7 @@ function rowChunks(draft: PipelineDraft, reads: Reads | undefined): EndFragments
   const [chunk, count] = [draft.let("chunk", "t.emptyChunk()"), draft.let("n", "0")];
   return {
     row(row) {
-      draft.body.line(`${chunk}[${count}++] = ${givenText(row, reads)};`);
+      draft.body.line(`${chunk}[${count}++] = ${wholeText(rowToRead(reads, row))};`);
       draft.body.line(`if (${count} === ${CHUNK_ROWS}) { yield ${chunk}; ${chunk} = t.emptyChunk(); ${count} = 0; }`);
     },
     end: () => void draft.body.line(`if (${count} > 0) yield ${chunk}.slice(0, ${count});`),
@@ -201,10 +201,6 @@ function rowChunks(draft: PipelineDraft, reads: Reads | undefined): EndFragments
 /** The source of a pipeline that gives rows, of one that gives chunks of them. */
 function oneByOne(source: string): string {
   return `((chunks) => (t, b, p) => t.oneByOne(chunks(t, b, p)))${source}`;
-}
-
-function givenText(row: RowRef, reads: Reads | undefined): string {
-  return wholeText(rowToRead(reads, row));
 }
 
 /** Keys and values gathered in two arrays: a pair is built and asked for one by one no more. */

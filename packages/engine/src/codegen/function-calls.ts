@@ -18,7 +18,7 @@ import { type InlineFunction, inlineFunction } from "./inline-function.js";
 import { inlineGenerator } from "./inline-generator.js";
 import { type LineFunction, lineFunction, passesFilled } from "./line-functions.js";
 import { lineSplit } from "./line-split.js";
-import { narrowRow, rowOfReads } from "./narrow-row.js";
+import { narrowRow, standInRow } from "./narrow-row.js";
 import type { OperatorEmitter } from "./operator-emitter.js";
 import { type Reads, readsOfUses } from "./param-reads.js";
 import { type PartsFold, partsFold } from "./parts-fold.js";
@@ -187,7 +187,7 @@ export class FunctionCalls {
     const call = { name: this.#e.binding(index), args: [valueRef(first), row] };
     const inlined = this.#inline(f, call.name, pickFunction(f)?.takesSecond, call.args, call, row);
     if (inlined !== undefined) return wholeText(inlined);
-    const second = this.#e.assign(wholeText(rowOfReads(this.pickReads(index), row)));
+    const second = this.#e.assign(wholeText(standInRow(this.pickReads(index), row)));
     return `Object.is(${this.#e.call(this.#e.binding(index), [valueRef(first), second], row)}, ${wholeText(second)})`;
   }
 

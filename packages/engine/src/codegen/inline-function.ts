@@ -11,7 +11,7 @@ import { analyzeFunction, type FunctionFacts } from "../closure/facts.js";
 import type { ParsedFunction } from "../closure/parse-function.js";
 import type { AnyNode, FunctionNode } from "../closure/syntax.js";
 import type { Edit } from "../closure/text-edit.js";
-import { type BodyText, bodyText, editedCut, givenNames, givesFunction, yieldText } from "./body-text.js";
+import { type BodyText, bodyText, givenNames, givesFunction, yieldText } from "./body-text.js";
 import { unrolled } from "./counted-loops.js";
 import { FieldEdits, type FieldUse, fieldUses, type Reach } from "./field-reads.js";
 import { type FreshVectors, freshVectors, type ScratchUse } from "./fresh-vectors.js";
@@ -21,6 +21,7 @@ import { largeRemainders, withRemainders } from "./large-remainders.js";
 import { LITERAL_NAMES, movableBody, STRICT_WORDS } from "./movable-code.js";
 import { namesOf, type Pattern, patternOf, withPattern } from "./param-pattern.js";
 import { type SpreadLiterals, spreadLiterals } from "./spread-literals.js";
+import { editedCut } from "./text-cut.js";
 import { vectorFields, vectorNames } from "./vector-names.js";
 import { type Need, VectorReads } from "./vector-reads.js";
 

@@ -5,7 +5,7 @@
 
 import { type AnyNode, childrenOf, isFunctionNode } from "../closure/syntax.js";
 import type { Edit } from "../closure/text-edit.js";
-import { type Cut, replacing } from "./body-text.js";
+import { type Cut, replacing } from "./text-cut.js";
 
 /** What the changed text needs around it: a variable, and the function. */
 export const DIVIDEND = "$dividend0";

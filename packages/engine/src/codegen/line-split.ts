@@ -15,13 +15,13 @@ import { analyzeFunction } from "../closure/facts.js";
 import type { ParsedFunction } from "../closure/parse-function.js";
 import { type AnyNode, childrenOf, type FunctionNode, isFunctionNode } from "../closure/syntax.js";
 import type { Edit } from "../closure/text-edit.js";
-import { editedCut } from "./body-text.js";
 import { type InlineFunction, inlineText } from "./inline-function.js";
 import { keptByText } from "./kept-by-text.js";
 import { callOf } from "./line-functions.js";
 import { nodesOf, sourceOf } from "./param-pattern.js";
 import { relayIn } from "./relays.js";
 import type { LineRef } from "./row-ref.js";
+import { editedCut } from "./text-cut.js";
 import { defaultsIn, isIdentifier } from "./vector-places.js";
 
 export interface LineSplit {

@@ -13,7 +13,7 @@ export function narrowRow(f: unknown, row: RowRef): RowRef {
 }
 
 /** A stand-in for a row of a batch, which can be made later by its index; any other row as it is. */
-export function rowOfReads(reads: Reads, row: RowRef): RowRef {
+export function standInRow(reads: Reads, row: RowRef): RowRef {
   return row.kind === "columns" ? rowToRead(reads, row) : row;
 }
 

@@ -12,13 +12,14 @@
 import { analyzeFunction } from "../closure/facts.js";
 import type { AnyNode, FunctionNode, IdentifierNode } from "../closure/syntax.js";
 import type { Edit } from "../closure/text-edit.js";
-import { editedCut, returned } from "./body-text.js";
+import { returned } from "./body-text.js";
 import { isEmittable } from "./elementwise-fold.js";
 import { FieldEdits, fieldUses, type Reach } from "./field-reads.js";
 import { keptByText } from "./kept-by-text.js";
 import { mappedBy } from "./mapped-by.js";
 import { isPlain } from "./movable-code.js";
 import { elementsOf, namesOf, nodesOf, type Pattern, patternOf } from "./param-pattern.js";
+import { editedCut } from "./text-cut.js";
 import { type IsVector, isField, isIdentifier, isNamed } from "./vector-places.js";
 import { type Need, VectorReads } from "./vector-reads.js";
 

@@ -8,11 +8,11 @@ import type { FactoryText } from "../closure/factory-text.js";
 import { analyzeFunction, type FunctionAnalysis } from "../closure/facts.js";
 import type { ParsedFunction } from "../closure/parse-function.js";
 import type { FunctionNode } from "../closure/syntax.js";
-import { editedCut } from "./body-text.js";
 import { unrolled } from "./counted-loops.js";
 import { DIVIDEND, largeRemainders, REMAINDER, withRemainders } from "./large-remainders.js";
 import { movableBody } from "./movable-code.js";
 import { nodesOf } from "./param-pattern.js";
+import { editedCut } from "./text-cut.js";
 
 /** Longer functions are not looked at. */
 const TEXT_LENGTH_MAX = 4000;
@@ -26,7 +26,7 @@ const known = new WeakMap<FunctionAnalysis, Tuning>();
 export function tuningOf(analysis: FunctionAnalysis, { text, bodyStart, bodyEnd }: FactoryText): Tuning {
   const written = ownTuning(analysis);
   if (written.text === "") return written;
-  // The factory may have changed the text: variables that are assigned to lie in cells.
+  // The factory may have changed the text: variables that others assign to lie in cells.
   const tuned = ownTuning(analyzeFunction(text.slice(bodyStart, bodyEnd))).text;
   const factory = `(${REMAINDER})=>${text.slice(0, bodyStart)}${tuned}${text.slice(bodyEnd)}`;
   return { ...written, text: tuned === "" ? "" : factory };
@@ -41,6 +41,8 @@ function ownTuning(analysis: FunctionAnalysis): Tuning {
 function analyze({ facts, parsed, free }: FunctionAnalysis): Tuning {
   if (parsed === undefined || free === undefined || parsed.text.length > TEXT_LENGTH_MAX) return NO_TUNING;
   if ((facts.kind !== "arrow" && facts.kind !== "function") || facts.isAsync || facts.isGenerator) return NO_TUNING;
+  // A copy would have variables of its own, where no other function shares them.
+  if (facts.assignedNames.length > 0) return NO_TUNING;
   const mayKnowItself = free.usesOwnName || facts.usesArguments || facts.usesEval;
   if (mayKnowItself || movableBody((parsed.node as FunctionNode).body) === undefined) return NO_TUNING;
   const called = [...free.names].filter(([, uses]) => uses.every((use) => use.called === true));

@@ -4,6 +4,7 @@
  */
 
 import type { AnyNode, FunctionNode } from "../closure/syntax.js";
+import { countedLines } from "./counted-loops.js";
 import { mappedBy } from "./mapped-by.js";
 import type { Scratch } from "./scratch.js";
 import { isIdentifier } from "./vector-places.js";
@@ -50,15 +51,16 @@ export function loopLines(
   fresh: (prefix: string) => string,
 ): readonly string[] {
   const [from, to, at, end] = [fresh("from"), fresh("to"), fresh("at"), fresh("end")];
+  const round = [
+    `const ${element} = ${from}[${at}]${index === undefined ? "" : `, ${index} = ${at}`};`,
+    `if (${element} === undefined && !(${at} in ${from})) ${name}.gap(${to}, ${at});`,
+    `else ${to}[${at}] = (${text});`,
+  ];
   return [
     `const ${from} = (${source}), ${to} = ${like}(${from});`,
     `if (${to} === undefined) ${result} = ${from}.map(${arrow});`,
     "else {",
-    `  for (let ${at} = 0, ${end} = ${from}.length; ${at} < ${end}; ${at}++) {`,
-    `    const ${element} = ${from}[${at}]${index === undefined ? "" : `, ${index} = ${at}`};`,
-    `    if (${element} === undefined && !(${at} in ${from})) ${name}.gap(${to}, ${at});`,
-    `    else ${to}[${at}] = (${text});`,
-    "  }",
+    ...countedLines(at, end, `${from}.length`, round.join(" ")).map((line) => `  ${line}`),
     `  ${result} = ${to};`,
     "}",
   ];

@@ -41,7 +41,10 @@ export class ClosedBlock {
         : types.length === 1
           ? batch.columns
           : inUnion(batch.columns, rowCount, variant, types);
-      return { messages: coded?.messages(batch, columns) ?? [{ ...columns, rowCount }], place };
+      return {
+        messages: coded?.messages(batch, columns) ?? [{ nodes: columns.nodes, buffers: columns.buffers, rowCount }],
+        place,
+      };
     });
     let length = this.#schema.length + END_OF_STREAM.length;
     for (const { messages } of this.#batches) for (const message of messages) length += messageBytes(message);

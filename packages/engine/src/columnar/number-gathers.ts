@@ -2,7 +2,7 @@
  * Loops that copy the numbers of users' arrays into typed columns.
  *
  * Where `row[j]` has once met an array that holds anything but numbers, V8 turns each array that comes there into such a one: twenty times the time, in all later
- * jobs. `row.at(j)` is safe from that, and takes five times as long. So the loops that all share say `at`, and a stage that has written many numbers and
+ * jobs. `row.at(j)` is safe from that, and takes five times as long. So the loops that all share say `at`, and a stage program that has written many numbers and
  * nothing else gets loops of its own.
  */
 
@@ -15,7 +15,7 @@ type Loop = (rows: readonly unknown[], count: number, columns: readonly Float64A
 type Read = (index: string) => string;
 
 /** About as many are copied in the time that V8 takes to optimize a new loop. */
-export const SHARED_NUMBERS_MAX = 200_000;
+export const SHARED_NUMBERS_MAX = 500_000;
 /** In place of a width. */
 const LISTS = 0;
 

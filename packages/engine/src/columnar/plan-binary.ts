@@ -59,8 +59,10 @@ export function planVectors(
   for (let i = 0; i < count; i++) {
     const value = values[i];
     if (typeof value === "object" && value !== null) {
-      if (Object.getPrototypeOf(value) !== prototype) return undefined;
+      if (!ArrayBuffer.isView(value)) return undefined;
+      // The length first: then V8 knows the prototype without a call.
       const length = (value as VectorArray).length;
+      if (Object.getPrototypeOf(value) !== prototype) return undefined;
       width = width === undefined || width === length ? length : -1;
       total += length;
       if (total > BYTES_MAX / 8) {

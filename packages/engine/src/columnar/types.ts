@@ -28,7 +28,7 @@ export interface ClassRegistry {
   byId(classId: number): Function;
   /** For a class (or one with a parent) that has private members; undefined where they cannot be reached. */
   privateFields?(constructor: Function): PrivateFields | undefined;
-  /** For arrays of numbers, which V8 tells apart as it does classes: the same in all tasks of a stage. */
+  /** For arrays of numbers, which V8 tells apart as it does classes: the same in all tasks of a stage program. */
   readonly numberGathers?: NumberGathers;
 }
 

@@ -4,7 +4,7 @@
  */
 
 import type { FlatParts } from "../codegen/flat-parts.js";
-import { rowOfReads } from "../codegen/narrow-row.js";
+import { standInRow } from "../codegen/narrow-row.js";
 import type { OperatorEmitter } from "../codegen/operator-emitter.js";
 import { keptText, type RowRef, tupleRef, wholeText } from "../codegen/row-ref.js";
 import type { NodeFactory, RddNode } from "../rdd/node.js";
@@ -108,7 +108,7 @@ function pickCode<P>(e: OperatorEmitter<P>): PickCode | undefined {
   );
   return {
     fields: areFields && fields.length <= SHOWN_FIELDS_MAX ? (fields as string[]) : undefined,
-    shown: (value) => wholeText(rowOfReads(reads, value)),
+    shown: (value) => wholeText(standInRow(reads, value)),
     takes: (entry, value) => e.functions.picks(MERGE_VALUE, entry, value),
   };
 }

@@ -21,16 +21,26 @@ const COMPILED_MAX = 2000;
 
 export class ProgramCache {
   readonly #compiled = new Map<string, Compiled>();
+  readonly #gathers = new Map<string, NumberGathers>();
 
   get(source: string, host: CodeHost): Compiled {
-    let compiled = this.#compiled.get(source);
-    if (compiled === undefined) {
-      compiled = host.compile(source, "volley:stage", 0, 0) as Compiled;
-      if (this.#compiled.size >= COMPILED_MAX) this.#compiled.delete(this.#compiled.keys().next().value as string);
-      this.#compiled.set(source, compiled);
-    }
-    return compiled;
+    return kept(this.#compiled, source, () => host.compile(source, "volley:stage", 0, 0) as Compiled);
   }
+
+  /** The same for all stages of these texts. */
+  numberGathers(sources: readonly string[]): NumberGathers {
+    return kept(this.#gathers, sources.join(""), () => new NumberGathers());
+  }
+}
+
+function kept<T>(byText: Map<string, T>, text: string, make: () => T): T {
+  let value = byText.get(text);
+  if (value === undefined) {
+    value = make();
+    if (byText.size >= COMPILED_MAX) byText.delete(byText.keys().next().value as string);
+    byText.set(text, value);
+  }
+  return value;
 }
 
 /** `envelope(id)` gives an envelope's bytes. One `programs` serves all stages of a slot. */
@@ -58,7 +68,7 @@ export function createStageRunner(
     }
     return opened;
   };
-  const numberGathers = new NumberGathers();
+  const numberGathers = programs.numberGathers(spec.sources);
   return { run: (task, io) => runTask(spec, task, io, host, compiledOf, envelopeOf, numberGathers) };
 }
 

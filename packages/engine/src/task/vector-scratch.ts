@@ -13,6 +13,8 @@ export type Vector = Float64Array | number[];
 /** Arrays of so many lengths are kept for one class. */
 const LENGTHS_MAX = 64;
 
+const NO_SOURCE = {};
+
 const mapArray = Array.prototype.map;
 const typedArrayPrototype = Object.getPrototypeOf(Float64Array.prototype) as Float64Array;
 const mapTypedArray = typedArrayPrototype.map;
@@ -23,6 +25,8 @@ export class VectorScratch implements VectorStore {
   /** Typed arrays too: not where the text might reach their memory. */
   readonly reusesTyped: boolean;
   current: unknown = undefined;
+  /** What `like` has given `current` for. */
+  #source: unknown = NO_SOURCE;
   readonly #kept = new Map<unknown, Map<number, Vector>>();
 
   constructor(reuses: boolean, reusesTyped = reuses) {
@@ -31,6 +35,7 @@ export class VectorScratch implements VectorStore {
   }
 
   place(made: ArrayOf<Float64Array> | undefined, length: number, isInt: boolean): Vector {
+    this.#source = NO_SOURCE;
     const kind = made ?? isInt;
     let byLength = this.#kept.get(kind);
     if (byLength === undefined) {
@@ -49,17 +54,14 @@ export class VectorScratch implements VectorStore {
   /** A vector for what `source.map` would make; undefined where `map` must be called: of anything but the language's own vectors, or to keep it. */
   like(source: unknown): Vector | undefined {
     const last = this.current as Vector | undefined;
-    if (
-      last !== undefined &&
-      last.length === (source as Vector | undefined)?.length &&
-      last.constructor === (source as Vector).constructor &&
-      (last.map as unknown) === (source as Vector).map &&
-      Object.getPrototypeOf(last) === Object.getPrototypeOf(source)
-    )
-      return this.reusesTyped || Array.isArray(last)
+    // Mostly the source is another place's one array. To ask a typed array for its class takes as long as to fill it.
+    if (source === this.#source && last !== undefined && last.length === (source as Vector).length) return last;
+    const target =
+      last !== undefined && isAlike(last, source) && (this.reusesTyped || Array.isArray(last))
         ? last
-        : new (last.constructor as ArrayOf<Float64Array>)(last.length);
-    return this.#likeOther(source);
+        : this.#likeOther(source);
+    this.#source = target !== undefined && target === this.current ? source : NO_SOURCE;
+    return target;
   }
 
   #likeOther(source: unknown): Vector | undefined {
@@ -108,6 +110,15 @@ export class VectorScratch implements VectorStore {
   }
 }
 
+function isAlike(vector: Vector, other: unknown): boolean {
+  return (
+    vector.length === (other as Vector | undefined)?.length &&
+    vector.constructor === (other as Vector).constructor &&
+    (vector.map as unknown) === (other as Vector).map &&
+    Object.getPrototypeOf(vector) === Object.getPrototypeOf(other)
+  );
+}
+
 /** A vector of small integers: what V8 keeps in it changes by itself. */
 function filled(length: number): number[] {
   const vector: number[] = [];
@@ -119,9 +130,9 @@ function filled(length: number): number[] {
 export function isOwnVector(value: unknown): value is Vector {
   if (Array.isArray(value))
     return (
-      Object.getPrototypeOf(value) === Array.prototype &&
       (value.map as unknown) === mapArray &&
-      value.constructor === Array
+      value.constructor === Array &&
+      Object.getPrototypeOf(value) === Array.prototype
     );
   if (!ArrayBuffer.isView(value) || value instanceof DataView) return false;
   const { constructor, map } = value as Float64Array;
