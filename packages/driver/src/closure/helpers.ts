@@ -1,9 +1,10 @@
 /** What the functions that users' functions call read of what they are given, told to the stage compiler (`codegen/helper-calls.ts`). */
 
 import { types } from "node:util";
-import { type HelperCall, helperCalls, rememberHelper } from "@volley/engine/codegen/helper-calls.js";
+import { type HelperCall, helperCalls, rememberHelper, rememberMakers } from "@volley/engine/codegen/helper-calls.js";
 import { type Reads, readsOfParam } from "@volley/engine/codegen/param-reads.js";
 import { relayCall, rememberRelayed } from "@volley/engine/codegen/relays.js";
+import { makesVector } from "@volley/engine/codegen/tuned-text.js";
 import type { Binding, FunctionCapture } from "./function-capture.js";
 import type { CaptureGraph } from "./graph.js";
 import { isReferent } from "./graph.js";
@@ -19,12 +20,20 @@ export function rememberHelpers(roots: readonly unknown[], graph: CaptureGraph):
     if (capture === undefined) continue;
     for (const call of helperCalls(capture.analysis).values())
       rememberHelper(capture.fn, call, readsOf(capture, call, graph, []));
+    rememberMakers(capture.fn, makersIn(capture, graph));
     const relay = relayCall(capture.fn);
     const relayed = relay === undefined ? undefined : helperOf(capture, relay, graph);
     if (relayed === undefined || relayed === capture.fn) continue;
     rememberRelayed(capture.fn, relayed);
     rememberHelpers([relayed], graph);
   }
+}
+
+function makersIn({ bindings }: FunctionCapture, graph: CaptureGraph): string[] {
+  return bindings.flatMap(({ name, value }) => {
+    const helper = typeof value === "function" ? graph.get(value)?.fn : undefined;
+    return helper !== undefined && makesVector(helper.analysis) ? [name] : [];
+  });
 }
 
 function readsOf(from: FunctionCapture | undefined, call: HelperCall, graph: CaptureGraph, open: Open): Reads {

@@ -123,8 +123,12 @@ export interface Template {
 
 /** How a function that a stage calls can be made faster (`codegen/tuned-text.ts`). */
 export interface Tuning {
-  /** An expression that takes `lib/remainder.ts` and gives another factory; empty where the text stays. */
+  /** An expression that takes `lib/remainder.ts` and `lib/vector-loops.ts`, and gives another factory; empty where the text stays. */
   readonly text: string;
+  /** The same, but it takes a place for vectors in between, where the function then makes what it gives; empty where it makes none. */
+  readonly lendingText: string;
+  /** JSON: what must hold for that (`task/needs-met.ts`). */
+  readonly lendingNeeds: string;
   /** Free names that the function does nothing with but call. */
   readonly calledNames: readonly string[];
 }

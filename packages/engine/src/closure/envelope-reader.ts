@@ -109,7 +109,12 @@ export class EnvelopeReader {
     const bodyEnd = reader.varint();
     const lateCount = reader.varint();
     const names = this.#names(reader);
-    const tuning = { calledNames: this.#names(reader), text: this.#string(reader) };
+    const tuning = {
+      calledNames: this.#names(reader),
+      text: this.#string(reader),
+      lendingText: this.#string(reader),
+      lendingNeeds: this.#string(reader),
+    };
     const said = { readerParams: this.#string(reader), assignsNothing, tuning };
     return { text, file, line, column, kind, bodyStart, bodyEnd, lateCount, names, ...said };
   }

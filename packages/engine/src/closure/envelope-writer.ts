@@ -251,8 +251,8 @@ export class EnvelopeWriter {
       head.varint(names.length);
       for (const name of names) head.varint(this.#stringIndex(name));
     }
-    head.varint(this.#stringIndex(template.tuning.text));
-    head.varint(this.#stringIndex(template.readerParams));
+    const { text, lendingText, lendingNeeds } = template.tuning;
+    for (const said of [text, lendingText, lendingNeeds, template.readerParams]) head.varint(this.#stringIndex(said));
   }
 }
 

@@ -1,7 +1,8 @@
 /** Factories of functions and classes (`factory-text.ts`), compiled once a thread. */
 
 import { remainder } from "../lib/remainder.js";
-import type { Template } from "./envelope-format.js";
+import { vectorLoops } from "../lib/vector-loops.js";
+import type { Template, Tuning } from "./envelope-format.js";
 import type { ReviveHost } from "./types.js";
 
 export type Factory = (...values: readonly unknown[]) => unknown;
@@ -15,10 +16,10 @@ const STRICT_FACTORY = /^\([^)]*\)=>\{"use strict";/;
 const strictFactories = new WeakSet<Factory>();
 
 /** A `Tuning`, compiled. */
-interface Tuned {
+interface Tuned extends Tuning {
   /** Takes the same values; the factory itself where the text stays. */
   readonly factory: Factory;
-  readonly calledNames: readonly string[];
+  readonly lending: ((scratch: object) => Factory) | undefined;
 }
 const factoryToTuned = new WeakMap<Factory, Tuned>();
 
@@ -28,11 +29,13 @@ export function compiledFactory(template: Template, host: ReviveHost): Factory {
   if (factory === undefined) {
     const compile = (text: string) => host.compile(text, template.file, template.line, template.column) as Factory;
     factory = compile(template.text);
-    const { text, calledNames } = template.tuning;
+    const { tuning } = template;
+    const tuned = (text: string) => (text === "" ? undefined : compile(text)(remainder, vectorLoops));
     factoryToTuned.set(factory, {
-      factory: text === "" ? factory : (compile(text)(remainder) as Factory),
-      calledNames,
-    });
+      factory: tuned(tuning.text) ?? factory,
+      lending: tuned(tuning.lendingText),
+      ...tuning,
+    } as Tuned);
     if (STRICT_FACTORY.test(template.text)) strictFactories.add(factory);
     if (factories.size >= FACTORIES_MAX) factories.delete(factories.keys().next().value as string);
     factories.set(key, factory);

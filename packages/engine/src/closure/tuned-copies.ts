@@ -38,3 +38,11 @@ function tunedCopy(fn: Function, depth: number): unknown {
   const isSame = factory === captured.factory && values.every((value, at) => Object.is(value, captured.values[at]));
   return isSame ? fn : factory(...values);
 }
+
+/** A copy of a helper that makes the vector which it gives in `scratch`; undefined where it makes none, or may keep it. */
+export function lendingCopy(helper: Function, scratch: object, areMet: (needs: string) => boolean): unknown {
+  const captured = capturedBy(helper);
+  const tuned = captured?.factory && tunedOf(captured.factory);
+  if (captured === undefined || tuned?.lending === undefined || !areMet(tuned.lendingNeeds)) return undefined;
+  return tuned.lending(scratch)(...withTunedCopies(helper, captured.names, captured.values));
+}

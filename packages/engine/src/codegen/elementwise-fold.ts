@@ -12,8 +12,9 @@ import { returned } from "./body-text.js";
 import { keptByText } from "./kept-by-text.js";
 import { mappedBy } from "./mapped-by.js";
 import { LITERAL_NAMES, STRICT_WORDS } from "./movable-code.js";
+import type { Need } from "./vector-needs.js";
 import { isNamed } from "./vector-places.js";
-import { type Need, VectorReads } from "./vector-reads.js";
+import { VectorReads } from "./vector-reads.js";
 
 export interface ElementwiseFold {
   /** Names of the merging function's second parameter, and of the inner one's. */

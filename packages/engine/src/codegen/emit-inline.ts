@@ -5,6 +5,7 @@
 
 import { bindPattern, isElement } from "./bind-pattern.js";
 import type { Result } from "./body-text.js";
+import { LOOPS } from "./callback-loops.js";
 import { type CodeWriter, mentions } from "./code-writer.js";
 import { type ElementKey, type Path, stepsText } from "./column-reads.js";
 import type { Reach } from "./field-reads.js";
@@ -95,6 +96,7 @@ export function writeNames(
   given: Given,
 ): void {
   if (inline.hasRemainders) w.line(`let ${DIVIDEND}; const ${REMAINDER} = ${draft.constant("t.remainder")};`);
+  if (inline.hasLoops) w.line(`const ${LOOPS} = ${draft.constant("t.vectorLoops")};`);
   for (const [index, capture] of inline.captures.entries())
     w.line(`const ${capture} = ${draft.constant(`${constants}?.[${index}]`)};`);
   for (const [index, param] of inline.params.entries())

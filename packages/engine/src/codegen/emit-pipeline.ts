@@ -13,8 +13,9 @@ import { emitRowWriter } from "./emit-row-writer.js";
 import { rowToRead } from "./narrow-row.js";
 import { OperatorEmitter } from "./operator-emitter.js";
 import type { Reads } from "./param-reads.js";
+import type { PartitionVector } from "./partition-vectors.js";
 import { type BindingRef, type InputRef, PipelineDraft, type SiteRef } from "./pipeline-draft.js";
-import { type RowRef, wholeText } from "./row-ref.js";
+import { lentText, type RowRef, wholeText } from "./row-ref.js";
 
 export type PipelineHead =
   /** The head's own code. */
@@ -26,13 +27,19 @@ export type PipelineHead =
 
 export type PipelineEnd =
   /** Rows for another pipeline. `reads`: what that reads of each, if not all. */
-  | { readonly kind: "rows"; readonly reads?: Reads }
+  | { readonly kind: "rows"; readonly reads?: Reads; readonly vectors?: VectorsRead | undefined }
   /** One block of all rows, to be kept as the cached partition of `node`. */
   | { readonly kind: "fill"; readonly node: RddNode }
   /** Keys and values of pairs, for `consumer`: it is who asks for pairs. */
   | { readonly kind: "pairs"; readonly consumer: RddNode }
   | { readonly kind: "sink"; readonly sink: Sink }
   | { readonly kind: "write"; readonly node: RddNode };
+
+/** What the first function of `consumer` only reads. */
+export interface VectorsRead {
+  readonly consumer: RddNode;
+  readonly list: readonly PartitionVector[];
+}
 
 export interface PipelineText {
   readonly source: string;
@@ -68,7 +75,9 @@ export function emitPipeline(
   const takesEach = head.kind === "operator" && chain.every(takesEachRow);
   draft.readsParts = takesEach && takesParts(end);
   const isChunked = end.kind === "rows" && !isAsync && mayRunAhead(head, chain);
-  const last = isChunked ? rowChunks(draft, end.reads) : endFragments(draft, end);
+  const last = isChunked
+    ? rowChunks(draft, end.reads, chain.length === 0 && head.kind === "cached" ? end.vectors : undefined)
+    : endFragments(draft, end);
   const count = last.rows !== undefined && chain.length === 0 ? countOf(draft, head) : undefined;
   const ends: (() => void)[] = [];
   if (count !== undefined && last.rows !== undefined) last.rows(count);
@@ -187,15 +196,26 @@ function mayRunAhead(head: PipelineHead, chain: readonly RddNode[]): boolean {
 }
 
 /** Rows gathered in arrays, for `ChunkedRows`. */
-function rowChunks(draft: PipelineDraft, reads: Reads | undefined): EndFragments {
+function rowChunks(draft: PipelineDraft, reads: Reads, vectors: VectorsRead | undefined): EndFragments {
+  const textOf = (part: RowRef) => (vectors && viewText(draft, vectors, part)) ?? wholeText(part);
   const [chunk, count] = [draft.let("chunk", "t.emptyChunk()"), draft.let("n", "0")];
   return {
     row(row) {
-      draft.body.line(`${chunk}[${count}++] = ${wholeText(rowToRead(reads, row))};`);
+      draft.body.line(`${chunk}[${count}++] = ${textOf(rowToRead(reads, row, textOf))};`);
       draft.body.line(`if (${count} === ${CHUNK_ROWS}) { yield ${chunk}; ${chunk} = t.emptyChunk(); ${count} = 0; }`);
     },
     end: () => void draft.body.line(`if (${count} > 0) yield ${chunk}.slice(0, ${count});`),
   };
+}
+
+/** Undefined where the part of a row is none of these vectors. */
+function viewText(draft: PipelineDraft, { consumer, list }: VectorsRead, part: RowRef): string | undefined {
+  if (part.kind !== "columns") return undefined;
+  const needs = list.find(({ path }) => JSON.stringify(path) === JSON.stringify(part.path))?.needs;
+  if (needs === undefined) return undefined;
+  const vector = part.reads.vector(part.path);
+  vector.scratch.isAhead = true;
+  return lentText(vector, draft.binding(consumer, 0, false), needs);
 }
 
 /** The source of a pipeline that gives rows, of one that gives chunks of them. */

@@ -5,6 +5,7 @@
  *     x.map((v) => v * scale)     becomes     $map0(x, (v) => v * scale)
  *     new Float64Array(n)         becomes     $scratch0.make(Float64Array, n)
  *     Float64Array.from(x)        becomes     $scratch0.from(Float64Array, x)
+ *     scaled(x, 2)                becomes     $lend0scaled(x, 2), where that helper makes what it gives
  */
 
 import type { ParsedFunction } from "../closure/parse-function.js";
@@ -12,15 +13,17 @@ import type { AnyNode, FunctionNode } from "../closure/syntax.js";
 import type { Edit } from "../closure/text-edit.js";
 import { elementsOfLiteral, exitValues, valuesOfLiteral } from "./body-text.js";
 import { nodesOf } from "./param-pattern.js";
+import { type Cut, editedCut } from "./text-cut.js";
 import { loopedArrow } from "./vector-loop.js";
-import { isIdentifier, isNamed } from "./vector-places.js";
-import { isTypedArrayName, methodOf, type Need, type VectorReads } from "./vector-reads.js";
+import type { Need } from "./vector-needs.js";
+import { isIdentifier, isNamed, isTypedArrayName, methodOf } from "./vector-places.js";
+import { VectorReads } from "./vector-reads.js";
 
 /** A place for vectors. */
 export interface ScratchUse {
   /** What must hold for it to be used again. */
   readonly needs: readonly Need[];
-  /** How the text asks for it: `$map0`, `$scratch0`. */
+  /** How the text asks for it: `$map0`, `$scratch0`, `$lend0scaled`. */
   readonly names: readonly string[];
   /** Loops in place of the text ask for it too. */
   readonly isLooped: boolean;
@@ -38,19 +41,21 @@ export interface FreshVectors {
 interface Site {
   readonly node: AnyNode;
   readonly name: string | undefined;
-  /** What the text asks, with a number behind it. */
-  readonly place: "$map" | "$scratch";
+  /** What the text asks, with a number behind it, and the name of the helper that is called. */
+  readonly place: "$map" | "$scratch" | "$lend";
+  readonly helper?: string;
   readonly edits: (scratch: number) => readonly Edit[];
 }
 
+/** `makers`: free names of helpers that make the vector which they give. */
 export function freshVectors(
   reads: VectorReads,
   node: FunctionNode,
   parsed: ParsedFunction,
   free: readonly string[],
+  makers: readonly string[],
 ): FreshVectors {
-  const text = (from: number, to: number) => parsed.text.slice(from - parsed.base, to - parsed.base);
-  const sites = sitesIn(node.body, text, new Set(free));
+  const sites = sitesIn(node.body, editedCut(parsed, []), new Set(free), makers);
   const groups = exitGroups(exitValues(node));
   const exitToScratch = new Map<AnyNode, number>();
   const scratches: ScratchUse[] = [];
@@ -78,8 +83,22 @@ export function freshVectors(
   return { edits, scratches, exitToScratch };
 }
 
+/** Of a helper that gives a vector which it has made, and keeps nothing of it: what has it ask `$scratch0` and `$map0` for that. */
+export function lendingEdits(
+  parsed: ParsedFunction,
+  free: readonly string[],
+): { readonly edits: readonly Edit[]; readonly needs: readonly Need[] } | undefined {
+  const node = parsed.node as FunctionNode;
+  const exits = exitValues(node);
+  if (exits.length === 0 || !areAll(exits)) return undefined;
+  const made = sitesOfGroup(exits, sitesIn(node.body, editedCut(parsed, []), new Set(free), []));
+  const needs = made && needsOf(new VectorReads(node, free), made, new Set(exits));
+  if (made === undefined || needs === undefined || needs.some(({ kind }) => kind === "plain")) return undefined;
+  return { edits: made.flatMap((site) => site.edits(0)), needs };
+}
+
 function namesOf(sites: readonly Site[], scratch: number): readonly string[] {
-  return [...new Set(sites.map(({ place }) => place + scratch))];
+  return [...new Set(sites.map(({ place, helper = "" }) => place + scratch + helper))];
 }
 
 function needsOf(reads: VectorReads, sites: readonly Site[], exits: ReadonlySet<AnyNode>): Need[] | undefined {
@@ -138,7 +157,7 @@ function sitesOfGroup(group: readonly AnyNode[], sites: readonly Site[]): readon
   return made.every((site) => site !== undefined) ? made : undefined;
 }
 
-function sitesIn(body: AnyNode, text: (from: number, to: number) => string, free: ReadonlySet<string>): Site[] {
+function sitesIn(body: AnyNode, text: Cut, free: ReadonlySet<string>, makers: readonly string[]): Site[] {
   const constants = new Map<AnyNode, string>();
   for (const node of nodesOf(body)) {
     if (node.type !== "VariableDeclaration" || node["kind"] !== "const") continue;
@@ -151,12 +170,22 @@ function sitesIn(body: AnyNode, text: (from: number, to: number) => string, free
     const mapped = mapEdits(node, text);
     const edits = mapped ?? newEdits(node, text, free) ?? fromEdits(node, text, free);
     if (edits !== undefined) sites.push({ node, name, place: mapped === undefined ? "$scratch" : "$map", edits });
+    const callee = node.type === "CallExpression" ? node["callee"] : undefined;
+    if (!isIdentifier(callee) || !makers.includes(callee.name)) continue;
+    const { start, end, name: helper } = callee;
+    sites.push({
+      node,
+      name,
+      place: "$lend",
+      helper,
+      edits: (scratch) => [{ start, end, text: `$lend${scratch}${helper}` }],
+    });
   }
   return sites;
 }
 
 /** `object.map(arrow)`, of an arrow that does not ask for the vector itself. */
-function mapEdits(call: AnyNode, text: (from: number, to: number) => string): Site["edits"] | undefined {
+function mapEdits(call: AnyNode, text: Cut): Site["edits"] | undefined {
   const args = call.type === "CallExpression" ? (call["arguments"] as readonly AnyNode[]) : [];
   const method = args.length === 1 && call["optional"] !== true ? methodOf(call) : undefined;
   const [arrow] = args;
@@ -174,11 +203,7 @@ function mapEdits(call: AnyNode, text: (from: number, to: number) => string): Si
 }
 
 /** `new Float64Array(argument)`. */
-function newEdits(
-  node: AnyNode,
-  text: (from: number, to: number) => string,
-  free: ReadonlySet<string>,
-): Site["edits"] | undefined {
+function newEdits(node: AnyNode, text: Cut, free: ReadonlySet<string>): Site["edits"] | undefined {
   if (node.type !== "NewExpression") return undefined;
   const callee = node["callee"] as AnyNode;
   const [argument, ...more] = node["arguments"] as readonly AnyNode[];
@@ -188,18 +213,20 @@ function newEdits(
   return (scratch) => [{ start: node.start, end: argument.start, text: `$scratch${scratch}.make(${callee.name}, ` }];
 }
 
-/** `Float64Array.from(argument)`. */
-function fromEdits(
-  node: AnyNode,
-  text: (from: number, to: number) => string,
-  free: ReadonlySet<string>,
-): Site["edits"] | undefined {
+/** `Float64Array.from(argument)`, with a function or without. */
+function fromEdits(node: AnyNode, text: Cut, free: ReadonlySet<string>): Site["edits"] | undefined {
   const method = node.type === "CallExpression" && node["optional"] !== true ? methodOf(node) : undefined;
   if (method?.name !== "from" || !isIdentifier(method.object)) return undefined;
   const { name } = method.object;
   const [argument, ...more] = node["arguments"] as readonly AnyNode[];
   if (!isTypedArrayName(name) || !free.has(name)) return undefined;
-  if (argument === undefined || argument.type === "SpreadElement" || more.length > 0) return undefined;
+  if (
+    argument === undefined ||
+    argument.type === "SpreadElement" ||
+    more.length > 1 ||
+    more[0]?.type === "SpreadElement"
+  )
+    return undefined;
   if (!/^\s*\(\s*$/.test(text((node["callee"] as AnyNode).end, argument.start))) return undefined;
   return (scratch) => [{ start: node.start, end: argument.start, text: `$scratch${scratch}.from(${name}, ` }];
 }

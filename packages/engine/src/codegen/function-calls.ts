@@ -28,6 +28,7 @@ import { relayCall, relayedBy } from "./relays.js";
 import { keptText, lentText, objectsIn, type RowRef, tupleRef, valueRef, wholeText } from "./row-ref.js";
 import { placeOf, RunningTotal, type TotalPlace } from "./running-total.js";
 import type { ValueType } from "./value-type.js";
+import { emitVectorFold, vectorFold } from "./vector-fold.js";
 
 /** Entries of more parts keep them in an object. */
 const NUMBER_PARTS_MAX = 16;
@@ -228,8 +229,7 @@ export class FunctionCalls {
   #fold(index: number, old: string, value: RowRef, own: string, to: string, place: TotalPlace, after: string): void {
     const f = this.#bindings()[index];
     const [merge, parts] = [elementwiseFold(f), partsFold(f)];
-    if (merge === undefined && parts === undefined)
-      return this.#e.w.line(`${to} = ${wholeText(this.apply(index, [valueRef(old), value], value))};`);
+    if (merge === undefined && parts === undefined) return this.#foldByBody(index, old, value, own, to);
     const name = this.#e.binding(index);
     this.#e.w.branch(
       own,
@@ -248,10 +248,25 @@ export class FunctionCalls {
     );
   }
 
+  #foldByBody(index: number, old: string, value: RowRef, own: string, to: string): void {
+    const [f, { w }] = [this.#bindings()[index] as Function, this.#e];
+    const [merge, name, args] = [vectorFold(f), this.#e.binding(index), [valueRef(old), value]];
+    if (merge === undefined || !this.#draft.takesInline(merge.inline.length))
+      return w.line(`${to} = ${wholeText(this.apply(index, args, value))};`);
+    const inlined = () => {
+      w.line(this.#draft.site(this.#owner, value, { name, args }));
+      return emitInline(this.#draft, w, name, merge.inline, args, (call) => helperReads(f, call));
+    };
+    emitVectorFold(this.#draft, w, merge, { fn: name, old, own, to }, inlined, () => {
+      this.#e.mark(value);
+      w.line(`${to} = ${name}(${old}, ${keptText(value)});`);
+    });
+  }
+
   /** Whether `fold` may change what only this code holds. */
   foldsInPlace(index: number): boolean {
     const f = this.#bindings()[index];
-    return elementwiseFold(f) !== undefined || partsFold(f) !== undefined;
+    return (elementwiseFold(f) ?? partsFold(f) ?? vectorFold(f)) !== undefined;
   }
 
   #bindings(): readonly unknown[] {

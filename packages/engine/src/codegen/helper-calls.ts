@@ -77,8 +77,19 @@ export function helperReads(f: Function, call: HelperCall): readonly Path[] | un
   return helpersByFunction.get(f)?.get(JSON.stringify(call));
 }
 
+const makersByFunction = new WeakMap<Function, readonly string[]>();
+
+/** Says under which names `f` calls helpers that make the vector which they give. A task asks again: where it is no longer so, only time is lost. */
+export function rememberMakers(f: Function, names: readonly string[]): void {
+  makersByFunction.set(f, names);
+}
+
+export function makersOf(f: Function): readonly string[] {
+  return makersByFunction.get(f) ?? [];
+}
+
 /** All that has been said of the helpers of `f`. */
 export function helpersText(f: Function): string {
   const helpers = helpersByFunction.get(f);
-  return helpers === undefined ? "" : JSON.stringify([...helpers]);
+  return (helpers === undefined ? "" : JSON.stringify([...helpers])) + makersOf(f).join();
 }

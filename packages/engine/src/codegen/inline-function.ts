@@ -12,18 +12,20 @@ import type { ParsedFunction } from "../closure/parse-function.js";
 import type { AnyNode, FunctionNode } from "../closure/syntax.js";
 import type { Edit } from "../closure/text-edit.js";
 import { type BodyText, bodyText, givenNames, givesFunction, yieldText } from "./body-text.js";
-import { unrolled } from "./counted-loops.js";
+import { callbackLoops } from "./callback-loops.js";
 import { FieldEdits, type FieldUse, fieldUses, type Reach } from "./field-reads.js";
 import { type FreshVectors, freshVectors, type ScratchUse } from "./fresh-vectors.js";
-import { helperCalls } from "./helper-calls.js";
+import { helperCalls, makersOf } from "./helper-calls.js";
 import { keptByText } from "./kept-by-text.js";
-import { largeRemainders, withRemainders } from "./large-remainders.js";
-import { LITERAL_NAMES, movableBody, STRICT_WORDS } from "./movable-code.js";
+import { largeRemainders } from "./large-remainders.js";
+import { isSteady, LITERAL_NAMES, movableBody, STRICT_WORDS } from "./movable-code.js";
 import { namesOf, type Pattern, patternOf, withPattern } from "./param-pattern.js";
 import { type SpreadLiterals, spreadLiterals } from "./spread-literals.js";
 import { editedCut } from "./text-cut.js";
+import { tunedCut } from "./tuned-cut.js";
 import { vectorFields, vectorNames } from "./vector-names.js";
-import { type Need, VectorReads } from "./vector-reads.js";
+import type { Need } from "./vector-needs.js";
+import { VectorReads } from "./vector-reads.js";
 
 /** Longer bodies are called. Up to here a body in place costs half of a call that builds a row of three columns, and no more to compile. */
 const BODY_LENGTH_MAX = 4000;
@@ -75,6 +77,8 @@ export interface InlineFunction extends BodyText {
   readonly spreads: readonly (readonly string[])[];
   /** Whether the text may need the names of `large-remainders.ts`. */
   readonly hasRemainders: boolean;
+  /** The same of `callback-loops.ts`. */
+  readonly hasLoops: boolean;
   /** Names of parameters and of their elements that the body uses by their fields only, or gives as they are (`givenNames`). */
   readonly openNames: readonly string[];
   readonly givenNames: ReadonlySet<string>;
@@ -85,11 +89,28 @@ export interface InlineFunction extends BodyText {
 const NO_SPREADS: SpreadLiterals = { edits: [], names: [] };
 const NO_VECTORS: FreshVectors = { edits: [], scratches: [], exitToScratch: new Map() };
 
+/** What is known beside a function's text. */
+interface Known {
+  /** Free names of helpers that make the vector which they give. */
+  readonly makers: readonly string[];
+  /** Names of parameters, or of their elements, that stand for the language's own vectors. */
+  readonly vectors: readonly string[];
+}
+
+const variantsOf = keptByText((text) => ({ text, byKnown: new Map<string, InlineFunction | undefined>() }));
+
 /** How to put a function in place of its call; undefined when it must be called. Kept by text. */
-export const inlineFunction = keptByText(inlineText);
+export function inlineFunction(f: unknown, vectors: Known["vectors"] = []): InlineFunction | undefined {
+  const variants = variantsOf(f);
+  if (variants === undefined) return undefined;
+  const makers = makersOf(f as Function);
+  const key = `${makers} ${vectors}`;
+  if (!variants.byKnown.has(key)) variants.byKnown.set(key, inlineText(variants.text, false, { makers, vectors }));
+  return variants.byKnown.get(key);
+}
 
 /** The same of a text that is no function's own. */
-export function inlineText(text: string, isGenerator = false): InlineFunction | undefined {
+export function inlineText(text: string, isGenerator = false, known?: Known): InlineFunction | undefined {
   const analysis = analyzeFunction(text);
   const { facts, parsed, free } = analysis;
   if (parsed === undefined || free === undefined) return undefined;
@@ -104,12 +125,14 @@ export function inlineText(text: string, isGenerator = false): InlineFunction | 
   if (!params.every((param) => param !== undefined)) return undefined;
   const captures = facts.freeNames.filter((name) => !LITERAL_NAMES.has(name));
   if (captures.some((name) => STRICT_WORDS.has(name))) return undefined;
-  const reads = new VectorReads(node, facts.freeNames);
-  const fresh = isGenerator ? NO_VECTORS : freshVectors(reads, node, parsed, facts.freeNames);
+  const isKept = (name: string) => isSteady(code, name);
+  const sure = new Map(known?.vectors.filter(isKept).map((name) => [name, []]));
+  const reads = new VectorReads(node, facts.freeNames, undefined, sure);
+  const makers = known?.makers.filter(isKept) ?? [];
+  const fresh = isGenerator ? NO_VECTORS : freshVectors(reads, node, parsed, facts.freeNames, makers);
   const spreads = isGenerator ? NO_SPREADS : spreadLiterals(node.body, parsed);
   const textOf = (edits: readonly Edit[]) =>
     textWith([...fresh.edits, ...spreads.edits, ...edits], parsed, isGenerator, fresh);
-  const isExit = (name: string) => !code.assigned.has(name) && !code.declared.has(name);
   const given = isGenerator ? new Map<string, readonly AnyNode[]>() : givenNames(node);
   const nameToUses = new Map<string, readonly FieldUse[]>();
   for (const name of (params as Pattern[]).flatMap(namesOf)) {
@@ -125,7 +148,7 @@ export function inlineText(text: string, isGenerator = false): InlineFunction | 
   const plain: InlineFunction = {
     params: params as Pattern[],
     written: params as Pattern[],
-    vectors: vectorNames(reads, node, params as Pattern[], isExit),
+    vectors: vectorNames(reads, node, params as Pattern[], isKept),
     assigned: code.assigned,
     declared: code.declared,
     captures,
@@ -135,6 +158,7 @@ export function inlineText(text: string, isGenerator = false): InlineFunction | 
     scratches: fresh.scratches,
     spreads: spreads.names,
     hasRemainders: largeRemainders(node.body, []).length > 0,
+    hasLoops: callbackLoops(node.body, editedCut(parsed, []), fresh.edits).length > 0,
     ...whole,
     openNames: [...nameToUses.keys()],
     givenNames: new Set(given.keys()),
@@ -170,6 +194,6 @@ function textWith(
   { exitToScratch }: FreshVectors,
 ): BodyText | undefined {
   const node = parsed.node as FunctionNode;
-  const cut = unrolled(node.body, withRemainders(largeRemainders(node.body, edits), editedCut(parsed, edits)));
+  const cut = tunedCut(parsed, edits);
   return isGenerator ? yieldText(node, cut) : bodyText(node, cut, exitToScratch);
 }

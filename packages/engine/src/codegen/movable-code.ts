@@ -158,7 +158,7 @@ function isMovable(node: AnyNode): boolean {
     case "Identifier": {
       const { name } = node as IdentifierNode;
       // Words of strict code, and names of the emitted code.
-      return !STRICT_WORDS.has(name) && !/^\$[a-z]+\d+$/.test(name);
+      return !STRICT_WORDS.has(name) && !/^\$[a-z]+\d/.test(name);
     }
     case "Property":
       // Methods and accessors have a `this` and a `super` of their own.
@@ -194,4 +194,9 @@ export function partsOf(node: AnyNode): AnyNode[] {
   if (node.type === "Property") return [node["value"] as AnyNode];
   if (node.type === "BreakStatement" || node.type === "ContinueStatement") return [];
   return parts;
+}
+
+/** Whether a parameter or a free name means the same all over the body. */
+export function isSteady({ assigned, declared }: BodyFacts, name: string): boolean {
+  return !assigned.has(name) && !declared.has(name);
 }

@@ -17,14 +17,14 @@ export function standInRow(reads: Reads, row: RowRef): RowRef {
   return row.kind === "columns" ? rowToRead(reads, row) : row;
 }
 
-/** The row for who reads no more than this of it. */
-export function rowToRead(reads: Reads, row: RowRef): RowRef {
+/** The row for who reads no more than this of it. `textOf` gives an expression for a part. */
+export function rowToRead(reads: Reads, row: RowRef, textOf = wholeText): RowRef {
   if (!liesInColumns(row) || reads === undefined) return row;
   const text = literalOf(
     reads,
     [],
     (path, key) => partAt(row, [...path, key]) !== undefined,
-    (path) => wholeText(partAt(row, path) as RowRef),
+    (path) => textOf(partAt(row, path) as RowRef),
   );
   return text === undefined ? row : valueRef(text);
 }

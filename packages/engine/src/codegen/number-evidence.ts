@@ -1,11 +1,12 @@
 /** Is an expression evidently a number? Asked of indices: `x[i]` with a text for `i` could reach more of a typed array than its elements. */
 
 import { type AnyNode, childrenOf, type FunctionNode, type IdentifierNode } from "../closure/syntax.js";
-import type { Need } from "./vector-reads.js";
+import type { Need } from "./vector-needs.js";
 
 const NUMBER_OPERATORS = new Set(["-", "*", "/", "%", "**", "|", "&", "^", "<<", ">>", ">>>"]);
 /** Methods whose callbacks are given an index, and where. */
 const INDEX_PLACES = new Map([
+  ["from", 1],
   ["map", 1],
   ["filter", 1],
   ["forEach", 1],
@@ -73,8 +74,9 @@ export class NumberEvidence {
   /** The index that a method of vectors gives to its callback. */
   #index(call: AnyNode): void {
     const callee = call["callee"] as AnyNode;
-    const [callback] = call["arguments"] as readonly AnyNode[];
-    const place = INDEX_PLACES.get(String((callee["property"] as AnyNode | undefined)?.["name"]));
+    const method = String((callee["property"] as AnyNode | undefined)?.["name"]);
+    const callback = (call["arguments"] as readonly AnyNode[])[method === "from" ? 1 : 0];
+    const place = INDEX_PLACES.get(method);
     if (place === undefined || callback?.type !== "ArrowFunctionExpression") return;
     const index = (callback["params"] as readonly AnyNode[])[place];
     if (index?.type !== "Identifier") return;

@@ -153,7 +153,7 @@ class RowUses {
 }
 
 /** What the loop's body reads is what a function with this body would read of its parameter. */
-function loopUses(loop: AnyNode, textOf: (node: AnyNode) => string): ParamUses {
+export function loopUses(loop: AnyNode, textOf: (node: AnyNode) => string): ParamUses {
   const [declarator] = ((loop["left"] as AnyNode)["declarations"] ?? []) as readonly AnyNode[];
   if (declarator === undefined) return EVERYTHING;
   // The loop around it is for `break` and `continue`.

@@ -20,8 +20,9 @@ import { mappedBy } from "./mapped-by.js";
 import { isPlain } from "./movable-code.js";
 import { elementsOf, namesOf, nodesOf, type Pattern, patternOf } from "./param-pattern.js";
 import { editedCut } from "./text-cut.js";
+import type { Need } from "./vector-needs.js";
 import { type IsVector, isField, isIdentifier, isNamed } from "./vector-places.js";
-import { type Need, VectorReads } from "./vector-reads.js";
+import { VectorReads } from "./vector-reads.js";
 
 type Key = number | string;
 

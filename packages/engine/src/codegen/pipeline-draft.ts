@@ -9,7 +9,7 @@ import { CodeWriter } from "./code-writer.js";
 import type { ScratchUse } from "./fresh-vectors.js";
 import type { Reads } from "./param-reads.js";
 import { type ObjectRef, objectsIn, type RowRef, recordText } from "./row-ref.js";
-import { isMapName, type Scratch, writeScratch } from "./scratch.js";
+import { helperIn, isMapName, type Scratch, writeScratch } from "./scratch.js";
 
 /** Whose binding `b[index]` is: a node's or the sink's. */
 export interface BindingRef {
@@ -262,16 +262,16 @@ export class PipelineDraft {
   }
 
   /** A place where vectors come to be, the user function `fn`'s if it has some `use` for it; what becomes of them is written down while the text is made. */
-  scratch(fn = "", use?: ScratchUse): Scratch {
-    const needs = use === undefined || use.needs.length === 0 ? [] : [{ fn, needs: use.needs }];
+  scratch(fn?: string, use?: ScratchUse): Scratch {
+    const needs = fn === undefined || use === undefined || use.needs.length === 0 ? [] : [{ fn, needs: use.needs }];
     const map = use?.names.some(isMapName) === true ? this.fresh("map") : undefined;
     const like = use?.isLooped === true ? this.fresh("like") : undefined;
-    const isOfFunction = use !== undefined;
     const scratch: Scratch = {
       name: this.fresh("k"),
       map,
       like,
-      isOfFunction,
+      fn,
+      helpers: use?.names.flatMap((name) => helperIn(name) ?? []) ?? [],
       escapes: false,
       writer: undefined,
       needs,

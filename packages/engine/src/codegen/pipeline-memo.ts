@@ -56,7 +56,7 @@ export function pipelineText(
 }
 
 function ownerOf(end: PipelineEnd): readonly Owner[] {
-  if (end.kind === "rows") return [];
+  if (end.kind === "rows") return end.vectors === undefined ? [] : [end.vectors.consumer];
   if (end.kind === "pairs") return [end.consumer];
   return [end.kind === "sink" ? end.sink : end.node];
 }

@@ -18,7 +18,7 @@ import type { LineReads } from "./line-reads.js";
 import { letWait, type Scratch } from "./scratch.js";
 import type { TextReads } from "./text-reads.js";
 import type { ValueType } from "./value-type.js";
-import type { Need } from "./vector-reads.js";
+import type { Need } from "./vector-needs.js";
 
 /** A row, or an element of one, in an operator's code. `e.whole(row)` puts it into a variable: its `text` is a name or literal, to be repeated without cost. */
 export type RowRef =

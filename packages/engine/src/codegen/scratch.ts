@@ -1,7 +1,7 @@
 /** A place of a stage program where vectors come to be (`task/vector-scratch.ts`), while the program is being written. */
 
 import type { CodeWriter } from "./code-writer.js";
-import type { Need } from "./vector-reads.js";
+import { type Need, needText } from "./vector-needs.js";
 
 export interface Scratch {
   readonly name: string;
@@ -9,10 +9,14 @@ export interface Scratch {
   readonly map: string | undefined;
   /** A function `(source) => vector` for a loop that does the same; it gives undefined where `map` must be called. */
   readonly like: string | undefined;
-  /** A user function makes the vectors; otherwise they are read from a column. */
-  readonly isOfFunction: boolean;
+  /** The user function that makes the vectors; undefined where they are read from a column. */
+  readonly fn: string | undefined;
+  /** The helpers by which it does. */
+  readonly helpers: readonly string[];
   /** Somebody may keep a row's vector beyond the row: each needs an array of its own. */
   escapes: boolean;
+  /** Rows are made ahead of who reads their vectors. */
+  isAhead?: true;
   /** The writer in which rows wait with their vectors until their batch is full. */
   writer: string | undefined;
   /** What must be true, when the task runs, of what the user function `fn` has captured. */
@@ -24,18 +28,30 @@ export function isMapName(name: string): boolean {
   return name.startsWith("$map");
 }
 
+/** `$lend0scaled` is for the helper `scaled`. */
+export function helperIn(name: string): string | undefined {
+  return /^\$lend\d+(.+)$/.exec(name)?.[1];
+}
+
 /** What such a name stands for. */
 export function placeText(scratch: Scratch, name: string): string {
-  return isMapName(name) ? (scratch.map as string) : scratch.name;
+  return isMapName(name) ? (scratch.map as string) : scratch.name + (helperIn(name) ?? "");
 }
 
 /** Declares it, and its function where vectors are made by `map`. */
 export function writeScratch(out: CodeWriter, scratch: Scratch): void {
   const { name, map, like, escapes } = scratch;
   out.line(`const ${name} = ${scratchText(scratch)};`);
+  for (const helper of scratch.helpers)
+    out.line(`const ${name}${helper} = t.lending(${scratch.fn}, ${JSON.stringify(helper)}, ${name});`);
   if (like !== undefined) out.line(`const ${like} = (source) => ${escapes ? "undefined" : `${name}.like(source)`};`);
   if (map === undefined) return;
   if (escapes) return out.line(`const ${map} = (source, f) => source.map(f);`);
+  writeMap(out, map, name);
+}
+
+/** Declares the function `map`, which puts its results into what the scratch of this name gives. */
+export function writeMap(out: CodeWriter, map: string, name: string): void {
   out.block(
     `const ${map} = (source, f) =>`,
     () => {
@@ -54,20 +70,15 @@ export function writeScratch(out: CodeWriter, scratch: Scratch): void {
 
 /** Its vectors wait in `writer`, if they can: what `map` makes is an array of V8's heap, and those are cheap. */
 export function letWait(scratch: Scratch, writer: string): void {
-  if (scratch.map !== undefined || scratch.like !== undefined || !scratch.isOfFunction) scratch.escapes = true;
+  if (scratch.map !== undefined || scratch.like !== undefined || scratch.fn === undefined) scratch.escapes = true;
   else scratch.writer = writer;
 }
 
 /** The expression that makes it. */
-function scratchText({ escapes, writer, needs }: Scratch): string {
+function scratchText({ escapes, isAhead, writer, needs }: Scratch): string {
   if (escapes) return "t.vectorScratch(false)";
   const texts = needs.map(({ fn, needs: list }) => `[${fn}, ${JSON.stringify(list.map(needText))}]`);
   const list = texts.length > 0 ? `, [${[...new Set(texts)].join(", ")}]` : "";
+  if (isAhead) return `t.vectorViews([${texts.join(", ")}])`;
   return writer === undefined ? `t.vectorScratch(true${list})` : `t.waitingVectors(() => ${writer}${list})`;
-}
-
-/** As `task/needs-met.ts` reads it. */
-export function needText(need: Need): readonly (string | number)[] {
-  if (need.kind === "plain") return [need.kind];
-  return need.kind === "reader" ? [need.kind, need.name, need.param] : [need.kind, need.name];
 }

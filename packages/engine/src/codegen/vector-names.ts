@@ -5,8 +5,9 @@ import { elementsOfLiteral, exitValues } from "./body-text.js";
 import type { ElementKey, Path } from "./column-reads.js";
 import type { FieldUse } from "./field-reads.js";
 import { elementsOf, namesOf, type Pattern } from "./param-pattern.js";
+import type { Need } from "./vector-needs.js";
 import { fieldAliases, isField, isNamed } from "./vector-places.js";
-import type { Need, VectorReads } from "./vector-reads.js";
+import type { VectorReads } from "./vector-reads.js";
 
 /** `isForwarded`: whether a name means the parameter wherever it stands, so that what it stands for can be passed on as it is. */
 export function vectorNames(

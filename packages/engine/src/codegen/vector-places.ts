@@ -73,3 +73,18 @@ export function isField(name: string, ...path: readonly (string | number)[]): Is
     return node["computed"] === true ? property["value"] === key : property["name"] === key;
   };
 }
+
+const TYPED_ARRAY = /^(?:Float(?:32|64)|(?:Big)?(?:Int|Uint)(?:8|16|32|64))Array$|^Uint8ClampedArray$/;
+
+export function isTypedArrayName(name: string): boolean {
+  return TYPED_ARRAY.test(name);
+}
+
+export function methodOf(call: AnyNode): { readonly object: AnyNode; readonly name: string } | undefined {
+  const callee = call["callee"] as AnyNode;
+  if (callee.type !== "MemberExpression" || callee["computed"] === true || callee["optional"] === true)
+    return undefined;
+  const property = callee["property"] as AnyNode;
+  if (property.type !== "Identifier") return undefined;
+  return { object: callee["object"] as AnyNode, name: (property as IdentifierNode).name };
+}

@@ -7,41 +7,17 @@
 
 import { type AnyNode, childrenOf, type FunctionNode, type IdentifierNode, isFunctionNode } from "../closure/syntax.js";
 import { NumberEvidence } from "./number-evidence.js";
-import { defaultsIn, type IsVector, isIdentifier, isNamed, variablesBelow } from "./vector-places.js";
-
-/** What must hold of a captured name, or of the vector itself. */
-export type Need =
-  /** A number. */
-  | { readonly kind: "number"; readonly name: string }
-  /** One of the language's own arrays or typed arrays. */
-  | { readonly kind: "vector"; readonly name: string }
-  /** A function that itself only reads its parameter. */
-  | { readonly kind: "reader"; readonly name: string; readonly param: number }
-  /** The global of this name. */
-  | { readonly kind: "global"; readonly name: string }
-  /** The vector is a plain array: of typed ones the text might reach the memory. */
-  | { readonly kind: "plain" };
-
-/** Methods of vectors that give numbers, or new vectors, and call what they are given before they end. Value: places of the vector among a callback's parameters. */
-const CALLBACK_METHODS = new Map([
-  ["map", 2],
-  ["filter", 2],
-  ["forEach", 2],
-  ["some", 2],
-  ["every", 2],
-  ["find", 2],
-  ["findIndex", 2],
-  ["findLast", 2],
-  ["findLastIndex", 2],
-  ["reduce", 3],
-  ["reduceRight", 3],
-]);
-const PLAIN_METHODS = new Set(["slice", "at", "includes", "indexOf", "lastIndexOf", "join", "toSorted", "toReversed"]);
-/** Of these a vector comes out again. */
-const VECTOR_METHODS = new Set(["map", "filter", "slice", "toSorted", "toReversed"]);
-/** Functions that a callback's place may take: they look at numbers only. */
-const NUMBER_FUNCTIONS = new Set(["Number", "String", "Boolean"]);
-const TYPED_ARRAY = /^(?:Float(?:32|64)|(?:Big)?(?:Int|Uint)(?:8|16|32|64))Array$|^Uint8ClampedArray$/;
+import { CALLBACK_METHODS, NUMBER_FUNCTIONS, PLAIN_METHODS, sees, VECTOR_METHODS } from "./vector-methods.js";
+import type { Need } from "./vector-needs.js";
+import {
+  defaultsIn,
+  type IsVector,
+  isIdentifier,
+  isNamed,
+  isTypedArrayName,
+  methodOf,
+  variablesBelow,
+} from "./vector-places.js";
 
 export interface VectorUses {
   /** What must hold for all uses to be reads. */
@@ -66,9 +42,16 @@ export class VectorReads {
   readonly #parents = new Map<AnyNode, AnyNode>();
   readonly #free: ReadonlySet<string>;
   readonly #numbers: NumberEvidence;
+  readonly #vectors: ReadonlyMap<string, readonly Need[]>;
 
-  /** `free`: names that are bound nowhere in the function. `numbers`: parameters that are known to be numbers. */
-  constructor(root: FunctionNode, free: Iterable<string>, numbers: ReadonlySet<string> = new Set()) {
+  /** `free`: names that are bound nowhere in the function. `numbers`: parameters that are known to be numbers. `vectors`: those that are known to be vectors, if these needs are met. */
+  constructor(
+    root: FunctionNode,
+    free: Iterable<string>,
+    numbers: ReadonlySet<string> = new Set(),
+    vectors: ReadonlyMap<string, readonly Need[]> = new Map(),
+  ) {
+    this.#vectors = vectors;
     this.#root = root;
     this.#free = new Set(free);
     const pending: AnyNode[] = [root];
@@ -89,7 +72,8 @@ export class VectorReads {
     const names = new Set<string>();
     const isAny: IsVector = (node) => isOne(node) || (node.type === "Identifier" && names.has(node["name"] as string));
     this.#gatherAliases(isAny, names, alias);
-    const check = new Check(this.#root, this.#parents, this.#free, this.#numbers, isAny, names, mayWrite, isKnown);
+    const known: Known = (node) => (isKnown(node) ? [] : this.#vectors.get(nameOf(node)));
+    const check = new Check(this.#root, this.#parents, this.#free, this.#numbers, isAny, names, mayWrite, known);
     let areVectors = false;
     const pending: AnyNode[] = [this.#root.body, ...this.#root.params.flatMap(defaultsIn)];
     for (let node = pending.pop(); node !== undefined; node = pending.pop()) {
@@ -120,6 +104,9 @@ export class VectorReads {
   }
 }
 
+/** What must hold for an expression to be a vector; undefined where nothing is known of it. */
+type Known = (node: AnyNode) => readonly Need[] | undefined;
+
 class Check {
   readonly needs: Need[] = [];
   readonly #root: FunctionNode;
@@ -129,7 +116,7 @@ class Check {
   readonly #isVector: IsVector;
   readonly #aliases: ReadonlySet<string>;
   readonly #mayWrite: boolean;
-  readonly #isKnown: IsVector;
+  readonly #known: Known;
 
   constructor(
     root: FunctionNode,
@@ -139,7 +126,7 @@ class Check {
     isVector: IsVector,
     aliases: ReadonlySet<string>,
     mayWrite: boolean,
-    isKnown: IsVector,
+    known: Known,
   ) {
     this.#root = root;
     this.#parents = parents;
@@ -148,7 +135,7 @@ class Check {
     this.#isVector = isVector;
     this.#aliases = aliases;
     this.#mayWrite = mayWrite;
-    this.#isKnown = isKnown;
+    this.#known = known;
   }
 
   isRead(node: AnyNode): boolean {
@@ -167,6 +154,7 @@ class Check {
       case "VariableDeclarator":
         return (parent["id"] as AnyNode).type === "ArrayPattern";
       case "CallExpression":
+        if (methodOf(parent)?.name === "from") return (parent["arguments"] as readonly AnyNode[]).length === 2;
         return isFree(parent["callee"] as AnyNode, this.#free) && !NUMBER_FUNCTIONS.has(nameOf(parent["callee"]));
       default:
         return false;
@@ -184,7 +172,9 @@ class Check {
       if (!isFunctionNode(at)) continue;
       if (at.async || at.generator) return false;
       const call = this.#parentOf(at);
-      if (call.type !== "CallExpression" || (call["arguments"] as readonly AnyNode[])[0] !== at) return false;
+      const place = call.type === "CallExpression" ? (call["arguments"] as readonly AnyNode[]).indexOf(at) : -1;
+      if (place === 1 && this.#isFrom(call)) continue;
+      if (place !== 0) return false;
       const method = methodOf(call);
       if (method === undefined || !CALLBACK_METHODS.has(method.name)) return false;
       if (!this.#isKnownVector(method.object)) return false;
@@ -292,21 +282,26 @@ class Check {
       const { name } = callee as IdentifierNode;
       if (!this.#free.has(name)) return false;
       if (NUMBER_FUNCTIONS.has(name)) return this.#isGlobal(name);
-      this.needs.push({ kind: "reader", name, param: args.indexOf(node) });
+      const vectors = args.map((arg) => this.#needsOfVector(arg));
+      this.needs.push({ kind: "reader", name, param: args.indexOf(node), vectors });
       return true;
     }
     const method = methodOf(call);
     if (method === undefined || args[0] !== node) return false;
     if (method.name === "isArray" && isNamed("Array")(method.object)) return this.#isGlobal("Array");
-    if (method.name === "from" && args.length === 1) {
-      if (isNamed("Array")(method.object)) return this.#isGlobal("Array");
-      return this.#isTypedArray(method.object);
-    }
+    if (method.name === "from") return this.#isFrom(call);
     return method.name === "stringify" && args.length === 1 && isNamed("JSON")(method.object) && this.#isGlobal("JSON");
   }
 
+  /** `Array.from(...)`, `Float64Array.from(...)`: these give their callback no vector, and call it at once. */
+  #isFrom(call: AnyNode): boolean {
+    const method = methodOf(call);
+    if (method?.name !== "from") return false;
+    return isNamed("Array")(method.object) ? this.#isGlobal("Array") : this.#isTypedArray(method.object);
+  }
+
   #isTypedArray(node: AnyNode): boolean {
-    if (node.type !== "Identifier" || !TYPED_ARRAY.test((node as IdentifierNode).name)) return false;
+    if (node.type !== "Identifier" || !isTypedArrayName((node as IdentifierNode).name)) return false;
     return this.#isGlobal((node as IdentifierNode).name);
   }
 
@@ -329,9 +324,19 @@ class Check {
     );
   }
 
+  /** Under which an expression is a vector, for who may ask later. */
+  #needsOfVector(node: AnyNode): readonly Need[] | null {
+    const before = this.needs.length;
+    const isVector = this.#isKnownVector(node);
+    const needs = this.needs.splice(before);
+    return isVector ? needs : null;
+  }
+
   /** Surely one of the language's own arrays: only their methods are known to call what they are given, and at once. */
   #isKnownVector(node: AnyNode): boolean {
-    if (this.#isVector(node) || this.#isKnown(node)) return true;
+    const known = this.#isVector(node) ? [] : this.#known(node);
+    this.needs.push(...(known ?? []));
+    if (known !== undefined) return true;
     switch (node.type) {
       case "ArrayExpression":
         return true;
@@ -360,38 +365,10 @@ function isWritten(outer: AnyNode, member: AnyNode): boolean {
   return outer.type === "UpdateExpression" || (outer.type === "AssignmentExpression" && outer["left"] === member);
 }
 
-export function isTypedArrayName(name: string): boolean {
-  return TYPED_ARRAY.test(name);
-}
-
-export function methodOf(call: AnyNode): { readonly object: AnyNode; readonly name: string } | undefined {
-  const callee = call["callee"] as AnyNode;
-  if (callee.type !== "MemberExpression" || callee["computed"] === true || callee["optional"] === true)
-    return undefined;
-  const property = callee["property"] as AnyNode;
-  if (property.type !== "Identifier") return undefined;
-  return { object: callee["object"] as AnyNode, name: (property as IdentifierNode).name };
-}
-
-/** May a callback reach the parameter at this place, which no pattern before it takes? */
-function sees(callback: FunctionNode, place: number): boolean {
-  if (callback.params.length > place || callback.params.some((param) => param.type === "RestElement")) return true;
-  return callback.type !== "ArrowFunctionExpression" && mentions(callback, "arguments");
-}
-
 function isFree(node: AnyNode, free: ReadonlySet<string>): boolean {
   return isIdentifier(node) && free.has(node.name);
 }
 
 function nameOf(node: unknown): string {
   return isIdentifier(node) ? node.name : "";
-}
-
-function mentions(root: AnyNode, name: string): boolean {
-  const pending = [root];
-  for (let node = pending.pop(); node !== undefined; node = pending.pop()) {
-    if (isNamed(name)(node)) return true;
-    pending.push(...childrenOf(node));
-  }
-  return false;
 }

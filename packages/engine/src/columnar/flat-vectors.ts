@@ -29,6 +29,8 @@ export interface VectorStore {
   current: unknown;
   /** An array for a vector of this class (undefined: a plain one) and length. `isInt`: for small integers only, as V8 keeps them apart. */
   place(made: ArrayOf<Numbers> | undefined, length: number, isInt: boolean): Numbers | number[];
+  /** A typed array that no other row gets. */
+  fresh(made: ArrayOf<Numbers>, length: number): Numbers;
 }
 
 /**
@@ -109,7 +111,7 @@ function fromFlat(flat: FlatVectors & { kind: "flat" }, reuses: boolean): string
     }
     at(i) {
       const data = this.data, start = ${start}, length = ${length};
-      ${isFresh ? "const out = new this.made(length);" : `let out = this.out;\n      if (out.length !== length) out = this.out = this.store.place(this.made, length, ${isInt});`}
+      ${isFresh ? "const out = this.store.fresh(this.made, length);" : `let out = this.out;\n      if (out.length !== length) out = this.out = this.store.place(this.made, length, ${isInt});`}
       ${copyText(made !== undefined, usualLength(flat))}
       ${reuses ? "return this.store.current = out;" : isFresh ? "return out;" : "return out.slice();"}
     }`;

@@ -1,4 +1,5 @@
 import { partitionReads } from "../codegen/partition-reads.js";
+import { partitionVectors } from "../codegen/partition-vectors.js";
 import { wholeText } from "../codegen/row-ref.js";
 import type { NodeFactory, RddNode } from "../rdd/node.js";
 import { defineOperator } from "./define-operator.js";
@@ -12,6 +13,7 @@ const mapPartitionsOperator = defineOperator<MapPartitionsParams>({
   label: "MapPartitionsRDD",
   shape: "cut",
   bindings: ({ f }) => [f],
+  vectorsRead: ({ f }) => partitionVectors(f, 0),
   emit(e, next) {
     const rows = e.lentPort(0, partitionReads(e.params.f, 0));
     e.mark();
@@ -25,6 +27,7 @@ const mapPartitionsWithIndexOperator = defineOperator<MapPartitionsParams>({
   label: "MapPartitionsRDD",
   shape: "cut",
   bindings: ({ f }) => [f],
+  vectorsRead: ({ f }) => partitionVectors(f, 1),
   emit(e, next) {
     const rows = e.lentPort(0, partitionReads(e.params.f, 1));
     e.mark();
@@ -45,6 +48,7 @@ const onePerPartitionOperator = defineOperator<MapPartitionsParams>({
   label: "MapPartitionsRDD",
   shape: "cut",
   bindings: ({ f }) => [f],
+  vectorsRead: ({ f }) => partitionVectors(f, 0),
   emit(e, next) {
     const rows = e.lentPort(0, partitionReads(e.params.f, 0));
     e.mark();

@@ -11,6 +11,7 @@
  */
 
 import type { OperatorEmitter } from "../codegen/operator-emitter.js";
+import type { PartitionVector } from "../codegen/partition-vectors.js";
 import type { RowRef } from "../codegen/row-ref.js";
 import type { Facts } from "../plan/facts.js";
 import type { PrepareTools } from "../plan/prepare.js";
@@ -76,6 +77,8 @@ export interface ParentPartition {
 
 export interface CutOperator<P> extends OperatorBase<P> {
   readonly shape: "cut";
+  /** @internal Vectors in the rows of its one port that its first function only reads. */
+  vectorsRead?(params: P): readonly PartitionVector[];
   /** For each port (an iterable that the code reads by `e.port(index)`): the parents' partitions in it, one after the other. Default: one port, the same partition of the first parent. */
   ports?(node: RddNode<P>, partition: number, facts: Facts): readonly (readonly ParentPartition[])[];
   /** True when `emit` writes `await`: the pipeline becomes asynchronous. */

@@ -262,7 +262,9 @@ export class StagePlanner {
         const parents = portsOf(node, partition, this.#facts)[what.port];
         assert(parents !== undefined, `port ${what.port} of ${node.kind}`);
         const end: Want["end"] =
-          what.pairs === true ? { kind: "pairs", consumer: node } : { kind: "rows", reads: what.reads };
+          what.pairs === true
+            ? { kind: "pairs", consumer: node }
+            : { kind: "rows", reads: what.reads, vectors: vectorsRead(node) };
         const items = parents.map(({ input, partition: at }) => {
           const parent = node.inputs[input] as RddNode;
           const walk = what.blocks === true ? this.#walk({ node: parent, partition: at, end }) : undefined;
@@ -286,7 +288,13 @@ export class StagePlanner {
 function endKey(end: Want["end"]): string {
   if (end === "root") return end;
   if (end.kind === "pairs") return `pairs for ${end.consumer.id}`;
+  if (end.kind === "rows" && end.vectors !== undefined) return `rows for ${end.vectors.consumer.id}`;
   return end.kind === "rows" && end.reads !== undefined ? `rows ${JSON.stringify(end.reads)}` : end.kind;
+}
+
+function vectorsRead(consumer: RddNode) {
+  const list = (operatorOf(consumer) as CutOperator<unknown>).vectorsRead?.(consumer.params) ?? [];
+  return list.length === 0 ? undefined : { consumer, list };
 }
 
 function portsOf(node: RddNode, partition: number, facts: Facts) {

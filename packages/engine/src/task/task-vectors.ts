@@ -1,18 +1,24 @@
 /** The part of the task runtime that reads vectors and finds places for new ones. */
 
+import { constantsOf } from "../closure/captured-values.js";
+import { lendingCopy } from "../closure/tuned-copies.js";
 import type { BlockWriter } from "../columnar/block-writer.js";
 import { type VectorReader, vectorReader } from "../columnar/flat-vectors.js";
 import type { BatchView, Element } from "../columnar/types.js";
 import { apart } from "../lib/apart.js";
+import { vectorLoops } from "../lib/vector-loops.js";
 import { type NeedText, needsMet } from "./needs-met.js";
 import { hasOwnMethods } from "./own-methods.js";
 import { RowChecks } from "./row-checks.js";
 import { VectorScratch } from "./vector-scratch.js";
+import { VectorViews } from "./vector-views.js";
 import { WaitingVectors } from "./waiting-vectors.js";
 
 type Needs = readonly (readonly [Function, readonly NeedText[]])[];
 
 export class TaskVectors extends RowChecks {
+  readonly vectorLoops = vectorLoops;
+
   get hasVectors(): typeof hasVectors {
     return nextHasVectors();
   }
@@ -27,9 +33,21 @@ export class TaskVectors extends RowChecks {
     return new VectorScratch(isMet, isMet && !mustBePlain(needs));
   }
 
+  /** The same for vectors in rows that are made ahead of their reader. */
+  vectorViews(needs: Needs = []): VectorScratch {
+    return areMet(needs) && !mustBePlain(needs) ? new VectorViews() : new VectorScratch(false);
+  }
+
   /** The same for vectors in rows that wait in a writer. */
   waitingVectors(writer: () => BlockWriter, needs: Needs = []): WaitingVectors {
     return new WaitingVectors(writer, areMet(needs) && !mustBePlain(needs));
+  }
+
+  /** What `f` calls by a name; where it can be had, as a function that makes its vector in `scratch`. */
+  lending(f: Function, name: string, scratch: VectorScratch | WaitingVectors): unknown {
+    const helper = constantsOf(f, [name])?.[0];
+    if (typeof helper !== "function") return helper;
+    return lendingCopy(helper, scratch, (needs) => needsMet(helper, JSON.parse(needs) as NeedText[])) ?? helper;
   }
 }
 

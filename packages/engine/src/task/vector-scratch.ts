@@ -6,27 +6,23 @@
 
 import type { VectorStore } from "../columnar/flat-vectors.js";
 import type { ArrayOf } from "../columnar/plan-binary.js";
-import { TYPED_ARRAYS } from "../lib/typed-arrays.js";
-
-export type Vector = Float64Array | number[];
+import type { EachElement } from "../lib/vector-loops.js";
+import { isOwnVector, NEW_ARRAYS, newTyped, type TypedPlace, typedFrom, type Vector } from "./own-vectors.js";
 
 /** Arrays of so many lengths are kept for one class. */
 const LENGTHS_MAX = 64;
 
 const NO_SOURCE = {};
 
-const mapArray = Array.prototype.map;
-const typedArrayPrototype = Object.getPrototypeOf(Float64Array.prototype) as Float64Array;
-const mapTypedArray = typedArrayPrototype.map;
-const fromTypedArray: unknown = Float64Array.from;
-
-export class VectorScratch implements VectorStore {
+export class VectorScratch implements VectorStore, TypedPlace {
   readonly reuses: boolean;
   /** Typed arrays too: not where the text might reach their memory. */
   readonly reusesTyped: boolean;
   current: unknown = undefined;
   /** What `like` has given `current` for. */
   #source: unknown = NO_SOURCE;
+  /** The class that `typed` has given it for. */
+  #made: unknown;
   readonly #kept = new Map<unknown, Map<number, Vector>>();
 
   constructor(reuses: boolean, reusesTyped = reuses) {
@@ -36,6 +32,7 @@ export class VectorScratch implements VectorStore {
 
   place(made: ArrayOf<Float64Array> | undefined, length: number, isInt: boolean): Vector {
     this.#source = NO_SOURCE;
+    this.#made = undefined;
     const kind = made ?? isInt;
     let byLength = this.#kept.get(kind);
     if (byLength === undefined) {
@@ -49,6 +46,10 @@ export class VectorScratch implements VectorStore {
       byLength.set(length, vector);
     }
     return vector;
+  }
+
+  fresh(made: ArrayOf<Float64Array>, length: number): Float64Array {
+    return new made(length);
   }
 
   /** A vector for what `source.map` would make; undefined where `map` must be called: of anything but the language's own vectors, or to keep it. */
@@ -90,23 +91,36 @@ export class VectorScratch implements VectorStore {
     return (value as unknown as Vector).slice() as T;
   }
 
-  /** `made.from(source)`. */
-  from(made: ArrayOf<Float64Array>, source: unknown): unknown {
-    if (!this.reusesTyped || !canCopy(made, source)) return made.from(source as number[]);
-    this.current = copyInto(this.place(made, source.length, false), source);
-    return this.current;
+  /** Whether vectors like this one are made in one array for all rows. */
+  serves(value: unknown): boolean {
+    return (Array.isArray(value) ? this.reuses : this.reusesTyped) && isOwnVector(value);
+  }
+
+  /** Whether `made` lies in that array, and can be copied into `target`, which it serves. */
+  fits(made: Vector, target: Vector): boolean {
+    return (
+      made === this.current &&
+      made.length === target.length &&
+      Object.getPrototypeOf(made) === Object.getPrototypeOf(target)
+    );
+  }
+
+  /** `made.from(source, f)`. */
+  from(made: ArrayOf<Float64Array>, source: unknown, f?: EachElement): unknown {
+    return typedFrom(this.reusesTyped ? this : NEW_ARRAYS, made, source, f);
   }
 
   /** `new made(argument)`. */
   make(made: ArrayOf<Float64Array>, argument: unknown): unknown {
-    if (this.reusesTyped && CLASSES.has(made) && Number.isInteger(argument) && (argument as number) >= 0) {
-      const vector = this.place(made, argument as number, false) as Float64Array;
-      if (typeof vector[0] !== "bigint") {
-        this.current = vector.fill(0);
-        return vector;
-      }
+    return this.reusesTyped ? newTyped(this, made, argument) : new made(argument as number);
+  }
+
+  typed(made: ArrayOf<Float64Array>, length: number): Float64Array {
+    if (made !== this.#made || (this.current as Vector | undefined)?.length !== length) {
+      this.current = this.place(made, length, false);
+      this.#made = made;
     }
-    return new made(argument as number);
+    return this.current as Float64Array;
   }
 }
 
@@ -125,28 +139,3 @@ function filled(length: number): number[] {
   for (let index = 0; index < length; index++) vector.push(0);
   return vector;
 }
-
-/** One of the language's own arrays or typed arrays, whose `map` nobody has changed. */
-export function isOwnVector(value: unknown): value is Vector {
-  if (Array.isArray(value))
-    return (
-      (value.map as unknown) === mapArray &&
-      value.constructor === Array &&
-      Object.getPrototypeOf(value) === Array.prototype
-    );
-  if (!ArrayBuffer.isView(value) || value instanceof DataView) return false;
-  const { constructor, map } = value as Float64Array;
-  return map === mapTypedArray && CLASSES.has(constructor) && Object.getPrototypeOf(value) === constructor.prototype;
-}
-
-/** Is `made.from(source)` a copy number by number? */
-export function canCopy(made: ArrayOf<Float64Array>, source: unknown): source is Vector {
-  return CLASSES.has(made) && made.from === fromTypedArray && isOwnVector(source);
-}
-
-export function copyInto(target: Vector, source: Vector): Vector {
-  for (let index = 0; index < source.length; index++) target[index] = source[index] as number;
-  return target;
-}
-
-export const CLASSES: ReadonlySet<unknown> = new Set(TYPED_ARRAYS);

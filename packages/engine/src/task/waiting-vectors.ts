@@ -5,12 +5,13 @@
 
 import type { BlockWriter } from "../columnar/block-writer.js";
 import type { ArrayOf } from "../columnar/plan-binary.js";
-import { CLASSES, canCopy, copyInto, type Vector } from "./vector-scratch.js";
+import type { EachElement } from "../lib/vector-loops.js";
+import { isOwnVector, NEW_ARRAYS, newTyped, type TypedPlace, typedFrom, type Vector } from "./own-vectors.js";
 
 /** Bytes of all that are kept: a filter may let one row of thousands pass, and the writer then waits long. */
 const BYTES_MAX = 4 << 20;
 
-export class WaitingVectors {
+export class WaitingVectors implements TypedPlace {
   readonly #writer: () => BlockWriter;
   readonly #reuses: boolean;
   /** All of one class and length: `#next` of them may be in rows that wait. */
@@ -24,30 +25,28 @@ export class WaitingVectors {
     this.#reuses = reuses;
   }
 
-  /** `made.from(source)`. */
-  from(made: ArrayOf<Float64Array>, source: unknown): unknown {
-    if (!this.#reuses || !canCopy(made, source)) return made.from(source as number[]);
-    return copyInto(this.#place(made, source.length), source);
+  /** `made.from(source, f)`. */
+  from(made: ArrayOf<Float64Array>, source: unknown, f?: EachElement): unknown {
+    return typedFrom(this.#reuses ? this : NEW_ARRAYS, made, source, f);
   }
 
   /** `new made(argument)`. */
   make(made: ArrayOf<Float64Array>, argument: unknown): unknown {
-    if (!this.#reuses || !CLASSES.has(made)) return new made(argument as number);
-    if (Number.isInteger(argument) && (argument as number) >= 0) {
-      const vector = this.#place(made, argument as number);
-      return vector.fill((typeof vector[0] === "bigint" ? 0n : 0) as number);
-    }
-    return canCopy(made, argument)
-      ? copyInto(this.#place(made, argument.length), argument)
-      : new made(argument as number);
+    return this.#reuses ? newTyped(this, made, argument) : new made(argument as number);
+  }
+
+  /** A vector for what `source.map` would make; undefined where `map` must be called. */
+  like(source: unknown): Vector | undefined {
+    if (!this.#reuses || Array.isArray(source) || !isOwnVector(source)) return undefined;
+    return this.typed(source.constructor as never, source.length);
   }
 
   /** A vector to keep. */
   own<T>(value: T): T {
-    return (value as Vector).slice() as T;
+    return value !== undefined && value === this.#kept[this.#next - 1] ? ((value as Vector).slice() as T) : value;
   }
 
-  #place(made: ArrayOf<Float64Array>, length: number): Float64Array {
+  typed(made: ArrayOf<Float64Array>, length: number): Float64Array {
     if (made !== this.#made || length !== this.#length) {
       // Those of the other kind are let go of: rows that wait may have them.
       [this.#kept, this.#made, this.#length, this.#next] = [[], made, length, 0];
