@@ -192,7 +192,7 @@ function resultOf(
   const whole = valueOf(nodes, cut, exitToScratch);
   const objects = nodes.map(valuesOfLiteral);
   const names = namesOfAll(objects);
-  if (names === undefined || whole.holds.length > 0) return whole;
+  if (names === undefined) return whole;
   const items = names.map((name) =>
     resultOf(
       objects.map((object) => object?.[name]),

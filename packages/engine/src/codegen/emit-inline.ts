@@ -136,7 +136,7 @@ function writeBody(
 /** What puts into a part's variable what the exit gives. */
 function givenLines(draft: PipelineDraft, { name, texts, made }: Part, exit: number): readonly string[] {
   const loop = made?.loops[exit];
-  if (made === undefined || loop === undefined) return [`${name} = (${texts[exit]});`];
+  if (made?.scratch.like === undefined || loop === undefined) return [`${name} = (${texts[exit]});`];
   return loopLines(loop, name, made.scratch, (prefix) => draft.fresh(prefix));
 }
 

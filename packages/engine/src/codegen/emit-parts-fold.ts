@@ -1,5 +1,6 @@
 import { bindPattern } from "./bind-pattern.js";
 import type { CodeWriter } from "./code-writer.js";
+import { countedLines } from "./counted-loops.js";
 import type { PartsFold } from "./parts-fold.js";
 import type { PipelineDraft } from "./pipeline-draft.js";
 import { partOf, type RowRef } from "./row-ref.js";
@@ -33,10 +34,9 @@ export function emitPartsFold(
     for (const { key, element, index, text } of merge.vectors) {
       const [vector, at, end] = [draft.fresh("part"), draft.fresh("at"), draft.fresh("end")];
       w.line(`const ${vector} = ${total.part(key)};`);
-      w.block(`for (let ${at} = 0, ${end} = ${vector}.length; ${at} < ${end}; ${at}++)`, () => {
-        w.line(`const ${element} = ${vector}[${at}]${index === undefined ? "" : `, ${index} = ${at}`};`);
-        w.line(`${vector}[${at}] = (${text});`);
-      });
+      const names = `${element} = ${vector}[${at}]${index === undefined ? "" : `, ${index} = ${at}`}`;
+      const round = `const ${names}; ${vector}[${at}] = (${text});`;
+      for (const line of countedLines(at, end, `${vector}.length`, round)) w.line(line);
     }
     if (total.put !== undefined) total.put(w, values);
     else for (const { key, text } of values) w.line(`${total.part(key)} = ${text};`);

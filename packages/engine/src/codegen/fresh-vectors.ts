@@ -65,11 +65,10 @@ export function freshVectors(
   for (const { exits: group, isHeld } of groups) {
     const made = sitesOfGroup(group, sites);
     if (made === undefined || !made.every((site) => left.has(site))) continue;
-    if (isHeld && made.some(({ place }) => place === "$map")) continue;
     const needs = needsOf(reads, made, new Set(group));
     if (needs === undefined) continue;
     for (const exit of group) exitToScratch.set(exit, scratches.length);
-    const called = made.filter(({ node: site }) => !group.includes(site) || loopedArrow(site) === undefined);
+    const called = made.filter(({ node: site }) => isHeld || !group.includes(site) || loopedArrow(site) === undefined);
     for (const site of made) left.delete(site);
     for (const site of called) edits.push(...site.edits(scratches.length));
     scratches.push({ needs, names: namesOf(called, scratches.length), isLooped: called.length < made.length });
@@ -114,7 +113,7 @@ function needsOf(reads: VectorReads, sites: readonly Site[], exits: ReadonlySet<
 /** The places where one thing is given. */
 interface ExitGroup {
   readonly exits: readonly AnyNode[];
-  /** It is a property's value. */
+  /** It is a property's value: its literal may stay whole, with no room for a loop. */
   readonly isHeld: boolean;
 }
 

@@ -9,7 +9,7 @@ import type { RddNode } from "../rdd/node.js";
 import type { Result } from "./body-text.js";
 import { elementwiseFold } from "./elementwise-fold.js";
 import { emitElementwise } from "./emit-elementwise.js";
-import { type Call, emitInline } from "./emit-inline.js";
+import { type Call, emitInline, opened } from "./emit-inline.js";
 import { emitPartsFold } from "./emit-parts-fold.js";
 import { emitYields } from "./emit-yields.js";
 import { withGroupsRead } from "./group-reads.js";
@@ -28,6 +28,7 @@ import { relayCall, relayedBy } from "./relays.js";
 import { keptText, lentText, objectsIn, type RowRef, tupleRef, valueRef, wholeText } from "./row-ref.js";
 import { placeOf, RunningTotal, type TotalPlace } from "./running-total.js";
 import type { ValueType } from "./value-type.js";
+import { withVectors } from "./vector-arguments.js";
 import { emitVectorFold, vectorFold } from "./vector-fold.js";
 
 /** Entries of more parts keep them in an object. */
@@ -255,12 +256,25 @@ export class FunctionCalls {
       return w.line(`${to} = ${wholeText(this.apply(index, args, value))};`);
     const inlined = () => {
       w.line(this.#draft.site(this.#owner, value, { name, args }));
-      return emitInline(this.#draft, w, name, merge.inline, args, (call) => helperReads(f, call));
+      return emitInline(this.#draft, w, name, merge.inline, args, (call) => helperReads(f, call), { name, args }, true);
     };
     emitVectorFold(this.#draft, w, merge, { fn: name, old, own, to }, inlined, () => {
       this.#e.mark(value);
       w.line(`${to} = ${name}(${old}, ${keptText(value)});`);
     });
+  }
+
+  /** A value for `fold`, with what the user function `bindings[index]` only reads as vectors: no column of arrays is made of them. */
+  toFold(index: number, value: RowRef): RowRef {
+    const f = this.#bindings()[index];
+    const [merge, parts] = [elementwiseFold(f), partsFold(f)?.byFields ?? partsFold(f)];
+    if (parts !== undefined) return withVectors(value, parts.other, (name) => parts.reads.has(name));
+    const inline = vectorFold(f)?.inline;
+    if (inline === undefined || (merge !== undefined && merge.needs === undefined)) return value;
+    const { params, vectors } = opened(inline, [valueRef("undefined"), value], (call) =>
+      helperReads(f as Function, call),
+    );
+    return withVectors(value, params[1], (name) => vectors.has(name));
   }
 
   /** Whether `fold` may change what only this code holds. */

@@ -7,6 +7,7 @@ import type { FunctionAnalysis } from "../closure/facts.js";
 import { literalKey } from "../closure/name-analysis.js";
 import type { AnyNode, FunctionNode, IdentifierNode } from "../closure/syntax.js";
 import type { Path } from "./column-reads.js";
+import { keptByText } from "./kept-by-text.js";
 import { nodesOf } from "./param-pattern.js";
 
 /** An argument of a call. */
@@ -84,7 +85,20 @@ export function rememberMakers(f: Function, names: readonly string[]): void {
   makersByFunction.set(f, names);
 }
 
-export function makersOf(f: Function): readonly string[] {
+/** As `keptByText`, for what depends on these too. */
+export function keptByMakers<T>(
+  analyze: (text: string, makers: readonly string[]) => T | undefined,
+): (f: unknown) => T | undefined {
+  const variantsOf = keptByText((text) => ({ text, byMakers: new Map<string, T | undefined>() }));
+  return (f) => {
+    const { text = "", byMakers } = variantsOf(f) ?? {};
+    const makers = makersOf(f as Function);
+    if (byMakers?.has(makers.join()) === false) byMakers.set(makers.join(), analyze(text, makers));
+    return byMakers?.get(makers.join());
+  };
+}
+
+function makersOf(f: Function): readonly string[] {
   return makersByFunction.get(f) ?? [];
 }
 

@@ -196,7 +196,7 @@ describe("a body in place of its call", () => {
         return [row.id, 1];
       },
     ];
-    expect(others.map((f) => inlineFunction(f))).toEqual(others.map(() => undefined));
+    expect(others.map(inlineFunction)).toEqual(others.map(() => undefined));
     for (const f of others) expect(await called(f)).toBe(true);
   });
 

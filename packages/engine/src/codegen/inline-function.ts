@@ -15,8 +15,7 @@ import { type BodyText, bodyText, givenNames, givesFunction, yieldText } from ".
 import { callbackLoops } from "./callback-loops.js";
 import { FieldEdits, type FieldUse, fieldUses, type Reach } from "./field-reads.js";
 import { type FreshVectors, freshVectors, type ScratchUse } from "./fresh-vectors.js";
-import { helperCalls, makersOf } from "./helper-calls.js";
-import { keptByText } from "./kept-by-text.js";
+import { helperCalls, keptByMakers } from "./helper-calls.js";
 import { largeRemainders } from "./large-remainders.js";
 import { isSteady, LITERAL_NAMES, movableBody, STRICT_WORDS } from "./movable-code.js";
 import { namesOf, type Pattern, patternOf, withPattern } from "./param-pattern.js";
@@ -97,17 +96,8 @@ interface Known {
   readonly vectors: readonly string[];
 }
 
-const variantsOf = keptByText((text) => ({ text, byKnown: new Map<string, InlineFunction | undefined>() }));
-
-/** How to put a function in place of its call; undefined when it must be called. Kept by text. */
-export function inlineFunction(f: unknown, vectors: Known["vectors"] = []): InlineFunction | undefined {
-  const variants = variantsOf(f);
-  if (variants === undefined) return undefined;
-  const makers = makersOf(f as Function);
-  const key = `${makers} ${vectors}`;
-  if (!variants.byKnown.has(key)) variants.byKnown.set(key, inlineText(variants.text, false, { makers, vectors }));
-  return variants.byKnown.get(key);
-}
+/** How to put a function in place of its call; undefined when it must be called. */
+export const inlineFunction = keptByMakers((text, makers) => inlineText(text, false, { makers, vectors: [] }));
 
 /** The same of a text that is no function's own. */
 export function inlineText(text: string, isGenerator = false, known?: Known): InlineFunction | undefined {
@@ -170,7 +160,7 @@ export function inlineText(text: string, isGenerator = false, known?: Known): In
         const fields = reach === undefined ? undefined : edits.open(uses, reach);
         if (fields === undefined) continue;
         opened = opened.map((param) => withPattern(param, name, fields));
-        const found = [...vectorFields(reads, name, uses, fields)].filter(([field]) => !edits.given.has(field));
+        const found = [...vectorFields(reads, node, name, uses, fields)].filter(([field]) => !edits.given.has(field));
         vectors = new Map([...vectors, ...found]);
       }
       if (edits.edits.length === 0) return plain;

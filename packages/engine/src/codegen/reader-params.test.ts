@@ -42,7 +42,13 @@ describe("readerParams", () => {
   });
 
   it("leaves what an unknown vector's callback captures to who knows it", () => {
-    expect(JSON.parse(paramsOf(closest))[0]).toBe(null);
+    const user = () => undefined;
+    for (const f of [distance, closest]) rememberReaderParams(f, paramsOf(f));
+    rememberCaptured(closest, ["distance"], [distance]);
+    rememberCaptured(user, ["closest", "centers", "lazy"], [closest, [[1]], { reduce: user }]);
+    expect(needsMet(user, [["reader", "closest", 0, [[], null]]])).toBe(false);
+    expect(needsMet(user, [["reader", "closest", 0, [[], [["vector", "lazy"]]]]])).toBe(false);
+    expect(needsMet(user, [["reader", "closest", 0, [[], [["vector", "centers"]]]]])).toBe(true);
   });
 
   it("ends where functions call each other", () => {

@@ -128,8 +128,16 @@ function propertyOf({ names, items, use }: ObjectRef, key: ElementKey): RowRef |
 }
 
 /** The object, built if it is not there yet; `itemText` gives its properties. */
-function objectText({ text, names, items }: ObjectRef, itemText: (item: RowRef) => string): string {
-  return `(${text} ??= { ${names.map((name, index) => `${name}: ${itemText(items[index] as RowRef)}`).join(", ")} })`;
+function objectText(row: ObjectRef, itemText: (item: RowRef) => string): string {
+  return `(${row.text} ??= ${literalText(row, itemText)})`;
+}
+
+function hasVectors(row: RowRef): boolean {
+  return row.kind === "vector" || ((row.kind === "tuple" || row.kind === "object") && row.items.some(hasVectors));
+}
+
+function literalText({ names, items }: ObjectRef, itemText: (item: RowRef) => string): string {
+  return `{ ${names.map((name, index) => `${name}: ${itemText(items[index] as RowRef)}`).join(", ")} }`;
 }
 
 /** The same further inside. */
@@ -233,7 +241,8 @@ export function copyText(row: TextRef | LineRef, into: string): string {
 /** The row as a value to keep; a vector that the next row takes is copied. For places that few rows reach. */
 export function keptText(row: RowRef): string {
   if (row.kind === "vector") return `${row.scratch.name}.own(${row.text})`;
-  if (row.kind === "object") return objectText(row, keptText);
+  // One that was built for a function that only reads it has the vectors that the next row takes.
+  if (row.kind === "object") return (hasVectors(row) && !row.use.gives ? literalText : objectText)(row, keptText);
   if (row.kind === "columns" && row.path.length === 0) return row.reads.row();
   return row.kind === "tuple" ? `[${row.items.map(keptText).join(", ")}]` : wholeText(row);
 }

@@ -68,9 +68,9 @@ export function writeMap(out: CodeWriter, map: string, name: string): void {
   );
 }
 
-/** Its vectors wait in `writer`, if they can: what `map` makes is an array of V8's heap, and those are cheap. */
+/** Its vectors wait in `writer`, if a function makes them. */
 export function letWait(scratch: Scratch, writer: string): void {
-  if (scratch.map !== undefined || scratch.like !== undefined || scratch.fn === undefined) scratch.escapes = true;
+  if (scratch.fn === undefined) scratch.escapes = true;
   else scratch.writer = writer;
 }
 

@@ -28,6 +28,16 @@ export function vectorArguments(
   return given;
 }
 
+/** The row with vectors in place of the elements in columns of which a function only reads these names. For who holds the row before the function gets it. */
+export function withVectors(row: RowRef, pattern: Pattern | undefined, isRead: (name: string) => boolean): RowRef {
+  if (pattern?.kind === "name") return (isRead(pattern.name) ? vectorOf(row) : undefined) ?? row;
+  if (pattern === undefined || !(row.kind === "tuple" || (row.kind === "object" && !row.use.gives))) return row;
+  const keyAt = (index: number) => (row.kind === "object" ? row.names[index] : index);
+  const at = (index: number) => elementsOf(pattern)?.find(({ key }) => key === keyAt(index))?.pattern;
+  const items = row.items.map((item, index) => withVectors(item, at(index), isRead));
+  return items.every((item, index) => item === row.items[index]) ? row : { ...row, items };
+}
+
 function vectorOf(row: RowRef | undefined): VectorRef | undefined {
   switch (row?.kind) {
     case "vector":

@@ -11,10 +11,12 @@ import type { Result } from "./body-text.js";
 import type { CodeWriter } from "./code-writer.js";
 import { type Path, stepsText } from "./column-reads.js";
 import { countedLines } from "./counted-loops.js";
-import { type InlineFunction, inlineFunction } from "./inline-function.js";
-import type { Pattern } from "./param-pattern.js";
+import { keptByMakers } from "./helper-calls.js";
+import { type InlineFunction, inlineFunction, inlineText } from "./inline-function.js";
+import { elementsOf, type Pattern } from "./param-pattern.js";
 import type { PipelineDraft } from "./pipeline-draft.js";
-import { keptText, partAt, type RowRef, tupleRef, type VectorRef, valueRef } from "./row-ref.js";
+import { keptText, partAt, type RowRef, type VectorRef, valueRef } from "./row-ref.js";
+import { withTotalApart } from "./total-apart.js";
 
 /** A vector of the total, and what the function calls the old one. */
 interface Place {
@@ -31,20 +33,32 @@ export interface VectorFold {
 /** Undefined for other functions. */
 export function vectorFold(f: unknown): VectorFold | undefined {
   const plain = inlineFunction(f);
-  const places = plain?.params.length === 2 ? placesOf(plain.result, plain.params[0], []) : [];
-  if (places.length === 0) return undefined;
+  return plain?.params.length === 2 && plain.scratches.length > 0 ? foldOf(f) : undefined;
+}
+
+const foldOf = keptByMakers((written, makers): VectorFold | undefined => {
+  const inlineOf = (text: string, vectors: readonly string[] = []) => inlineText(text, false, { makers, vectors });
+  const text = withTotalApart(written, keysOf(inlineOf(written)?.result));
+  const apart = inlineOf(text);
+  const places = apart === undefined ? [] : placesOf(apart.result, apart.params[0], []);
   const names = places.map(({ name }) => name);
-  const inline = inlineFunction(f, names) as InlineFunction;
-  return names.every((name) => inline.vectors.has(name) && !inline.givenNames.has(name))
+  const inline = places.length === 0 ? undefined : inlineOf(text, names);
+  return inline && names.every((name) => inline.vectors.has(name) && !inline.givenNames.has(name))
     ? { inline, places }
     : undefined;
+});
+
+function keysOf(result: Result | undefined): Path {
+  return result?.kind === "tuple" ? [...result.items.keys()] : result?.kind === "object" ? result.names : [];
 }
 
 function placesOf(result: Result, total: Pattern | undefined, path: Path): Place[] {
-  if (result.kind === "tuple" && total?.kind === "array")
-    return result.items.flatMap((item, key) => placesOf(item, total.items[key], [...path, key]));
-  const isMade = result.kind === "value" && result.scratch !== undefined;
-  return isMade && total?.kind === "name" ? [{ path, name: total.name }] : [];
+  if (result.kind !== "value")
+    return keysOf(result).flatMap((key, index) => {
+      const [field, ...others] = (total && elementsOf(total))?.filter((each) => String(each.key) === String(key)) ?? [];
+      return others.length > 0 ? [] : placesOf(result.items[index] as Result, field?.pattern, [...path, key]);
+    });
+  return result.scratch !== undefined && total?.kind === "name" ? [{ path, name: total.name }] : [];
 }
 
 /** Where a function's results go: see `FunctionCalls.fold`. */
@@ -98,5 +112,6 @@ function emitCopy(draft: PipelineDraft, w: CodeWriter, from: string, into: strin
 }
 
 function replaced(row: RowRef, others: ReadonlyMap<RowRef, RowRef>): RowRef {
-  return others.get(row) ?? (row.kind === "tuple" ? tupleRef(...row.items.map((item) => replaced(item, others))) : row);
+  if (row.kind !== "tuple" && row.kind !== "object") return others.get(row) ?? row;
+  return { ...row, items: row.items.map((item) => replaced(item, others)) };
 }

@@ -41,16 +41,21 @@ export function isNamed(name: string): IsVector {
   return (node) => node.type === "Identifier" && (node as IdentifierNode).name === name;
 }
 
-/** Names that `const { key: a } = name` and `const [a] = name` give to a field. */
-export function fieldAliases(name: string, key: string | number): (declarator: AnyNode) => readonly string[] {
+export type Aliases = (declarator: AnyNode) => readonly string[] | undefined;
+
+/** Names that `const { key: a } = name` and `const [a] = name` give to a field; undefined where they reach into it by the names of properties. */
+export function fieldAliases(name: string, key: string | number): Aliases {
   return (declarator) => {
     const { id, init } = declarator as unknown as { id: AnyNode; init: AnyNode | null };
     if (init === null || !isNamed(name)(init)) return [];
-    const target =
+    const targets =
       id.type === "ArrayPattern"
-        ? (id["elements"] as readonly (AnyNode | null)[])[key as number]
-        : (id["properties"] as readonly AnyNode[] | undefined)?.find((property) => keyOf(property) === key)?.["value"];
-    return isIdentifier(target) ? [target.name] : [];
+        ? [(id["elements"] as readonly (AnyNode | null)[])[key as number]]
+        : childrenOf(id).flatMap((property) =>
+            String(keyOf(property)) === String(key) ? [property["value"] as AnyNode] : [],
+          );
+    const named = targets.filter((target) => target !== null && target !== undefined && target.type !== "ArrayPattern");
+    return named.every(isIdentifier) ? named.map((target) => target.name) : undefined;
   };
 }
 

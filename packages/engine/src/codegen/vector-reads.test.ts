@@ -69,7 +69,7 @@ describe("VectorReads", () => {
       (x) => w.reduce((sum, v) => sum + (x[v] as number), 0),
       [{ kind: "vector", name: "w" }, { kind: "plain" }],
     ],
-    ["a function", (x) => keep(x), [{ kind: "reader", name: "keep", param: 0 }]],
+    ["a function", (x) => keep(x), [{ kind: "reader", name: "keep", param: 0, vectors: [[]] }]],
     [
       "a global",
       (x) => Float64Array.from(x).length + x.map(Math.abs).length,

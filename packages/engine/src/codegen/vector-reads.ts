@@ -10,6 +10,7 @@ import { NumberEvidence } from "./number-evidence.js";
 import { CALLBACK_METHODS, NUMBER_FUNCTIONS, PLAIN_METHODS, sees, VECTOR_METHODS } from "./vector-methods.js";
 import type { Need } from "./vector-needs.js";
 import {
+  type Aliases,
   defaultsIn,
   type IsVector,
   isIdentifier,
@@ -34,7 +35,7 @@ interface UsesOptions {
   /** Other expressions that are surely vectors. */
   readonly isKnown?: IsVector;
   /** Names that a declaration gives to the vector. */
-  readonly alias?: (declarator: AnyNode) => readonly string[];
+  readonly alias?: Aliases;
 }
 
 export class VectorReads {
@@ -71,7 +72,12 @@ export class VectorReads {
   ): VectorUses | undefined {
     const names = new Set<string>();
     const isAny: IsVector = (node) => isOne(node) || (node.type === "Identifier" && names.has(node["name"] as string));
-    this.#gatherAliases(isAny, names, alias);
+    for (const node of alias === undefined ? [] : this.#parents.keys()) {
+      const given = node.type === "VariableDeclarator" ? alias?.(node) : [];
+      if (given === undefined) return undefined;
+      for (const name of given) names.add(name);
+    }
+    this.#gatherAliases(isAny, names);
     const known: Known = (node) => (isKnown(node) ? [] : this.#vectors.get(nameOf(node)));
     const check = new Check(this.#root, this.#parents, this.#free, this.#numbers, isAny, names, mayWrite, known);
     let areVectors = false;
@@ -87,18 +93,13 @@ export class VectorReads {
   }
 
   /** Names of `const name = vector`, and of those again. */
-  #gatherAliases(
-    isAny: IsVector,
-    names: Set<string>,
-    alias: ((declarator: AnyNode) => readonly string[]) | undefined,
-  ): void {
+  #gatherAliases(isAny: IsVector, names: Set<string>): void {
     for (let known = -1; known < names.size; ) {
       known = names.size;
       for (const [node, parent] of this.#parents) {
         if (node.type !== "VariableDeclarator" || parent["kind"] !== "const") continue;
         const { id, init } = node as unknown as { id: AnyNode; init: AnyNode | null };
         if (init !== null && id.type === "Identifier" && isAny(init)) names.add((id as IdentifierNode).name);
-        for (const name of alias?.(node) ?? []) names.add(name);
       }
     }
   }

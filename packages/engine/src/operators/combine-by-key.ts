@@ -151,8 +151,12 @@ const combineByKeyOperator = defineOperator<CombineParams, ExchangeOperator<Comb
     // What a zero or a first combiner adds, it adds once a key and map task: only values that are combiners may pass.
     const mayPass = create === undefined && zero === undefined;
     return {
-      row: (row) =>
-        mayPass ? table.addOrPass(...e.pair(row), { row: push, table: writeTable }) : table.add(...e.pair(row)),
+      row(row) {
+        const [key, given] = e.pair(row);
+        const value = e.functions.toFold(MERGE_VALUE, given);
+        if (mayPass) table.addOrPass(key, value, { row: push, table: writeTable });
+        else table.add(key, value);
+      },
       end() {
         table.eachTable(writeTable);
         return `${writer}.finish()`;
