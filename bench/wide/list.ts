@@ -8,6 +8,7 @@ import { SHOP_JOIN_JOBS } from "./shop-joins.ts";
 import { SORT_JOBS } from "./sorts.ts";
 import { TEXT_JOBS } from "./texts.ts";
 import { VALUE_JOBS } from "./values.ts";
+import { VECTOR_JOBS } from "./vectors.ts";
 import type { ScanJob, TextJob, WideJob } from "./wide-job.ts";
 
 export const WIDE_JOBS: readonly (ScanJob<unknown> | TextJob | WideJob)[] = [
@@ -19,6 +20,7 @@ export const WIDE_JOBS: readonly (ScanJob<unknown> | TextJob | WideJob)[] = [
   ...SORT_JOBS,
   ...LOOP_JOBS,
   ...SCAN_JOBS,
+  ...VECTOR_JOBS,
   ...SHOP_GROUP_JOBS,
   ...SHOP_JOIN_JOBS,
 ];

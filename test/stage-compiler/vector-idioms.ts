@@ -34,9 +34,11 @@ export const LENDING_MAPS = [
 export const MAPS = [
   ...LENDING_MAPS,
   "(p) => p.x",
+  "(p) => p.x.map((v) => v + p.y)",
   "(p) => { dotOf(w, p.x); return p.x }",
   "(p) => { p.x[0] = 99; return p.x }",
   "(p) => one",
+  "(p) => { const z = dot(p.x, w); { const dot = keep; return [z, dot(p.x)] } }",
   "(p) => maybe(p.x, p.y)",
   "(p) => [noted(p.x)[0], kept[0][0]]",
   "(p) => [notedBy(p.x)[0], kept[0][0]]",
@@ -67,6 +69,9 @@ export const LENDING_MERGES = [
 export const MERGES = [
   ...LENDING_MERGES,
   "(a, b) => add(b, a)",
+  "function plus(a, b) { return a.map((v, i) => v + (b[i] ?? 0)) }",
+  "function own(a, b) { return a.map((v) => v + own.length) }",
+  "function (a, b) { return a.map((v) => v + arguments[1][0]) }",
   "(a, b) => a.map((v, i) => a[a.length - 1 - i] + (b[i] ?? 0))",
   "(a, b) => Float64Array.from({ length: 9 + (Math.abs(b[0]) & 1) }, (_, i) => (a[i] ?? 0) + 1)",
   "(a, b) => { const k = keep(a) % 5; return a.map((v) => v + k) }",
@@ -82,6 +87,7 @@ export const PAIR_MERGES = [
   "([a], [b]) => [sum(a, b), b]",
   "(a, b) => [add(a[0], b[0]), a[1] + b[1]]",
   "(a, b) => [sum(a[0], b[0]), a[0]]",
+  "function (a, b) { return [a[0], a[1] + b[0][0]] }",
   "(a, b) => [sum(a[0], b[0]), a.length]",
   "(a, b) => [a[0].map((v, i) => v + (b[0][i] ?? 0)), a[1] + b[1]]",
 ];

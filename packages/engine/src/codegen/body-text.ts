@@ -91,7 +91,8 @@ export function bodyText(node: FunctionNode, cut: Cut, exitToScratch: ReadonlyMa
   const pieces = exits.map(({ start, end }) => {
     const piece = cut(at, start);
     at = end;
-    return piece;
+    // Before the body's brace a statement needs no semicolon, and compilers leave it out.
+    return start === inside.end && !/(?:^|[;\n])\s*$/.test(piece) ? `${piece};` : piece;
   });
   // Nothing runs after a last statement that returns.
   pieces.push(last?.type === "ReturnStatement" ? "" : cut(at, inside.end));

@@ -6,12 +6,12 @@
  * Only what cannot tell the difference: the inner function neither mentions the old vector nor writes, and captures nothing.
  */
 
-import { analyzeFunction, type FunctionFacts } from "../closure/facts.js";
+import { analyzeFunction } from "../closure/facts.js";
 import { type AnyNode, childrenOf, type FunctionNode, type IdentifierNode } from "../closure/syntax.js";
 import { returned } from "./body-text.js";
 import { keptByText } from "./kept-by-text.js";
 import { mappedBy } from "./mapped-by.js";
-import { LITERAL_NAMES, STRICT_WORDS } from "./movable-code.js";
+import { isMovableFunction, LITERAL_NAMES, STRICT_WORDS } from "./movable-code.js";
 import type { Need } from "./vector-needs.js";
 import { isNamed } from "./vector-places.js";
 import { VectorReads } from "./vector-reads.js";
@@ -32,7 +32,7 @@ export const elementwiseFold = keptByText(analyze);
 
 function analyze(text: string): ElementwiseFold | undefined {
   const { facts, parsed } = analyzeFunction(text);
-  if (parsed === undefined || !isEmittable(text, facts)) return undefined;
+  if (parsed === undefined || !isEmittable(text)) return undefined;
   const node = parsed.node as FunctionNode;
   const [total, other, ...more] = node.params.map(nameOf);
   const inner = total === undefined ? undefined : mappedBy(returned(node), isNamed(total));
@@ -47,9 +47,10 @@ function analyze(text: string): ElementwiseFold | undefined {
   return { other, element, index, text: expression, needs };
 }
 
-/** Whether parts of the function may stand in emitted code as they are: an arrow that captures nothing but what `captures` has. */
-export function isEmittable(text: string, facts: FunctionFacts, captures: readonly string[] = []): boolean {
-  if (facts.kind !== "arrow" || facts.isAsync || facts.usesThis || facts.usesSuper) return false;
+/** Whether parts of the function may stand in emitted code as they are: one that has nothing of its own call, and captures nothing but what `captures` has. */
+export function isEmittable(text: string, captures: readonly string[] = []): boolean {
+  const { facts, free } = analyzeFunction(text);
+  if (!isMovableFunction(facts) || facts.isGenerator || free?.usesOwnName !== false) return false;
   if (!facts.freeNames.every((name) => LITERAL_NAMES.has(name) || captures.includes(name))) return false;
   // Names of the emitted code, and octal literals, which strict code refuses.
   return !/\$[a-z]+\d|\b0\d/.test(text);

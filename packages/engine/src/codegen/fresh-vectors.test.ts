@@ -65,10 +65,16 @@ describe("vectors that a function makes", () => {
     ["it is captured", (g) => ({ g })],
     ["it is handed to an unknown function", (g) => Object.entries(g)],
   ])("each row has its own where the next function may keep it: %s", async (_, keep) => {
-    const job = cached().map(gradient).map(captured(keep));
+    const kept = cached().map(gradient).map(captured(keep));
+    const job = kept.mapPartitions((all) => [...all]);
     const text = await job.explain();
     expect(text).toMatch(/const \$like\d+ = \(source\) => undefined;/);
     expect(await job.collect()).toEqual(rows.map((p) => keep(gradient(p))));
+    // Where only a writer gets them, they are their rows' own until their batch is written.
+    expect(await kept.collect()).toEqual(rows.map((p) => keep(gradient(p))));
+    const typed = (x: Vector) => Float64Array.from(x) as unknown as Vector;
+    const expected = rows.map(({ x, y }) => keep(gradient({ x: typed(x), y })));
+    expect(await cached(typed).map(gradient).map(keep).collect()).toEqual(expected);
   });
 
   it("may be a typed array that a loop fills", async () => {

@@ -7,7 +7,7 @@
  * captures is read once a task, when it cannot change; where it may, the emitted code calls the function instead (`guard`).
  */
 
-import { analyzeFunction, type FunctionFacts } from "../closure/facts.js";
+import { analyzeFunction } from "../closure/facts.js";
 import type { ParsedFunction } from "../closure/parse-function.js";
 import type { AnyNode, FunctionNode } from "../closure/syntax.js";
 import type { Edit } from "../closure/text-edit.js";
@@ -17,7 +17,7 @@ import { FieldEdits, type FieldUse, fieldUses, type Reach } from "./field-reads.
 import { type FreshVectors, freshVectors, type ScratchUse } from "./fresh-vectors.js";
 import { helperCalls, keptByMakers } from "./helper-calls.js";
 import { largeRemainders } from "./large-remainders.js";
-import { isSteady, LITERAL_NAMES, movableBody, STRICT_WORDS } from "./movable-code.js";
+import { isMovableFunction, isSteady, LITERAL_NAMES, movableBody, outermostNames, STRICT_WORDS } from "./movable-code.js";
 import { namesOf, type Pattern, patternOf, withPattern } from "./param-pattern.js";
 import { type SpreadLiterals, spreadLiterals } from "./spread-literals.js";
 import { editedCut } from "./text-cut.js";
@@ -104,7 +104,7 @@ export function inlineText(text: string, isGenerator = false, known?: Known): In
   const analysis = analyzeFunction(text);
   const { facts, parsed, free } = analysis;
   if (parsed === undefined || free === undefined) return undefined;
-  if (!isMovable(facts) || facts.isGenerator !== isGenerator) return undefined;
+  if (!isMovableFunction(facts) || facts.isGenerator !== isGenerator) return undefined;
   if (free.dynamicImports.length > 0 || free.importMetas.length > 0 || free.privateNames.size > 0 || free.usesOwnName)
     return undefined;
   const node = parsed.node as FunctionNode;
@@ -114,7 +114,9 @@ export function inlineText(text: string, isGenerator = false, known?: Known): In
   const params = node.params.map((param) => patternOf(param, parsed));
   if (!params.every((param) => param !== undefined)) return undefined;
   const captures = facts.freeNames.filter((name) => !LITERAL_NAMES.has(name));
-  if (captures.some((name) => STRICT_WORDS.has(name))) return undefined;
+  // A parameter's default may take a name from outside that the body binds: in place both would stand in one block.
+  const outermost = outermostNames(node.body);
+  if (captures.some((name) => STRICT_WORDS.has(name) || outermost.has(name))) return undefined;
   const isKept = (name: string) => isSteady(code, name);
   const sure = new Map(known?.vectors.filter(isKept).map((name) => [name, []]));
   const reads = new VectorReads(node, facts.freeNames, undefined, sure);
@@ -168,13 +170,6 @@ export function inlineText(text: string, isGenerator = false, known?: Known): In
     },
   };
   return plain;
-}
-
-/** A function that is not asynchronous, and has nothing of its own call. */
-function isMovable(facts: FunctionFacts): boolean {
-  if (facts.kind !== "arrow" && facts.kind !== "function") return false;
-  const usesCall = facts.usesThis || facts.usesArguments || facts.usesNewTarget || facts.usesSuper || facts.usesEval;
-  return !facts.isAsync && !usesCall && facts.assignedNames.length === 0;
 }
 
 function textWith(

@@ -4,6 +4,7 @@
  */
 
 import { declarePattern } from "../closure/declared-names.js";
+import type { FunctionFacts } from "../closure/facts.js";
 import { type AnyNode, childrenOf, type IdentifierNode } from "../closure/syntax.js";
 
 /** Free names that mean themselves in any place: not worth asking for. */
@@ -100,6 +101,13 @@ const EXPRESSIONS = new Set([
   "UnaryExpression",
   "UpdateExpression",
 ]);
+
+/** A function that is not asynchronous, and has nothing of its own call. */
+export function isMovableFunction(facts: FunctionFacts): boolean {
+  if (facts.kind !== "arrow" && facts.kind !== "function") return false;
+  const usesCall = facts.usesThis || facts.usesArguments || facts.usesNewTarget || facts.usesSuper || facts.usesEval;
+  return !facts.isAsync && !usesCall && facts.assignedNames.length === 0;
+}
 
 /** What the code of a function's body does, where it may be moved. */
 export interface BodyFacts {
@@ -199,4 +207,12 @@ export function partsOf(node: AnyNode): AnyNode[] {
 /** Whether a parameter or a free name means the same all over the body. */
 export function isSteady({ assigned, declared }: BodyFacts, name: string): boolean {
   return !assigned.has(name) && !declared.has(name);
+}
+
+/** Names that a movable body binds outside of its inner blocks. */
+export function outermostNames(body: AnyNode): ReadonlySet<string> {
+  const names = new Set<string>();
+  for (const statement of childrenOf(body))
+    for (const { id } of (statement["declarations"] ?? []) as readonly { id: AnyNode }[]) declarePattern(id, names);
+  return names;
 }

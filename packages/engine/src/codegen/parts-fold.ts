@@ -61,7 +61,7 @@ export const partsFold = keptByText(analyze);
 
 function analyze(text: string): PartsFold | undefined {
   const { parsed, facts, free } = analyzeFunction(text);
-  if (parsed === undefined || free === undefined || !isEmittable(text, facts, CAPTURES)) return undefined;
+  if (parsed === undefined || free === undefined || !isEmittable(text, CAPTURES)) return undefined;
   const node = parsed.node as FunctionNode;
   const items = itemsOf(returned(node));
   const [total, other, ...more] = node.params.map((param) => patternOf(param, parsed));

@@ -20,6 +20,13 @@ function evaluatedBy(declarator: AnyNode): AnyNode[] {
   return [declarator["init"] as AnyNode, ...defaultsIn(declarator["id"] as AnyNode)];
 }
 
+/** The names and patterns that a declaration, a function, a class or a `catch` binds. */
+export function boundBy({ id, param, params = [] }: AnyNode): AnyNode[] {
+  return [id, param, ...(params as readonly AnyNode[])].filter(
+    (node) => node !== undefined && node !== null,
+  ) as AnyNode[];
+}
+
 /** Values that a pattern takes where it finds nothing, and computed keys. */
 export function defaultsIn(pattern: AnyNode): AnyNode[] {
   const found: AnyNode[] = [];

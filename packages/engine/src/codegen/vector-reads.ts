@@ -5,12 +5,14 @@
  * The text decides; what only a task knows (is the captured `w` an array?) is left to it as needs.
  */
 
+import { declarePattern } from "../closure/declared-names.js";
 import { type AnyNode, childrenOf, type FunctionNode, type IdentifierNode, isFunctionNode } from "../closure/syntax.js";
 import { NumberEvidence } from "./number-evidence.js";
 import { CALLBACK_METHODS, NUMBER_FUNCTIONS, PLAIN_METHODS, sees, VECTOR_METHODS } from "./vector-methods.js";
 import type { Need } from "./vector-needs.js";
 import {
   type Aliases,
+  boundBy,
   defaultsIn,
   type IsVector,
   isIdentifier,
@@ -45,7 +47,7 @@ export class VectorReads {
   readonly #numbers: NumberEvidence;
   readonly #vectors: ReadonlyMap<string, readonly Need[]>;
 
-  /** `free`: names that are bound nowhere in the function. `numbers`: parameters that are known to be numbers. `vectors`: those that are known to be vectors, if these needs are met. */
+  /** `free`: names that the function takes from outside. `numbers`: parameters that are known to be numbers. `vectors`: those that are known to be vectors, if these needs are met. */
   constructor(
     root: FunctionNode,
     free: Iterable<string>,
@@ -54,14 +56,17 @@ export class VectorReads {
   ) {
     this.#vectors = vectors;
     this.#root = root;
-    this.#free = new Set(free);
+    const bound = new Set<string>();
     const pending: AnyNode[] = [root];
     for (let node = pending.pop(); node !== undefined; node = pending.pop()) {
+      for (const pattern of boundBy(node)) declarePattern(pattern, bound);
       for (const child of childrenOf(node)) {
         this.#parents.set(child, node);
         pending.push(child);
       }
     }
+    // Where a name is bound too, it may mean either.
+    this.#free = new Set([...free].filter((name) => !bound.has(name)));
     this.#numbers = new NumberEvidence(root, this.#free, numbers);
   }
 

@@ -8,6 +8,8 @@ import { hashDouble } from "./hash.js";
 /** Above this mean Knuth's product of uniforms takes too long; the draw is split into parts whose sum has the same distribution. */
 const POISSON_PART_MAX = 30;
 
+const { imul } = Math;
+
 /** One seed (uint32) out of any numbers: seed, partition, row number and the like. The order of the numbers matters. */
 export function mixSeed(...parts: readonly number[]): number {
   let state = 0x9e3779b9;
@@ -23,32 +25,31 @@ function splitmix(state: number): number {
 }
 
 export class Prng {
-  #s0: number;
-  #s1: number;
-  #s2: number;
-  #s3: number;
+  readonly #state = new Int32Array(4);
   #spareGaussian: number | undefined;
 
   /** `seed`: any number; the same seed gives the same sequence. */
   constructor(seed: number) {
     const start = mixSeed(seed);
-    this.#s0 = splitmix(start);
-    this.#s1 = splitmix(start + 0x3c6ef372);
-    this.#s2 = splitmix(start + 0x78dde6e4);
-    this.#s3 = splitmix(start + 0xf1bbcdc8) | 1; // never all zero
+    this.#state[0] = splitmix(start);
+    this.#state[1] = splitmix(start + 0x3c6ef372);
+    this.#state[2] = splitmix(start + 0x78dde6e4);
+    this.#state[3] = splitmix(start + 0xf1bbcdc8) | 1; // never all zero
   }
 
   /** A uint32. */
   nextUint32(): number {
-    const times5 = Math.imul(this.#s1, 5);
-    const result = Math.imul((times5 << 7) | (times5 >>> 25), 9);
-    const shifted = this.#s1 << 9;
-    this.#s2 ^= this.#s0;
-    this.#s3 ^= this.#s1;
-    this.#s1 ^= this.#s2;
-    this.#s0 ^= this.#s3;
-    this.#s2 ^= shifted;
-    this.#s3 = (this.#s3 << 11) | (this.#s3 >>> 21);
+    const state = this.#state;
+    const s0 = state[0] as number;
+    const s1 = state[1] as number;
+    const s2 = (state[2] as number) ^ s0;
+    const s3 = (state[3] as number) ^ s1;
+    state[0] = s0 ^ s3;
+    state[1] = s1 ^ s2;
+    state[2] = s2 ^ (s1 << 9);
+    state[3] = (s3 << 11) | (s3 >>> 21);
+    const times5 = imul(s1, 5);
+    const result = imul((times5 << 7) | (times5 >>> 25), 9);
     return result >>> 0;
   }
 

@@ -107,7 +107,7 @@ function pickCode<P>(e: OperatorEmitter<P>): PickCode | undefined {
     ([key, ...inside]) => typeof key === "string" && key !== "__proto__" && inside.length === 0,
   );
   return {
-    fields: areFields && fields.length <= SHOWN_FIELDS_MAX ? (fields as string[]) : undefined,
+    fields: areFields && fields.length > 0 && fields.length <= SHOWN_FIELDS_MAX ? (fields as string[]) : undefined,
     shown: (value) => wholeText(standInRow(reads, value)),
     takes: (entry, value) => e.functions.picks(MERGE_VALUE, entry, value),
   };

@@ -1,0 +1,77 @@
+/** A gradient over cached typed arrays, written in the ways in which people write it, each against the one loop that adds in place. */
+import type { RDD } from "volley";
+import { coordinate } from "../workloads/vectors.ts";
+import type { ScanJob } from "./wide-job.ts";
+
+type Vector = Float64Array;
+
+interface Point {
+  x: Vector;
+  y: number;
+}
+
+const DIMENSIONS = 16;
+const w = new Float64Array(DIMENSIONS).fill(0.1);
+
+const pointOf = (i: number): Point => ({
+  x: Float64Array.from({ length: DIMENSIONS }, (_, d) => coordinate(i, d)),
+  y: i % 2,
+});
+const dot = (a: Vector, b: Vector) => a.reduce((sum, v, d) => sum + v * (b[d] as number), 0);
+const add = (a: Vector, b: Vector): Vector => a.map((v, d) => v + (b[d] as number));
+const times = (a: Vector, k: number): Vector => a.map((v) => v * k);
+const errorOf = (z: number, y: number) => 1 / (1 + Math.exp(-z)) - y;
+const shown = (sum: Vector) => Array.from(sum, (v) => v.toFixed(2));
+
+function addByLoop(a: Vector, b: Vector): Vector {
+  const sum = new Float64Array(a.length);
+  for (let d = 0; d < a.length; d++) sum[d] = (a[d] as number) + (b[d] as number);
+  return sum;
+}
+
+function inPlace(points: Iterable<Point>): Vector[] {
+  const sum = new Float64Array(DIMENSIONS);
+  for (const { x, y } of points) {
+    let z = 0;
+    for (let d = 0; d < DIMENSIONS; d++) z += (w[d] as number) * (x[d] as number);
+    const error = errorOf(z, y);
+    for (let d = 0; d < DIMENSIONS; d++) sum[d] = (sum[d] as number) + (x[d] as number) * error;
+  }
+  return [sum];
+}
+
+function gradient(name: string, volley: (points: RDD<Point>) => Promise<Vector>): ScanJob<Point> {
+  return {
+    name: `vector-${name}`,
+    rows: 1_000_000,
+    rowOf: pointOf,
+    volley: async (points) => shown(await volley(points)),
+    node: (points) => shown(inPlace(points).reduce(add)),
+  };
+}
+
+export const VECTOR_JOBS: readonly ScanJob<Point>[] = [
+  gradient("helpers", (points) => points.map((p) => times(p.x, errorOf(dot(w, p.x), p.y))).reduce((a, b) => add(a, b))),
+  gradient("loops", (points) => points.map(({ x, y }) => times(x, errorOf(dot(x, w), y))).reduce(addByLoop)),
+  gradient("aggregate", (points) =>
+    points.aggregate<Vector>(
+      new Float64Array(DIMENSIONS),
+      (sum, p) => add(sum, times(p.x, errorOf(dot(w, p.x), p.y))),
+      add,
+    ),
+  ),
+  gradient("objects", async (points) => {
+    const { sum } = await points
+      .map((p) => ({ sum: times(p.x, errorOf(dot(w, p.x), p.y)), count: 1 }))
+      .reduce((a, b) => ({ sum: add(a.sum, b.sum), count: a.count + b.count }));
+    return sum;
+  }),
+  gradient("by-key", (points) =>
+    points
+      .map((p): [number, Vector] => [p.y, times(p.x, errorOf(dot(w, p.x), p.y))])
+      .reduceByKey(addByLoop)
+      .values()
+      .reduce(add),
+  ),
+  gradient("partitions", (points) => points.mapPartitions(inPlace).reduce(add)),
+];
