@@ -7,7 +7,7 @@
  * captures is read once a task, when it cannot change; where it may, the emitted code calls the function instead (`guard`).
  */
 
-import { analyzeFunction } from "../closure/facts.js";
+import { analyzeFunction, type FunctionAnalysis } from "../closure/facts.js";
 import type { ParsedFunction } from "../closure/parse-function.js";
 import type { AnyNode, FunctionNode } from "../closure/syntax.js";
 import type { Edit } from "../closure/text-edit.js";
@@ -17,7 +17,14 @@ import { FieldEdits, type FieldUse, fieldUses, type Reach } from "./field-reads.
 import { type FreshVectors, freshVectors, type ScratchUse } from "./fresh-vectors.js";
 import { helperCalls, keptByMakers } from "./helper-calls.js";
 import { largeRemainders } from "./large-remainders.js";
-import { isMovableFunction, isSteady, LITERAL_NAMES, movableBody, outermostNames, STRICT_WORDS } from "./movable-code.js";
+import {
+  isMovableFunction,
+  isSteady,
+  LITERAL_NAMES,
+  movableBody,
+  outermostNames,
+  STRICT_WORDS,
+} from "./movable-code.js";
 import { namesOf, type Pattern, patternOf, withPattern } from "./param-pattern.js";
 import { type SpreadLiterals, spreadLiterals } from "./spread-literals.js";
 import { editedCut } from "./text-cut.js";
@@ -126,15 +133,13 @@ export function inlineText(text: string, isGenerator = false, known?: Known): In
   const textOf = (edits: readonly Edit[]) =>
     textWith([...fresh.edits, ...spreads.edits, ...edits], parsed, isGenerator, fresh);
   const given = isGenerator ? new Map<string, readonly AnyNode[]>() : givenNames(node);
-  const nameToUses = new Map<string, readonly FieldUse[]>();
-  for (const name of (params as Pattern[]).flatMap(namesOf)) {
-    // Where the body binds the name again its text does not tell which of both is meant.
-    if (code.declared.has(name)) continue;
-    const starts = new Set(given.get(name)?.map(({ start }) => start - parsed.base));
-    const inBody = (free.parameterUses.get(name) ?? []).filter(({ start }) => !starts.has(start));
-    const uses = fieldUses(node.body, name, inBody, parsed, helperCalls(analysis));
-    if (uses !== undefined) nameToUses.set(name, uses);
-  }
+  const names = (params as Pattern[]).flatMap(namesOf);
+  // Where the body binds a name again its text does not tell which of both is meant.
+  const nameToUses = usesByFields(
+    analysis,
+    names.filter((name) => !code.declared.has(name)),
+    given,
+  );
   const whole = textOf([]);
   if (whole === undefined) return undefined;
   const plain: InlineFunction = {
@@ -170,6 +175,23 @@ export function inlineText(text: string, isGenerator = false, known?: Known): In
     },
   };
   return plain;
+}
+
+/** Of those names that the body uses by their fields only, or gives as they are. */
+function usesByFields(
+  analysis: FunctionAnalysis,
+  names: readonly string[],
+  given: ReadonlyMap<string, readonly AnyNode[]>,
+): ReadonlyMap<string, readonly FieldUse[]> {
+  const parsed = analysis.parsed as ParsedFunction;
+  const nameToUses = new Map<string, readonly FieldUse[]>();
+  for (const name of names) {
+    const starts = new Set(given.get(name)?.map(({ start }) => start - parsed.base));
+    const inBody = (analysis.free?.parameterUses.get(name) ?? []).filter(({ start }) => !starts.has(start));
+    const uses = fieldUses((parsed.node as FunctionNode).body, name, inBody, parsed, helperCalls(analysis));
+    if (uses !== undefined) nameToUses.set(name, uses);
+  }
+  return nameToUses;
 }
 
 function textWith(

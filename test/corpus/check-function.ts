@@ -1,0 +1,86 @@
+/** One function in all its uses, against the same with arrays. */
+
+import { inspect, isDeepStrictEqual } from "node:util";
+import { createContext, Script } from "node:vm";
+import { rememberStrict } from "@volley/engine/closure/captured-values.js";
+import { functionFacts } from "@volley/engine/closure/facts.js";
+import { LocalContext } from "@volley/engine/testing/local-context.js";
+import { rowsFor } from "./rows-for.ts";
+import { type AnyFunction, BINARY_USES, UNARY_USES } from "./uses.ts";
+
+const ROWS = 7;
+/** Given rows that were not meant for them, some never end. */
+const CALL_MS_MAX = 50;
+const HARMLESS =
+  /^(?:Math|Number|String|Array|JSON|Boolean|Set|Map|(?:Float|Int|Uint)\d+Array|parse(?:Int|Float)|is(?:NaN|Finite)|undefined|NaN|Infinity)$/;
+
+/** Whether it can be run without what stood around it, and gives the same each time. */
+export function standsAlone(text: string): boolean {
+  if (/random|proto|constructor|import|super|#/.test(text)) return false;
+  const { freeNames, mutatedNames, usesThis, usesArguments, usesNewTarget } = functionFacts(text);
+  return (
+    freeNames.every((name) => HARMLESS.test(name)) &&
+    mutatedNames.length === 0 &&
+    !usesThis &&
+    !usesArguments &&
+    !usesNewTarget
+  );
+}
+
+/** How many jobs have run, and the first difference. Rows that are texts are also read from a file. */
+export async function checkFunction(text: string): Promise<{ jobs: number; difference?: string }> {
+  const f = new Function(`"use strict"; return (${text})`)() as AnyFunction;
+  rememberStrict(f);
+  const uses = functionFacts(text).params.length === 1 ? UNARY_USES : BINARY_USES;
+  let jobs = 0;
+  for (const rowOf of rowsFor(text)) {
+    const rows = () => Array.from({ length: ROWS }, (_, index) => rowOf(index));
+    const areLines = typeof rowOf(0) === "string";
+    for (const [name, { job, expected }] of Object.entries(uses)) {
+      const wanted = answerOf(() => expected(rows(), f));
+      if (wanted === undefined) continue;
+      const context = new LocalContext(1);
+      if (areLines) context.store.files.set("lines", Buffer.from(`${rows().join("\n")}\n`));
+      for (const source of [context.parallelize(rows(), 1), ...(areLines ? [context.textFile("lines", 1)] : [])]) {
+        jobs++;
+        const given = await job(source, f).catch(String);
+        if (!isDeepStrictEqual(given, wanted.value))
+          return {
+            jobs,
+            difference: `${name} over rows like ${shown(rowOf(1))} gives ${shown(given)} instead of ${shown(wanted.value)}`,
+          };
+      }
+    }
+  }
+  return { jobs };
+}
+
+const [call, callContext] = [new Script("compute()"), createContext()];
+
+/** Undefined where there is none that rows can hold. */
+function answerOf(compute: () => unknown): { readonly value: unknown } | undefined {
+  callContext["compute"] = compute;
+  try {
+    const value: unknown = call.runInContext(callContext, { timeout: CALL_MS_MAX });
+    return isDeepStrictEqual(structuredClone(value), value) && !hasNamedElements(value) ? { value } : undefined;
+  } catch {
+    // The function was not meant for these rows.
+    return undefined;
+  }
+}
+
+/** Columns do not keep properties of arrays beside their elements (decision 0003). */
+function hasNamedElements(root: unknown): boolean {
+  const values = new Set([root]);
+  for (const value of values) {
+    if (typeof value !== "object" || value === null) continue;
+    if ((Array.isArray(value) || ArrayBuffer.isView(value)) && Object.keys(value).some((key) => /\D|^0.|^$/.test(key)))
+      return true;
+    for (const part of Object.values(value)) values.add(part);
+  }
+  return false;
+}
+
+function shown(value: unknown): string {
+  return inspect(value, { depth: 4 }).replace(/\s+/g, " ").slice(0, 200);
+}

@@ -1,0 +1,72 @@
+/** Where a function can stand in a job, and the same done with arrays. Each has code of its own in the stage compiler. */
+
+import type { RDD } from "@volley/engine/rdd/rdd.js";
+
+// biome-ignore lint/suspicious/noExplicitAny: nothing is known of functions and rows
+type Any = any;
+export type AnyFunction = (...args: Any[]) => Any;
+
+export interface Use {
+  readonly job: (rows: RDD<Any>, f: AnyFunction) => Promise<unknown>;
+  readonly expected: (rows: Any[], f: AnyFunction) => unknown;
+}
+
+const keyed = (rows: RDD<Any>) => rows.map((row): [number, Any] => [0, row]);
+const mapped: Use["expected"] = (rows, f) => rows.map((row) => f(row));
+const reduced: Use["expected"] = (rows, f) => rows.reduce((a, b) => f(a, b));
+
+/** Throws for what operators refuse. */
+function listOf(value: Any): unknown[] {
+  if (typeof value === "string") throw new TypeError("a text is no list");
+  return [...value];
+}
+
+function keyOf(value: unknown): unknown {
+  if (typeof value === "object" || Object.is(value, -0)) throw new TypeError("a Set would tell other keys apart");
+  return value;
+}
+
+export const UNARY_USES: Readonly<Record<string, Use>> = {
+  map: { job: (rows, f) => rows.map(f).collect(), expected: mapped },
+  "map twice": { job: (rows, f) => rows.map(f).map(f).collect(), expected: (rows, f) => rows.map((row) => f(f(row))) },
+  "map into a shuffle": { job: (rows, f) => rows.map(f).repartition(1).collect(), expected: mapped },
+  "map to keys": {
+    job: async (rows, f) => new Set(await rows.map(f).distinct(1).collect()),
+    expected: (rows, f) => new Set(rows.map((row) => keyOf(f(row)))),
+  },
+  filter: { job: (rows, f) => rows.filter(f).collect(), expected: (rows, f) => rows.filter((row) => f(row)) },
+  flatMap: {
+    job: (rows, f) => rows.flatMap(f).collect(),
+    expected: (rows, f) => rows.flatMap((row) => listOf(f(row))),
+  },
+  "mapValues of a cache": { job: (rows, f) => keyed(rows).cache().mapValues(f).values().collect(), expected: mapped },
+  "mapValues of groups": {
+    job: (rows, f) => keyed(rows).groupByKey(1).mapValues(f).values().collect(),
+    expected: (rows, f) => [f(rows)],
+  },
+  "map of groups": {
+    job: (rows, f) => keyed(rows).groupByKey(1).map(f).collect(),
+    expected: (rows, f) => [f([0, rows])],
+  },
+  mapPartitions: {
+    job: (rows, f) => rows.cache().mapPartitions(f).collect(),
+    expected: (rows, f) => listOf(f(rows.values())),
+  },
+};
+
+export const BINARY_USES: Readonly<Record<string, Use>> = {
+  reduce: { job: (rows, f) => rows.reduce(f), expected: reduced },
+  reduceByKey: { job: (rows, f) => keyed(rows).reduceByKey(f, 1).values().first(), expected: reduced },
+  "reduceByKey of a cache": {
+    job: (rows, f) => keyed(rows).cache().reduceByKey(f, 1).values().first(),
+    expected: reduced,
+  },
+  combineByKey: {
+    job: (rows, f) =>
+      keyed(rows)
+        .combineByKey((row) => row, f, f, 1)
+        .values()
+        .first(),
+    expected: reduced,
+  },
+};
