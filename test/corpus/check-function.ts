@@ -4,6 +4,7 @@ import { inspect, isDeepStrictEqual } from "node:util";
 import { createContext, Script } from "node:vm";
 import { rememberStrict } from "@volley/engine/closure/captured-values.js";
 import { functionFacts } from "@volley/engine/closure/facts.js";
+import type { RDD } from "@volley/engine/rdd/rdd.js";
 import { LocalContext } from "@volley/engine/testing/local-context.js";
 import { rowsFor } from "./rows-for.ts";
 import { type AnyFunction, BINARY_USES, UNARY_USES } from "./uses.ts";
@@ -27,7 +28,7 @@ export function standsAlone(text: string): boolean {
   );
 }
 
-/** How many jobs have run, and the first difference. Rows that are texts are also read from a file. */
+/** How many jobs have run, and the first difference. */
 export async function checkFunction(text: string): Promise<{ jobs: number; difference?: string }> {
   const f = new Function(`"use strict"; return (${text})`)() as AnyFunction;
   rememberStrict(f);
@@ -35,13 +36,10 @@ export async function checkFunction(text: string): Promise<{ jobs: number; diffe
   let jobs = 0;
   for (const rowOf of rowsFor(text)) {
     const rows = () => Array.from({ length: ROWS }, (_, index) => rowOf(index));
-    const areLines = typeof rowOf(0) === "string";
     for (const [name, { job, expected }] of Object.entries(uses)) {
       const wanted = answerOf(() => expected(rows(), f));
       if (wanted === undefined) continue;
-      const context = new LocalContext(1);
-      if (areLines) context.store.files.set("lines", Buffer.from(`${rows().join("\n")}\n`));
-      for (const source of [context.parallelize(rows(), 1), ...(areLines ? [context.textFile("lines", 1)] : [])]) {
+      for (const source of sourcesOf(rows())) {
         jobs++;
         const given = await job(source, f).catch(String);
         if (!isDeepStrictEqual(given, wanted.value))
@@ -53,6 +51,25 @@ export async function checkFunction(text: string): Promise<{ jobs: number; diffe
     }
   }
   return { jobs };
+}
+
+/** The rows in columns; and as the lines of a file, or fresh from a literal, which leaves their parts in variables. */
+function sourcesOf(rows: readonly unknown[]): RDD<unknown>[] {
+  const [context, [first]] = [new LocalContext(1), rows];
+  const inColumns = context.parallelize(rows, 1);
+  if (typeof first === "string") {
+    context.store.files.set("lines", Buffer.from(`${rows.join("\n")}\n`));
+    return [inColumns, context.textFile("lines", 1) as RDD<unknown>];
+  }
+  const literal = literalOf(first, "row");
+  return literal === "row" ? [inColumns] : [inColumns, inColumns.map(new Function(`return (row) => (${literal})`)())];
+}
+
+function literalOf(value: unknown, at: string): string {
+  if (Array.isArray(value))
+    return value.length === 2 ? `[${value.map((item, index) => literalOf(item, `${at}[${index}]`))}]` : at;
+  if (typeof value !== "object" || value === null || ArrayBuffer.isView(value)) return at;
+  return `{ ${Object.entries(value).map(([name, item]) => `${name}: ${literalOf(item, `${at}.${name}`)}`)} }`;
 }
 
 const [call, callContext] = [new Script("compute()"), createContext()];

@@ -20,7 +20,10 @@ export function rowsFor(source: string): readonly RowOf[] {
     (index) =>
       Object.fromEntries(names.map((name, place) => [name, value(index + place)]));
   const sometimes: RowOf = (index) => (index % 3 === 0 ? null : text(index));
-  const objects = [...[number, text, vector, object(number), sometimes].map(object), pair(text, object(number))];
+  const objects = [
+    ...[number, text, vector, object(number), pair(number, text), sometimes].map(object),
+    pair(text, object(number)),
+  ];
   const plain = [number, text, vector, (index: number) => Float64Array.from(vector(index))];
   return [
     ...plain,

@@ -21,6 +21,19 @@ function listOf(value: Any): unknown[] {
   return [...value];
 }
 
+/** Throws for who looks at the iterator itself, which is of another class in a task. */
+function onlyIterable(rows: readonly unknown[]): Iterable<unknown> {
+  const refuse = () => {
+    throw new TypeError("only its rows count");
+  };
+  const iterator = rows.values();
+  return new Proxy(iterator, {
+    ownKeys: refuse,
+    has: refuse,
+    get: (_, key) => (key === Symbol.iterator ? () => iterator : refuse()),
+  });
+}
+
 function keyOf(value: unknown): unknown {
   if (typeof value === "object" || Object.is(value, -0)) throw new TypeError("a Set would tell other keys apart");
   return value;
@@ -50,7 +63,7 @@ export const UNARY_USES: Readonly<Record<string, Use>> = {
   },
   mapPartitions: {
     job: (rows, f) => rows.cache().mapPartitions(f).collect(),
-    expected: (rows, f) => listOf(f(rows.values())),
+    expected: (rows, f) => listOf(f(onlyIterable(rows))),
   },
 };
 

@@ -5,6 +5,7 @@
 
 import { bindPattern, isElement } from "./bind-pattern.js";
 import type { Result } from "./body-text.js";
+import { usedPaths, withTuplesBuilt } from "./built-tuples.js";
 import { LOOPS } from "./callback-loops.js";
 import { type CodeWriter, mentions } from "./code-writer.js";
 import { type ElementKey, type Path, stepsText } from "./column-reads.js";
@@ -47,6 +48,9 @@ export function emitInline(
 ): RowRef {
   if (inline.openNames.length > 0)
     return emitInline(draft, w, name, opened(inline, args, readsOf), args, readsOf, call, takesApart);
+  const built = builtArguments(draft, w, inline, args);
+  if (built !== args)
+    return emitInline(draft, w, name, inline, built, readsOf, { name: call.name, args: built }, takesApart);
   const local = () => draft.local("v");
   const parts: Part[] = [];
   const vectors = vectorArguments(name, inline, args);
@@ -84,6 +88,28 @@ export function emitInline(
     );
   }
   return result;
+}
+
+/** The arguments with those arrays in variables that the body gets, where it gives some name as it is; the same list where there are none. */
+export function builtArguments(
+  draft: PipelineDraft,
+  w: CodeWriter,
+  inline: InlineFunction,
+  args: readonly RowRef[],
+): readonly RowRef[] {
+  if (!givesName(inline.result)) return args;
+  const assign = (text: string) => {
+    const name = draft.local("v");
+    w.line(`${name} = ${text};`);
+    return valueRef(name);
+  };
+  const isUsed = (name: string) => mentions(ownTexts(inline), name);
+  const built = args.map((row, index) => withTuplesBuilt(row, usedPaths(inline.params[index], isUsed), assign));
+  return built.every((row, index) => row === args[index]) ? args : built;
+}
+
+function givesName(result: Result): boolean {
+  return result.kind === "value" ? result.name !== undefined : result.items.some(givesName);
 }
 
 /** What the body captures, and its parameters. */

@@ -10,12 +10,12 @@
 import type { EmitNext } from "../operators/operator.js";
 import { type CodeWriter, mentions } from "./code-writer.js";
 import { stepsText } from "./column-reads.js";
-import { constantsOf, opened, outdented, type Part, resultRef, writeNames } from "./emit-inline.js";
+import { builtArguments, constantsOf, opened, outdented, type Part, resultRef, writeNames } from "./emit-inline.js";
 import type { Reach } from "./field-reads.js";
 import type { InlineFunction } from "./inline-function.js";
 import { namesOf } from "./param-pattern.js";
 import type { PipelineDraft } from "./pipeline-draft.js";
-import { type RowRef, recordText } from "./row-ref.js";
+import { type RowRef, recordText, wholeText } from "./row-ref.js";
 import { vectorArguments } from "./vector-arguments.js";
 
 /** Lines of what follows, at all places where a generator yields. */
@@ -35,6 +35,9 @@ export function emitYields(
   next: EmitNext,
 ): void {
   const inline = closed.openNames.length > 0 ? opened(closed, args, readsOf) : closed;
+  const built = builtArguments(draft, w, inline, args);
+  if (built !== args)
+    return emitYields(draft, w, name, inline, built, readsOf, () => built.map(wholeText).join(", "), next);
   const parts: Part[] = [];
   const given = vectorArguments(name, inline, args);
   const again = `$s = ${draft.sites.length};`;

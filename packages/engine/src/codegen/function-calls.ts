@@ -7,6 +7,7 @@ import { operatorOf } from "../operators/define-operator.js";
 import type { EmitNext, Sink } from "../operators/operator.js";
 import type { RddNode } from "../rdd/node.js";
 import type { Result } from "./body-text.js";
+import { withTuplesBuilt } from "./built-tuples.js";
 import { elementwiseFold } from "./elementwise-fold.js";
 import { emitElementwise } from "./emit-elementwise.js";
 import { type Call, emitInline, opened } from "./emit-inline.js";
@@ -20,7 +21,7 @@ import { type LineFunction, lineFunction, passesFilled } from "./line-functions.
 import { lineSplit } from "./line-split.js";
 import { narrowRow, standInRow } from "./narrow-row.js";
 import type { OperatorEmitter } from "./operator-emitter.js";
-import { type Reads, readsOfUses } from "./param-reads.js";
+import { type Reads, readsOfParam, readsOfUses } from "./param-reads.js";
 import { type PartsFold, partsFold } from "./parts-fold.js";
 import { pickFunction } from "./pick-function.js";
 import type { PipelineDraft } from "./pipeline-draft.js";
@@ -61,6 +62,13 @@ export class FunctionCalls {
     const f = this.#bindings()[index];
     const given = first === undefined ? args : [narrowRow(f, first), ...others];
     return this.#e.assign(this.#e.call(this.#e.binding(index), withGroupsRead(f, given), record));
+  }
+
+  /** A row that the user function `bindings[index]` gets and that goes on behind it, with what that may have changed. */
+  shared(index: number, row: RowRef): RowRef {
+    if (row.kind !== "tuple" && row.kind !== "object") return row;
+    const reads = readsOfParam(this.#bindings()[index] as Function, 0);
+    return withTuplesBuilt(row, reads ?? [[]], (text) => this.#e.assign(text));
   }
 
   /** Goes on with the result. Objects are taken apart where that pays. */

@@ -13,7 +13,8 @@ const filterOperator = defineOperator<FilterParams>({
   eachRow: true,
   bindings: ({ f }) => [f],
   emit: (e) => ({
-    row(row, next) {
+    row(given, next) {
+      const row = e.functions.shared(0, given);
       const filled = e.functions.dropsEmpty(0, row);
       const result = filled === undefined ? e.whole(e.apply(0, [row])) : valueRef(filled, "boolean");
       const kept = wholeText(result);

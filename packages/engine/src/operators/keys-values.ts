@@ -32,7 +32,7 @@ const keyByOperator = defineOperator<KeyByParams>({
     const last = e.lastValue();
     return {
       row(row, next) {
-        const held = row.kind === "columns" || row.kind === "object" ? row : e.whole(row);
+        const held = row.kind === "columns" || row.kind === "object" ? e.functions.shared(0, row) : e.whole(row);
         next(tupleRef(last.set(e.apply(0, [held])), held));
       },
       end: () => last.refusePromise(),
