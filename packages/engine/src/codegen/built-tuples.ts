@@ -10,8 +10,11 @@ import { type RowRef, wholeText } from "./row-ref.js";
 /** The row with the arrays at these paths in variables; itself where there are none. */
 export function withTuplesBuilt(row: RowRef, paths: readonly Path[], assign: (text: string) => RowRef): RowRef {
   if (row.kind !== "tuple" && row.kind !== "object") return row;
-  // An object is built once anyway, with all that lies in it.
-  if (paths.some((path) => path.length === 0)) return row.kind === "tuple" ? assign(wholeText(row)) : row;
+  if (paths.some((path) => path.length === 0)) {
+    // An object is built once anyway. Asking for it says that it may change from here on: what follows a `yield` is written before the generator's body.
+    const text = wholeText(row);
+    return row.kind === "tuple" ? assign(text) : row;
+  }
   const items = row.items.map((item, index) => {
     const own = row.kind === "object" ? row.names[index] : String(index);
     return withTuplesBuilt(
