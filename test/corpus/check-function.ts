@@ -17,7 +17,7 @@ const HARMLESS =
 
 /** Whether it can be run without what stood around it, and gives the same each time. */
 export function standsAlone(text: string): boolean {
-  if (/async|random|proto|constructor|import|super|#/.test(text)) return false;
+  if (/async|stack|random|proto|constructor|import|super|#/.test(text)) return false;
   const { freeNames, mutatedNames, usesThis, usesArguments, usesNewTarget } = functionFacts(text);
   return (
     freeNames.every((name) => HARMLESS.test(name)) &&
