@@ -11,11 +11,21 @@ export function emitElementwise(
   total: string,
   value: string,
 ): void {
-  const [at, end] = [draft.fresh("at"), draft.fresh("end")];
   w.block("", () => {
     w.line(`const ${merge.other} = ${value};`);
-    const names = `${merge.element} = ${total}[${at}]${merge.index === undefined ? "" : `, ${merge.index} = ${at}`}`;
-    const round = `const ${names}; ${total}[${at}] = (${merge.text});`;
-    for (const line of countedLines(at, end, `${total}.length`, round)) w.line(line);
+    emitMapInPlace(draft, w, merge, total);
   });
+}
+
+/** Each element of `vector` becomes what `text` makes of it. */
+export function emitMapInPlace(
+  draft: PipelineDraft,
+  w: CodeWriter,
+  { element, index, text }: Pick<ElementwiseFold, "element" | "index" | "text">,
+  vector: string,
+): void {
+  const [at, end] = [draft.fresh("at"), draft.fresh("end")];
+  const names = `${element} = ${vector}[${at}]${index === undefined ? "" : `, ${index} = ${at}`}`;
+  const round = `const ${names}; ${vector}[${at}] = (${text});`;
+  for (const line of countedLines(at, end, `${vector}.length`, round)) w.line(line);
 }

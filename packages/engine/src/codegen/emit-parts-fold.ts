@@ -1,6 +1,6 @@
 import { bindPattern } from "./bind-pattern.js";
 import type { CodeWriter } from "./code-writer.js";
-import { countedLines } from "./counted-loops.js";
+import { emitMapInPlace } from "./emit-elementwise.js";
 import type { PartsFold } from "./parts-fold.js";
 import type { PipelineDraft } from "./pipeline-draft.js";
 import { partOf, type RowRef } from "./row-ref.js";
@@ -31,12 +31,10 @@ export function emitPartsFold(
       w.line(`const ${made} = (${text});`);
       return { key, text: made };
     });
-    for (const { key, element, index, text } of merge.vectors) {
-      const [vector, at, end] = [draft.fresh("part"), draft.fresh("at"), draft.fresh("end")];
-      w.line(`const ${vector} = ${total.part(key)};`);
-      const names = `${element} = ${vector}[${at}]${index === undefined ? "" : `, ${index} = ${at}`}`;
-      const round = `const ${names}; ${vector}[${at}] = (${text});`;
-      for (const line of countedLines(at, end, `${vector}.length`, round)) w.line(line);
+    for (const part of merge.vectors) {
+      const vector = draft.fresh("part");
+      w.line(`const ${vector} = ${total.part(part.key)};`);
+      emitMapInPlace(draft, w, part, vector);
     }
     if (total.put !== undefined) total.put(w, values);
     else for (const { key, text } of values) w.line(`${total.part(key)} = ${text};`);

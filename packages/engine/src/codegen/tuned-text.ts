@@ -13,7 +13,7 @@ import { callbackLoops, LOOPS } from "./callback-loops.js";
 import { CodeWriter } from "./code-writer.js";
 import { lendingEdits } from "./fresh-vectors.js";
 import { DIVIDEND, REMAINDER } from "./large-remainders.js";
-import { movableBody } from "./movable-code.js";
+import { isMovableFunction, movableBody } from "./movable-code.js";
 import { nodesOf } from "./param-pattern.js";
 import { writeMap } from "./scratch.js";
 import { editedCut } from "./text-cut.js";
@@ -65,11 +65,9 @@ function ownTuning(analysis: FunctionAnalysis): Tuning {
 
 function analyze({ facts, parsed, free }: FunctionAnalysis): Tuning {
   if (parsed === undefined || free === undefined || parsed.text.length > TEXT_LENGTH_MAX) return NO_TUNING;
-  if ((facts.kind !== "arrow" && facts.kind !== "function") || facts.isAsync || facts.isGenerator) return NO_TUNING;
-  // A copy would have variables of its own, where no other function shares them.
-  if (facts.assignedNames.length > 0) return NO_TUNING;
-  const mayKnowItself = free.usesOwnName || facts.usesArguments || facts.usesEval;
-  if (mayKnowItself || movableBody((parsed.node as FunctionNode).body) === undefined) return NO_TUNING;
+  // A copy is another function, and would have variables of its own where no other function shares them.
+  if (!isMovableFunction(facts) || facts.isGenerator || free.usesOwnName) return NO_TUNING;
+  if (movableBody((parsed.node as FunctionNode).body) === undefined) return NO_TUNING;
   const called = [...free.names].filter(([, uses]) => uses.every((use) => use.called === true));
   const lending = lendingEdits(parsed, facts.freeNames);
   return {
