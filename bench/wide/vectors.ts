@@ -20,6 +20,7 @@ const pointOf = (i: number): Point => ({
 const dot = (a: Vector, b: Vector) => a.reduce((sum, v, d) => sum + v * (b[d] as number), 0);
 const add = (a: Vector, b: Vector): Vector => a.map((v, d) => v + (b[d] as number));
 const times = (a: Vector, k: number): Vector => a.map((v) => v * k);
+const math = { dot, add, times };
 const errorOf = (z: number, y: number) => 1 / (1 + Math.exp(-z)) - y;
 const shown = (sum: Vector) => Array.from(sum, (v) => v.toFixed(2));
 
@@ -52,6 +53,9 @@ function gradient(name: string, volley: (points: RDD<Point>) => Promise<Vector>)
 
 export const VECTOR_JOBS: readonly ScanJob<Point>[] = [
   gradient("helpers", (points) => points.map((p) => times(p.x, errorOf(dot(w, p.x), p.y))).reduce((a, b) => add(a, b))),
+  gradient("members", (points) =>
+    points.map((p) => math.times(p.x, errorOf(math.dot(w, p.x), p.y))).reduce((a, b) => math.add(a, b)),
+  ),
   gradient("loops", (points) => points.map(({ x, y }) => times(x, errorOf(dot(x, w), y))).reduce(addByLoop)),
   gradient("aggregate", (points) =>
     points.aggregate<Vector>(
@@ -74,4 +78,12 @@ export const VECTOR_JOBS: readonly ScanJob<Point>[] = [
       .reduce(add),
   ),
   gradient("partitions", (points) => points.mapPartitions(inPlace).reduce(add)),
+  {
+    ...gradient("sum", (points) => points.map((p) => p.x).reduce(add)),
+    node(points) {
+      const sum = new Float64Array(DIMENSIONS);
+      for (const { x } of points) for (let d = 0; d < DIMENSIONS; d++) sum[d] = (sum[d] as number) + (x[d] as number);
+      return shown(sum);
+    },
+  },
 ];

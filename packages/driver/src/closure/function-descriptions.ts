@@ -19,6 +19,7 @@ import { parentOf } from "./class-nodes.js";
 import type { Binding, ClassDetails, FunctionCapture, FunctionExtras } from "./function-capture.js";
 import type { GraphNode, Referent } from "./graph.js";
 import { isReferent } from "./graph.js";
+import { steadyMemberNames } from "./helpers.js";
 
 /** Values that a factory must have at once, by the name under which it takes them. */
 interface Fixed {
@@ -217,7 +218,8 @@ function makeTemplate(
     details !== undefined
       ? ({ kind: "class", readerParams: "" } as const)
       : ({ kind: "function", readerParams: readerParams(capture.analysis) } as const);
-  const tuning = late === 0 && taken.selfNames.length === 0 ? tuningOf(capture.analysis, made) : NO_TUNING;
+  const members = () => steadyMemberNames(capture, run.graph);
+  const tuning = late === 0 && taken.selfNames.length === 0 ? tuningOf(capture.analysis, made, members) : NO_TUNING;
   return factoryTemplate(made, capture.place, names, late, { ...said, assignsNothing, tuning });
 }
 

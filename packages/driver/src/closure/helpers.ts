@@ -1,7 +1,9 @@
 /** What the functions that users' functions call read of what they are given, told to the stage compiler (`codegen/helper-calls.ts`). */
 
 import { types } from "node:util";
+import { calledMembers } from "@volley/engine/codegen/called-members.js";
 import { type HelperCall, helperCalls, rememberHelper, rememberMakers } from "@volley/engine/codegen/helper-calls.js";
+import { isMovableFunction } from "@volley/engine/codegen/movable-code.js";
 import { type Reads, readsOfParam } from "@volley/engine/codegen/param-reads.js";
 import { relayCall, rememberRelayed } from "@volley/engine/codegen/relays.js";
 import { makesVector } from "@volley/engine/codegen/tuned-text.js";
@@ -29,10 +31,35 @@ export function rememberHelpers(roots: readonly unknown[], graph: CaptureGraph):
   }
 }
 
-function makersIn({ bindings }: FunctionCapture, graph: CaptureGraph): string[] {
-  return bindings.flatMap(({ name, value }) => {
-    const helper = typeof value === "function" ? graph.get(value)?.fn : undefined;
-    return helper !== undefined && makesVector(helper.analysis) ? [name] : [];
+function makersIn(capture: FunctionCapture, graph: CaptureGraph): string[] {
+  return capture.bindings
+    .flatMap((binding) => [binding, ...steadyMembers(capture, binding, graph)])
+    .flatMap(({ name, value }) => {
+      const helper = typeof value === "function" ? graph.get(value)?.fn : undefined;
+      return helper !== undefined && makesVector(helper.analysis) ? [name] : [];
+    });
+}
+
+/** The members among a function's `calledNames`, and the variables of which it wants nothing else. */
+export function steadyMemberNames(capture: FunctionCapture, graph: CaptureGraph): readonly string[] {
+  return capture.bindings.flatMap((binding) => {
+    const names = steadyMembers(capture, binding, graph).map(({ name }) => name);
+    const areAllUses = names.length === capture.analysis.free?.names.get(binding.name)?.length;
+    return [...new Set(names), ...(areAllUses ? [binding.name] : [])];
+  });
+}
+
+/** For each call of a member of this variable that might as well be called by itself. */
+function steadyMembers(
+  from: FunctionCapture,
+  { name, value }: Binding,
+  graph: CaptureGraph,
+): Pick<Binding, "name" | "value">[] {
+  if (typeof value !== "object") return [];
+  return calledMembers(from.analysis, name).flatMap((member) => {
+    const helper = helperOf(from, { helper: [name, member] }, graph);
+    const facts = helper && graph.get(helper)?.fn?.analysis.facts;
+    return facts !== undefined && isMovableFunction(facts) ? [{ name: `${name}.${member}`, value: helper }] : [];
   });
 }
 
@@ -48,7 +75,7 @@ function readsOf(from: FunctionCapture | undefined, call: HelperCall, graph: Cap
 /** The function that is called, if it stays that for as long as a task runs. */
 function helperOf(
   from: FunctionCapture | undefined,
-  { helper: [name, member] }: HelperCall,
+  { helper: [name, member] }: Pick<HelperCall, "helper">,
   graph: CaptureGraph,
 ): Function | undefined {
   const binding = from?.bindings.find((each) => each.name === name);
@@ -60,11 +87,19 @@ function helperOf(
 /** The same of `name.member(...)`, if it stays that for as long as a task runs. */
 function methodOf(from: FunctionCapture, { name, value }: Binding, member: string, graph: CaptureGraph): unknown {
   if (!isReferent(value) || typeof value === "symbol" || types.isProxy(value)) return undefined;
-  for (const { fn } of graph.nodes()) if (fn !== undefined && mayWriteMember(fn.analysis, member)) return undefined;
-  if (isModuleValue(name, value, from.script)) return readMember(value, member).value;
+  const isModule = isModuleValue(name, value, from.script);
+  if (!(isModule && isReadOnly(value, member)) && mayWriteMember(graph, member)) return undefined;
+  if (isModule) return readMember(value, member).value;
   for (let at: object | null = value; at !== null; at = Object.getPrototypeOf(at) as object | null) {
     const found = Object.getOwnPropertyDescriptor(at, member);
     if (found !== undefined) return found.value;
   }
   return undefined;
+}
+
+/** As the exports of ES modules are, and those that compilers make of them. */
+function isReadOnly(module: object, member: string): boolean {
+  if (types.isModuleNamespaceObject(module)) return true;
+  const { get, set } = Object.getOwnPropertyDescriptor(module, member) ?? {};
+  return get !== undefined && set === undefined;
 }

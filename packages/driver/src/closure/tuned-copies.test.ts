@@ -73,3 +73,27 @@ describe("a helper", () => {
     expect(helpersOf(root).given).toBe(helpersOf(root).given);
   });
 });
+
+describe("a helper that is a member", () => {
+  const objectsOf = (text: string) =>
+    helpersOf(
+      made(`const helper = { f: (n) => n % 5000, by: 7, own() { return this.by } }; return ${text}`),
+    ) as unknown as Record<"revived" | "given", { f: Helper }>;
+
+  test.each(["(n) => helper.f(n)", "(n, sums) => { sums[n] += (0, helper.f)(n) }"])("is copied for %s", (text) => {
+    const { revived, given } = objectsOf(text);
+    expect(given.f).not.toBe(revived.f);
+    expect(answersOf(given.f)).toEqual(answersOf(revived.f));
+  });
+
+  test.each([
+    "(n) => helper.f(n) + helper.by",
+    "(n) => helper.f(n) + helper.own()",
+    "(n) => [helper.f(n), String(helper.f)]",
+    "(n, other) => { other.f = Math.abs; return helper.f(n) }",
+    "(n, other) => { other[n] ??= Math.abs; return helper.f(n) }",
+  ])("stays in its object for %s", (text) => {
+    const { revived, given } = objectsOf(text);
+    expect(given).toBe(revived);
+  });
+});

@@ -17,7 +17,7 @@ const reduceOperator: SinkOperator<ReduceParams> = {
     const [seen, total] = [e.let("seen", "false"), e.total(0)];
     return {
       row(row) {
-        const value = e.held(row);
+        const value = e.held(e.functions.toFold(0, row));
         e.w.branch(
           seen,
           () => total.add(value),

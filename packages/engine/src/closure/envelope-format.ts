@@ -129,7 +129,7 @@ export interface Tuning {
   readonly lendingText: string;
   /** JSON: what must hold for that (`task/needs-met.ts`). */
   readonly lendingNeeds: string;
-  /** Free names that the function does nothing with but call. */
+  /** Free names that the function does nothing with but call, them or their members; and, as `math.dot`, called members that stay what they are and need no `this`. */
   readonly calledNames: readonly string[];
 }
 

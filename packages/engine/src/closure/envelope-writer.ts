@@ -106,7 +106,7 @@ export class EnvelopeWriter {
 
   /** The number of a template; equal ones are one. */
   template(template: Template): number {
-    const key = `${template.file}\n${template.line}:${template.column}\n${template.lateCount}\n${template.names.join()}\n${template.text}`;
+    const key = `${template.file}\n${template.line}:${template.column}\n${template.lateCount}\n${template.names}\n${template.tuning.calledNames}\n${template.text}`;
     let index = this.#templates.get(key);
     if (index === undefined) {
       index = this.#templateList.push(template) - 1;

@@ -24,7 +24,7 @@ interface Tuned extends Tuning {
 const factoryToTuned = new WeakMap<Factory, Tuned>();
 
 export function compiledFactory(template: Template, host: ReviveHost): Factory {
-  const key = `${template.file}\n${template.line}:${template.column}\n${template.text}`;
+  const key = `${template.file}\n${template.line}:${template.column}\n${template.tuning.calledNames}\n${template.text}`;
   let factory = factories.get(key);
   if (factory === undefined) {
     const compile = (text: string) => host.compile(text, template.file, template.line, template.column) as Factory;

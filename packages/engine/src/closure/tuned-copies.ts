@@ -3,7 +3,7 @@
  * they do nothing with but call: nobody can tell a copy by its text or identity, and for an error the function is called once more as it was written.
  */
 
-import { capturedBy } from "./captured-values.js";
+import { capturedBy, constantsOf } from "./captured-values.js";
 import { tunedOf } from "./factories.js";
 
 /** Functions that call functions are followed so deep. */
@@ -22,11 +22,28 @@ export function withTunedCopies(
   const factory = capturedBy(fn)?.factory;
   if (factory === undefined || depth === DEPTH_MAX) return values;
   const { calledNames } = tunedOf(factory);
-  return values.map((value, index) => {
-    if (typeof value !== "function" || !calledNames.includes(names[index] as string)) return value;
-    if (!copies.has(value)) copies.set(value, tunedCopy(value, depth + 1));
-    return copies.get(value);
+  const copyOf = (helper: unknown) => {
+    if (typeof helper !== "function") return helper;
+    if (!copies.has(helper)) copies.set(helper, tunedCopy(helper, depth + 1));
+    return copies.get(helper);
+  };
+  return names.map((name, index) => {
+    const value = values[index];
+    if (!calledNames.includes(name)) return value;
+    if (typeof value === "function") return copyOf(value);
+    const members = calledNames.filter((called) => called.startsWith(`${name}.`));
+    const entries = members.map((called) => [called.slice(name.length + 1), copyOf(steadyValue(fn, called))]);
+    return members.length === 0 ? value : Object.fromEntries(entries);
   });
+}
+
+/** What a free name of `fn`, or a member that it calls (`math.dot`), stands for while a task runs; undefined where that may change. */
+export function steadyValue(fn: Function, name: string): unknown {
+  const [root = "", member] = name.split(".");
+  const [value, factory] = [constantsOf(fn, [root])?.[0], capturedBy(fn)?.factory];
+  if (member === undefined) return value;
+  const isSteady = factory !== undefined && tunedOf(factory).calledNames.includes(name);
+  return isSteady ? (value as Record<string, unknown>)[member] : undefined;
 }
 
 /** The function itself where neither it nor one that it calls has anything to gain. */

@@ -12,7 +12,9 @@ import type { ParsedFunction } from "../closure/parse-function.js";
 import type { AnyNode, FunctionNode } from "../closure/syntax.js";
 import type { Edit } from "../closure/text-edit.js";
 import { elementsOfLiteral, exitValues, valuesOfLiteral } from "./body-text.js";
+import { helperName } from "./helper-calls.js";
 import { nodesOf } from "./param-pattern.js";
+import { MEMBER_MARK } from "./scratch.js";
 import { type Cut, editedCut } from "./text-cut.js";
 import { loopedArrow } from "./vector-loop.js";
 import type { Need } from "./vector-needs.js";
@@ -169,9 +171,11 @@ function sitesIn(body: AnyNode, text: Cut, free: ReadonlySet<string>, makers: re
     const mapped = mapEdits(node, text);
     const edits = mapped ?? newEdits(node, text, free) ?? fromEdits(node, text, free);
     if (edits !== undefined) sites.push({ node, name, place: mapped === undefined ? "$scratch" : "$map", edits });
-    const callee = node.type === "CallExpression" ? node["callee"] : undefined;
-    if (!isIdentifier(callee) || !makers.includes(callee.name)) continue;
-    const { start, end, name: helper } = callee;
+    if (node.type !== "CallExpression") continue;
+    const callee = node["callee"] as AnyNode;
+    const helper = makers.find((maker) => maker === helperName(callee, () => true))?.replace(".", MEMBER_MARK);
+    if (helper === undefined) continue;
+    const { start, end } = callee;
     sites.push({
       node,
       name,

@@ -231,14 +231,18 @@ export class FunctionCalls {
 
   /** The total becomes what the user function `bindings[index]` makes of it and a value. */
   add(index: number, total: RunningTotal, value: RowRef): void {
-    this.#fold(index, total.text, value, total.own, total.text, total, total.takeApart);
+    const given = this.foldsInPlace(index) ? this.toFold(index, value) : value;
+    this.#fold(index, total.text, given, total.own, total.text, total, total.takeApart);
   }
 
   /** `place`: where the old value lies once it is owned. `after`: what follows a call of the function that makes it so. */
   #fold(index: number, old: string, value: RowRef, own: string, to: string, place: TotalPlace, after: string): void {
     const f = this.#bindings()[index];
     const [merge, parts] = [elementwiseFold(f), partsFold(f)];
-    if (merge === undefined && parts === undefined) return this.#foldByBody(index, old, value, own, to);
+    // `(sum, p) => sum.map((v, i) => v + p.x[i])`: only its body reads fields where they lie.
+    const readsFields = merge?.needs === undefined && value.kind === "columns" && vectorFold(f) !== undefined;
+    if (parts === undefined && (merge === undefined || readsFields))
+      return this.#foldByBody(index, old, value, own, to);
     const name = this.#e.binding(index);
     this.#e.w.branch(
       own,
@@ -277,7 +281,7 @@ export class FunctionCalls {
     const f = this.#bindings()[index];
     const [merge, parts] = [elementwiseFold(f), partsFold(f)?.byFields ?? partsFold(f)];
     if (parts !== undefined) return withVectors(value, parts.other, (name) => parts.reads.has(name));
-    const inline = vectorFold(f)?.inline;
+    const inline = vectorFold(f)?.inline ?? inlineFunction(f);
     if (inline === undefined || (merge !== undefined && merge.needs === undefined)) return value;
     const { params, vectors } = opened(inline, [valueRef("undefined"), value], (call) =>
       helperReads(f as Function, call),

@@ -28,11 +28,15 @@ export function helperCalls(analysis: FunctionAnalysis): HelperCalls {
   return found;
 }
 
-function callsIn({ parsed, free }: FunctionAnalysis): HelperCalls {
+/** Whether a name, where it stands, is one from outside. */
+export function freeIn({ parsed, free }: FunctionAnalysis): (node: IdentifierNode) => boolean {
+  return ({ name, start }) => free?.names.get(name)?.some((use) => use.start === start - (parsed?.base ?? 0)) === true;
+}
+
+function callsIn(analysis: FunctionAnalysis): HelperCalls {
+  const [{ parsed }, isFree] = [analysis, freeIn(analysis)];
   const calls = new Map<AnyNode, HelperCall>();
-  if (parsed === undefined || free === undefined) return calls;
-  const isFree = ({ name, start }: IdentifierNode) =>
-    free.names.get(name)?.some((use) => use.start === start - parsed.base) === true;
+  if (parsed === undefined) return calls;
   for (const node of nodesOf((parsed.node as FunctionNode).body)) {
     if (node.type !== "CallExpression") continue;
     const args = node["arguments"] as readonly AnyNode[];
@@ -46,12 +50,19 @@ function callsIn({ parsed, free }: FunctionAnalysis): HelperCalls {
   return calls;
 }
 
+/** `dot`, or `math.dot` for a member: the name by which a task finds the function that is called. */
+export function helperName(callee: AnyNode, isFree: (name: IdentifierNode) => boolean): string | undefined {
+  const [name, member] = helperOf(callee, isFree) ?? [];
+  if (member === undefined) return name;
+  return /^\w+$/.test(member) && callee["optional"] !== true ? `${name}.${member}` : undefined;
+}
+
 function helperOf(callee: AnyNode, isFree: (name: IdentifierNode) => boolean): HelperCall["helper"] | undefined {
   if (callee.type === "Identifier")
     return isFree(callee as IdentifierNode) ? [(callee as IdentifierNode).name] : undefined;
   // `(0, rules.isGood)(row)`, as compilers write it.
-  if (callee.type === "SequenceExpression")
-    return helperOf((callee["expressions"] as readonly AnyNode[]).at(-1) as AnyNode, isFree);
+  const [first, second, third] = callee.type === "SequenceExpression" ? (callee["expressions"] as AnyNode[]) : [];
+  if (first?.type === "Literal" && third === undefined) return helperOf(second as AnyNode, isFree);
   const object = callee["object"] as AnyNode;
   if (callee.type !== "MemberExpression" || object.type !== "Identifier" || !isFree(object as IdentifierNode))
     return undefined;

@@ -127,7 +127,7 @@ export function inlineText(text: string, isGenerator = false, known?: Known): In
   const isKept = (name: string) => isSteady(code, name);
   const sure = new Map(known?.vectors.filter(isKept).map((name) => [name, []]));
   const reads = new VectorReads(node, facts.freeNames, undefined, sure);
-  const makers = known?.makers.filter(isKept) ?? [];
+  const makers = known?.makers.filter((maker) => isKept(maker.split(".")[0] as string)) ?? [];
   const fresh = isGenerator ? NO_VECTORS : freshVectors(reads, node, parsed, facts.freeNames, makers);
   const spreads = isGenerator ? NO_SPREADS : spreadLiterals(node.body, parsed);
   const textOf = (edits: readonly Edit[]) =>

@@ -28,6 +28,9 @@ export function isMapName(name: string): boolean {
   return name.startsWith("$map");
 }
 
+/** Stands for the dot of `math.scaled` in such a name. */
+export const MEMBER_MARK = "$member$";
+
 /** `$lend0scaled` is for the helper `scaled`. */
 export function helperIn(name: string): string | undefined {
   return /^\$lend\d+(.+)$/.exec(name)?.[1];
@@ -43,7 +46,9 @@ export function writeScratch(out: CodeWriter, scratch: Scratch): void {
   const { name, map, like, escapes } = scratch;
   out.line(`const ${name} = ${scratchText(scratch)};`);
   for (const helper of scratch.helpers)
-    out.line(`const ${name}${helper} = t.lending(${scratch.fn}, ${JSON.stringify(helper)}, ${name});`);
+    out.line(
+      `const ${name}${helper} = t.lending(${scratch.fn}, ${JSON.stringify(helper.replace(MEMBER_MARK, "."))}, ${name});`,
+    );
   if (like !== undefined) out.line(`const ${like} = (source) => ${escapes ? "undefined" : `${name}.like(source)`};`);
   if (map === undefined) return;
   if (escapes) return out.line(`const ${map} = (source, f) => source.map(f);`);

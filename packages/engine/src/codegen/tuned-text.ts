@@ -30,10 +30,16 @@ export const NO_TUNING: Tuning = { text: "", lendingText: "", lendingNeeds: "", 
 /** The same with texts of the function alone. */
 const known = new WeakMap<FunctionAnalysis, Tuning>();
 
-/** Of a function that does not capture itself, and its factory. */
-export function tuningOf(analysis: FunctionAnalysis, { text, bodyStart, bodyEnd }: FactoryText): Tuning {
+/** Of a function that does not capture itself, and its factory. `members`: what only capture knows of its `calledNames`. */
+export function tuningOf(
+  analysis: FunctionAnalysis,
+  { text, bodyStart, bodyEnd }: FactoryText,
+  members: () => readonly string[],
+): Tuning {
   const written = ownTuning(analysis);
-  if (written.text === "" && written.lendingText === "") return written;
+  if (written === NO_TUNING) return written;
+  const calledNames = [...written.calledNames, ...members()];
+  if (written.text === "" && written.lendingText === "") return { ...written, calledNames };
   // The factory may have changed the text: variables that others assign to lie in cells.
   const own = ownTuning(analyzeFunction(text.slice(bodyStart, bodyEnd)));
   const factory = (body: string) => text.slice(0, bodyStart) + body + text.slice(bodyEnd);
@@ -41,7 +47,7 @@ export function tuningOf(analysis: FunctionAnalysis, { text, bodyStart, bodyEnd 
     text: own.text && `${TOOLS}${factory(own.text)}`,
     lendingText: own.lendingText && `${TOOLS}($scratch0)=>{${mapText()}return${factory(own.lendingText)}}`,
     lendingNeeds: own.lendingNeeds,
-    calledNames: written.calledNames,
+    calledNames,
   };
 }
 

@@ -38,3 +38,10 @@ export function sees(callback: FunctionNode, place: number): boolean {
   if (callback.params.length > place || callback.params.some((param) => param.type === "RestElement")) return true;
   return callback.type !== "ArrowFunctionExpression" && [...nodesOf(callback)].some(isNamed("arguments"));
 }
+
+/** `Math.max`, `seen.has`, `pattern.test`: what these are given is no helper's vector, and mostly none at all. */
+export function isLanguageMember(name: string): boolean {
+  return /^(?:Math|Number|String|Object|JSON|Date|\w*Array)\.|\.(?:has|get|set|push|test|includes|indexOf|from)$/.test(
+    name,
+  );
+}

@@ -7,8 +7,16 @@
 
 import { declarePattern } from "../closure/declared-names.js";
 import { type AnyNode, childrenOf, type FunctionNode, type IdentifierNode, isFunctionNode } from "../closure/syntax.js";
+import { helperName } from "./helper-calls.js";
 import { NumberEvidence } from "./number-evidence.js";
-import { CALLBACK_METHODS, NUMBER_FUNCTIONS, PLAIN_METHODS, sees, VECTOR_METHODS } from "./vector-methods.js";
+import {
+  CALLBACK_METHODS,
+  isLanguageMember,
+  NUMBER_FUNCTIONS,
+  PLAIN_METHODS,
+  sees,
+  VECTOR_METHODS,
+} from "./vector-methods.js";
 import type { Need } from "./vector-needs.js";
 import {
   type Aliases,
@@ -161,7 +169,7 @@ class Check {
         return (parent["id"] as AnyNode).type === "ArrayPattern";
       case "CallExpression":
         if (methodOf(parent)?.name === "from") return (parent["arguments"] as readonly AnyNode[]).length === 2;
-        return isFree(parent["callee"] as AnyNode, this.#free) && !NUMBER_FUNCTIONS.has(nameOf(parent["callee"]));
+        return this.#helperOf(parent) !== undefined;
       default:
         return false;
     }
@@ -279,15 +287,20 @@ class Check {
     return isKnown && this.#isGlobal(name);
   }
 
+  /** Of a call that may be of one of the user's own functions. */
+  #helperOf(call: AnyNode): string | undefined {
+    const name = helperName(call["callee"] as AnyNode, (root) => this.#free.has(root.name));
+    return name === undefined || NUMBER_FUNCTIONS.has(name) || isLanguageMember(name) ? undefined : name;
+  }
+
   #isReadByCall(call: AnyNode, node: AnyNode): boolean {
     const callee = call["callee"] as AnyNode;
     const args = call["arguments"] as readonly AnyNode[];
     if (args.some((arg) => arg.type === "SpreadElement")) return false;
     if (call.type === "NewExpression") return this.#isTypedArray(callee) && args[0] === node;
-    if (callee.type === "Identifier") {
-      const { name } = callee as IdentifierNode;
-      if (!this.#free.has(name)) return false;
-      if (NUMBER_FUNCTIONS.has(name)) return this.#isGlobal(name);
+    if (NUMBER_FUNCTIONS.has(nameOf(callee))) return this.#isGlobal(nameOf(callee));
+    const name = this.#helperOf(call);
+    if (name !== undefined) {
       const vectors = args.map((arg) => this.#needsOfVector(arg));
       this.needs.push({ kind: "reader", name, param: args.indexOf(node), vectors });
       return true;
@@ -369,10 +382,6 @@ class Check {
 /** `x[i] = v`, `x[i] += v`, `x[i]++` */
 function isWritten(outer: AnyNode, member: AnyNode): boolean {
   return outer.type === "UpdateExpression" || (outer.type === "AssignmentExpression" && outer["left"] === member);
-}
-
-function isFree(node: AnyNode, free: ReadonlySet<string>): boolean {
-  return isIdentifier(node) && free.has(node.name);
 }
 
 function nameOf(node: unknown): string {

@@ -61,11 +61,11 @@ export class ColumnDecoder {
     }
   }
 
-  /** The values of a column as vectors that are not made yet; undefined where they are anything else, nulls among them. */
+  /** The values of a column as vectors that are not made yet; undefined where they have been, or are anything else, nulls among them. */
   vectors(place: ColumnPlace, count: number): FlatVectors | undefined {
     this.parts.checkLength(place, count);
     const { type } = place;
-    if (this.parts.hasNulls(place)) return undefined;
+    if (this.parts.hasNulls(place) || this.decoded.has(place)) return undefined;
     switch (type.kind) {
       case "list":
         return this.#flatList(place, count);

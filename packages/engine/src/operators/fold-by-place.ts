@@ -39,12 +39,12 @@ function emitTotal(e: OperatorEmitter<FoldByPlaceParams>, fold: Fold, binding: n
     seen,
     end: total.end,
     add(row: RowRef): void {
-      const value = e.held(row);
       if (hasZero) {
-        total.add(value);
+        total.add(row);
         e.w.line(`${seen} = true;`);
         return;
       }
+      const value = e.held(e.functions.toFold(binding, row));
       e.w.branch(
         `!${seen}`,
         () => e.w.line(`${total.begin(keptText(value))} ${seen} = true;`),

@@ -1,6 +1,7 @@
 /** What the stage compiler left open until a task knows it: what captured names stand for (`codegen/vector-needs.ts`). */
 
-import { constantsOf, readerParamsOf } from "../closure/captured-values.js";
+import { readerParamsOf } from "../closure/captured-values.js";
+import { steadyValue } from "../closure/tuned-copies.js";
 import { TYPED_ARRAYS } from "../lib/typed-arrays.js";
 import { isOwnVector } from "./own-vectors.js";
 
@@ -27,7 +28,7 @@ function areMet(f: Function, needs: readonly NeedText[], depth: number, isGiven:
     // Of vectors, not of names: a scratch asks for itself.
     if (kind === "plain") return depth === 0;
     if (kind === "argument") return isGiven(param);
-    const value = constantsOf(f, [name])?.[0];
+    const value = steadyValue(f, name);
     switch (kind) {
       case "number":
         return typeof value === "number";

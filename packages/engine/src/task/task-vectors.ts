@@ -1,7 +1,7 @@
 /** The part of the task runtime that reads vectors and finds places for new ones. */
 
 import { constantsOf } from "../closure/captured-values.js";
-import { lendingCopy } from "../closure/tuned-copies.js";
+import { lendingCopy, steadyValue } from "../closure/tuned-copies.js";
 import type { BlockWriter } from "../columnar/block-writer.js";
 import { type VectorReader, vectorReader } from "../columnar/flat-vectors.js";
 import type { BatchView, Element } from "../columnar/types.js";
@@ -45,10 +45,17 @@ export class TaskVectors extends RowChecks {
 
   /** What `f` calls by a name; where it can be had, as a function that makes its vector in `scratch`. */
   lending(f: Function, name: string, scratch: VectorScratch | WaitingVectors): unknown {
-    const helper = constantsOf(f, [name])?.[0];
-    if (typeof helper !== "function") return helper;
+    const helper = steadyValue(f, name);
+    if (typeof helper !== "function") return asWritten(f, name);
     return lendingCopy(helper, scratch, (needs) => needsMet(helper, JSON.parse(needs) as NeedText[])) ?? helper;
   }
+}
+
+/** For a name that held a helper when the stage was written, and holds something else in this job. */
+function asWritten(f: Function, name: string): unknown {
+  const [root = "", member] = name.split(".");
+  const value = constantsOf(f, [root])?.[0] as Record<string, Function>;
+  return member === undefined ? value : (...args: unknown[]) => (value[member] as Function)(...args);
 }
 
 /** Whether every row of a batch is a vector of numbers that is not made yet. */
@@ -58,7 +65,8 @@ function hasVectors(batch: BatchView): boolean {
 
 /** Gives the rows' vectors by index (`key`: of an element of the rows), put into what `scratch` has for them. */
 function vectors(batch: BatchView, key: Element | undefined, scratch: VectorScratch): VectorReader {
-  const flat = batch.vectors(key);
+  // Who may change a vector gets the one that its row is made of.
+  const flat = scratch.isOnlyRead ? batch.vectors(key) : undefined;
   if (flat !== undefined) return vectorReader(flat, scratch);
   return new ValueReader(batch.column(key));
 }

@@ -30,6 +30,10 @@ export class VectorScratch implements VectorStore, TypedPlace {
     this.reusesTyped = reusesTyped;
   }
 
+  get isOnlyRead(): boolean {
+    return this.reuses;
+  }
+
   place(made: ArrayOf<Float64Array> | undefined, length: number, isInt: boolean): Vector {
     this.#source = NO_SOURCE;
     this.#made = undefined;

@@ -14,6 +14,10 @@ export class VectorViews extends VectorScratch {
     super(false);
   }
 
+  override get isOnlyRead(): boolean {
+    return true;
+  }
+
   override fresh(made: ArrayOf<Float64Array>, length: number): Float64Array {
     const bytes = Math.ceil((length * made.BYTES_PER_ELEMENT) / 8) * 8;
     if (bytes === 0 || bytes > BUFFER_BYTES / 2) return new made(length);

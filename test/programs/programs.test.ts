@@ -1,0 +1,35 @@
+/** Some of `npm run programs`. */
+
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, expect, it } from "vitest";
+import { onEveryMaster } from "../kit/masters.ts";
+import { prelude } from "./prelude.ts";
+import { differenceIn, programOf } from "./program.ts";
+
+const folder = mkdtempSync(join(tmpdir(), "volley-programs-"));
+const path = join(folder, "lines");
+afterAll(() => rmSync(folder, { recursive: true }));
+
+const POINTS = "vc.range(0, 300).map((i) => ({ x: filled(i), y: w.map((v) => v + i) })).cache()";
+
+onEveryMaster("programs", (context) => {
+  it("of random shapes give the answers of arrays", { timeout: 120_000 }, async () => {
+    for (let seed = 1; seed <= 60; seed++) {
+      const program = programOf(seed, 400);
+      expect(await differenceIn(program, context(), path), `seed ${seed}\n${program.body}`).toBeUndefined();
+    }
+  });
+
+  it.each([
+    "map(({ x }) => { x[0]++; return x; }).map((x) => dot(x, x))",
+    "filter(({ y }) => { y.reverse(); return true; }).map(({ y }) => dot(y, w))",
+    "filter((p) => addTo(p.x, w)[0] > 5)",
+    "filter((p) => math.addTo(p.y, w)[0] > 5).map((p) => JSON.stringify(p))",
+    "map((p) => p.x).cache().filter((x) => addTo(x, w)[0] > 5)",
+  ])("go on with a cached vector as it was changed: %s", async (steps) => {
+    const program = { prelude: `"use strict";${prelude(9)}`, body: `return ${POINTS}.${steps}.collect();`, lines: [] };
+    expect(await differenceIn(program, context(), path)).toBeUndefined();
+  });
+});
