@@ -32,4 +32,14 @@ onEveryMaster("programs", (context) => {
     const program = { prelude: `"use strict";${prelude(9)}`, body: `return ${POINTS}.${steps}.collect();`, lines: [] };
     expect(await differenceIn(program, context(), path)).toBeUndefined();
   });
+
+  it.each([
+    "map((i) => ({ x: i % 2 ? BigInt(i) : String(i) })).cache().map((r) => (typeof r.x === 'string' ? +r.x : 0))",
+    "map((i) => ({ x: new Date(i) })).cache().map((r) => { r.x.setUTCHours(3); return +r.x; })",
+    "map((i) => [[i], i]).cache().map((r) => { r[0].pop(); return Number(r[0]); })",
+    "map((i) => ({ x: String(i) })).cache().map((r) => w.map((v) => v + Number(r.x)))",
+  ])("make a number where their text says so, not before: %s", async (steps) => {
+    const program = { prelude: prelude(2), body: `return vc.range(0, 300).${steps}.collect();`, lines: [] };
+    expect(await differenceIn(program, context(), path)).toBeUndefined();
+  });
 });

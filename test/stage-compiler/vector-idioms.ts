@@ -15,6 +15,7 @@ const HELPERS = `"use strict";
   function noted(a) { const c = a.map((v) => v + 1); kept.push(c); return c }
   function notedBy(a) { const c = a.map((v) => v + 1); keep(c); return c }
   function keep(a) { kept.push(a); return kept[0][0] + kept.at(-2)?.[0] || 0 }
+  const math = { mul, dot }, rules = { look: dot, keep };
   const maybe = (a, k) => { if (k === 1) return a; return a.map((v) => v * k) };`;
 
 // biome-ignore lint/suspicious/noExplicitAny: a text has no type
@@ -23,6 +24,7 @@ export const functionOf = (text: string): ((...args: any[]) => any) => new Funct
 /** From a row `{ x, y }` to a vector, with one array for all rows. */
 export const LENDING_MAPS = [
   "(p) => mul(p.x, dot(w, p.x))",
+  "(p) => math.mul(p.x, (0, math.dot)(w, p.x))",
   "({ x, y }) => add(x, mul(x, y))",
   "(p) => { const a = mul(p.x, 2), b = mul(p.x, 3); return sum(a, b) }",
   "(p) => { if (p.y === 1) return mul(p.x, -1); return sum(p.x, w) }",
@@ -38,6 +40,8 @@ export const MAPS = [
   "(p) => { dotOf(w, p.x); return p.x }",
   "(p) => { p.x[0] = 99; return p.x }",
   "(p) => one",
+  "(p) => [rules.keep(p.x)]",
+  "(p) => { const z = rules.look(p.x, w); rules.look = keep; return [z] }",
   "(p) => { const z = dot(p.x, w); { const dot = keep; return [z, dot(p.x)] } }",
   "(p) => maybe(p.x, p.y)",
   "(p) => [noted(p.x)[0], kept[0][0]]",

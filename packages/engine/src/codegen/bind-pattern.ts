@@ -23,7 +23,8 @@ export function bindPattern(
     case "default":
       return bindDefault(draft, w, pattern, row, keyword, given);
     case "answers":
-      for (const { name, question } of pattern.answers) w.line(`${keyword} ${name} = ${answerText(row, question)};`);
+      for (const { name, question } of pattern.answers)
+        w.line(`${keyword} ${name} = ${answerText(name, row, question)};`);
       return;
     case "fields":
       for (const field of pattern.fields) bindElement(draft, w, field, row, keyword, given);
@@ -76,14 +77,15 @@ function elementOf(row: RowRef, { key }: Field): RowRef {
   return partOf(row, key) ?? valueRef(`${wholeText(row)}[${JSON.stringify(key)}]`);
 }
 
-function answerText(row: RowRef, question: Question): string {
+function answerText(name: string, row: RowRef, question: Question): string {
   const isField = row.kind === "line" && typeof row.part === "number";
   if ("numberBy" in question) {
     const { numberBy } = question;
     if (isField) return row.reads.number(row.part as number, numberBy);
-    if (isElement(row)) return row.reads.number(row.path, numberBy);
+    if (isElement(row)) return `${row.reads.numbers(row.path)}, ${name}at = ${row.reads.index}`;
     const [toNumber = "+", ...others] = numberBy;
-    return `${toNumber}(${[wholeText(row), ...others].join(", ")})`;
+    const made = `${toNumber}(${[wholeText(row), ...others].join(", ")})`;
+    return question.isLate ? `{ at: () => ${made} }, ${name}at = 0` : made;
   }
   const value = question.is;
   if (isField) return row.reads.test(row.part as number, value);

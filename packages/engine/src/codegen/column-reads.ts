@@ -138,9 +138,9 @@ export class ColumnReads {
     return `${column}[${this.index}] === ${codeOf(column)}`;
   }
 
-  /** Expression: the number that `by` makes of what lies there: a function, and what that gets besides; nothing for `+value`. */
-  number(path: Path, by: readonly string[]): string {
-    return `${this.#answer(path, "num", "numbers")}.at(${[this.index, ...by].join(", ")})`;
+  /** A variable that holds what lies there as ColumnNumbers. */
+  numbers(path: Path): string {
+    return this.#answer(path, "num", "numbers");
   }
 
   /** A variable that holds what lies there as a KeyColumn. */

@@ -297,8 +297,9 @@ export function opened(inline: InlineFunction, args: readonly RowRef[], readsOf:
   };
 }
 
-/** Whether it can be asked this where it lies. */
-function answers(row: RowRef | undefined, question: Question): boolean {
-  if (row?.kind === "line") return typeof row.part === "number";
-  return isElement(row) || ("is" in question && row?.kind === "text");
+/** How it is asked this where it lies, if it can be. */
+function answers(row: RowRef | undefined, question: Question): Question | undefined {
+  if (isElement(row)) return "numberBy" in question ? { ...question, isLate: true } : question;
+  const isText = row?.kind === "line" ? typeof row.part === "number" : "is" in question && row?.kind === "text";
+  return isText ? question : undefined;
 }

@@ -6,7 +6,7 @@
 
 import type { NameUse } from "../closure/name-use.js";
 import type { ParsedFunction } from "../closure/parse-function.js";
-import type { AnyNode, IdentifierNode } from "../closure/syntax.js";
+import { type AnyNode, type IdentifierNode, isFunctionNode } from "../closure/syntax.js";
 import type { Edit } from "../closure/text-edit.js";
 import type { ElementKey, Path } from "./column-reads.js";
 import type { HelperCall, HelperCalls } from "./helper-calls.js";
@@ -41,6 +41,8 @@ interface Asked {
   readonly node: AnyNode;
   readonly question: Question;
   readonly isNegated?: boolean;
+  /** It stands in a function within the body. */
+  readonly isInner?: boolean;
 }
 
 /** `helper(value)` */
@@ -53,8 +55,8 @@ export interface Lent {
 export interface Reach {
   /** Whether the element `key` of what lies at `path` can be had by itself. */
   opens(path: Path, key: ElementKey): boolean;
-  /** Whether what lies at `path` can answer this without being had as a value. */
-  answers(path: Path, question: Question): boolean;
+  /** The question as what lies at `path` answers it without being had as a value; undefined where it does not. */
+  answers(path: Path, question: Question): Question | undefined;
   /** All that a helper reads of what it is given; undefined where that may be anything. */
   readsOf(call: HelperCall): readonly Path[] | undefined;
 }
@@ -77,10 +79,15 @@ export function fieldUses(
   const asked = new Map<unknown, Asked>();
   const found: FieldUse[] = [];
   const nodes = [...nodesOf(body)].sort((a, b) => a.start - b.start);
+  const inner = nodes.filter(isFunctionNode);
   for (const node of nodes) {
     if (node.type === "MemberExpression") outer.set(node["object"], node);
     called.add(node["callee"] ?? node["tag"]);
-    for (const [value, question] of [...testsOf(node), ...numberOf(node, calls)]) asked.set(value, question);
+    for (const [value, question] of [...testsOf(node), ...numberOf(node, calls)])
+      asked.set(value, {
+        ...question,
+        isInner: inner.some(({ start, end }) => start <= node.start && node.end <= end),
+      });
   }
   for (const node of nodes) {
     if (isOne(node)) {
@@ -233,8 +240,14 @@ function memberEdit(
 ): Edit | undefined {
   let depth = 0;
   while (depth < path.length && reach.opens(path.slice(0, depth), path[depth] as ElementKey)) depth++;
-  if (asked !== undefined && depth === path.length && reach.answers(path, asked.question)) {
-    const text = `${asked.isNegated === true ? "!" : ""}${nameOf(path, asked.question)}`;
+  const question = asked && depth === path.length ? reach.answers(path, asked.question) : undefined;
+  const lateBy = question !== undefined && "isLate" in question ? question.numberBy : undefined;
+  // An inner function may be called when the batch is gone.
+  if (asked !== undefined && question !== undefined && !(lateBy && asked.isInner)) {
+    const name = nameOf(path, question);
+    const text = lateBy
+      ? `${name}.at(${[`${name}at`, ...lateBy].join(", ")})`
+      : `${asked.isNegated === true ? "!" : ""}${name}`;
     return { start: asked.node.start, end: asked.node.end, text };
   }
   const node = nodes[depth - 1];

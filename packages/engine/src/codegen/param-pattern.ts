@@ -26,7 +26,13 @@ export interface Answer {
 }
 
 /** What may be had without the value: whether it is this text; the number that a function makes of it, by the function's name and what it gets besides (nothing for `+value`). */
-export type Question = { readonly is: string } | { readonly numberBy: readonly string[] };
+export type Question =
+  | { readonly is: string }
+  | {
+      readonly numberBy: readonly string[];
+      /** It is asked where it stands in the body, `$f0.at($f0at, Number)`, not ahead: `+x` throws for a bigint, and a Date may have been changed. */
+      readonly isLate?: true;
+    };
 
 /** Undefined where a pattern takes something apart in a way that is not known here: rest elements, computed keys. */
 export function patternOf(node: AnyNode, parsed: ParsedFunction): Pattern | undefined {

@@ -54,7 +54,7 @@ export interface PartsFold {
 }
 
 /** Elements of the second value, but nothing inside of them. */
-const ELEMENTS: Reach = { opens: (path) => path.length === 0, answers: () => false, readsOf: () => undefined };
+const ELEMENTS: Reach = { opens: (path) => path.length === 0, answers: () => undefined, readsOf: () => undefined };
 
 /** How to merge in place; undefined when the function must be called. Kept by text. */
 export const partsFold = keptByText(analyze);

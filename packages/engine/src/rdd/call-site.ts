@@ -34,7 +34,8 @@ function stripScheme(file: string): string {
 export function placeOfFrame(line: string): Place | undefined {
   const found = /\(?((?:file:\/\/)?[^()\s][^()]*):(\d+):(\d+)\)?$/.exec(line.trim().replace(/^at (?:async )?/, ""));
   if (found === null) return undefined;
-  const text = found[1] as string;
+  // Code made from a text: `at f (eval at g (file.js:1:2), <anonymous>:3:4)`.
+  const text = (found[1] as string).replace(/^, /, "");
   const file = stripScheme(text.includes(" (") ? text.slice(text.lastIndexOf(" (") + 2) : text);
   return { file, line: Number(found[2]), column: Number(found[3]) };
 }

@@ -30,3 +30,15 @@ it.each<[string, unknown]>([
   const objects = [value, ...copies].map((one) => objectsOf(one));
   expect(new Set(objects.flatMap((set) => [...set])).size).toBe(objects.reduce((sum, { size }) => sum + size, 0));
 });
+
+it("gives copies that share nothing, however many are asked for", () => {
+  const classes = { idOf: () => 0, byId: () => Tally };
+  class Tally {
+    readonly seen: number[] = [];
+    readonly names = new Set<number>();
+  }
+  const copies = Array.from({ length: 700 }, valueCopier(new Tally(), classes)) as Tally[];
+  for (const [index, { seen, names }] of copies.entries()) names.add(seen.push(index) + index);
+  for (const [index, copy] of copies.entries())
+    expect(copy).toStrictEqual(Object.assign(new Tally(), { seen: [index], names: new Set([index + 1]) }));
+});

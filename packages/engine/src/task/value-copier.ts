@@ -1,6 +1,6 @@
 /** Copies of a zero value: each use gets its own, so that functions may write into it (Spark serializes the zero and reads it back). */
 
-import { readBatches } from "../columnar/block-reader.js";
+import { decodeRows } from "../columnar/block-reader.js";
 import { encodeRows } from "../columnar/block-writer.js";
 import type { ClassRegistry } from "../columnar/types.js";
 import { isPlainObject } from "../lib/plain-object.js";
@@ -8,14 +8,27 @@ import { isPlainObject } from "../lib/plain-object.js";
 /** Parts of a value that are copied one by one; larger ones go through the row format, which also keeps shared parts shared. */
 const SIMPLE_PARTS_MAX = 64;
 
+const COPIES_AT_ONCE = 128;
+const SMALL_BYTES = 8 << 10;
+
 /** A function that gives a new copy at each call. Primitives and functions are themselves; what cannot be a row is ROW_NOT_TRANSFERABLE. */
 export function valueCopier(value: unknown, classes: ClassRegistry): () => unknown {
   if (typeof value !== "object" || value === null) return () => value;
   if (isSimple(value, new Set())) return () => copySimple(value);
-  const bytes = encodeRows([value], classes);
+  return blockCopier(value, classes);
+}
+
+/** To open a block costs as much as some dozen small copies in it: who asks often gets them from a block of many. */
+function blockCopier(value: object, classes: ClassRegistry): () => unknown {
+  let bytes = encodeRows([value], classes);
+  let [ready, opened]: [unknown[], number] = [[], 0];
+  const copies = () => [...decodeRows(bytes, classes)];
   return () => {
-    for (const batch of readBatches(bytes, classes)) return batch.rows()[0];
-    return undefined;
+    if (ready.length > 0) return ready.pop();
+    if (++opened === COPIES_AT_ONCE && bytes.length <= SMALL_BYTES)
+      bytes = encodeRows(Array.from({ length: COPIES_AT_ONCE }, copies).flat(), classes);
+    ready = copies();
+    return ready.pop();
   };
 }
 
