@@ -8,3 +8,11 @@ it("finds out whether a script is strict that begins with hundreds of comments, 
   expect(script(`${comments}(() => 1)()`).isStrict).toBe(false);
   expect(script(`#!/usr/bin/env node\n${comments}"use strict";`).isStrict).toBe(true);
 });
+
+it.each([
+  ['"use strict"; return a', true],
+  ['return () => { "use strict" }', false],
+])("says whether the script of new Function(%j) is strict", (body, isStrict) => {
+  const script = new Script({ scriptId: "1", url: "", sourceMapURL: "" }, `(${new Function("a", "b", body)})`);
+  expect(script.isStrict).toBe(isStrict);
+});

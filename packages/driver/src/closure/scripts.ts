@@ -93,8 +93,10 @@ export class Script {
 
   /** Strict from its first line on. */
   get isStrict(): boolean {
+    // The script of `new Function` is one function.
+    const source = this.url === "" ? this.source.replace(/^\(function anonymous\([\w$, ]*\n\) \{/, "") : this.source;
     // A comment can be read in one way only: bundles begin with dozens, and each second way would double the work.
-    return /^(?:#![^\n]*\n)?(?:\s|\/\*[^*]*\*+(?:[^/*][^*]*\*+)*\/|\/\/[^\n]*\n)*(["'])use strict\1/.test(this.source);
+    return /^(?:#![^\n]*\n)?(?:\s|\/\*[^*]*\*+(?:[^/*][^*]*\*+)*\/|\/\/[^\n]*\n)*(["'])use strict\1/.test(source);
   }
 }
 
