@@ -6,23 +6,33 @@ type Fn = (...args: Any[]) => Any;
 
 /** Equal for equal values. */
 export function textOf(value: Any): string {
+  if (typeof value === "bigint") return `${value}n`;
   if (typeof value !== "object" || value === null)
     return typeof value === "string" ? JSON.stringify(value) : String(value);
   if (value instanceof Date) return `Date(${value.getTime()})`;
   const parts =
     Symbol.iterator in value
       ? Array.from(value, textOf)
-      : Object.keys(value).map((name) => `${name}: ${textOf(value[name])}`);
+      : Object.keys(value)
+          .sort()
+          .map((name) => `${name}: ${textOf(value[name])}`);
   return `${value.constructor.name}(${parts.join(", ")})`;
 }
 
 function copyOf(value: Any): Any {
   if (typeof value !== "object" || value === null) return value;
   if (value instanceof Date) return new Date(value);
+  if (value instanceof Set) return new Set(value);
   if (Symbol.iterator in value) return value.map(copyOf);
   const copy = Object.create(Object.getPrototypeOf(value));
   for (const name of Object.keys(value)) copy[name] = copyOf(value[name]);
   return copy;
+}
+
+function checkedPair(row: Any): Any {
+  if (!Array.isArray(row) || row.length !== 2 || /(?:Set|\dArray)\(/.test(textOf(row[0])))
+    throw new TypeError("no pair, or no key");
+  return row;
 }
 
 const orMissing = (values: Any[]) => (values.length > 0 ? values : [undefined]);
@@ -62,7 +72,7 @@ export class ArrayRdd {
     new ArrayRdd(() => {
       const [sides, groups] = [[this, ...others], new Map<string, Any>()];
       for (const [side, rdd] of sides.entries())
-        for (const [key, value] of rdd.cache().#rows()) {
+        for (const [key, value] of rdd.map(checkedPair).cache().#rows()) {
           const group = groups.get(textOf(key)) ?? [key, sides.map(() => [])];
           groups.set(textOf(key), group);
           group[1][side].push(value);

@@ -15,6 +15,24 @@ import {
 
 const DEPTH_MAX = 3;
 
+const ODD_NUMBERS = ["NaN", "-0", "-5", "0.1", "Infinity", "2 ** 53"];
+const ODD_VALUES = ["null", "undefined", "true", "7", '"7"', "7n", '"\\ud800"'];
+const ODD_OBJECTS = [
+  "null",
+  '"ab"',
+  "[]",
+  "[1]",
+  '[1, "a", null]',
+  "[-0, NaN, 0.1]",
+  "[[1, 2], [3]]",
+  "{}",
+  "{ y: 1, x: 2 }",
+  "{ 0: 1, 1: 2, length: 2 }",
+  "new Set([1, 2])",
+  "Uint8Array.of(200, 100)",
+  "new Float32Array(D + 1)",
+];
+
 export class Expressions {
   readonly dice: Dice;
   readonly terms: Term[];
@@ -30,6 +48,19 @@ export class Expressions {
   }
 
   of(shape: Shape): string {
+    const { dice } = this;
+    if (!dice.isDirty || this.#depth === 0 || !dice.oneIn(7)) return this.#clean(shape);
+    const dirt = dice.pick(
+      ...(shape.kind === "number" && dice.oneIn(2)
+        ? ODD_NUMBERS
+        : isPrimitive(shape) && !dice.oneIn(3)
+          ? ODD_VALUES
+          : ODD_OBJECTS),
+    );
+    return `(${this.#inner().number()} ${dice.pick("% 7 === 3", "> 40", "< 1", ">= 0")} ? ${dirt} : ${this.#clean(shape)})`;
+  }
+
+  #clean(shape: Shape): string {
     const read = this.#term((other) => isSame(other, shape))?.[0];
     if (read !== undefined && (this.#depth >= DEPTH_MAX || this.dice.likes("handsOn") || this.dice.oneIn(3))) {
       if (!isPrimitive(shape)) this.handedOn.push(read);

@@ -56,7 +56,8 @@ export class Functions {
 
   statements(e: Expressions, pure = false): string {
     const { dice } = this;
-    const declare = () => (dice.likes("brief") || dice.oneIn(2) ? "" : this.#declaration(e));
+    const declare = () =>
+      (dice.likes("brief") && !dice.likes("aliases")) || dice.oneIn(2) ? "" : this.#declaration(e);
     const change = () => (this.#mayChange && !pure && dice.likes("changes") ? this.#change(e) : "");
     // A function that reads a variable which may change is called, beside a body that stands in its place.
     const variable = dice.likes("variables") && dice.oneIn(2) ? "if (calls < 0) count();" : "";

@@ -24,7 +24,7 @@ export function programOf(seed: number, rowsMax: number): Program {
   const f = new Functions(dice);
   const [count, partitions, isFile] = [
     dice.pick(9, 60, 300, rowsMax),
-    dice.pick(1, 1, 2, 2, 3, 7),
+    dice.isDirty ? 1 : dice.pick(1, 1, 2, 2, 3, 7),
     dice.likes("texts"),
   ];
   let rdd: Term = isFile
@@ -45,18 +45,25 @@ export function programOf(seed: number, rowsMax: number): Program {
 export async function differenceIn(program: Program, vc: VolleyContext, path: string): Promise<string | undefined> {
   const run = new Function("vc", "path", `${program.prelude}\n${program.body}`);
   const answerOn = async (context: unknown) => ((await run(context, path)) as unknown[]).map(textOf).sort();
-  const orEmpty = (error: Error) => [
-    /of empty array|without rows/.test(error.message) ? "no rows to reduce" : String(error.stack),
-  ];
   writeFileSync(path, program.lines.map((line) => `${line}\n`).join(""));
   const wanted = await answerOn({
     range: (_: number, count: number) => new ArrayRdd(() => Array(count).keys()),
     textFile: () => new ArrayRdd(() => program.lines),
-  }).catch(orEmpty);
-  const given = await answerOn(vc).catch(orEmpty);
+  }).catch(failureOf);
+  const given = await answerOn(vc).catch(failureOf);
   await Promise.all([...vc.getPersistentRDDs().values()].map((rdd) => rdd.unpersist()));
   const at = [...wanted, undefined].findIndex((row, index) => row !== given[index]);
   return at < 0
     ? undefined
     : `${given.length} rows for ${wanted.length}; row ${at} is\n  ${given[at]}\ninstead of\n  ${wanted[at]}`;
+}
+
+/** The same for failures that both sides must have. Which of several bad rows comes first is not defined. */
+function failureOf({ message, stack }: Error): string[] {
+  if (/of empty array|without rows/.test(message)) return ["no rows to reduce"];
+  return [
+    /(?:^|threw )TypeError|NOT_A_PAIR|NOT_ITERABLE|UNSUPPORTED_KEY/.test(String(stack))
+      ? "a function has thrown"
+      : String(stack),
+  ];
 }

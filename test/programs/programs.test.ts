@@ -34,6 +34,16 @@ onEveryMaster("programs", (context) => {
   });
 
   it.each([
+    "map((r) => { const pair = r.pair; pair[0]++; return r.pair[0]; })",
+    "map((r) => { const { at } = r; at.x = -1; return r.at.x; })",
+    "cache().map((r) => { const pair = r.pair; pair[0]++; return r.pair[0]; })",
+    "cache().map((r) => { const { at } = r; at.x = -1; return r.at.x; })",
+  ])("read inside of an element what was changed under another name: %s", async (steps) => {
+    const body = `return vc.range(0, 300).map((i) => ({ pair: [i, 1], at: { x: i } })).${steps}.collect();`;
+    expect(await differenceIn({ prelude: '"use strict";', body, lines: [] }, context(), path)).toBeUndefined();
+  });
+
+  it.each([
     "map((i) => ({ x: i % 2 ? BigInt(i) : String(i) })).cache().map((r) => (typeof r.x === 'string' ? +r.x : 0))",
     "map((i) => ({ x: new Date(i) })).cache().map((r) => { r.x.setUTCHours(3); return +r.x; })",
     "map((i) => [[i], i]).cache().map((r) => { r[0].pop(); return Number(r[0]); })",

@@ -1,5 +1,5 @@
 /**
- * `npm run programs`: random programs, whose functions fit the shapes of their rows, against the same over arrays. The shortest ones with another answer are printed.
+ * `npm run programs`: random programs, whose functions fit the shapes of their rows, against the same over arrays. Those with another answer are printed.
  *
  * - `--count 2000` from `--seed 1` on
  * - `--rows 5000` at most in a source
@@ -13,23 +13,23 @@ import { parseArgs } from "node:util";
 import { VolleyContext } from "volley";
 import { differenceIn, programOf } from "./program.ts";
 
-const SHOWN_MAX = 14;
-
 const option = (value: string) => ({ type: "string", default: value }) as const;
 const { values } = parseArgs({
   options: { count: option("2000"), seed: option("1"), rows: option("5000"), master: option("local[2]") },
 });
 const folder = mkdtempSync(join(tmpdir(), "volley-programs-"));
 process.on("exit", () => rmSync(folder, { recursive: true }));
+for (const signal of ["SIGINT", "SIGTERM"]) process.on(signal, () => process.exit(1));
 
 const vc = await VolleyContext.create({ master: values.master });
-const found: string[] = [];
+let differences = 0;
 for (let seed = Number(values.seed); seed < Number(values.seed) + Number(values.count); seed++) {
   const program = programOf(seed, Number(values.rows));
   const difference = await differenceIn(program, vc, join(folder, "lines"));
-  if (difference !== undefined) found.push(`seed ${seed}\n${program.body}\n${difference.slice(0, 700)}\n`);
+  if (difference !== undefined)
+    console.log(`${++differences}. seed ${seed}\n${program.body}\n${difference.slice(0, 700)}\n`);
+  if (seed % 500 === 0) console.log(`seed ${seed} after ${process.uptime().toFixed()} s`);
 }
 await vc.stop();
-for (const report of found.sort((a, b) => a.length - b.length).slice(0, SHOWN_MAX)) console.log(report);
-console.log(`${values.count} programs, ${found.length} with another answer`);
-process.exitCode = found.length > 0 ? 1 : 0;
+console.log(`${values.count} programs, ${differences} with another answer`);
+process.exitCode = differences > 0 ? 1 : 0;

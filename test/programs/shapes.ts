@@ -64,6 +64,7 @@ export function rowShape(dice: Dice, atHand: readonly Term[], depth = 0): Shape 
   const isFit = !/"group"|.{400}/.test(JSON.stringify(known));
   if (isFit && !isPrimitive(known) && dice.likes("handsOn")) return known;
   if (depth < 2 && dice.below(4) < 3 - 2 * depth) return composite(dice, inner);
+  if (dice.likes("aliases")) return isFit && !isPrimitive(known) ? known : depth < 2 ? composite(dice, inner) : NUMBER;
   if (isFit && dice.oneIn(3)) return known;
   if (dice.likes("vectors") && !dice.oneIn(4)) return vectorShape(dice);
   if (dice.likes("texts")) return dice.pick(TEXT, TEXT, NUMBER);

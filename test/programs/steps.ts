@@ -180,7 +180,7 @@ export const step: Step = (f, rdd) => {
   const made =
     rdd[1].kind === "number" && !f.dice.oneIn(4)
       ? map(f, rdd)
-      : f.dice.pick(...(f.dice.likes("narrow") ? NARROW : STEPS))(f, rdd);
+      : f.dice.pick(...(f.dice.isDirty || f.dice.likes("narrow") ? NARROW : STEPS))(f, rdd);
   return f.dice.likes("caches") && f.dice.oneIn(2) ? cache(f, made) : made;
 };
 
@@ -191,6 +191,10 @@ export function action(f: Functions, rdd: Term): string {
   const { pick, rank } = picking(f, shape);
   const one = (rows: string, call: string) => then(rows, call, "then((answer) => [answer])");
   if (dice.oneIn(2)) return then(text, "collect()");
+  // Only what one partition gives in a defined order.
+  if (dice.isDirty && dice.oneIn(3))
+    return one(prepared(f, rdd, total), `reduce(${mergeFunction(dice, total, f.areRowsApart)})`);
+  if (dice.isDirty) return then(dice.pick(combine, combine, group, distinct)(f, rdd)[0], "collect()");
   return dice.make(
     () =>
       one(

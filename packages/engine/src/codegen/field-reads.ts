@@ -193,6 +193,12 @@ export class FieldEdits {
       if (edit === undefined) return undefined;
       edits.push(edit);
     }
+    const changeable = withReadsInside([...reads.values()]);
+    if (changeable.size > 0)
+      return this.open(uses, {
+        ...reach,
+        opens: (path, key) => !changeable.has(path.join()) && reach.opens(path, key),
+      });
     // One inside another: a default value in a pattern.
     const all = [...this.edits, ...edits].sort((a, b) => a.start - b.start);
     if (all.some((edit, index) => edit.end > (all[index + 1]?.start ?? edit.end))) return undefined;
@@ -228,6 +234,15 @@ interface Read {
 }
 
 type NameOf = (path: Path, question?: Question) => string;
+
+/** What is had as a value and read inside too: `const pair = row.pair; pair[0]++; return row.pair[0]` must read the value. */
+function withReadsInside(reads: readonly Read[]): ReadonlySet<string> {
+  const hasInside = (path: Path) =>
+    reads.some(
+      (other) => other.path.length > path.length && path.every((key, at) => String(key) === String(other.path[at])),
+    );
+  return new Set(reads.flatMap(({ path }) => (path.length > 0 && hasInside(path) ? [path.join()] : [])));
+}
 
 function answerOf({ name, question }: Read): Answer {
   return { name, question: question as Question };
