@@ -10,6 +10,7 @@ import { VolleyError } from "../wire/errors.js";
 import { BatchTooLarge } from "./batch-too-large.js";
 import { type ColumnPlan, countNulls, isNull, plan, planAny, planParts } from "./column-plan.js";
 import { type NullKind, type StructField, TUPLE_WIDTH_MAX, TYPE_DEPTH_MAX } from "./column-type.js";
+import { hasMoreThanElements } from "./encoded-kinds.js";
 import { type Column, gatherOptional, MISSING, structGather, tupleGather } from "./gather.js";
 import { NumberGathers } from "./number-gathers.js";
 import { BYTES, planBytes, planVectors, VECTORS } from "./plan-binary.js";
@@ -32,6 +33,9 @@ const STRUCT_FIELDS_MAX = 500;
 const LIST_ITEMS_MAX = 1 << 24;
 /** Elements of one single list row beyond which kind any takes over: the flattened copy would not fit in an array of V8. */
 const LIST_ROW_MAX = 1 << 26;
+
+/** The first array of a column is searched for properties up to this length: beyond it that would cost as much as writing the batch. */
+const SEARCHED_LENGTH_MAX = 1024;
 
 const IS_NUMBER = 1;
 const IS_STRING = 2;
@@ -186,6 +190,7 @@ class Analyzer {
   #arrays(objects: Objects): ColumnPlan | undefined {
     const { filled, count, nullCount } = objects;
     const width = (filled[0] as readonly unknown[]).length;
+    if (width <= SEARCHED_LENGTH_MAX && hasMoreThanElements(filled[0] as readonly unknown[])) return undefined;
     if (width === 0 || width > TUPLE_WIDTH_MAX) return this.#lists(objects);
     const numbers = nullCount === 0 ? this.#numbers.tuples(filled, count, width) : undefined;
     if (numbers !== undefined) return this.#tuples(objects, numbers.map(numbersPlan));
@@ -221,7 +226,7 @@ class Analyzer {
   }
 }
 
-/** Without a class or properties of its own. (Results of `match` have `index`, template strings `raw`; others are not looked for.) */
+/** Without a class or properties of its own. (Results of `match` have `index`, template strings `raw`; others are looked for in the first row only.) */
 function isBareArray(row: unknown[]): boolean {
   return (
     row.constructor === Array &&

@@ -225,6 +225,8 @@ const cases: readonly (readonly [name: string, rows: readonly unknown[], types: 
     ],
     "0: Utf8, 1: Binary",
   ],
+  ["pairs with a property", [1, 2].map((n) => Object.assign([n, n], { unit: "m" })), "value: Binary"],
+  ["lists with a property", [{ rows: Object.assign([...Array(20).keys()], { columns: ["n"] }) }], "rows: Binary"],
   ["matches", ["ab".match(/b/), "b".match(/b/)], "value: Binary"],
   [
     "shared in a pair",

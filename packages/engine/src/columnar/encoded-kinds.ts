@@ -10,6 +10,11 @@ export function ownNamesBesideElements(value: ArrayBufferView): string[] {
   return Object.keys(value).filter((name) => !isIndex(name));
 }
 
+/** Whether an array has properties besides its elements. By their values: `Object.keys` would make a string of each index. */
+export function hasMoreThanElements(array: readonly unknown[]): boolean {
+  return Object.values(array).length > array.length;
+}
+
 /** The same built-in of another realm. */
 export function isForeignBuiltin(prototype: object, expected: object): boolean {
   const constructor = prototype.constructor as Function | undefined;
