@@ -36,8 +36,7 @@ export function emitPartsFold(
       w.line(`const ${vector} = ${total.part(part.key)};`);
       emitMapInPlace(draft, w, part, vector);
     }
-    if (total.put !== undefined) total.put(w, values);
-    else for (const { key, text } of values) w.line(`${total.part(key)} = ${text};`);
+    for (const { key, text } of values) w.line(`${total.part(key)} = ${text};`);
   });
 }
 

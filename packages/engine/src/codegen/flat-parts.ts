@@ -1,12 +1,10 @@
 /**
- * The entries of a key table whose merging function makes a new array or object of the old one, part by part (`parts-fold.ts`), where all parts are numbers: they lie side by side in one
- * typed array, a mark before them. So a row reads and writes one place of memory, and not an object and a box for each fraction in it. The objects stay where they are, and get their
+ * What a function that chooses between two rows (`pick-function.ts`) reads of the entries of a key table, where all of that is numbers: they lie side by side in one
+ * typed array, a mark before them. So a row reads one place of memory, and not an object and a box for each fraction in it. The objects stay where they are, and get their
  * numbers back when somebody wants them.
  */
 
 import type { CodeWriter } from "./code-writer.js";
-import { type RowRef, tupleRef, valueRef } from "./row-ref.js";
-import type { TotalPlace } from "./running-total.js";
 
 type Key = number | string;
 
@@ -52,22 +50,13 @@ export class FlatParts {
     return `${at} < ${numbers}.length && ${numbers}[${at}] === ${IS_HERE}`;
   }
 
-  /** The entry whose places begin at `at`, to be merged into. */
-  place(at: string): TotalPlace {
-    const part = (key: Key) => this.#partAt(at, this.keys.indexOf(key));
-    const parts = this.keys.map((key): RowRef => valueRef(part(key)));
-    const isArray = typeof this.keys[0] === "number";
-    const object = () => valueRef(`{ ${this.keys.map((key) => `${key}: ${part(key)}`).join(", ")} }`);
-    return { ref: isArray ? tupleRef(...parts) : object(), part, put: (w, made) => this.#put(w, at, made) };
-  }
-
   /** Expression: whether the parts of an entry that is somewhere else should be here. */
   pays(at: string): string {
     const { rows, entries } = this.#names;
     return `${rows} > ${ROWS_MIN} * ${entries}.length && ${at} <= ${NUMBERS_MAX - this.keys.length - 1}`;
   }
 
-  /** Statements that take the parts of an entry that the merging function has made. */
+  /** Statements that take the parts of an entry. */
   take(at: string): string {
     const { numbers, entries, slot } = this.#names;
     const parts = this.keys.map((key) => `$o[${JSON.stringify(key)}]`);
@@ -96,29 +85,6 @@ export class FlatParts {
   release(at: string): string {
     const { numbers, entries, slot } = this.#names;
     return `if (${this.has(at)}) { ${this.#giveBack(at, `${entries}[${slot}]`)} ${numbers}[${at}] = 0; }`;
-  }
-
-  /** Writes what gives all entries their numbers back. */
-  settle(w: CodeWriter): void {
-    const { numbers, entries } = this.#names;
-    const width = this.keys.length + 1;
-    const head = `for (let $i = 0, $at = 0; $i < ${entries}.length && $at < ${numbers}.length; $i++, $at += ${width})`;
-    w.block(head, () => w.line(`if (${numbers}[$at] === ${IS_HERE}) { ${this.#giveBack("$at", `${entries}[$i]`)} }`));
-  }
-
-  /** New parts in their places; where one of them is no number, they go to the object, and so does all that comes after them. */
-  #put(w: CodeWriter, at: string, made: readonly { readonly key: Key; readonly text: string }[]): void {
-    const { numbers, entries, slot } = this.#names;
-    w.branch(
-      made.map(({ text }) => `typeof ${text} === "number"`).join(" && "),
-      () => {
-        for (const { key, text } of made) w.line(`${this.#partAt(at, this.keys.indexOf(key))} = ${text};`);
-      },
-      () => {
-        const changed = made.map(({ key, text }) => `$o[${JSON.stringify(key)}] = ${text};`).join(" ");
-        w.line(`${this.#giveBack(at, `${entries}[${slot}]`)} ${changed} ${numbers}[${at}] = 0;`);
-      },
-    );
   }
 
   #giveBack(at: string, entry: string): string {

@@ -22,18 +22,16 @@ import { lineSplit } from "./line-split.js";
 import { narrowRow, standInRow } from "./narrow-row.js";
 import type { OperatorEmitter } from "./operator-emitter.js";
 import { type Reads, readsOfParam, readsOfUses } from "./param-reads.js";
-import { type PartsFold, partsFold } from "./parts-fold.js";
+import { partsFold } from "./parts-fold.js";
 import { pickFunction } from "./pick-function.js";
 import type { PipelineDraft } from "./pipeline-draft.js";
+import { type RecordFold, recordFold } from "./record-fold.js";
 import { relayCall, relayedBy } from "./relays.js";
 import { keptText, lentText, objectsIn, type RowRef, tupleRef, valueRef, wholeText } from "./row-ref.js";
 import { placeOf, RunningTotal, type TotalPlace } from "./running-total.js";
 import type { ValueType } from "./value-type.js";
 import { withVectors } from "./vector-arguments.js";
 import { emitVectorFold, vectorFold } from "./vector-fold.js";
-
-/** Entries of more parts keep them in an object. */
-const NUMBER_PARTS_MAX = 16;
 
 /** The functions of one operator, by their places among its bindings. */
 export class FunctionCalls {
@@ -210,18 +208,10 @@ export class FunctionCalls {
     this.#fold(index, entry, value, own, to, placeOf(entry), "");
   }
 
-  /** The same for an entry whose parts lie in `place`: for a function of which `numberParts` gives these. */
-  foldFlat(index: number, value: RowRef, place: TotalPlace): void {
-    const name = this.#e.binding(index);
-    this.#e.w.line(this.#draft.site(this.#owner, value, { name, args: [place.ref, value] }));
-    emitPartsFold(this.#draft, this.#e.w, partsFold(this.#bindings()[index]) as PartsFold, name, place, value);
-  }
-
-  /** The keys of the parts that the user function `bindings[index]` makes anew of two values, where they may all be numbers. */
-  numberParts(index: number): readonly (number | string)[] | undefined {
-    const parts = partsFold(this.#bindings()[index]);
-    if (parts === undefined || parts.vectors.length > 0 || parts.keys.length > NUMBER_PARTS_MAX) return undefined;
-    return parts.keys;
+  /** The form of the totals of the user function `bindings[index]`, where they may be numbers alone. */
+  recordFold(index: number): RecordFold | undefined {
+    const f = this.#bindings()[index];
+    return (partsFold(f)?.vectors.length ?? 0) > 0 ? undefined : recordFold(f);
   }
 
   /** A total for `add`. */

@@ -3,7 +3,6 @@
  * parts lie in variables from its first result on, which is built once, after the last row.
  */
 
-import type { CodeWriter } from "./code-writer.js";
 import { partsFold } from "./parts-fold.js";
 import type { PipelineDraft } from "./pipeline-draft.js";
 import { type RowRef, tupleRef, valueRef, wholeText } from "./row-ref.js";
@@ -17,10 +16,6 @@ export interface TotalPlace {
   readonly ref: RowRef;
   /** The place of a part, to read and to assign to. */
   part(key: number | string): string;
-  /** Writes what puts new parts, which lie in variables, into their places, where that is more than to assign them. */
-  readonly put?:
-    | ((w: CodeWriter, made: readonly { readonly key: number | string; readonly text: string }[]) => void)
-    | undefined;
 }
 
 /** In a variable or an entry of a table. */

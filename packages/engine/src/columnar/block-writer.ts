@@ -14,7 +14,7 @@ import { BatchTooLarge } from "./batch-too-large.js";
 import { BlockDictionaries } from "./block-dictionaries.js";
 import { BlockTypes } from "./block-types.js";
 import { ClosedBlock, type WrittenBatch } from "./closed-block.js";
-import { type ColumnPlan, planAny } from "./column-plan.js";
+import { type ColumnPlan, planAny, planParts } from "./column-plan.js";
 import type { ColumnType } from "./column-type.js";
 import { type EncodedColumns, encodeColumn } from "./encode-column.js";
 import { hasSharing } from "./find-sharing.js";
@@ -160,12 +160,12 @@ export class BlockWriter {
     this.#picks.push(index);
   }
 
-  /** Takes a batch: rows [key, value], or keys alone, whose keys are a column already. Values that are numbers may be a typed array. */
-  pushKeyed(keys: ColumnPlan, values: ArrayLike<unknown> | undefined): void {
+  /** Takes a batch: rows [key, value], or keys alone, whose keys are a column already. Values that are numbers may be a typed array, any values a column. */
+  pushKeyed(keys: ColumnPlan, values: ArrayLike<unknown> | ColumnPlan | undefined): void {
     this.flush();
-    if (values !== undefined) this.#writePairs(keys, values, () => analyzeKeyed(keys, values, this.#classes));
-    else if (this.#fits(keys)) this.#write(keys);
-    else this.#writeBatch(keys.values);
+    if (values === undefined) this.#writePlan(keys);
+    else if ("type" in values) this.#writePlan(planParts(undefined, [keys, values], keys.count));
+    else this.#writePairs(keys, values, () => analyzeKeyed(keys, values, this.#classes));
     this.#written(keys.count);
   }
 
@@ -277,6 +277,11 @@ export class BlockWriter {
   #written(rows: number): void {
     this.#writtenRows += rows;
     this.#waitingMax = this.#rowsOfBatch(this.#writtenBytes / this.#writtenRows, this.#batchRows);
+  }
+
+  #writePlan(plan: ColumnPlan): void {
+    if (this.#fits(plan)) this.#write(plan);
+    else this.#writeBatch(plan.values);
   }
 
   #writePairs(keys: { values: ArrayLike<unknown> }, values: ArrayLike<unknown>, analyze: () => ColumnPlan): void {

@@ -10,9 +10,13 @@ export type RowBuilder = (
   present: readonly (Uint8Array | undefined)[],
 ) => unknown[];
 
+/** Makes one row of the numbers from `at` on. */
+export type RecordBuilder = (numbers: Float64Array, at: number) => unknown;
+
 /** Builders kept for reuse; see GATHERS_MAX. */
 const BUILDERS_MAX = 500;
 const plainBuilders = new Map<string, RowBuilder>();
+const recordBuilders = new Map<string, RecordBuilder>();
 const classBuilders = new WeakMap<object, Map<string, RowBuilder>>();
 
 /** Columns of one kind of storage are read in code of their own, which V8 then keeps fast. */
@@ -65,6 +69,13 @@ export function instanceBuilder(
   });
 }
 
+/** Of objects with these names, none of which is `__proto__`, or of arrays; part k lies at `places[k]` behind `at`. */
+export function recordBuilder(names: readonly string[] | undefined, places: readonly number[]): RecordBuilder {
+  const parts = places.map((place, k) => `${names ? `${JSON.stringify(names[k])}: ` : ""}numbers[at + ${place}]`);
+  const body = names ? `return { ${parts.join(", ")} };` : `return [${parts.join(", ")}];`;
+  return cached(recordBuilders, body, () => new Function("numbers", "at", body) as RecordBuilder);
+}
+
 /** A new object filled property by property, in order. */
 function assignments(
   names: readonly string[],
@@ -102,7 +113,7 @@ function loop(width: number, setup: string, body: string, prototype?: object): R
   return make(prototype, Object.defineProperty);
 }
 
-function cached(builders: Map<string, RowBuilder>, key: string, make: () => RowBuilder): RowBuilder {
+function cached<T>(builders: Map<string, T>, key: string, make: () => T): T {
   let builder = builders.get(key);
   if (builder === undefined) {
     builder = make();

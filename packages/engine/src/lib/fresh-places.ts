@@ -19,3 +19,10 @@ export function doubled(places: Int32Array): Int32Array<ArrayBuffer> {
   larger.set(places);
   return larger;
 }
+
+/** The same of doubles, which are written before they are read. */
+export function doubledNumbers(numbers: Float64Array): Float64Array<ArrayBuffer> {
+  const larger = new Float64Array(numbers.length * 2);
+  larger.set(numbers);
+  return larger;
+}

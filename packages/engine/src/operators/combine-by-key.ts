@@ -3,10 +3,10 @@
  * combining each map task sends one combiner a key. Where the parent is already placed by the partitioner nothing is shuffled.
  */
 
-import type { FlatParts } from "../codegen/flat-parts.js";
+import { emitSegmentRecord } from "../codegen/emit-record.js";
 import { standInRow } from "../codegen/narrow-row.js";
 import type { OperatorEmitter } from "../codegen/operator-emitter.js";
-import { keptText, type RowRef, tupleRef, wholeText } from "../codegen/row-ref.js";
+import { keptText, type RowRef, tupleRef, valueRef, wholeText } from "../codegen/row-ref.js";
 import type { NodeFactory, RddNode } from "../rdd/node.js";
 import type { Partitioner } from "../rdd/partitioner.js";
 import { defineOperator } from "./define-operator.js";
@@ -68,32 +68,21 @@ function emitCombiners<P extends CombineParams>(e: OperatorEmitter<P>, how: "val
   };
   const mergeValue = how === "values" ? MERGE_VALUE : MERGE_COMBINERS;
   const asksOwn = e.foldsInPlace(mergeValue) || e.foldsInPlace(MERGE_COMBINERS);
-  const numberParts = e.functions.numberParts(mergeValue);
-  const merge = (binding: number) => (entry: string, value: RowRef, own: string, flat?: FlatParts) => {
+  const merge = (binding: number) => (entry: string, value: RowRef, own: string) => {
     if (!asksOwn) return wholeText(e.apply(binding, [e.assign(entry), value], value));
-    const fold = () => e.fold(binding, wholeText(e.assign(entry)), value, own, entry);
-    if (flat === undefined || String(e.functions.numberParts(binding)) !== String(flat.keys)) fold();
-    else {
-      const at = wholeText(e.assign(flat.start));
-      e.w.branch(
-        flat.has(at),
-        () => e.functions.foldFlat(binding, value, flat.place(at)),
-        () => {
-          fold();
-          e.w.block(`if (${own} && ${flat.pays(at)})`, () => e.w.line(flat.take(at)));
-        },
-      );
-    }
+    e.fold(binding, wholeText(e.assign(entry)), value, own, entry);
     return undefined;
   };
+  const pick = how === "values" && create === undefined && zero === undefined ? pickCode(e) : undefined;
+  const fold = pick === undefined ? e.functions.recordFold(mergeValue) : undefined;
   return new KeyTable(e, {
     create: first,
     add: merge(mergeValue),
     merge: merge(MERGE_COMBINERS),
     asksOwn,
-    numberParts,
-    mayBeNumbers: !asksOwn,
-    pick: how === "values" && create === undefined && zero === undefined ? pickCode(e) : undefined,
+    mayBeNumbers: !asksOwn && fold === undefined,
+    records: fold && { fold, add: (old, value) => e.apply(mergeValue, [old, value], value) },
+    pick,
   });
 }
 
@@ -135,7 +124,10 @@ const combineByKeyOperator = defineOperator<CombineParams, ExchangeOperator<Comb
     const writer = e.let("writer");
     e.w.line(`${writer} = t.segmentWriter(${emitNumPartitions(e)}, true);`);
     const push = (key: RowRef, combiner: RowRef, held = key): void => {
-      const [k, c] = [wholeText(key), keptText(combiner)];
+      const k = wholeText(key);
+      if (table.hasRecords && (combiner.kind === "tuple" || combiner.kind === "object"))
+        return emitSegmentRecord(e, tupleRef(valueRef(k), combiner), writer, emitPartition(e, k, held));
+      const c = keptText(combiner);
       e.w.line(`${writer}.pushPair(${emitPartition(e, k, held)}, ${k}, ${c});`);
     };
     const numPartitions = emitHashPartitions(e);

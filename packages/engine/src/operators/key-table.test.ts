@@ -18,6 +18,13 @@ describe("a table that does not pay", () => {
     expect(vc.store.metrics.shuffleRowsWritten).toBeGreaterThan(MANY_KEYS);
   });
 
+  it("does the same with records of numbers", async () => {
+    const merged = twice(new LocalContext(2), MANY_KEYS)
+      .mapValues((text) => ({ order: text === "a" ? 1 : 2, count: 1 }))
+      .reduceByKey((a, b) => ({ order: a.order * 10 + b.order, count: a.count + b.count }));
+    expect(await merged.filter(([, { order, count }]) => order === 12 && count === 2).count()).toBe(MANY_KEYS);
+  });
+
   it("still gives each row once", async () => {
     const vc = new LocalContext(2);
     const rows = vc.range(0, 2 * MANY_KEYS, 1, 1).map((i) => `user ${(i * 7919) % MANY_KEYS}`);

@@ -6,6 +6,8 @@
 import { stepsText } from "../codegen/column-reads.js";
 import { FlatParts } from "../codegen/flat-parts.js";
 import type { OperatorEmitter } from "../codegen/operator-emitter.js";
+import { RecordEntries } from "../codegen/record-entries.js";
+import type { RecordFold } from "../codegen/record-fold.js";
 import { partOf, type RowRef, slotText, tupleRef, valueRef, wholeText } from "../codegen/row-ref.js";
 
 /** How an entry comes to be; each writes code. `entry` is the place to assign to, `name[slot]`. */
@@ -13,13 +15,13 @@ export interface EntryCode {
   /** The entry of a new key: its expression. */
   create(value: RowRef): string;
   /** A further row of a known key: changes the entry, or gives the expression of the one to put in its place. `own`: a place to say whether only this code holds the entry; nothing at first. */
-  add(entry: string, value: RowRef, own: string, flat?: FlatParts): string | undefined;
+  add(entry: string, value: RowRef, own: string): string | undefined;
   /** Two entries of one key into the first: `entry` and the expression `other`. */
-  merge(entry: string, other: RowRef, own: string, flat?: FlatParts): string | undefined;
+  merge(entry: string, other: RowRef, own: string): string | undefined;
   /** Whether `own` is asked for. */
   readonly asksOwn?: boolean;
-  /** The keys of parts that `add` and `merge` can change where they lie apart, as numbers. */
-  readonly numberParts?: readonly (number | string)[] | undefined;
+  /** For entries that may be records of numbers, of which only these are kept for as long as all are. `add` gives what becomes of one. */
+  readonly records?: { readonly fold: RecordFold; add(old: RowRef, value: RowRef): RowRef } | undefined;
   /** Whether entries may be numbers: then they lie in a Float64Array for as long as all are. */
   readonly mayBeNumbers?: boolean;
   /** For entries that are one of the values each. */
@@ -66,7 +68,7 @@ export class KeyTable<P> {
   readonly #spilled: string;
   readonly #owns: string | undefined;
   readonly #noted: string | undefined;
-  readonly #flat: FlatParts | undefined;
+  readonly #records: RecordEntries<P> | undefined;
   /** What a choice reads of the entries that are noted. */
   readonly #shown: FlatParts | undefined;
 
@@ -78,16 +80,16 @@ export class KeyTable<P> {
     [this.#rows, this.#watch, this.#spilled] = [e.let("rows", "0"), e.let("watch"), e.let("spilled")];
     this.#owns = code.asksOwn === true ? e.let("owns") : undefined;
     this.#noted = code.pick === undefined ? undefined : e.let("noted", "t.notedRows()");
-    this.#size = code.mayBeNumbers === true ? e.let("size") : `${this.#entries}.length`;
-    this.#flat = this.#flatParts(code.numberParts);
-    this.#shown = this.#flatParts(code.pick?.fields);
+    this.#size = code.mayBeNumbers === true || code.records !== undefined ? e.let("size") : `${this.#entries}.length`;
+    const names = { entries: this.#entries, size: this.#size, slot: this.#slot, rows: this.#rows, owns: this.#owns };
+    this.#records = code.records && new RecordEntries(e, code.records.fold, names);
+    this.#shown = code.pick?.fields && new FlatParts({ ...names, keys: code.pick.fields, numbers: e.let("parts") });
     e.w.line(`${this.#fresh()} ${this.#watch} = t.memoryWatch(${e.site()});`);
   }
 
-  #flatParts(keys: readonly (number | string)[] | undefined): FlatParts | undefined {
-    if (keys === undefined) return undefined;
-    const [entries, slot, rows] = [this.#entries, this.#slot, this.#rows];
-    return new FlatParts({ keys, numbers: this.#e.let("parts"), entries, slot, rows });
+  /** Whether its entries may be records of numbers. */
+  get hasRecords(): boolean {
+    return this.#records !== undefined;
   }
 
   /** Adds a row in the code at hand; `record` is shown when that fails, by default the pair. */
@@ -109,7 +111,7 @@ export class KeyTable<P> {
     const note = `${this.#noted}.note(${this.#slot}, ${batch}, ${index}, ${JSON.stringify(value.path)});`;
     value.reads.afterRows(() => `${this.#noted}.pass(${this.#entries});`);
     e.w.branch(
-      `${this.#slot} === ${this.#size}`,
+      this.#isNew,
       () => {
         this.#append(pick.shown(value));
         e.w.line(note);
@@ -221,7 +223,6 @@ export class KeyTable<P> {
         const isFutile = `${rows} >= ${FUTILE_KEYS} && ${keys}.size > ${FUTILE_SHARE} * ${rows} && ${this.#spilled} === undefined`;
         e.w.block(`if (${this.#slot} === ${FUTILE_KEYS} && ${isFutile})`, () => {
           if (this.#noted !== undefined) e.w.line(`${this.#noted}.settle(${this.#entries});`);
-          this.#flat?.settle(e.w);
           pass.table(this.#keys, this.#entries);
           e.w.line(`${this.#watch}.passed(${rows});`);
           this.#empty();
@@ -246,18 +247,20 @@ export class KeyTable<P> {
     const [keys, entries, watch, spilled] = [this.#keys, this.#entries, this.#watch, this.#spilled];
     const bucket = e.fresh("bucket");
     if (this.#noted !== undefined) e.w.line(`${this.#noted}.settle(${entries});`);
-    this.#flat?.settle(e.w);
     e.w.line(`if (${spilled} !== undefined) t.spill(${spilled}, ${keys}, ${entries});`);
     e.w.block(
       `for (let ${bucket} = 0; ${bucket} < (${spilled} === undefined ? 1 : ${spilled}.bucketCount); ${bucket}++)`,
       () => {
         e.w.block(`if (${spilled} !== undefined)`, () => {
-          e.w.line(`${this.#fresh()} ${watch}.reset();`);
+          e.w.line(`${this.#fresh(false)} ${watch}.reset();`);
           e.syncPairBatches(`${spilled}.read(${bucket})`, (key, other) => {
             e.w.line(`${this.#slot} = ${keys}.slotOf(${wholeText(key)});`);
-            this.#put(wholeText(other), (entry, own) => this.#code.merge(entry, other, own, this.#flat));
+            e.w.branch(
+              this.#isNew,
+              () => this.#append(wholeText(other)),
+              () => this.#change((entry, own) => this.#code.merge(entry, other, own)),
+            );
           });
-          this.#flat?.settle(e.w);
         });
         write();
       },
@@ -266,37 +269,48 @@ export class KeyTable<P> {
   }
 
   #addAtSlot(value: RowRef): void {
-    this.#put(
-      () => this.#code.create(value),
-      (entry, own) => {
-        if (this.#shown !== undefined)
-          this.#e.w.line(this.#shown.release(wholeText(this.#e.assign(this.#shown.start))));
-        return this.#code.add(entry, value, own, this.#flat);
-      },
+    const [e, code, records] = [this.#e, this.#code, this.#records];
+    const change = () =>
+      this.#change((entry, own) => {
+        if (this.#shown !== undefined) e.w.line(this.#shown.release(wholeText(e.assign(this.#shown.start))));
+        return code.add(entry, value, own);
+      });
+    if (records === undefined) return e.w.branch(this.#isNew, () => this.#append(code.create(value)), change);
+    const append = () => {
+      const entry = wholeText(e.assign(code.create(value)));
+      records.append(entry, () => this.#append(entry));
+    };
+    const merge = () => records.merge((old) => code.records?.add(old, value) as RowRef);
+    e.w.branches(
+      [
+        [this.#isNew, append],
+        [records.areThere, merge],
+      ],
+      change,
     );
   }
 
-  #put(created: string | (() => string), known: (entry: string, own: string) => string | undefined): void {
+  /** Expression: whether the key at hand has no entry yet. */
+  get #isNew(): string {
+    return `${this.#slot} === ${this.#size}`;
+  }
+
+  #change(known: (entry: string, own: string) => string | undefined): void {
     const { w } = this.#e;
-    w.branch(
-      `${this.#slot} === ${this.#size}`,
-      () => this.#append(typeof created === "string" ? created : created()),
-      () => {
-        const changed = known(`${this.#entries}[${this.#slot}]`, `${this.#owns}[${this.#slot}]`);
-        if (changed === undefined) return;
-        if (this.#code.mayBeNumbers === true)
-          w.line(`if (typeof ${changed} !== "number") ${this.#entries} = ${this.#roomFor(changed)};`);
-        if (this.#noted !== undefined)
-          w.line(`if (${changed} !== ${this.#entries}[${this.#slot}]) ${this.#noted}.forget(${this.#slot});`);
-        w.line(`${this.#entries}[${this.#slot}] = ${changed};`);
-      },
-    );
+    const changed = known(`${this.#entries}[${this.#slot}]`, `${this.#owns}[${this.#slot}]`);
+    if (changed === undefined) return;
+    if (this.#code.mayBeNumbers === true)
+      w.line(`if (typeof ${changed} !== "number") ${this.#entries} = ${this.#roomFor(changed)};`);
+    if (this.#noted !== undefined)
+      w.line(`if (${changed} !== ${this.#entries}[${this.#slot}]) ${this.#noted}.forget(${this.#slot});`);
+    w.line(`${this.#entries}[${this.#slot}] = ${changed};`);
   }
 
   #append(created: string): void {
     const e = this.#e;
     const [entries, size] = [this.#entries, this.#size];
-    if (this.#code.mayBeNumbers !== true) e.w.line(`${entries}.push(${created});`);
+    if (this.#records !== undefined) e.w.line(`${size} = ${entries}.push(${created});`);
+    else if (this.#code.mayBeNumbers !== true) e.w.line(`${entries}.push(${created});`);
     else {
       const entry = wholeText(e.assign(created));
       e.w.line(
@@ -318,7 +332,6 @@ export class KeyTable<P> {
     const isLarge = `t.mustSpill(${this.#watch}, ${this.#rows}, ${table}${noted})`;
     w.block(`if (${rows} >= ${this.#watch}.next && ${isLarge})`, () => {
       if (this.#noted !== undefined) w.line(`${this.#noted}.settle(${this.#entries});`);
-      this.#flat?.settle(w);
       w.line(`${this.#spilled} = t.spill(${this.#spilled}, ${table});`);
       this.#empty();
     });
@@ -330,25 +343,29 @@ export class KeyTable<P> {
     const index = e.fresh("i");
     e.loop(`for (let ${index} = 0; ${index} < ${this.#size}; ${index}++)`, () => {
       const key = e.local("v");
-      const body = e.w.capture(() => visit(valueRef(key), e.assign(`${this.#entries}[${index}]`)));
+      const body = e.w.capture(() => visit(valueRef(key), e.assign(this.#entryAt(index))));
       // Keys that nobody looks at are not made: strings lie in the table as bytes.
       if (e.mentions(key, body)) e.w.line(`${key} = ${this.#keys}.keyAt(${index});`);
       e.w.paste(body);
     });
   }
 
+  #entryAt(slot: string): string {
+    return this.#records === undefined ? `${this.#entries}[${slot}]` : `${this.#entries}.at(${slot})`;
+  }
+
   #empty(): void {
     this.#e.w.line(`${this.#fresh()} ${this.#rows} = 0; ${this.#watch}.reset();`);
   }
 
-  /** Statements for an empty table. */
-  #fresh(): string {
-    const owns = this.#owns === undefined ? "" : ` ${this.#owns} = [];`;
-    const entries =
-      this.#code.mayBeNumbers === true
-        ? `${this.#entries} = t.entries(); ${this.#size} = 0;`
-        : `${this.#entries} = [];`;
-    const parts = [this.#flat, this.#shown].map((flat) => (flat === undefined ? "" : ` ${flat.fresh}`)).join("");
-    return `${this.#keys} = t.keyIndex(); ${entries}${owns}${parts}`;
+  /** Statements for an empty table. What comes back from a spill is few entries at a time: they are objects from the start. */
+  #fresh(areRecords = true): string {
+    const statements = [`${this.#keys} = t.keyIndex();`];
+    if (this.#records !== undefined) statements.push(this.#records.fresh(areRecords), `${this.#size} = 0;`);
+    else if (this.#code.mayBeNumbers === true) statements.push(`${this.#entries} = t.entries(); ${this.#size} = 0;`);
+    else statements.push(`${this.#entries} = [];`);
+    if (this.#owns !== undefined) statements.push(`${this.#owns} = [];`);
+    if (this.#shown !== undefined) statements.push(this.#shown.fresh);
+    return statements.join(" ");
   }
 }

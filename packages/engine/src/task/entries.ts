@@ -3,7 +3,13 @@
  * array of the heap that grows to a million entries is copied, swept and marked again and again.
  */
 
+import { doubledNumbers } from "../lib/fresh-places.js";
+import type { NumberRecords } from "./number-records.js";
+
 export type Entries = Float64Array<ArrayBuffer> | unknown[];
+
+/** Of any table. */
+export type AnyEntries = Entries | NumberRecords;
 
 const FIRST_ENTRIES = 64;
 
@@ -15,8 +21,5 @@ export function noEntries(): Entries {
 export function roomFor(entries: Entries, size: number, entry: unknown): Entries {
   if (!(entries instanceof Float64Array)) return entries;
   if (typeof entry !== "number") return Array.from(entries.subarray(0, size));
-  if (size < entries.length) return entries;
-  const larger = new Float64Array(entries.length * 2);
-  larger.set(entries);
-  return larger;
+  return size < entries.length ? entries : doubledNumbers(entries);
 }

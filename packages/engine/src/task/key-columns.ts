@@ -9,12 +9,12 @@ import { keyPlans } from "../columnar/key-plan.js";
  * Calls `push` for batches of about `batchBytes` of the keys with these slots, in their order. `valuesAt`: what belongs to the keys of some
  * slots. The keys have columns.
  */
-export function pushKeyColumns(
+export function pushKeyColumns<Values>(
   keys: KeyIndex,
   slots: Uint32Array,
   batchBytes: number,
-  valuesAt: ((slots: Uint32Array) => ArrayLike<unknown>) | undefined,
-  push: (column: ColumnPlan, values: ArrayLike<unknown> | undefined) => void,
+  valuesAt: ((slots: Uint32Array) => Values) | undefined,
+  push: (column: ColumnPlan, values: Values | undefined) => void,
 ): void {
   let from = 0;
   for (const column of keyPlans(keys, slots, BATCH_ROWS, batchBytes)) {

@@ -13,7 +13,7 @@ import { hashKey, hashPair, hashRecord, partitionOfHash } from "../lib/hash.js";
 import { keysEqual } from "../lib/keys-equal.js";
 import { rangeOf } from "../rdd/partitioner.js";
 import { ChunkedRows, emptyChunk } from "./chunked-rows.js";
-import type { Entries } from "./entries.js";
+import type { AnyEntries } from "./entries.js";
 import { JoinTable } from "./join-table.js";
 import type { SegmentWriter } from "./segment-writer.js";
 import { readSide, type Side } from "./side-table.js";
@@ -120,7 +120,7 @@ export class TaskBatches extends TaskFiles {
   }
 
   /** Writes a table of keys and combiners to the segments of the keys' hash partitions. */
-  writeTable(writer: SegmentWriter, keys: KeyIndex, entries: Entries, numPartitions: number): void {
+  writeTable(writer: SegmentWriter, keys: KeyIndex, entries: AnyEntries, numPartitions: number): void {
     if (Array.isArray(entries)) for (const entry of entries) if (typeof entry === "object") this.noPromise(entry);
     writeTable(writer, keys, entries, numPartitions);
   }

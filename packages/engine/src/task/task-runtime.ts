@@ -19,7 +19,7 @@ import { remainder } from "../lib/remainder.js";
 import { roundRobinStart } from "../lib/round-robin.js";
 import { same } from "../lib/same.js";
 import { estimateSize } from "../lib/size-estimate.js";
-import { type Entries, noEntries, roomFor } from "./entries.js";
+import { type AnyEntries, noEntries, roomFor } from "./entries.js";
 import { ExactDraws } from "./exact-draws.js";
 import { sortPairs } from "./external-sort.js";
 import { noParts, roomForParts } from "./flat-parts.js";
@@ -29,6 +29,7 @@ import { LentRows } from "./lent-rows.js";
 import { mapAsyncOrdered } from "./map-async-ordered.js";
 import { MemoryWatch } from "./memory-watch.js";
 import { NotedRows } from "./noted-rows.js";
+import { NumberRecords } from "./number-records.js";
 import { patternElements } from "./pattern-elements.js";
 import { Reservoir } from "./reservoir.js";
 import { rowAgain } from "./row-again.js";
@@ -227,17 +228,12 @@ export class TaskRuntime extends TaskBatches {
     return new KeyIndex();
   }
 
-  /** No entries of a key table. */
-  entries(): Entries {
-    return noEntries();
+  numberRecords(keys: readonly (number | string)[], takesAnyOrder: boolean): NumberRecords {
+    return new NumberRecords(keys, takesAnyOrder);
   }
 
   notedRows(): NotedRows {
     return new NotedRows();
-  }
-
-  roomFor(entries: Entries, size: number, entry: unknown): Entries {
-    return roomFor(entries, size, entry);
   }
 
   /** Appends without spreading: an array may be longer than the stack takes arguments. */
@@ -270,18 +266,18 @@ export class TaskRuntime extends TaskBatches {
   }
 
   /** Whether a table of keys and entries, some of which may be noted only, has outgrown the task's memory. */
-  mustSpill(watch: MemoryWatch, rows: number, keys: KeyIndex, entries: ArrayLike<unknown>, noted?: NotedRows): boolean {
-    const sizeOf = (index: number) => keys.sizeAt(index) + estimateSize(noted?.at(index) ?? entries[index]);
+  mustSpill(watch: MemoryWatch, rows: number, keys: KeyIndex, entries: AnyEntries, noted?: NotedRows): boolean {
+    const sizeOf = (index: number) => keys.sizeAt(index) + estimateSize(noted?.at(index) ?? entries.at(index));
     return watch.mustSpill(rows, keys.size, sizeOf, keys.isFull);
   }
 
   /** Writes a table to the disk, by key; the first time it makes what holds it. */
-  spill(spilled: SpilledPairs | undefined, keys: KeyIndex, entries: ArrayLike<unknown>): SpilledPairs {
+  spill(spilled: SpilledPairs | undefined, keys: KeyIndex, entries: AnyEntries): SpilledPairs {
     const to = spilled ?? new SpilledPairs(this.io, this.classes);
     to.add({
       count: keys.size,
       keyAt: (index) => keys.keyAt(index),
-      valueAt: (index) => entries[index],
+      valueAt: (index) => entries.at(index),
       table: keys,
     });
     return to;
@@ -328,6 +324,8 @@ export class TaskRuntime extends TaskBatches {
 
   readonly windows = windows;
   readonly rowAgain = rowAgain;
+  readonly entries = noEntries;
+  readonly roomFor = roomFor;
   readonly noParts = noParts;
   readonly roomForParts = roomForParts;
   readonly roundRobinStart = roundRobinStart;

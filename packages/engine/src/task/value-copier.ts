@@ -2,6 +2,7 @@
 
 import { decodeRows } from "../columnar/block-reader.js";
 import { encodeRows } from "../columnar/block-writer.js";
+import { isLeaf } from "../columnar/encoded-kinds.js";
 import type { ClassRegistry } from "../columnar/types.js";
 import { isPlainObject } from "../lib/plain-object.js";
 
@@ -14,8 +15,9 @@ const SMALL_BYTES = 8 << 10;
 /** A function that gives a new copy at each call. Primitives and functions are themselves; what cannot be a row is ROW_NOT_TRANSFERABLE. */
 export function valueCopier(value: unknown, classes: ClassRegistry): () => unknown {
   if (typeof value !== "object" || value === null) return () => value;
-  if (isSimple(value, new Set())) return () => copySimple(value);
-  return blockCopier(value, classes);
+  if (!isSimple(value, new Set())) return blockCopier(value, classes);
+  if (value.constructor !== Object || !Object.values(value).every(isLeaf)) return () => copySimple(value);
+  return () => ({ ...value });
 }
 
 /** To open a block costs as much as some dozen small copies in it: who asks often gets them from a block of many. */

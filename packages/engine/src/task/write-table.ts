@@ -1,19 +1,21 @@
 /** A table's keys and entries to the segments of their hash partitions. Keys that have columns and entries that are numbers go as they lie. */
 
+import type { ColumnPlan } from "../columnar/column-plan.js";
 import type { KeyIndex } from "../columnar/key-index.js";
 import { haveColumns } from "../columnar/key-plan.js";
 import { partitionOfHash } from "../lib/hash.js";
 import { byPartition } from "./by-partition.js";
-import type { Entries } from "./entries.js";
+import type { AnyEntries } from "./entries.js";
 import { pushKeyColumns } from "./key-columns.js";
 import type { KeyDigest } from "./key-digest.js";
+import { NumberRecords } from "./number-records.js";
 import type { SegmentWriter } from "./segment-writer.js";
 
 /** `entries`: undefined where the keys are the rows. Rows of a segment are in the order of their slots. */
 export function writeTable(
   writer: SegmentWriter,
   keys: KeyIndex,
-  entries: Entries | undefined,
+  entries: AnyEntries | undefined,
   numPartitions: number,
 ): void {
   const partitions = partitionsOf(keys, numPartitions, writer.keys);
@@ -31,7 +33,8 @@ export function writeTable(
   }
 }
 
-function entriesAt(entries: Entries, slots: Uint32Array): ArrayLike<unknown> {
+function entriesAt(entries: AnyEntries, slots: Uint32Array): ArrayLike<unknown> | ColumnPlan {
+  if (entries instanceof NumberRecords) return entries.column(slots);
   if (entries instanceof Float64Array) return numbersAt(entries, slots);
   const own = new Array<unknown>(slots.length);
   for (let i = 0; i < slots.length; i++) own[i] = entries[slots[i] as number];
@@ -45,11 +48,16 @@ function numbersAt(entries: Float64Array, slots: Uint32Array): Float64Array {
 }
 
 /** Where the keys have no columns. */
-function writeKeys(writer: SegmentWriter, keys: KeyIndex, entries: Entries | undefined, partitions: Uint32Array): void {
+function writeKeys(
+  writer: SegmentWriter,
+  keys: KeyIndex,
+  entries: AnyEntries | undefined,
+  partitions: Uint32Array,
+): void {
   for (const [slot, partition] of partitions.entries()) {
     const key = keys.keyAt(slot);
     if (entries === undefined) writer.push(partition, key);
-    else writer.pushPair(partition, key, entries[slot]);
+    else writer.pushPair(partition, key, entries.at(slot));
   }
 }
 
