@@ -1,4 +1,4 @@
-import { tupleRef, wholeText } from "../codegen/row-ref.js";
+import { wholeText } from "../codegen/row-ref.js";
 import type { Sink, SinkOperator } from "../operators/operator.js";
 
 const collectPairsOperator: SinkOperator<object> = {
@@ -11,7 +11,7 @@ const collectPairsOperator: SinkOperator<object> = {
       row(row) {
         const pair = e.pair(row);
         e.mark(row);
-        e.w.line(`${writer}.push(${wholeText(tupleRef(...pair))});`);
+        e.w.line(`${writer}.pushPair(${pair.map(wholeText).join(", ")});`);
       },
       end: () => `${writer}.finish()`,
     };

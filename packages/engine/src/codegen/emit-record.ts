@@ -35,8 +35,14 @@ export function emitRecord<P>(
 }
 
 /** The same for a row of a partition, in the `SegmentWriter` of this name. */
-export function emitSegmentRecord<P>(e: OperatorEmitter<P>, row: RowRef, writer: string, partition: string): void {
-  emitRecord(e, row, (shape) => `${writer}.records(${partition}, ${e.let("shape", shape)})`, wholeText);
+export function emitSegmentRecord<P>(
+  e: OperatorEmitter<P>,
+  row: RowRef,
+  writer: string,
+  partition: string,
+  valueText = wholeText,
+): void {
+  emitRecord(e, row, (shape) => `${writer}.records(${partition}, ${e.let("shape", shape)})`, valueText);
 }
 
 /** Adds the values to `leaves`, in order. */

@@ -78,8 +78,7 @@ export class KeyMap<K, V> extends Map<K, V> {
   }
 
   override set(key: K, value: V): this {
-    if (this.size >= MAP_ENTRIES_MAX && !this.has(key))
-      throw new VolleyError("RECORD_TOO_LARGE", `a map cannot hold more than ${MAP_ENTRIES_MAX} keys in JavaScript`);
+    if (this.size >= MAP_ENTRIES_MAX && !this.has(key)) throw tooManyKeys();
     return super.set(isComposite(key) ? compositesOf(this).keep(key) : key, value);
   }
 
@@ -95,10 +94,25 @@ export class KeyMap<K, V> extends Map<K, V> {
     mapToComposites.delete(this);
     super.clear();
   }
+}
 
-  /** This map, or, when all keys are primitives, an ordinary Map of the same entries: then nothing tells the two apart but their class. */
-  simplest(): Map<K, V> {
-    for (const key of this.keys()) if (isComposite(key)) return this;
-    return new Map(this);
+function tooManyKeys(): VolleyError {
+  return new VolleyError("RECORD_TOO_LARGE", `a map cannot hold more than ${MAP_ENTRIES_MAX} keys in JavaScript`);
+}
+
+/**
+ * The pairs of several partitions in one Map, which finds keys by value: an ordinary one where all are primitives. Values of one key are merged, which
+ * takes each partition to have a key once at most; without `merge` the last one counts.
+ */
+export function mapOfPairs<K, V>(parts: readonly (readonly unknown[])[], merge?: (a: V, b: V) => V): Map<K, V> {
+  const pairs = parts as readonly (readonly (readonly [K, V])[])[];
+  const map = pairs.some((part) => part.some(([key]) => isComposite(key))) ? new KeyMap<K, V>() : new Map<K, V>();
+  for (const part of pairs) {
+    const mayMeet = merge !== undefined && map.size > 0;
+    for (const [key, value] of part) {
+      if (map.size >= MAP_ENTRIES_MAX && !map.has(key)) throw tooManyKeys();
+      map.set(key, mayMeet && map.has(key) ? merge(map.get(key) as V, value) : value);
+    }
   }
+  return map;
 }

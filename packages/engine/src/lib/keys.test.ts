@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { VolleyError } from "../wire/errors.js";
 import { hashAscii, hashDouble, hashInt32, hashKey, hashPair, hashRecord } from "./hash.js";
-import { KeyMap } from "./key-map.js";
+import { KeyMap, mapOfPairs } from "./key-map.js";
 import { keysEqual } from "./keys-equal.js";
 import { compareValues } from "./ordering.js";
 
@@ -285,6 +285,14 @@ describe("KeyMap", () => {
     expect(map instanceof Map).toBe(true);
     map.clear();
     expect(map.get({ b: 2, a: 1 })).toBe(undefined);
-    expect(Object.getPrototypeOf(new KeyMap([["a", 1]]).simplest())).toBe(Map.prototype);
+  });
+
+  it("is made of the pairs of partitions only where a key is no primitive", () => {
+    const pairs = (...keys: unknown[]) => keys.map((key, index) => [key, index + 1]);
+    const plain = mapOfPairs<string, number>([[], pairs("a", "b"), pairs("b", "c")], (a, b) => a * 10 + b);
+    expect(Object.getPrototypeOf(plain)).toBe(Map.prototype);
+    expect([...plain].join(" ")).toBe("a,1 b,21 c,2");
+    const last = mapOfPairs([pairs("a", "a"), pairs([1, 2], [1, 2])]);
+    expect([last.size, last.get("a"), last.get([1, 2])]).toEqual([2, 2, 2]);
   });
 });

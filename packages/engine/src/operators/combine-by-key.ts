@@ -6,7 +6,7 @@
 import { emitSegmentRecord } from "../codegen/emit-record.js";
 import { standInRow } from "../codegen/narrow-row.js";
 import type { OperatorEmitter } from "../codegen/operator-emitter.js";
-import { keptText, type RowRef, tupleRef, valueRef, wholeText } from "../codegen/row-ref.js";
+import { keptText, objectsIn, type RowRef, tupleRef, valueRef, wholeText } from "../codegen/row-ref.js";
 import type { NodeFactory, RddNode } from "../rdd/node.js";
 import type { Partitioner } from "../rdd/partitioner.js";
 import { defineOperator } from "./define-operator.js";
@@ -125,8 +125,9 @@ const combineByKeyOperator = defineOperator<CombineParams, ExchangeOperator<Comb
     e.w.line(`${writer} = t.segmentWriter(${emitNumPartitions(e)}, true);`);
     const push = (key: RowRef, combiner: RowRef, held = key): void => {
       const k = wholeText(key);
-      if (table.hasRecords && (combiner.kind === "tuple" || combiner.kind === "object"))
-        return emitSegmentRecord(e, tupleRef(valueRef(k), combiner), writer, emitPartition(e, k, held));
+      const isUnbuilt = combiner.kind === "tuple" || combiner.kind === "object";
+      if (isUnbuilt && !objectsIn(combiner).some(({ use }) => use.gives))
+        return emitSegmentRecord(e, tupleRef(valueRef(k), combiner), writer, emitPartition(e, k, held), keptText);
       const c = keptText(combiner);
       e.w.line(`${writer}.pushPair(${emitPartition(e, k, held)}, ${k}, ${c});`);
     };

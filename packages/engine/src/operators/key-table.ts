@@ -87,11 +87,6 @@ export class KeyTable<P> {
     e.w.line(`${this.#fresh()} ${this.#watch} = t.memoryWatch(${e.site()});`);
   }
 
-  /** Whether its entries may be records of numbers. */
-  get hasRecords(): boolean {
-    return this.#records !== undefined;
-  }
-
   /** Adds a row in the code at hand; `record` is shown when that fails, by default the pair. */
   add(key: RowRef, value: RowRef, record?: RowRef): void {
     const e = this.#e;

@@ -4,7 +4,7 @@ import { count } from "../actions/count.js";
 import { countByKey, countByValue } from "../actions/count-by-key.js";
 import { countDistinct } from "../actions/count-distinct.js";
 import { addToRegisters, estimateDistinct, mergeRegisters, newRegisters } from "../lib/hyper-log-log.js";
-import { KeyMap } from "../lib/key-map.js";
+import { KeyMap, mapOfPairs } from "../lib/key-map.js";
 import { combineByKey } from "../operators/combine-by-key.js";
 import { mapValues } from "../operators/map-values.js";
 import type { Sink } from "../operators/operator.js";
@@ -141,10 +141,6 @@ function countsApprox<K>(
     merge: (rows) => {
       for (const [key, n] of rows as readonly (readonly [K, number])[]) counts.set(key, (counts.get(key) ?? 0) + n);
     },
-    estimate: (done) => {
-      const bounds = new KeyMap<K, BoundedDouble>();
-      for (const [key, n] of counts) bounds.set(key, countBounds(n, done, confidence));
-      return bounds.simplest();
-    },
+    estimate: (done) => mapOfPairs([Array.from(counts, ([key, n]) => [key, countBounds(n, done, confidence)])]),
   });
 }

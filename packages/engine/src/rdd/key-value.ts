@@ -4,7 +4,7 @@ import { collectPairs } from "../actions/collect-pairs.js";
 import { countByKey } from "../actions/count-by-key.js";
 import { lookup } from "../actions/lookup.js";
 import { reduceByKeyLocally } from "../actions/reduce-by-key-locally.js";
-import { KeyMap } from "../lib/key-map.js";
+import { mapOfPairs } from "../lib/key-map.js";
 import { keys, values } from "../operators/keys-values.js";
 import { flatMapValues, mapValues } from "../operators/map-values.js";
 import { partitionBy } from "../operators/partition-by.js";
@@ -93,9 +93,7 @@ export abstract class KeyValue<T> extends RddBase {
       site: new CallSite("collectAsMap"),
       options,
     });
-    const map = new KeyMap<KeyOf<T>, ValueOf<T>>();
-    for (const part of parts) for (const row of part) map.set(...(row as readonly [KeyOf<T>, ValueOf<T>]));
-    return map.simplest();
+    return mapOfPairs<KeyOf<T>, ValueOf<T>>(parts);
   }
 
   /**
@@ -159,13 +157,7 @@ export abstract class KeyValue<T> extends RddBase {
     const { context, node } = baseOf(this);
     const site = new CallSite("reduceByKeyLocally");
     const parts = await context.runJob({ node, sink: reduceByKeyLocally(f), inParts: true, site, options });
-    const merge = onDriver(f, site);
-    const map = new KeyMap<unknown, unknown>();
-    for (const part of parts) {
-      for (const [key, value] of part as readonly (readonly [unknown, unknown])[])
-        map.set(key, map.has(key) ? merge(map.get(key), value) : value);
-    }
-    return map.simplest() as Map<never, never>;
+    return mapOfPairs(parts, onDriver(f, site)) as Map<never, never>;
   }
 }
 
@@ -182,9 +174,5 @@ function placeOf(key: unknown, partitioner: Partitioner, site: CallSite): number
 
 /** Counts of several partitions, rows `[key, count]`, in one Map. */
 export function addCounts<K>(parts: readonly (readonly unknown[])[]): Map<K, number> {
-  const counts = new KeyMap<K, number>();
-  for (const part of parts)
-    for (const [key, count] of part as readonly (readonly [K, number])[])
-      counts.set(key, (counts.get(key) ?? 0) + count);
-  return counts.simplest();
+  return mapOfPairs<K, number>(parts, (a, b) => a + b);
 }
