@@ -8,8 +8,9 @@ const RUN_LENGTH = 8;
 
 /** Sorts indices[start, end) by `compare`; a result that is no positive number leaves two indices as they are. */
 export function mergeSort(indices: Uint32Array, start: number, end: number, compare: CompareIndices): void {
-  const spare = new Uint32Array(end - start <= RUN_LENGTH ? 0 : (end - start + 1) >> 1);
-  sortPart(indices, start, end, spare, compare);
+  // Texts that occur a few times each make very many such parts, and even an empty typed array costs more than sorting one.
+  if (end - start <= RUN_LENGTH) return insertionSort(indices, start, end, compare);
+  sortPart(indices, start, end, new Uint32Array((end - start + 1) >> 1), compare);
 }
 
 type CompareIndices = (a: number, b: number) => number;

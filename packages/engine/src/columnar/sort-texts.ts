@@ -59,15 +59,18 @@ function areAsciiWithoutZeros(bytes: Uint8Array): boolean {
 
 /** Sorts indices (of all texts) by them; equal ones keep their order. */
 export function sortTexts(texts: SortTexts, indices: Uint32Array, ascending: boolean): void {
+  // Bytes in which the texts of the run at hand agree.
+  let same = 0;
   const compare = ascending
-    ? (a: number, b: number): number => compareTexts(texts, a, b)
-    : (a: number, b: number): number => compareTexts(texts, b, a);
+    ? (a: number, b: number): number => compareTexts(texts, a, b, same)
+    : (a: number, b: number): number => compareTexts(texts, b, a, same);
   if (texts.hasZeros) return mergeSort(indices, 0, indices.length, compare);
   // Runs wait on a list: texts may be long and alike.
   const runs: [start: number, end: number, from: number][] = [[0, indices.length, commonPrefix(texts)]];
   for (let run = runs.pop(); run !== undefined; run = runs.pop()) {
     const [start, end, from] = run;
     if (end - start < RADIX_MIN) {
+      same = from;
       mergeSort(indices, start, end, compare);
       continue;
     }
@@ -164,13 +167,13 @@ function commonPrefix({ bytes, offsets }: SortTexts): number {
   return length;
 }
 
-function compareTexts({ bytes, offsets }: SortTexts, a: number, b: number): number {
+function compareTexts({ bytes, offsets }: SortTexts, a: number, b: number, from: number): number {
   const aStart = offsets[a] as number;
   const bStart = offsets[b] as number;
   const aLength = (offsets[a + 1] as number) - aStart;
   const bLength = (offsets[b + 1] as number) - bStart;
   const shared = Math.min(aLength, bLength);
-  for (let i = 0; i < shared; i++) {
+  for (let i = from; i < shared; i++) {
     const difference = (bytes[aStart + i] as number) - (bytes[bStart + i] as number);
     if (difference !== 0) return difference;
   }
