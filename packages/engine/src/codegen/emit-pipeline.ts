@@ -186,13 +186,12 @@ function cachedBatches(draft: PipelineDraft, e: OperatorEmitter<unknown>): strin
   return draft.isAsync ? `t.cachedBatchesAsync(${e.cached()})` : `t.cachedBatches(${e.cached()})`;
 }
 
-/** Whether nobody can tell that rows are made before they are asked for: they lie in batches, and meet no function of the user's. */
+/** Whether nobody can tell that rows are made before they are asked for: they are at hand, and meet no function of the user's. */
 function mayRunAhead(head: PipelineHead, chain: readonly RddNode[]): boolean {
   if (!chain.every((node) => takesEachRow(node) && operatorOf(node).bindings === undefined)) return false;
   if (head.kind !== "operator") return head.kind === "cached";
   const operator = operatorOf(head.node);
-  if (operator.shape === "exchange") return operator.emitPairBatches !== undefined;
-  return operator.shape === "source" && operator.emitBlock !== undefined;
+  return operator.mayRunAhead === true || (operator.shape === "exchange" && operator.emitPairBatches !== undefined);
 }
 
 /** Rows gathered in arrays, for `ChunkedRows`. */

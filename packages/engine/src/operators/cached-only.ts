@@ -10,6 +10,7 @@ const cachedOnlyOperator = defineOperator<CachedOnlyParams>({
   kind: "cachedOnly",
   label: "LocalCheckpointRDD",
   shape: "source",
+  mayRunAhead: true,
   partitions: (node) => node.params.numPartitions,
   input: (node, partition) => ({ kind: "block", block: { kind: "rdd", rddId: node.params.rddId, partition } }),
   emit: (e, next) => e.batches(`t.blockBatches(${e.input()})`, next),

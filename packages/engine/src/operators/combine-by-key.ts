@@ -113,6 +113,7 @@ const combineByKeyOperator = defineOperator<CombineParams, ExchangeOperator<Comb
   kind: "combineByKey",
   label: "ShuffledRDD",
   shape: "exchange",
+  mayRunAhead: true,
   bindings: (params) => [...partitioningBindings(params), ...aggregatorBindings(params)],
   textParams,
   lateBindings: partitioningLateBindings,

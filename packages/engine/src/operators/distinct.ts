@@ -60,6 +60,7 @@ const distinctOperator = defineOperator<KeyedParams, ExchangeOperator<KeyedParam
   kind: "distinct",
   label: "ShuffledRDD",
   shape: "exchange",
+  mayRunAhead: true,
   bindings: partitioningBindings,
   lateBindings: partitioningLateBindings,
   prepare: preparePartitioning,

@@ -33,6 +33,8 @@ interface OperatorBase<P> {
   prepare?(node: RddNode<P>, tools: PrepareTools): Promise<unknown>;
   /** True when `partitions` needs what `prepare` finds. */
   readonly countsAtRunTime?: boolean;
+  /** @internal Of a source or an exchange: nobody can tell when it makes some rows before they are asked for, and a chunk of them is no burden. */
+  readonly mayRunAhead?: boolean;
   /** Number of partitions; facts of its parents are known. Default: that of the first parent. */
   partitions?(node: RddNode<P>, facts: Facts): number;
 }

@@ -14,6 +14,7 @@ const parallelizeOperator = defineOperator<ParallelizeParams>({
   kind: "parallelize",
   label: ({ params }) => (params.numSlices === 0 ? "EmptyRDD" : "ParallelCollectionRDD"),
   shape: "source",
+  mayRunAhead: true,
   textParams: () => undefined,
   partitions: (node) => node.params.numSlices,
   input: (node, partition) => ({ kind: "block", block: { kind: "source", rddId: node.id, partition } }),

@@ -16,6 +16,7 @@ const rangeOperator = defineOperator<RangeParams>({
   kind: "range",
   label: "RangeRDD",
   shape: "source",
+  mayRunAhead: true,
   bindings: ({ start, step, count, numSlices }) => [start, step, count, numSlices],
   textParams: isCount,
   partitions: (node) => node.params.numSlices,

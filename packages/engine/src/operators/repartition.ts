@@ -12,6 +12,7 @@ const repartitionOperator = defineOperator<RepartitionParams, ExchangeOperator<R
   kind: "repartition",
   label: "ShuffledRDD",
   shape: "exchange",
+  mayRunAhead: true,
   bindings: ({ numPartitions }) => [numPartitions],
   partitions: (node) => node.params.numPartitions,
   emitWrite(e) {

@@ -12,6 +12,7 @@ const textFileOperator = defineOperator<TextFileParams>({
   kind: "textFile",
   label: "HadoopRDD",
   shape: "source",
+  mayRunAhead: true,
   countsAtRunTime: true,
   prepare: (node, tools) =>
     tools.listFiles(node.params.paths, { minPartitions: node.params.minPartitions, combineSmall: false }),

@@ -12,6 +12,20 @@ it.each([0, 1, CHUNK_ROWS - 1, CHUNK_ROWS, 2 * CHUNK_ROWS + 1])(
   },
 );
 
+it("numbers of a range and rows of shuffles come in chunks too", async () => {
+  const count = 2 * CHUNK_ROWS + 1;
+  const numbers = new LocalContext(1).range(0, count, 1, 1);
+  const sums = numbers
+    .map((n): [number, number] => [n, n])
+    .reduceByKey((a, b) => a + b)
+    .values();
+  for (const rdd of [numbers, numbers.distinct(), numbers.repartition(1), sums]) {
+    const all = rdd.mapPartitions((given) => [...given]);
+    expect(await all.explain()).toContain("oneByOne");
+    expect(await all.collect()).toEqual([...Array(count).keys()]);
+  }
+});
+
 it("no function of the user's meets a row that nobody has asked for", async () => {
   const first = new LocalContext(1)
     .parallelize(["1", "{"], 1)
