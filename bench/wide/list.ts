@@ -2,6 +2,7 @@ import { GROUP_JOBS } from "./groups.ts";
 import { JOIN_JOBS } from "./joins.ts";
 import { KEY_JOBS } from "./keys.ts";
 import { LOOP_JOBS } from "./loops.ts";
+import { MANY_KEY_JOBS } from "./many-keys.ts";
 import { SCAN_JOBS } from "./scans.ts";
 import { SHOP_GROUP_JOBS } from "./shop-groups.ts";
 import { SHOP_JOIN_JOBS } from "./shop-joins.ts";
@@ -15,6 +16,7 @@ export const WIDE_JOBS: readonly (ScanJob<unknown> | TextJob | WideJob)[] = [
   ...TEXT_JOBS,
   ...KEY_JOBS,
   ...VALUE_JOBS,
+  ...MANY_KEY_JOBS,
   ...GROUP_JOBS,
   ...JOIN_JOBS,
   ...SORT_JOBS,
