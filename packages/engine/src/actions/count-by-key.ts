@@ -13,7 +13,7 @@ function emitCounts(e: OperatorEmitter<object>, keyOf: (row: RowRef) => RowRef):
       e.w.line(`${slot} = ${slotText(keys, key)};`);
       e.w.line(`if (${slot} === ${counts}.length) ${counts}.push(1); else ${counts}[${slot}]++;`);
     },
-    end: () => `t.block(Array.from(${counts}, (n, i) => [${keys}.keyAt(i), n]))`,
+    end: () => `t.tableBlock(${keys}, ${counts})`,
   };
 }
 

@@ -27,7 +27,7 @@ const reduceByKeyLocallyOperator: SinkOperator<ReduceByKeyLocallyParams> = {
       },
       end() {
         e.w.line(`for (const total of ${totals}) t.noPromise(total);`);
-        return `t.block(Array.from(${totals}, (total, i) => [${keys}.keyAt(i), total]))`;
+        return `t.tableBlock(${keys}, ${totals})`;
       },
     };
   },

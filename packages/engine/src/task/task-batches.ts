@@ -1,5 +1,6 @@
 /** The part of the task runtime that looks into batches, and carries keys between batches and tables. */
 
+import { BlockWriter } from "../columnar/block-writer.js";
 import { isFieldOf } from "../columnar/column-batch.js";
 import { type ColumnNumbers, TextNumbers, ValueNumbers } from "../columnar/column-numbers.js";
 import { elementRows } from "../columnar/element-rows.js";
@@ -128,6 +129,13 @@ export class TaskBatches extends TaskFiles {
   /** The same for keys alone. */
   writeKeys(writer: SegmentWriter, keys: KeyIndex, numPartitions: number): void {
     writeTable(writer, keys, undefined, numPartitions);
+  }
+
+  /** A table as a task's result: rows `[key, entry]`, which are not made. */
+  tableBlock(keys: KeyIndex, entries: readonly unknown[]): Uint8Array {
+    const writer = new BlockWriter(this.classes, { allocate: (length) => this.io.allocate(length) });
+    for (let slot = 0; slot < entries.length; slot++) writer.pushPair(keys.keyAt(slot), entries[slot]);
+    return writer.finish();
   }
 }
 
