@@ -190,8 +190,7 @@ function cachedBatches(draft: PipelineDraft, e: OperatorEmitter<unknown>): strin
 function mayRunAhead(head: PipelineHead, chain: readonly RddNode[]): boolean {
   if (!chain.every((node) => takesEachRow(node) && operatorOf(node).bindings === undefined)) return false;
   if (head.kind !== "operator") return head.kind === "cached";
-  const operator = operatorOf(head.node);
-  return operator.mayRunAhead === true || (operator.shape === "exchange" && operator.emitPairBatches !== undefined);
+  return operatorOf(head.node).mayRunAhead === true;
 }
 
 /** Rows gathered in arrays, for `ChunkedRows`. */

@@ -210,8 +210,7 @@ export class FunctionCalls {
 
   /** The form of the totals of the user function `bindings[index]`, where they may be numbers alone. */
   recordFold(index: number): RecordFold | undefined {
-    const f = this.#bindings()[index];
-    return (partsFold(f)?.vectors.length ?? 0) > 0 ? undefined : recordFold(f);
+    return recordFold(this.#bindings()[index]);
   }
 
   /** A total for `add`. */

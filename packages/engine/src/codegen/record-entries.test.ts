@@ -149,12 +149,15 @@ describe("a table of records", () => {
     const values = [
       [pairOf(1), Float64Array.of(1, 2)],
       [Object.assign([1, 2], { unit: "m" })],
+      [pairOf(1), Object.assign([1, 2], { index: 3 })],
       [meanOf(1), Object.assign(Object.create(null), meanOf(2))],
     ];
     for (const [index, own] of values.entries()) {
       const pairs = [...own.entries()];
-      const merge = index < 2 ? addPairs : addMeans;
-      expect(await new LocalContext(1).parallelize(pairs, 1).reduceByKey(merge, 1).collect()).toStrictEqual(pairs);
+      const merge = index < 3 ? addPairs : addMeans;
+      const given = await new LocalContext(1).parallelize(pairs, 1).reduceByKey(merge, 1).collect();
+      expect(given).toStrictEqual(pairs);
+      expect(given.map(([, value]) => Object.keys(value))).toEqual(own.map((value) => Object.keys(value)));
     }
   });
 

@@ -73,6 +73,7 @@ export class RecordEntries<P> {
       () => this.#store(at, parts),
       () => {
         this.#becomeObjects();
+        // A record that was changed has its properties in the order of `keys`, which need not be the entry's.
         const changes = keys.map((key, index) => `${entries}[${slot}]${stepsText([key])} = ${parts[index]};`);
         e.w.line(isInPlace ? changes.join(" ") : `${entries}[${slot}] = ${wholeText(made)};`);
       },

@@ -14,6 +14,7 @@ import type { ElementKey } from "./column-reads.js";
 import { inlineFunction } from "./inline-function.js";
 import { keptByText } from "./kept-by-text.js";
 import { nodesOf } from "./param-pattern.js";
+import { partsFold } from "./parts-fold.js";
 
 /** Each part is copied for each row: wider records are better left in their objects. */
 const WIDTH_MAX = 16;
@@ -28,7 +29,8 @@ export interface RecordFold {
 /** Undefined for other functions, and for those that make vectors, which have ways of their own. */
 export function recordFold(f: unknown): RecordFold | undefined {
   const inline = inlineFunction(f);
-  if (inline === undefined || inline.params.length > 2 || inline.scratches.length > 0) return undefined;
+  if (inline === undefined || inline.params.length > 2) return undefined;
+  if (inline.scratches.length > 0 || (partsFold(f)?.vectors.length ?? 0) > 0) return undefined;
   const made = madeKeys(inline.result);
   const keys = made ?? changedKeys(f);
   if (keys === undefined || keys.length === 0 || keys.length > WIDTH_MAX) return undefined;

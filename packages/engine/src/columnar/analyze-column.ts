@@ -10,7 +10,7 @@ import { VolleyError } from "../wire/errors.js";
 import { BatchTooLarge } from "./batch-too-large.js";
 import { type ColumnPlan, countNulls, isNull, plan, planAny, planParts } from "./column-plan.js";
 import { type NullKind, type StructField, TUPLE_WIDTH_MAX, TYPE_DEPTH_MAX } from "./column-type.js";
-import { hasMoreThanElements } from "./encoded-kinds.js";
+import { hasMoreThanElements, isBareArray } from "./encoded-kinds.js";
 import { type Column, gatherOptional, MISSING, structGather, tupleGather } from "./gather.js";
 import { NumberGathers } from "./number-gathers.js";
 import { BYTES, planBytes, planVectors, VECTORS } from "./plan-binary.js";
@@ -224,15 +224,6 @@ class Analyzer {
     const child = numbers ? numbersPlan(numbers) : this.column(flatten(values, count, total), total, depth + 1, true);
     return plan({ kind: "list", item: child.type, nulls }, values, count, { nullCount, children: [child], offsets });
   }
-}
-
-/** Without a class or properties of its own. (Results of `match` have `index`, template strings `raw`; others are looked for in the first row only.) */
-function isBareArray(row: unknown[]): boolean {
-  return (
-    row.constructor === Array &&
-    (row as { index?: unknown }).index === undefined &&
-    (row as { raw?: unknown }).raw === undefined
-  );
 }
 
 function flatten(values: readonly unknown[], count: number, total: number): unknown[] {

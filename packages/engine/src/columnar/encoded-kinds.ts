@@ -1,4 +1,4 @@
-/** What the encoder of values asks about them. */
+/** What the encoders of values and of columns ask about them. */
 
 /** Is `key` an array's index in canonical form? */
 export function isIndex(key: string): boolean {
@@ -8,6 +8,15 @@ export function isIndex(key: string): boolean {
 
 export function ownNamesBesideElements(value: ArrayBufferView): string[] {
   return Object.keys(value).filter((name) => !isIndex(name));
+}
+
+/** Without a class or properties of its own. (Results of `match` have `index`, template strings `raw`; others are looked for in the first row only.) */
+export function isBareArray(row: unknown[]): boolean {
+  return (
+    row.constructor === Array &&
+    (row as { index?: unknown }).index === undefined &&
+    (row as { raw?: unknown }).raw === undefined
+  );
 }
 
 /** Whether an array has properties besides its elements. By their values: `Object.keys` would make a string of each index. */

@@ -24,6 +24,7 @@ const partitionByOperator = defineOperator<PartitionByParams, ExchangeOperator<P
   kind: "partitionBy",
   label: "ShuffledRDD",
   shape: "exchange",
+  mayRunAhead: true,
   bindings: (params) => [...partitioningBindings(params), params.order?.compare],
   lateBindings: partitioningLateBindings,
   prepare: preparePartitioning,

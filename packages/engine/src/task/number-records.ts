@@ -5,7 +5,7 @@
 
 import { type ColumnPlan, planParts } from "../columnar/column-plan.js";
 import { TUPLE_WIDTH_MAX } from "../columnar/column-type.js";
-import { hasMoreThanElements } from "../columnar/encoded-kinds.js";
+import { hasMoreThanElements, isBareArray } from "../columnar/encoded-kinds.js";
 import { numbersPlan } from "../columnar/plan-values.js";
 import { type RecordBuilder, recordBuilder } from "../columnar/row-builder.js";
 import { doubledNumbers } from "../lib/fresh-places.js";
@@ -39,8 +39,7 @@ export class NumberRecords {
 
   #hasForm(value: object): boolean {
     const names = this.#names;
-    if (names === undefined)
-      return Array.isArray(value) && value.length === this.#keys.length && value.constructor === Array;
+    if (names === undefined) return Array.isArray(value) && value.length === this.#keys.length && isBareArray(value);
     if (value.constructor !== Object || Object.getPrototypeOf(value) !== Object.prototype) return false;
     let count = 0;
     for (const name in value) if (name !== names[count++]) return false;
@@ -79,7 +78,7 @@ export class NumberRecords {
   column(slots: Uint32Array): ColumnPlan | readonly unknown[] {
     const width = this.#keys.length;
     if (this.#names === undefined && width > TUPLE_WIDTH_MAX) return Array.from(slots, (slot) => this.at(slot));
-    const parts = this.#places().map((place) => numbersPlan(partsAt(this.numbers, slots, width, place)));
+    const parts = this.#places().map((place) => numbersPlan(numbersAt(this.numbers, slots, width, place)));
     return planParts(this.#names, parts, slots.length);
   }
 
@@ -89,7 +88,8 @@ export class NumberRecords {
   }
 }
 
-function partsAt(numbers: Float64Array, slots: Uint32Array, width: number, place: number): Float64Array {
+/** One number of each of these slots, which have `width` numbers each. */
+export function numbersAt(numbers: Float64Array, slots: Uint32Array, width = 1, place = 0): Float64Array {
   const parts = new Float64Array(slots.length);
   for (let i = 0; i < slots.length; i++) parts[i] = numbers[(slots[i] as number) * width + place] as number;
   return parts;

@@ -8,7 +8,7 @@ import { byPartition } from "./by-partition.js";
 import type { AnyEntries } from "./entries.js";
 import { pushKeyColumns } from "./key-columns.js";
 import type { KeyDigest } from "./key-digest.js";
-import { NumberRecords } from "./number-records.js";
+import { NumberRecords, numbersAt } from "./number-records.js";
 import type { SegmentWriter } from "./segment-writer.js";
 
 /** `entries`: undefined where the keys are the rows. Rows of a segment are in the order of their slots. */
@@ -38,12 +38,6 @@ function entriesAt(entries: AnyEntries, slots: Uint32Array): ArrayLike<unknown> 
   if (entries instanceof Float64Array) return numbersAt(entries, slots);
   const own = new Array<unknown>(slots.length);
   for (let i = 0; i < slots.length; i++) own[i] = entries[slots[i] as number];
-  return own;
-}
-
-function numbersAt(entries: Float64Array, slots: Uint32Array): Float64Array {
-  const own = new Float64Array(slots.length);
-  for (let i = 0; i < slots.length; i++) own[i] = entries[slots[i] as number] as number;
   return own;
 }
 
