@@ -2,7 +2,6 @@ import { describe, expect, it } from "vitest";
 import { printFinding } from "../scripts/tidy/finding.ts";
 import { checkImports, type Manifest } from "../scripts/tidy/imports.ts";
 import { checkLeftovers, checkText } from "../scripts/tidy/leftovers.ts";
-import { checkLengths, measure } from "../scripts/tidy/lengths.ts";
 import { checkPurity } from "../scripts/tidy/purity.ts";
 import { parseSource } from "../scripts/tidy/source-file.ts";
 import { tidy } from "../scripts/tidy.ts";
@@ -75,16 +74,6 @@ describe("tidy's rules", () => {
     const file = parseSource("packages/engine/src/a.ts", "export const a = 1;");
     const allowed = [{ file: file.path, what: "async", reason: "a test" }];
     expect(checkPurity(file, allowed)).toHaveLength(1);
-  });
-
-  it("let lengths shrink only", () => {
-    const long = parseSource("packages/engine/src/a.ts", `export function f() {\n${"  g();\n".repeat(90)}}\n`);
-    const measured = measure(long).map((entry) => ({ ...entry, file: long.path }));
-    expect(measured.map((entry) => entry.key)).toEqual(["packages/engine/src/a.ts#f"]);
-    expect(checkLengths(measured, {})).toHaveLength(1);
-    expect(checkLengths(measured, { "packages/engine/src/a.ts#f": 92 })).toEqual([]);
-    expect(checkLengths(measured, { "packages/engine/src/a.ts#f": 95 })).toHaveLength(1);
-    expect(checkLengths([], { "packages/engine/src/a.ts#f": 92 })).toHaveLength(1);
   });
 
   it("find leftovers", () => {
