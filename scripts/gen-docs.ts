@@ -1,6 +1,6 @@
 /**
- * Writes what is generated from the code: the API reference from its comments, pages from its tables, and the type of the options with a comment on each. `npm run docs` writes them; a test
- * compares them with what this makes.
+ * `npm run docs`: generates ERRORS.md, CONFIG.md and the `VolleyOptions` type from the error and option tables. The
+ * files are committed, and a test fails if they are out of date.
  */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
@@ -8,14 +8,12 @@ import { fileURLToPath } from "node:url";
 import { OPTIONS } from "@volley/driver/options.js";
 import { ERRORS, type ErrorRow } from "@volley/engine/wire/errors.js";
 import { z } from "zod";
-import { apiPages } from "./docs/api-pages.ts";
 
 const ROOT = resolve(dirname(fileURLToPath(import.meta.url)), "..");
 
-/** Path of each generated file -> its text. */
+/** Returns the content of each generated file by its path. */
 export function generatedDocs(): ReadonlyMap<string, string> {
   return new Map([
-    ...apiPages(ROOT),
     ["docs/CONFIG.md", configPage(OPTIONS)],
     ["docs/ERRORS.md", errorsPage(ERRORS)],
     ["packages/driver/src/volley-options.ts", optionsType(OPTIONS)],
@@ -73,7 +71,7 @@ ${rows.join("\n")}
 `;
 }
 
-/** The options' type with their docs: an editor shows nothing of a type that is computed from the table. */
+/** Writes the options type out in full, because editors show no documentation for a type inferred from the table. */
 function optionsType(options: Readonly<Record<string, OptionDoc>>): string {
   const members = Object.entries(options).map(([name, option]) => {
     const fallback = option.default === undefined ? "" : ` Default: \`${JSON.stringify(option.default)}\`.`;
@@ -109,7 +107,7 @@ interface JsonSchema {
   readonly properties?: Readonly<Record<string, unknown>>;
 }
 
-/** A schema in words: \`integer, 1 to 100\`. */
+/** Describes a schema in words, for example `integer, 1 to 100`. */
 function valuesOf(schema: z.ZodType): string {
   const json = z.toJSONSchema(schema) as JsonSchema;
   if (json.enum !== undefined) return json.enum.map((value) => `\`${JSON.stringify(value)}\``).join(" or ");
@@ -118,7 +116,7 @@ function valuesOf(schema: z.ZodType): string {
   return json.type ?? "any value";
 }
 
-/** A table's cell holds no bare bar. */
+/** Escapes text for a cell of a Markdown table. */
 function cell(text: string): string {
   return text.replaceAll("|", "\\|").replaceAll("\n", " ");
 }

@@ -17,6 +17,7 @@ const ROOT = resolve(dirname(fileURLToPath(import.meta.url)), "..");
 const TOOLS = {
   vitest: { start: () => [commandOf("vitest", "vitest")], bundle: false },
   biome: { start: () => [commandOf("@biomejs/biome", "biome")], bundle: false },
+  knip: { start: () => [commandOf("knip", "knip")], bundle: false },
   tsc: { start: () => [commandOf("typescript", "tsc")], bundle: false },
   run: { start: () => ["--import", "tsx"], bundle: true },
   "run-source": { start: () => ["--conditions=volley-source", "--import", "tsx"], bundle: false },

@@ -24,6 +24,7 @@ const MANIFESTS = [
   "packages/volley",
   "examples",
   "test",
+  "scripts/api-reference",
 ];
 
 const TEXT_FILE = /\.(ts|mts|cts|js|mjs|cjs|json|md|txt|yml|yaml)$|(^|\/)(\.[\w-]+|run|LICENSE|NOTICE)$/;

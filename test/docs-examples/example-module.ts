@@ -2,7 +2,7 @@
 
 import { transformSync } from "esbuild";
 import { parseSync } from "vite";
-import { publicDeclarations, publicMembers } from "../../scripts/docs/api-pages.ts";
+import type { ApiItem } from "../../scripts/api-reference/model.ts";
 
 export interface Example {
   /** `RDD.map`, and a number where there are several. */
@@ -13,18 +13,14 @@ export interface Example {
 }
 
 /** All examples of the API reference. */
-export function docExamples(root: string): readonly Example[] {
-  const found: Example[] = [];
-  const add = (name: string, examples: readonly string[]) => {
-    for (const [index, text] of examples.entries())
-      found.push({ name: index === 0 ? name : `${name} ${index + 1}`, text, stated: statedBy(text) });
-  };
-  for (const { owner, member } of publicMembers(root)) add(`${owner}.${member.name}`, member.doc?.examples ?? []);
-  for (const { name, doc, members } of publicDeclarations(root)) {
-    add(name, doc?.examples ?? []);
-    for (const member of members) add(`${name}.${member.name}`, member.doc?.examples ?? []);
-  }
-  return found;
+export function docExamples(items: readonly ApiItem[]): readonly Example[] {
+  return items.flatMap(({ name, examples }) =>
+    examples.map((text, index) => ({
+      name: index === 0 ? name : `${name} ${index + 1}`,
+      text,
+      stated: statedBy(text),
+    })),
+  );
 }
 
 function statedBy(text: string): readonly unknown[] | undefined {

@@ -1,4 +1,4 @@
-/** Every example in the documentation comments of what is public runs, and gives what its comment says. */
+/** The public API is documented, and every example in a doc comment runs and returns the result that it states. */
 
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { RDD, VolleyContext, VolleyError } from "volley";
-import { ROOT } from "../../scripts/tidy.ts";
+import { apiItems } from "../../scripts/api-reference/model.ts";
 import { docExamples, exampleModule } from "./example-module.ts";
 import { createWorld, writeFiles } from "./world.ts";
 
@@ -17,7 +17,8 @@ const REFUSED: Readonly<Record<string, string>> = {
 /** Ends the context: comes last. */
 const LAST = "VolleyContext.stop";
 
-const examples = [...docExamples(ROOT)].sort((a, b) => Number(a.name === LAST) - Number(b.name === LAST));
+const items = await apiItems();
+const examples = [...docExamples(items)].sort((a, b) => Number(a.name === LAST) - Number(b.name === LAST));
 const start = process.cwd();
 const folder = mkdtempSync(join(tmpdir(), "volley-docs-"));
 let vc: VolleyContext;
@@ -55,6 +56,29 @@ for (const { name, stated } of examples) {
 
 it("says what comes out where that is a list of values", () => {
   expect(examples.filter(({ stated }) => stated !== undefined).length).toBeGreaterThan(15);
+});
+
+it("every RDD and context method has a summary, an example and its source in Spark", () => {
+  const methods = items.filter(({ name }) => /^(RDD|RDDBarrier|VolleyContext)\.(?!\[INSPECT)/.test(name));
+  const incomplete = methods.filter(({ kind, summary, examples, see }) => {
+    const hasSource = see.some((text) => text.includes("Spark's ")) || /\bnot\sSpark's|Not\sin\sSpark\./.test(summary);
+    return summary === "" || !hasSource || (kind === "method" && examples.length === 0);
+  });
+  expect(incomplete.map(({ name }) => name)).toEqual([]);
+});
+
+it("every export and each of its members has a summary", () => {
+  // A type and a constant with the same name share one comment.
+  const documented = new Set(items.filter(({ summary }) => summary !== "").map(({ name }) => name));
+  const missing = items.filter(({ name, kind }) => kind !== "constructor" && !documented.has(name));
+  expect(missing.map(({ name }) => name)).toEqual([]);
+});
+
+it("the API reference lists every method of RDD", () => {
+  const listed = new Set(items.map(({ name }) => name));
+  const names = Object.getOwnPropertyNames(RDD.prototype).filter((name) => name !== "constructor");
+  expect(names.length).toBeGreaterThan(100);
+  expect(names.filter((name) => !listed.has(`RDD.${name}`))).toEqual([]);
 });
 
 /** The rows, where an example ends in an RDD; what it gives, otherwise. */

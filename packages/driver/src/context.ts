@@ -76,6 +76,7 @@ export class DriverContext implements RddContext {
   readonly shared: SharedVariables;
   /** @internal */
   readonly jobs: JobRunner;
+  /** @internal */
   checkpointDir: string | undefined;
   readonly #facts: FactStore;
   readonly #classes: ClassTable;
@@ -210,26 +211,29 @@ export class DriverContext implements RddContext {
     return this.shared.handle(value, broadcasts);
   }
 
-  /** One line for people: `VolleyContext local[2] "words" (app-...)`. */
+  /** @internal One line for people: `VolleyContext local[2] "words" (app-...)`. */
   toString(): string {
     return `VolleyContext ${this.master} ${JSON.stringify(this.appName)} (${this.driver.config.applicationId})`;
   }
 
-  /** What `console.log` and JSON show: the line, and not the driver with its secrets. */
+  /** @internal What `console.log` and JSON show: the line, and not the driver with its secrets. */
   [INSPECT](): string {
     return this.toString();
   }
 
+  /** @internal */
   toJSON(): string {
     return this.toString();
   }
 
   // --- what RDD handles ask for --------------------------------------------------------------------------------------------------
 
+  /** @internal */
   get defaultMinPartitions(): number {
     return Math.min(this.defaultParallelism, 2);
   }
 
+  /** @internal */
   makeAt(site: CallSite): NodeFactory {
     return (kind, inputs, params, options) => {
       const node = Object.freeze({ id: this.#rddIds++, kind, inputs, params, site, partitioner: options?.partitioner });
@@ -241,6 +245,7 @@ export class DriverContext implements RddContext {
     };
   }
 
+  /** @internal */
   settingsOf(node: RddNode): RddSettings {
     let settings = this.#settings.get(node);
     if (settings === undefined) {
@@ -250,23 +255,28 @@ export class DriverContext implements RddContext {
     return settings;
   }
 
+  /** @internal */
   knownPartitions(node: RddNode): number | undefined {
     return this.#facts.knownPartitions(node);
   }
 
+  /** @internal */
   cloneValue<T>(value: T): T {
     return decodeRows(encodeRows([value], this.#classes), this.#classes)[0] as T;
   }
 
+  /** @internal */
   after(milliseconds: number, call: () => void): () => void {
     const timer = setTimeout(call, milliseconds);
     return () => clearTimeout(timer);
   }
 
+  /** @internal */
   nextSeed(): number {
     return ((Math.random() * 2 ** 31) ^ this.#seeds++) >>> 0;
   }
 
+  /** @internal */
   async runJob(request: JobRequest): Promise<readonly (readonly unknown[])[]> {
     const decode = (bytes: Uint8Array) => this.#decoded(bytes, request);
     // Of chosen partitions one may be asked for twice: then each has rows of its own.
@@ -278,6 +288,7 @@ export class DriverContext implements RddContext {
     return partitions.map((partition) => results.take(partition));
   }
 
+  /** @internal */
   async runJobEach(
     request: JobRequest,
     onResult: (partition: number, rows: readonly unknown[]) => void,
@@ -292,6 +303,7 @@ export class DriverContext implements RddContext {
     return checkedAt(site, () => decodeRows(bytes, this.#classes));
   }
 
+  /** @internal */
   async runJobBlocks(request: JobRequest): Promise<readonly Uint8Array[]> {
     this.assertRunning();
     const results = new Map<number, Uint8Array>();
@@ -300,22 +312,26 @@ export class DriverContext implements RddContext {
     return partitions.map((partition) => results.get(partition) as Uint8Array);
   }
 
+  /** @internal */
   numPartitions(node: RddNode, options?: ActionOptions): Promise<number> {
     this.assertRunning();
     this.jobs.wasAsked = true;
     return this.jobs.numPartitions({ node, site: node.site, options });
   }
 
+  /** @internal */
   async preferredLocations(node: RddNode, partition: number): Promise<readonly string[]> {
     await this.numPartitions(node);
     return this.driver.blockLocations({ kind: "rdd", rddId: node.id, partition });
   }
 
+  /** @internal */
   async unpersist(node: RddNode): Promise<void> {
     this.#persisted.delete(node.id);
     await this.driver.releaseRdd(node.id);
   }
 
+  /** @internal */
   persisted(node: RddNode, rdd: object): void {
     this.driver.events.append({ kind: "rddPersisted", rddId: node.id, site: String(node.site) });
     this.#persisted.set(node.id, new WeakRef(rdd as RDD<unknown>));
@@ -337,6 +353,7 @@ export class DriverContext implements RddContext {
     return alive;
   }
 
+  /** @internal */
   async toDebugString(node: RddNode): Promise<string> {
     await this.numPartitions(node);
     return debugString(node, {
@@ -357,11 +374,13 @@ export class DriverContext implements RddContext {
     return `CachedPartitions: ${blocks.length}; MemorySize: ${bytesText(sum("memory"))}; DiskSize: ${bytesText(sum("disk"))}`;
   }
 
+  /** @internal */
   async explain(node: RddNode): Promise<string> {
     this.assertRunning();
     return explainJob(await this.jobs.explain({ node, sink: collect(), site: new CallSite("explain") }));
   }
 
+  /** @internal */
   async saveOutput(request: SaveRequest): Promise<void> {
     this.assertRunning();
     try {
@@ -371,11 +390,13 @@ export class DriverContext implements RddContext {
     }
   }
 
+  /** @internal */
   assertRunning(): void {
     if (this.driver.isStopped)
       throw new VolleyError("CONTEXT_STOPPED", "the context has been stopped; create another one");
   }
 
+  /** @internal */
   checkpointAsked(node: RddNode, cleared?: Promise<void>): void {
     this.#checkpoints.ask(node, cleared);
   }

@@ -1,5 +1,8 @@
 /** Volley: a Spark-like dataflow engine for TypeScript. `docs/` says more; everything public is exported here by name. */
 
+export type { VolleyListener } from "@volley/driver/observe/listener-bus.js";
+export type { RunSummary } from "@volley/driver/observe/run-summary.js";
+export type { StatusTracker } from "@volley/driver/observe/status-tracker.js";
 export type { VolleyOptions } from "@volley/driver/volley-options.js";
 export type { OperatorEmitter } from "@volley/engine/codegen/operator-emitter.js";
 export type { RowRef } from "@volley/engine/codegen/row-ref.js";

@@ -51,7 +51,7 @@ export abstract class SetOperations<T> extends RddBase {
   /**
    * The rows that both RDDs have, each once.
    *
-   * @param numPartitions by default as many as the larger one has
+   * @param by by default as many partitions as the larger one has
    * @example vc.parallelize([1, 2, 2]).intersection(vc.parallelize([2, 3])) // 2
    * @see Spark's RDD.intersection
    */

@@ -1,0 +1,70 @@
+/** Reads the public API and its doc comments with TypeDoc. The HTML reference and the documentation tests share this. */
+import { fileURLToPath } from "node:url";
+import {
+  Application,
+  Comment,
+  type DeclarationReflection,
+  OptionDefaults,
+  type ProjectReflection,
+  ReflectionKind,
+} from "typedoc";
+
+/** An export, or a member of an exported class or interface, with the comments of all its overloads combined. */
+export interface ApiItem {
+  /** For example `StorageLevel` or `RDD.map`. */
+  readonly name: string;
+  readonly kind: "export" | "constructor" | "method" | "property";
+  readonly summary: string;
+  /** The source code of each `@example` tag. */
+  readonly examples: readonly string[];
+  /** The text of the `@see` tags. */
+  readonly see: readonly string[];
+}
+
+const pathOf = (relative: string): string => fileURLToPath(new URL(relative, import.meta.url));
+
+/** Converts the sources of the public entry points. This takes a few seconds. */
+export async function convert(): Promise<{ app: Application; project: ProjectReflection }> {
+  const app = await Application.bootstrap({
+    options: pathOf("typedoc.json"),
+    entryPoints: [pathOf("../../packages/volley/src/index.ts")],
+    // A compiler directive in a doc comment is not documentation.
+    blockTags: [...OptionDefaults.blockTags, "@ts-expect-error"],
+    excludeTags: [...OptionDefaults.excludeTags, "@ts-expect-error"],
+  });
+  const project = await app.convert();
+  if (project === undefined) throw new Error("TypeDoc could not convert the sources; see the errors above");
+  return { app, project };
+}
+
+/** Returns every documented item of the public API. */
+export async function apiItems(): Promise<ApiItem[]> {
+  const { project } = await convert();
+  const modules = project.getChildrenByKind(ReflectionKind.Module);
+  return (modules.length > 0 ? modules : [project])
+    .flatMap((module) => module.children ?? [])
+    .flatMap((exported) => [
+      toItem(exported.name, "export", exported),
+      ...(exported.children ?? []).map((member) => toItem(`${exported.name}.${member.name}`, kindOf(member), member)),
+    ]);
+}
+
+function kindOf(member: DeclarationReflection): ApiItem["kind"] {
+  if (member.kindOf(ReflectionKind.Constructor)) return "constructor";
+  return member.kindOf(ReflectionKind.Method) ? "method" : "property";
+}
+
+function toItem(name: string, kind: ApiItem["kind"], declaration: DeclarationReflection): ApiItem {
+  const comments = [declaration, ...declaration.getAllSignatures()].flatMap(({ comment }) => comment ?? []);
+  // Overloads without a comment of their own repeat the comment of the implementation, so duplicates are dropped.
+  const tags = (tag: `@${string}`): string[] => [
+    ...new Set(comments.flatMap((comment) => comment.getTags(tag)).map((t) => Comment.combineDisplayParts(t.content))),
+  ];
+  return {
+    name,
+    kind,
+    summary: comments.map((comment) => Comment.combineDisplayParts(comment.summary)).join("\n"),
+    examples: tags("@example").map((text) => /```\w*\n([\s\S]*?)\n```/.exec(text)?.[1] ?? text),
+    see: tags("@see"),
+  };
+}
