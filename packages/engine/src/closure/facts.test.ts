@@ -40,6 +40,9 @@ describe("free names", () => {
       text: "() => { [a.b, c] = d; ({ e, f: g = h } = d) }",
       free: ["a", "c", "d", "e", "g", "h"],
     },
+    "options of a dynamic import": { text: "() => import(a, b)", free: ["a", "b"] },
+    "defaults do not see the body's variables": { text: "(a = b) => { var b; return a }", free: ["b"] },
+    "eval and with do not hide bindings": { text: "function f(a) { with (o) { eval(a) } }", free: ["eval", "o"] },
     "arguments is its own": { text: "function f() { return () => arguments }", free: [] },
   };
   for (const [name, { text, free }] of Object.entries(table)) {
@@ -89,4 +92,9 @@ it("gives the range of an arrow's expression", () => {
   const { expression } = facts(text);
   expect(text.slice(expression?.start, expression?.end)).toBe("x * k");
   expect(facts("(x) => { return x }").expression).toBeUndefined();
+});
+
+it("treats a `var` that redeclares a parameter as that parameter", () => {
+  const uses = analyzeFunction("(x) => { var x = x.a; return x }").free?.parameterUses.get("x");
+  expect(uses?.map(({ access }) => access)).toEqual(["write", "read", "read"]);
 });

@@ -3,7 +3,7 @@
  * a string like any other), and the loaders of some tools make two instances of one module.
  */
 
-import { parse } from "acorn";
+import { type Program, parse } from "acorn";
 import type { AnyNode, IdentifierNode } from "./syntax.js";
 import { childrenOf, isFunctionNode, isNode } from "./syntax.js";
 
@@ -60,21 +60,26 @@ function addViteImports(source: string, found: Map<string, ImportedName>): void 
 
 /** Statements at the top of a source; none of what the parser cannot read. */
 export function topStatements(source: string): readonly AnyNode[] {
+  return (parseProgram(source)?.body ?? []) as unknown as AnyNode[];
+}
+
+/** Parses a source as a module or, failing that, as a script. Returns undefined if it is neither. */
+export function parseProgram(source: string): Program | undefined {
   for (const sourceType of ["module", "script"] as const) {
     try {
-      const program = parse(source, {
+      return parse(source, {
         ecmaVersion: "latest",
         sourceType,
+        ranges: true,
         allowHashBang: true,
         allowReturnOutsideFunction: true,
         checkPrivateFields: false,
       });
-      return program.body as unknown as AnyNode[];
     } catch (error) {
       if (!(error instanceof SyntaxError)) throw error;
     }
   }
-  return [];
+  return undefined;
 }
 
 /** Functions of a source that stand in no other function. */

@@ -23,6 +23,7 @@ export interface ParsedFunction {
 const OPTIONS = {
   ecmaVersion: "latest",
   sourceType: "script",
+  ranges: true,
   allowAwaitOutsideFunction: false,
   allowImportExportEverywhere: true,
   allowSuperOutsideMethod: true,

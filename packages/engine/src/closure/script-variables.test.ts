@@ -31,6 +31,16 @@ test("the same name of another function does not matter, and one that blocks hid
   expect(settled("let a = 1; a = 2; function make() { { let a = 3; } return () => a; }", "a")).toEqual([]);
 });
 
+test("a `var` that is initialized more than once is reassigned", () => {
+  expect(settled("var a = 1; use(() => a); var a = 2;", "a")).toEqual([]);
+  expect(settled("while (more()) { var a = next(); use(() => a); }", "a")).toEqual([]);
+  expect(settled("function make() { return () => a; } var a = 1;", "a")).toEqual(["a"]);
+});
+
+test("a hoisted function can run before an assignment that precedes it in the source", () => {
+  expect(settled("let a = 1; make(); a = 2; function make() { use(() => a); }", "a")).toEqual([]);
+});
+
 test("nothing is known where code is made of texts", () => {
   expect(settled("const a = 1; use(() => a); eval('a')", "a")).toEqual([]);
 });

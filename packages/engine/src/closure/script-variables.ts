@@ -1,150 +1,99 @@
 /**
- * Which variables of a script keep the value that they are declared with: nothing assigns to them later. What a capture has read of such a variable
- * stays true, so that the next one need not look again.
+ * Finds the variables of a script that are never reassigned. A value that one capture has read from such a variable is
+ * still current at the next capture, which therefore does not need to inspect it again.
  */
 
-import { declarePattern } from "./declared-names.js";
-import { topStatements } from "./import-table.js";
-import type { AnyNode, FunctionNode, IdentifierNode } from "./syntax.js";
-import { childrenOf, isFunctionNode } from "./syntax.js";
+import type { Reference, Scope, Variable } from "eslint-scope";
+import { analyzeScopes, blockFunctionsOf } from "../analysis/scopes.js";
+import { parseProgram } from "./import-table.js";
+import type { Span } from "./name-use.js";
+import { type AnyNode, childrenOf } from "./syntax.js";
 
-interface Range {
-  readonly start: number;
-  readonly end: number;
-}
-
-interface Declaration extends Range {
-  readonly isParameter: boolean;
-}
-
-interface Assignment {
-  readonly at: number;
-  readonly owner: Range;
-  readonly isInLoop: boolean;
-}
-
-/** Where a node stands: in which function, and in a loop of it. */
-interface Place {
-  readonly owner: Range;
-  readonly isInLoop: boolean;
-}
+const LOOP = /^(For|ForIn|ForOf|While|DoWhile)Statement$/;
 
 export class ScriptVariables {
-  /** Functions that declare a name, in whatever block; the script itself is one. */
-  readonly #declared = new Map<string, Declaration[]>();
-  readonly #assigned = new Map<string, Assignment[]>();
-  readonly #imported = new Set<string>();
-  #isDynamic = false;
+  readonly #scopes: readonly Scope[] = [];
+  readonly #references = new Map<string, Reference[]>();
+  /** In non-strict code, each of these also assigns to a variable of the enclosing function. */
+  readonly #hoisted: readonly Variable[] = [];
+  readonly #isDynamic: boolean;
 
   constructor(source: string) {
-    const top = { owner: { start: 0, end: source.length }, isInLoop: false };
-    const pending: { node: AnyNode; place: Place }[] = topStatements(source).map((node) => ({ node, place: top }));
-    for (let next = pending.pop(); next !== undefined; next = pending.pop()) {
-      const place = this.#note(next.node, next.place);
-      for (const node of childrenOf(next.node)) pending.push({ node, place });
+    const program = parseProgram(source);
+    if (program !== undefined) {
+      const manager = analyzeScopes(program);
+      this.#scopes = manager.scopes;
+      this.#hoisted = blockFunctionsOf(manager).filter(({ scope }) => !scope.isStrict);
+    }
+    this.#isDynamic = this.#scopes.some((scope) => scope.directCallToEvalScope || scope.type === "with");
+    for (const reference of this.#scopes.flatMap((scope) => scope.references)) {
+      const list = this.#references.get(reference.identifier.name);
+      if (list === undefined) this.#references.set(reference.identifier.name, [reference]);
+      else list.push(reference);
     }
   }
 
-  /** Whether a variable that the function at these offsets takes from outside has its last value. `isEmpty`: its value is undefined. */
-  isSettled(name: string, { start, end }: Range, isEmpty: boolean): boolean {
-    const around = (this.#declared.get(name) ?? []).filter(
-      (range) => range.start <= start && range.end >= end && range.end - range.start > end - start,
+  /**
+   * Whether a free variable of the function at `span` already has its final value when the function is created.
+   * `isEmpty` says that its current value is undefined, in which case it may not have been initialized yet.
+   */
+  isSettled(name: string, span: Span, isEmpty: boolean): boolean {
+    const use = this.#references
+      .get(name)
+      ?.find(
+        ({ identifier, resolved }) => contains(span, identifier) && !(resolved && contains(span, resolved.scope.block)),
+      );
+    const variable = use?.resolved;
+    if (this.#isDynamic || use === undefined || !variable || isLiveImport(variable)) return false;
+    if (this.#hoisted.some((other) => other.name === name && other !== variable)) return false;
+    if (isEmpty && !variable.defs.every(({ type }) => type === "Parameter")) return false;
+    return variable.references.every(
+      (write) => !write.isWrite() || initializes(write, variable) || runsBefore(write, use, variable, span),
     );
-    const [owner] = around;
-    if (this.#isDynamic || owner === undefined) return false;
-    if (isEmpty && !around.every(({ isParameter }) => isParameter)) return false;
-    // Of several functions the outermost counts: which of them is meant depends on blocks.
-    const from = Math.min(...around.map((range) => range.start));
-    const until = Math.max(...around.map((range) => range.end));
-    return (this.#assigned.get(name) ?? []).every((one) => {
-      const hasRun = around.length === 1 && isSame(one.owner, owner) && one.at < start && !one.isInLoop;
-      return hasRun || one.at < from || one.at >= until;
-    });
   }
 
-  /** Whether only another module can assign to what a name means, everywhere in the script. */
+  /** Whether the name refers to an import everywhere in the script, so that only another module can assign to it. */
   isImported(name: string): boolean {
-    return this.#imported.has(name) && !this.#declared.has(name);
-  }
-
-  #note(node: AnyNode, place: Place): Place {
-    const { owner } = place;
-    if (isFunctionNode(node)) {
-      const { id, params } = node as FunctionNode;
-      if (id !== null) this.#declare(id, node.type === "FunctionDeclaration" ? owner : node);
-      for (const param of params) this.#declare(param, node, true);
-      return { owner: node, isInLoop: false };
-    }
-    switch (node.type) {
-      case "ClassDeclaration":
-      case "VariableDeclarator":
-        this.#declare(node["id"] as AnyNode, owner);
-        break;
-      case "ImportNamespaceSpecifier":
-        this.#declare(node["local"] as AnyNode, owner);
-        break;
-      case "ImportSpecifier":
-      case "ImportDefaultSpecifier":
-        this.#imported.add((node["local"] as IdentifierNode).name);
-        break;
-      case "CatchClause":
-        if (node["param"] !== null) this.#declare(node["param"] as AnyNode, owner);
-        break;
-      case "AssignmentExpression":
-        this.#assign(node["left"] as AnyNode, place);
-        break;
-      case "UpdateExpression":
-        this.#assign(node["argument"] as AnyNode, place);
-        break;
-      case "ForInStatement":
-      case "ForOfStatement":
-        this.#assignInLoop(node["left"] as AnyNode, { owner, isInLoop: true });
-        return { owner, isInLoop: true };
-      case "ForStatement":
-      case "WhileStatement":
-      case "DoWhileStatement":
-        return { owner, isInLoop: true };
-      case "WithStatement":
-        this.#isDynamic = true;
-        break;
-      case "CallExpression":
-        this.#isDynamic ||= (node["callee"] as AnyNode)["name"] === "eval";
-        break;
-      default:
-    }
-    return place;
-  }
-
-  #declare(pattern: AnyNode, { start, end }: Range, isParameter = false): void {
-    for (const name of namesOf(pattern)) push(this.#declared, name, { start, end, isParameter });
-  }
-
-  #assign(pattern: AnyNode, place: Place): void {
-    for (const name of namesOf(pattern)) push(this.#assigned, name, { at: pattern.start, ...place });
-  }
-
-  /** Each round has its own `const` and `let`, but all have one `var`. */
-  #assignInLoop(left: AnyNode, place: Place): void {
-    if (left.type !== "VariableDeclaration") this.#assign(left, place);
-    else if (left["kind"] === "var")
-      for (const item of left["declarations"] as AnyNode[]) this.#assign(item["id"] as AnyNode, place);
+    const variables = this.#scopes.flatMap((scope) => scope.set.get(name) ?? []);
+    return variables.length > 0 && variables.every(isLiveImport);
   }
 }
 
-function isSame(a: Range, b: Range): boolean {
-  return a.start === b.start && a.end === b.end;
+function isLiveImport({ defs }: Variable): boolean {
+  return defs.some(({ type, node }) => type === "ImportBinding" && node.type !== "ImportNamespaceSpecifier");
 }
 
-function namesOf(pattern: AnyNode): Iterable<string> {
-  if (pattern.type === "Identifier") return [(pattern as IdentifierNode).name];
-  if (pattern.type === "MemberExpression") return [];
-  const names = new Set<string>();
-  declarePattern(pattern, names);
-  return names;
+/** Each iteration of a loop has its own `let` and `const` variables, but all iterations share a `var`. */
+function initializes(write: Reference, { defs, scope }: Variable): boolean {
+  if (write.init !== true || defs.length !== 1) return false;
+  const isVar = defs[0]?.type === "Variable" && defs[0].parent.kind === "var";
+  return !isVar || !isInLoop(write, scope);
 }
 
-function push<V>(map: Map<string, V[]>, name: string, value: V): void {
-  const list = map.get(name);
-  if (list === undefined) map.set(name, [value]);
-  else list.push(value);
+/** Whether the assignment has finished for good by the time the function at `span` is created. */
+function runsBefore(write: Reference, use: Reference, variable: Variable, span: Span): boolean {
+  const owner = variable.scope.variableScope;
+  const end = Math.max(nodeOf(write.identifier).end, write.writeExpr ? nodeOf(write.writeExpr).end : 0);
+  if (write.from.variableScope !== owner || end > span.start || isInLoop(write, owner)) return false;
+  for (let scope: Scope | null = use.from; scope !== null && scope !== owner; scope = scope.upper) {
+    // A declaration is hoisted, so it can be called before the assignment.
+    if (scope.block.type === "FunctionDeclaration" && scope.upper?.variableScope === owner) return false;
+  }
+  return true;
+}
+
+function isInLoop({ identifier }: Reference, scope: Scope): boolean {
+  let node: AnyNode | undefined = nodeOf(scope.block);
+  while (node !== undefined && !LOOP.test(node.type))
+    node = childrenOf(node).find((child) => contains(child, identifier));
+  return node !== undefined;
+}
+
+function contains(outer: Span, inner: object): boolean {
+  return outer.start <= nodeOf(inner).start && nodeOf(inner).end <= outer.end;
+}
+
+/** eslint-scope returns acorn's nodes, but types them as ESTree nodes, which have no offsets. */
+function nodeOf(node: object): AnyNode {
+  return node as AnyNode;
 }
