@@ -1,6 +1,6 @@
 /** What capture knows of one function or class that travels by value. */
 
-import type { ClassMember, ClassOutline } from "@volley/engine/closure/class-text.js";
+import type { ClassOutline } from "@volley/engine/closure/class-text.js";
 import type { SpecialDescription } from "@volley/engine/closure/envelope-writer.js";
 import type { FunctionAnalysis } from "@volley/engine/closure/facts.js";
 import type { SourceMember } from "./class-nodes.js";
@@ -53,8 +53,6 @@ export interface FunctionCapture {
 export interface ClassDetails {
   readonly outline: ClassOutline;
   readonly members: readonly SourceMember[];
-  /** Of fields under computed names. */
-  readonly fieldKeys: ReadonlyMap<ClassMember, PropertyKey>;
   readonly staticPrivates: readonly unknown[];
   /** Functions that must be made inside the class. */
   readonly nested: GraphNode[];

@@ -110,9 +110,13 @@ function computedKeys(
     if (details === undefined || member.computed === undefined || (member.kind === "field" && member.isStatic))
       continue;
     if (keyOf(details, member) === undefined) {
+      const key = capture.text.slice(member.computed.start, member.computed.end);
+      const isField = member.kind === "field";
       throw run.refuse(node, {
-        what: `the class ${capture.fn.name}, whose member [${capture.text.slice(member.computed.start, member.computed.end)}] was made under a name that cannot be found again`,
-        cure: "Give the member a name that is not computed, or its value in the constructor.",
+        what: `the class ${capture.fn.name}, whose ${isField ? "instance field" : "member"} [${key}] has a computed name`,
+        cure: isField
+          ? `Assign the field in the constructor instead (this[${key}] = ...), or give it a fixed name.`
+          : "Give the member a fixed name, or do not replace it after the class is defined.",
       });
     }
     keys.set(member, `$volleyKey${keys.size}`);
@@ -120,8 +124,8 @@ function computedKeys(
   return keys;
 }
 
-function keyOf({ members, fieldKeys }: ClassDetails, member: ClassMember): PropertyKey | undefined {
-  return members.find((found) => found.member === member)?.key ?? fieldKeys.get(member);
+function keyOf({ members }: ClassDetails, member: ClassMember): PropertyKey | undefined {
+  return members.find((found) => found.member === member)?.key;
 }
 
 type ExtrasOf = (node: GraphNode) => FunctionExtras | undefined;

@@ -11,7 +11,6 @@ import { boundParts } from "./bound-functions.js";
 import type { CaptureRun } from "./capture-run.js";
 import { isFunctionPrototype, isUnchanged, parentOf, type SourceMember, sourceMembers } from "./class-nodes.js";
 import { closedness, ownProperties } from "./data-nodes.js";
-import { fieldKeys } from "./field-keys.js";
 import { type ClassDetails, type FunctionCapture, type FunctionExtras, hasOwnName } from "./function-capture.js";
 import { describeFunction, setDependencies } from "./function-descriptions.js";
 import { classAround, homeOf } from "./function-homes.js";
@@ -20,12 +19,11 @@ import { knownUrl, urlOf } from "./function-urls.js";
 import { foreignPath, globalPath, globalRoot, isGlobalName } from "./globals.js";
 import type { GraphNode, Step } from "./graph.js";
 import { isReferent } from "./graph.js";
-import { takeTornOff } from "./intl-functions.js";
 import { expandMadeByUtil } from "./made-by-util.js";
 import { builtinRef, isPackageFile } from "./module-refs.js";
 import { symbolRefs } from "./package-classes.js";
 import { askForHiddenState, askForPackage, exportOf, lookForAdditions, travelsByName } from "./package-state.js";
-import { isNative, unfitFunction, unfitInstance } from "./unfit.js";
+import { isNative, unfitFunction, unfitInstance, unfitNative } from "./unfit.js";
 
 const toText = Function.prototype.toString;
 
@@ -91,11 +89,7 @@ export class FunctionCapturer {
     }
     const [target, self, args] = boundParts(fn, this.#run.inspector);
     if (typeof target !== "function") {
-      if (takeTornOff(this.#run, node, fn)) return;
-      throw this.#run.refuse(node, {
-        what: `${fn.name === "" ? "a native function without a name" : `the native function ${fn.name}`}, which belongs to this process`,
-        cure: "Call it on the driver and capture its result, or make it again where it is used.",
-      });
+      throw this.#run.refuse(node, unfitNative(fn));
     }
     const slots = [target, self, ...Array.from(args as ArrayLike<unknown>)];
     for (const slot of slots) this.#run.graph.reach(slot, node, { kind: "silent" });
@@ -222,8 +216,6 @@ export class FunctionCapturer {
       this.#members.set(member, { owner: fn, key, which, isStatic });
       if (typeof key === "symbol") graph.reach(key, node, { kind: "silent" });
     }
-    const keys = fieldKeys(capture, outline);
-    for (const key of keys.values()) graph.reach(key, node, { kind: "silent" });
     if (outline.hasHeritage) graph.reach(parentOf(fn), node, { kind: "silent" });
     const fields = outline.staticPrivateFields.length === 0 ? [] : this.#run.inspector.privateFields(fn);
     const staticPrivates = outline.staticPrivateFields.map(
@@ -232,7 +224,7 @@ export class FunctionCapturer {
     for (const [index, value] of staticPrivates.entries()) {
       graph.reach(value, node, { kind: "property", key: outline.staticPrivateFields[index] as string });
     }
-    return { outline, members, fieldKeys: keys, staticPrivates, nested: [] };
+    return { outline, members, staticPrivates, nested: [] };
   }
 
   /** The `prototype` of a function that travels (or is referred to). */

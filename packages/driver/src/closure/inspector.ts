@@ -124,16 +124,6 @@ export class Inspector {
     );
   }
 
-  /** All live objects below a prototype. */
-  instancesOf(prototype: object): readonly object[] {
-    const prototypeObjectId = this.#objects.idOf(prototype);
-    const { objects } = this.#post<{ objects: RemoteObject }>("Runtime.queryObjects", {
-      prototypeObjectId,
-      objectGroup: GROUP,
-    });
-    return this.#objects.live([objects])[0] as readonly object[];
-  }
-
   /** Private fields (not methods and accessors), in the order in which they were made. */
   privateFields(value: object): { readonly name: string; readonly value: unknown }[] {
     const fields = this.#objects.properties(value).privates.filter((property) => property.value !== undefined);

@@ -39,17 +39,6 @@ it("formats of times count hours as they did", () => {
   expect(travel(midnight)()).toEqual(midnight());
 });
 
-it("functions taken from an Intl object work for it", () => {
-  const { compare } = new Intl.Collator("sv");
-  const { format } = new Intl.NumberFormat("de");
-  const { format: day } = new Intl.DateTimeFormat("en", { timeZone: "UTC" });
-  expect(travel(() => [["z", "ä"].sort(compare), format(1234.5), day(0)])()).toEqual([
-    ["z", "ä"],
-    "1.234,5",
-    "1/1/1970",
-  ]);
-});
-
 it("listeners that are called once are, and can be taken off by the function that was given", () => {
   const emitter = new EventEmitter();
   const heard: string[] = [];

@@ -120,7 +120,7 @@ describe("what cannot travel", () => {
     let calls = 0;
     const count = () => `key${++calls}`;
     const Counted = new Function("count", "return class Counted { [count()] = count() }")(count) as new () => object;
-    expect(refused(() => new Counted()).message).toMatch(/`Counted`.*member \[count\(\)\] .*cannot be found again/);
+    expect(refused(() => new Counted()).message).toMatch(/`Counted`.*field \[count\(\)\] has a computed name/);
     expect(calls).toBe(1);
   });
 
@@ -155,6 +155,23 @@ describe("what cannot travel", () => {
     const { hello, secret } = Child.prototype;
     expect(refused(() => hello()).message).toMatch(/super.*torn off/);
     expect(refused(() => secret()).message).toMatch(/#n/);
+  });
+
+  it("rejects a class with a computed instance field, and says how to write it", () => {
+    const key = "size";
+    class Box {
+      [key] = 1;
+    }
+    const { code, message } = refused(() => new Box());
+    expect(code).toBe("CLOSURE_CAPTURE");
+    expect(message).toMatch(/class Box, whose instance field \[key\] has a computed name.*this\[key\] = /s);
+  });
+
+  it("rejects a function that is detached from an Intl object, and says to capture the object", () => {
+    const { compare } = new Intl.Collator("sv");
+    const { format } = new Intl.NumberFormat("de");
+    expect(refused((names: string[]) => names.sort(compare)).message).toMatch(/`compare`.*capture the object/s);
+    expect(refused((n: number) => format(n)).message).toMatch(/`format`.*capture the object/s);
   });
 
   it("refuses a weak map that is looked up in but not filled, however it is reached", () => {

@@ -113,3 +113,15 @@ export function unfitFunction(fn: Function): Refused | undefined {
 export function isNative(fn: Function): boolean {
   return Function.prototype.toString.call(fn).endsWith("{ [native code] }");
 }
+
+/** A native function that is neither a global, an export of a built-in module, nor a bound function. */
+export function unfitNative({ name }: Function): Refused {
+  const what = name === "" ? "a native function without a name" : `the native function ${name}`;
+  // The `compare` and `format` functions of Intl objects are the most common native functions without a name.
+  const intl =
+    name === "" ? " If it comes from an Intl object, capture the object: (a, b) => collator.compare(a, b)." : "";
+  return {
+    what: `${what}, which belongs to this process`,
+    cure: `Call it on the driver and capture its result, or make it again where it is used.${intl}`,
+  };
+}
