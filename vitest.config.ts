@@ -27,7 +27,7 @@ const ALONE = [
   "packages/executor/src/blocks/collect-in-steps.test.ts",
 ];
 /** These look at Volley's own modules beside the contexts that they make. */
-const INSIDE = ["test/{closures,corpus,golden,host,network,programs,sim,stage-compiler}/**/*.test.ts"];
+const INSIDE = ["test/{closures,corpus,golden,network,programs,sim,stage-compiler}/**/*.test.ts"];
 
 /** What every project has. */
 const shared = {

@@ -23,7 +23,6 @@ export const PROGRAMS = [
   { name: "cli", source: "packages/volley/src/cli/main.ts", entry: "entries/cli.cjs" },
   { name: "executor", source: "packages/executor/src/main.ts", entry: "entries/executor.cjs" },
   { name: "slot", source: "packages/executor/src/task/slot-worker.ts", entry: "entries/slot.cjs" },
-  { name: "stage", source: "packages/executor/src/stage-process/main.ts", entry: "entries/stage.cjs" },
 ];
 
 /** The function that load-code.ts calls. */

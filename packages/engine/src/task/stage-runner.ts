@@ -1,4 +1,4 @@
-/** How a host (a slot thread, a plain process, a test) runs tasks of a stage. */
+/** How a host (a slot thread or a test) runs tasks of a stage. */
 
 import type { MapOutput, TaskIo } from "./task-io.js";
 import type { StageSpec, TaskSpec } from "./task-spec.js";

@@ -4,7 +4,6 @@ import { z } from "zod";
 import { BLOCK_FORMAT } from "../columnar/arrow-schema.js";
 import * as executorConfig from "./executor-config.js";
 import * as messages from "./messages.js";
-import * as stageProcess from "./stage-process.js";
 
 /**
  * What each version of the protocol was, as a hash of its schemas and of the format of blocks. When a message changes, raise WIRE_VERSION and add a row; never edit one: a driver and
@@ -25,11 +24,12 @@ const VERSION_TO_HASH: Readonly<Record<number, string>> = {
   12: "61ee718512b97da3",
   13: "f15f8f4f986e53af",
   14: "be3de5fb1901eaf3",
+  15: "bb11a305cf6a876a",
 };
 
 /** Every exported schema as JSON Schema, under its name: what passes on the wire, whatever the code around it is called. */
 function wireHash(): string {
-  const schemas = Object.entries({ ...messages, ...executorConfig, ...stageProcess })
+  const schemas = Object.entries({ ...messages, ...executorConfig })
     .filter(([, value]) => value instanceof z.ZodType)
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .map(([name, schema]) => [name, z.toJSONSchema(schema as z.ZodType, { io: "input" })]);
