@@ -66,9 +66,9 @@ refusals(
       },
     );
     refuses(
-      "partitionBy a number",
-      { code: "INVALID_ARGUMENT", says: /partitionBy takes a Partitioner, not 3/ },
-      (vc) => pairs(vc).partitionBy(wrong(3)),
+      "partitionBy without an argument",
+      { code: "INVALID_ARGUMENT", says: /partitionBy takes a number of partitions or a Partitioner/ },
+      (vc) => pairs(vc).partitionBy(wrong(undefined)),
     );
     refuses(
       "a RangePartitioner asked before an action",
@@ -235,12 +235,12 @@ refusals(
     );
     refuses(
       "sortBy with an option that is none",
-      { code: "INVALID_OPTION", says: /no option "descending"; there are ascending, numPartitions, compare/ },
+      { code: "INVALID_ARGUMENT", says: /no option "descending"; there are ascending, numPartitions, compare/ },
       (vc) => vc.range(0, 9).sortBy((x) => x, wrong({ descending: true })),
     );
     refuses(
       "count with an option that is none",
-      { code: "INVALID_OPTION", says: /no option "timeout"; there are signal/ },
+      { code: "INVALID_ARGUMENT", says: /no option "timeout"; there are signal/ },
       (vc) => vc.range(0, 9).count(wrong({ timeout: 1 })),
     );
     refuses("count with a signal that is none", { code: "INVALID_ARGUMENT", says: /AbortSignal/ }, (vc) =>

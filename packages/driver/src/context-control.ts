@@ -8,7 +8,8 @@ import {
   DoubleAccumulator,
   LongAccumulator,
 } from "@volley/engine/rdd/accumulator.js";
-import { refuse, requireFunction, requireRdd } from "@volley/engine/rdd/arguments.js";
+import { rejectSurplusArguments } from "@volley/engine/rdd/argument-count.js";
+import { refuse, requireActionOptions, requireFunction, requireRdd } from "@volley/engine/rdd/arguments.js";
 import type { Broadcast } from "@volley/engine/rdd/broadcast.js";
 import { CallSite } from "@volley/engine/rdd/call-site.js";
 import type { RDD } from "@volley/engine/rdd/rdd.js";
@@ -166,6 +167,7 @@ export class ContextControl extends ContextExecutors {
     if (f === undefined) return (await super.runJob(first as Parameters<ContextExecutors["runJob"]>[0])) as never;
     requireRdd(first, "runJob");
     requireFunction(f, "runJob");
+    requireActionOptions(options, "runJob");
     const site = new CallSite("runJob");
     const node = onePerPartition(this.makeAt(site), (first as RDD<unknown>).node, f as never);
     const results = await super.runJob({ node, sink: collect(), partitions, site, options });
@@ -398,3 +400,5 @@ export class ContextControl extends ContextExecutors {
     await this.stop();
   }
 }
+
+rejectSurplusArguments(ContextControl);

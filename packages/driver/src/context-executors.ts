@@ -1,5 +1,6 @@
 /** How many executors a context has. */
 
+import { rejectSurplusArguments } from "@volley/engine/rdd/argument-count.js";
 import { refuse } from "@volley/engine/rdd/arguments.js";
 import { ContextSources } from "./context-sources.js";
 import { parseMaster } from "./master.js";
@@ -47,3 +48,5 @@ export class ContextExecutors extends ContextSources {
     return parseMaster(this.driver.config.master).kind === "local-cluster";
   }
 }
+
+rejectSurplusArguments(ContextExecutors);

@@ -5,6 +5,7 @@ import { binaryFiles, binaryRecords, objectFile, wholeTextFiles } from "@volley/
 import { parallelize } from "@volley/engine/operators/parallelize.js";
 import { range } from "@volley/engine/operators/range.js";
 import { textFile } from "@volley/engine/operators/text-file.js";
+import { rejectSurplusArguments } from "@volley/engine/rdd/argument-count.js";
 import {
   refuse,
   requireInteger,
@@ -200,3 +201,5 @@ export function pathList(paths: Paths, method: string): readonly string[] {
     refuse(`${method} takes a path, a glob, a folder, or an array of these`);
   return texts as string[];
 }
+
+rejectSurplusArguments(ContextSources);

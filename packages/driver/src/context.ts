@@ -12,6 +12,7 @@ import { INSPECT } from "@volley/engine/lib/inspect-symbol.js";
 import { operatorOf } from "@volley/engine/operators/define-operator.js";
 import { debugString } from "@volley/engine/plan/debug-string.js";
 import { explainJob } from "@volley/engine/plan/explain.js";
+import { rejectSurplusArguments } from "@volley/engine/rdd/argument-count.js";
 import { CallSite } from "@volley/engine/rdd/call-site.js";
 import type { NodeFactory, RddNode } from "@volley/engine/rdd/node.js";
 import { RDD } from "@volley/engine/rdd/rdd.js";
@@ -409,3 +410,5 @@ function persistenceText(level: StorageLevel): string {
   );
   return `${where.join(" ")} Serialized ${level.replication}x Replicated`;
 }
+
+rejectSurplusArguments(DriverContext);

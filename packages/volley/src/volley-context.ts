@@ -8,6 +8,7 @@ import { Driver } from "@volley/driver/driver.js";
 import { parseMaster } from "@volley/driver/master.js";
 import { resolveOptions } from "@volley/driver/options.js";
 import type { VolleyOptions } from "@volley/driver/volley-options.js";
+import { rejectSurplusArguments } from "@volley/engine/rdd/argument-count.js";
 import { VolleyError } from "@volley/engine/wire/errors.js";
 import { refuseOtherRuntimes } from "./local/other-runtimes.js";
 import { startLocal } from "./local/start-local.js";
@@ -72,3 +73,5 @@ export class VolleyContext extends ContextControl {
     });
   }
 }
+
+rejectSurplusArguments(VolleyContext);

@@ -29,6 +29,10 @@ export function refusals(
   words.sortBy((word) => word, { descending: true });
   // @ts-expect-error flatMap's function gives something to iterate over
   words.flatMap((word) => word.length);
+  // @ts-expect-error the number of partitions is the first argument
+  pairs.repartitionAndSortWithinPartitions(2, { numPartitions: 2 });
+  // @ts-expect-error a required second parameter would be undefined
+  words.map((word: string, times: number) => word.repeat(times));
   // @ts-expect-error an RDD of a supertype is none of the subtype
   const narrowed: RDD<[string, 1]> = pairs;
   void narrowed;

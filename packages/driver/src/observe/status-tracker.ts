@@ -1,3 +1,4 @@
+import { rejectSurplusArguments } from "@volley/engine/rdd/argument-count.js";
 import type { VolleyEvent } from "./events.js";
 import { forgetEnded } from "./forget-ended.js";
 
@@ -162,3 +163,5 @@ export class StatusTracker {
     if (executor !== undefined) executor.numRunningTasks = Math.max(0, executor.numRunningTasks + by);
   }
 }
+
+rejectSurplusArguments(StatusTracker);

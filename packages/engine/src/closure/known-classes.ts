@@ -37,6 +37,12 @@ const KNOWN: Readonly<Record<string, object>> = {
 };
 
 for (const [name, value] of Object.entries(KNOWN)) defineKnown(name, value);
+// A method that is passed on its own, as in `rdd.foreach(total.add.bind(total))`, is also serialized by name.
+for (const [name, value] of Object.entries(KNOWN)) {
+  const members = Object.getOwnPropertyDescriptors((value as { prototype?: object }).prototype ?? {});
+  for (const [key, { value: member }] of Object.entries(members))
+    if (key !== "constructor" && typeof member === "function") defineKnown(`${name}.prototype.${key}`, member);
+}
 for (const [name, level] of Object.entries(StorageLevel)) defineKnown(`StorageLevel.${name}`, level);
 
 /** The name by which a value of Volley's own travels; undefined for all others. */

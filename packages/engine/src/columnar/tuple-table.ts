@@ -5,6 +5,7 @@
  * The codes of the first three places are found together. Those of further ones, two at a time, with the slot of what stands before them.
  */
 import { hashInt32, hashRecords, hashTuples } from "../lib/hash.js";
+import { isPlainObject } from "../lib/plain-object.js";
 import type { KeyIndex } from "./key-index.js";
 import { RecordFields } from "./record-fields.js";
 import { TripleTable } from "./triple-table.js";
@@ -91,7 +92,7 @@ export class TupleTable {
     if (names === undefined) {
       return Array.isArray(key) ? Math.max(-1, this.#slotOfParts(key, false)) : -1;
     }
-    if (typeof key !== "object" || key === null || Array.isArray(key) || Object.keys(key).length !== width) return -1;
+    if (typeof key !== "object" || key === null || !isPlainObject(key) || Object.keys(key).length !== width) return -1;
     if (!names.every((name) => Object.hasOwn(key, name))) return -1;
     return this.#slotOfParts(
       names.map((name) => (key as Readonly<Record<string, unknown>>)[name]),

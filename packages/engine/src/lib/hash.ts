@@ -22,6 +22,7 @@ const SEED_DOUBLE = 0x9b05688c;
 const SEED_STRING = 0x6a09e667;
 const SEED_BIGINT = 0xbb67ae85;
 const SEED_DATE = 0x428a2f98;
+const SEED_BYTES = 0xe9b5dba5;
 const SEED_ARRAY = 0x71374491;
 const SEED_OBJECT = 0xb5c0fbcf;
 
@@ -158,7 +159,22 @@ function hashComposite(value: object, depth: number): number {
   const kind = compositeKind(value, depth);
   if (kind === "array") return hashArray(value as readonly unknown[], depth + 1);
   if (kind === "object") return hashObject(value as Readonly<Record<string, unknown>>, depth + 1);
+  if (kind === "bytes") return hashBytes(value as Uint8Array);
   return hashTime((value as Date).getTime()) | 0;
+}
+
+/** murmur3 over the bytes, read as little-endian words. */
+function hashBytes(bytes: Uint8Array): number {
+  let hash = SEED_BYTES;
+  let word = 0;
+  for (let i = 0; i < bytes.length; i++) {
+    word |= (bytes[i] as number) << ((i & 3) << 3);
+    if ((i & 3) === 3) {
+      hash = mixWord(hash, word);
+      word = 0;
+    }
+  }
+  return finalize(hash ^ scramble(word) ^ bytes.length);
 }
 
 function hashArray(items: readonly unknown[], depth: number): number {

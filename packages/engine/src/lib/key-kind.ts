@@ -3,12 +3,12 @@
  * by recursion: a bound on depth turns cycles and absurd nesting into an error instead of a stack overflow.
  */
 import { VolleyError } from "../wire/errors.js";
-import { isDate, isPlainObject } from "./plain-object.js";
+import { isBytes, isDate, isPlainObject } from "./plain-object.js";
 
 /** Deeper keys are refused: no real key nests so far, and a cyclic one nests without end. */
 export const KEY_DEPTH_MAX = 200;
 
-export type CompositeKind = "date" | "array" | "object";
+export type CompositeKind = "date" | "bytes" | "array" | "object";
 
 /** What kind of composite key an object is. Throws UNSUPPORTED_KEY for objects that have no value of their own (instances, Maps, ...). */
 export function compositeKind(value: object, depth: number): CompositeKind {
@@ -26,6 +26,7 @@ export function hashedKind(value: object, depth: number): CompositeKind {
   if (Array.isArray(value)) return "array";
   if (isPlainObject(value)) return "object";
   if (isDate(value)) return "date";
+  if (isBytes(value)) return "bytes";
   const name: unknown = value.constructor?.name;
   throw unsupportedKey(`an instance of ${typeof name === "string" && name !== "" ? name : "a class without a name"}`);
 }
@@ -33,7 +34,7 @@ export function hashedKind(value: object, depth: number): CompositeKind {
 export function unsupportedKey(what: string): VolleyError {
   return new VolleyError(
     "UNSUPPORTED_KEY",
-    `${what} cannot be a key: keys are primitives, Dates, and arrays and plain objects of these`,
+    `${what} cannot be a key: keys are primitives, Dates, Uint8Arrays and Buffers, and arrays and plain objects of these`,
   );
 }
 

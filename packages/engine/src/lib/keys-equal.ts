@@ -1,5 +1,6 @@
 /** Equality of keys by value. */
 import { compositeKind, hashedKind } from "./key-kind.js";
+import { compareBytes } from "./ordering.js";
 
 /** Are two keys the same by value? NaN equals NaN, -0 equals 0, 1 and 1n differ. Throws UNSUPPORTED_KEY for what is no key. */
 export function keysEqual(a: unknown, b: unknown): boolean {
@@ -20,6 +21,7 @@ function equalAt(a: unknown, b: unknown, depth: number, kindOf: KindOf): boolean
   if (kind !== kindOf(b, depth)) return false;
   if (kind === "array") return arraysEqual(a as readonly unknown[], b as readonly unknown[], depth + 1, kindOf);
   if (kind === "date") return Object.is((a as Date).getTime(), (b as Date).getTime());
+  if (kind === "bytes") return compareBytes(a as Uint8Array, b as Uint8Array) === 0;
   return objectsEqual(
     a as Readonly<Record<string, unknown>>,
     b as Readonly<Record<string, unknown>>,

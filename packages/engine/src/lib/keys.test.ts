@@ -31,6 +31,14 @@ const distinct: readonly unknown[] = [
   [[1]],
   [1, 2],
   [2, 1],
+  new Uint8Array(0),
+  new Uint8Array(1),
+  new Uint8Array(4),
+  Uint8Array.of(1, 2),
+  Uint8Array.of(2, 1),
+  Uint8Array.of(1, 2, 0),
+  [Uint8Array.of(1, 2)],
+  { 0: 1, 1: 2 },
   hole,
   [1, undefined, 3],
   [[], []],
@@ -87,6 +95,8 @@ const equalPairs: readonly (readonly [unknown, unknown])[] = [
   [Object.assign(Object.create(null), { a: 1 }), { a: 1 }],
   [hole, [1, , 3]],
   [2n ** 80n, 2n ** 80n],
+  [Buffer.from("abcde"), new TextEncoder().encode("_abcde_").subarray(1, 6)],
+  [{ id: [Buffer.of(255)] }, { id: [Uint8Array.of(255)] }],
 ];
 
 const refused: readonly unknown[] = [
@@ -99,7 +109,9 @@ const refused: readonly unknown[] = [
   [new Map()],
   { a: () => 1 },
   { [Symbol("s")]: 1 },
-  new Uint8Array(2),
+  new Int8Array(2),
+  new Uint8ClampedArray(2),
+  new ArrayBuffer(2),
 ];
 
 const anyKey = fc.anything({

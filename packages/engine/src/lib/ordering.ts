@@ -2,8 +2,8 @@
  * The default order of values: total over all keys, and 0 exactly where `keysEqual` holds.
  *
  * Within a type: numbers by size with NaN last, strings by UTF-16 code unit, false before true, bigints by size, Dates by time with invalid
- * ones last, arrays element by element and then by length, plain objects by their sorted entries. Between types by a fixed rank:
- * null, boolean, number, bigint, string, Date, array, object, undefined (and a hole before undefined).
+ * ones last, byte arrays and arrays element by element and then by length, plain objects by their sorted entries. Between types by a fixed rank:
+ * null, boolean, number, bigint, string, Date, bytes, array, object, undefined (and a hole before undefined).
  */
 import { compositeKind, unsupportedKey } from "./key-kind.js";
 
@@ -13,11 +13,12 @@ const RANK_NUMBER = 2;
 const RANK_BIGINT = 3;
 const RANK_STRING = 4;
 const RANK_DATE = 5;
-const RANK_ARRAY = 6;
-const RANK_OBJECT = 7;
-const RANK_UNDEFINED = 8;
+const RANK_BYTES = 6;
+const RANK_ARRAY = 7;
+const RANK_OBJECT = 8;
+const RANK_UNDEFINED = 9;
 
-const COMPOSITE_RANKS = { date: RANK_DATE, array: RANK_ARRAY, object: RANK_OBJECT } as const;
+const COMPOSITE_RANKS = { date: RANK_DATE, bytes: RANK_BYTES, array: RANK_ARRAY, object: RANK_OBJECT } as const;
 
 /** Negative when `a` comes first, positive when `b` does, 0 when they are equal. Throws UNSUPPORTED_KEY for what has no order. */
 export function compareValues(a: unknown, b: unknown): number {
@@ -40,6 +41,13 @@ export function compareNumbers(a: number, b: number): number {
   return (a !== a ? 1 : 0) - (b !== b ? 1 : 0);
 }
 
+/** Lexicographic order of unsigned bytes, the same as `Buffer.compare`. */
+export function compareBytes(a: Uint8Array, b: Uint8Array): number {
+  const shared = Math.min(a.length, b.length);
+  for (let i = 0; i < shared; i++) if (a[i] !== b[i]) return (a[i] as number) - (b[i] as number);
+  return a.length - b.length;
+}
+
 function compareAt(a: unknown, b: unknown, depth: number): number {
   const rank = rankOf(a, depth);
   const difference = rank - rankOf(b, depth);
@@ -49,6 +57,8 @@ function compareAt(a: unknown, b: unknown, depth: number): number {
       return compareNumbers(a as number, b as number);
     case RANK_DATE:
       return compareNumbers((a as Date).getTime(), (b as Date).getTime());
+    case RANK_BYTES:
+      return compareBytes(a as Uint8Array, b as Uint8Array);
     case RANK_ARRAY:
       return compareArrays(a as readonly unknown[], b as readonly unknown[], depth + 1);
     case RANK_OBJECT:

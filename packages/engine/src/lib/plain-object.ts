@@ -5,6 +5,11 @@ export function isPlainObject(value: object): value is Record<string, unknown> {
   return Object.getPrototypeOf(prototype) === null && Object.hasOwn(prototype, "isPrototypeOf");
 }
 
+/** Whether the value is a Uint8Array or a Buffer, of any realm. */
+export function isBytes(value: object): value is Uint8Array {
+  return ArrayBuffer.isView(value) && (value as Uint8Array)[Symbol.toStringTag] === "Uint8Array";
+}
+
 /** A Date of any realm. */
 export function isDate(value: object): value is Date {
   if (value instanceof Date) return true;

@@ -64,8 +64,10 @@ export function zipPartitions(
   make: NodeFactory,
   parents: readonly RddNode[],
   f: (...iterators: never[]) => unknown,
+  preservesPartitioning = false,
 ): RddNode {
-  return make(zipPartitionsOperator.kind, parents, { f });
+  const partitioner = preservesPartitioning ? parents[0]?.partitioner : undefined;
+  return make(zipPartitionsOperator.kind, parents, { f }, { partitioner });
 }
 
 /** `[a, b]` for the rows at the same place of both parents. */

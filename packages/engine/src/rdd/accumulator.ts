@@ -1,6 +1,7 @@
 /** Values that tasks add to and the driver reads: Spark's AccumulatorV2. */
 
 import { VolleyError } from "../wire/errors.js";
+import { rejectSurplusArguments } from "./argument-count.js";
 
 /**
  * The base class of accumulators. Each task adds to a copy that starts at zero; when an attempt is accepted, the driver merges that copy into the registered
@@ -179,3 +180,5 @@ export class CollectionAccumulator<T> extends Accumulator<T, readonly T[]> {
     return same;
   }
 }
+
+rejectSurplusArguments(Accumulator, NumberAccumulator, LongAccumulator, DoubleAccumulator, CollectionAccumulator);

@@ -34,7 +34,7 @@ describe("transformations throw at once", () => {
     ["weights of nothing", () => numbers.randomSplit([0, 0])],
     ["fractions that are no Map", () => pairs.sampleByKey(false, wrong({}))],
     ["a window of nothing", () => numbers.sliding(0)],
-    ["a partitioner that is none", () => pairs.partitionBy(wrong(3))],
+    ["a partitioner that is none", () => pairs.partitionBy(wrong("3"))],
     ["another thing than an RDD", () => pairs.join(wrong([[1, 2]]))],
     ["an RDD of another context", () => numbers.union(new LocalContext().range(0, 1))],
     ["no command", () => numbers.pipe("  ")],
@@ -72,7 +72,7 @@ describe("transformations throw at once", () => {
   });
 
   test("options that do not exist", () => {
-    expect(codeOf(() => numbers.sortBy((x) => x, wrong({ descending: true })))).toBe("INVALID_OPTION");
+    expect(codeOf(() => numbers.sortBy((x) => x, wrong({ descending: true })))).toBe("INVALID_ARGUMENT");
   });
 
   test("functions that are asynchronous, with what to use instead", () => {
@@ -93,7 +93,7 @@ describe("actions reject", () => {
     ["INVALID_ARGUMENT", "a confidence above 1", () => numbers.countApprox(10, 2)],
     ["INVALID_ARGUMENT", "a deviation of nothing", () => numbers.countApproxDistinct(0)],
     ["INVALID_ARGUMENT", "a signal that is none", () => numbers.collect({ signal: wrong("now") })],
-    ["INVALID_OPTION", "an unknown option", () => numbers.count(wrong({ timeout: 1 }))],
+    ["INVALID_ARGUMENT", "an unknown option", () => numbers.count(wrong({ timeout: 1 }))],
     ["INVALID_ARGUMENT", "no path", () => numbers.saveAsTextFile("")],
     ["INVALID_ARGUMENT", "an unknown codec", () => numbers.saveAsTextFile("x", wrong({ codec: "zip" }))],
     ["EMPTY_COLLECTION", "reduce of nothing", () => vc.parallelize([] as number[], 2).reduce((a) => a)],

@@ -50,28 +50,40 @@ export function requireFunction(f: unknown, method: string, what = "a function")
   );
 }
 
-/** A function of one row. One that is written as for an array, `map((row, index) => ...)`, would read an index that is undefined. */
+/**
+ * A function of one row. Further parameters are allowed if they may be optional, as in `format(price, currency?)`.
+ * A callback written for arrays, `map((row, index) => ...)`, is rejected, because its index would be undefined.
+ */
 export function requireRowFunction(f: unknown, method: string): void {
   requireFunction(f, method);
   // Functions with a name may have further parameters for other callers; those that packages make pass on what they get.
   if ((f as Function).name !== "") return;
   const second = secondArgument(f as Function);
-  if (second === undefined) return;
+  if (second === undefined || !(second.isAlwaysOperand || INDEX_NAME.test(second.written))) return;
   refuse(
-    `${method} gives its function the row alone, and no \`${second}\`; zipWithIndex() puts each row's position beside it`,
+    `${method} gives its function the row alone, and no \`${second.written}\`; zipWithIndex() puts each row's position beside it`,
   );
 }
 
-/** The second argument that a function surely needs, as written: it neither gives it a value, as compiled default values do, nor asks whether it is there. */
-function secondArgument(f: Function): string | undefined {
+const INDEX_NAME = /^(?:[ij]|ix|idx|index|pos|position|\w+(?:Idx|Index))$/;
+
+interface SecondArgument {
+  /** The parameter's source text. */
+  readonly written: string;
+  /** Whether `undefined` is wrong in every use. It is not if the value is passed on or compared. */
+  readonly isAlwaysOperand: boolean;
+}
+
+/** A second parameter that the function reads, but neither assigns (as compiled defaults do) nor tests for presence. */
+function secondArgument(f: Function): SecondArgument | undefined {
   if (f.length < 2) return undefined;
   const text = Function.prototype.toString.call(f);
   const { facts, parsed, free } = analyzeFunction(text);
-  if (parsed === undefined || facts.kind === "class") return undefined;
+  if (parsed === undefined || facts.kind === "class" || facts.usesArguments) return undefined;
   const param = (parsed.node as FunctionNode).params[1] as AnyNode;
   const written = parsed.text.slice(param.start - parsed.base, param.end - parsed.base);
   const name = facts.params[1];
-  if (name === undefined) return written;
+  if (name === undefined) return { written, isAlwaysOperand: true };
   const uses = free?.parameterUses.get(name) ?? [];
   const isOptional = uses.some(
     ({ access, inTypeof, start, end }) =>
@@ -80,11 +92,19 @@ function secondArgument(f: Function): string | undefined {
       IS_ASKED_AFTER.test(text.slice(end)) ||
       IS_ASKED_BEFORE.test(text.slice(0, start)),
   );
-  return uses.length === 0 || isOptional ? undefined : written;
+  if (uses.length === 0 || isOptional) return undefined;
+  const isAlwaysOperand = uses.every(
+    ({ start, end }) => IS_OPERAND_AFTER.test(text.slice(end)) || IS_OPERAND_BEFORE.test(text.slice(0, start)),
+  );
+  return { written, isAlwaysOperand };
 }
 
-/** `n ?? 1`, `n || 1`, `n ? a : b`, `n === undefined`; `!n`, `undefined !== n`. */
-const IS_ASKED_AFTER = /^\s*(?:\?\?|\|\||&&|[=!]=|\?(?!\.))/;
+/** `n * 2`, `n.length`, `n[0]`, `items[n]`; `2 * n`, `[n, row]`, a template substitution. */
+const IS_OPERAND_AFTER = /^\s*[-+*/%.[\]]/;
+const IS_OPERAND_BEFORE = /(?:[-+*/%[]|\$\{)\s*$/;
+
+/** `n ?? 1`, `n || 1`, `n ? a : b`, `n?.x`, `n === undefined`; `!n`, `undefined !== n`. */
+const IS_ASKED_AFTER = /^\s*(?:\?\?|\|\||&&|[=!]=|\?)/;
 const IS_ASKED_BEFORE = /(?:!|[=!]==?)\s*$/;
 
 /** What gives a row's key. A comparator, as `Array.prototype.sort` has it, would put the rows into no order at all. */
@@ -99,6 +119,11 @@ export function requireKey(key: unknown, method: string): void {
 /** A function that may be asynchronous. */
 export function requireAnyFunction(f: unknown, method: string): void {
   if (typeof f !== "function") refuse(`${method} takes a function, not ${show(f)}`);
+}
+
+/** A flag. Truthiness is not enough, because an options object such as `{ shuffle: false }` would count as true. */
+export function requireBoolean(value: unknown, method: string, name: string): asserts value is boolean {
+  if (typeof value !== "boolean") refuse(`${method}: ${name} must be true or false, not ${show(value)}`);
 }
 
 export function requireInteger(
@@ -162,8 +187,7 @@ export function requireOptions(options: unknown, method: string, names: readonly
   if (typeof options !== "object" || options === null || !isPlainObject(options))
     refuse(`${method} takes an options object { ${names.join(", ")} }, not ${show(options)}`);
   for (const name of Object.keys(options as object)) {
-    if (!names.includes(name))
-      refuse(`${method} has no option ${show(name)}; there are ${names.join(", ")}`, "INVALID_OPTION");
+    if (!names.includes(name)) refuse(`${method} has no option ${show(name)}; there are ${names.join(", ")}`);
   }
 }
 

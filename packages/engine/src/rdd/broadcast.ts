@@ -1,5 +1,7 @@
 /** A value sent to each executor once, in pieces, and read there by `value` (Spark's Broadcast). */
 
+import { rejectSurplusArguments } from "./argument-count.js";
+
 /** What a context does for the broadcasts it made. */
 export interface BroadcastControl {
   unpersist(broadcastId: number): Promise<void>;
@@ -40,3 +42,5 @@ export class Broadcast<T> {
     await this.#control?.destroy(this.id);
   }
 }
+
+rejectSurplusArguments(Broadcast);

@@ -2,7 +2,7 @@
 
 import { combineByKey } from "../operators/combine-by-key.js";
 import { groupByKey } from "../operators/group-by-key.js";
-import { requireFunction } from "./arguments.js";
+import { requireBoolean, requireFunction } from "./arguments.js";
 import { CallSite } from "./call-site.js";
 import { type Partitioning, partitionerFor } from "./default-partitioner.js";
 import type { RDD } from "./rdd.js";
@@ -69,6 +69,7 @@ export abstract class Combining<T> extends RddBase {
     mapSideCombine = true,
   ): RDD<[KeyOf<T>, Loose<C>]> {
     for (const f of [create, mergeValue, mergeCombiners]) requireFunction(f, "combineByKey", "three functions");
+    requireBoolean(mapSideCombine, "combineByKey", "mapSideCombine");
     const partitioner = partitionerFor([baseOf(this)], by, "combineByKey");
     const aggregator = { create, mergeValue, mergeCombiners };
     return derive(this, new CallSite("combineByKey"), (make, parent) =>

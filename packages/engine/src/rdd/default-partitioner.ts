@@ -47,7 +47,11 @@ export function defaultPartitioner(rdds: readonly RddBase[]): Partitioner {
 
 /** The partitioner that a method's last argument asks for. */
 export function partitionerFor(rdds: readonly RddBase[], by: Partitioning | undefined, method: string): Partitioner {
-  if (by === undefined) return defaultPartitioner(rdds);
+  return by === undefined ? defaultPartitioner(rdds) : requirePartitioning(rdds, by, method);
+}
+
+/** The partitioner for an argument that is required: a number `n` means `new HashPartitioner(n)`. */
+export function requirePartitioning(rdds: readonly RddBase[], by: Partitioning, method: string): Partitioner {
   if (by instanceof Partitioner) {
     requirePartitioner(by, method, rdds);
     return by;

@@ -8,8 +8,9 @@ import { mapOfPairs } from "../lib/key-map.js";
 import { keys, values } from "../operators/keys-values.js";
 import { flatMapValues, mapValues } from "../operators/map-values.js";
 import { partitionBy } from "../operators/partition-by.js";
-import { refuse, requireActionOptions, requireFunction, requirePartitioner, requireRowFunction } from "./arguments.js";
+import { refuse, requireActionOptions, requireFunction, requireRowFunction } from "./arguments.js";
 import { CallSite } from "./call-site.js";
+import { type Partitioning, requirePartitioning } from "./default-partitioner.js";
 import { onDriver } from "./on-driver.js";
 import { type Partitioner, RangePartitioner } from "./partitioner.js";
 import type { RDD } from "./rdd.js";
@@ -65,13 +66,14 @@ export abstract class KeyValue<T> extends RddBase {
   /**
    * The pairs, each in the partition of its key. Nothing is done where they are placed so already.
    *
-   * @example const links = pairs.partitionBy(new HashPartitioner(8)).cache() // joins with it shuffle only the other side
+   * @param by a Partitioner, or a number of partitions `n`, which means `new HashPartitioner(n)`
+   * @example const links = pairs.partitionBy(8).cache() // joins with it shuffle only the other side
    * @throws INVALID_PARTITIONER (from the task) when the partitioner gives no partition of its own
    * @see Spark's PairRDDFunctions.partitionBy
    */
-  partitionBy(this: PairsOnly<T>, partitioner: Partitioner): RDD<T> {
+  partitionBy(this: PairsOnly<T>, by: Partitioning): RDD<T> {
     const rdd = baseOf(this);
-    requirePartitioner(partitioner, "partitionBy", [rdd]);
+    const partitioner = requirePartitioning([rdd], by, "partitionBy");
     const { partitioner: own } = rdd.node;
     if (own?.equals(partitioner) === true) return this as unknown as RDD<T>;
     return derive(this, new CallSite("partitionBy"), (make, parent) => partitionBy(make, parent, partitioner));

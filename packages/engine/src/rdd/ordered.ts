@@ -16,7 +16,7 @@ export abstract class Ordered<T> extends RddBase {
    * The ranges come from a sample that is taken when an action runs.
    *
    * @example pairs.sortByKey({ ascending: false })
-   * @throws INVALID_ARGUMENT, INVALID_OPTION; UNSUPPORTED_KEY (from the task) for keys without a default order
+   * @throws INVALID_ARGUMENT; UNSUPPORTED_KEY (from the task) for keys without a default order
    * @see Spark's OrderedRDDFunctions.sortByKey
    */
   sortByKey(this: PairsOnly<T>, options: SortOptions<KeyOf<T>> = {}): RDD<T> {
@@ -29,12 +29,18 @@ export abstract class Ordered<T> extends RddBase {
   /**
    * The pairs, each in the partition of its key and sorted by key there: cheaper than sorting after `partitionBy`.
    *
+   * @param by a Partitioner, or a number of hash partitions
+   * @param options the order within each partition: `ascending` and `compare`, as in `sortByKey`
    * @example events.repartitionAndSortWithinPartitions(new ByUser(8)) // keys [user, time]: a secondary sort
    * @see Spark's OrderedRDDFunctions.repartitionAndSortWithinPartitions
    */
-  repartitionAndSortWithinPartitions(this: PairsOnly<T>, by: Partitioning): RDD<T> {
+  repartitionAndSortWithinPartitions(
+    this: PairsOnly<T>,
+    by: Partitioning,
+    options: Omit<SortOptions<KeyOf<T>>, "numPartitions"> = {},
+  ): RDD<T> {
     const partitioner = partitionerFor([baseOf(this)], by, "repartitionAndSortWithinPartitions");
-    const order = { compare: undefined, ascending: true };
+    const order = requireSortOptions(options, "repartitionAndSortWithinPartitions", ["ascending", "compare"]);
     return derive(this, new CallSite("repartitionAndSortWithinPartitions"), (make, parent) =>
       partitionBy(make, parent, partitioner, { order }),
     );

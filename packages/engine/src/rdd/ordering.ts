@@ -36,13 +36,14 @@ export interface SortOptions<K> {
   readonly compare?: ((a: K, b: K) => number) | undefined;
 }
 
-/** Checks the options of sortBy and sortByKey. */
+/** Checks the options of a sort; `names` are the options that the method accepts. */
 export function requireSortOptions(
   options: SortOptions<never>,
   method: string,
+  names: readonly (keyof SortOptions<never>)[] = ["ascending", "numPartitions", "compare"],
 ): { ascending: boolean; compare: Compare | undefined } {
   if (typeof options === "boolean") refuse(`${method} takes its options by name: { ascending: ${String(options)} }`);
-  requireOptions(options, method, ["ascending", "numPartitions", "compare"]);
+  requireOptions(options, method, names);
   const { ascending = true, numPartitions, compare } = options;
   if (typeof ascending !== "boolean") refuse(`${method}: ascending must be true or false`);
   if (numPartitions !== undefined) requirePartitions(numPartitions, method);
@@ -68,7 +69,7 @@ export abstract class Ordering<T> extends RddBase {
    * The ranges come from a sample that is taken when an action runs.
    *
    * @example counts.sortBy(([, n]) => n, { ascending: false })
-   * @throws INVALID_ARGUMENT, INVALID_OPTION; UNSUPPORTED_KEY (from the task) for keys without a default order
+   * @throws INVALID_ARGUMENT; UNSUPPORTED_KEY (from the task) for keys without a default order
    * @see Spark's RDD.sortBy
    */
   sortBy<K extends Row>(key: (row: T) => K, options: SortOptions<K> = {}): RDD<T> {

@@ -2,6 +2,7 @@
 
 import { assert } from "../lib/assert.js";
 import type { Sink } from "../operators/operator.js";
+import { rejectSurplusArguments } from "./argument-count.js";
 import { requireActionOptions, requireNumber } from "./arguments.js";
 import type { CallSite } from "./call-site.js";
 import type { RddBase } from "./rdd-base.js";
@@ -30,7 +31,7 @@ export class PartialResult<R> {
   }
 
   /** The answer once all partitions are done; rejects when the job fails. */
-  final(): Promise<R> {
+  async final(): Promise<R> {
     return this.#final;
   }
 }
@@ -92,3 +93,5 @@ export function approximate<R>({ context, node }: RddBase, approximation: Approx
     );
   });
 }
+
+rejectSurplusArguments(PartialResult);

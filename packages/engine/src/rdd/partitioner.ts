@@ -6,6 +6,7 @@ import { hashKey, partitionOfHash } from "../lib/hash.js";
 import { orderBothWays } from "../lib/order-both-ways.js";
 import { compareValues, isGreater } from "../lib/ordering.js";
 import { VolleyError } from "../wire/errors.js";
+import { rejectSurplusArguments } from "./argument-count.js";
 
 /**
  * The base class to extend. `getPartition` runs on executors: an instance travels with its class and fields like any captured value.
@@ -169,3 +170,5 @@ export function rangeOf(
   }
   return ascending ? low : bounds.length - low;
 }
+
+rejectSurplusArguments(Partitioner, HashPartitioner, RangePartitioner);

@@ -2,7 +2,7 @@
 
 import { INSPECT } from "../lib/inspect-symbol.js";
 import { labelOf } from "../operators/define-operator.js";
-import { refuse, requireInteger } from "./arguments.js";
+import { refuse, requireActionOptions, requireInteger } from "./arguments.js";
 import { CallSite } from "./call-site.js";
 import { type Dependency, dependenciesOf } from "./dependency.js";
 import type { Partitioner } from "./partitioner.js";
@@ -72,7 +72,8 @@ export abstract class Questions<T> extends RddBase {
    * @example await vc.range(0, 10, 1, 4).getNumPartitions() // 4
    * @see Spark's RDD.getNumPartitions
    */
-  getNumPartitions(options?: ActionOptions): Promise<number> {
+  async getNumPartitions(options?: ActionOptions): Promise<number> {
+    requireActionOptions(options, "getNumPartitions");
     return this.context.numPartitions(this.node, options);
   }
 
@@ -83,6 +84,7 @@ export abstract class Questions<T> extends RddBase {
    * @see Spark's RDD.partitions
    */
   async partitions(options?: ActionOptions): Promise<Partition[]> {
+    requireActionOptions(options, "partitions");
     const count = await this.context.numPartitions(this.node, options);
     return Array.from({ length: count }, (_, index) => Object.freeze({ index }));
   }
@@ -107,7 +109,7 @@ export abstract class Questions<T> extends RddBase {
    * @example console.log(await counts.toDebugString())
    * @see Spark's RDD.toDebugString
    */
-  toDebugString(): Promise<string> {
+  async toDebugString(): Promise<string> {
     return this.context.toDebugString(this.node);
   }
 
@@ -116,7 +118,7 @@ export abstract class Questions<T> extends RddBase {
    *
    * @example console.log(await counts.explain())
    */
-  explain(): Promise<string> {
+  async explain(): Promise<string> {
     return this.context.explain(this.node);
   }
 

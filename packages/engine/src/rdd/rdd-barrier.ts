@@ -1,5 +1,6 @@
 import { barrierMapPartitions } from "../operators/barrier.js";
-import { requireFunction } from "./arguments.js";
+import { rejectSurplusArguments } from "./argument-count.js";
+import { requireBoolean, requireFunction } from "./arguments.js";
 import { CallSite } from "./call-site.js";
 import type { RDD } from "./rdd.js";
 import { derive } from "./rdd-base.js";
@@ -26,6 +27,7 @@ export class RDDBarrier<T> {
    */
   mapPartitions<U extends Row>(f: (rows: IterableIterator<T>) => Iterable<U>, preservesPartitioning = false): RDD<U> {
     requireFunction(f, "mapPartitions");
+    requireBoolean(preservesPartitioning, "mapPartitions", "preservesPartitioning");
     return derive(this.#rdd, new CallSite("mapPartitions"), (make, parent) =>
       barrierMapPartitions(make, parent, { f, withIndex: false }, preservesPartitioning),
     );
@@ -42,8 +44,11 @@ export class RDDBarrier<T> {
     preservesPartitioning = false,
   ): RDD<U> {
     requireFunction(f, "mapPartitionsWithIndex");
+    requireBoolean(preservesPartitioning, "mapPartitionsWithIndex", "preservesPartitioning");
     return derive(this.#rdd, new CallSite("mapPartitionsWithIndex"), (make, parent) =>
       barrierMapPartitions(make, parent, { f, withIndex: true }, preservesPartitioning),
     );
   }
 }
+
+rejectSurplusArguments(RDDBarrier);

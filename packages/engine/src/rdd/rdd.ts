@@ -8,6 +8,7 @@
 
 import { Aggregating } from "./aggregating.js";
 import { Approximate } from "./approximate.js";
+import { rejectSurplusArguments } from "./argument-count.js";
 import { Async } from "./async.js";
 import { Combining } from "./combining.js";
 import { Joining } from "./joining.js";
@@ -84,3 +85,5 @@ mixIn(RDD, [
   Persistence,
   Questions,
 ]);
+
+rejectSurplusArguments(RDD);

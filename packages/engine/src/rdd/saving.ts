@@ -32,6 +32,7 @@ export abstract class Saving extends RddBase {
     const folder = folderPath(path, "saveAsTextFile");
     requireOptions(options, "saveAsTextFile", ["codec", "signal"]);
     const { codec, signal } = options;
+    requireActionOptions({ signal }, "saveAsTextFile");
     if (codec !== undefined && codec !== "gzip")
       refuse(`saveAsTextFile: codec is "gzip" or left out, not ${String(codec)}`);
     const site = new CallSite("saveAsTextFile");

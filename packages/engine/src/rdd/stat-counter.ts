@@ -5,6 +5,7 @@
 
 import { INSPECT } from "../lib/inspect-symbol.js";
 import { VolleyError } from "../wire/errors.js";
+import { rejectSurplusArguments } from "./argument-count.js";
 
 /** State of a StatCounter: count, mean, sum of squared differences from the mean, largest, smallest. */
 export type StatState = readonly [count: number, mean: number, m2: number, max: number, min: number];
@@ -169,3 +170,5 @@ function digits(value: number): string {
   // From 1e21 on toFixed gives an exponent.
   return Math.abs(value) < 1e21 ? value.toFixed(6) : `${BigInt(value)}.000000`;
 }
+
+rejectSurplusArguments(StatCounter);

@@ -10,7 +10,14 @@ import { glom, mapPartitions, mapPartitionsWithIndex } from "../operators/map-pa
 import { pipe } from "../operators/pipe.js";
 import { repartition } from "../operators/repartition.js";
 import { sliding } from "../operators/sliding.js";
-import { refuse, requireFunction, requireInteger, requirePartitions, requireRowFunction } from "./arguments.js";
+import {
+  refuse,
+  requireBoolean,
+  requireFunction,
+  requireInteger,
+  requirePartitions,
+  requireRowFunction,
+} from "./arguments.js";
 import { CallSite } from "./call-site.js";
 import { type Partitioning, partitionerFor } from "./default-partitioner.js";
 import type { RDD } from "./rdd.js";
@@ -24,7 +31,10 @@ const WINDOW_MAX = 10_000_000;
 export abstract class Transformations<T> extends RddBase {
   /**
    * `RDD<U>` with `f(row)` for each row. `f` gets the row alone and must be synchronous (`mapAsync` takes others). The partitioner is lost:
-   * `mapValues` keeps it.
+   * `mapValues` keeps it. `f` may have further optional parameters, as in `format(price, currency?)`.
+   *
+   * Do not mutate a row after returning it: later operators may still hold the same object. Return a new object for
+   * each row.
    *
    * @example vc.parallelize(["a", "b"]).map((word) => [word, 1]) // RDD<[string, number]>
    * @throws INVALID_ARGUMENT, PROMISE_IN_SYNC_FUNCTION
@@ -37,7 +47,7 @@ export abstract class Transformations<T> extends RddBase {
 
   /**
    * `RDD<U>` with every element of what `f` gives for each row: an array, a Set, a string (its characters), a generator, or any other
-   * iterable; anything else is NOT_ITERABLE.
+   * iterable; anything else is NOT_ITERABLE. Do not mutate a row after yielding it; yield a new object or a copy.
    *
    * @example lines.flatMap((line) => line.split(" "))
    * @see Spark's RDD.flatMap
@@ -65,11 +75,15 @@ export abstract class Transformations<T> extends RddBase {
    * as it asks for them, and behind a loop that it leaves it may go on with the others. `preservesPartitioning` says that the keys of pairs
    * stay as they are, so that the partitioner still holds.
    *
+   * As in Spark, do not mutate a row after yielding it. Caches, shuffles and `collect` hold references to rows before
+   * they serialize them, so an object or buffer that is reused for several rows may show only its last state.
+   *
    * @example rdd.mapPartitions(function* (rows) { let n = 0; for (const _ of rows) n++; yield n; })
    * @see Spark's RDD.mapPartitions
    */
   mapPartitions<U extends Row>(f: (rows: IterableIterator<T>) => Iterable<U>, preservesPartitioning = false): RDD<U> {
     requireFunction(f, "mapPartitions");
+    requireBoolean(preservesPartitioning, "mapPartitions", "preservesPartitioning");
     return derive(this, new CallSite("mapPartitions"), (make, parent) =>
       mapPartitions(make, parent, f, preservesPartitioning),
     );
@@ -86,6 +100,7 @@ export abstract class Transformations<T> extends RddBase {
     preservesPartitioning = false,
   ): RDD<U> {
     requireFunction(f, "mapPartitionsWithIndex");
+    requireBoolean(preservesPartitioning, "mapPartitionsWithIndex", "preservesPartitioning");
     return derive(this, new CallSite("mapPartitionsWithIndex"), (make, parent) =>
       mapPartitionsWithIndex(make, parent, f, preservesPartitioning),
     );
@@ -138,6 +153,7 @@ export abstract class Transformations<T> extends RddBase {
    */
   coalesce(numPartitions: number, shuffle = false): RDD<T> {
     requirePartitions(numPartitions, "coalesce");
+    requireBoolean(shuffle, "coalesce", "shuffle");
     return derive(this, new CallSite("coalesce"), (make, parent) =>
       (shuffle ? repartition : coalesce)(make, parent, numPartitions),
     );

@@ -2,7 +2,8 @@
 
 import { zip, zipPartitions } from "../operators/zip-partitions.js";
 import { zipWithIndex, zipWithUniqueId } from "../operators/zip-with-index.js";
-import { refuse, requireFunction, requireSameContext } from "./arguments.js";
+import { requireArgumentCount } from "./argument-count.js";
+import { refuse, requireBoolean, requireFunction, requireSameContext } from "./arguments.js";
 import { CallSite } from "./call-site.js";
 import type { RDD } from "./rdd.js";
 import { derive, RddBase } from "./rdd-base.js";
@@ -22,8 +23,10 @@ export abstract class Zipping<T> extends RddBase {
   }
 
   /**
-   * What `f`, the last argument, gives for iterators over the same partition of this RDD and each of the others; these must have as many
-   * partitions, but may have other numbers of rows.
+   * Calls `f` with one iterator for each RDD, all over the same partition, and returns the rows that `f` produces. The RDDs
+   * must have the same number of partitions, but may have different numbers of rows. Pass `preservesPartitioning` if
+   * the output is pairs whose keys stay in their partitions; the result then keeps this RDD's partitioner.
+   * Do not mutate a row after yielding it.
    *
    * @example a.zipPartitions(b, (as, bs) => [[[...as].length, [...bs].length]])
    * @throws UNEQUAL_PARTITIONS when the action runs
@@ -32,11 +35,13 @@ export abstract class Zipping<T> extends RddBase {
   zipPartitions<B, U extends Row>(
     b: RDD<B>,
     f: (as: IterableIterator<T>, bs: IterableIterator<B>) => Iterable<U>,
+    preservesPartitioning?: boolean,
   ): RDD<U>;
   zipPartitions<B, C, U extends Row>(
     b: RDD<B>,
     c: RDD<C>,
     f: (as: IterableIterator<T>, bs: IterableIterator<B>, cs: IterableIterator<C>) => Iterable<U>,
+    preservesPartitioning?: boolean,
   ): RDD<U>;
   zipPartitions<B, C, D, U extends Row>(
     b: RDD<B>,
@@ -48,15 +53,24 @@ export abstract class Zipping<T> extends RddBase {
       cs: IterableIterator<C>,
       ds: IterableIterator<D>,
     ) => Iterable<U>,
+    preservesPartitioning?: boolean,
   ): RDD<U>;
   zipPartitions(...args: never[]): RDD<never> {
-    const f: unknown = args.at(-1);
-    const others = args.slice(0, -1) as RddBase[];
+    const count = args.findIndex((arg) => typeof arg === "function");
+    const [f, preservesPartitioning = false, ...surplus]: unknown[] = args.slice(count);
+    const others = args.slice(0, count) as RddBase[];
     requireFunction(f, "zipPartitions", "other RDDs and then a function");
+    requireBoolean(preservesPartitioning, "zipPartitions", "preservesPartitioning");
+    requireArgumentCount(args, args.length - surplus.length, "zipPartitions");
     if (others.length === 0) refuse("zipPartitions takes at least one other RDD");
     requireSameContext([this, ...others], "zipPartitions");
     return derive(this, new CallSite("zipPartitions"), (make, parent) =>
-      zipPartitions(make, [parent, ...others.map((other) => other.node)], f as (...iterators: never[]) => unknown),
+      zipPartitions(
+        make,
+        [parent, ...others.map((other) => other.node)],
+        f as (...iterators: never[]) => unknown,
+        preservesPartitioning,
+      ),
     );
   }
 

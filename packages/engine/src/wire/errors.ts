@@ -27,7 +27,7 @@ export const ERRORS = {
   UNSUPPORTED_KEY: {
     blame: "user",
     retry: false,
-    doc: "A key is neither a primitive, a Date, a bigint, nor an array or plain object of these.",
+    doc: "A key is neither a primitive, a Date, a bigint, a Uint8Array or Buffer, nor an array or plain object of these.",
   },
   CLOSURE_CAPTURE: {
     blame: "user",
