@@ -29,7 +29,7 @@ function slowOnOne(vc: VolleyContext) {
 }
 
 it("a result, a shuffle and files have each row once", async () => {
-  const vc = await startCluster();
+  const vc = await startCluster({ speculation: true });
   // Behind short tasks executors get many at once: those that wait behind the endless one must not wait for ever.
   await vc.range(0, TASKS, 1, TASKS).collect();
   const { rows, counted } = slowOnOne(vc);

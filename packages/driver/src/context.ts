@@ -9,6 +9,7 @@ import { knownNameOf } from "@volley/engine/closure/known-classes.js";
 import { decodeRows } from "@volley/engine/columnar/block-reader.js";
 import { encodeRows } from "@volley/engine/columnar/block-writer.js";
 import { INSPECT } from "@volley/engine/lib/inspect-symbol.js";
+import { mixSeed } from "@volley/engine/lib/prng.js";
 import { operatorOf } from "@volley/engine/operators/define-operator.js";
 import { debugString } from "@volley/engine/plan/debug-string.js";
 import { explainJob } from "@volley/engine/plan/explain.js";
@@ -274,7 +275,7 @@ export class DriverContext implements RddContext {
 
   /** @internal */
   nextSeed(): number {
-    return ((Math.random() * 2 ** 31) ^ this.#seeds++) >>> 0;
+    return mixSeed(this.driver.seed, this.#seeds++);
   }
 
   /** @internal */

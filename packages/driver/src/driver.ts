@@ -8,6 +8,7 @@
  * Reviewer: nothing here decides who runs what (core/), and nothing awaits inside a step.
  */
 
+import { randomInt } from "node:crypto";
 import type { PlannedJob } from "@volley/engine/plan/planned-job.js";
 import { type BlockId, blockName } from "@volley/engine/task/block-id.js";
 import type { UserPlace, VolleyError } from "@volley/engine/wire/errors.js";
@@ -54,6 +55,8 @@ export interface DriverConfig {
   readonly initialExecutors: number;
   readonly heartbeatIntervalMs: number;
   readonly maxResultBytes: number;
+  /** Determines `Math.random` in tasks and samples without a seed. Random by default. */
+  readonly seed?: number | undefined;
   readonly secrets?: ApplicationSecrets | undefined;
   /** Between driver and executors, both ways. */
   readonly tls?: Tls | undefined;
@@ -65,6 +68,7 @@ export interface DriverConfig {
 export class Driver {
   readonly config: DriverConfig;
   readonly secrets: ApplicationSecrets;
+  readonly seed: number;
   /** The event log and those who follow it. */
   readonly observers: Observers;
   readonly events: EventLog;
@@ -92,6 +96,7 @@ export class Driver {
     const post = (event: CoreEvent) => this.#loop.post(event);
     const { applicationId } = config;
     this.config = config;
+    this.seed = config.seed ?? randomInt(2 ** 48 - 1);
     this.secrets = config.secrets ?? makeSecrets();
     this.observers =
       config.observers ?? new Observers({ applicationId, progress: false, logLevel: "silent", onDefect });
@@ -121,6 +126,7 @@ export class Driver {
       linkHost: makeLinkHost({
         envelope: (envelopeId) => this.#envelopes.bytes(envelopeId),
         core: config.core,
+        seed: this.seed,
         services: () => this.#services,
         defect: onDefect,
         events: this.events,

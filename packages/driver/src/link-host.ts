@@ -9,6 +9,7 @@ import { taskSpecOf } from "./task-spec-of.js";
 
 export interface LinkHostParts extends Pick<LinkHost, "envelope" | "defect"> {
   readonly core: SchedulerCore;
+  readonly seed: number;
   /** They come after the links. */
   readonly services: () => SupplyHost & Pick<LinkHost, "report">;
   readonly events: EventLog;
@@ -16,12 +17,12 @@ export interface LinkHostParts extends Pick<LinkHost, "envelope" | "defect"> {
   readonly post: (event: CoreEvent) => void;
 }
 
-export function makeLinkHost({ envelope, core, services, defect, events, now, post }: LinkHostParts): LinkHost {
+export function makeLinkHost({ envelope, core, seed, services, defect, events, now, post }: LinkHostParts): LinkHost {
   const tell = (message: string) => events.append({ kind: "log", level: "info", message });
   return {
     envelope,
     defect,
-    taskSpec: taskSpecOf,
+    taskSpec: (order, stage) => taskSpecOf(order, stage, seed),
     shuffleVersion: (shuffleId) => core.shuffleVersion(shuffleId),
     tasksWait: () => core.tasksWait,
     fewLocations: (executorId, shuffleIds, blocks) => services().fewLocations(executorId, shuffleIds, blocks),

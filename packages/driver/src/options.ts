@@ -101,9 +101,15 @@ export const OPTIONS = {
   ),
   speculation: row(
     z.boolean(),
-    true,
+    false,
     "VOLLEY_SPECULATION",
-    "Start a second attempt of tasks that take much longer than the others of their stage; the first to finish counts.",
+    "Start a second attempt of tasks that take much longer than the others of their stage; the first to finish counts. Side effects of such tasks can happen twice.",
+  ),
+  seed: row(
+    z.number().int().optional(),
+    undefined,
+    "VOLLEY_SEED",
+    "Makes `Math.random` in tasks, and samples that are given no seed, the same in every run of a program. By default each application has a random seed.",
   ),
   schedulingMode: row(
     z.enum(["FIFO", "FAIR"]),

@@ -15,7 +15,7 @@ export {
   LongAccumulator,
 } from "@volley/engine/rdd/accumulator.js";
 export { type ApplyOptions, applyOperator } from "@volley/engine/rdd/apply-operator.js";
-export type { AsyncOptions } from "@volley/engine/rdd/async.js";
+export type { AsyncOptions, PartitionRows } from "@volley/engine/rdd/async.js";
 export type { BoundedDouble } from "@volley/engine/rdd/bounds.js";
 export { Broadcast } from "@volley/engine/rdd/broadcast.js";
 export type { Partitioning } from "@volley/engine/rdd/default-partitioner.js";
@@ -30,6 +30,7 @@ export type { ActionOptions } from "@volley/engine/rdd/rdd-context.js";
 export type { SaveTextOptions } from "@volley/engine/rdd/saving.js";
 export { StatCounter } from "@volley/engine/rdd/stat-counter.js";
 export { StorageLevel } from "@volley/engine/task/storage-level.js";
+export { TaskContext } from "@volley/engine/task/task-context.js";
 export type { ErrorCode, ErrorDetails } from "@volley/engine/wire/errors.js";
 export { VolleyError } from "@volley/engine/wire/errors.js";
 export { VolleyContext } from "./volley-context.js";

@@ -12,6 +12,7 @@ import { LateHashPartitioner } from "../rdd/late-hash-partitioner.js";
 import { HashPartitioner, Partitioner, RangePartitioner } from "../rdd/partitioner.js";
 import { StatCounter } from "../rdd/stat-counter.js";
 import { StorageLevel } from "../task/storage-level.js";
+import { TaskContext } from "../task/task-context.js";
 import { VolleyError } from "../wire/errors.js";
 import { defineKnown, knownName, knownValue } from "./known.js";
 
@@ -34,6 +35,8 @@ const KNOWN: Readonly<Record<string, object>> = {
   Broadcast,
   VolleyError,
   StorageLevel,
+  TaskContext,
+  "TaskContext.get": TaskContext.get,
 };
 
 for (const [name, value] of Object.entries(KNOWN)) defineKnown(name, value);

@@ -37,6 +37,17 @@ export class Prng {
     this.#state[3] = splitmix(start + 0xf1bbcdc8) | 1; // never all zero
   }
 
+  /**
+   * A generator whose whole state depends on `parts`. The constructor reduces its seed to 32 bits, with which two of
+   * some ten thousand generators are likely to produce the same sequence.
+   */
+  static fromParts(...parts: readonly number[]): Prng {
+    const prng = new Prng(0);
+    const halves = parts.flatMap((part) => [Math.floor(part / 2 ** 32), part >>> 0]);
+    for (let word = 0; word < 4; word++) prng.#state[word] = mixSeed(word, ...halves) | (word === 3 ? 1 : 0);
+    return prng;
+  }
+
   /** A uint32. */
   nextUint32(): number {
     const state = this.#state;

@@ -34,6 +34,9 @@ const ASYNC_METHODS: Readonly<Record<string, string>> = {
   flatMap: "flatMapAsync",
   filter: "filterAsync",
   foreach: "foreachAsync",
+  mapPartitions: "mapPartitionsAsync",
+  mapPartitionsWithIndex: "mapPartitionsAsync",
+  foreachPartition: "foreachPartitionAsync",
 };
 
 /** A synchronous function. */

@@ -2,7 +2,9 @@
 
 import { count } from "../actions/count.js";
 import { filterAsync, flatMapAsync, mapAsync } from "../operators/map-async.js";
-import { requireActionOptions, requireAnyFunction, requireInteger, requireOptions } from "./arguments.js";
+import { foreachPartitionAsync, mapPartitionsAsync } from "../operators/map-partitions-async.js";
+import type { TaskContext } from "../task/task-context.js";
+import { refuse, requireActionOptions, requireAnyFunction, requireInteger, requireOptions } from "./arguments.js";
 import { CallSite } from "./call-site.js";
 import type { RDD } from "./rdd.js";
 import { derive, RddBase } from "./rdd-base.js";
@@ -19,6 +21,9 @@ export interface AsyncOptions {
   /** Calls under way at once in a partition. Default 8. */
   readonly concurrency?: number | undefined;
 }
+
+/** The rows of one partition. They can be read once, with `for` or with `for await`. */
+export interface PartitionRows<T> extends IterableIterator<T>, AsyncIterable<T> {}
 
 function concurrencyOf(f: unknown, options: AsyncOptions, method: string): number {
   requireAnyFunction(f, method);
@@ -83,5 +88,59 @@ export abstract class Async<T> extends RddBase {
     const site = new CallSite("foreachAsync");
     const node = mapAsync(this.context.makeAt(site), this.node, { f, concurrency });
     await this.context.runJob({ node, sink: count(), site, options: { signal }, isFinal: true });
+  }
+
+  /**
+   * Transforms each partition with an asynchronous function, for example to use one connection for all of its rows.
+   * `f` receives the rows and the task's context, and returns an async iterable or a promise of an iterable. Pass
+   * `preservesPartitioning` if `f` does not change the keys.
+   *
+   * Rows are computed as they are read. The exception is input from another asynchronous operator in the same stage,
+   * which is buffered in memory first unless `f` uses `rows` only in `for await` loops.
+   *
+   * @example
+   * numbers.mapPartitionsAsync(async function* (rows, { partitionId }) {
+   *   for await (const row of rows) yield `${partitionId}: ${row}`;
+   * })
+   * @throws NOT_ITERABLE if the result of `f` cannot be iterated
+   * @see Spark's RDD.mapPartitions
+   */
+  mapPartitionsAsync<U extends Row>(
+    f: (
+      rows: PartitionRows<T>,
+      context: TaskContext,
+    ) => AsyncIterable<U> | Iterable<U> | PromiseLike<AsyncIterable<U> | Iterable<U>>,
+    preservesPartitioning = false,
+  ): RDD<U> {
+    requireAnyFunction(f, "mapPartitionsAsync");
+    if (typeof preservesPartitioning !== "boolean")
+      refuse(`mapPartitionsAsync: preservesPartitioning must be true or false, not ${typeof preservesPartitioning}`);
+    return derive(this, new CallSite("mapPartitionsAsync"), (make, parent) =>
+      mapPartitionsAsync(make, parent, f, preservesPartitioning),
+    );
+  }
+
+  /**
+   * Calls an asynchronous function once per partition, on the executors, with the rows and the task's context. Each
+   * task ends when the promise settles, and a rejection fails the task. Rows are read as in `mapPartitionsAsync`.
+   *
+   * @example
+   * await rows.foreachPartitionAsync(async (rows) => {
+   *   for await (const row of rows) await store.put(row.id, row);
+   * })
+   * @throws INVALID_ARGUMENT if `f` is a generator function, whose body would never run
+   * @see Spark's RDD.foreachPartition
+   */
+  async foreachPartitionAsync(
+    f: (rows: PartitionRows<T>, context: TaskContext) => unknown,
+    options?: ActionOptions,
+  ): Promise<void> {
+    requireAnyFunction(f, "foreachPartitionAsync");
+    if (Object.prototype.toString.call(f).endsWith("GeneratorFunction]"))
+      refuse("foreachPartitionAsync takes an async function; use mapPartitionsAsync for a generator function");
+    requireActionOptions(options, "foreachPartitionAsync");
+    const site = new CallSite("foreachPartitionAsync");
+    const node = foreachPartitionAsync(this.context.makeAt(site), this.node, f);
+    await this.context.runJob({ node, sink: count(), site, options, isFinal: true });
   }
 }

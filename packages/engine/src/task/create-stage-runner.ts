@@ -5,10 +5,11 @@ import { type Envelope, openEnvelope } from "../closure/revive.js";
 import type { ReviveHost } from "../closure/types.js";
 import { NumberGathers } from "../columnar/number-gathers.js";
 import { assert } from "../lib/assert.js";
-import { Prng } from "../lib/prng.js";
 import { openShared } from "./shared-inputs.js";
 import type { CodeHost, StageRunner, TaskOutcome } from "./stage-runner.js";
 import { TaskClasses } from "./task-classes.js";
+import { type PreparedTask, runAttempt } from "./run-attempt.js";
+import { seedRandom } from "./task-random.js";
 import { TaskHandles } from "./task-handles.js";
 import type { MapOutput, TaskIo } from "./task-io.js";
 import { type OpenPipeline, type RunningPipeline, TaskRuntime } from "./task-runtime.js";
@@ -69,10 +70,12 @@ export function createStageRunner(
     return opened;
   };
   const numberGathers = programs.numberGathers(spec.sources);
-  return { run: (task, io) => runTask(spec, task, io, host, compiledOf, envelopeOf, numberGathers) };
+  return {
+    run: (task, io) => runAttempt(io, () => prepareTask(spec, task, io, host, compiledOf, envelopeOf, numberGathers)),
+  };
 }
 
-function runTask(
+function prepareTask(
   spec: StageSpec,
   task: TaskSpec,
   io: TaskIo,
@@ -80,7 +83,7 @@ function runTask(
   compiledOf: (pipeline: PipelineSpec) => Compiled,
   envelopeOf: (id: number) => Envelope,
   numberGathers: NumberGathers,
-): TaskOutcome | Promise<TaskOutcome> {
+): PreparedTask {
   const handles = new TaskHandles(io);
   const reviveHost: ReviveHost = {
     known: knownValueOf,
@@ -115,25 +118,16 @@ function runTask(
       (input) => start(input.pipeline, input.inputs.map(entry)) as ReturnType<OpenPipeline>,
     ),
   );
-  const restoreRandom = seedRandom(task.seed);
-  const end = () => {
-    restoreRandom();
-    runtime.lent.letAllGo();
+  return {
+    run: () => {
+      // Any job that recomputes a map output must produce the same rows, so map stages use the id of their shuffle.
+      const kind = spec.shuffleId === undefined ? "stage" : "shuffle";
+      seedRandom(task.seed, { kind, id: spec.shuffleId ?? task.stageId, partition: task.partition });
+      return start(task.pipeline, task.roots.map(entry));
+    },
+    closeInputs: () => runtime.lent.letAllGo(),
+    outcome: (result) => ({ ...outcomeOf(result), accumulators: handles.updates(classes) }),
   };
-  const finish = (result: unknown): TaskOutcome => {
-    // What users' functions do when their rows are let go counts, too.
-    runtime.lent.letAllGo();
-    return { ...outcomeOf(result), accumulators: handles.updates(classes) };
-  };
-  let pending: Promise<TaskOutcome> | undefined;
-  try {
-    const result = start(task.pipeline, task.roots.map(entry));
-    if (!(result instanceof Promise)) return finish(result);
-    pending = result.then(finish).finally(end);
-    return pending;
-  } finally {
-    if (pending === undefined) end();
-  }
 }
 
 function outcomeOf(result: unknown): TaskOutcome {
@@ -176,14 +170,4 @@ function reviveBindings(
     for (const [at, { index }] of list.entries()) bindings.set(index, values[at]);
   }
   return bindings;
-}
-
-/** In a task, Math.random gives the same numbers in every attempt (D6). Returns what puts the host's own back. */
-function seedRandom(seed: number): () => void {
-  const own = Math.random;
-  const random = new Prng(seed);
-  Math.random = () => random.nextDouble();
-  return () => {
-    Math.random = own;
-  };
 }

@@ -41,7 +41,7 @@ export class RowChecks {
     if (typeof value !== "object" || value === null || typeof (value as { then?: unknown }).then !== "function") return;
     throw new VolleyError(
       "PROMISE_IN_SYNC_FUNCTION",
-      "the function returned a promise; use mapAsync, flatMapAsync, filterAsync or foreachAsync for asynchronous functions",
+      "the function returned a promise; use mapAsync, flatMapAsync, filterAsync, foreachAsync, mapPartitionsAsync or foreachPartitionAsync for asynchronous functions",
     );
   }
 

@@ -109,6 +109,16 @@ export interface TaskMetrics {
   resultBytes: number;
 }
 
+/** How a host that can cancel tasks tells user code about it. */
+export interface TaskCancellation {
+  /** Aborted when the task is cancelled. */
+  readonly signal: AbortSignal;
+  /** Aborts the signal now if cancellation has been requested. */
+  poll(): void;
+  /** Set by the task. The host calls it when a cancelled task has not ended in time and will be terminated. */
+  onAbandoned: (() => void) | undefined;
+}
+
 export interface TaskIo {
   readonly taskId: number;
   readonly jobId: number;
@@ -119,13 +129,22 @@ export interface TaskIo {
   readonly memory: TaskMemory;
   readonly spills: SpillHistory;
   readonly metrics: TaskMetrics;
+  readonly cancellation?: TaskCancellation;
 
   /** A block that must exist: source, broadcast, class. Waits until it is here. */
   readBlock(id: BlockId): Uint8Array;
-  /** A cached partition, from this executor or another; undefined when nobody has it. */
+  /**
+   * A cached partition, from this executor or another. Waits while another task is computing it. Returns undefined if
+   * it is not stored anywhere: the caller then holds the partition's lock until `putCached` or `unlockCached`.
+   */
   readCached(id: BlockId): Uint8Array | undefined;
-  /** Offers a computed partition to the cache. False when it was not kept (no room): the caller goes on with its own bytes. */
-  putCached(id: BlockId, bytes: Uint8Array, level: StorageLevel): boolean;
+  /**
+   * Offers a computed partition to the cache, and returns whether there was room for it. If another attempt has stored
+   * the partition in the meantime, returns that attempt's bytes, which the caller must use instead of its own.
+   */
+  putCached(id: BlockId, bytes: Uint8Array, level: StorageLevel): boolean | Uint8Array;
+  /** Releases the lock of a partition if the task still holds it. Hosts that run one task at a time have no locks. */
+  unlockCached?(id: BlockId): void;
   /** The non-empty segments of one reduce partition in the order of their map partitions, large ones in several blocks, fetched ahead within a bound. `mapRange` is [from, until). */
   readSegments(shuffleId: number, reducePartition: number, mapRange?: readonly [number, number]): Iterable<Uint8Array>;
   /** The bytes of a file from `start` to the end of the file, decompressed if the split has a codec, in chunks of at most 1 MiB or so; the caller stops when it has enough. */

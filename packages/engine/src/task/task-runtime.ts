@@ -19,6 +19,8 @@ import { remainder } from "../lib/remainder.js";
 import { roundRobinStart } from "../lib/round-robin.js";
 import { same } from "../lib/same.js";
 import { estimateSize } from "../lib/size-estimate.js";
+import { mapPartitionAsync } from "./async-partition.js";
+import { type CachedInput, getOrCompute, getOrComputeAsync } from "./cached-partitions.js";
 import { type AnyEntries, noEntries, roomFor } from "./entries.js";
 import { ExactDraws } from "./exact-draws.js";
 import { sortPairs } from "./external-sort.js";
@@ -36,7 +38,6 @@ import { rowAgain } from "./row-again.js";
 import { RowFailure } from "./row-failure.js";
 import { SegmentWriter } from "./segment-writer.js";
 import { SpilledPairs } from "./spilled-pairs.js";
-import { StorageLevel } from "./storage-level.js";
 import { TaskBatches } from "./task-batches.js";
 import type { TaskIo } from "./task-io.js";
 import type { TaskInput } from "./task-spec.js";
@@ -56,13 +57,12 @@ export type OpenPipeline = (
   input: TaskInput & { kind: "pipeline" },
 ) => Iterable<unknown> | AsyncIterable<unknown> | Uint8Array | PromiseLike<Uint8Array>;
 
-type CachedInput = TaskInput & { readonly kind: "cached" };
-
 export class TaskRuntime extends TaskBatches {
   readonly compare = compareValues;
   readonly orderBothWays = orderBothWays;
   readonly remainder = remainder;
   readonly same = same;
+  readonly mapPartitionAsync = mapPartitionAsync;
   readonly lent = new LentRows();
   /** The values of a side that a join keeps though it has none. */
   readonly missing: readonly undefined[] = [undefined];
@@ -175,20 +175,13 @@ export class TaskRuntime extends TaskBatches {
   /** The same where the pipeline that computes the rows is asynchronous. */
   async *cachedBatchesAsync(input: TaskInput): AsyncIterable<BatchView> {
     assert(input.kind === "cached", "a cached input");
-    const block = this.#found(input) ?? this.#keep(input, await this.#compute(input));
+    const block = await getOrComputeAsync(this.io, input, () => this.#compute(input));
     yield* this.#counted(readBatches(block, this.classes));
   }
 
   #cachedBlock(input: TaskInput): Uint8Array {
     assert(input.kind === "cached", "a cached input");
-    return this.#found(input) ?? this.#keep(input, this.#compute(input) as Uint8Array);
-  }
-
-  #found(input: CachedInput): Uint8Array | undefined {
-    const found = this.io.readCached(input.block);
-    if (found === undefined) this.io.metrics.cacheMisses++;
-    else this.io.metrics.cacheHits++;
-    return found;
+    return getOrCompute(this.io, input, () => this.#compute(input) as Uint8Array);
   }
 
   /** Runs the pipeline that makes the block. */
@@ -196,12 +189,6 @@ export class TaskRuntime extends TaskBatches {
     const compute = this.entry(input.compute);
     assert(compute.kind === "pipeline", "a pipeline fills the cache");
     return this.#openPipeline(compute) as Uint8Array | PromiseLike<Uint8Array>;
-  }
-
-  #keep(input: CachedInput, bytes: Uint8Array): Uint8Array {
-    const level = levelOf(input.level);
-    if (level !== StorageLevel.NONE) this.io.putCached(input.block, bytes, level);
-    return bytes;
   }
 
   /** A writer of rows whose block other threads can read. */
@@ -388,9 +375,3 @@ export class TaskRuntime extends TaskBatches {
 
 const unknownHelper = () => undefined;
 rememberLate(unknownHelper);
-
-function levelOf(name: string): StorageLevel {
-  const level = StorageLevel[name as keyof typeof StorageLevel];
-  assert(level !== undefined, `${name} is a storage level`);
-  return level;
-}

@@ -64,7 +64,7 @@ export interface TaskSpec {
   /** Entries of `inputs` that are its own. */
   readonly roots: readonly number[];
   readonly inputs: readonly TaskInput[];
-  /** Seeds Math.random: the same for every attempt. */
+  /** The application's seed, from which the task derives its sequence of `Math.random`. */
   readonly seed: number;
   /** Of a map partition whose output was lost: where its tables spilled (SpillHistory). */
   readonly spills?: readonly number[] | undefined;

@@ -19,7 +19,7 @@ export const ERRORS = {
   PROMISE_IN_SYNC_FUNCTION: {
     blame: "user",
     retry: false,
-    doc: "A function that must be synchronous returned a promise; use mapAsync, flatMapAsync, filterAsync or foreachAsync.",
+    doc: "A function that must be synchronous returned a promise; use mapAsync, flatMapAsync, filterAsync, foreachAsync, mapPartitionsAsync or foreachPartitionAsync.",
   },
   NOT_ITERABLE: { blame: "user", retry: false, doc: "flatMap or mapPartitions got something that is not iterable." },
   NOT_A_PAIR: { blame: "user", retry: false, doc: "A key-value operator met a row that is no [key, value] array." },

@@ -116,7 +116,7 @@ export const TaskSpecSchema = z.strictObject({
   pipeline: count,
   roots: z.array(count),
   inputs: z.array(TaskInputSchema),
-  seed: count,
+  seed: z.number().int(),
   spills: z.array(count).optional(),
 });
 

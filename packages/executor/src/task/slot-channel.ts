@@ -26,8 +26,16 @@ export class SlotChannel {
     this.#run = run;
   }
 
+  get run(): number {
+    return this.#run;
+  }
+
   get cancelled(): boolean {
-    return this.#load(this.#control, CONTROL.cancelledRun) === this.#run;
+    return this.isCancelled(this.#run);
+  }
+
+  isCancelled(run: number): boolean {
+    return this.#load(this.#control, CONTROL.cancelledRun) === run;
   }
 
   checkCancelled(): void {

@@ -21,6 +21,7 @@ import { TaskSpill } from "../io/spill-file.js";
 import { readSegments } from "../shuffle/read-segments.js";
 import type { RememberedOutputs } from "../shuffle/remembered-outputs.js";
 import { HeapSampler } from "./heap-sample.js";
+import { SlotCancellation } from "./slot-cancellation.js";
 import type { SlotChannel } from "./slot-channel.js";
 import { SlotMemory } from "./slot-memory.js";
 import type { BlockPlace, SlotData } from "./slot-messages.js";
@@ -46,6 +47,7 @@ export class SlotIo implements TaskIo {
   readonly executorId: string;
   readonly memory: SlotMemory;
   readonly spills: SpillHistory;
+  readonly cancellation: SlotCancellation;
   readonly metrics: TaskMetrics = {
     rowsRead: 0,
     bytesRead: 0,
@@ -81,6 +83,8 @@ export class SlotIo implements TaskIo {
       sampler: this.#sampler,
     });
     this.spills = new SpillHistory(task.spills);
+    const { run } = channel;
+    this.cancellation = new SlotCancellation(() => channel.isCancelled(run));
     this.#channel = channel;
     this.#outputs = outputs;
     this.#garbage = garbage;

@@ -94,7 +94,12 @@ export interface ForgetOutputs {
 export interface Leave {
   readonly type: "leave";
 }
-export type ToSlot = RunTask | ForgetPrograms | ForgetOutputs | Leave;
+/** Wakes a task that is waiting for a promise. Synchronous tasks see `CONTROL.cancelledRun` instead. */
+export interface Cancel {
+  readonly type: "cancel";
+  readonly run: number;
+}
+export type ToSlot = RunTask | Cancel | ForgetPrograms | ForgetOutputs | Leave;
 
 export interface TaskSuccess {
   readonly result?: Uint8Array | undefined;

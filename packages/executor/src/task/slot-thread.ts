@@ -161,6 +161,7 @@ export class SlotThread {
   /** Raises the flag that the task looks at, and ends the wait it may be in. */
   cancel(run: number): void {
     Atomics.store(this.#control, CONTROL.cancelledRun, run);
+    this.#post({ type: "cancel", run });
     if (this.#openCall === undefined) return;
     const failure = failureOf(new VolleyError("CANCELLED", "the task was told to stop"));
     this.#answer(this.#openCall, { failure });

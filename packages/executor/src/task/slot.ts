@@ -22,6 +22,7 @@ import { writeThrough } from "./console-output.js";
 import { failureOf } from "./failure.js";
 import { watchIntrinsics } from "./intrinsics.js";
 import { withLateCertificates } from "./late-certificates.js";
+import type { SlotCancellation } from "./slot-cancellation.js";
 import { SlotChannel } from "./slot-channel.js";
 import { SlotIo } from "./slot-io.js";
 import { CONTROL, type FromSlot, type RunTask, type SlotData, type TaskSuccess, type ToSlot } from "./slot-messages.js";
@@ -30,6 +31,8 @@ import { CONTROL, type FromSlot, type RunTask, type SlotData, type TaskSuccess, 
 const LOOK_AFTER_MS = 1;
 /** Tasks after which it need not: a job of more is long enough for the next one to wait. */
 const FEW_TASKS = 4;
+/** A cancelled task that ignores its signal for this long has its completion listeners run before it is terminated. */
+const ABANDON_AFTER_MS = 250;
 
 export function startSlot(createStageRunner: CreateStageRunner): void {
   const port = parentPort;
@@ -63,6 +66,7 @@ class Slot {
   readonly #exchange = Atomics.compareExchange;
   /** What was sent while another task ran. */
   #next: RunTask | undefined;
+  #cancellation: SlotCancellation | undefined;
   #isOver = false;
   #jobId = -1;
   /** That it has run here. */
@@ -91,6 +95,7 @@ class Slot {
 
   receive(message: ToSlot): void {
     if (message.type === "leave") return this.#exit();
+    if (message.type === "cancel") return this.#cancel(message.run);
     if (message.type === "forgetOutputs") {
       this.#outputs.forgetIfChanged();
       return this.#garbage.pass();
@@ -107,6 +112,14 @@ class Slot {
     this.#keepProgram(message);
     if (this.running !== undefined) this.#next = message;
     else if (!this.#isTakenBack(message)) this.#begin(message);
+  }
+
+  #cancel(run: number): void {
+    if (this.running?.run !== run) return;
+    this.#cancellation?.poll();
+    this.#after(() => {
+      if (this.running?.run === run) this.#cancellation?.onAbandoned?.();
+    }, ABANDON_AFTER_MS).unref();
   }
 
   /** Also of a task that will be taken back: it is not sent again. Without iteration, which a task may have changed. */
@@ -164,6 +177,7 @@ class Slot {
     this.#channel.begin(message.run);
     const blocks = { outputs: this.#outputs, garbage: this.#garbage, atHand: new Map(message.blocks) };
     const io = new SlotIo(this.#data, this.#channel, blocks, message.task);
+    this.#cancellation = io.cancellation;
     const startedAt = this.#now();
     const succeed = (outcome: TaskOutcome) =>
       this.#end(message, io, () => ({
@@ -226,6 +240,7 @@ class Slot {
     // A late error has spoken for this run already.
     if (this.running !== message) return;
     this.running = undefined;
+    this.#cancellation = undefined;
     // Before the end is told: then the main thread sends another one ahead.
     const next = this.#next === undefined || this.#isTakenBack(this.#next) ? undefined : this.#next;
     this.#next = undefined;

@@ -81,6 +81,7 @@ export async function startLocal(start: StartLocalOptions): Promise<LocalDriver>
       initialExecutors: executors,
       heartbeatIntervalMs: options.heartbeatIntervalMs,
       maxResultBytes: options.maxResultSizeMiB * (1 << 20),
+      seed: options.seed,
       secrets: makeSecrets(options.secret),
       tls,
       insecure: options.insecure,

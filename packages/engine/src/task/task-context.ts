@@ -1,0 +1,48 @@
+/** The public view of the running task. */
+
+/**
+ * The running task is stored on the global object because a module that a task loads can import its own copy of
+ * Volley. A worker thread runs one task at a time, so one value per thread also serves asynchronous functions.
+ */
+const RUNNING_TASK = Symbol.for("volley.runningTask");
+const thread = globalThis as { [RUNNING_TASK]?: TaskContext | undefined };
+
+/**
+ * Information about the task that is running the current function, and a way to clean up when it ends.
+ *
+ * @see Spark's TaskContext
+ */
+export interface TaskContext {
+  /** The id of the stage that the task belongs to. */
+  readonly stageId: number;
+  /** The index of the partition that the task computes, in the last RDD of its stage. */
+  readonly partitionId: number;
+  /** 0 for the first attempt at this partition, and higher for each retry or speculative attempt. */
+  readonly attemptNumber: number;
+  /** Aborted when the task is cancelled. Pass it to `fetch` and other APIs that wait, or poll `signal.aborted`. */
+  readonly signal: AbortSignal;
+  /**
+   * Registers a function that runs once when the task succeeds, fails or is cancelled. Listeners run in reverse order
+   * of registration, and the task waits for a promise that a listener returns. An error in a listener fails the task.
+   * Returns this context.
+   *
+   * @throws INVALID_ARGUMENT if `listener` is not a function
+   */
+  addTaskCompletionListener(listener: (context: TaskContext) => unknown): TaskContext;
+}
+
+/**
+ * Access to the running task from any user function, synchronous or asynchronous.
+ *
+ * @example numbers.map((x) => [TaskContext.get()?.partitionId, x])
+ * @see Spark's TaskContext
+ */
+export const TaskContext: {
+  /** Returns the context of the running task, or `undefined` on the driver. */
+  get(): TaskContext | undefined;
+} = Object.freeze({ get: () => thread[RUNNING_TASK] });
+
+/** @internal Sets the value that `TaskContext.get()` returns in this thread. */
+export function setRunningTask(context: TaskContext | undefined): void {
+  thread[RUNNING_TASK] = context;
+}
