@@ -41,13 +41,13 @@ onEveryMaster(
       const log = join(temporaryFolder(), "log");
       const job = context()
         .range(0, 1, 1, 1)
-        .foreach(() => {
+        .foreachPartition(() => {
           running().addTaskCompletionListener(({ attemptNumber }) => appendFileSync(log, `${attemptNumber}`));
           running().addTaskCompletionListener(() => Promise.reject(new Error("from the listener")));
           throw new Error("from the task");
         });
       await expect(job).rejects.toMatchObject({ code: "USER_FUNCTION_FAILED", cause: { message: "from the task" } });
-      expect(readFileSync(log, "utf8")).toMatch(/^01/);
+      expect(readFileSync(log, "utf8")).toBe("0123");
     });
 
     it("a failing listener fails the task", async () => {

@@ -26,8 +26,10 @@ export interface VolleyOptions {
   readonly decommissionTimeoutMs?: number | undefined;
   /** Jobs fail with NO_EXECUTORS after waiting so long without any executor, in milliseconds. Default: `60000`. */
   readonly noExecutorsTimeoutMs?: number | undefined;
-  /** Start a second attempt of tasks that take much longer than the others of their stage; the first to finish counts. Default: `true`. */
+  /** Start a second attempt of tasks that take much longer than the others of their stage; the first to finish counts. Side effects of such tasks can happen twice. Default: `false`. */
   readonly speculation?: boolean | undefined;
+  /** Makes `Math.random` in tasks, and samples that are given no seed, the same in every run of a program. By default each application has a random seed. */
+  readonly seed?: number | undefined;
   /** Which of several jobs gets free slots: the first one, or each its share. Default: `"FIFO"`. */
   readonly schedulingMode?: "FIFO" | "FAIR" | undefined;
   /** Address that the driver listens on. Anything but loopback needs `tls`, or `insecure: true`. Default: `"127.0.0.1"`. */
