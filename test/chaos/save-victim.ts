@@ -13,7 +13,12 @@ function say(line: SaveLine): void {
 }
 
 async function main({ kind, folder, slow, alsoRead }: SaveOptions): Promise<void> {
-  const vc = await VolleyContext.create({ master: "local-cluster[2,2,256]", progress: false, speculation: true, logLevel: "error" });
+  const vc = await VolleyContext.create({
+    master: "local-cluster[2,2,256]",
+    progress: false,
+    speculation: true,
+    logLevel: "error",
+  });
   vc.addListener({
     onExecutorAdded: () => say({ kind: "executors", pids: vc.driver.executors().map(({ pid }) => pid) }),
   });

@@ -128,10 +128,12 @@ onEveryMaster(
 
     it("reports rejections and results that are not rows", async () => {
       const numbers = context().range(0, 2, 1, 1);
-      await expect(numbers.foreachPartitionAsync(() => Promise.reject(new Error("no database")))).rejects.toMatchObject({
-        code: "USER_FUNCTION_FAILED",
-        details: { operator: "foreachPartitionAsync" },
-      });
+      await expect(numbers.foreachPartitionAsync(() => Promise.reject(new Error("no database")))).rejects.toMatchObject(
+        {
+          code: "USER_FUNCTION_FAILED",
+          details: { operator: "foreachPartitionAsync" },
+        },
+      );
       await expect(numbers.mapPartitionsAsync(async () => undefined as never).count()).rejects.toMatchObject({
         code: "NOT_ITERABLE",
       });

@@ -5,13 +5,13 @@ import { type Envelope, openEnvelope } from "../closure/revive.js";
 import type { ReviveHost } from "../closure/types.js";
 import { NumberGathers } from "../columnar/number-gathers.js";
 import { assert } from "../lib/assert.js";
+import { type PreparedTask, runAttempt } from "./run-attempt.js";
 import { openShared } from "./shared-inputs.js";
 import type { CodeHost, StageRunner, TaskOutcome } from "./stage-runner.js";
 import { TaskClasses } from "./task-classes.js";
-import { type PreparedTask, runAttempt } from "./run-attempt.js";
-import { seedRandom } from "./task-random.js";
 import { TaskHandles } from "./task-handles.js";
 import type { MapOutput, TaskIo } from "./task-io.js";
+import { seedRandom } from "./task-random.js";
 import { type OpenPipeline, type RunningPipeline, TaskRuntime } from "./task-runtime.js";
 import type { PipelineSpec, StageSpec, TaskInput, TaskSpec } from "./task-spec.js";
 

@@ -69,9 +69,13 @@ export class TaskCompletion {
 
   #fail(cause: unknown): void {
     const { stageId, partition, attempt, executorId } = this.#io;
-    this.#failure ??= new VolleyError("USER_FUNCTION_FAILED", `a task completion listener failed: ${thrownText(cause)}`, {
-      cause,
-      details: { stageId, partition, attempt, executorId },
-    });
+    this.#failure ??= new VolleyError(
+      "USER_FUNCTION_FAILED",
+      `a task completion listener failed: ${thrownText(cause)}`,
+      {
+        cause,
+        details: { stageId, partition, attempt, executorId },
+      },
+    );
   }
 }
