@@ -3,7 +3,7 @@
  * copied below `packages/volley/dist/types/<package>/`, imports between packages become relative, and the sources come along under `dist/src`, so that "go to
  * definition" lands in TypeScript.
  *
- * Declarations may name nothing that the user may not have: a third-party package in a public type stops the build, except for those that are copied too.
+ * Declarations may name nothing that the user may not have: a third-party package in a public type stops the build, except for dependencies of `volley` and those that are copied too.
  */
 import { copyFileSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join, posix } from "node:path";
@@ -20,6 +20,8 @@ const EMITTED = {
 };
 /** Third-party packages whose declarations are shipped with ours: types of messages and options are inferred from zod's schemas. */
 const VENDORED = { zod: "node_modules/zod" };
+/** Packages that are installed with `volley`, so that declarations can import them by name. */
+const DEPENDENCIES = JSON.parse(readFileSync(join(ROOT, "packages/volley/package.json"), "utf8")).dependencies;
 
 /** Copies what the entry reaches. Answers how many declaration files are shipped. */
 export function buildTypes() {
@@ -49,7 +51,7 @@ function reach(entry) {
 const SPECIFIER = /(?<=\bfrom |\bimport\(|\bimport |\bdeclare module )(["'])([^"']+)\1/g;
 
 function specifiersOf(text) {
-  return [...text.matchAll(SPECIFIER)].map((match) => match[2]);
+  return [...text.matchAll(SPECIFIER)].map((match) => match[2]).filter((specifier) => !(specifier in DEPENDENCIES));
 }
 
 function targetOf(module, specifier) {
@@ -75,7 +77,7 @@ function vendoredPath(name, subpath) {
 function writeModule(module) {
   const here = `${module.owner}/${module.path}`;
   const text = module.text.replace(SPECIFIER, (whole, quote, specifier) => {
-    if (specifier.startsWith(".")) return whole;
+    if (specifier.startsWith(".") || specifier in DEPENDENCIES) return whole;
     const target = targetOf(module, specifier);
     const path = posix.relative(posix.dirname(here), `${target.owner}/${target.path}.js`);
     return `${quote}${path.startsWith(".") ? path : `./${path}`}${quote}`;

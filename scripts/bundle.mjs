@@ -1,5 +1,5 @@
 /**
- * Bundles what runs, third-party code included: importing undici, fastify, zod, apache-arrow and acorn file by file costs three times as long as one bundle does,
+ * Bundles what runs, third-party code included: importing undici, fastify, zod and acorn file by file costs three times as long as one bundle does,
  * and driver and executor both pay it. Types come from `tsc -b`.
  *
  * Each program is one file, `packages/volley/dist/code/<name>.cjs`, a function that `scripts/loader/load-code.ts` runs through V8's code cache; the entry beside it
@@ -151,6 +151,7 @@ async function writeEntry(program, scratch, text) {
   const required = [
     `import { requireFront } from "./scripts/loader/require-front.ts";`,
     `const code = requireFront(import.meta.url);`,
+    `code.VolleyContext[Symbol.for("volley.setArrowImporter")](() => import("apache-arrow"));`,
   ];
   await writeModule(join(scratch, "index.js"), [...required, ...exports, "export default code;"], "esm");
 }
@@ -161,7 +162,7 @@ function writeModule(outfile, lines, format) {
     absWorkingDir: ROOT,
     stdin: { contents: lines.join("\n"), loader: "ts", resolveDir: ROOT, sourcefile: basename(outfile) },
     bundle: true,
-    external: ["./index.cjs"],
+    external: ["./index.cjs", "apache-arrow"],
     platform: "node",
     target: "node20",
     format,

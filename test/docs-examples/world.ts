@@ -5,7 +5,7 @@ import { dirname } from "node:path";
 import { createInterface } from "node:readline";
 import { Readable } from "node:stream";
 import { gzipSync } from "node:zlib";
-import { tableFromIPC } from "apache-arrow";
+import { tableFromArrays } from "apache-arrow";
 import {
   Accumulator,
   applyOperator,
@@ -62,7 +62,7 @@ export async function createWorld(vc: VolleyContext): Promise<Record<string, unk
   await vc.parallelize<Pair>([["a", 1]], 1).saveAsObjectFile("out/counts");
   return {
     ...{ Accumulator, HashPartitioner, Partitioner, RDD, StorageLevel, VolleyContext: Context },
-    ...{ applyOperator, defineOperator, createInterface, readFileSync, tableFromIPC, ByUser },
+    ...{ applyOperator, defineOperator, createInterface, readFileSync, tableFromArrays, ByUser },
     Longest: MaxAccumulator,
     vc,
     rdd: numbers,

@@ -1,6 +1,5 @@
 /** Cached columns in which few texts repeat lie as codes: every operator gives what it gives for arrays. */
 
-import { tableFromIPC } from "apache-arrow";
 import { expect, it } from "vitest";
 import { StorageLevel } from "volley";
 import { onEveryMaster } from "../kit/masters.ts";
@@ -58,12 +57,9 @@ onEveryMaster("cached rows whose texts repeat", (context) => {
         ]),
       ),
     );
-    const tables = (await orders.toArrow()).map((bytes) => tableFromIPC(bytes));
-    expect(new Set(tables.map(({ schema }) => `${schema}`)).size).toBe(1);
-    expect(`${tables[0]?.schema}`).not.toContain("Dictionary");
-    expect(tables.flatMap((table) => [...(table.getChild("country") ?? [])])).toEqual(
-      ROWS.map(({ country }) => country),
-    );
+    const table = await orders.toArrow();
+    expect(`${table.schema}`).not.toContain("Dictionary");
+    expect([...(table.getChild("country") ?? [])]).toEqual(ROWS.map(({ country }) => country));
   });
 
   it("are filtered", { timeout: 60_000 }, async () => {

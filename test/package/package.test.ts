@@ -51,8 +51,10 @@ beforeAll(async () => {
   const project = join(folder, "project");
   mkdirSync(project);
   writeFileSync(join(project, "package.json"), JSON.stringify({ name: "consumer", private: true, type: "module" }));
+  // The dependency is linked from the workspace, so that the test needs no registry.
+  const arrow = join(ROOT, "node_modules/apache-arrow");
   const { stderr } = await npm(
-    ["install", "--offline", "--no-audit", "--no-fund", join(folder, packed.filename)],
+    ["install", "--offline", "--no-audit", "--no-fund", "--no-bin-links", join(folder, packed.filename), arrow],
     project,
   );
   installWords = stderr;
@@ -65,13 +67,16 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 const project = (): string => join(folder, "project");
 
 describe("volley, packed and installed into an empty folder", () => {
-  it("installs without a word, small, alone, and without scripts", () => {
+  it("installs without a word, small, with apache-arrow only, and without scripts", () => {
     expect(installWords).toBe("");
     expect(packed.unpackedSize).toBeLessThan(INSTALLED_BYTES_MAX);
-    expect(readdirSync(join(project(), "node_modules")).filter((name) => !name.startsWith("."))).toEqual(["volley"]);
+    expect(readdirSync(join(project(), "node_modules")).filter((name) => !name.startsWith("."))).toEqual([
+      "apache-arrow",
+      "volley",
+    ]);
     const manifest = JSON.parse(readFileSync(join(installed, "package.json"), "utf8"));
     expect(manifest.scripts).toBeUndefined();
-    expect(manifest.dependencies).toBeUndefined();
+    expect(Object.keys(manifest.dependencies)).toEqual(["apache-arrow"]);
     expect(manifest.preferUnplugged).toBe(true); // Node starts no program from inside Yarn's archives
   });
 
@@ -107,6 +112,29 @@ describe("volley, packed and installed into an empty folder", () => {
       expect(stderr).toBe("");
     });
   }
+
+  it.each([
+    ["module", `import { VolleyContext } from "volley"; import * as arrow from "apache-arrow";`],
+    ["commonjs", `const { VolleyContext } = require("volley"); const arrow = require("apache-arrow");`],
+  ])("exchanges tables with the application's apache-arrow: %s", async (type, imports) => {
+    const script = `${imports}
+      VolleyContext.create({ master: "local[1]" }).then(async (vc) => {
+        const source = arrow.tableFromJSON([{ name: "a" }, { name: "b" }]);
+        const table = await vc.fromArrow(source, 2).toArrow({ schema: source.schema });
+        const inferred = await vc.fromArrow(table).toArrow();
+        await vc.stop();
+        const names = [table, inferred].flatMap((one) => [...arrow.tableFromIPC(arrow.tableToIPC(one)).getChild("name")]);
+        console.log(JSON.stringify([inferred instanceof arrow.Table, names]));
+      });`;
+    const { stdout } = await run(process.execPath, [`--input-type=${type}`, "-e", script], { cwd: project() });
+    expect(JSON.parse(stdout)).toEqual([true, ["a", "b", "a", "b"]]);
+  });
+
+  it("does not load apache-arrow before it is used", async () => {
+    const script = `require("volley"); console.log(Object.keys(require.cache).some((path) => path.includes("apache-arrow")))`;
+    const { stdout } = await run(process.execPath, ["--input-type=commonjs", "-e", script], { cwd: project() });
+    expect(stdout.trim()).toBe("false");
+  });
 
   it.each(["esm", "cjs"] as const)("says that it is to be external, in a bundle to %s", async (format) => {
     const entry = join(project(), "bundled.mjs");

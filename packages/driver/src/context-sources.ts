@@ -19,6 +19,8 @@ import { RDD } from "@volley/engine/rdd/rdd.js";
 import type { Row } from "@volley/engine/rdd/row-types.js";
 import { unionNode } from "@volley/engine/rdd/set-operations.js";
 import { VolleyError } from "@volley/engine/wire/errors.js";
+import type { Table } from "apache-arrow";
+import { tableRows } from "./arrow/table-to-rows.js";
 import { DriverContext } from "./context.js";
 
 /** A record is one piece of memory. */
@@ -185,6 +187,24 @@ export class ContextSources extends DriverContext {
       return rows;
     };
     return this.#source("fromAsyncIterable", (make) => collected(make, gather, numSlices));
+  }
+
+  /**
+   * Returns an RDD with one plain object for each row of an `apache-arrow` Table, split into `numSlices` partitions of
+   * about equal size. Rows are converted when a job needs them, so do not modify the table afterwards. Not in Spark.
+   *
+   * 64-bit integers become bigints, decimals exact strings, dates and timestamps Dates (rounded down to a millisecond),
+   * binary values Uint8Arrays, lists arrays, structs objects and maps Maps. Nulls are `null`. See docs/arrow.md.
+   *
+   * @typeParam T the type of the rows, which is not checked against the table's schema
+   * @example vc.fromArrow<{ id: number }>(tableFromArrays({ id: Int32Array.of(1, 2, 3) }), 2).map((row) => row.id)
+   * @throws INVALID_ARGUMENT if `table` is not a Table, or has a union or interval column or duplicate field names
+   */
+  // biome-ignore lint/suspicious/noExplicitAny: as in apache-arrow, the columns of an untyped table are `any`
+  fromArrow<T extends object = Record<string, any>>(table: Table, numSlices: number = this.defaultParallelism): RDD<T> {
+    requirePartitions(numSlices, "fromArrow");
+    const rows = tableRows(table);
+    return this.#source("fromArrow", (make) => parallelize(make, rows, numSlices, true));
   }
 
   #source<T>(name: string, node: (make: NodeFactory) => RddNode): RDD<T> {

@@ -28,6 +28,9 @@ import {
 import { checkedAt, refusedAt } from "@volley/engine/rdd/refused-at.js";
 import { StorageLevel } from "@volley/engine/task/storage-level.js";
 import { VolleyError } from "@volley/engine/wire/errors.js";
+import type { Schema, Table } from "apache-arrow";
+import { applicationArrow } from "./arrow/load-arrow.js";
+import { tableBuilder } from "./arrow/rows-to-table.js";
 import { captureEnvelope } from "./closure/capture.js";
 import type { CaptureWarning } from "./closure/capture-warnings.js";
 import type { Driver } from "./driver.js";
@@ -282,7 +285,7 @@ export class DriverContext implements RddContext {
   async runJob(request: JobRequest): Promise<readonly (readonly unknown[])[]> {
     const decode = (bytes: Uint8Array) => this.#decoded(bytes, request);
     // Of chosen partitions one may be asked for twice: then each has rows of its own.
-    if (request.partitions !== undefined) return (await this.runJobBlocks(request)).map(decode);
+    if (request.partitions !== undefined) return (await this.#runJobBlocks(request)).map(decode);
     this.assertRunning();
     const results = new ArrivingRows(decode);
     const partitions = await this.jobs.run(request, (partition, bytes) => results.add(partition, bytes));
@@ -306,7 +309,18 @@ export class DriverContext implements RddContext {
   }
 
   /** @internal */
-  async runJobBlocks(request: JobRequest): Promise<readonly Uint8Array[]> {
+  async runJobAsTable(request: JobRequest, schema: Schema | undefined): Promise<Table> {
+    // The job is submitted at once, because that captures its variables, but starts only if the schema is valid.
+    const builder = applicationArrow(schema).then((arrow) => tableBuilder(arrow, schema));
+    const [build, blocks] = await Promise.all([builder, this.#runJobBlocks({ ...request, after: builder })]);
+    const decode = (bytes: Uint8Array) => this.#decoded(bytes, request);
+    function* partitions(): Generator<unknown[]> {
+      for (const block of blocks) yield decode(block);
+    }
+    return checkedAt(request.site, () => build(partitions));
+  }
+
+  async #runJobBlocks(request: JobRequest): Promise<readonly Uint8Array[]> {
     this.assertRunning();
     const results = new Map<number, Uint8Array>();
     const partitions = await this.jobs.run(request, (partition, bytes) => results.set(partition, bytes));

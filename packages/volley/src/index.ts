@@ -27,6 +27,7 @@ export type { Partition } from "@volley/engine/rdd/questions.js";
 export { RDD } from "@volley/engine/rdd/rdd.js";
 export type { RDDBarrier } from "@volley/engine/rdd/rdd-barrier.js";
 export type { ActionOptions } from "@volley/engine/rdd/rdd-context.js";
+export type { ToArrowOptions } from "@volley/engine/rdd/reading.js";
 export type { SaveTextOptions } from "@volley/engine/rdd/saving.js";
 export { StatCounter } from "@volley/engine/rdd/stat-counter.js";
 export { StorageLevel } from "@volley/engine/task/storage-level.js";

@@ -1,5 +1,6 @@
 /** The front door: a driver with its executors as one object. */
 
+import { setArrowImporter } from "@volley/driver/arrow/load-arrow.js";
 import { mapPosition } from "@volley/driver/closure/source-position.js";
 import { ContextControl, type ControlParts } from "@volley/driver/context-control.js";
 import { DriverCore } from "@volley/driver/core/driver-core.js";
@@ -75,3 +76,6 @@ export class VolleyContext extends ContextControl {
 }
 
 rejectSurplusArguments(VolleyContext);
+
+// For the ES module entry, which scripts/bundle.mjs writes. A symbol keeps the hook out of the public API.
+Object.defineProperty(VolleyContext, Symbol.for("volley.setArrowImporter"), { value: setArrowImporter });

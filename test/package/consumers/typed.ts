@@ -1,3 +1,4 @@
+import { Field, Float64, Schema, type Table } from "apache-arrow";
 import { type RDD, VolleyContext, VolleyError } from "volley";
 
 export async function counts(lines: readonly string[]): Promise<[string, number][]> {
@@ -15,4 +16,13 @@ export async function counts(lines: readonly string[]): Promise<[string, number]
   const code: string = new VolleyError("INTERNAL", "a test").code;
   if (code !== "INTERNAL") throw new Error(code);
   return weighed.reduceByKey((a, b) => a + b).collect();
+}
+
+export function doublePrices(vc: VolleyContext, table: Table): Promise<Table> {
+  const prices: RDD<number> = vc.fromArrow<{ price: number }>(table, 2).map((row) => row.price * 2);
+  // @ts-expect-error: a schema is a Schema of apache-arrow
+  void prices.toArrow({ schema: { price: "float64" } });
+  // @ts-expect-error: rows are not a table
+  vc.fromArrow([{ price: 1 }]);
+  return prices.toArrow({ schema: new Schema([new Field("price", new Float64())]) });
 }

@@ -3,7 +3,6 @@ import fc from "fast-check";
 import { expect, it } from "vitest";
 import { countRows, decodeRows, readBatches } from "./block-reader.js";
 import { BlockWriter } from "./block-writer.js";
-import { withoutDictionaries } from "./plain-block.js";
 import type { BatchView, ClassRegistry } from "./types.js";
 import { valueDifference } from "./value-difference.js";
 
@@ -47,7 +46,6 @@ it.each(columns)("%s", (_, text, type) => {
   const plain = encode(rows, 1_000, false);
   if (type === "Utf8") expect(Buffer.compare(block, plain)).toBe(0);
   else expect(block.length).toBeLessThan(plain.length);
-  expect(Buffer.compare(withoutDictionaries(block), plain)).toBe(0);
 });
 
 const TEXTS = ["", "a", "\0", "abcd", "é", "東京", "😀", "a rather long text", "a rather lang text"];
@@ -84,8 +82,6 @@ it("rows of every kind come back, whole and in parts, and other implementations 
       const block = encode(rows, size);
       expectRows(block, rows);
       expect([...tableFromIPC(block)]).toHaveLength(rows.length);
-      expectRows(withoutDictionaries(block), rows);
-      expect(`${tableFromIPC(withoutDictionaries(block)).schema}`).not.toContain("Dictionary");
       let at = 0;
       for (const batch of readBatches(block, classes)) {
         const own = rows.slice(at, (at += batch.rowCount)) as { a: unknown; b: unknown[] }[];

@@ -56,12 +56,6 @@ export function countRows(block: Uint8Array): number {
   return count;
 }
 
-/** Whether texts of a block lie as codes somewhere. */
-export function hasDictionaries(block: Uint8Array): boolean {
-  const view = new DataView(block.buffer, block.byteOffset, block.byteLength);
-  return readSchema(schemaEnd(block, view, 0).metadata).coded !== undefined;
-}
-
 /** Columns are read in place, which needs a block that starts at a multiple of 8. */
 function aligned(block: Uint8Array): Uint8Array {
   if (block.byteOffset % 8 === 0) return block;

@@ -28,8 +28,11 @@ export function sliceBounds(length: number, numSlices: number, index: number): r
   return [Math.floor((index * length) / numSlices), Math.floor(((index + 1) * length) / numSlices)];
 }
 
+/** An array, or a source that produces its rows one slice at a time. */
+export type SliceableRows = Pick<readonly unknown[], "length" | "slice">;
+
 /** `isOwn`: nobody else has the array. */
-export function parallelize(make: NodeFactory, data: readonly unknown[], numSlices: number, isOwn = false): RddNode {
+export function parallelize(make: NodeFactory, data: SliceableRows, numSlices: number, isOwn = false): RddNode {
   let [rows, isFixed] = [data, isOwn];
   const params: ParallelizeParams = {
     numSlices,

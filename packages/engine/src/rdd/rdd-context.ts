@@ -1,5 +1,6 @@
 /** What RDD handles ask of their context. The driver's context is one; tests have small ones. Everything a handle does goes through here. */
 
+import type { Schema, Table } from "apache-arrow";
 import type { Sink } from "../operators/operator.js";
 import { StorageLevel } from "../task/storage-level.js";
 import type { CallSite } from "./call-site.js";
@@ -85,8 +86,8 @@ export interface RddContext {
   runJob(request: JobRequest): Promise<readonly (readonly unknown[])[]>;
   /** The same, each partition handed over as soon as it is there, in order of arrival. */
   runJobEach(request: JobRequest, onResult: (partition: number, rows: readonly unknown[]) => void): Promise<void>;
-  /** The bytes of each partition's result block, undecoded (toArrow). */
-  runJobBlocks(request: JobRequest): Promise<readonly Uint8Array[]>;
+  /** Runs a job and converts the rows of its results to an Arrow Table. Without a schema, one is inferred. */
+  runJobAsTable(request: JobRequest, schema: Schema | undefined): Promise<Table>;
   /** Finds out what planning needs (files, ranges) and gives the number of partitions. */
   numPartitions(node: RddNode, options?: ActionOptions): Promise<number>;
   /** Hosts or executors where a partition would best be computed. */

@@ -47,7 +47,6 @@ test("cached rows are given as their blocks lie there, also through a union", as
   Object.assign(first as object, { id: -1 });
   expect(await cached.collect()).toEqual(rows);
   expect(await vc.union([cached, cached]).collect()).toEqual([...rows, ...rows]);
-  expect(await cached.toArrow()).toHaveLength(2);
   const source = vc.parallelize(rows, 2).cache();
   expect((await source.explain()).split("pipeline 1")[1]).toContain("return t.wholeBlock(p.inputs[0]);");
   expect(await source.collect()).toEqual(rows);

@@ -1,10 +1,10 @@
 /** Actions that bring rows to the driver or to a user's function. */
 
+import type { Schema, Table } from "apache-arrow";
 import { collect } from "../actions/collect.js";
 import { count } from "../actions/count.js";
 import { foreach } from "../actions/foreach.js";
 import { take } from "../actions/take.js";
-import { withoutDictionaries } from "../columnar/plain-block.js";
 import { joinArrays } from "../lib/join-arrays.js";
 import { onePerPartition } from "../operators/map-partitions.js";
 import { VolleyError } from "../wire/errors.js";
@@ -14,12 +14,19 @@ import {
   requireActionOptions,
   requireFunction,
   requireInteger,
+  requireOptions,
   requireRowFunction,
 } from "./arguments.js";
 import { CallSite } from "./call-site.js";
 import { RddBase } from "./rdd-base.js";
 import type { ActionOptions } from "./rdd-context.js";
 import { sortedHead } from "./sorted-head.js";
+
+/** Options of `toArrow`. */
+export interface ToArrowOptions extends ActionOptions {
+  /** The schema of the table. By default it is inferred from all rows. */
+  readonly schema?: Schema | undefined;
+}
 
 /** The next round of take scans at most this many times more partitions than were scanned so far (Spark's figure). */
 const TAKE_GROWTH = 4;
@@ -239,19 +246,24 @@ export abstract class Reading<T> extends RddBase {
   }
 
   /**
-   * The rows as Arrow IPC streams, one a partition, undecoded. Texts are columns of type Utf8 in all of them. Not in Spark.
+   * Returns all rows, in order, as one `apache-arrow` Table with one schema for all partitions. The table must fit in
+   * the driver's memory. Not in Spark's RDD API; it corresponds to PySpark's `DataFrame.toArrow`.
    *
-   * @example tableFromIPC((await rdd.toArrow())[0]) // with apache-arrow
+   * The fields of objects become columns, the elements of tuples become the columns "0", "1" and so on, and any other
+   * row becomes the column "value". Without a schema, numbers are Float64, bigints Int64, strings Utf8, Dates UTC
+   * timestamps in milliseconds, and Uint8Arrays Binary. `null`, `undefined` and missing fields are null. Values are never
+   * rounded or truncated to fit. See docs/arrow.md for nested values and the other types.
+   *
+   * @example const names = (await rows.toArrow()).getChild("name")?.toArray()
+   * @throws INVALID_DATA, naming the field and the value, if a value does not fit the schema or a field has mixed types
+   * @throws INVALID_ARGUMENT if `schema` is not a Schema or has an unsupported type; RESULT_TOO_LARGE
    */
-  async toArrow(options?: ActionOptions): Promise<Uint8Array[]> {
-    requireActionOptions(options, "toArrow");
-    const blocks = await this.context.runJobBlocks({
-      node: this.node,
-      sink: collect(),
-      site: new CallSite("toArrow"),
-      options,
-    });
-    return blocks.map((block) => withoutDictionaries(block));
+  async toArrow(options: ToArrowOptions = {}): Promise<Table> {
+    requireOptions(options, "toArrow", ["schema", "signal"]);
+    const { schema, signal } = options;
+    requireActionOptions({ signal }, "toArrow");
+    const request = { node: this.node, sink: collect(), site: new CallSite("toArrow"), options: { signal } };
+    return this.context.runJobAsTable(request, schema);
   }
 }
 

@@ -186,6 +186,10 @@ export class LocalContext implements RddContext {
     await this.#run(request, (partition, block) => onResult(partition, decodeRows(block, CLASSES)));
   }
 
+  async runJobAsTable(): Promise<never> {
+    throw new Error("toArrow is implemented by the driver; test it with a VolleyContext");
+  }
+
   async runJobBlocks(request: JobRequest): Promise<readonly Uint8Array[]> {
     const blocks: Uint8Array[] = [];
     await this.#run(request, (_, block) => void blocks.push(block));

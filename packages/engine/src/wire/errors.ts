@@ -44,6 +44,11 @@ export const ERRORS = {
     retry: false,
     doc: "A row holds a value that cannot leave its process (a function, a symbol, a promise, an instance of an unknown class).",
   },
+  INVALID_DATA: {
+    blame: "data",
+    retry: false,
+    doc: "A value does not fit the schema or format. The message names the field and the value.",
+  },
   EMPTY_COLLECTION: { blame: "data", retry: false, doc: "first, reduce, max or min of an RDD without rows." },
   UNEQUAL_PARTITIONS: {
     blame: "user",
