@@ -131,7 +131,7 @@ export class SharedVariables {
     for (const [id, fields, privates] of decodeRows(bytes, this.#classes) as Update[]) {
       const accumulator = this.#accumulators.get(id)?.deref();
       if (accumulator === undefined) continue;
-      const update = Object.assign(zeroLike(accumulator), fields);
+      const update = withFields(zeroLike(accumulator), fields);
       if (privates !== undefined) setPrivateState(update, privates);
       mergeInto(accumulator, update);
     }
@@ -157,6 +157,13 @@ function zeroLike(accumulator: AnyAccumulator): object {
   const zero = accumulator.copy();
   zero.reset();
   return zero;
+}
+
+/** Like `Object.assign`, but includes non-enumerable properties and does not call the setters of a class. */
+function withFields(target: object, fields: object): object {
+  for (const [name, property] of Object.entries(Object.getOwnPropertyDescriptors(fields)))
+    Object.defineProperty(target, name, Object.hasOwn(target, name) ? { value: property.value } : property);
+  return target;
 }
 
 function refuseUnregistered(): never {

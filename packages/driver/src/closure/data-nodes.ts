@@ -4,6 +4,7 @@ import { types } from "node:util";
 import { ATTRIBUTE, ATTRIBUTE_PLAIN, CLOSED, NODE } from "@volley/engine/closure/envelope-format.js";
 import type { NodeDescription, SpecialDescription } from "@volley/engine/closure/envelope-writer.js";
 import { HOLE_MARK } from "@volley/engine/closure/envelope-writer.js";
+import { isIndex, type OwnKey } from "@volley/engine/lib/own-properties.js";
 import { foreignPath } from "./globals.js";
 import type { Step } from "./graph.js";
 
@@ -17,13 +18,13 @@ export interface Kind {
   /** Own keys that are no properties to copy. */
   readonly skip?: (key: string) => boolean;
   /** All own keys that count, where listing them would list a million elements. */
-  readonly keys?: readonly string[];
+  readonly keys?: readonly OwnKey[];
 }
 
 const BIG_ARRAY = 512;
 
 /** The kind of an object that is no function, proxy or module. */
-export function kindOf(value: object, reach: Reach, namedProperties: (value: object) => string[]): Kind {
+export function kindOf(value: object, reach: Reach, namedProperties: (value: object) => OwnKey[]): Kind {
   if (Object.getPrototypeOf(value) === Object.prototype && !types.isNativeError(value))
     return { own: { kind: NODE.object }, prototype: Object.prototype };
   if (Array.isArray(value)) return arrayKind(value as unknown[], reach, namedProperties);
@@ -40,18 +41,18 @@ export function kindOf(value: object, reach: Reach, namedProperties: (value: obj
   return constructKind(value) ?? { own: { kind: NODE.object }, prototype: Object.prototype };
 }
 
-function arrayKind(array: unknown[], reach: Reach, namedProperties: (value: object) => string[]): Kind {
+function arrayKind(array: unknown[], reach: Reach, namedProperties: (value: object) => OwnKey[]): Kind {
   const { length } = array;
-  const isIndex = (key: string): boolean => key === "length" || isArrayIndex(key);
+  const isBuiltIn = (key: OwnKey): boolean => key === "length" || isIndex(key);
   if (length > BIG_ARRAY) {
-    const named = namedProperties(array).filter((key) => !isIndex(key));
+    const named = namedProperties(array).filter((key) => !isBuiltIn(key));
     if (isSparse(array)) return { own: sparse(array, reach), prototype: Array.prototype, keys: named };
     const numbers = numbersOf(array);
     if (numbers !== undefined)
       return { own: { kind: NODE.numbers, bytes: numbers }, prototype: Array.prototype, keys: named };
     return { own: { kind: NODE.array, slots: elementsOf(array, reach) }, prototype: Array.prototype, keys: named };
   }
-  return { own: { kind: NODE.array, slots: elementsOf(array, reach) }, prototype: Array.prototype, skip: isIndex };
+  return { own: { kind: NODE.array, slots: elementsOf(array, reach) }, prototype: Array.prototype, skip: isBuiltIn };
 }
 
 /** The elements of an array of numbers alone, as float64s. A hole is no number. */
@@ -65,11 +66,6 @@ function numbersOf(array: readonly unknown[]): Uint8Array | undefined {
   return new Uint8Array(numbers.buffer);
 }
 
-function isArrayIndex(key: string): boolean {
-  const index = Number(key);
-  return String(index) === key && index >= 0 && index < 2 ** 32 - 1 && Number.isInteger(index);
-}
-
 /** Looks at some places of a long array: mostly holes? Reading all of a length of a thousand million would never end. */
 export function isSparse(array: readonly unknown[]): boolean {
   if (array.length < 100_000) return false;
@@ -81,7 +77,7 @@ export function isSparse(array: readonly unknown[]): boolean {
 function sparse(array: readonly unknown[], reach: Reach): NodeDescription {
   const slots: unknown[] = [];
   for (const key of Object.keys(array)) {
-    if (!isArrayIndex(key)) continue;
+    if (!isIndex(key)) continue;
     const index = Number(key);
     slots.push(index, array[index]);
     reach(array[index], { kind: "element", index });
@@ -103,12 +99,12 @@ function elementsOf(array: readonly unknown[], reach: Reach): unknown[] {
   return slots;
 }
 
-function viewKind(view: ArrayBufferView, reach: Reach, namedProperties: (value: object) => string[]): Kind {
+function viewKind(view: ArrayBufferView, reach: Reach, namedProperties: (value: object) => OwnKey[]): Kind {
   const isBuffer = Buffer.isBuffer(view);
   const name = types.isDataView(view) ? "DataView" : (typedArrayName.call(view) as string);
   const { buffer, byteOffset } = view;
   const isLong = name !== "DataView" && (view as Uint8Array).length > BIG_ARRAY;
-  const own = isLong ? { keys: namedProperties(view).filter((key) => !isArrayIndex(key)) } : { skip: isArrayIndex };
+  const own = isLong ? { keys: namedProperties(view).filter((key) => !isIndex(key)) } : { skip: isIndex };
   // A small buffer is a slice of Node's shared pool, which nobody means to capture.
   if (isBuffer && buffer.byteLength > view.byteLength) {
     const copy = new Uint8Array(view as Buffer).buffer;
@@ -205,7 +201,7 @@ function boxedKind(value: object, reach: Reach): Kind {
   return {
     own: { kind: NODE.boxed, slots: [primitive] },
     prototype,
-    skip: (key) => key === "length" || isArrayIndex(key),
+    skip: (key) => key === "length" || isIndex(key),
   };
 }
 
@@ -241,7 +237,8 @@ function constructKind(value: object): Kind | undefined {
       slots: [...made.args, ...Object.values(made.options ?? {})],
     },
     prototype: made.prototype,
-    keys: [],
+    // Node keeps the state of these objects under symbols, and the constructor restores it.
+    keys: Object.getOwnPropertyNames(value),
   };
 }
 

@@ -8,6 +8,7 @@
  */
 
 import { assert } from "@volley/engine/lib/assert.js";
+import type { OwnKey } from "@volley/engine/lib/own-properties.js";
 import { Breakpoints, type ScriptPlace } from "./breakpoints.js";
 import { frameEntry } from "./frame-entry.js";
 import { askNow, connectedSession } from "./inspector-session.js";
@@ -149,9 +150,11 @@ export class Inspector {
     return this.privateFields(object).some((field) => field.name === name && Object.is(field.value, value));
   }
 
-  /** Names of properties that are no elements, of an array that is too long to list. */
-  namedProperties(value: object): string[] {
-    return this.#objects.properties(value).own.map(({ name }) => name);
+  /** The keys of an array other than its indices, for an array that is too long to list. */
+  namedProperties(value: object): OwnKey[] {
+    // The protocol reports a symbol by its description.
+    const names = this.#objects.properties(value).own.map(({ name }) => name);
+    return [...names.filter((name) => Object.hasOwn(value, name)), ...Object.getOwnPropertySymbols(value)];
   }
 
   #debug(): void {

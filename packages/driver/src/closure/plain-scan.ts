@@ -6,6 +6,7 @@
 import { types } from "node:util";
 import { VIEW_CLASSES } from "@volley/engine/columnar/value-tags.js";
 import { KeyMap } from "@volley/engine/lib/key-map.js";
+import { isBareArray, keysBesideElements } from "@volley/engine/lib/own-properties.js";
 import { isSparse } from "./data-nodes.js";
 
 /** Typed arrays of more bytes travel as nodes of their own, as they lie. */
@@ -15,7 +16,7 @@ const LISTED_KEYS_MAX = 4096;
 
 const viewPrototypes = new Set<object>([...VIEW_CLASSES.map((one) => one.prototype as object), Buffer.prototype]);
 
-export type NamedProperties = (value: object) => readonly string[];
+export type NamedProperties = (value: object) => readonly (string | symbol)[];
 
 /** Undefined: not plain. Otherwise how many elements or properties there are; the objects right below were added to `parts`, Map keys too. */
 export function scanPlain(value: object, parts: object[], named: NamedProperties): number | undefined {
@@ -75,15 +76,8 @@ function scanObject(value: object, parts: object[]): number | undefined {
 
 function scanArray(array: readonly unknown[], parts: object[], named: NamedProperties): boolean {
   if (!Object.isExtensible(array) || isSparse(array)) return false;
-  const { length } = array;
-  let count = 0;
-  for (let index = 0; index < length; index++) {
-    const value = array[index];
-    if (value !== undefined || Object.hasOwn(array, index)) count++;
-    if (!take(value, parts)) return false;
-  }
-  // Elements and `length`, nothing else.
-  if (length <= LISTED_KEYS_MAX) return Reflect.ownKeys(array).length === count + 1;
+  for (let index = 0; index < array.length; index++) if (!take(array[index], parts)) return false;
+  if (array.length <= LISTED_KEYS_MAX) return isBareArray(array);
   return named(array).every((key) => key === "length");
 }
 
@@ -111,8 +105,7 @@ function scanSet(set: ReadonlySet<unknown>, parts: object[]): boolean {
 function scanView(view: ArrayBufferView, prototype: object, parts: object[]): boolean {
   const { buffer, byteLength } = view;
   if (byteLength > VIEW_BYTES_MAX) return false;
-  const count = types.isDataView(view) ? 0 : (view as Uint8Array).length;
-  if (Reflect.ownKeys(view).length !== count) return false;
+  if (keysBesideElements(view).length > 0) return false;
   // A small Buffer is a slice of Node's pool: it travels as a copy anyway.
   if (prototype === Buffer.prototype && buffer.byteLength > byteLength) return true;
   if (buffer.byteLength !== byteLength) return false;

@@ -8,6 +8,7 @@
 
 import { decodeRows } from "../columnar/block-reader.js";
 import { encodeRows } from "../columnar/block-writer.js";
+import { hasHoles } from "../columnar/encoded-kinds.js";
 import type { ClassRegistry } from "../columnar/types.js";
 import { decodeValue, encodeValue } from "../columnar/value-codec.js";
 import { assert } from "../lib/assert.js";
@@ -119,11 +120,6 @@ function isOrdinary(value: unknown): value is Record<string, unknown> {
 /** An object of few properties, one of which is a large container: its parts are worth columns. */
 function isObjectOfLarge(value: Readonly<Record<string, unknown>>, names: readonly string[]): boolean {
   return names.length < COLUMNS_FROM && !names.includes("__proto__") && names.some((name) => isLarge(value[name]));
-}
-
-function hasHoles(array: readonly unknown[]): boolean {
-  for (let index = 0; index < array.length; index++) if (array[index] === undefined && !(index in array)) return true;
-  return false;
 }
 
 function read(reader: ByteReader): unknown {

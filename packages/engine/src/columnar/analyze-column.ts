@@ -2,15 +2,16 @@
  * Looks at the values of a column and finds the narrowest type that gives all of them back as they were. On the way it already makes what
  * the column will be written from (typed arrays, UTF-8), since that costs little more than looking.
  *
- * When changing this: a value may only enter a typed column if nothing of it is lost. -0 is no int32; an array with properties besides its
- * elements, a Date with properties, a subclass, a symbol property are for kind any, whose encoder keeps or refuses them.
+ * When changing this: a value may only enter a typed column if nothing of it is lost, and every row must be checked.
+ * -0 is not an int32. Arrays, typed arrays and Dates with properties of their own, subclasses of them, and objects with
+ * non-enumerable or symbol-keyed properties go to kind any, whose encoder keeps or rejects them.
  */
+import { isBareArray, someHaveHiddenProperties } from "../lib/own-properties.js";
 import { isPlainObject } from "../lib/plain-object.js";
 import { VolleyError } from "../wire/errors.js";
 import { BatchTooLarge } from "./batch-too-large.js";
 import { type ColumnPlan, countNulls, isNull, plan, planAny, planParts } from "./column-plan.js";
 import { type NullKind, type StructField, TUPLE_WIDTH_MAX, TYPE_DEPTH_MAX } from "./column-type.js";
-import { hasMoreThanElements, isBareArray } from "./encoded-kinds.js";
 import { type Column, gatherOptional, MISSING, structGather, tupleGather } from "./gather.js";
 import { NumberGathers } from "./number-gathers.js";
 import { BYTES, planBytes, planVectors, VECTORS } from "./plan-binary.js";
@@ -33,9 +34,6 @@ const STRUCT_FIELDS_MAX = 500;
 const LIST_ITEMS_MAX = 1 << 24;
 /** Elements of one single list row beyond which kind any takes over: the flattened copy would not fit in an array of V8. */
 const LIST_ROW_MAX = 1 << 26;
-
-/** The first array of a column is searched for properties up to this length: beyond it that would cost as much as writing the batch. */
-const SEARCHED_LENGTH_MAX = 1024;
 
 const IS_NUMBER = 1;
 const IS_STRING = 2;
@@ -159,10 +157,11 @@ class Analyzer {
     const first = filled[0] as object;
     const isPlain = prototype === Object.prototype || isPlainObject(first);
     const classId = isPlain ? 0 : this.#classId(first, prototype);
-    if (classId === undefined || Object.getOwnPropertySymbols(first).length > 0) return undefined;
+    if (classId === undefined) return undefined;
     const gathered = gatherStructs(filled, count, prototype);
     if (gathered === undefined || gathered.names.length > STRUCT_FIELDS_MAX) return undefined;
     if (inList && gathered.names.length === 0) return undefined;
+    if (someHaveHiddenProperties(values, count)) return undefined;
     const children = this.#elements(gathered.columns, objects);
     const fields = gathered.names.map(
       (name, index): StructField => ({ name, type: (children[index] as ColumnPlan).type }),
@@ -190,7 +189,7 @@ class Analyzer {
   #arrays(objects: Objects): ColumnPlan | undefined {
     const { filled, count, nullCount } = objects;
     const width = (filled[0] as readonly unknown[]).length;
-    if (width <= SEARCHED_LENGTH_MAX && hasMoreThanElements(filled[0] as readonly unknown[])) return undefined;
+    if (!areBareArrays(objects.values, count)) return undefined;
     if (width === 0 || width > TUPLE_WIDTH_MAX) return this.#lists(objects);
     const numbers = nullCount === 0 ? this.#numbers.tuples(filled, count, width) : undefined;
     if (numbers !== undefined) return this.#tuples(objects, numbers.map(numbersPlan));
@@ -211,12 +210,9 @@ class Analyzer {
     for (let i = 0; i < count; i++) {
       const row = values[i];
       if (Array.isArray(row)) {
-        if (!isBareArray(row)) return undefined;
         total += row.length;
         if (total > LIST_ITEMS_MAX && count > 1) throw new BatchTooLarge();
         if (total > LIST_ROW_MAX) return undefined;
-      } else if (typeof row === "object" && row !== null) {
-        return undefined;
       }
       offsets[i + 1] = total;
     }
@@ -224,6 +220,15 @@ class Analyzer {
     const child = numbers ? numbersPlan(numbers) : this.column(flatten(values, count, total), total, depth + 1, true);
     return plan({ kind: "list", item: child.type, nulls }, values, count, { nullCount, children: [child], offsets });
   }
+}
+
+/** Whether all objects among the values are arrays that have nothing but their elements. */
+function areBareArrays(values: readonly unknown[], count: number): boolean {
+  for (let i = 0; i < count; i++) {
+    const value = values[i];
+    if (typeof value === "object" && value !== null && !(Array.isArray(value) && isBareArray(value))) return false;
+  }
+  return true;
 }
 
 function flatten(values: readonly unknown[], count: number, total: number): unknown[] {

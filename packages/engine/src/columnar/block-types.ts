@@ -10,6 +10,7 @@ export class BlockTypes {
 
   /** Whether it is one of the block's row types, or may become one. */
   takes(type: ColumnType): boolean {
+    if (!hasEncodableNames(type)) return false;
     return this.all.length < TYPES_MAX || this.all.some((one) => one.kind !== "any" && mergeTypes(one, type) === one);
   }
 
@@ -31,4 +32,13 @@ export class BlockTypes {
     this.all.push(own);
     return this.all.length - 1;
   }
+}
+
+const LONE_SURROGATE = /\p{Surrogate}/u;
+
+/** Arrow stores the names of fields as UTF-8, which has no lone surrogates. */
+function hasEncodableNames(type: ColumnType): boolean {
+  if (type.kind === "list") return hasEncodableNames(type.item);
+  if (type.kind !== "struct") return true;
+  return type.fields.every((field) => !LONE_SURROGATE.test(field.name) && hasEncodableNames(field.type));
 }

@@ -1,29 +1,5 @@
 /** What the encoders of values and of columns ask about them. */
 
-/** Is `key` an array's index in canonical form? */
-export function isIndex(key: string): boolean {
-  const index = Number(key) >>> 0;
-  return String(index) === key && index !== 4294967295;
-}
-
-export function ownNamesBesideElements(value: ArrayBufferView): string[] {
-  return Object.keys(value).filter((name) => !isIndex(name));
-}
-
-/** Without a class or properties of its own. (Results of `match` have `index`, template strings `raw`; others are looked for in the first row only.) */
-export function isBareArray(row: unknown[]): boolean {
-  return (
-    row.constructor === Array &&
-    (row as { index?: unknown }).index === undefined &&
-    (row as { raw?: unknown }).raw === undefined
-  );
-}
-
-/** Whether an array has properties besides its elements. By their values: `Object.keys` would make a string of each index. */
-export function hasMoreThanElements(array: readonly unknown[]): boolean {
-  return Object.values(array).length > array.length;
-}
-
 /** The same built-in of another realm. */
 export function isForeignBuiltin(prototype: object, expected: object): boolean {
   const constructor = prototype.constructor as Function | undefined;
@@ -46,6 +22,11 @@ export function unbox(value: object): unknown {
 export function isLeaf(value: unknown): boolean {
   const type = typeof value;
   return type === "string" || type === "number" || type === "boolean" || value === null || value === undefined;
+}
+
+export function hasHoles(array: readonly unknown[]): boolean {
+  for (let index = 0; index < array.length; index++) if (array[index] === undefined && !(index in array)) return true;
+  return false;
 }
 
 export function isNumbers(value: readonly unknown[]): value is readonly number[] {

@@ -3,6 +3,7 @@
  * keeps identity. Columns of which no two can hold the same object are not looked at: the usual row of numbers, strings and one object
  * costs nothing here.
  */
+import { keysBesideElements } from "../lib/own-properties.js";
 import type { ColumnPlan } from "./column-plan.js";
 
 /** A column whose values are objects. */
@@ -48,22 +49,9 @@ function collectPlaces(plan: ColumnPlan, inList: boolean, into: Place[]): void {
 function areFlat({ values, count }: ColumnPlan): boolean {
   for (let i = 0; i < count; i++) {
     const value = values[i];
-    if (isObject(value) && !isFlat(value)) return false;
+    if (isObject(value) && partsOf(value).some(isObject)) return false;
   }
   return true;
-}
-
-function isFlat(value: object): boolean {
-  if (ArrayBuffer.isView(value) || value instanceof ArrayBuffer) return true;
-  if (value instanceof Error) return false;
-  for (const name of Object.keys(value)) if (isObject((value as Record<string, unknown>)[name])) return false;
-  if (!(value instanceof Map || value instanceof Set)) return true;
-  let holdsObject = false;
-  const forEach = value instanceof Map ? Map.prototype.forEach : Set.prototype.forEach;
-  forEach.call(value as never, (item: unknown, key: unknown) => {
-    holdsObject ||= isObject(item) || isObject(key);
-  });
-  return !holdsObject;
 }
 
 function isObject(value: unknown): value is object {
@@ -74,11 +62,16 @@ function isObject(value: unknown): value is object {
 function pairsShare(plans: readonly ColumnPlan[]): boolean {
   for (const [index, a] of plans.entries()) {
     for (const b of plans.slice(index + 1)) {
-      const mayMeet = a.type.kind === b.type.kind || a.type.kind === "any" || b.type.kind === "any";
+      const mayMeet = familyOf(a) === familyOf(b) || a.type.kind === "any" || b.type.kind === "any";
       if (mayMeet && columnsMeet(a.values, b.values, a.count)) return true;
     }
   }
   return false;
+}
+
+/** The same array can be a tuple in one column and a list in another. */
+function familyOf({ type }: ColumnPlan): string {
+  return type.kind === "list" ? "struct" : type.kind;
 }
 
 function columnsMeet(a: readonly unknown[], b: readonly unknown[], count: number): boolean {
@@ -133,10 +126,13 @@ function graphMeets(root: object, seen: Set<object>): boolean {
   return false;
 }
 
+/** The values that the tagged encoding stores for an object. It rejects non-enumerable getters without calling them. */
 function partsOf(value: object): unknown[] {
-  if (ArrayBuffer.isView(value) || value instanceof ArrayBuffer) return [];
-  const names = value instanceof Error ? Object.getOwnPropertyNames(value) : Object.keys(value);
-  const parts = names.map((name) => (value as Record<string, unknown>)[name]);
+  const parts: unknown[] = Array.isArray(value) ? Object.values(value) : [];
+  for (const key of keysBesideElements(value)) {
+    const property = Object.getOwnPropertyDescriptor(value, key);
+    parts.push(property?.enumerable === true ? Reflect.get(value, key) : property?.value);
+  }
   if (value instanceof Map) Map.prototype.forEach.call(value, (item, key) => void parts.push(key, item));
   if (value instanceof Set) Set.prototype.forEach.call(value, (item) => void parts.push(item));
   return parts;

@@ -22,9 +22,9 @@ export function tupleGather(width: number): Gather {
   return gather;
 }
 
-/** A statement that gives `otherwise` unless `row` is a bare array of this length. */
+/** A statement that gives `otherwise` unless `row` is an array of this length. */
 export function tupleCheck(width: number, otherwise: string): string {
-  return `if (!isArray(row) || row.length !== ${width} || row.constructor !== Array || row.index !== undefined || row.raw !== undefined) return ${otherwise};`;
+  return `if (!isArray(row) || row.length !== ${width}) return ${otherwise};`;
 }
 
 function indicesBelow(width: number): string[] {
@@ -141,7 +141,7 @@ function unionOfNames(rows: readonly unknown[], count: number, prototype: object
     ownNames += own.length;
     if (latest.some((names) => isSame(names, own))) continue;
     latest[seen.size % LATEST_SHAPES] = own;
-    const shape = own.join("\0");
+    const shape = JSON.stringify(own);
     if (seen.has(shape)) continue;
     seen.add(shape);
     const merged = mergeNames(names, positions, own);

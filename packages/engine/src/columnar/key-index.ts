@@ -313,5 +313,5 @@ export class KeyIndex {
 
 /** A Date that another one of its time can stand for. */
 function isOwnDate(key: unknown): key is Date {
-  return key instanceof Date && key.constructor === Date;
+  return key instanceof Date && key.constructor === Date && Reflect.ownKeys(key).length === 0;
 }

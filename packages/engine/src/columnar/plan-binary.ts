@@ -1,4 +1,5 @@
 /** Columns of typed arrays and of bytes. */
+import { extraKeys, keysBesideElements } from "../lib/own-properties.js";
 import { VolleyError } from "../wire/errors.js";
 import { BatchTooLarge } from "./batch-too-large.js";
 import { type ColumnPlan, plan } from "./column-plan.js";
@@ -62,7 +63,7 @@ export function planVectors(
       if (!ArrayBuffer.isView(value)) return undefined;
       // The length first: then V8 knows the prototype without a call.
       const length = (value as VectorArray).length;
-      if (Object.getPrototypeOf(value) !== prototype) return undefined;
+      if (Object.getPrototypeOf(value) !== prototype || extraKeys(value as VectorArray).length > 0) return undefined;
       width = width === undefined || width === length ? length : -1;
       total += length;
       if (total > BYTES_MAX / 8) {
@@ -135,7 +136,7 @@ export function planBytes(
   for (let i = 0; i < count; i++) {
     const value = values[i];
     if (typeof value === "object" && value !== null) {
-      if (Object.getPrototypeOf(value) !== prototype) return undefined;
+      if (Object.getPrototypeOf(value) !== prototype || keysBesideElements(value).length > 0) return undefined;
       total += (value as Uint8Array).byteLength;
       if (total > BYTES_MAX) {
         if (count > 1) throw new BatchTooLarge();

@@ -1,5 +1,6 @@
 /** Columns of primitives and Dates. */
 
+import { someHaveHiddenProperties } from "../lib/own-properties.js";
 import { type ColumnPlan, countNulls, plan, planAny } from "./column-plan.js";
 import type { NullKind } from "./column-type.js";
 import { encodeStrings } from "./utf8-encode.js";
@@ -117,5 +118,6 @@ export function planDates(
     words[i * 2] = Number.isNaN(time) ? 0 : time | 0;
     words[i * 2 + 1] = Number.isNaN(time) ? -0x80000000 : Math.floor(time / 4294967296);
   }
+  if (someHaveHiddenProperties(values, count)) return undefined;
   return plan({ kind: "date", nulls }, values, count, { data: words, nullCount });
 }

@@ -9,6 +9,8 @@ interface ClassLook {
   readonly privateMember?: string;
   /** Its constructor gives the instance to a function, which may keep the state of instances elsewhere. */
   readonly givesThisAway?: boolean;
+  /** The name of a built-in class other than Object that it extends. */
+  readonly builtinParent?: string | undefined;
 }
 
 /** A class of rows. `privates`: of one whose instances have private members. */
@@ -29,12 +31,6 @@ export function describeFunction(value: Function): string {
   return value.name === "" ? "a function" : `the function ${value.name.slice(0, 60)}`;
 }
 
-export function refuseSymbols(value: object): void {
-  const symbols = Object.getOwnPropertySymbols(value);
-  if (symbols.length > 0 && symbols.some((symbol) => Object.prototype.propertyIsEnumerable.call(value, symbol)))
-    throw notTransferable("an object with symbol properties");
-}
-
 /**
  * The class that made an object, judged by its prototype, or where that does not say by the object (in some packages several classes share a prototype); throws
  * ROW_NOT_TRANSFERABLE when there is none.
@@ -48,7 +44,10 @@ export function constructorOf(prototype: object, instance?: object): Function {
   throw notTransferable("an object whose prototype is neither Object.prototype, null nor that of a class");
 }
 
-/** The class of instances with this prototype; throws ROW_NOT_TRANSFERABLE, with the class's name, when they cannot travel. */
+/**
+ * The class of instances with this prototype. Throws ROW_NOT_TRANSFERABLE, with the class's name, if they cannot be
+ * serialized. `instance` is passed for objects that will be stored as their properties alone.
+ */
 export function rowClassOf(prototype: object, classes: ClassRegistry, instance?: object): RowClass {
   const constructor = constructorOf(prototype, instance);
   let look = looks.get(constructor);
@@ -62,6 +61,11 @@ export function rowClassOf(prototype: object, classes: ClassRegistry, instance?:
     throw notTransferable(
       `an instance of the class ${nameOf(constructor)}, which keeps its state out of sight`,
       "map it to a text or a number, and make it again from that",
+    );
+  }
+  if (look.builtinParent !== undefined && instance !== undefined) {
+    throw notTransferable(
+      `an instance of the class ${nameOf(constructor)}, a subclass of the built-in class ${look.builtinParent}`,
     );
   }
   const privates = privateMember === undefined ? undefined : classes.privateFields?.(constructor);
@@ -107,12 +111,27 @@ function nameOf(constructor: Function): string {
 
 function lookAt(constructor: Function): ClassLook {
   const source = Function.prototype.toString.call(constructor);
-  if (/\{\s*\[native code\]\s*\}$/.test(source)) {
+  if (isNative(constructor)) {
     if (constructor.name === "Promise") return { refused: { why: "a promise", cure: "await it in mapAsync" } };
     return { refused: { why: `an instance of the built-in class ${nameOf(constructor)}` } };
   }
   const privateMember = privateMemberOf(constructor);
-  return privateMember === undefined ? { givesThisAway: GIVES_AWAY.test(constructorBody(source)) } : { privateMember };
+  const builtinParent = builtinParentOf(constructor);
+  if (privateMember !== undefined) return { privateMember, builtinParent };
+  return { givesThisAway: GIVES_AWAY.test(constructorBody(source)), builtinParent };
+}
+
+function isNative(constructor: Function): boolean {
+  return /\{\s*\[native code\]\s*\}$/.test(Function.prototype.toString.call(constructor));
+}
+
+/** Instances of a subclass of, say, WeakMap or Promise have state that is not in their properties. */
+function builtinParentOf(constructor: Function): string | undefined {
+  for (let at = constructor.prototype as object | null; at !== null; at = Object.getPrototypeOf(at) as object | null) {
+    const parent: unknown = Object.getOwnPropertyDescriptor(at, "constructor")?.value;
+    if (typeof parent === "function" && parent.name !== "Object" && isNative(parent)) return parent.name;
+  }
+  return undefined;
 }
 
 function isBare(instance: object): boolean {

@@ -5,6 +5,7 @@
  * The codes of the first three places are found together. Those of further ones, two at a time, with the slot of what stands before them.
  */
 import { hashInt32, hashRecords, hashTuples } from "../lib/hash.js";
+import { hasHiddenProperties, isBareArray } from "../lib/own-properties.js";
 import { isPlainObject } from "../lib/plain-object.js";
 import type { KeyIndex } from "./key-index.js";
 import { RecordFields } from "./record-fields.js";
@@ -25,22 +26,15 @@ export type Items = ArrayLike<unknown> | TextColumn | CodedTexts;
 
 /** Whether a key is an array of a few items, without a class or properties of its own. Whether the items are primitives shows when they are looked up. */
 export function isTuple(key: unknown): key is readonly unknown[] {
-  return (
-    Array.isArray(key) &&
-    key.length > 0 &&
-    key.length <= WIDTH_MAX &&
-    key.constructor === Array &&
-    (key as { index?: unknown }).index === undefined &&
-    (key as { raw?: unknown }).raw === undefined
-  );
+  return Array.isArray(key) && key.length > 0 && key.length <= WIDTH_MAX && isBareArray(key);
 }
 
-/** The names of an object's fields, where it is a plain one with a few of them. A symbol among them is looked for too. */
+/** The names of an object's fields, where it is a plain one with a few of them. Objects with hidden properties do not count. */
 export function namesOfRecord(key: unknown): readonly string[] | undefined {
   if (typeof key !== "object" || key === null || Object.getPrototypeOf(key) !== Object.prototype) return undefined;
   const names = Object.keys(key);
   if (names.length === 0 || names.length > WIDTH_MAX) return undefined;
-  return Object.getOwnPropertySymbols(key).length === 0 ? names : undefined;
+  return hasHiddenProperties(key) ? undefined : names;
 }
 
 export class TupleTable {
@@ -75,11 +69,11 @@ export class TupleTable {
     return this.#indices;
   }
 
-  /** The slot of a key; a new key gets the next one, or -1 without `insert`. `isRecord`: it is known to have no symbols. Throws UNSUPPORTED_KEY. */
+  /** The slot of a key; a new key gets the next one, or -1 without `insert`. `isRecord`: it is known to have no hidden properties. Throws UNSUPPORTED_KEY. */
   slotOf(key: unknown, insert: boolean, isRecord = false): number {
     const fields = this.#fields;
     if (fields === undefined) return isTuple(key) ? this.#slotOfParts(key, insert) : NOT_HELD;
-    if (!fields.take(key) || (!isRecord && Object.getOwnPropertySymbols(key).length > 0)) return NOT_HELD;
+    if (!fields.take(key) || (!isRecord && hasHiddenProperties(key))) return NOT_HELD;
     return this.#slotOfParts(fields.parts, insert);
   }
 

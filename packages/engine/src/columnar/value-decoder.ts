@@ -18,7 +18,7 @@ import {
   type Frame,
   type StampedFields,
 } from "./value-frames.js";
-import { ERROR_CLASSES, TAG, VIEW_BUFFER, VIEW_CLASSES } from "./value-tags.js";
+import { ERROR_CLASSES, EXTRA_PROTOTYPE, TAG, VIEW_BUFFER, VIEW_CLASSES } from "./value-tags.js";
 
 const NO_BASE = {};
 const addToSet = Set.prototype.add;
@@ -162,8 +162,8 @@ export class ValueDecoder {
   }
 
   #define(target: object, name: string): void {
-    const isHidden = target instanceof Error && (name === "cause" || name === "errors");
-    defineOwn(target, name, this.#value(), !isHidden);
+    const isEnumerable = this.#source.byte() === 1;
+    defineOwn(target, name, this.#value(), isEnumerable);
   }
 
   /** Reads one value; a container comes back empty, with a frame that will fill it. */
@@ -253,13 +253,15 @@ export class ValueDecoder {
   }
 
   #extended(): object {
-    const classNumber = this.#source.varint();
+    const prototype = this.#source.varint();
     const frame: Frame = { kind: FRAME_EXTRA, target: NO_BASE, left: 1, at: 0, isHalf: false };
     this.#stack.push(frame);
     const tag = this.#source.byte();
-    if (tag <= TAG.BACK || tag === TAG.EXTRA) throw corrupt("an extension of no object");
+    if (tag <= TAG.BIGINT || tag === TAG.BACK || tag === TAG.EXTRA) throw corrupt("an extension of no object");
     const base = this.#object(tag);
-    if (classNumber > 0) Object.setPrototypeOf(base, this.#prototype(classNumber - 1));
+    if (prototype === EXTRA_PROTOTYPE.null) Object.setPrototypeOf(base, null);
+    else if (prototype !== EXTRA_PROTOTYPE.base)
+      Object.setPrototypeOf(base, this.#prototype(prototype - EXTRA_PROTOTYPE.firstClass));
     frame.target = base;
     return base;
   }
@@ -320,19 +322,16 @@ export class ValueDecoder {
   #error(): Error {
     const constructor = ERROR_CLASSES[this.#source.byte()];
     if (constructor === undefined) throw corrupt("an error class");
-    const message = this.#primitive();
-    const stack = this.#primitive();
     const made = new Error(); // a real one, for those who look at more than the prototype
     Object.setPrototypeOf(made, constructor.prototype as object);
-    if (message !== undefined) defineOwn(made, "message", message, false);
-    defineOwn(made, "stack", stack, false);
+    Reflect.deleteProperty(made, "stack");
     return made;
   }
 
   #regExp(): RegExp {
     const source = this.#source.name();
     const flags = this.#source.name();
-    const lastIndex = this.#source.varint();
+    const lastIndex = this.#primitive() as number;
     const made = new RegExp(source, flags);
     made.lastIndex = lastIndex;
     return made;

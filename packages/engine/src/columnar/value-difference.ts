@@ -21,10 +21,9 @@ export function valueDifference(a: unknown, b: unknown): string | undefined {
     if (Object.getPrototypeOf(left) !== Object.getPrototypeOf(right)) return `${path}: of different classes`;
     if (internals(left) !== internals(right)) return `${path}: ${internals(left)} and ${internals(right)}`;
     const names = ownNames(left);
-    if (names.join("\0") !== ownNames(right).join("\0"))
-      return `${path}: properties ${names.join()} and ${ownNames(right).join()}`;
-    for (const name of names)
-      work.push([(left as Record<string, unknown>)[name], (right as Record<string, unknown>)[name], `${path}.${name}`]);
+    if (described(left, names) !== described(right, ownNames(right)))
+      return `${path}: properties ${described(left, names)} and ${described(right, ownNames(right))}`;
+    for (const name of names) work.push([Reflect.get(left, name), Reflect.get(right, name), `${path}.${String(name)}`]);
     if (left instanceof Map || left instanceof Set)
       work.push([contents(left), contents(right as never), `${path} contents`]);
   }
@@ -35,10 +34,15 @@ function contents(value: Map<unknown, unknown> | Set<unknown>): unknown[] {
   return value instanceof Map ? [...Map.prototype.entries.call(value)].flat(1) : [...Set.prototype.values.call(value)];
 }
 
-function ownNames(value: object): string[] {
-  if (ArrayBuffer.isView(value)) return [];
-  if (value instanceof Error) return Object.getOwnPropertyNames(value).sort();
-  return Object.keys(value);
+function ownNames(value: object): (string | symbol)[] {
+  const keys = Reflect.ownKeys(value);
+  return ArrayBuffer.isView(value) ? keys.slice((value as Uint8Array).length) : keys;
+}
+
+/** The keys in order, each with its enumerability. */
+function described(value: object, names: readonly (string | symbol)[]): string {
+  const isEnumerable = (name: string | symbol) => Object.prototype.propertyIsEnumerable.call(value, name);
+  return JSON.stringify(names.map((name) => (isEnumerable(name) ? String(name) : { hidden: String(name) })));
 }
 
 /** What is not in properties, as text. */

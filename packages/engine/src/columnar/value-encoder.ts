@@ -3,22 +3,14 @@
  * but memory. Identity is kept within one value: what is shared or cyclic comes back so.
  */
 import { KeyMap } from "../lib/key-map.js";
+import { extraKeys, hasHiddenProperties, isIndex, keysBesideElements, type OwnKey } from "../lib/own-properties.js";
 import { isPlainObject } from "../lib/plain-object.js";
 import { VolleyError } from "../wire/errors.js";
 import { ByteSink } from "./byte-sink.js";
-import {
-  isForeignBuiltin,
-  isIndex,
-  isInt32,
-  isLeaf,
-  isNumbers,
-  ownNamesBesideElements,
-  unbox,
-  zigzag,
-} from "./encoded-kinds.js";
-import { describeFunction, notTransferable, refuseSymbols, rowClassOf, subclassIdOf } from "./row-classes.js";
+import { hasHoles, isForeignBuiltin, isInt32, isLeaf, isNumbers, unbox, zigzag } from "./encoded-kinds.js";
+import { describeFunction, notTransferable, rowClassOf, subclassIdOf } from "./row-classes.js";
 import type { ClassRegistry } from "./types.js";
-import { ERROR_CLASSES, TAG, VIEW_BUFFER, VIEW_CLASSES } from "./value-tags.js";
+import { ERROR_CLASSES, EXTRA_PROTOTYPE, TAG, VIEW_BUFFER, VIEW_CLASSES } from "./value-tags.js";
 
 /** A container whose contents are being written: elements of `items`, or the properties `names` of `items`. */
 interface Frame {
@@ -27,17 +19,17 @@ interface Frame {
   readonly count: number;
   /** Next element; EXTRA_PENDING: the count of properties has yet to be written, after the base. */
   at: number;
-  /** Are missing elements holes? (Otherwise `items` is a list of our own making.) */
-  readonly isArray: boolean;
+  readonly kind: FrameKind;
 }
 
+/** "array": missing elements are holes. "extra": the properties of an EXTRA, each with its enumerability. */
+type FrameKind = "plain" | "array" | "extra";
+
 const EXTRA_PENDING = -1;
+const SPARSE_LENGTH_MIN = 64;
 const LATIN1_ONLY = /^[\0-\xff]*$/;
 /** A record cannot be larger than the offsets of a column can say. */
 const VALUE_BYTES_MAX = 2 ** 31 - 1;
-
-/** Properties of an Error that its encoding holds by itself. */
-const ERROR_OWN = new Set(["message", "stack"]);
 
 export class ValueEncoder {
   readonly sink: ByteSink;
@@ -84,6 +76,7 @@ export class ValueEncoder {
       } else {
         const name = frame.names[frame.at++] as string;
         this.#name(name);
+        if (frame.kind === "extra") this.sink.byte(enumerability(frame.items, name));
         this.#write(frame.items[name]);
       }
     }
@@ -92,7 +85,7 @@ export class ValueEncoder {
   #writeElement(frame: Frame): void {
     const index = frame.at++;
     const item = frame.items[index];
-    if (item === undefined && frame.isArray && !(index in frame.items)) this.sink.byte(TAG.HOLE);
+    if (item === undefined && frame.kind === "array" && !(index in frame.items)) this.sink.byte(TAG.HOLE);
     else this.#write(item);
   }
 
@@ -197,9 +190,15 @@ export class ValueEncoder {
     else this.#stamped(value, classId, privates.read(value));
   }
 
+  /** The names that follow an object's own tag. If some are not enumerable, an EXTRA takes them all, in order. */
+  #namesOf(value: object): readonly string[] {
+    if (!hasHiddenProperties(value)) return Object.keys(value);
+    this.#startExtra(value, EXTRA_PROTOTYPE.base, Reflect.ownKeys(value));
+    return [];
+  }
+
   #properties(tag: number, value: object, classId?: number): void {
-    refuseSymbols(value);
-    const names = Object.keys(value);
+    const names = this.#namesOf(value);
     this.sink.byte(tag);
     if (classId !== undefined) this.sink.varint(classId);
     this.sink.varint(names.length);
@@ -213,17 +212,16 @@ export class ValueEncoder {
       this.#name(name);
       this.#write(item);
     }
-    if (at < count) this.#push(items, names, count, false, at);
+    if (at < count) this.#push(items, names, count, "plain", at);
   }
 
   /** Private fields first, so that they lie above the properties on the stack. */
   #stamped(value: object, classId: number, fields: readonly unknown[]): void {
-    refuseSymbols(value);
-    const names = Object.keys(value);
+    const names = this.#namesOf(value);
     this.sink.byte(TAG.STAMPED);
     this.sink.varint(classId);
     this.sink.varint(fields.length);
-    this.#push(value as Record<string, unknown>, names, names.length, false, EXTRA_PENDING);
+    this.#push(value as Record<string, unknown>, names, names.length, "plain", EXTRA_PENDING);
     this.#push(fields as unknown as Record<number, unknown>, undefined, fields.length);
   }
 
@@ -231,23 +229,23 @@ export class ValueEncoder {
     items: Readonly<Record<string | number, unknown>>,
     names: readonly string[] | undefined,
     count: number,
-    isArray = false,
+    kind: FrameKind = "plain",
     at = 0,
   ): void {
-    if (count > 0 || at === EXTRA_PENDING) this.#stack.push({ items, names, count, at, isArray });
+    if (count > 0 || at === EXTRA_PENDING) this.#stack.push({ items, names, count, at, kind });
   }
 
   #array(value: readonly unknown[], prototype: object | null): void {
-    const keys = Object.keys(value);
     const length = value.length;
-    const isDense = keys.length === length && (length === 0 || keys[length - 1] === String(length - 1));
-    const indices = isDense ? keys : keys.filter(isIndex);
-    this.#extra(value, prototype, Array.prototype, isDense ? [] : keys.filter((key) => !isIndex(key)));
-    if (indices.length * 2 + 64 < length) return this.#sparseArray(value, indices);
-    if (isDense && length > 0 && isNumbers(value)) return this.#numberArray(value);
+    this.#extra(value, prototype, Array.prototype, extraKeys(value));
+    if (length > 0 && isNumbers(value)) return this.#numberArray(value);
+    if (length > SPARSE_LENGTH_MIN && hasHoles(value)) {
+      const indices = Object.getOwnPropertyNames(value).filter(isIndex);
+      if (indices.length * 2 + SPARSE_LENGTH_MIN < length) return this.#sparseArray(value, indices);
+    }
     this.sink.byte(TAG.ARRAY);
     this.sink.varint(length);
-    this.#push(value as unknown as Record<number, unknown>, undefined, length, true);
+    this.#push(value as unknown as Record<number, unknown>, undefined, length, "array");
   }
 
   /** Apart from other arrays, so that reading makes them apart: V8 boxes numbers in arrays that are made where others hold strings. */
@@ -270,13 +268,19 @@ export class ValueEncoder {
   }
 
   /** Writes EXTRA before a built-in's own encoding when its class or its properties are more than the built-in's. */
-  #extra(value: object, prototype: object | null, expected: object, names: readonly string[]): void {
-    refuseSymbols(value);
-    const isSubclass = prototype !== expected && prototype !== null && !isForeignBuiltin(prototype, expected);
-    if (!isSubclass && names.length === 0) return;
+  #extra(value: object, prototype: object | null, expected: object, keys = keysBesideElements(value)): void {
+    if (prototype === null) this.#startExtra(value, EXTRA_PROTOTYPE.null, keys);
+    else if (prototype !== expected && !isForeignBuiltin(prototype, expected))
+      this.#startExtra(value, EXTRA_PROTOTYPE.firstClass + subclassIdOf(prototype, this.#classes), keys);
+    else if (keys.length > 0) this.#startExtra(value, EXTRA_PROTOTYPE.base, keys);
+  }
+
+  #startExtra(value: object, prototype: number, keys: readonly OwnKey[]): void {
+    const symbol = keys.find((key) => typeof key === "symbol");
+    if (symbol !== undefined) throw notTransferable(`an object with symbol properties (${String(symbol)})`);
     this.sink.byte(TAG.EXTRA);
-    this.sink.varint(isSubclass ? subclassIdOf(prototype, this.#classes) + 1 : 0);
-    this.#push(value as Record<string, unknown>, names, names.length, false, EXTRA_PENDING);
+    this.sink.varint(prototype);
+    this.#push(value as Record<string, unknown>, keys as readonly string[], keys.length, "extra", EXTRA_PENDING);
   }
 
   /** Built-in classes with an encoding of their own. False: `value` is none of these. */
@@ -296,7 +300,7 @@ export class ValueEncoder {
   }
 
   #date(value: Date, prototype: object): void {
-    this.#extra(value, prototype, Date.prototype, Object.keys(value));
+    this.#extra(value, prototype, Date.prototype);
     this.sink.byte(TAG.DATE);
     this.sink.double(Date.prototype.getTime.call(value));
   }
@@ -305,9 +309,7 @@ export class ValueEncoder {
     const isBuffer = value instanceof Buffer;
     const index = VIEW_CLASSES.findIndex((one) => value instanceof one);
     const expected = isBuffer ? Buffer.prototype : (VIEW_CLASSES[index]?.prototype as object);
-    const isBare = prototype === expected && index !== VIEW_CLASSES.length - 1;
-    if (!isBare) this.#extra(value, prototype, expected, ownNamesBesideElements(value));
-    else refuseSymbols(value);
+    this.#extra(value, prototype, expected);
     this.sink.byte(TAG.VIEW);
     this.sink.byte(isBuffer ? VIEW_BUFFER : index);
     this.sink.varint(value.byteLength);
@@ -315,7 +317,7 @@ export class ValueEncoder {
   }
 
   #arrayBuffer(value: ArrayBuffer, prototype: object): void {
-    this.#extra(value, prototype, ArrayBuffer.prototype, Object.keys(value));
+    this.#extra(value, prototype, ArrayBuffer.prototype);
     this.sink.byte(TAG.ARRAY_BUFFER);
     this.sink.varint(value.byteLength);
     this.sink.raw(new Uint8Array(value));
@@ -323,7 +325,7 @@ export class ValueEncoder {
 
   #map(value: ReadonlyMap<unknown, unknown>, prototype: object): void {
     const isByValue = prototype === KeyMap.prototype;
-    this.#extra(value, prototype, isByValue ? prototype : Map.prototype, Object.keys(value));
+    this.#extra(value, prototype, isByValue ? prototype : Map.prototype);
     const flat: unknown[] = [];
     Map.prototype.forEach.call(value, (item, key) => void flat.push(key, item));
     this.sink.byte(isByValue ? TAG.KEY_MAP : TAG.MAP);
@@ -332,7 +334,7 @@ export class ValueEncoder {
   }
 
   #set(value: ReadonlySet<unknown>, prototype: object): void {
-    this.#extra(value, prototype, Set.prototype, Object.keys(value));
+    this.#extra(value, prototype, Set.prototype);
     const items: unknown[] = [];
     Set.prototype.forEach.call(value, (item) => {
       items.push(item);
@@ -346,38 +348,40 @@ export class ValueEncoder {
   #items(items: readonly unknown[]): void {
     let at = 0;
     for (; at < items.length && isLeaf(items[at]); at++) this.#write(items[at]);
-    if (at < items.length) this.#push(items as unknown as Record<number, unknown>, undefined, items.length, false, at);
+    if (at < items.length)
+      this.#push(items as unknown as Record<number, unknown>, undefined, items.length, "plain", at);
   }
 
   #error(value: Error, prototype: object): void {
-    const names = Object.getOwnPropertyNames(value).filter((name) => !ERROR_OWN.has(name));
     const index = ERROR_CLASSES.findLastIndex((one) => value instanceof one);
-    this.#extra(value, prototype, (ERROR_CLASSES[index] as ErrorConstructor).prototype, names);
+    this.#extra(value, prototype, (ERROR_CLASSES[index] as ErrorConstructor).prototype);
     this.sink.byte(TAG.ERROR);
     this.sink.byte(index);
-    this.#write(Object.hasOwn(value, "message") ? String(value.message) : undefined);
-    this.#write(typeof value.stack === "string" ? value.stack : undefined);
   }
 
   #regExp(value: RegExp, prototype: object): void {
-    this.#extra(value, prototype, RegExp.prototype, Object.keys(value));
+    if (!isLeaf(value.lastIndex)) throw notTransferable("a RegExp whose lastIndex is not a number");
+    const keys = Reflect.ownKeys(value).filter((key) => key !== "lastIndex");
+    this.#extra(value, prototype, RegExp.prototype, keys);
     this.sink.byte(TAG.REGEXP);
     this.#name(value.source);
     this.#name(value.flags);
-    this.sink.varint(Math.max(0, Math.trunc(value.lastIndex)) || 0);
+    this.#write(value.lastIndex);
   }
 
   #boxed(value: object, prototype: object): void {
     const primitive = unbox(value);
     const expected = (Object(primitive) as object).constructor.prototype as object;
-    const names = Object.keys(value).filter((name) => typeof primitive !== "string" || !isIndex(name));
-    this.#extra(value, prototype, expected, names);
+    const builtIn = new Set(Reflect.ownKeys(Object(primitive) as object));
+    const keys = Reflect.ownKeys(value).filter((key) => !builtIn.has(key));
+    this.#extra(value, prototype, expected, keys);
     this.sink.byte(TAG.BOXED);
     this.#write(primitive);
   }
 
   #url(value: URL, prototype: object): void {
     if (prototype !== URL.prototype) throw notTransferable("an instance of a subclass of URL");
+    this.#extra(value, prototype, URL.prototype);
     this.sink.byte(TAG.URL);
     this.#name(value.href);
   }
@@ -386,6 +390,7 @@ export class ValueEncoder {
   #withPath(error: unknown): unknown {
     if (!VolleyError.is(error, "ROW_NOT_TRANSFERABLE")) return error;
     const path = this.#stack
+      .filter(({ at }) => at !== EXTRA_PENDING)
       .map(({ names, at }) => (names === undefined ? `[${at - 1}]` : `.${names[at - 1] ?? "?"}`))
       .join("");
     if (path === "") return error;
@@ -393,6 +398,18 @@ export class ValueEncoder {
       details: { ...error.details, path: shorten(path) },
     });
   }
+}
+
+/**
+ * 1 for an enumerable property, otherwise 0. An enumerable getter is stored as the value that it returns, as in
+ * `structuredClone`. Other accessors are rejected, because they may not be meant to run. Errors are the exception:
+ * their properties are non-enumerable by convention, and newer versions of V8 implement `stack` as an accessor.
+ */
+function enumerability(owner: object, name: string): number {
+  const property = Object.getOwnPropertyDescriptor(owner, name) ?? {};
+  if (property.enumerable === true) return 1;
+  if ("value" in property || owner instanceof Error) return 0;
+  throw notTransferable(`an object with the non-enumerable accessor ${name}`, "define it on a class instead");
 }
 
 function shorten(path: string): string {

@@ -40,9 +40,9 @@ export const TAG = {
   MAP: 17,
   /** Varint count, values. */
   SET: 18,
-  /** Source, flags (both names), varint lastIndex. */
+  /** Source, flags (both names), lastIndex as a value. */
   REGEXP: 19,
-  /** Index in ERROR_CLASSES, then message and stack as values. */
+  /** Index in ERROR_CLASSES. Message and stack are properties like any other: see EXTRA. */
   ERROR: 20,
   /** Index in VIEW_CLASSES, varint byte length, bytes. */
   VIEW: 21,
@@ -51,8 +51,8 @@ export const TAG = {
   BOXED: 23,
   URL: 24,
   /**
-   * Varint class id + 1 (0: none), then a base value of a built-in class, varint count, (name, value)*: own properties besides what the
-   * built-in holds, and the class of an instance that extends the built-in.
+   * Varint prototype (see EXTRA_PROTOTYPE), a base value, varint count, then (name, 1 if enumerable else 0, value)*.
+   * Used for built-ins with properties or a class of their own, and for objects with non-enumerable properties.
    */
   EXTRA: 25,
   /** An instance with private members: varint class id, varint count, values of its private fields, then as OBJECT. */
@@ -66,6 +66,9 @@ export const TAG = {
   /** A KeyMap: as MAP. */
   KEY_MAP: 30,
 } as const;
+
+/** The prototype in an EXTRA: that of its base, null, or that of the class whose id is added to `firstClass`. */
+export const EXTRA_PROTOTYPE = { base: 0, null: 1, firstClass: 2 } as const;
 
 type ViewClass = { new (buffer: ArrayBuffer): ArrayBufferView; readonly name: string };
 

@@ -48,7 +48,7 @@ function sampled(items: readonly unknown[], length: number, depth: number): numb
   let count = 0;
   for (let index = 0; index < length; index += step) {
     // Not `items[index]`: see `columnar/number-gathers.ts`.
-    const item = items.at(index);
+    const item = Array.prototype.at.call(items, index) as unknown;
     const size = estimateSize(item, depth + 1);
     total += size === POINTER ? 0 : size;
     count++;

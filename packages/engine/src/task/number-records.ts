@@ -5,10 +5,10 @@
 
 import { type ColumnPlan, planParts } from "../columnar/column-plan.js";
 import { TUPLE_WIDTH_MAX } from "../columnar/column-type.js";
-import { hasMoreThanElements, isBareArray } from "../columnar/encoded-kinds.js";
 import { numbersPlan } from "../columnar/plan-values.js";
 import { type RecordBuilder, recordBuilder } from "../columnar/row-builder.js";
 import { doubledNumbers } from "../lib/fresh-places.js";
+import { hasHiddenProperties, isBareArray } from "../lib/own-properties.js";
 
 const FIRST_RECORDS = 64;
 
@@ -30,7 +30,7 @@ export class NumberRecords {
     this.#names = typeof keys[0] === "string" ? (keys as readonly string[]) : undefined;
   }
 
-  /** Whether a value has these parts and no others. As in a batch, only the first one is searched for what is dear to find. */
+  /** Whether a value has these parts and no others. */
   takes(value: unknown): boolean {
     if (typeof value !== "object" || value === null) return false;
     if (this.#build === undefined) return this.#takesFirst(value);
@@ -43,15 +43,14 @@ export class NumberRecords {
     if (value.constructor !== Object || Object.getPrototypeOf(value) !== Object.prototype) return false;
     let count = 0;
     for (const name in value) if (name !== names[count++]) return false;
-    return count === names.length;
+    return count === names.length && !hasHiddenProperties(value);
   }
 
   #takesFirst(value: object): boolean {
     const [keys, names] = [this.#keys, Object.keys(value)];
     if (this.#takesAnyOrder && names.length === keys.length && names.every((name) => keys.includes(name)))
       this.#names = names;
-    if (!this.#hasForm(value) || Object.getOwnPropertySymbols(value).length > 0) return false;
-    if (Array.isArray(value) && hasMoreThanElements(value)) return false;
+    if (!this.#hasForm(value)) return false;
     this.#build = recordBuilder(this.#names, this.#places());
     return true;
   }

@@ -57,8 +57,13 @@ export class TaskHandles {
     const rows: [number, object, object | undefined][] = [];
     for (const [id, accumulator] of this.#accumulators) {
       const zero = typeof accumulator.isZero === "function" ? accumulator.isZero() : accumulator.isZero;
-      if (!zero) rows.push([id, { ...accumulator }, privateFieldsOf(accumulator)]);
+      if (!zero) rows.push([id, ownFields(accumulator), privateFieldsOf(accumulator)]);
     }
     return rows.length === 0 ? undefined : encodeRows(rows, classes);
   }
+}
+
+/** A plain object with the same own properties, including those that spreading would skip. */
+function ownFields(accumulator: object): object {
+  return Object.defineProperties({}, Object.getOwnPropertyDescriptors(accumulator));
 }

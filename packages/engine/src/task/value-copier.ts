@@ -4,6 +4,7 @@ import { decodeRows } from "../columnar/block-reader.js";
 import { encodeRows } from "../columnar/block-writer.js";
 import { isLeaf } from "../columnar/encoded-kinds.js";
 import type { ClassRegistry } from "../columnar/types.js";
+import { extraKeys, isBareArray } from "../lib/own-properties.js";
 import { isPlainObject } from "../lib/plain-object.js";
 
 /** Parts of a value that are copied one by one; larger ones go through the row format, which also keeps shared parts shared. */
@@ -39,8 +40,8 @@ function isSimple(value: unknown, seen: Set<object>): boolean {
   if (typeof value !== "object" || value === null) return typeof value !== "function" && typeof value !== "symbol";
   if (seen.has(value) || seen.size >= SIMPLE_PARTS_MAX) return false;
   seen.add(value);
-  if (Array.isArray(value)) return isDense(value) && value.every((item) => isSimple(item, seen));
-  if (isTypedArray(value)) return true;
+  if (Array.isArray(value)) return isBareArray(value) && value.every((item) => isSimple(item, seen));
+  if (isTypedArray(value)) return extraKeys(value).length === 0;
   const prototype = Object.getPrototypeOf(value) as object;
   if (Object.getOwnPropertySymbols(value).length > 0) return false;
   if (prototype === Map.prototype)
@@ -67,10 +68,6 @@ function isTypedArray(value: object): value is Uint8Array {
 }
 
 const TYPED_ARRAY: unknown = Object.getPrototypeOf(Uint8Array.prototype);
-
-function isDense(items: readonly unknown[]): boolean {
-  return Object.keys(items).length === items.length;
-}
 
 function hasNoProperties(value: object): boolean {
   return Object.getOwnPropertyNames(value).length === 0;

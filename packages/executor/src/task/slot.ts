@@ -8,6 +8,7 @@
 
 import { parentPort, threadId, workerData } from "node:worker_threads";
 import { assert } from "@volley/engine/lib/assert.js";
+import { useHiddenClasses } from "@volley/engine/lib/hidden-class.js";
 import type { CodeHost, CreateStageRunner, StageRunner, TaskOutcome } from "@volley/engine/task/stage-runner.js";
 import type { MapOutput } from "@volley/engine/task/task-io.js";
 import type { StageSpec } from "@volley/engine/task/task-spec.js";
@@ -41,6 +42,7 @@ export function startSlot(createStageRunner: CreateStageRunner): void {
   const data = workerData as SlotData;
   const slot = new Slot(data, post, createStageRunner);
   writeThrough();
+  useHiddenClasses(true);
   watchExits(post, slot);
   port.on("message", (message: ToSlot) => keepingHiddenClasses(() => slot.receive(message)));
   post({ type: "ready" });
