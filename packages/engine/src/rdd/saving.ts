@@ -22,10 +22,12 @@ function folderPath(path: string | URL, method: string): string {
 export abstract class Saving extends RddBase {
   /**
    * Writes each partition as a text file of the folder `path` (part-00000, ...; empty ones too), a row a line: strings as they are, numbers, booleans
-   * and bigint by `String`, Dates as ISO text, arrays and objects as JSON.
+   * and bigint by `String`, Dates as ISO text, arrays and objects as JSON. Sets, Maps (as `[key, value]` pairs) and
+   * typed arrays become JSON arrays; docs/files.md lists all conversions.
    *
    * @example await counts.saveAsTextFile("out/texts", { codec: "gzip" })
    * @throws OUTPUT_EXISTS when the folder exists: nothing is overwritten
+   * @throws ROW_NOT_TRANSFERABLE when a row contains a value that JSON would lose, such as a function
    * @see Spark's RDD.saveAsTextFile
    */
   async saveAsTextFile(path: string | URL, options: SaveTextOptions = {}): Promise<void> {

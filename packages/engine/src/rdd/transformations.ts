@@ -174,6 +174,7 @@ export abstract class Transformations<T> extends RddBase {
   /**
    * The lines that a program writes, a process a partition: it gets the rows as lines on its input. No shell is started: the command is a list of
    * arguments, or text that is cut at white space. A status other than 0 fails the task with PROCESS_FAILED.
+   * Rows are formatted as by `saveAsTextFile`.
    *
    * @param env variables added to the executor's own
    * @example lines.pipe(["grep", "-v", "^#"])

@@ -1,7 +1,7 @@
 /** Rows as lines to a program, and its lines back. */
 
+import { formatRow } from "./format-row.js";
 import type { TaskIo } from "./task-io.js";
-import { lineOf } from "./text-output.js";
 
 /** Characters handed to the program at once. */
 const CHUNK_CHARACTERS = 64 * 1024;
@@ -28,7 +28,7 @@ function* encoded(rows: Iterable<unknown>): Generator<Uint8Array> {
   const encoder = new TextEncoder();
   let lines = "";
   for (const row of rows) {
-    lines += `${lineOf(row)}\n`;
+    lines += `${formatRow(row)}\n`;
     if (lines.length < CHUNK_CHARACTERS) continue;
     yield encoder.encode(lines);
     lines = "";

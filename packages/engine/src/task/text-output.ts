@@ -1,6 +1,6 @@
 /** Rows as lines of an output file. */
 
-import { VolleyError } from "../wire/errors.js";
+import { formatRow } from "./format-row.js";
 import { attemptOutputName } from "./output-name.js";
 import type { OutputFile, TaskIo } from "./task-io.js";
 
@@ -21,7 +21,7 @@ export class TextOutput {
 
   push(row: unknown): void {
     this.#rows++;
-    this.#lines += `${lineOf(row)}\n`;
+    this.#lines += `${formatRow(row)}\n`;
     if (this.#lines.length >= CHUNK_CHARACTERS) this.#flush();
   }
 
@@ -42,21 +42,4 @@ export class TextOutput {
 /** `part-00000`: Hadoop's names, five digits or more. */
 export function partName(partition: number): string {
   return `part-${String(partition).padStart(5, "0")}`;
-}
-
-/** A row as text: objects and arrays as JSON, Dates in ISO form, everything else as `String` has it. */
-export function lineOf(row: unknown): string {
-  if (typeof row !== "object" || row === null) return String(row);
-  if (row instanceof Date) return Number.isNaN(row.getTime()) ? String(row) : row.toISOString();
-  try {
-    return (
-      JSON.stringify(row, (_, value: unknown) => (typeof value === "bigint" ? String(value) : value)) ?? String(row)
-    );
-  } catch (cause) {
-    // Circles, rows deeper than the stack, and `toJSON` methods that throw.
-    const why = cause instanceof Error ? (cause.message.split("\n")[0] as string) : String(cause);
-    throw new VolleyError("ROW_NOT_TRANSFERABLE", `a row has no form as JSON (${why}); map it to text first`, {
-      cause,
-    });
-  }
 }
