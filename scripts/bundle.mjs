@@ -8,7 +8,16 @@
  * Output is written beside its place and renamed into it, code before entries: a process that starts meanwhile sees an old build or a new one, never half.
  */
 import { createHash } from "node:crypto";
-import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import {
+  copyFileSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
 import { basename, dirname, join, relative, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { build } from "esbuild";
@@ -16,6 +25,7 @@ import { trims } from "./bundle-trims.mjs";
 
 export const ROOT = resolve(dirname(fileURLToPath(import.meta.url)), "..");
 export const DIST = join(ROOT, "packages/volley/dist");
+const BZIP2_WASM = join(ROOT, "node_modules/@foxglove/wasm-bz2/wasm/module.wasm");
 
 /** Where each program begins, and the entry that starts it, below `packages/volley/dist`. */
 export const PROGRAMS = [
@@ -39,6 +49,8 @@ export function bundleOptions() {
     target: "node20",
     conditions: ["volley-source"],
     mainFields: ["module", "main"],
+    // The bzip2 decoder requires its WebAssembly file only in browsers. In Node it reads the copy beside the bundle.
+    external: ["*.wasm"],
     charset: "ascii",
     legalComments: "none",
     // A debugger that is switched on hashes every script (closures are read through it): 2 MB instead of 3. Names stay, for stack traces; lines stay short, since
@@ -59,6 +71,7 @@ export async function bundle() {
     const inputs = new Set();
     for (const program of built) for (const input of await bundleOne(program, scratch)) inputs.add(input);
     await writeModule(join(scratch, "entries/import-meta.js"), ["export const { resolve } = import.meta;"], "esm");
+    copyFileSync(BZIP2_WASM, join(scratch, "code/module.wasm"));
     writeFileSync(join(scratch, "THIRD_PARTY_LICENSES.txt"), thirdPartyLicences(inputs));
     moveIntoPlace(scratch);
   } finally {

@@ -1,7 +1,13 @@
 /** The sources of a context: how data becomes an RDD. */
 
 import { collected } from "@volley/engine/operators/collected.js";
-import { binaryFiles, binaryRecords, objectFile, wholeTextFiles } from "@volley/engine/operators/files.js";
+import {
+  binaryFiles,
+  binaryRecords,
+  delimitedTextFile,
+  objectFile,
+  wholeTextFiles,
+} from "@volley/engine/operators/files.js";
 import { parallelize } from "@volley/engine/operators/parallelize.js";
 import { range } from "@volley/engine/operators/range.js";
 import { textFile } from "@volley/engine/operators/text-file.js";
@@ -10,6 +16,7 @@ import {
   refuse,
   requireInteger,
   requireNumber,
+  requireOptions,
   requirePartitions,
   requireSameContext,
 } from "@volley/engine/rdd/arguments.js";
@@ -18,6 +25,8 @@ import type { NodeFactory, RddNode } from "@volley/engine/rdd/node.js";
 import { RDD } from "@volley/engine/rdd/rdd.js";
 import type { Row } from "@volley/engine/rdd/row-types.js";
 import { unionNode } from "@volley/engine/rdd/set-operations.js";
+import type { TextFormat } from "@volley/engine/task/delimited-text.js";
+import { canonicalEncoding } from "@volley/engine/task/text-encodings.js";
 import { VolleyError } from "@volley/engine/wire/errors.js";
 import type { Table } from "apache-arrow";
 import { tableRows } from "./arrow/table-to-rows.js";
@@ -28,6 +37,16 @@ const RECORD_BYTES_MAX = 2 ** 30;
 
 /** A path, a glob, a folder, the `file:` URL of one, or several of these. */
 export type Paths = string | URL | readonly (string | URL)[];
+
+/** How `textFile` reads its files. */
+export interface TextFileOptions {
+  /** The approximate minimum number of partitions. Compressed files are never split. */
+  readonly minPartitions?: number | undefined;
+  /** "utf-8" (the default), "latin1", "utf-16", or another label of `TextDecoder`, such as "shift_jis". */
+  readonly encoding?: string | undefined;
+  /** The string that ends a line, of any length. By default lines end at \n, \r\n or \r. */
+  readonly lineSep?: string | undefined;
+}
 
 export class ContextSources extends DriverContext {
   /**
@@ -84,16 +103,27 @@ export class ContextSources extends DriverContext {
   }
 
   /**
-   * The lines of text files: a path, a glob (`* ? [ab] {a,b}`), a folder, or a list of these. Files are read in the order of their names and cut into
-   * at least about `minPartitions` partitions; gz files are not cut, empty files have no partition. Lines end at \n, \r\n or \r. A path that does not exist rejects the action with
-   * FILE_NOT_FOUND.
+   * Returns the lines of text files. `paths` is a path, a glob (`* ? [ab] {a,b}`, and `**` for any depth), a folder, or
+   * a list of these. Files are read in the order of their names and split into at least about `minPartitions`
+   * partitions. Compressed files (.gz, .bz2, .deflate, .br, .zst) are not split, and empty files have no partition.
+   * The second argument is `minPartitions` or `{ minPartitions, encoding, lineSep }`; see docs/files.md.
    *
    * @example vc.textFile(["logs/2026-*.gz", "logs/today.log"])
+   * @example vc.textFile("logs/today.log", { encoding: "latin1", lineSep: "\n\n" })
+   * @throws FILE_NOT_FOUND, FILE_UNSUPPORTED or FILE_DAMAGED, when an action runs
    * @see Spark's SparkContext.textFile
    */
-  textFile(paths: Paths, minPartitions: number = this.defaultMinPartitions): RDD<string> {
+  textFile(paths: Paths, options: number | TextFileOptions = {}): RDD<string> {
+    const given = typeof options === "object" && options !== null ? options : { minPartitions: options };
+    requireOptions(given, "textFile", ["minPartitions", "encoding", "lineSep"]);
+    const { minPartitions = this.defaultMinPartitions } = given;
     requireInteger(minPartitions, "textFile", "minPartitions", 1);
-    return this.#source("textFile", (make) => textFile(make, { paths: pathList(paths, "textFile"), minPartitions }));
+    const format = textFormat(given);
+    const params = { paths: pathList(paths, "textFile"), minPartitions };
+    const isDefault = format.encoding === "utf-8" && format.lineSep === undefined;
+    return this.#source("textFile", (make) =>
+      isDefault ? textFile(make, params) : delimitedTextFile(make, { ...params, ...format }),
+    );
   }
 
   /**
@@ -211,6 +241,15 @@ export class ContextSources extends DriverContext {
     this.assertRunning();
     return new RDD<T>(this, node(this.makeAt(new CallSite(name))));
   }
+}
+
+function textFormat({ encoding: label = "utf-8", lineSep }: TextFileOptions): TextFormat {
+  const encoding = typeof label === "string" ? canonicalEncoding(label) : undefined;
+  if (encoding === undefined)
+    refuse(`textFile: unknown encoding ${String(label)}; use "utf-8", "latin1", "utf-16" or a label of TextDecoder`);
+  if (lineSep !== undefined && (typeof lineSep !== "string" || lineSep === "" || /\p{Surrogate}/u.test(lineSep)))
+    refuse("textFile: lineSep must be a string of one or more whole characters");
+  return { encoding, lineSep };
 }
 
 /** Paths as a list of texts. */

@@ -1,5 +1,6 @@
 /** Volley: a Spark-like dataflow engine for TypeScript. `docs/` says more; everything public is exported here by name. */
 
+export type { TextFileOptions } from "@volley/driver/context-sources.js";
 export type { VolleyListener } from "@volley/driver/observe/listener-bus.js";
 export type { RunSummary } from "@volley/driver/observe/run-summary.js";
 export type { StatusTracker } from "@volley/driver/observe/status-tracker.js";

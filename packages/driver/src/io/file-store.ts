@@ -25,6 +25,8 @@ export interface FileStore {
   stat(path: string): Promise<FileStat | undefined>;
   /** True when the path names anything, a link to nothing too. */
   occupied(path: string): Promise<boolean>;
+  /** The path with all links resolved. */
+  realPath(path: string): Promise<string>;
   /** Rejects (EACCES, EPERM) when the file or folder may not be read. */
   checkReadable(path: string): Promise<void>;
   /** The names in a folder, in no order. */

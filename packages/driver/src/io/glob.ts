@@ -1,6 +1,7 @@
 /**
  * Hadoop's globs: `*` any characters, `?` one, `[ab]` `[a-z]` `[!a]` `[^a]` one of (not of) a set, `{a,b}` alternatives (nested ones
- * and ones with slashes too), `\` takes the next character as it is. Wildcards stay inside one name: no `**`.
+ * and ones with slashes too), `\` takes the next character as it is. These wildcards match within one name;
+ * glob-walk.ts adds `**`.
  *
  * Names are matched by a walk with one point of return, not by a regular expression: a pattern such as `*a*a*a*b` costs length times
  * length at most.

@@ -273,3 +273,78 @@ describe("a saved folder", () => {
     expect((await failure([at("open")])).message).toContain("still writing");
   });
 });
+
+describe("glob characters in existing names", () => {
+  beforeAll(() =>
+    put(
+      ...["r[1].csv", "r1.csv", "{id}.csv", "id.csv", "why?.md", "whys.md", "a\\b", "ab"].map(
+        (name) => `literal/${name}`,
+      ),
+    ),
+  );
+
+  it.each(["r[1].csv", "{id}.csv", "why?.md", "a\\b"])(
+    "%s names itself, although it matches a neighbour",
+    async (name) => {
+      const path = at(`literal/${name}`);
+      for (const written of [path, pathToFileURL(path).href])
+        expect(await listed([written])).toEqual([`literal/${name}`]);
+    },
+  );
+
+  it.each(["[2026]", "{x,y}", "p,q", "open["])("the folder %s is literal before a pattern", async (name) => {
+    await put(`prefix/${name}/own.txt`, "prefix/2/other.txt", "prefix/x/other.txt");
+    expect(await listed([at(`prefix/${name}/*.txt`)])).toEqual([`prefix/${name}/own.txt`]);
+  });
+
+  it("a name with * is rejected only if it also matches other files", async () => {
+    await put("star/*.txt", "star/a.txt", "star/*.csv");
+    expect((await failure([at("star/*.txt")])).message).toContain("ambiguous");
+    expect(await listed([at("star/\\*.txt")])).toEqual(["star/*.txt"]);
+    expect(await listed([at("star/*.csv")])).toEqual(["star/*.csv"]);
+  });
+});
+
+describe("**", () => {
+  const LOGS = ["tree/a/b/c/deep.log", "tree/a/mid.log", "tree/top.log"];
+  beforeAll(() => put(...LOGS, "tree/a/b/note.txt", "tree/_temporary/x.log", "tree/a/.git/x.log", "tree/a/_x.log"));
+
+  it.each(["**/*.log", "**/**/*.log", "{**,a/**}/*.log"])("%s matches each visible file once", async (pattern) => {
+    expect(await listed([at(`tree/${pattern}`)])).toEqual(LOGS);
+  });
+
+  it.each(["**", "**/", "**/*"])("%s matches all files", async (pattern) => {
+    expect(await listed([at(`tree/${pattern}`)])).toEqual([...LOGS, "tree/a/b/note.txt"].sort());
+  });
+
+  it("may be followed by the name of a folder", async () => {
+    expect(await listed([at("tree/**/c")])).toEqual(["tree/a/b/c/deep.log"]);
+  });
+
+  it("is rejected as a part of a name", async () => {
+    expect((await failure([at("tree/**.log")])).message).toContain("whole path segment");
+  });
+
+  it("follows links, but reads no folder twice and does not loop", async () => {
+    await put("links/in/real/sub/a.log", "links/outside/b.log", "links/sibling.log");
+    await symlink("real/sub", at("links/in/latest"));
+    await symlink("../outside", at("links/in/more"));
+    await symlink("..", at("links/in/real/loop"));
+    await symlink("..", at("links/in/up"));
+    expect(await listed([at("links/in/**/*.log")])).toEqual(["links/in/more/b.log", "links/in/real/sub/a.log"]);
+  });
+});
+
+it("a broken link that a pattern matches is an error", async () => {
+  await put("broken/a.txt");
+  await symlink("nowhere", at("broken/b.txt"));
+  expect((await failure([at("broken/*.txt")])).code).toBe("FILE_UNREADABLE");
+});
+
+it.each(["snappy", "lz4", "XZ", "zip", "lzo_deflate"])("a .%s file is listed only as raw bytes", async (extension) => {
+  const name = `packed/${extension}/part.${extension}`;
+  await put(name);
+  for (const options of [TEXT, WHOLE])
+    expect((await failure([dirname(at(name))], options)).code).toBe("FILE_UNSUPPORTED");
+  expect(await listed([at(name)], { ...WHOLE, raw: true })).toEqual([name]);
+});

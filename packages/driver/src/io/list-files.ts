@@ -3,27 +3,28 @@
  * lists, and several in one text separated by commas. The order of what was written holds; what a folder or glob stands for comes in the
  * order of names, by UTF-16 code units of the whole path.
  *
- * Where Hadoop and ease of use differ: an existing path that holds a comma or a bracket means itself, and a hidden file (`_x`, `.x`) that
- * is named outright is read.
+ * Differences from Hadoop: the part of a path that exists is taken literally, even if it contains commas or glob
+ * characters, and a hidden file (`_x`, `.x`) is read when it is named explicitly.
  */
 
-import { basename, join } from "node:path";
+import { basename, isAbsolute, join, sep } from "node:path";
 import type { ListOptions } from "@volley/engine/plan/prepare.js";
 import type { FileSplit } from "@volley/engine/task/task-io.js";
 import { VolleyError } from "@volley/engine/wire/errors.js";
 import { LOOKUPS_MAX, mapBounded } from "./bounded.js";
 import { checkWhole } from "./check-whole.js";
+import { codecOf, requireUncompressed } from "./codecs.js";
 import { errorCode, type FileStat, type FileStore, type FoundPath } from "./file-store.js";
 import { isGlob } from "./glob.js";
 import { isHidden, walkGlob } from "./glob-walk.js";
 import { absolutePath, cutAtCommas, plainPath } from "./input-paths.js";
 import { localFileStore } from "./local-file-store.js";
 import { fileNotFound } from "./not-found.js";
-import { codecOf, combineFiles, cutFiles, type InputFile } from "./splits.js";
+import { combineFiles, cutFiles, type InputFile } from "./splits.js";
 
 /**
  * Splits grouped by partition. Rejects with FILE_NOT_FOUND, FILE_UNREADABLE (no permission, not a file, a folder inside a folder),
- * INPUT_INCOMPLETE (a saved folder that is not whole) or INVALID_ARGUMENT (no path, a bad pattern, a URL of something else).
+ * FILE_UNSUPPORTED (a compression format), INPUT_INCOMPLETE (a saved folder that is not whole) or INVALID_ARGUMENT (no path, a bad pattern, a URL of something else).
  */
 export async function listFiles(
   paths: readonly string[],
@@ -33,6 +34,7 @@ export async function listFiles(
   if (paths.length === 0) throw new VolleyError("INVALID_ARGUMENT", "the list of input paths is empty");
   const pieces = (await mapBounded(paths, LOOKUPS_MAX, (path) => piecesOf(path, store))).flat();
   const files = (await mapBounded(pieces, LOOKUPS_MAX, (piece) => filesOf(piece, options, store))).flat();
+  if (options.rejectCompressed === true) for (const { path } of files) requireUncompressed(path);
   const taken = options.raw === true ? files : files.map((file) => ({ ...file, codec: codecOf(file.path) }));
   if (options.combineSmall) return combineFiles(taken, options.minPartitions, options.openCostBytes);
   return cutFiles(taken, options.minPartitions);
@@ -40,7 +42,10 @@ export async function listFiles(
 
 /** The paths and patterns in one text that a user wrote. */
 async function piecesOf(written: string, store: FileStore): Promise<readonly string[]> {
-  const isOne = !written.includes(",") || (await unreadable(written, store.stat(absolutePath(written)))) !== undefined;
+  const isOne =
+    !written.includes(",") ||
+    (await lookAt(absolutePath(written), store)) !== undefined ||
+    !(await splitAtPattern(written, store)).pattern.includes(",");
   const pieces = isOne ? [written] : cutAtCommas(written);
   if (!pieces.includes("")) return pieces;
   throw new VolleyError("INVALID_ARGUMENT", `an input path is empty (in ${JSON.stringify(written)})`);
@@ -48,25 +53,56 @@ async function piecesOf(written: string, store: FileStore): Promise<readonly str
 
 async function filesOf(piece: string, options: ListOptions, store: FileStore): Promise<InputFile[]> {
   const found = await pathsOf(piece, store);
-  return (await mapBounded(found, LOOKUPS_MAX, (each) => filesAt(each, options, store))).flat();
+  const files = (await mapBounded(found, LOOKUPS_MAX, (each) => filesAt(each, options, store))).flat();
+  // A pattern can match both a folder and a file in it.
+  return [...new Map(files.map((file) => [file.path, file])).values()];
 }
 
 /** The existing files and folders that a path or pattern names. */
 async function pathsOf(piece: string, store: FileStore): Promise<readonly FoundPath[]> {
-  const plain = plainPath(piece);
   const path = absolutePath(piece);
-  if (isGlob(plain)) {
-    try {
-      const found = await unreadable(path, walkGlob(plain, process.cwd(), store));
-      if (found.length > 0) return found;
-    } catch (error) {
-      // No pattern, but perhaps a name: `data[1.txt`.
-      if (!VolleyError.is(error, "INVALID_ARGUMENT") || (await lookAt(path, store)) === undefined) throw error;
-    }
-  }
   const named = await lookAt(path, store);
+  if (named !== undefined && !plainPath(piece).includes("*")) return [named];
+  if (isGlob(plainPath(piece))) {
+    const { folder, pattern } = await splitAtPattern(piece, store);
+    const found = await unreadable(path, walkGlob(pattern, folder, store)).catch((error: unknown) => {
+      // An existing name need not be a valid pattern.
+      if (named !== undefined && VolleyError.is(error, "INVALID_ARGUMENT")) return [];
+      throw error;
+    });
+    if (named !== undefined && found.some((other) => other.path !== path)) throw ambiguous(path);
+    if (found.length > 0) return found;
+  }
   if (named !== undefined) return [named];
   throw await fileNotFound(path, piece, store);
+}
+
+/**
+ * Splits a path before the first name that has glob characters or commas and does not exist as written. The names
+ * before it are taken literally. A name with `*` always starts the pattern.
+ */
+async function splitAtPattern(written: string, store: FileStore): Promise<{ folder: string; pattern: string }> {
+  const plain = plainPath(written);
+  const names = plain.split("/");
+  let folder = isAbsolute(plain) ? sep : absolutePath(".");
+  let count = 0;
+  for (const name of names) {
+    const isSpecial = isGlob(name) || name.includes(",");
+    if (name.includes("*") || (isSpecial && (await lookAt(join(folder, name), store)) === undefined)) break;
+    folder = join(folder, name);
+    count++;
+  }
+  return { folder, pattern: names.slice(count).join("/") };
+}
+
+/** Shell scripts create files such as `*.txt` by accident. Reading only that file would silently skip the others. */
+function ambiguous(path: string): VolleyError {
+  return new VolleyError(
+    "INVALID_ARGUMENT",
+    `${path} is ambiguous: it exists, and as a pattern it also matches other files. ` +
+      "Write \\* for a literal * to read only this path, or rename it to use the pattern",
+    { details: { path } },
+  );
 }
 
 /** Undefined when nothing has this name. */
@@ -94,7 +130,7 @@ async function fileInFolder(path: string, options: ListOptions, store: FileStore
   if (options.combineSmall) return undefined;
   throw new VolleyError(
     "FILE_UNREADABLE",
-    `${path} is a folder: folders are read one level deep. Name its files with a pattern such as ${join(path, "*")}`,
+    `${path} is a folder: folders are read one level deep. Name its files with a pattern such as ${join(path, "*")}, or use ** for any depth`,
     { details: { path } },
   );
 }

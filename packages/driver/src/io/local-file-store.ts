@@ -1,22 +1,40 @@
 /** The file store of this machine. */
 
-import { access, constants, lstat, mkdir, open, readdir, rename, rmdir, stat, unlink } from "node:fs/promises";
+import {
+  access,
+  constants,
+  lstat,
+  mkdir,
+  open,
+  readdir,
+  realpath,
+  rename,
+  rmdir,
+  stat,
+  unlink,
+} from "node:fs/promises";
+import { decodeFileName, systemPath } from "@volley/engine/lib/file-names.js";
 import { errorCode, type FileStat, type FileStore, fileError } from "./file-store.js";
 
 const READ_BY_ALL = constants.S_IRUSR | constants.S_IRGRP | constants.S_IROTH;
 
 export const localFileStore: FileStore = {
   async stat(path): Promise<FileStat | undefined> {
-    const found = await unlessMissing(stat(path));
+    const found = await unlessMissing(stat(systemPath(path)));
     if (found === undefined) return undefined;
     const kind = found.isFile() ? "file" : found.isDirectory() ? "folder" : "other";
     return { kind, size: kind === "file" ? found.size : 0, isPublic: (found.mode & READ_BY_ALL) === READ_BY_ALL };
   },
-  occupied: async (path) => (await unlessMissing(lstat(path))) !== undefined,
-  checkReadable: (path) => access(path, constants.R_OK),
-  list: (folder) => readdir(folder),
+  occupied: async (path) => (await unlessMissing(lstat(systemPath(path)))) !== undefined,
+  realPath: async (path) => decodeFileName(await realpath(systemPath(path), "buffer")),
+  checkReadable: (path) => access(systemPath(path), constants.R_OK),
+  async list(folder) {
+    const names = await readdir(systemPath(folder));
+    if (!names.some((name) => name.includes("\ufffd"))) return names;
+    return (await readdir(systemPath(folder), "buffer")).map(decodeFileName);
+  },
   async read(path, bytesMax) {
-    const file = await open(path, "r");
+    const file = await open(systemPath(path), "r");
     try {
       if ((await file.stat()).size > bytesMax) throw fileError("EFBIG", "read", path);
       return await file.readFile();

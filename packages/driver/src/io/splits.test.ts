@@ -1,6 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { codecOf, combineFiles, cutFiles, type InputFile } from "./splits.js";
+import { codecOf } from "./codecs.js";
+import { combineFiles, cutFiles, type InputFile } from "./splits.js";
 
 const MIB = 1024 * 1024;
 

@@ -21,19 +21,6 @@ const SPLIT_SLOP = 1.1;
 /** Spark's spark.files.maxPartitionBytes. */
 const STREAM_PARTITION_BYTES_MAX = 128 * 1024 * 1024;
 
-const CODECS: ReadonlyMap<string, FileSplit["codec"]> = new Map([
-  ["gz", "gzip"],
-  ["deflate", "deflate"],
-  ["zst", "zstd"],
-  ["bz2", "bzip2"],
-]);
-
-/** The codec that a file's name tells, as in Hadoop. */
-export function codecOf(path: string): FileSplit["codec"] {
-  const extension = /\.([a-z0-9]+)$/i.exec(path)?.[1]?.toLowerCase();
-  return extension === undefined ? undefined : CODECS.get(extension);
-}
-
 /** One split a partition; an empty file is one empty split. */
 export function cutFiles(files: readonly InputFile[], minPartitions: number): FileSplit[][] {
   const total = files.reduce((sum, file) => sum + file.size, 0);

@@ -107,6 +107,9 @@ export class CrashFileStore implements FileStore {
 
   occupied = async (path: string): Promise<boolean> => (await this.stat(path)) !== undefined;
 
+  /** This store has no links. */
+  realPath = async (path: string): Promise<string> => path;
+
   checkReadable = async (path: string): Promise<void> => {
     if ((await this.stat(path)) === undefined) throw fileError("ENOENT", "access", path);
   };

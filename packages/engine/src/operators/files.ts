@@ -1,9 +1,10 @@
-/** Sources that read files other than line by line. All describe what to read; hosts open it. */
+/** Sources that read files other than as UTF-8 lines. All describe what to read; hosts open it. */
 
 import type { OperatorEmitter } from "../codegen/operator-emitter.js";
 import { valueRef } from "../codegen/row-ref.js";
 import type { ListOptions } from "../plan/prepare.js";
 import type { NodeFactory, RddNode } from "../rdd/node.js";
+import type { TextFormat } from "../task/delimited-text.js";
 import type { FileSplit } from "../task/task-io.js";
 import { defineOperator } from "./define-operator.js";
 import type { EmitNext, SourceOperator } from "./operator.js";
@@ -38,6 +39,17 @@ function eachOf<P>(e: OperatorEmitter<P>, rows: string, next: EmitNext): void {
   e.loop(`for (const ${row} of ${rows})`, () => next(valueRef(row)));
 }
 
+type DelimitedTextParams = FilesParams & TextFormat;
+
+/** A separate operator from textFile, so that the optimizations that scan UTF-8 bytes never apply to it. */
+const delimitedTextOperator = defineOperator<DelimitedTextParams>({
+  ...filesSource<DelimitedTextParams>({}),
+  kind: "delimitedTextFile",
+  label: "HadoopRDD",
+  bindings: ({ encoding, lineSep }) => [encoding, lineSep],
+  emit: (e, next) => eachOf(e, `t.delimitedText(${e.input()}, ${e.binding(0)}, ${e.binding(1)})`, next),
+});
+
 const wholeTextFilesOperator = defineOperator<FilesParams>({
   ...filesSource<FilesParams>({ combineSmall: true }),
   kind: "wholeTextFiles",
@@ -57,7 +69,7 @@ interface BinaryRecordsParams extends FilesParams {
 }
 
 const binaryRecordsOperator = defineOperator<BinaryRecordsParams>({
-  ...filesSource<BinaryRecordsParams>({ raw: true }),
+  ...filesSource<BinaryRecordsParams>({ raw: true, rejectCompressed: true }),
   kind: "binaryRecords",
   label: "NewHadoopRDD",
   bindings: ({ recordLength }) => [recordLength],
@@ -77,6 +89,11 @@ function objectFileOperator(kind: string, label: string, keepsClasses: boolean) 
 const savedObjects = objectFileOperator("objectFile", "MapPartitionsRDD", false);
 /** The application that reads a checkpoint has written it: it knows the classes. */
 const checkpointed = objectFileOperator("checkpointFile", "ReliableCheckpointRDD", true);
+
+/** The lines of text files with a custom encoding or line separator. */
+export function delimitedTextFile(make: NodeFactory, params: DelimitedTextParams): RddNode {
+  return make(delimitedTextOperator.kind, [], params);
+}
 
 /** `[path, text]` of each file. */
 export function wholeTextFiles(make: NodeFactory, params: FilesParams): RddNode {

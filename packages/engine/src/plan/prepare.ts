@@ -14,6 +14,8 @@ export interface ListOptions {
   readonly openCostBytes?: number | undefined;
   /** Take the bytes as they lie: a name such as x.gz means no codec (binaryFiles, binaryRecords). */
   readonly raw?: boolean | undefined;
+  /** Reject compressed files with FILE_UNSUPPORTED (binaryRecords, as in Spark). */
+  readonly rejectCompressed?: boolean | undefined;
 }
 
 export interface PrepareTools {

@@ -1,6 +1,6 @@
 /** Whole lines of UTF-8 bytes to strings. */
 
-import { refuseUtf16 } from "./refuse-utf16.js";
+import { requireText } from "./file-signatures.js";
 
 /**
  * The lines of `bytes`, which begin where a line begins and end where one ends, or at the end of the file. `start` is the place in the
@@ -14,7 +14,7 @@ export function decodeLines(bytes: Uint8Array, path: string, start: number): str
 /** The bytes without a byte order mark, which may stand at the start of the file. */
 export function withoutMark(bytes: Uint8Array, path: string, start: number): Uint8Array {
   if (start !== 0) return bytes;
-  refuseUtf16(bytes, path);
+  requireText(bytes, path);
   return bytes[0] === 0xef && bytes[1] === 0xbb && bytes[2] === 0xbf ? bytes.subarray(3) : bytes;
 }
 

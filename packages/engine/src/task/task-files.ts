@@ -7,6 +7,7 @@ import type { TextViews } from "../columnar/text-views.js";
 import type { BatchView, ClassRegistry } from "../columnar/types.js";
 import { assert } from "../lib/assert.js";
 import { mixSeed, Prng } from "../lib/prng.js";
+import { readDelimitedText } from "./delimited-text.js";
 import { cutFields } from "./field-scanner.js";
 import type { LineCut } from "./line-cut.js";
 import { cutLines, type LineFunctions } from "./line-cutter.js";
@@ -57,6 +58,10 @@ export class TaskFiles extends TaskVectors {
     const { splits, share } = splitParts(splitsOf(input), new Prng(mixSeed(0, this.io.partition)));
     this.readShare = share;
     return readLines(this.io, splits);
+  }
+
+  delimitedText(input: TaskInput, encoding: string, lineSep: string | undefined): Iterable<string> {
+    return readDelimitedText(this.io, splitsOf(input), { encoding, lineSep });
   }
 
   wholeFiles(input: TaskInput): Iterable<unknown> {

@@ -20,7 +20,7 @@ export interface FileSplit {
   readonly start: number;
   /** Bytes; a text split owns the lines that begin inside it. */
   readonly length: number;
-  readonly codec?: "gzip" | "deflate" | "zstd" | "bzip2" | undefined;
+  readonly codec?: "gzip" | "deflate" | "zstd" | "bzip2" | "brotli" | undefined;
   /** The file's whole size when the driver listed it, in bytes. */
   readonly fileLength: number;
   /** Bytes to read at once; default: what suits whoever reads on to the end. */

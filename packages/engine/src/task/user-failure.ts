@@ -18,6 +18,7 @@ const PASSED_THROUGH: ReadonlySet<ErrorCode> = new Set<ErrorCode>([
   "FILE_NOT_FOUND",
   "FILE_UNREADABLE",
   "FILE_NOT_TEXT",
+  "FILE_UNSUPPORTED",
   "FILE_DAMAGED",
   "INPUT_INCOMPLETE",
   "OUTPUT_FAILED",

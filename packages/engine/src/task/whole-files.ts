@@ -1,7 +1,7 @@
 /** Files that are read whole or in records of equal length. */
 
 import { VolleyError } from "../wire/errors.js";
-import { refuseUtf16 } from "./refuse-utf16.js";
+import { requireText } from "./file-signatures.js";
 import type { FileSplit, TaskIo } from "./task-io.js";
 
 /** `[path, bytes]` of each file, read when its turn comes. */
@@ -81,6 +81,6 @@ export function readWhole(io: TaskIo, split: FileSplit): Uint8Array {
 }
 
 function decode(path: string, bytes: Uint8Array): string {
-  refuseUtf16(bytes, path);
+  requireText(bytes, path);
   return new TextDecoder().decode(bytes);
 }

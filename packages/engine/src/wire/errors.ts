@@ -83,7 +83,16 @@ export const ERRORS = {
     doc: "An input path does not exist, or a glob matches nothing.",
   },
   FILE_UNREADABLE: { blame: "environment", retry: true, doc: "An input file cannot be read." },
-  FILE_NOT_TEXT: { blame: "data", retry: false, doc: "A text file is UTF-16; texts are read as UTF-8." },
+  FILE_NOT_TEXT: {
+    blame: "data",
+    retry: false,
+    doc: "A text file's byte order mark contradicts the encoding it is read with.",
+  },
+  FILE_UNSUPPORTED: {
+    blame: "data",
+    retry: false,
+    doc: "An input file has a compression or container format that the source cannot read.",
+  },
   FILE_DAMAGED: { blame: "data", retry: false, doc: "A file's bytes do not fit its format or its checksum." },
   INPUT_INCOMPLETE: {
     blame: "environment",

@@ -85,7 +85,7 @@ export const FileSplitSchema = z.strictObject({
   path: z.string().max(1 << 14),
   start: count,
   length: count,
-  codec: z.enum(["gzip", "deflate", "zstd", "bzip2"]).optional(),
+  codec: z.enum(["gzip", "deflate", "zstd", "bzip2", "brotli"]).optional(),
   fileLength: count,
 });
 /** A task's inputs are a flat table whose entries name each other by index: however deep pipelines nest, the JSON does not. */

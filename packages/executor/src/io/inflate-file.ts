@@ -4,28 +4,30 @@
  * bounded by the stream's own buffers, however well the file compresses.
  */
 
-import { createReadStream } from "node:fs";
-import { pipeline, type Transform } from "node:stream";
+import { createReadStream, type ReadStream } from "node:fs";
+import type { Transform } from "node:stream";
 import * as zlib from "node:zlib";
+import { systemPath } from "@volley/engine/lib/file-names.js";
 import { VolleyError } from "@volley/engine/wire/errors.js";
 import { onSharedMemory } from "../blocks/shared-memory.js";
 import type { ChunkSource } from "./chunk-source.js";
+import { CompressedInput, FormatError } from "./compressed-input.js";
 import { inputError, READ_CHUNK_BYTES } from "./read-file.js";
+
+type Decoder = Transform & zlib.Zlib;
 
 export class InflatedFile implements ChunkSource {
   readonly #path: string;
   readonly #codec: string;
-  readonly #stream: Transform;
-  readonly #chunks: AsyncIterator<Uint8Array>;
+  readonly #createDecoder: () => Decoder;
+  readonly #chunks = this.#decodeFile();
+  #file: ReadStream | undefined;
+  #decoder: Decoder | undefined;
 
   constructor(path: string, codec: string) {
     this.#path = path;
     this.#codec = codec;
-    this.#stream = decompressor(codec, path);
-    const file = createReadStream(path, { highWaterMark: READ_CHUNK_BYTES });
-    // An error of either side reaches whoever iterates; there is nothing to do here.
-    pipeline(file, this.#stream, () => undefined);
-    this.#chunks = (this.#stream as AsyncIterable<Uint8Array>)[Symbol.asyncIterator]();
+    this.#createDecoder = decoderFactory(codec, path);
   }
 
   async next(): Promise<{ chunks: readonly Uint8Array[]; done: boolean }> {
@@ -33,32 +35,70 @@ export class InflatedFile implements ChunkSource {
       const { value, done } = await this.#chunks.next();
       return done === true ? { chunks: [], done: true } : { chunks: [onSharedMemory(value)], done: false };
     } catch (cause) {
-      throw this.#error(cause);
+      this.close();
+      if (!(cause instanceof FormatError)) throw inputError(this.#path, cause);
+      const message = `${this.#path} is no whole ${this.#codec} file: ${cause.message}`;
+      throw new VolleyError("FILE_DAMAGED", message, { cause });
     }
   }
 
   close(): void {
-    this.#stream.destroy();
+    this.#decoder?.destroy();
+    this.#file?.destroy();
   }
 
-  #error(cause: unknown): VolleyError {
-    const code = (cause as NodeJS.ErrnoException).code ?? "";
-    if (!code.startsWith("Z_") && !code.startsWith("ZSTD_")) return inputError(this.#path, cause);
-    return new VolleyError(
-      "FILE_DAMAGED",
-      `${this.#path} is no whole ${this.#codec} file: ${(cause as Error).message}`,
-      {
-        cause,
-      },
-    );
+  /** Node's decoders ignore what follows the end of a stream, so a new decoder continues from there. */
+  async *#decodeFile(): AsyncGenerator<Buffer> {
+    this.#file = createReadStream(systemPath(this.#path), { highWaterMark: READ_CHUNK_BYTES });
+    const input = new CompressedInput(this.#file);
+    while (await input.hasMore()) {
+      yield* this.#decodeStream(input);
+      await input.skipPadding();
+      // Brotli has neither a signature nor a checksum, so a second stream could not be told from garbage.
+      if (this.#codec === "brotli" && (await input.hasMore()))
+        throw new FormatError("other data follows the compressed data");
+    }
+  }
+
+  async *#decodeStream(input: CompressedInput): AsyncGenerator<Buffer> {
+    const decoder = this.#createDecoder();
+    this.#decoder = decoder;
+    let written = 0;
+    let lastChunk: Buffer = Buffer.alloc(0);
+    let inputFailure: unknown;
+    // One chunk at a time, so that all the bytes that the decoder leaves unused are in the last chunk.
+    const feed = async () => {
+      for await (const chunk of this.#codec === "zstd" ? input.zstdFrame() : input.rest()) {
+        written += chunk.length;
+        lastChunk = chunk;
+        await new Promise((resolve) => decoder.write(chunk, resolve));
+        if (decoder.destroyed || decoder.bytesWritten < written) break;
+      }
+      decoder.end();
+    };
+    feed().catch((error: Error) => {
+      inputFailure = error;
+      decoder.destroy(error);
+    });
+    try {
+      yield* decoder;
+    } catch (cause) {
+      throw inputFailure ?? new FormatError((cause as Error).message, { cause });
+    }
+    input.unread(lastChunk.subarray(lastChunk.length - (written - decoder.bytesWritten)));
   }
 }
 
-function decompressor(codec: string, path: string): Transform {
+function decoderFactory(codec: string, path: string): () => Decoder {
   const options = { chunkSize: READ_CHUNK_BYTES };
-  if (codec === "gzip") return zlib.createGunzip(options);
-  if (codec === "deflate") return zlib.createInflate(options);
-  const zstd = (zlib as { createZstdDecompress?: (options: object) => Transform }).createZstdDecompress;
-  if (codec === "zstd" && zstd !== undefined) return zstd(options);
-  throw new VolleyError("FILE_UNREADABLE", `cannot read ${path}: ${codec} needs Node 22.15 or later`);
+  if (codec === "gzip") return () => zlib.createGunzip(options);
+  if (codec === "deflate") return () => zlib.createInflate(options);
+  if (codec === "brotli") return () => zlib.createBrotliDecompress(options);
+  const zstd = (zlib as { createZstdDecompress?: (options: object) => Decoder }).createZstdDecompress;
+  if (codec === "zstd" && zstd !== undefined) return () => zstd(options);
+  throw new VolleyError(
+    "FILE_UNSUPPORTED",
+    `cannot read ${path}: ${codec} needs Node 22.15 or later. Upgrade Node, or decompress the file first`,
+    { details: { path } },
+  );
 }

@@ -3,8 +3,17 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Prng } from "@volley/engine/lib/prng.js";
-import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
+import { loadBzip2Decoder } from "./bzip2-decoder.js";
 import { readBzip2File } from "./read-bzip2.js";
+
+const handlerCount = () => process.listenerCount("uncaughtException") + process.listenerCount("unhandledRejection");
+let addedHandlers: number;
+beforeAll(async () => {
+  const before = handlerCount();
+  await loadBzip2Decoder();
+  addedHandlers = handlerCount() - before;
+});
 
 let folder: string;
 beforeEach(() => {
@@ -28,6 +37,10 @@ function noise(length: number, values: number): Buffer {
   return bytes;
 }
 
+test("loading the decoder leaves no error handlers on the process", () => {
+  expect(addedHandlers).toBe(0);
+});
+
 describe.runIf(hasBzip2())("bzip2 files", () => {
   test.each([
     ["one byte", noise(1, 256), 9],
@@ -42,6 +55,34 @@ describe.runIf(hasBzip2())("bzip2 files", () => {
   test("of several streams, some of them empty", () => {
     const parts = [noise(10, 3), Buffer.alloc(0), noise(200_000, 256), noise(5, 9)];
     expect(read(Buffer.concat(parts.map((part) => compress(part)))).equals(Buffer.concat(parts))).toBe(true);
+  });
+
+  test("with zero padding between and after the streams", () => {
+    const padded = (text: string) => Buffer.concat([compress(Buffer.from(text))], 512);
+    expect(read(Buffer.concat([padded("one "), padded("two")])).toString()).toBe("one two");
+  });
+
+  test("with other data after a stream, or cut at any byte of a later stream, are errors", () => {
+    const [first, second] = [compress(Buffer.from("one")), compress(Buffer.from("two"))];
+    expect(() => read(Buffer.concat([first, Buffer.from("appended\n")]))).toThrow("other data follows");
+    expect(() => read(Buffer.concat([first, Buffer.from("between"), second]))).toThrow("other data follows");
+    for (let length = 1; length < second.length; length++)
+      expect(() => read(Buffer.concat([first, second.subarray(0, length)]))).toThrow("is no whole bzip2 file");
+  });
+
+  test("never return wrong data when one bit is flipped", () => {
+    const whole = Buffer.concat([compress(Buffer.from("one ")), compress(Buffer.from("two"))]);
+    for (let bit = 0; bit < whole.length * 8; bit++) {
+      const flipped = Buffer.from(whole);
+      flipped[bit >> 3] = (flipped[bit >> 3] as number) ^ (1 << (bit & 7));
+      let outcome: unknown;
+      try {
+        outcome = read(flipped).toString();
+      } catch (error) {
+        outcome = (error as { code?: string }).code;
+      }
+      expect(["one two", "FILE_DAMAGED"]).toContain(outcome);
+    }
   });
 
   test("that are damaged or cut short are errors", () => {

@@ -1,130 +1,152 @@
 /**
- * bzip2 input, block by block in the slot itself. A file is streams of blocks, and both the start of a block and the end of a stream
- * are marked by 48 bits at any bit position; between two marks lies what the library decodes, with a checksum of its own, so no more
- * than one block (900 kB before its first run-length step) is in memory.
+ * Reads bzip2 files in the slot, one block at a time so that memory stays bounded.
+ *
+ * A file is a sequence of streams. A stream is a header, its blocks, and an end marker with a checksum of the blocks'
+ * checksums. A block starts with a 48-bit marker at any bit position and does not record its length, so its end is
+ * found by searching for the next marker. Each block is wrapped in a stream of its own for the decoder.
  */
 
 import { VolleyError } from "@volley/engine/wire/errors.js";
-import Bunzip from "seek-bzip";
+import { decodeBzip2Block } from "./bzip2-decoder.js";
 import { READ_CHUNK_BYTES, readPlainFile } from "./read-file.js";
 
-const BLOCK_MARK = [0x31, 0x41, 0x59, 0x26, 0x53, 0x59];
-const END_MARK = [0x17, 0x72, 0x45, 0x38, 0x50, 0x90];
-const MARK_BYTES = 6;
-/** A block with the largest table before each block's bytes: the level only bounds the block's size. */
+const BLOCK_MARKER = 0x314159265359;
+const END_MARKER = 0x177245385090;
+const MARKER_BITS = 48;
+const CHECKSUM_BITS = 32;
+/** The digit only limits the block size, so the largest one suits every block. */
 const HEADER = Buffer.from("BZh9");
-/** Compressed, a block comes to about 900 kB at most. */
-const BLOCK_BYTES_MAX = 4 << 20;
+/** A compressed block has about 900 kB at most. */
+const BLOCK_BITS_MAX = 8 * (4 << 20);
 
-interface Mark {
-  readonly kind: "block" | "end";
-  /** From the start of the bytes that were searched. */
-  readonly bit: number;
+/** For each byte value, bit `shift` is set if it is the second byte of a marker that starts `shift` bits into a byte. */
+const SECOND_BYTE_TO_SHIFTS = new Uint8Array(256);
+for (const marker of [BLOCK_MARKER, END_MARKER]) {
+  for (let shift = 0; shift < 8; shift++) {
+    const byte = Math.floor(marker / 2 ** (MARKER_BITS - 16 + shift)) & 255;
+    SECOND_BYTE_TO_SHIFTS[byte] = (SECOND_BYTE_TO_SHIFTS[byte] as number) | (1 << shift);
+  }
 }
 
-/** One way in which a mark can lie across bytes: `inner` bytes are whole, its first and last bits share a byte with others. */
-interface Pattern {
-  readonly kind: Mark["kind"];
-  readonly shift: number;
-  readonly inner: Buffer;
-  readonly firstBits: number;
-  readonly lastBits: number;
-}
-
-const PATTERNS: readonly Pattern[] = [0, 1, 2, 3, 4, 5, 6, 7].flatMap((shift) => [
-  patternOf("block", BLOCK_MARK, shift),
-  patternOf("end", END_MARK, shift),
-]);
-
+/** `loadBzip2Decoder` must have finished. Throws FILE_DAMAGED unless every byte belongs to a stream or is padding. */
 export function* readBzip2File(path: string): Generator<Uint8Array> {
-  let bytes: Buffer = Buffer.alloc(0);
-  let current: Mark | undefined;
-  let searched = 0;
-  for (const chunk of readPlainFile(path, 0)) {
-    if (current === undefined && bytes.byteLength === 0) checkHeader(chunk, path);
-    bytes = Buffer.concat([bytes, chunk]);
-    for (const mark of marksIn(bytes, searched)) {
-      if (current?.kind === "block") yield* decode(bytes, current, mark, path);
-      current = mark;
-    }
-    // A mark may begin in the last bytes; the current one must not be found again.
-    searched = Math.max(0, bytes.byteLength - MARK_BYTES, current === undefined ? 0 : (current.bit >> 3) + 1);
-    const keepFrom = current === undefined ? 0 : current.bit >> 3;
-    bytes = bytes.subarray(keepFrom);
-    searched -= keepFrom;
-    if (current !== undefined) current = { ...current, bit: current.bit - keepFrom * 8 };
-    if (bytes.byteLength > BLOCK_BYTES_MAX) throw damaged(path, "a block does not end");
-  }
-  if (current?.kind !== "end") throw damaged(path, "it is cut short");
-}
-
-function checkHeader(chunk: Uint8Array, path: string): void {
-  if (!/^BZh[1-9]/.test(Buffer.from(chunk.subarray(0, 4)).toString("latin1")))
-    throw damaged(path, "it does not begin as one");
-}
-
-/** Marks that begin at byte `from` or later and lie in `bytes` whole, in order. */
-function marksIn(bytes: Buffer, from: number): readonly Mark[] {
-  const marks: Mark[] = [];
-  for (const pattern of PATTERNS) {
-    const before = pattern.shift === 0 ? 0 : 1;
-    for (let at = bytes.indexOf(pattern.inner, from + before); at >= 0; at = bytes.indexOf(pattern.inner, at + 1)) {
-      if (fits(bytes, at, pattern)) marks.push({ kind: pattern.kind, bit: (at - before) * 8 + pattern.shift });
-    }
-  }
-  return marks.sort((a, b) => a.bit - b.bit);
-}
-
-function patternOf(kind: Mark["kind"], mark: readonly number[], shift: number): Pattern {
-  if (shift === 0) return { kind, shift, inner: Buffer.from(mark), firstBits: 0, lastBits: 0 };
-  const inner = mark
-    .slice(0, -1)
-    .map((byte, index) => ((byte << (8 - shift)) | ((mark[index + 1] as number) >> shift)) & 255);
-  return {
-    kind,
-    shift,
-    inner: Buffer.from(inner),
-    firstBits: (mark[0] as number) >> shift,
-    lastBits: ((mark.at(-1) as number) << (8 - shift)) & 255,
-  };
-}
-
-function fits(bytes: Buffer, at: number, { shift, inner, firstBits, lastBits }: Pattern): boolean {
-  if (shift === 0) return true;
-  const last = bytes[at + inner.byteLength];
-  if (last === undefined) return false;
-  const first = bytes[at - 1] as number;
-  const lowBits = (1 << (8 - shift)) - 1;
-  return (first & lowBits) === firstBits && (last & (255 ^ lowBits)) >> (8 - shift) === lastBits >> (8 - shift);
-}
-
-function* decode(bytes: Buffer, start: Mark, end: Mark, path: string): Generator<Uint8Array> {
-  const block = Buffer.concat([HEADER, bytes.subarray(start.bit >> 3, (end.bit >> 3) + 1)]);
-  const sink = new GrowingSink();
+  const chunks = readPlainFile(path, 0);
+  const input = new BitReader(chunks);
   try {
-    Bunzip.decodeBlock(block, HEADER.byteLength * 8 + (start.bit & 7), sink);
-  } catch (cause) {
-    throw damaged(path, (cause as Error).message, cause);
+    for (let isFirst = true; input.has(8); isFirst = false) {
+      const header = input.has(32) ? input.bytes(32).toString("latin1") : "";
+      if (!/^BZh[1-9]$/.test(header))
+        throw damaged(path, isFirst ? "it does not begin as one" : "other data follows the compressed data");
+      input.skip(32);
+      yield* readStream(input, path);
+      input.skipPadding();
+    }
+  } finally {
+    chunks.return(undefined);
   }
-  const decoded = sink.bytes();
-  for (let at = 0; at < decoded.byteLength; at += READ_CHUNK_BYTES) yield decoded.subarray(at, at + READ_CHUNK_BYTES);
 }
 
-class GrowingSink {
-  #buffer = Buffer.allocUnsafeSlow(READ_CHUNK_BYTES);
-  #length = 0;
-
-  writeByte(byte: number): void {
-    if (this.#length === this.#buffer.byteLength) {
-      const larger = Buffer.allocUnsafeSlow(this.#length * 2);
-      this.#buffer.copy(larger);
-      this.#buffer = larger;
+function* readStream(input: BitReader, path: string): Generator<Uint8Array> {
+  for (let combined = 0; ; ) {
+    if (!input.has(MARKER_BITS + CHECKSUM_BITS)) throw damaged(path, "it is cut short");
+    const marker = input.peek(0, MARKER_BITS);
+    const checksum = input.peek(MARKER_BITS, CHECKSUM_BITS);
+    if (marker === END_MARKER) {
+      if (checksum !== combined) throw damaged(path, "the checksum of a stream does not match its blocks");
+      return input.skip(MARKER_BITS + CHECKSUM_BITS);
     }
-    this.#buffer[this.#length++] = byte;
+    if (marker !== BLOCK_MARKER) throw damaged(path, "the start of a block is missing");
+    const bitCount = input.findMarker(MARKER_BITS + CHECKSUM_BITS, BLOCK_BITS_MAX);
+    if (bitCount === undefined) throw damaged(path, "it is cut short");
+    const decoded = decode(singleBlockStream(input.bytes(bitCount), bitCount, checksum), path);
+    for (let at = 0; at < decoded.length; at += READ_CHUNK_BYTES) yield decoded.subarray(at, at + READ_CHUNK_BYTES);
+    input.skip(bitCount);
+    combined = (((combined << 1) | (combined >>> 31)) ^ checksum) >>> 0;
+  }
+}
+
+/** The combined checksum of a single block is the block's own checksum. */
+function singleBlockStream(block: Buffer, bitCount: number, checksum: number): Buffer {
+  const wholeBytes = bitCount >> 3;
+  const spareBits = 8 - (bitCount & 7);
+  const lastBits = BigInt((block[wholeBytes] ?? 0) >> spareBits);
+  const trailer = ((lastBits << 80n) | (BigInt(END_MARKER) << 32n) | BigInt(checksum)) << BigInt(spareBits);
+  return Buffer.concat([
+    HEADER,
+    block.subarray(0, wholeBytes),
+    Buffer.from(trailer.toString(16).padStart(22, "0"), "hex"),
+  ]);
+}
+
+function decode(stream: Buffer, path: string): Uint8Array {
+  try {
+    return decodeBzip2Block(stream);
+  } catch (cause) {
+    throw VolleyError.is(cause) ? cause : damaged(path, (cause as Error).message, cause);
+  }
+}
+
+/** Reads bits, most significant first. Offsets and counts are in bits, from the current position. */
+class BitReader {
+  readonly #chunks: Iterator<Uint8Array>;
+  #buffer = Buffer.alloc(0);
+  #position = 0;
+
+  constructor(chunks: Iterator<Uint8Array>) {
+    this.#chunks = chunks;
   }
 
-  bytes(): Uint8Array {
-    return this.#buffer.subarray(0, this.#length);
+  /** Buffers `count` bits; false if the input ends before that. */
+  has(count: number): boolean {
+    while (this.#position + count > this.#buffer.length * 8) {
+      const next = this.#chunks.next();
+      if (next.done === true) return false;
+      this.#buffer = Buffer.concat([this.#buffer.subarray(this.#position >> 3), next.value]);
+      this.#position &= 7;
+    }
+    return true;
+  }
+
+  /** `count` is a multiple of 8, and at most 48. */
+  peek(offset: number, count: number): number {
+    let value = 0;
+    for (let at = offset; at < offset + count; at += 8) value = value * 256 + this.#byteAt(at);
+    return value;
+  }
+
+  /** The next `count` bits, aligned to bytes. The last byte is filled with the bits that follow. */
+  bytes(count: number): Buffer {
+    const bytes = Buffer.allocUnsafe(Math.ceil(count / 8));
+    for (let index = 0; index < bytes.length; index++) bytes[index] = this.#byteAt(index * 8);
+    return bytes;
+  }
+
+  skip(count: number): void {
+    this.#position += count;
+  }
+
+  /** Skips to the next byte boundary, and then over zero bytes. */
+  skipPadding(): void {
+    this.skip(-this.#position & 7);
+    while (this.has(8) && this.#byteAt(0) === 0) this.skip(8);
+  }
+
+  /** The offset of the first marker in about [from, until), where `from` is a multiple of 8. */
+  findMarker(from: number, until: number): number | undefined {
+    for (let offset = from; offset < until && this.has(offset + MARKER_BITS + 8); offset += 8) {
+      const shifts = SECOND_BYTE_TO_SHIFTS[this.#byteAt(offset + 8)] as number;
+      for (let shift = 0; shifts >> shift !== 0; shift++) {
+        const candidate = (shifts >> shift) & 1 ? this.peek(offset + shift, MARKER_BITS) : 0;
+        if (candidate === BLOCK_MARKER || candidate === END_MARKER) return offset + shift;
+      }
+    }
+    return undefined;
+  }
+
+  #byteAt(offset: number): number {
+    const bit = this.#position + offset;
+    const pair = ((this.#buffer[bit >> 3] as number) << 8) | (this.#buffer[(bit >> 3) + 1] ?? 0);
+    return (pair >> (8 - (bit & 7))) & 255;
   }
 }
 

@@ -1,6 +1,7 @@
 /** The user's input files, read in the slot: a read blocks its own task only. */
 
 import { closeSync, fstatSync, openSync, readSync } from "node:fs";
+import { systemPath } from "@volley/engine/lib/file-names.js";
 import { VolleyError } from "@volley/engine/wire/errors.js";
 
 /** Large enough that a call's cost vanishes, small enough that the caller's text of one chunk stays in the cache. */
@@ -29,7 +30,7 @@ export function* readPlainFile(path: string, start: number, chunkBytes = READ_CH
 
 function openInput(path: string): number {
   try {
-    return openSync(path, "r");
+    return openSync(systemPath(path), "r");
   } catch (cause) {
     throw inputError(path, cause);
   }

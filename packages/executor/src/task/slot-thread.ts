@@ -42,12 +42,8 @@ export interface SlotEvents {
 }
 
 const STACK_MIB = 4;
-/** `import.meta.resolve` from another file than the slot's own; and no warnings about that, or about what seek-bzip does in old style. */
-const EXEC_ARGV = [
-  "--experimental-import-meta-resolve",
-  "--disable-warning=ExperimentalWarning",
-  "--disable-warning=DEP0005",
-];
+/** `import.meta.resolve` from another file than the slot's own; and no warnings about that. */
+const EXEC_ARGV = ["--experimental-import-meta-resolve", "--disable-warning=ExperimentalWarning"];
 /** The executor's own flags to be profiled and to run TypeScript hold for its slots too. */
 const OWN_ARGV = process.execArgv.filter((flag) => /^--(cpu-prof|experimental-(strip|transform)-types)/.test(flag));
 const isProfiled = OWN_ARGV.some((flag) => flag.startsWith("--cpu-prof"));

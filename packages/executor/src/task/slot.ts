@@ -17,6 +17,7 @@ import { keepingHiddenClasses } from "../blocks/hidden-classes.js";
 import { KnownGarbage } from "../blocks/known-garbage.js";
 import { ProcessMemory } from "../blocks/process-memory.js";
 import { collectFreed, noteWork, watchSharedMemory } from "../blocks/shared-memory.js";
+import { loadBzip2Decoder, needsBzip2Decoder } from "../io/bzip2-decoder.js";
 import { RememberedOutputs } from "../shuffle/remembered-outputs.js";
 import { createCodeHost } from "./code-host.js";
 import { writeThrough } from "./console-output.js";
@@ -202,7 +203,8 @@ class Slot {
             },
       );
     try {
-      const outcome = this.#runnerOf(message.task.stageKey).run(message.task, io);
+      const run = () => this.#runnerOf(message.task.stageKey).run(message.task, io);
+      const outcome = needsBzip2Decoder(message.task) ? loadBzip2Decoder().then(run) : run();
       if (outcome instanceof Promise) outcome.then(succeed, fail);
       else succeed(outcome);
     } catch (error) {

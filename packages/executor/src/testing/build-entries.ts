@@ -39,6 +39,7 @@ export async function buildScripted(): Promise<{ folder: string; entry: string }
     target: "node20",
     conditions: ["volley-source"],
     mainFields: ["module", "main"],
+    external: ["*.wasm"],
     logLevel: "silent",
     banner: { js: META },
   });
