@@ -37,6 +37,21 @@ it("reduceByKey and groupByKey over more keys than fit", async () => {
   expect(spilled).toBeGreaterThan(1 << 20);
 });
 
+it("reduceByKey and sortByKey over more byte keys than fit", async () => {
+  const keys = ROWS / 5;
+  const spilled = await spilledBy(async () => {
+    const counts = vc
+      .range(0, keys * 2, 1, 2)
+      .map((x): [Uint8Array, number] => [Buffer.from(`key ${x % keys}`), 1])
+      .reduceByKey((a, b) => a + b, 1);
+    const sorted = await counts.sortByKey().collect();
+    expect(sorted.map(([key, count]) => `${Buffer.from(key)} ${count}`)).toEqual(
+      Array.from({ length: keys }, (_, x) => `key ${x} 2`).sort(),
+    );
+  });
+  expect(spilled).toBeGreaterThan(0);
+});
+
 it("reduceByKey of numbers that are merged part by part", async () => {
   const keys = ROWS / 5;
   const spilled = await spilledBy(async () => {

@@ -247,7 +247,7 @@ export abstract class Reading<T> extends RddBase {
 
   /**
    * Returns all rows, in order, as one `apache-arrow` Table with one schema for all partitions. The table must fit in
-   * the driver's memory. Not in Spark's RDD API; it corresponds to PySpark's `DataFrame.toArrow`.
+   * the driver's memory. Not in Spark. The closest equivalent is PySpark's `DataFrame.toArrow`.
    *
    * The fields of objects become columns, the elements of tuples become the columns "0", "1" and so on, and any other
    * row becomes the column "value". Without a schema, numbers are Float64, bigints Int64, strings Utf8, Dates UTC

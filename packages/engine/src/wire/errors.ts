@@ -56,7 +56,7 @@ export const ERRORS = {
     doc: "zip of RDDs with unequal numbers of partitions or of rows in a partition.",
   },
   INVALID_ARGUMENT: { blame: "user", retry: false, doc: "An argument is outside what the method takes." },
-  INVALID_OPTION: { blame: "user", retry: false, doc: "An option is unknown or has a wrong value." },
+  INVALID_OPTION: { blame: "user", retry: false, doc: "An option of the context is unknown or has a wrong value." },
   INVALID_MASTER: {
     blame: "user",
     retry: false,
@@ -218,15 +218,25 @@ export class VolleyError extends Error {
  */
 function pointAtUser(error: VolleyError): void {
   try {
-    const frames = usersFrames(error.stack ?? "");
+    let frames = usersFrames(error.stack ?? "");
+    if (frames.length === 0) frames = usersFrames(deepStack());
     const { place, operator = "<anonymous>" } = error.details;
-    // The ten frames that V8 keeps may all be Volley's.
+    // An error that is created in a callback or after an `await` may have no frame of the user's at all.
     if (frames.length === 0 && place !== undefined)
       frames.push(`    at ${operator} (${place.file}:${place.line}:${place.column})`);
     error.stack = [`VolleyError [${error.code}]: ${error.message}`, ...frames].join("\n");
   } catch {
     // User code has changed what texts and arrays can do: the stack stays as it was.
   }
+}
+
+/** The current stack beyond V8's default of ten frames, which may all be Volley's. */
+function deepStack(): string {
+  const limit = Error.stackTraceLimit;
+  Error.stackTraceLimit = 30;
+  const error = new Error();
+  Error.stackTraceLimit = limit;
+  return error.stack ?? "";
 }
 
 /** A user's (or any) error as data: how it crosses the wire. Never revived into code. */
