@@ -11,6 +11,7 @@
  */
 
 import { VolleyError } from "@volley/engine/wire/errors.js";
+import { handleSignalsByDefault } from "./default-signal-handler.js";
 import { say } from "./observe/own-words.js";
 
 const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
@@ -25,6 +26,7 @@ export interface Guarded {
 
 const guarded = new Set<Guarded>();
 let stoppingForSignal = false;
+let removeSignalHandlers: (() => void) | undefined;
 
 /** Watches over a context until the returned function is called. */
 export function guardProcess(context: Guarded): () => void {
@@ -38,13 +40,13 @@ export function guardProcess(context: Guarded): () => void {
 function install(): void {
   process.on("beforeExit", onBeforeExit);
   process.on("exit", killAll);
-  for (const signal of SIGNALS) process.on(signal, onSignal);
+  removeSignalHandlers = handleSignalsByDefault(SIGNALS, onSignal);
 }
 
 function uninstall(): void {
   process.off("beforeExit", onBeforeExit);
   process.off("exit", killAll);
-  for (const signal of SIGNALS) process.off(signal, onSignal);
+  removeSignalHandlers?.();
 }
 
 function killAll(): void {
@@ -64,10 +66,9 @@ function onBeforeExit(): void {
   void stopAll("the script ended");
 }
 
-function onSignal(signal: NodeJS.Signals): void {
-  if (process.listenerCount(signal) > 1) return;
-  if (stoppingForSignal) {
-    // The second Ctrl-C: no more patience.
+function onSignal(signal: NodeJS.Signals, isReraised: boolean): void {
+  if (stoppingForSignal || isReraised) {
+    // A second Ctrl-C, or a library that has run its exit hooks and expects the process to end now.
     raise(signal);
     return;
   }

@@ -13,7 +13,8 @@ describe("an executor ends and leaves nothing", () => {
     expect(existsSync(executor.config.localDir)).toBe(true);
     const startedAt = performance.now();
     executor.child.disconnect();
-    expect(await executor.exited).toEqual({ code: 0, signal: null });
+    // It kills its whole process group, which includes the programs that tasks started.
+    expect(await executor.exited).toEqual({ code: null, signal: "SIGKILL" });
     expect(performance.now() - startedAt).toBeLessThan(2_000);
     expect(existsSync(executor.config.applicationDir)).toBe(false);
   });

@@ -5,8 +5,7 @@
  * the driver is gone, or when a slot cannot be ended; then nothing of it stays, no thread and no file.
  */
 
-import { mkdirSync } from "node:fs";
-import { rm, rmdir } from "node:fs/promises";
+import { rmdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { assert } from "@volley/engine/lib/assert.js";
 import { blockName, parseBlockName } from "@volley/engine/task/block-id.js";
@@ -134,7 +133,6 @@ export class Executor {
 
   /** Resolves when the driver knows this executor. */
   async start(): Promise<void> {
-    mkdirSync(this.#config.localDir, { recursive: true, mode: 0o700 });
     this.#lastWords = new LastWordsWriter({
       ...this.#parts,
       garbage: new KnownGarbage(this.#parts.memoryCells, collectFreed),
@@ -187,10 +185,13 @@ export class Executor {
     const closed = Promise.all([this.#server?.close(), this.#driver.close(), this.#blockClient.close()]);
     const threadsEnded = await Promise.race([threads, limit]);
     await Promise.race([closed, limit]);
-    await rm(this.#config.localDir, { recursive: true, force: true });
-    await rmdir(this.#config.applicationDir).catch(() => {
+    // Synchronous, so that no pending write creates the folder again before the process exits.
+    rmSync(this.#config.localDir, { recursive: true, force: true, maxRetries: 2 });
+    try {
+      rmdirSync(this.#config.applicationDir);
+    } catch {
       // Other executors, or the driver, still have something in it: the last one removes it.
-    });
+    }
     return threadsEnded;
   }
 

@@ -1,6 +1,6 @@
 /** Writes what the executor would have to say if it died now (engine/wire/last-words.ts). */
 
-import { closeSync, constants, openSync, writeSync } from "node:fs";
+import { closeSync, fstatSync, writeSync } from "node:fs";
 import { join } from "node:path";
 import type { ExecutorConfig } from "@volley/engine/wire/executor-config.js";
 import {
@@ -11,6 +11,7 @@ import {
 } from "@volley/engine/wire/last-words.js";
 import type { KnownGarbage } from "./blocks/known-garbage.js";
 import { ProcessMemory } from "./blocks/process-memory.js";
+import { createTemporaryFile } from "./io/create-temporary-file.js";
 import { MEMORY } from "./task/slot-messages.js";
 import type { SlotPool } from "./task/slot-pool.js";
 
@@ -36,15 +37,16 @@ export function wordsOf({ config, memoryCells, pool }: Speaker): LastWords {
 }
 
 export class LastWordsWriter {
-  readonly #descriptor: number;
+  readonly #path: string;
+  #descriptor: number;
   readonly #timer: NodeJS.Timeout;
 
   #wasBusy = false;
 
   /** While the process holds more than `rssLimitBytes` the pool is told to end a task: V8 does not count buffers towards a heap's limit. */
   constructor(speaker: Speaker & { readonly rssLimitBytes: number; readonly garbage: KnownGarbage }) {
-    const flags = constants.O_WRONLY | constants.O_CREAT | constants.O_EXCL | constants.O_NOFOLLOW;
-    this.#descriptor = openSync(join(speaker.config.localDir, LAST_WORDS_FILE), flags, 0o600);
+    this.#path = join(speaker.config.localDir, LAST_WORDS_FILE);
+    this.#descriptor = createTemporaryFile(this.#path);
     const processMemory = new ProcessMemory(speaker.memoryCells);
     this.#timer = setInterval(() => {
       const said = wordsOf(speaker);
@@ -69,6 +71,11 @@ export class LastWordsWriter {
     );
     const text = JSON.stringify({ ...words, slots: slots.slice(0, LAST_WORDS_SLOTS_MAX) }).padEnd(LAST_WORDS_BYTES);
     try {
+      if (fstatSync(this.#descriptor).nlink === 0) {
+        const deleted = this.#descriptor;
+        this.#descriptor = createTemporaryFile(this.#path);
+        closeSync(deleted);
+      }
       writeSync(this.#descriptor, text, 0, "latin1");
     } catch {
       // A disk that is full: the process lives, and may have nothing to say later.

@@ -122,8 +122,21 @@ function fail(failure: Failure): void {
   else executor.stop(failure);
 }
 
+/**
+ * Kills this process together with the programs that its tasks started. The driver normally does that when an executor
+ * exits, so this is only needed when the driver has died.
+ */
+function killProcessGroup(): void {
+  try {
+    process.kill(-process.pid, constants.signals.SIGKILL);
+  } catch {
+    // This process does not lead a process group, or the platform has none.
+  }
+}
+
 function ended(failure: Failure | undefined, threadsEnded: boolean): void {
   const leave = () => {
+    if (!process.connected) killProcessGroup();
     // process.exit would wait for a thread in native code.
     if (threadsEnded) process.exit(failure === undefined ? 0 : 1);
     process.kill(process.pid, constants.signals.SIGKILL);

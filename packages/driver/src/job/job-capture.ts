@@ -8,6 +8,7 @@ import type { Sink } from "@volley/engine/operators/operator.js";
 import { parentsFirst } from "@volley/engine/plan/lineage.js";
 import type { CallSite } from "@volley/engine/rdd/call-site.js";
 import type { RddNode } from "@volley/engine/rdd/node.js";
+import { currentEnvironment } from "./job-environment.js";
 
 type Owner = RddNode | Sink;
 
@@ -20,6 +21,7 @@ export class JobCapture {
   /** Envelope and first root of each owner's bindings. */
   readonly #places = new Map<Owner, readonly [number, number]>();
   readonly envelopeIds = new Set<number>();
+  readonly environment = currentEnvironment();
   /** Joins that jobs of the action have computed in place. */
   readonly joinsInPlace = new Set<number>();
 

@@ -23,6 +23,7 @@ import type { MapOutputLocation } from "../scheduler-core.js";
 import type { ClassTable } from "./class-table.js";
 import type { FactStore } from "./fact-store.js";
 import { type CaptureValues, JobCapture } from "./job-capture.js";
+import { withEnvironment } from "./job-environment.js";
 import { RowsRead } from "./rows-read.js";
 import { SliceEncoder } from "./slice-encoder.js";
 import { StageMemory } from "./stage-memory.js";
@@ -258,7 +259,7 @@ export class JobRunner {
   }
 
   #plan(request: JobRequest, capture: JobCapture, partitions: readonly number[]): PlannedJob {
-    return planJob(this.#planRequest(request, capture, partitions));
+    return withEnvironment(planJob(this.#planRequest(request, capture, partitions)), capture.environment);
   }
 
   #planRequest(request: JobRequest, capture: JobCapture, partitions: readonly number[]): PlanRequest {

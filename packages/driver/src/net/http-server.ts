@@ -38,7 +38,8 @@ export interface Listening {
 /** Rejects with NO_EXECUTORS, whose `cause` is Node's error. */
 export async function listen(app: FastifyInstance, host: string, port: number, isSecure: boolean): Promise<Listening> {
   try {
-    await app.listen({ host, port });
+    // Without `exclusive`, the workers of a node:cluster share one port and receive each other's requests.
+    await app.listen({ host, port, exclusive: true });
   } catch (error) {
     const why = (error as NodeJS.ErrnoException).code === "EADDRINUSE" ? "the port is in use" : String(error);
     throw new VolleyError("NO_EXECUTORS", `the driver cannot listen on ${host}:${port}: ${why}`, { cause: error });

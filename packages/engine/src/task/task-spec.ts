@@ -37,6 +37,13 @@ export interface PipelineSpec {
   readonly firstSite: number;
 }
 
+/** The driver's process state when an action was called. Executors on the driver's machine adopt it. */
+export interface StageEnvironment {
+  readonly variables: Readonly<Record<string, string>>;
+  /** Undefined if the driver's working directory has been deleted. */
+  readonly workingDirectory?: string | undefined;
+}
+
 /**
  * A stage as an executor needs it. Its bindings (user functions, constants) travel beside it in closure envelopes: one for all
  * functions of a job, captured when the action was called, others for values found later (range bounds).
@@ -50,6 +57,7 @@ export interface StageSpec {
   readonly bindings: readonly (readonly [number, number])[];
   /** Set on map stages. */
   readonly shuffleId?: number | undefined;
+  readonly environment?: StageEnvironment | undefined;
 }
 
 export interface TaskSpec {

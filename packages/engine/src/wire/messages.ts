@@ -22,7 +22,7 @@
 import { z } from "zod";
 import { ERROR_FIELDS_MAX, ERRORS, type ErrorCode, type ErrorImage } from "./errors.js";
 
-export const WIRE_VERSION = 16;
+export const WIRE_VERSION = 17;
 /** Figures of one task: a few dozen, and the driver keeps them with its events. */
 const METRICS_MAX = 256;
 
@@ -105,6 +105,9 @@ export const StageSpecSchema = z.strictObject({
   pipelines: z.array(z.strictObject({ source: count, bindings: z.array(count), firstSite: count })),
   bindings: z.array(z.tuple([count, count])),
   shuffleId: count.optional(),
+  environment: z
+    .strictObject({ variables: z.record(z.string(), z.string()), workingDirectory: z.string().optional() })
+    .optional(),
 });
 export const TaskSpecSchema = z.strictObject({
   taskId: count,

@@ -1,7 +1,7 @@
 /** Blocks on this executor's disk: one file a block, named by its id, in a folder that nobody else can read. */
 
 import { constants, mkdirSync, renameSync } from "node:fs";
-import { type FileHandle, mkdir, open, rename, rm, unlink } from "node:fs/promises";
+import { type FileHandle, open, rename, rm, unlink } from "node:fs/promises";
 import { join } from "node:path";
 import { crc32 as zlibCrc32 } from "node:zlib";
 import { assert } from "@volley/engine/lib/assert.js";
@@ -15,7 +15,6 @@ const crc32 = zlibCrc32 as (bytes: Uint8Array, before?: number) => number;
 export class DiskStore {
   readonly #folder: string;
   readonly #files = new Map<string, FileRange>();
-  #made: Promise<unknown> | undefined;
   #writes = 0;
 
   constructor(folder: string) {
@@ -30,7 +29,7 @@ export class DiskStore {
   /** The same of a block that comes piece by piece; what `pieces` throws leaves nothing either. */
   async writePieces(name: string, pieces: Iterable<Uint8Array> | AsyncIterable<Uint8Array>): Promise<void> {
     assert(parseBlockName(name) !== undefined, "files are named by block ids only");
-    await this.#makeFolder();
+    this.#makeFolder();
     const path = join(this.#folder, name);
     // Readers of a file that is replaced go on with the old one.
     const scratch = `${path}.${++this.#writes}`;
@@ -54,19 +53,15 @@ export class DiskStore {
     this.#files.set(name, { path, offset: 0, length, crc32: checksum });
   }
 
-  #makeFolder(): Promise<unknown> {
-    this.#made ??= mkdir(this.#folder, { recursive: true, mode: 0o700 }).catch((error: unknown) => {
-      // A disk that is full now may have room for the next block.
-      this.#made = undefined;
-      throw error;
-    });
-    return this.#made;
+  /** Called before every write, because a cleaner of temporary files may have deleted the folder. */
+  #makeFolder(): void {
+    mkdirSync(this.#folder, { recursive: true, mode: 0o700 });
   }
 
   /** Takes over a file of this folder's disk that is whole already. */
   adopt(name: string, file: MapOutputFile): void {
     assert(parseBlockName(name) !== undefined, "files are named by block ids only");
-    mkdirSync(this.#folder, { recursive: true, mode: 0o700 });
+    this.#makeFolder();
     const path = join(this.#folder, name);
     renameSync(file.path, path);
     this.#files.set(name, { path, offset: 0, length: file.byteLength, crc32: file.crc32 });

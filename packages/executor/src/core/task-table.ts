@@ -62,6 +62,11 @@ export class TaskTable {
   /** Puts a task that its slot gave back before all that wait. */
   requeueFirst(taskId: number): void {
     this.move(taskId, { kind: "queued" });
+    this.putBack(taskId);
+  }
+
+  /** Undoes `takeNext` for a task that cannot start yet. */
+  putBack(taskId: number): void {
     this.#queue = [taskId, ...this.#queue.slice(this.#head)];
     this.#head = 0;
   }

@@ -32,7 +32,7 @@ export class ChildProgram {
   constructor(command: readonly string[], env: Readonly<Record<string, string>>) {
     this.#command = command;
     const [file, ...parameters] = command as [string, ...string[]];
-    this.#child = spawn(file, parameters, { env: { ...process.env, ...env }, shell: false, windowsHide: true });
+    this.#child = spawn(file, parameters, { env, shell: false, windowsHide: true });
     this.#listen();
   }
 

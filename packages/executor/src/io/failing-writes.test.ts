@@ -22,11 +22,17 @@ const guarded = vi.hoisted(() => <A extends unknown[], R>(call: (...args: A) => 
 
 vi.mock("node:fs", async (original) => {
   const fs = await original<typeof import("node:fs")>();
-  const { openSync, writeSync, fsyncSync } = fs;
+  const { mkdirSync, openSync, writeSync, fsyncSync } = fs;
   // Short writes, as a disk that fills up makes them.
   const short = (fd: number, bytes: Uint8Array, at: number, length: number, position?: number) =>
     writeSync(fd, bytes, at, Math.min(length, 7), position);
-  return { ...fs, openSync: guarded(openSync), writeSync: guarded(short), fsyncSync: guarded(fsyncSync) };
+  return {
+    ...fs,
+    mkdirSync: guarded(mkdirSync),
+    openSync: guarded(openSync),
+    writeSync: guarded(short),
+    fsyncSync: guarded(fsyncSync),
+  };
 });
 vi.mock("node:fs/promises", async (original) => {
   const fs = await original<typeof import("node:fs/promises")>();
@@ -45,7 +51,6 @@ vi.mock("node:fs/promises", async (original) => {
     ...fs,
     open: async (...args: Parameters<typeof open>) => open(...args),
     rename: step(fs.rename),
-    mkdir: step(fs.mkdir),
   };
 });
 

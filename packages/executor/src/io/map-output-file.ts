@@ -3,12 +3,13 @@
  * moves it among the blocks when the task has succeeded, or removes it.
  */
 
-import { closeSync, constants, openSync, rmSync, writeSync } from "node:fs";
+import { closeSync, rmSync, writeSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { crc32 as zlibCrc32 } from "node:zlib";
 import { assert } from "@volley/engine/lib/assert.js";
 import type { MapOutputFile, MapOutputSink } from "@volley/engine/task/task-io.js";
+import { createTemporaryFile } from "./create-temporary-file.js";
 import { diskStep } from "./disk-step.js";
 import { PIECE_BYTES_MAX } from "./piece-bytes.js";
 
@@ -45,8 +46,7 @@ export class TaskMapOutput implements MapOutputSink {
     this.#path = mapOutputPath(folder, taskId);
     // What an earlier run of this task in a thread that died left there is of no use.
     rmSync(this.#path, { force: true });
-    const flags = constants.O_WRONLY | constants.O_CREAT | constants.O_EXCL | constants.O_NOFOLLOW;
-    this.#descriptor = this.#step(() => openSync(this.#path, flags, 0o600));
+    this.#descriptor = this.#step(() => createTemporaryFile(this.#path));
   }
 
   write(bytes: Uint8Array): void {

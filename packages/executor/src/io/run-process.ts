@@ -12,7 +12,9 @@ export function* runProcess(
   env: Readonly<Record<string, string>>,
   input: Iterable<Uint8Array>,
 ): Generator<Uint8Array> {
-  const { stream } = channel.ask({ op: "startProcess", command, env });
+  // The main thread does not have this thread's environment variables.
+  const variables = { ...(process.env as Record<string, string>), ...env };
+  const { stream } = channel.ask({ op: "startProcess", command, env: variables });
   const chunks = input[Symbol.iterator]();
   let done = false;
   try {

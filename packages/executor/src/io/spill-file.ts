@@ -1,11 +1,12 @@
 /** A run of chunks that a task could not keep in memory. */
 
-import { closeSync, constants, openSync, readSync, unlinkSync, writeSync } from "node:fs";
+import { closeSync, readSync, rmSync, writeSync } from "node:fs";
 import { join } from "node:path";
 import { crc32 as zlibCrc32 } from "node:zlib";
 import { assert } from "@volley/engine/lib/assert.js";
 import type { SpillFile, TaskMetrics } from "@volley/engine/task/task-io.js";
 import { VolleyError } from "@volley/engine/wire/errors.js";
+import { createTemporaryFile } from "./create-temporary-file.js";
 import { diskStep } from "./disk-step.js";
 import { PIECE_BYTES_MAX } from "./piece-bytes.js";
 
@@ -27,10 +28,8 @@ export class TaskSpill implements SpillFile {
     this.#metrics = metrics;
     this.#makeRoom = makeRoom;
     const path = join(folder, `spill-${process.pid}-${process.hrtime.bigint()}-${++spills}`);
-    this.#descriptor = this.#step(() =>
-      openSync(path, constants.O_RDWR | constants.O_CREAT | constants.O_EXCL | constants.O_NOFOLLOW, 0o600),
-    );
-    unlinkSync(path);
+    this.#descriptor = this.#step(() => createTemporaryFile(path));
+    rmSync(path, { force: true });
   }
 
   write(bytes: Uint8Array): void {

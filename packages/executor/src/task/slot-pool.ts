@@ -15,6 +15,7 @@ import type { ProgramStore } from "./program-store.js";
 import type { FromSlot } from "./slot-messages.js";
 import type { SlotPoolHost, TaskEnding } from "./slot-pool-host.js";
 import { type SlotEvents, type SlotOptions, SlotThread } from "./slot-thread.js";
+import { ProcessSettings } from "./task-environment.js";
 
 export interface SlotPoolOptions extends SlotOptions {
   readonly slots: number;
@@ -53,6 +54,7 @@ export class SlotPool {
   readonly #programs: ProgramStore;
   readonly #tasks = new TaskTable();
   readonly #slots = new Map<number, Slot>();
+  readonly #settings = new ProcessSettings();
   readonly #timers = new Set<NodeJS.Timeout>();
   #host: SlotPoolHost | undefined;
   #failedStarts = 0;
@@ -341,10 +343,24 @@ export class SlotPool {
   #takeRunnable(): TaskSpec | undefined {
     for (;;) {
       const task = this.#tasks.takeNext();
-      if (task === undefined || this.#programs.has(task.stageKey)) return task;
+      if (task === undefined) return undefined;
+      if (this.#programs.has(task.stageKey)) return this.#adoptSettings(task) ? task : undefined;
       this.#tasks.move(task.taskId, { kind: "ended" });
       this.#host?.taskEnded(task, { outcome: "killed" });
     }
+  }
+
+  /** A task that needs another time zone or working directory goes back to the queue until the running tasks end. */
+  #adoptSettings(task: TaskSpec): boolean {
+    const { environment } = this.#programs.stage(task.stageKey);
+    if (environment === undefined) return true;
+    const isBusy = (slot: Slot) => slot.task !== undefined || slot.next !== undefined;
+    if (this.#settings.conflictWith(environment) && [...this.#slots.values()].some(isBusy)) {
+      this.#tasks.putBack(task.taskId);
+      return false;
+    }
+    this.#settings.adopt(environment);
+    return true;
   }
 
   /** A thread for each task that waits, as long as there may be more threads. */

@@ -28,6 +28,7 @@ import type { SlotCancellation } from "./slot-cancellation.js";
 import { SlotChannel } from "./slot-channel.js";
 import { SlotIo } from "./slot-io.js";
 import { CONTROL, type FromSlot, type RunTask, type SlotData, type TaskSuccess, type ToSlot } from "./slot-messages.js";
+import { ThreadVariables } from "./task-environment.js";
 
 /** A slot that has had nothing to do for so long looks at what its last job has done to the thread, before the next one waits for that. */
 const LOOK_AFTER_MS = 1;
@@ -59,6 +60,7 @@ class Slot {
   readonly #stages = new Map<number, StageSpec>();
   readonly #runners = new Map<number, StageRunner>();
   readonly #envelopes = new Map<number, Uint8Array>();
+  readonly #variables = new ThreadVariables();
   readonly #intrinsicsChange = watchIntrinsics();
   readonly #now = performance.now.bind(performance);
   readonly #later = setImmediate;
@@ -150,6 +152,11 @@ class Slot {
     const { run, task } = message;
     // First of all: what comes after it may no longer work.
     if (task.jobId !== this.#jobId && !this.#enter(task.jobId, run)) return false;
+    if (this.#variables.needsNewThread(this.#stages.get(task.stageKey)?.environment)) {
+      this.#channel.post({ type: "tainted", run, what: "the time zone" });
+      this.giveUp();
+      return false;
+    }
     this.#not(this.#lookPlanned);
     this.#looked = false;
     this.#start(message);
@@ -203,6 +210,7 @@ class Slot {
             },
       );
     try {
+      this.#variables.adopt(this.#stages.get(message.task.stageKey)?.environment);
       const run = () => this.#runnerOf(message.task.stageKey).run(message.task, io);
       const outcome = needsBzip2Decoder(message.task) ? loadBzip2Decoder().then(run) : run();
       if (outcome instanceof Promise) outcome.then(succeed, fail);

@@ -1,0 +1,33 @@
+/** Sends the driver's environment variables and working directory with the stages of a job. */
+
+import type { PlannedJob } from "@volley/engine/plan/planned-job.js";
+import type { StageEnvironment } from "@volley/engine/task/task-spec.js";
+
+let latest: StageEnvironment | undefined;
+
+/** Returns a snapshot of this process. Equal snapshots are shared, because every retained map stage holds one. */
+export function currentEnvironment(): StageEnvironment {
+  const variables: Record<string, string> = {};
+  // Test frameworks replace process.env with a plain object, whose values need not be strings.
+  for (const [name, value] of Object.entries(process.env)) if (value !== undefined) variables[name] = String(value);
+  const snapshot = { variables, workingDirectory: workingDirectory() };
+  if (latest === undefined || JSON.stringify(latest) !== JSON.stringify(snapshot)) latest = snapshot;
+  return latest;
+}
+
+/** A map stage of an earlier job keeps its environment, so that lost outputs are recomputed with the same values. */
+export function withEnvironment(job: PlannedJob, environment: StageEnvironment): PlannedJob {
+  const stages = job.stages.map((stage) =>
+    stage.spec.environment === undefined ? { ...stage, spec: { ...stage.spec, environment } } : stage,
+  );
+  return { ...job, stages };
+}
+
+function workingDirectory(): string | undefined {
+  try {
+    return process.cwd();
+  } catch {
+    // The directory has been deleted. Jobs that use no relative paths still work.
+    return undefined;
+  }
+}
