@@ -154,19 +154,33 @@ export class RemoteSegments implements ChunkSource {
 
   #pump(): void {
     while (!this.#closed && this.#failure === undefined && this.#nextFetch < this.#fetches.length) {
-      const fetch = this.#fetches[this.#nextFetch] as Fetch;
-      const fits = this.#inFlight + fetch.bytes <= this.#budget.taskBytesMax && this.#budget.fits(fetch.bytes);
-      if (this.#inFlight > 0 && !fits) {
+      const { bytes } = this.#fetches[this.#nextFetch] as Fetch;
+      const fits = this.#inFlight + bytes <= this.#budget.taskBytesMax && this.#budget.fits(bytes);
+      if (this.#inFlight > 0 && !fits && !this.#promoteAwaitedFetch()) {
         this.#budget.onGiven(() => this.#pump());
         return;
       }
-      this.#nextFetch++;
+      const fetch = this.#fetches[this.#nextFetch++] as Fetch;
       this.#count(fetch.bytes);
       this.#run(fetch).catch((error: unknown) => {
         this.#failure ??= error;
         this.#wake();
       });
     }
+  }
+
+  /**
+   * Moves the request that the reader is waiting for to the front, and returns false if there is none. That request must
+   * go out even over the limit: the bytes in flight may all belong to later segments, which cannot be released before it.
+   */
+  #promoteAwaitedFetch(): boolean {
+    if (this.#arrived[this.#cursor]?.length !== 0) return false;
+    const index = this.#fetches.findIndex(
+      ({ segments }, at) => at >= this.#nextFetch && segments[0]?.position === this.#cursor,
+    );
+    if (index < 0) return false;
+    this.#fetches.splice(this.#nextFetch, 0, ...this.#fetches.splice(index, 1));
+    return true;
   }
 
   async #run(fetch: Fetch): Promise<void> {
