@@ -42,7 +42,7 @@ const shared = {
 
 export default defineConfig({
   test: {
-    globalSetup: ["scripts/bundle-for-tests.mjs", "scripts/tests-leave-nothing.mjs"],
+    globalSetup: ["scripts/bundle-for-tests.mjs", "scripts/check-test-leaks.mjs"],
     pool: "forks",
     // Two cores, and a test may start executor processes of its own.
     maxWorkers: 2,

@@ -9,10 +9,11 @@ import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import { ensureReady } from "../scripts/setup.mjs";
+import { DIST, ROOT } from "../scripts/workspace.mjs";
 
 await ensureReady();
 const { build } = await import("esbuild");
-const { bundleOptions, DIST, ROOT } = await import("../scripts/bundle.mjs");
+const { bundleOptions } = await import("../scripts/bundle.mjs");
 
 const RUNS = Number(process.argv[process.argv.indexOf("--runs") + 1]) || 9;
 const MODULES = ["acorn", "zod", "undici", "fastify", "apache-arrow"];

@@ -1,49 +1,46 @@
 /**
- * The declarations that `volley` ships. `tsc -b` writes them package by package; a user installs one package. So what the front door's declarations reach is
- * copied below `packages/volley/dist/types/<package>/`, imports between packages become relative, and the sources come along under `dist/src`, so that "go to
- * definition" lands in TypeScript.
+ * Collects the type declarations of the published package. `tsc -b` emits them per workspace, but users install a single
+ * package. Every declaration that an entry point reaches is therefore copied to `dist/types/<workspace>/`, and imports
+ * between workspaces become relative. The sources are copied to `dist/src`, so that "go to definition" opens TypeScript.
  *
- * Declarations may name nothing that the user may not have: a third-party package in a public type stops the build, except for dependencies of `volley` and those that are copied too.
+ * The build fails if a public type refers to a package that is neither installed with `volley` nor copied here.
  */
 import { copyFileSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join, posix } from "node:path";
-import { DIST, ROOT } from "./bundle.mjs";
+import { DIST, externalPackages, LIBRARIES, ROOT, readJson } from "./workspace.mjs";
 
-const ENTRY = { owner: "volley", path: "index" };
+const ENTRIES = ["volley", ...LIBRARIES].map((owner) => ({ owner, path: "index" }));
 
-/** Our packages -> where tsc put their declarations. */
+/** The directory that tsc writes each workspace's declarations to. */
 const EMITTED = {
   volley: "packages/volley/dist/.tsc",
-  engine: "packages/engine/dist",
-  driver: "packages/driver/dist",
-  executor: "packages/executor/dist",
+  ...Object.fromEntries(["engine", "driver", "executor", ...LIBRARIES].map((name) => [name, `packages/${name}/dist`])),
 };
-/** Third-party packages whose declarations are shipped with ours: types of messages and options are inferred from zod's schemas. */
+/** Bundled packages whose declarations are copied too. The types of messages are inferred from zod schemas. */
 const VENDORED = { zod: "node_modules/zod" };
-/** Packages that are installed with `volley`, so that declarations can import them by name. */
-const DEPENDENCIES = JSON.parse(readFileSync(join(ROOT, "packages/volley/package.json"), "utf8")).dependencies;
+const EXTERNAL = externalPackages();
 
-/** Copies what the entry reaches. Answers how many declaration files are shipped. */
+/** Writes `dist/types` and `dist/src`, and returns the number of declaration files. */
 export function buildTypes() {
-  const modules = reach(ENTRY);
+  const modules = reachableModules();
   for (const folder of ["types", "src"]) rmSync(join(DIST, folder), { recursive: true, force: true });
   for (const module of modules.values()) writeModule(module);
-  // The front door is CommonJS (with an ES module around it): compilers let `require` and `import` have that.
+  // CommonJS declarations can be used from both `require` and `import`.
   writeFileSync(join(DIST, "types/package.json"), `${JSON.stringify({ type: "commonjs" })}\n`);
   return modules.size;
 }
 
-function reach(entry) {
+function reachableModules() {
   const modules = new Map();
-  const pending = [entry];
+  const pending = [...ENTRIES];
   for (let next = pending.pop(); next !== undefined; next = pending.pop()) {
     const key = `${next.owner}/${next.path}`;
     if (modules.has(key)) continue;
     const file = join(ROOT, EMITTED[next.owner] ?? VENDORED[next.owner], `${next.path}.d.ts`);
-    if (!existsSync(file)) throw new Error(`types: ${file} is not there, and public types reach it`);
+    if (!existsSync(file)) throw new Error(`types: ${file} is missing, but a public type refers to it`);
     const text = readFileSync(file, "utf8");
     modules.set(key, { ...next, text });
-    for (const specifier of specifiersOf(text)) pending.push(targetOf(next, specifier));
+    pending.push(...specifiersOf(text).flatMap((specifier) => targetOf(next, specifier) ?? []));
   }
   return modules;
 }
@@ -51,21 +48,26 @@ function reach(entry) {
 const SPECIFIER = /(?<=\bfrom |\bimport\(|\bimport |\bdeclare module )(["'])([^"']+)\1/g;
 
 function specifiersOf(text) {
-  return [...text.matchAll(SPECIFIER)].map((match) => match[2]).filter((specifier) => !(specifier in DEPENDENCIES));
+  return [...text.matchAll(SPECIFIER)].map((match) => match[2]);
 }
 
+/** Resolves an import of a declaration file. Returns undefined for a package that is installed with `volley`. */
 function targetOf(module, specifier) {
   if (specifier.startsWith(".")) {
     return { owner: module.owner, path: posix.join(posix.dirname(module.path), specifier).replace(/\.js$/, "") };
   }
   const inside = /^@volley\/(\w+)\/(.+)\.js$/.exec(specifier);
   if (inside !== null) return { owner: inside[1], path: inside[2] };
+  const entry = /^(?:@?volley\/)?(\w+)$/.exec(specifier)?.[1];
+  if (specifier.includes("volley") && ENTRIES.some(({ owner }) => owner === entry))
+    return { owner: entry, path: "index" };
+  if (EXTERNAL.some((name) => specifier === name || specifier.startsWith(`${name}/`))) return undefined;
   const [name, ...rest] = specifier.split("/");
   if (name in VENDORED) return { owner: name, path: vendoredPath(name, rest.join("/")) };
-  throw new Error(`types: ${module.owner}/${module.path} names "${specifier}" in a public type`);
+  throw new Error(`types: ${module.owner}/${module.path} refers to "${specifier}" in a public type`);
 }
 
-/** `zod` -> index, `zod/compile` -> the file or the folder of that name. */
+/** Resolves a subpath of a vendored package to a file, or to the index of a directory. */
 function vendoredPath(name, subpath) {
   const found = [subpath, posix.join(subpath, "index")].find((path) =>
     existsSync(join(ROOT, VENDORED[name], `${path}.d.ts`)),
@@ -76,16 +78,17 @@ function vendoredPath(name, subpath) {
 
 function writeModule(module) {
   const here = `${module.owner}/${module.path}`;
-  const text = module.text.replace(SPECIFIER, (whole, quote, specifier) => {
-    if (specifier.startsWith(".") || specifier in DEPENDENCIES) return whole;
+  const text = module.text.replace(SPECIFIER, (match, quote, specifier) => {
+    if (specifier.startsWith(".")) return match;
     const target = targetOf(module, specifier);
+    if (target === undefined) return match;
     const path = posix.relative(posix.dirname(here), `${target.owner}/${target.path}.js`);
     return `${quote}${path.startsWith(".") ? path : `./${path}`}${quote}`;
   });
   const to = join(DIST, "types", `${here}.d.ts`);
   mkdirSync(dirname(to), { recursive: true });
-  // `await using` needs the library's declaration of Symbol.asyncDispose, whatever `lib` the user has chosen.
-  writeFileSync(to, here === "volley/index" ? `/// <reference lib="esnext.disposable" />\n${text}` : text);
+  // `await using` needs the declaration of Symbol.asyncDispose, regardless of the user's `lib` setting.
+  writeFileSync(to, isEntry(module) ? `/// <reference lib="esnext.disposable" />\n${text}` : text);
   if (module.owner in EMITTED) writeSource(module, here, to);
 }
 
@@ -93,9 +96,13 @@ function writeSource(module, here, declaration) {
   const source = join(DIST, "src", `${here}.ts`);
   mkdirSync(dirname(source), { recursive: true });
   copyFileSync(join(ROOT, "packages", module.owner, "src", `${module.path}.ts`), source);
-  const map = JSON.parse(readFileSync(join(ROOT, EMITTED[module.owner], `${module.path}.d.ts.map`), "utf8"));
+  const map = readJson(join(EMITTED[module.owner], `${module.path}.d.ts.map`));
   map.sources = [posix.relative(posix.dirname(`types/${here}`), `src/${here}.ts`)];
-  // The reference of the library pushed every line of the entry down by one.
-  if (here === "volley/index") map.mappings = `;${map.mappings}`;
+  // The `reference` directive has moved every line of an entry down by one.
+  if (isEntry(module)) map.mappings = `;${map.mappings}`;
   writeFileSync(`${declaration}.map`, JSON.stringify(map));
+}
+
+function isEntry(module) {
+  return ENTRIES.some(({ owner, path }) => owner === module.owner && path === module.path);
 }

@@ -1,21 +1,17 @@
-/** `npm run build`: types, the declarations that are shipped, the bundles. After it `npm pack -w packages/volley` makes the package. */
+/** `npm run build`: builds the declarations and the bundles. Afterwards `npm pack -w packages/volley` creates the tarball. */
 import { spawnSync } from "node:child_process";
 import { copyFileSync } from "node:fs";
 import { join } from "node:path";
+import { buildTypes } from "./build-types.mjs";
 import { ensureReady } from "./setup.mjs";
+import { LIBRARIES, ROOT } from "./workspace.mjs";
 
-await ensureReady({ build: false });
-const { bundle, ROOT } = await import("./bundle.mjs");
-const { markBuilt, fingerprint } = await import("./stamp.mjs");
-const { buildTypes } = await import("./build-types.mjs");
+await ensureReady();
 
-const typescript = join(ROOT, "node_modules/typescript/bin/tsc");
-const checked = spawnSync(process.execPath, [typescript, "-b", "packages/volley"], { cwd: ROOT, stdio: "inherit" });
-if (checked.status !== 0) process.exit(checked.status ?? 1);
+const tsc = join(ROOT, "node_modules/typescript/bin/tsc");
+const projects = ["volley", ...LIBRARIES].map((name) => `packages/${name}`);
+const { status } = spawnSync(process.execPath, [tsc, "-b", ...projects], { cwd: ROOT, stdio: "inherit" });
+if (status !== 0) process.exit(status ?? 1);
 console.log(`build: ${buildTypes()} declaration files`);
-const stamp = fingerprint("bundle");
-const { built } = await bundle();
-markBuilt("bundle", stamp);
-console.log(`build: ${built.map((program) => program.entry).join(", ")}`);
 for (const name of ["LICENSE", "NOTICE", "README.md"])
   copyFileSync(join(ROOT, name), join(ROOT, "packages/volley", name));

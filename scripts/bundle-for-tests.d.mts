@@ -1,2 +1,2 @@
-/** Bundles the entries when a source is newer than they are. */
+/** Rebuilds the bundles if a source has changed. */
 export default function setup(): Promise<void>;

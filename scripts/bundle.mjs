@@ -1,46 +1,40 @@
 /**
- * Bundles what runs, third-party code included: importing undici, fastify, zod and acorn file by file costs three times as long as one bundle does,
- * and driver and executor both pay it. Types come from `tsc -b`.
+ * Bundles everything that runs, including most dependencies: importing fastify, undici, zod and acorn file by file takes
+ * three times as long as loading one bundle, and both the driver and the executor would pay for it. See
+ * docs/decisions/0001-start-up.md.
  *
- * Each program is one file, `packages/volley/dist/code/<name>.cjs`, a function that `scripts/loader/load-code.ts` runs through V8's code cache; the entry beside it
- * (`dist/index.js`, `dist/entries/<name>.cjs`) is a small module around that. See docs/decisions/0001-start-up.md for what was measured.
- *
- * Output is written beside its place and renamed into it, code before entries: a process that starts meanwhile sees an old build or a new one, never half.
+ * The output, in `packages/volley/dist`:
+ * - `code/<name>.cjs`: one bundle per program or library, which `loader/load-code.ts` runs through V8's code cache
+ * - `index.cjs`, `libraries/<name>.cjs`: the entries that users import, each with an ES module wrapper (`.js`)
+ * - `entries/<name>.cjs`: the entries of the processes and threads that Volley starts
  */
 import { createHash } from "node:crypto";
-import {
-  copyFileSync,
-  existsSync,
-  mkdirSync,
-  readdirSync,
-  readFileSync,
-  renameSync,
-  rmSync,
-  writeFileSync,
-} from "node:fs";
-import { basename, dirname, join, relative, resolve } from "node:path";
-import { fileURLToPath } from "node:url";
+import { copyFileSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { basename, dirname, join, relative } from "node:path";
 import { build } from "esbuild";
-import { trims } from "./bundle-trims.mjs";
+import { undiciPatches } from "./patches/plugin.mjs";
+import { bundledPackages, licenseTexts, sbom } from "./third-party.mjs";
+import { DIST, externalPackages, LIBRARIES, ROOT, readJson } from "./workspace.mjs";
 
-export const ROOT = resolve(dirname(fileURLToPath(import.meta.url)), "..");
-export const DIST = join(ROOT, "packages/volley/dist");
+/** The entry points of the processes and threads that Volley starts. */
+const PROGRAMS = {
+  executor: "packages/executor/src/main.ts",
+  slot: "packages/executor/src/task/slot-worker.ts",
+};
+
 const BZIP2_WASM = join(ROOT, "node_modules/@foxglove/wasm-bz2/wasm/module.wasm");
 
-/** Where each program begins, and the entry that starts it, below `packages/volley/dist`. */
-export const PROGRAMS = [
-  { name: "volley", source: "packages/volley/src/index.ts", entry: "index.js" },
-  { name: "cli", source: "packages/volley/src/cli/main.ts", entry: "entries/cli.cjs" },
-  { name: "executor", source: "packages/executor/src/main.ts", entry: "entries/executor.cjs" },
-  { name: "slot", source: "packages/executor/src/task/slot-worker.ts", entry: "entries/slot.cjs" },
-];
+/** Libraries do not bundle these modules. They use the main bundle's copy, so that each class and table exists once. */
+const CORE_MODULE = /^(volley|@volley\/(engine|driver)\/.+)$/;
+/** The hidden property of the main entry that holds the core modules that libraries import. */
+const CORE_MODULES_KEY = `Symbol.for("volley.coreModules")`;
 
-/** The function that load-code.ts calls. */
+/** Each bundle is wrapped in the function that `load-code.ts` calls. */
 const TIMERS = "setTimeout,clearTimeout,setInterval,clearInterval,setImmediate,clearImmediate,queueMicrotask";
-const HEAD = `(function (exports, require, module, __filename, __dirname, __entryMeta, __timersOf) { const {${TIMERS}} = __timersOf;`;
+const HEAD = `(function (exports, require, module, __filename, __dirname, __entryMeta, __timers) { const {${TIMERS}} = __timers;`;
 const TAIL = "})";
 
-/** Options shared by every bundle; `bench/startup.mjs` measures with the same. */
+/** Returns the esbuild options of every bundle. `bench/startup.mjs` measures with the same options. */
 export function bundleOptions() {
   return {
     absWorkingDir: ROOT,
@@ -49,12 +43,12 @@ export function bundleOptions() {
     target: "node20",
     conditions: ["volley-source"],
     mainFields: ["module", "main"],
-    // The bzip2 decoder requires its WebAssembly file only in browsers. In Node it reads the copy beside the bundle.
+    // The bzip2 decoder requires its WebAssembly file only in browsers. In Node it reads the copy next to the bundle.
     external: ["*.wasm"],
     charset: "ascii",
     legalComments: "none",
-    // A debugger that is switched on hashes every script (closures are read through it): 2 MB instead of 3. Names stay, for stack traces; lines stay short, since
-    // Node prints the line of an uncaught error.
+    // Closure capture enables V8's debugger, which hashes every loaded script, so size matters. Names are kept for stack
+    // traces, and lines are short because Node prints the line of an uncaught error.
     minifyWhitespace: true,
     lineLimit: 160,
     logLevel: "silent",
@@ -62,183 +56,213 @@ export function bundleOptions() {
   };
 }
 
-/** Bundles every program whose source exists. Answers `{ built, missing }`; throws esbuild's error when a source does not parse. */
-export async function bundle() {
-  const built = PROGRAMS.filter((program) => existsSync(join(ROOT, program.source)));
-  const missing = PROGRAMS.filter((program) => !built.includes(program));
-  const scratch = join(DIST, `.building-${process.pid}`);
+/**
+ * Builds all bundles and entries into `dist`. Files are written to a temporary directory and then renamed, so a process
+ * that starts in the meantime never reads a partial file.
+ */
+export async function bundle({
+  dist = DIST,
+  libraries = Object.fromEntries(LIBRARIES.map((name) => [name, `packages/${name}/src/index.ts`])),
+} = {}) {
+  const out = join(dist, `.building-${process.pid}`);
   try {
-    const inputs = new Set();
-    for (const program of built) for (const input of await bundleOne(program, scratch)) inputs.add(input);
-    await writeModule(join(scratch, "entries/import-meta.js"), ["export const { resolve } = import.meta;"], "esm");
-    copyFileSync(BZIP2_WASM, join(scratch, "code/module.wasm"));
-    writeFileSync(join(scratch, "THIRD_PARTY_LICENSES.txt"), thirdPartyLicences(inputs));
-    moveIntoPlace(scratch);
+    // Libraries come first, because their imports decide which core modules the main bundle exposes.
+    const bundles = [];
+    for (const name of Object.keys(libraries)) bundles.push(await bundleLibrary(out, name, libraries));
+    const coreModules = new Set(bundles.flatMap(({ imports }) => imports.filter((id) => CORE_MODULE.test(id))));
+    bundles.push(await bundleMain(out, [...coreModules]));
+    for (const [name, source] of Object.entries(PROGRAMS)) bundles.push(await bundleProgram(out, name, source));
+    await writeEntry(join(out, "entries/import-meta.js"), "esm", ["export const { resolve } = import.meta;"]);
+    copyFileSync(BZIP2_WASM, join(out, "code/module.wasm"));
+
+    const packages = bundledPackages(bundles.flatMap(({ files }) => files));
+    writeFileSync(join(out, "THIRD_PARTY_LICENSES.txt"), licenseTexts(packages));
+    writeFileSync(join(out, "sbom.cdx.json"), `${JSON.stringify(sbom(packages), null, 2)}\n`);
+    moveIntoPlace(out, dist);
   } finally {
-    rmSync(scratch, { recursive: true, force: true });
+    rmSync(out, { recursive: true, force: true });
   }
-  return { built, missing };
 }
 
-/** Writes a program's code, map and entry below `scratch`; answers the paths of the files in it. */
-async function bundleOne(program, scratch) {
-  const code = join(scratch, `code/${program.name}.cjs`);
-  const { plugin, assertUsed } = trims();
+async function bundleMain(out, coreModules) {
+  const source = [
+    `export * from "volley";`,
+    ...coreModules.map((id, index) => `import * as module${index} from "${id}";`),
+    `export const __coreModules = { ${coreModules.map((id, index) => `"${id}": module${index}`).join(", ")} };`,
+  ];
+  const code = await bundleCode(out, "volley", { stdin: { contents: source.join("\n"), resolveDir: ROOT } });
+  const names = code.exports.filter((name) => name !== "__coreModules");
+  await writePublicEntries(out, "index", code, names, {
+    // An ES module application must get tables of the ES module build of apache-arrow, and bundles cannot `import()`.
+    inWrapper: `code.VolleyContext[Symbol.for("volley.setArrowImporter")](() => import("apache-arrow"));`,
+    inEntry: `Object.defineProperty(module.exports, ${CORE_MODULES_KEY}, { value: code.__coreModules });`,
+  });
+  return code;
+}
+
+async function bundleLibrary(out, name, libraries) {
+  const code = await bundleCode(out, name, { entryPoints: [libraries[name]] }, [shareModules(name, libraries)]);
+  // The entry requires these rather than the bundle, so that a test runner's module registry (jest) is respected.
+  const shared = code.imports.flatMap((id) => {
+    if (CORE_MODULE.test(id)) return `"${id}": require("../index.cjs")[${CORE_MODULES_KEY}]["${id}"]`;
+    return id.startsWith("volley/") ? `"${id}": require("./${id.slice("volley/".length)}.cjs")` : [];
+  });
+  await writePublicEntries(out, `libraries/${name}`, code, code.exports, { shared: `{ ${shared.join(", ")} }` });
+  return code;
+}
+
+/** An esbuild plugin that keeps the core and the other libraries out of a library's bundle. */
+function shareModules(library, libraries) {
+  const resolve = ({ path }) => {
+    if (CORE_MODULE.test(path)) return { path, external: true };
+    const [, name, subpath] = /^@?volley\/([^/]+)(.*)$/.exec(path);
+    if (name === library || !Object.hasOwn(libraries, name)) return undefined;
+    if (subpath === "" || subpath === "/index.js") return { path: `volley/${name}`, external: true };
+    return { errors: [{ text: `Import "volley/${name}" instead of "${path}", which would be bundled a second time` }] };
+  };
+  return { name: "share-modules", setup: (build) => build.onResolve({ filter: /^(volley$|@?volley\/)/ }, resolve) };
+}
+
+async function bundleProgram(out, name, source) {
+  const code = await bundleCode(out, name, { entryPoints: [source] });
+  // CommonJS, because a process or thread whose first file is an ES module starts 10 ms later.
+  await writeEntry(join(out, `entries/${name}.cjs`), "cjs", [
+    `import { entryMeta } from "./scripts/loader/entry-meta.ts";`,
+    `import { loadCode } from "./scripts/loader/load-code.ts";`,
+    `loadCode(entryMeta(__filename), "../code/${name}.cjs", "${code.hash}");`,
+  ]);
+  return code;
+}
+
+/** Writes `code/<name>.cjs` and its source map. Returns its hash, exports, external imports and source files. */
+async function bundleCode(out, name, input, plugins = []) {
+  const outfile = join(out, `code/${name}.cjs`);
+  const options = bundleOptions();
   const { metafile } = await build({
-    ...bundleOptions(),
+    ...options,
+    ...input,
     format: "cjs",
-    entryPoints: [join(ROOT, program.source)],
-    outfile: code,
+    outfile,
+    external: [...options.external, ...externalPackages()],
     sourcemap: true,
-    sourcesContent: true,
     metafile: true,
-    plugins: [plugin],
-    define: {
-      ...bundleOptions().define,
-      "import.meta.url": "__entryMeta.url",
-      "import.meta.resolve": "__entryMeta.resolve",
-    },
-    // Code from V8's cache cannot `import()`: lazy parts lie in the same file, built-in modules come through `require`.
+    plugins: [...plugins, undiciPatches],
+    define: { ...options.define, "import.meta.url": "__entryMeta.url", "import.meta.resolve": "__entryMeta.resolve" },
+    // Code from V8's cache cannot call `import()`. Lazy modules stay in the same file, and external ones use `require`.
     supported: { "dynamic-import": false },
     banner: { js: HEAD },
     footer: { js: TAIL },
   });
-  shortenSourcePaths(`${code}.map`);
-  giveClassesTheirNames(code);
-  if (program.name === "slot") listClasses(code);
-  await writeEntry(program, scratch, readFileSync(code, "latin1"));
-  const inputs = Object.keys(metafile.inputs);
-  assertUsed(inputs);
-  return inputs;
+  fixSourcePaths(`${outfile}.map`);
+
+  // Statements are appended at the end, where they do not shift any position in the source map.
+  const bundled = readFileSync(outfile, "latin1");
+  const end = bundled.lastIndexOf(TAIL);
+  const appended = restoreClassNames(bundled) + (name === "slot" ? listClasses(bundled) : "");
+  const source = bundled.slice(0, end) + appended + bundled.slice(end);
+  writeFileSync(outfile, source, "latin1");
+
+  const { inputs, imports } = Object.entries(metafile.outputs).find(([path]) => path.endsWith(".cjs"))[1];
+  return {
+    name,
+    hash: createHash("sha256").update(source, "latin1").digest("hex").slice(0, 16),
+    exports: exportedNames(source),
+    imports: [...new Set(imports.map(({ path }) => path))],
+    files: Object.keys(inputs).filter((path) => inputs[path].bytesInOutput > 0),
+  };
 }
 
-/** A class that means itself inside is `var LongAccumulator=class _LongAccumulator` to esbuild, and messages and `console.log` would show that. */
-function giveClassesTheirNames(code) {
-  const text = readFileSync(code, "latin1");
-  const found = [...text.matchAll(/\bvar ([A-Z]\w*)=class _\1\b/g)].map(([, name]) => name);
-  // Seen from the end, undici's FormData is Node's: to look at that loads Node's own undici, which took each program longer than all of ours.
-  const names = found.filter((name) => !(name in globalThis));
-  // Classes inside a module that is run later are not to be seen here.
-  const lines = names.map(
-    (name) => `typeof ${name}==="function"&&Object.defineProperty(${name},"name",{value:"${name}"});\n`,
+/**
+ * esbuild writes a class that refers to itself as `var Foo = class _Foo`, and messages and `console.log` would show
+ * `_Foo`. Returns statements that restore the names. Classes of lazily evaluated modules are out of scope and skipped.
+ */
+function restoreClassNames(source) {
+  return (
+    [...source.matchAll(/\bvar ([A-Z]\w*)=class _\1\b/g)]
+      .map(([, name]) => name)
+      // An out-of-scope name such as FormData would resolve to the global, and reading that loads Node's own undici.
+      .filter((name) => !(name in globalThis))
+      .map((name) => `typeof ${name}==="function"&&Object.defineProperty(${name},"name",{value:"${name}"});\n`)
+      .join("")
   );
-  append(code, text, lines.join(""));
 }
 
-/** For `hidden-classes.ts`. Classes inside a module that is run later are not to be seen here. */
-function listClasses(code) {
-  const text = readFileSync(code, "latin1");
-  const names = [...text.matchAll(/\bvar\s(\w+)=\s?class\b/g)].map(([, name]) => name);
-  if (names.length === 0) throw new Error(`bundle: no class is found in ${basename(code)}`);
+/** Returns the definition of `__bundledClasses`, which the executor's `hidden-classes.ts` calls. */
+function listClasses(source) {
+  const names = [...source.matchAll(/\bvar\s(\w+)=\s?class\b/g)].map(([, name]) => name);
+  if (names.length === 0) throw new Error("found no classes in the slot bundle; has esbuild's output changed?");
   const items = names.map((name) => `typeof ${name}==="function"&&${name}`).join(",\n");
-  append(code, text, `function __bundledClasses(){return[${items}].filter(Boolean)}\n`);
+  return `function __bundledClasses(){return[${items}].filter(Boolean)}\n`;
 }
 
-/** Writes the program with more statements at its end, where they move nothing that the map knows. */
-function append(code, text, statements) {
-  const end = text.lastIndexOf(TAIL);
-  writeFileSync(code, text.slice(0, end) + statements + text.slice(end), "latin1");
+/** Reads the annotation `0 && (module.exports = {...})` in which esbuild lists the exports of a CommonJS file. */
+function exportedNames(source) {
+  const annotation = [...source.matchAll(/\b0\s*&&\s*\(module\.exports\s*=\s*\{([^}]*)\}\)/g)].at(-1);
+  return annotation?.[1].split(/[\s,]+/).filter((name) => name !== "") ?? [];
 }
 
-/** The entry: `loadCode` bundled with the code's place and hash, and the program's exports by name. */
-async function writeEntry(program, scratch, text) {
-  const hash = createHash("sha256").update(text, "latin1").digest("hex").slice(0, 16);
-  const path = `${program.entry.includes("/") ? "../" : "./"}code/${program.name}.cjs`;
-  const names = exportedNames(text);
-  if (program.entry === "index.js" && names.length === 0) throw new Error("bundle: the front door exports nothing");
-  const loads = (meta) => [
-    `import { loadCode } from "./scripts/loader/load-code.ts";`,
-    `const code = loadCode(${meta}, ${JSON.stringify(path)}, ${JSON.stringify(hash)}) as Record<string, unknown>;`,
-  ];
+/**
+ * Writes `<entry>.cjs`, which loads the bundle, and `<entry>.js`, an ES module that re-exports it. `import` and `require`
+ * therefore share one copy, even in test runners that cannot `require` an ES module.
+ */
+async function writePublicEntries(out, entry, code, names, { shared = "undefined", inEntry = "", inWrapper = "" }) {
+  if (names.length === 0) throw new Error(`the bundle "${code.name}" exports nothing`);
+  const path = `${entry.includes("/") ? ".." : "."}/code/${code.name}.cjs`;
   const exports = names.map((name) => `export const ${name} = code.${name};`);
-  if (program.entry !== "index.js") {
-    // CommonJS: a process and a thread whose first file is an ES module are there 10 ms later.
-    const meta = `import { entryMeta } from "./scripts/loader/entry-meta.ts";`;
-    return writeModule(join(scratch, program.entry), [meta, ...loads("entryMeta(__filename)"), ...exports], "cjs");
-  }
-  // The front door is CommonJS, for test runners and compilers that know no other `require`; its ES module is only that with names.
-  const url = `{ url: pathToFileURL(__filename).href } as ImportMeta`;
-  const front = [`import { pathToFileURL } from "node:url";`, ...loads(url), ...exports];
-  await writeModule(join(scratch, "index.cjs"), front, "cjs");
-  // By `require` and not by `import`, so that a bundler of the user's does not take it for something that it can take along.
-  const required = [
-    `import { requireFront } from "./scripts/loader/require-front.ts";`,
-    `const code = requireFront(import.meta.url);`,
-    `code.VolleyContext[Symbol.for("volley.setArrowImporter")](() => import("apache-arrow"));`,
-  ];
-  await writeModule(join(scratch, "index.js"), [...required, ...exports, "export default code;"], "esm");
+  await writeEntry(
+    join(out, `${entry}.cjs`),
+    "cjs",
+    [
+      `import { pathToFileURL } from "node:url";`,
+      `import { isolateZod } from "./scripts/loader/isolate-zod.ts";`,
+      `import { loadCode } from "./scripts/loader/load-code.ts";`,
+      `const shared = ${shared};`,
+      `const code = isolateZod(() => loadCode({ url: pathToFileURL(__filename).href }, "${path}", "${code.hash}", shared));`,
+      ...exports,
+    ],
+    inEntry,
+  );
+  // The wrapper has no static import, so a user's bundler cannot inline the entry, which needs the files next to it.
+  await writeEntry(join(out, `${entry}.js`), "esm", [
+    `import { requireEntry } from "./scripts/loader/require-entry.ts";`,
+    `const code = requireEntry(import.meta.url, "./${basename(entry)}.cjs");`,
+    inWrapper,
+    ...exports,
+    "export default code;",
+  ]);
 }
 
-/** Bundles lines of an entry, but for what lies beside it. */
-function writeModule(outfile, lines, format) {
+/** Bundles the lines of an entry with the loader modules that they import. */
+function writeEntry(outfile, format, lines, footer = "") {
   return build({
     absWorkingDir: ROOT,
     stdin: { contents: lines.join("\n"), loader: "ts", resolveDir: ROOT, sourcefile: basename(outfile) },
     bundle: true,
-    external: ["./index.cjs", "apache-arrow"],
+    external: ["*.cjs", ...externalPackages()],
     platform: "node",
     target: "node20",
     format,
+    footer: { js: footer },
     logLevel: "silent",
     outfile,
   });
 }
 
-/** esbuild names a CommonJS file's exports in an assignment that never runs, for tools as this one; a program that exports nothing has none. */
-function exportedNames(text) {
-  const note = /\b0\s*&&\s*\(module\.exports\s*=\s*\{([^}]*)\}\)/.exec(text);
-  return note === null ? [] : note[1].split(/[\s,]+/).filter((name) => name !== "");
-}
-
-function moveIntoPlace(scratch) {
-  const files = listFiles(scratch).map((path) => relative(scratch, path));
-  // Code first: an entry appears when the code with its hash is there.
-  files.sort((a, b) => Number(!a.startsWith("code/")) - Number(!b.startsWith("code/")));
+function moveIntoPlace(out, dist) {
+  const files = readdirSync(out, { recursive: true, withFileTypes: true })
+    .filter((entry) => entry.isFile())
+    .map((entry) => relative(out, join(entry.parentPath, entry.name)));
+  // Bundles are moved first, so that an entry never appears before the code whose hash it contains.
+  files.sort((a, b) => Number(dirname(a) !== "code") - Number(dirname(b) !== "code"));
   for (const file of files) {
-    const to = join(DIST, file);
-    mkdirSync(dirname(to), { recursive: true });
-    renameSync(join(scratch, file), to);
+    mkdirSync(dirname(join(dist, file)), { recursive: true });
+    renameSync(join(out, file), join(dist, file));
   }
 }
 
-/** The map was written in the scratch folder, one level deeper than its place. */
-function shortenSourcePaths(mapPath) {
-  const map = JSON.parse(readFileSync(mapPath, "utf8"));
+/** The source map was written in the temporary directory, which is one level deeper than its final location. */
+function fixSourcePaths(mapPath) {
+  const map = readJson(mapPath);
   map.sources = map.sources.map((source) => source.replace("../", ""));
   writeFileSync(mapPath, JSON.stringify(map));
-}
-
-function listFiles(folder) {
-  if (!existsSync(folder)) return [];
-  return readdirSync(folder, { recursive: true, withFileTypes: true })
-    .filter((entry) => entry.isFile())
-    .map((entry) => join(entry.parentPath, entry.name));
-}
-
-/** The licence text of each package that esbuild put into a bundle. A package without one stops the build: it must not be shipped so. */
-function thirdPartyLicences(inputs) {
-  const folders = new Set();
-  for (const input of inputs) {
-    const found = /^(.*node_modules\/(?:@[^/]+\/)?[^/]+)\//.exec(input);
-    if (found) folders.add(found[1]);
-  }
-  const sections = [...folders].sort().map((folder) => {
-    const manifest = JSON.parse(readFileSync(join(ROOT, folder, "package.json"), "utf8"));
-    const texts = readdirSync(join(ROOT, folder)).filter((name) => /^(licen[cs]e|notice|copying)/i.test(name));
-    if (texts.length === 0 && manifest.license === undefined) throw new Error(`${folder} has no licence`);
-    const body = texts.map((name) => readFileSync(join(ROOT, folder, name), "utf8").trim()).join("\n\n");
-    return `${manifest.name} ${manifest.version} (${manifest.license ?? "see below"})\n\n${body}\n`;
-  });
-  return `Volley's built files contain code of the packages below.\n\n${sections.join(`\n${"-".repeat(80)}\n\n`)}`;
-}
-
-if (process.argv[1] === fileURLToPath(import.meta.url)) {
-  try {
-    const { built, missing } = await bundle();
-    for (const program of missing) console.log(`bundle: ${program.source} is not there; ${program.entry} is left out`);
-    console.log(`bundle: ${built.map((program) => program.entry).join(", ") || "nothing"}`);
-  } catch (error) {
-    console.error(`bundle: ${error.message}`);
-    process.exitCode = 1;
-  }
 }

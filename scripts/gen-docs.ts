@@ -3,13 +3,12 @@
  * files are committed, and a test fails if they are out of date.
  */
 import { mkdirSync, writeFileSync } from "node:fs";
-import { dirname, join, resolve } from "node:path";
+import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { OPTIONS } from "@volley/driver/options.js";
 import { ERRORS, type ErrorRow } from "@volley/engine/wire/errors.js";
 import { z } from "zod";
-
-const ROOT = resolve(dirname(fileURLToPath(import.meta.url)), "..");
+import { ROOT } from "./workspace.mjs";
 
 /** Returns the content of each generated file by its path. */
 export function generatedDocs(): ReadonlyMap<string, string> {

@@ -1,21 +1,19 @@
 /**
- * Makes a clone ready to run: installs what the lock file names when it is not installed, bundles when a source has changed. Only `node:` builtins, since it
- * runs before anything is installed; when nothing has to be done it costs some milliseconds.
- *
- * `node scripts/setup.mjs` does both by hand.
+ * `npm run setup`: installs the dependencies if they differ from the lock file, and bundles if a source has changed.
+ * This takes a few milliseconds when there is nothing to do. It runs before anything is installed, so its static imports
+ * must not reach a package.
  */
 import { spawnSync } from "node:child_process";
-import { existsSync, readFileSync } from "node:fs";
-import { dirname, join, resolve } from "node:path";
+import { existsSync } from "node:fs";
+import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { fingerprint, isStale, markBuilt } from "./stamp.mjs";
-
-const ROOT = resolve(dirname(fileURLToPath(import.meta.url)), "..");
+import { isStale, recordBuild } from "./stamp.mjs";
+import { ROOT, readJson } from "./workspace.mjs";
 
 /** The oldest Node that loads ES modules through `require` without a flag. */
 const NODE_MIN = [20, 19];
 
-/** Installs and builds what is missing. Prints one line for each thing that takes time; throws when one fails. */
+/** Installs and builds if necessary. Prints a line for each step that it takes, and throws if one fails. */
 export async function ensureReady({ build = true } = {}) {
   checkNode();
   ensureInstalled();
@@ -28,7 +26,7 @@ function checkNode() {
   if (!enough) throw new Error(`Volley needs Node ${NODE_MIN.join(".")} or later, this is ${process.versions.node}`);
 }
 
-export function ensureInstalled() {
+function ensureInstalled() {
   const reason = whyInstall();
   if (reason === undefined) return;
   console.error(`setup: installing (${reason})`);
@@ -39,30 +37,27 @@ export function ensureInstalled() {
     shell: process.platform === "win32",
   });
   if (done.error !== undefined) throw done.error;
-  if (done.status !== 0) throw new Error(`npm ci ended with status ${done.status}`);
+  if (done.status !== 0) throw new Error(`npm ci exited with status ${done.status}`);
 }
 
-/** Compares the lock file with npm's own record of what it installed. Undefined when they agree. */
+/** Compares the lock file with npm's record of the installed packages. Returns undefined if they agree. */
 function whyInstall() {
   const recordPath = join(ROOT, "node_modules/.package-lock.json");
   if (!existsSync(recordPath)) return "nothing is installed";
-  const wanted = JSON.parse(readFileSync(join(ROOT, "package-lock.json"), "utf8")).packages;
-  const installed = JSON.parse(readFileSync(recordPath, "utf8")).packages;
-  for (const [place, entry] of Object.entries(wanted)) {
-    if (!place.startsWith("node_modules/") || entry.optional || entry.link) continue;
-    if (installed[place]?.version !== entry.version)
-      return `${place.slice("node_modules/".length)} is not as the lock file has it`;
+  const installed = readJson(recordPath).packages;
+  for (const [path, entry] of Object.entries(readJson("package-lock.json").packages)) {
+    if (!path.includes("node_modules/") || entry.optional) continue;
+    if (installed[path] === undefined || installed[path].version !== entry.version)
+      return `${path} does not match the lock file`;
   }
   return undefined;
 }
 
-async function ensureBundled() {
-  if (!isStale("bundle")) return;
-  const value = fingerprint("bundle");
+export async function ensureBundled() {
+  if (!isStale()) return;
   const { bundle } = await import("./bundle.mjs");
   const start = performance.now();
-  const { built } = await bundle();
-  if (built.length > 0) markBuilt("bundle", value);
+  await recordBuild(bundle);
   console.error(`setup: built in ${Math.round(performance.now() - start)} ms`);
 }
 

@@ -1,54 +1,41 @@
 /**
- * Is what was built older than what it was built from? A stamp is a hash over (path, size, modification time) of the inputs: reading some hundred
- * directory entries takes a few milliseconds, reading their contents would not.
+ * Detects whether the bundles are out of date. The stamp is a hash of the path, size and modification time of every
+ * input, which takes a few milliseconds to compute because no file is read.
  */
 import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
-import { dirname, join, resolve } from "node:path";
-import { fileURLToPath } from "node:url";
+import { dirname, join } from "node:path";
+import { DIST, LIBRARIES, ROOT } from "./workspace.mjs";
 
-const ROOT = resolve(dirname(fileURLToPath(import.meta.url)), "..");
-const STAMPS = join(ROOT, "node_modules/.cache/volley");
-const PACKAGES = ["engine", "driver", "executor", "volley"];
+const STAMP = join(ROOT, "node_modules/.cache/volley/bundle");
+const INPUTS = [
+  ...["engine", "driver", "executor", "volley", ...LIBRARIES].map((name) => `packages/${name}/src`),
+  ...["bundle.mjs", "third-party.mjs", "workspace.mjs", "loader", "patches"].map((name) => `scripts/${name}`),
+  "packages/volley/package.json",
+  "package-lock.json",
+];
 
-/** What each built thing is made of, and a file that must be there when it is fresh. */
-const KINDS = {
-  bundle: {
-    inputs: [
-      ...PACKAGES.map((name) => `packages/${name}/src`),
-      "scripts/bundle.mjs",
-      "scripts/bundle-trims.mjs",
-      "scripts/loader",
-      "package-lock.json",
-    ],
-    proof: "packages/volley/dist/THIRD_PARTY_LICENSES.txt",
-  },
-};
-
-export function isStale(kind) {
-  const stamp = join(STAMPS, kind);
-  if (!existsSync(join(ROOT, KINDS[kind].proof)) || !existsSync(stamp)) return true;
-  return readFileSync(stamp, "utf8") !== fingerprint(kind);
+export function isStale() {
+  return !existsSync(join(DIST, "index.js")) || !existsSync(STAMP) || readFileSync(STAMP, "utf8") !== fingerprint();
 }
 
-export function markBuilt(kind, value = fingerprint(kind)) {
-  mkdirSync(STAMPS, { recursive: true });
-  writeFileSync(join(STAMPS, kind), value);
+/** Runs `build` and records its inputs as they were before it started, so that an edit during the build is noticed. */
+export async function recordBuild(build) {
+  const stamp = fingerprint();
+  await build();
+  mkdirSync(dirname(STAMP), { recursive: true });
+  writeFileSync(STAMP, stamp);
 }
 
-export function fingerprint(kind) {
+function fingerprint() {
   const hash = createHash("sha256");
-  for (const input of KINDS[kind].inputs) addPath(hash, join(ROOT, input));
+  for (const input of INPUTS) addPath(hash, join(ROOT, input));
   return hash.digest("hex");
 }
 
 function addPath(hash, path) {
-  if (!existsSync(path)) return;
-  const entry = statSync(path);
-  if (entry.isDirectory()) {
-    for (const name of readdirSync(path).sort()) addPath(hash, join(path, name));
-    return;
-  }
-  if (path.endsWith(".test.ts")) return;
-  hash.update(`${path}\0${entry.size}\0${entry.mtimeMs}\n`);
+  const entry = statSync(path, { throwIfNoEntry: false });
+  if (entry === undefined || path.endsWith(".test.ts")) return;
+  if (entry.isDirectory()) for (const name of readdirSync(path).sort()) addPath(hash, join(path, name));
+  else hash.update(`${path}\0${entry.size}\0${entry.mtimeMs}\n`);
 }

@@ -1,6 +1,6 @@
 /**
- * A module hook that strips types from a `.ts` file, for `npm start` on a Node that does not do it itself. tsx does the same and more, and takes 0.2 s of the
- * 2 s that the example has; what is stripped here is kept by its content, so that esbuild is started only after a change.
+ * A module hook that strips the types from `.ts` files, for `npm start` on Node versions that cannot do so themselves.
+ * tsx would add 0.2 s to an example that takes 2 s. The output is cached by content, so esbuild starts only after a change.
  */
 import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
@@ -15,11 +15,14 @@ export async function load(url, context, nextLoad) {
   return { format: "module", source: await strip(file, readFileSync(file, "utf8")), shortCircuit: true };
 }
 
-async function strip(file, text) {
-  const kept = join(CACHE, `${createHash("sha256").update(`${process.version}\0${file}\0${text}`).digest("hex")}.js`);
-  if (existsSync(kept)) return readFileSync(kept, "utf8");
+async function strip(file, source) {
+  const cached = join(
+    CACHE,
+    `${createHash("sha256").update(`${process.version}\0${file}\0${source}`).digest("hex")}.js`,
+  );
+  if (existsSync(cached)) return readFileSync(cached, "utf8");
   const { transform } = await import("esbuild");
-  const { code } = await transform(text, {
+  const { code } = await transform(source, {
     loader: "ts",
     format: "esm",
     target: "node20",
@@ -27,7 +30,7 @@ async function strip(file, text) {
     sourcefile: file,
   });
   mkdirSync(CACHE, { recursive: true });
-  writeFileSync(`${kept}.${process.pid}`, code);
-  renameSync(`${kept}.${process.pid}`, kept);
+  writeFileSync(`${cached}.${process.pid}`, code);
+  renameSync(`${cached}.${process.pid}`, cached);
   return code;
 }

@@ -1,5 +1,5 @@
 /** Reads the public API and its doc comments with TypeDoc. The HTML reference and the documentation tests share this. */
-import { fileURLToPath } from "node:url";
+import { join } from "node:path";
 import {
   Application,
   Comment,
@@ -8,6 +8,7 @@ import {
   type ProjectReflection,
   ReflectionKind,
 } from "typedoc";
+import { LIBRARIES, ROOT } from "../workspace.mjs";
 
 /** An export, or a member of an exported class or interface, with the comments of all its overloads combined. */
 export interface ApiItem {
@@ -21,19 +22,22 @@ export interface ApiItem {
   readonly see: readonly string[];
 }
 
-const pathOf = (relative: string): string => fileURLToPath(new URL(relative, import.meta.url));
-
 /** Converts the sources of the public entry points. This takes a few seconds. */
 export async function convert(): Promise<{ app: Application; project: ProjectReflection }> {
   const app = await Application.bootstrap({
-    options: pathOf("typedoc.json"),
-    entryPoints: [pathOf("../../packages/volley/src/index.ts")],
+    options: join(ROOT, "scripts/api-reference/typedoc.json"),
+    entryPoints: ["volley", ...LIBRARIES].map((name) => join(ROOT, `packages/${name}/src/index.ts`)),
     // A compiler directive in a doc comment is not documentation.
     blockTags: [...OptionDefaults.blockTags, "@ts-expect-error"],
     excludeTags: [...OptionDefaults.excludeTags, "@ts-expect-error"],
   });
   const project = await app.convert();
   if (project === undefined) throw new Error("TypeDoc could not convert the sources; see the errors above");
+  for (const module of project.getChildrenByKind(ReflectionKind.Module)) {
+    // TypeDoc names a module after its path, such as `consensus/src`. Use the specifier that users import instead.
+    const workspace = module.name.split("/")[0];
+    module.name = workspace === "volley" ? "volley" : `volley/${workspace}`;
+  }
   return { app, project };
 }
 

@@ -1,6 +1,4 @@
-/**
- * What `import.meta` means in a program whose entry is CommonJS. Bundled into each entry by `scripts/bundle.mjs`; only `node:` builtins.
- */
+/** Provides `import.meta` to a program whose entry is CommonJS. `scripts/bundle.mjs` inlines this into the entry. */
 import { createRequire } from "node:module";
 import { pathToFileURL } from "node:url";
 
@@ -10,7 +8,7 @@ export function entryMeta(file: string): ImportMeta {
   let resolve: Resolve | undefined;
   return {
     url: pathToFileURL(file).href,
-    // Only ES modules have it. Few functions ask for it, so the one beside the entry is loaded when one does.
+    // Only ES modules have `import.meta.resolve`. It is rarely needed, so the module that exports it is loaded lazily.
     resolve: (specifier: string, parent?: string) => {
       resolve ??= (createRequire(file)("./import-meta.js") as { resolve: Resolve }).resolve;
       return resolve(specifier, parent);

@@ -1,11 +1,12 @@
 /**
- * Runs a bundled CommonJS file through V8's code cache. Compiling the bundle anew costs 30 to 60 ms a process, and a job starts three programs (the
- * script's own process, the executor, its slots); from the cache it costs a third of that. Node 20 has no cache for modules of its own.
+ * Runs a bundle through V8's code cache. Compiling a bundle takes 30 to 60 ms, and a job starts three programs (the
+ * driver, the executor and its slots). Loading from the cache takes a third of that. Node 20 has no such cache built in.
  *
- * The cache lies beside the code, so whoever could write it could write the code as well; where the folder is read-only there is none. A file's
- * name says the code's hash, where it lies, and V8's tag (version, flags, processor), its first bytes are a checksum: V8 itself checks little of what it is given.
+ * The cache is stored next to the code, so anyone who can write to it could also change the code. A read-only
+ * installation runs without a cache. V8 barely validates cached data, so the file name includes the hash and the path of
+ * the code and V8's version tag, and the file starts with a checksum.
  *
- * Bundled into each entry by `scripts/bundle.mjs`; only `node:` builtins.
+ * `scripts/bundle.mjs` inlines this module into each entry. It may import only Node built-ins.
  */
 import { mkdirSync, readdirSync, readFileSync, realpathSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
@@ -18,63 +19,70 @@ import * as zlib from "node:zlib";
 import { bundledError } from "./bundled-error.ts";
 
 const CHECKSUM_BYTES = 4;
-/** Versions of Node, and sizes of heap, that one installation keeps caches for, for each program. */
+/** Cache files per program. Each Node version and each set of V8 flags needs its own. */
 const CACHES_KEPT_MAX = 8;
-/** A thread that has lived so long has run its first tasks, or waits for them. */
+/** By this time a worker thread has run its first tasks or is idle. */
 const WORKER_WRITES_AFTER_MS = 300;
 
-/** What a bundled file is when it has been evaluated: `scripts/bundle.mjs` writes this function's head and tail around the code. */
+/** A bundle evaluates to this function. `scripts/bundle.mjs` wraps the code in it. */
 type Program = (
   exports: object,
   require: NodeJS.Require,
   module: { exports: object },
   file: string,
   folder: string,
-  /** What `import.meta` means in the code: the entry's, so that entries beside it are found. */
+  /** The entry's `import.meta`, which the code uses to find the other entries. */
   entryMeta: ImportMeta,
-  /** Whose `setTimeout` and its like the code keeps, so that a test's fake timers do not stop its jobs. */
-  timersOf: object,
+  /** The source of `setTimeout` and the other timers, so that fake timers in a user's test do not stall jobs. */
+  timers: object,
 ) => void;
 
-/** Runs the bundled file at `path`, relative to the entry, and answers its exports. `hash` is that of its text. */
-export function loadCode(entryMeta: ImportMeta, path: string, hash: string): object {
+/**
+ * Runs the bundle at `path`, relative to the entry, and returns its exports.
+ *
+ * @param hash the hash of the bundle's source
+ * @param shared for a library, the modules that it imports from other bundles, by specifier
+ */
+export function loadCode(entryMeta: ImportMeta, path: string, hash: string, shared?: Record<string, object>): object {
   const file = realpathSync(fileURLToPath(new URL(path, entryMeta.url)));
-  const text = codeText(file);
+  const source = readSource(file);
   const main = new Script("globalThis").runInThisContext() as typeof globalThis;
   const run = (program: unknown): object => {
     const module = { exports: {} };
-    (program as Program)(module.exports, createRequire(file), module, file, dirname(file), entryMeta, main);
+    const nodeRequire = createRequire(file);
+    const require = shared ? Object.assign((id: string) => shared[id] ?? nodeRequire(id), nodeRequire) : nodeRequire;
+    (program as Program)(module.exports, require, module, file, dirname(file), entryMeta, main);
     return module.exports;
   };
-  // Some test runners (jest) give each test file a context of its own, with another `Array` and another `Error`. The code belongs there, or its
-  // answers are no arrays to the test: that context's Function puts it there, without the cache.
-  if (main.Array !== Array) return run(new Function(`return ${text}\n//# sourceURL=${file}`)());
+  // Some test runners (jest) run each test file in its own context, with its own `Array` and `Error`. The code must run
+  // in that context, or its results would not be arrays to the test. `Function` compiles it there, without the cache.
+  if (main.Array !== Array) return run(new Function(`return ${source}\n//# sourceURL=${file}`)());
   const cacheFolder = join(dirname(file), "../.code-cache");
   const name = basename(file, ".cjs");
   const tag = cachedDataVersionTag();
   const enabled = process.env["VOLLEY_CODE_CACHE"] !== "off" && zlib.crc32 !== undefined;
-  // V8 keeps the file's name with its code: after an installation has moved, stack traces would name the old place.
+  // Cached code remembers its file name, so stack traces would show the old path after an installation has moved.
   const cacheFile = join(cacheFolder, `${name}-${hash}-${tag}-${enabled ? zlib.crc32(file) : 0}.bin`);
   const cachedData = enabled ? readCache(cacheFile) : undefined;
-  const script = new Script(text, {
+  const script = new Script(source, {
     filename: file,
     ...(cachedData === undefined ? {} : { cachedData }),
   });
   const missed = cachedData === undefined || script.cachedDataRejected === true;
   if (missed && enabled) {
     const write = (): void => {
-      // A cache is good under the flags that it was made under only.
+      // A cache is only valid under the flags that it was created with.
       if (cachedDataVersionTag() === tag) writeCache(cacheFolder, name, cacheFile, script);
     };
-    // At the end, when what is used has been compiled: the cache holds just that. A worker thread is terminated, without an end of its own.
+    // Written late, so that the cache includes lazily compiled functions. A terminated worker has no exit event.
     if (isMainThread) process.once("exit", write);
     else setTimeout(write, WORKER_WRITES_AFTER_MS).unref();
   }
   return run(script.runInThisContext());
 }
 
-/** The bundler writes ASCII only. */
-function codeText(file: string): string {
+/** Bundles are ASCII, and latin1 is the fastest encoding to decode. */
+function readSource(file: string): string {
   try {
     return readFileSync(file, "latin1");
   } catch (error) {
@@ -87,7 +95,7 @@ function readCache(path: string): Buffer | undefined {
   try {
     bytes = readFileSync(path);
   } catch {
-    // None yet, or not for us to read: compiling anew is always right.
+    // The cache is missing or unreadable. Compiling from source always works.
     return undefined;
   }
   const data = bytes.subarray(CHECKSUM_BYTES);
@@ -103,7 +111,7 @@ function writeCache(folder: string, name: string, path: string, script: Script):
     writeFileSync(scratch, Buffer.concat([checksum(data), data]), { mode: 0o600 });
     renameSync(scratch, path);
   } catch {
-    // A folder that cannot be written (a read-only installation, a full disk) means no cache, and no word at the end of somebody's script.
+    // The installation is read-only or the disk is full. The cache is optional, so this is not worth a warning.
   }
 }
 

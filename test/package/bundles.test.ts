@@ -1,67 +1,95 @@
 import { execFileSync } from "node:child_process";
-import { readFileSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { ROOT } from "../../scripts/tidy.ts";
+import { DIST, ROOT, readJson } from "../../scripts/workspace.mjs";
 
-const CODE = join(ROOT, "packages/volley/dist/code");
+const CODE = join(DIST, "code");
 
-/** The third-party packages whose code is in a program. */
-function packagesIn(program: string): string[] {
-  const { sources } = JSON.parse(readFileSync(join(CODE, `${program}.cjs.map`), "utf8")) as { sources: string[] };
-  const names = sources.map((source) => /node_modules\/((?:@[^/]+\/)?[^/]+)\//.exec(source)?.[1]);
-  return [...new Set(names.filter((name) => name !== undefined))].sort();
+/** Returns the directories of the third-party packages in a bundle, according to its source map. */
+function packagesIn(bundle: string): string[] {
+  const { sources } = readJson<{ sources: string[] }>(join(CODE, `${bundle}.cjs.map`));
+  const folders = sources.flatMap((source) => /^.*node_modules\/(?:@[^/]+\/)?[^/]+/.exec(source)?.[0] ?? []);
+  return [...new Set(folders)].map((folder) => join(CODE, folder));
+}
+
+/** Runs an ES module against the built package and returns the JSON that it prints. */
+function run(script: string): unknown {
+  const options = { cwd: join(ROOT, "test"), encoding: "utf8", stdio: "pipe" } as const;
+  return JSON.parse(execFileSync(process.execPath, ["--input-type=module", "--eval", script], options));
 }
 
 describe("the bundled programs", () => {
   it("a slot has neither HTTP nor zod", () => {
-    expect(packagesIn("slot").filter((name) => /undici|fastify|zod|pino|apache-arrow/.test(name))).toEqual([]);
+    expect(packagesIn("slot").filter((name) => /\/(undici|fastify|zod|pino|apache-arrow)$/.test(name))).toEqual([]);
   });
 
-  it("nothing of what is trimmed is in them", () => {
+  it("fastify is bundled with its logger, schema compilers and request injection", () => {
     for (const program of ["volley", "executor"]) {
-      const trimmed = /^(ajv|fast-json-stringify-compiler|semver|pino|light-my-request)$/;
-      expect(packagesIn(program).filter((name) => trimmed.test(name))).toEqual([]);
+      const names = packagesIn(program).map((folder) => folder.split("/").at(-1));
+      expect(names).toEqual(
+        expect.arrayContaining(["pino", "ajv", "fast-json-stringify", "semver", "light-my-request"]),
+      );
     }
   });
 
-  it("their maps name sources that exist from where they lie", () => {
+  it("the SBOM and the license file list exactly the bundled packages", () => {
+    const bundles = readdirSync(CODE).flatMap((file) => /^(.*)\.cjs$/.exec(file)?.[1] ?? []);
+    const label = ({ name, version }: { name: string; version: string }) => `${name} ${version}`;
+    const bundled = new Set(bundles.flatMap(packagesIn).map((folder) => label(readJson(join(folder, "package.json")))));
+    const sbom = readJson<{ components: { name: string; version: string }[] }>(join(DIST, "sbom.cdx.json"));
+    expect(sbom).toMatchObject({ bomFormat: "CycloneDX", metadata: { component: { name: "volley" } } });
+    expect(sbom.components.map(label).sort()).toEqual([...bundled].sort());
+    const licenses = readFileSync(join(DIST, "THIRD_PARTY_LICENSES.txt"), "utf8");
+    expect([...bundled].filter((entry) => !licenses.includes(`\n${entry} (`))).toEqual([]);
+  });
+
+  it.each(["before", "after"])("a user's zod, configured %s importing Volley, shares no settings with ours", (when) => {
+    const configure = `const { z } = await import("zod"); z.config({ customError: () => "the user's message" });`;
+    const load = `const { VolleyContext } = await import("volley");`;
+    const { ours, theirs } = run(`${when === "before" ? configure + load : load + configure}
+      const ours = await VolleyContext.create({ appName: 5 }).catch((error) => error.message);
+      const shared = globalThis.__zod_globalConfig === z.config();
+      console.log(JSON.stringify({ ours, theirs: shared && z.string().safeParse(5).error.issues[0].message }));`) as Record<
+      string,
+      string
+    >;
+    expect(ours).toMatch(/appName.*expected string/);
+    expect(theirs).toBe("the user's message");
+  });
+
+  it("source maps refer to the sources by correct relative paths", () => {
     const { sources } = JSON.parse(readFileSync(join(CODE, "slot.cjs.map"), "utf8")) as { sources: string[] };
     const own = sources.find((source) => source.endsWith("executor/src/task/slot-worker.ts"));
     expect(readFileSync(join(CODE, own ?? "missing"), "utf8")).toContain("slot");
   });
 
-  it("exported classes bear their names", () => {
+  it("exported classes keep their names", () => {
     const script = `import * as volley from "volley"; console.log(JSON.stringify(Object.entries(volley).map(([name, value]) => [name, value.name])));`;
-    const options = { cwd: join(ROOT, "test"), encoding: "utf8", stdio: "pipe" } as const;
-    const output = execFileSync(process.execPath, ["--input-type=module", "--eval", script], options);
-    const names = JSON.parse(output) as [string, string | null][];
+    const names = run(script) as [string, string | null][];
     expect(names.filter(([exported, own]) => own !== null && own !== exported)).toEqual([]);
     expect(names.map(([name]) => name)).toContain("LongAccumulator");
   });
 
-  it("importing the front door starts nothing and leaves nothing: no timer, no handle, no global, no word", () => {
+  it("importing volley creates no timer, handle or global, and prints nothing", () => {
     const script = `const before = Object.getOwnPropertyNames(globalThis); await import("volley");
       const added = Object.getOwnPropertyNames(globalThis).filter((name) => !before.includes(name));
       console.log(JSON.stringify({ resources: process.getActiveResourcesInfo(), added }));`;
-    const options = { cwd: join(ROOT, "test"), encoding: "utf8", stdio: "pipe" } as const;
-    const output = execFileSync(process.execPath, ["--input-type=module", "--eval", script], options);
-    const { resources, added } = JSON.parse(output) as { resources: string[]; added: string[] };
+    const { resources, added } = run(script) as { resources: string[]; added: string[] };
     expect(added).toEqual([]);
     expect(resources.filter((name) => !/^(PipeWrap|TTYWrap|FSReqCallback|CloseReq)$/.test(name))).toEqual([]);
   });
 
-  it("a job loads neither Node's own undici nor TLS, and leaves V8's flags as they were", () => {
+  it("a job does not load Node's own undici, install a global dispatcher or change V8's flags", () => {
     const script = `import { cachedDataVersionTag } from "node:v8";
       const before = cachedDataVersionTag();
       const { VolleyContext } = await import("volley");
       const vc = await VolleyContext.create({ master: "local[1]" });
       const rows = await vc.parallelize([1, 2]).map((x) => x + 1).collect();
       await vc.stop();
-      const loaded = process.moduleLoadList.filter((name) => /deps.undici|NativeModule (https|tls)$/.test(name));
+      const loaded = process.moduleLoadList.filter((name) => /deps.undici/.test(name));
+      loaded.push(...Object.getOwnPropertySymbols(globalThis).map(String).filter((name) => name.includes("undici")));
       console.log(JSON.stringify({ rows, loaded, flags: cachedDataVersionTag() === before }));`;
-    const options = { cwd: join(ROOT, "test"), encoding: "utf8", stdio: "pipe" } as const;
-    const output = execFileSync(process.execPath, ["--input-type=module", "--eval", script], options);
-    expect(JSON.parse(output)).toEqual({ rows: [2, 3], loaded: [], flags: true });
+    expect(run(script)).toEqual({ rows: [2, 3], loaded: [], flags: true });
   });
 });

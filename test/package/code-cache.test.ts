@@ -16,15 +16,14 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from "vitest";
-import { ROOT } from "../../scripts/tidy.ts";
+import { DIST } from "../../scripts/workspace.mjs";
 
-const DIST = join(ROOT, "packages/volley/dist");
-/** A copy of the front door, so that no other process reads or writes its cache. */
+/** A copy of the main entry, so that no other process reads or writes its cache. */
 let folder = "";
 let cacheFolder = "";
 
-/** Not while the file is loaded: of a file whose tests are all left out nothing else runs, and the folder would stay. */
-function copyFrontDoor(): void {
+/** Runs in a hook, because `afterAll` would not remove the folder if every test of this file were filtered out. */
+function copyMainEntry(): void {
   folder = mkdtempSync(join(tmpdir(), "volley-cache-"));
   cacheFolder = join(folder, ".code-cache");
   mkdirSync(join(folder, "code"));
@@ -32,7 +31,7 @@ function copyFrontDoor(): void {
   for (const file of ["index.js", "index.cjs", "code/volley.cjs"]) copyFileSync(join(DIST, file), join(folder, file));
 }
 
-/** Imports the copy in a fresh process; answers what it printed. */
+/** Imports the copy in a fresh process; returns its output. */
 function importIt(env: Record<string, string> = {}): string {
   const script = `import { VolleyContext } from "./index.js"; console.log(typeof VolleyContext.create);`;
   const options = { cwd: folder, encoding: "utf8", env: { ...process.env, ...env } } as const;
@@ -44,45 +43,45 @@ function caches(): string[] {
 }
 
 describe("the code cache", () => {
-  beforeAll(copyFrontDoor);
+  beforeAll(copyMainEntry);
   beforeEach(() => rmSync(cacheFolder, { recursive: true, force: true }));
   afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-  it("is written at the first run's end and used by the second", () => {
+  it("is written when the first run exits and used by the second", () => {
     expect(importIt()).toBe("function");
     const [cache, ...others] = caches();
     expect(others).toEqual([]);
     const written = statSync(cache as string).mtimeMs;
     expect(importIt()).toBe("function");
-    // One that V8 refused would have been written again.
+    // A cache that V8 rejected would have been rewritten.
     expect(statSync(cache as string).mtimeMs).toBe(written);
   });
 
   it.each([
     ["a flipped byte", (path: string) => flipByte(path, statSync(path).size >> 1)],
     ["a flipped byte of the checksum", (path: string) => flipByte(path, 0)],
-    ["a cut end", (path: string) => truncateSync(path, statSync(path).size >> 1)],
-    ["next to nothing", (path: string) => truncateSync(path, 2)],
-  ])("is not used, and replaced, after damage: %s", (_, damage) => {
+    ["truncation by half", (path: string) => truncateSync(path, statSync(path).size >> 1)],
+    ["truncation to two bytes", (path: string) => truncateSync(path, 2)],
+  ])("is replaced after corruption: %s", (_, damage) => {
     importIt();
     const [cache] = caches() as [string];
     const size = statSync(cache).size;
     damage(cache);
     expect(importIt()).toBe("function");
     expect(statSync(cache).size).toBeGreaterThan(size * 0.9);
-    const whole = readFileSync(cache);
+    const repaired = readFileSync(cache);
     expect(importIt()).toBe("function");
-    expect(readFileSync(cache).equals(whole)).toBe(true);
+    expect(readFileSync(cache).equals(repaired)).toBe(true);
   });
 
-  it("is one for each set of V8's flags", () => {
+  it("has one file for each set of V8 flags", () => {
     importIt();
-    // Newer V8s leave those out that only size the heap.
+    // Recent versions of V8 ignore the flags that only size the heap.
     importIt({ NODE_OPTIONS: "--stack-trace-limit=11" });
     expect(caches()).toHaveLength(2);
   });
 
-  it("is not that of another place, which stack traces would name", () => {
+  it("is not reused after the installation moves, so stack traces show the new path", () => {
     importIt();
     const old = folder;
     folder = `${old}-moved`;
@@ -108,7 +107,7 @@ describe("the code cache", () => {
     expect(caches()).toEqual([]);
   });
 
-  it("is done without where no folder can be made", () => {
+  it("is skipped if its directory cannot be created", () => {
     writeFileSync(cacheFolder, "a file");
     expect(importIt()).toBe("function");
   });

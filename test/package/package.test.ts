@@ -5,9 +5,9 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import { build } from "esbuild";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { ROOT } from "../../scripts/tidy.ts";
+import { LIBRARIES, ROOT } from "../../scripts/workspace.mjs";
 
-/** What an install may weigh, packed and unpacked. */
+/** The largest acceptable size of the unpacked package. */
 const INSTALLED_BYTES_MAX = 45 * 1024 * 1024;
 
 const run = promisify(execFile);
@@ -21,13 +21,13 @@ interface Packed {
   readonly files: readonly { readonly path: string }[];
 }
 
-/** npm on its own: nothing of the npm that started this test is inherited. */
+/** Runs npm without the settings of the npm process that started this test. */
 function npm(args: readonly string[], cwd: string): Promise<{ stdout: string; stderr: string }> {
   const env = Object.fromEntries(Object.entries(process.env).filter(([name]) => !/^npm_/i.test(name)));
   return run("npm", [...args], { cwd, env });
 }
 
-/** npm answers a list or, in its newest versions, a record by package name. */
+/** `npm pack --json` prints an array or, in recent versions, an object keyed by package name. */
 async function pack(packages: readonly string[], ...flags: readonly string[]): Promise<readonly Packed[]> {
   const workspaces = packages.flatMap((name) => ["-w", `packages/${name}`]);
   const { stdout } = await npm(["pack", "--json", ...workspaces, ...flags], ROOT);
@@ -39,7 +39,7 @@ async function pack(packages: readonly string[], ...flags: readonly string[]): P
 const folder = mkdtempSync(join(tmpdir(), "volley-package-"));
 let installed: string;
 let packed: Packed;
-let installWords: string;
+let installWarnings: string;
 
 beforeAll(async () => {
   await run(process.execPath, ["scripts/build.mjs"], { cwd: ROOT }).catch(
@@ -51,24 +51,25 @@ beforeAll(async () => {
   const project = join(folder, "project");
   mkdirSync(project);
   writeFileSync(join(project, "package.json"), JSON.stringify({ name: "consumer", private: true, type: "module" }));
-  // The dependency is linked from the workspace, so that the test needs no registry.
-  const arrow = join(ROOT, "node_modules/apache-arrow");
-  const { stderr } = await npm(
-    ["install", "--offline", "--no-audit", "--no-fund", "--no-bin-links", join(folder, packed.filename), arrow],
-    project,
-  );
-  installWords = stderr;
+  installWarnings = await install(project);
   for (const name of readdirSync(CONSUMERS)) copyFileSync(join(CONSUMERS, name), join(project, name));
   installed = join(project, "node_modules/volley");
 }, 300_000);
 
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
+/** Installs the tarball and returns npm's warnings. Dependencies are linked from the workspace, so no registry is needed. */
+async function install(cwd: string): Promise<string> {
+  const flags = ["--offline", "--no-audit", "--no-fund", "--no-bin-links"];
+  const arrow = join(ROOT, "node_modules/apache-arrow");
+  return (await npm(["install", ...flags, join(folder, packed.filename), arrow], cwd)).stderr;
+}
+
 const project = (): string => join(folder, "project");
 
 describe("volley, packed and installed into an empty folder", () => {
-  it("installs without a word, small, with apache-arrow only, and without scripts", () => {
-    expect(installWords).toBe("");
+  it("is small, depends only on apache-arrow, and installs without warnings or scripts", () => {
+    expect(installWarnings).toBe("");
     expect(packed.unpackedSize).toBeLessThan(INSTALLED_BYTES_MAX);
     expect(readdirSync(join(project(), "node_modules")).filter((name) => !name.startsWith("."))).toEqual([
       "apache-arrow",
@@ -80,7 +81,7 @@ describe("volley, packed and installed into an empty folder", () => {
     expect(manifest.preferUnplugged).toBe(true); // Node starts no program from inside Yarn's archives
   });
 
-  it("holds what runs, its types, its licences, and no test or path of the machine it was built on", () => {
+  it("contains the bundles, types, licenses and SBOM, and no tests or paths of the build machine", () => {
     const paths = packed.files.map((file) => file.path);
     expect(paths).toEqual(
       expect.arrayContaining([
@@ -88,6 +89,7 @@ describe("volley, packed and installed into an empty folder", () => {
         "NOTICE",
         "README.md",
         "dist/THIRD_PARTY_LICENSES.txt",
+        "dist/sbom.cdx.json",
         "dist/index.cjs",
         "dist/index.js",
         "dist/entries/executor.cjs",
@@ -136,7 +138,18 @@ describe("volley, packed and installed into an empty folder", () => {
     expect(stdout.trim()).toBe("false");
   });
 
-  it.each(["esm", "cjs"] as const)("says that it is to be external, in a bundle to %s", async (format) => {
+  for (const name of LIBRARIES) {
+    it(`provides volley/${name} to import and require`, async () => {
+      const script = `import("volley/${name}").then((imported) => {
+        const entries = Object.entries(require("volley/${name}"));
+        console.log(entries.length > 0 && entries.every(([name, value]) => imported[name] === value));
+      });`;
+      const { stdout } = await run(process.execPath, ["--input-type=commonjs", "-e", script], { cwd: project() });
+      expect(stdout).toBe("true\n");
+    });
+  }
+
+  it.each(["esm", "cjs"] as const)("asks to be marked as external when a user bundles it to %s", async (format) => {
     const entry = join(project(), "bundled.mjs");
     writeFileSync(entry, `import { VolleyContext } from "volley"; console.log(typeof VolleyContext);`);
     const outfile = join(folder, `bundled.${format === "esm" ? "mjs" : "cjs"}`);
@@ -144,7 +157,7 @@ describe("volley, packed and installed into an empty folder", () => {
     await expect(run(process.execPath, [outfile])).rejects.toThrow(/mark "volley" as external/);
   });
 
-  it("is one copy, imported or required, also in a context of its own as test runners give", async () => {
+  it("is one copy for import and require, and works in a test runner's VM context", async () => {
     const script = `import volley, { RDD, VolleyError } from "volley";
       import { createRequire } from "node:module";
       import { readFileSync } from "node:fs";
@@ -171,15 +184,16 @@ describe("volley, packed and installed into an empty folder", () => {
   });
 
   it.each([
-    // With Node's types and no browser's, then with the compiler's default libraries and nothing else.
+    // First with Node's types and without the DOM, then with only the compiler's default libraries.
     { module: "nodenext", moduleResolution: "nodenext", lib: ["es2022"], types: ["node"], typeRoots: [TYPES] },
     { module: "esnext", moduleResolution: "bundler", types: [] },
-    // A CommonJS project of a compiler that lets no `require` have an ES module.
+    // A CommonJS project whose module setting does not allow `require` of an ES module.
     { module: "node16", moduleResolution: "node16", types: [], file: "typed.cts" },
   ])("has types that check without skipLibCheck: $moduleResolution", async ({ file = "typed.ts", ...resolution }) => {
     const options = { ...resolution, target: "es2022", strict: true, noEmit: true, skipLibCheck: false };
     const config = `tsconfig.${resolution.moduleResolution}.json`;
-    copyFileSync(join(project(), "typed.ts"), join(project(), "typed.cts"));
+    const libraries = LIBRARIES.map((name) => `export * as ${name} from "volley/${name}";\n`);
+    writeFileSync(join(project(), file), readFileSync(join(CONSUMERS, "typed.ts"), "utf8") + libraries.join(""));
     writeFileSync(join(project(), config), JSON.stringify({ compilerOptions: options, files: [file] }));
     const checked = await run(process.execPath, [TSC, "-p", config, "--singleThreaded"], { cwd: project() }).catch(
       (error) => error,
@@ -188,7 +202,36 @@ describe("volley, packed and installed into an empty folder", () => {
   });
 });
 
-describe("the packages that it is made of", () => {
+describe("the README's example, in a project created with npm init", () => {
+  const readme = readFileSync(join(ROOT, "README.md"), "utf8");
+  const section = readme.slice(readme.indexOf("## As a library"));
+  const block = (language: string): string =>
+    new RegExp(`\`\`\`${language}\\n(.*?)\`\`\``, "s").exec(section)?.[1] ?? "";
+  const cwd = join(folder, "word-count");
+
+  beforeAll(async () => {
+    mkdirSync(cwd);
+    await npm(["init", "-y"], cwd);
+    await install(cwd);
+  });
+
+  it("names the tarball that npm pack writes", () => {
+    expect(block("sh")).toContain(`npm install ../volley/${packed.filename}`);
+  });
+
+  it.each([
+    { runner: "node", args: [], file: "word-count.mjs" },
+    { runner: "tsx", args: [join(ROOT, "node_modules/tsx/dist/cli.mjs")], file: "word-count.ts" },
+  ])("prints the stated output under $runner", async ({ runner, args, file }) => {
+    expect(section).toContain(`${runner} ${file}`);
+    expect(block("text")).not.toBe("");
+    writeFileSync(join(cwd, file), block("js"));
+    const { stdout, stderr } = await run(process.execPath, [...args, file], { cwd });
+    expect({ stdout, stderr }).toEqual({ stdout: block("text"), stderr: "" });
+  });
+});
+
+describe("the workspaces", () => {
   it("can be packed: built files, types and sources, no tests", async () => {
     for (const { files } of await pack(["engine", "driver", "executor"], "--dry-run")) {
       const paths = files.map((file) => file.path);

@@ -1,39 +1,37 @@
 /**
- * vitest's global set-up: the run gets a temporary folder of its own, and what lies there or still runs there when the tests are over fails the run. So no test helper, and no
- * part of Volley, can begin to leave files or processes behind unnoticed.
+ * A global setup for Vitest that detects leaks. The run gets its own temporary directory, and fails if any file is left
+ * in it or any process that inherited it is still running after the tests.
  */
 import { mkdtempSync, readdirSync, readFileSync, readlinkSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 
-/** Processes that are ending have this long to do so. */
-const PATIENCE_MS = 3_000;
+/** How long processes that are already exiting may take. */
+const GRACE_PERIOD_MS = 3_000;
 
-/** tsx keeps what it compiled for its next run, newer Nodes what tools ask them to keep so. */
-const KEPT_BY_TOOLS = /^(tsx-\d+|node-compile-cache)(\/|$)/;
+/** The compile caches of tsx and Node are not leaks. */
+const TOOL_CACHES = /^(tsx-\d+|node-compile-cache)(\/|$)/;
 
 export default function setup() {
   const before = process.env.TMPDIR;
-  removeFoldersOfTheDead(tmpdir());
+  removeAbandonedFolders(tmpdir());
   const folder = mkdtempSync(join(tmpdir(), `volley-tests-${process.pid}-`));
   process.env.TMPDIR = folder;
   return async () => {
     if (before === undefined) delete process.env.TMPDIR;
     else process.env.TMPDIR = before;
-    const processes = await processesLeft(folder);
-    const files = readdirSync(folder, { recursive: true, encoding: "utf8" }).filter(
-      (path) => !KEPT_BY_TOOLS.test(path),
-    );
+    const processes = await leakedProcesses(folder);
+    const files = readdirSync(folder, { recursive: true, encoding: "utf8" }).filter((path) => !TOOL_CACHES.test(path));
     rmSync(folder, { recursive: true, force: true });
     if (files.length === 0 && processes.length === 0) return;
-    // vitest prints the error of a teardown and ends with success all the same.
+    // Vitest prints an error thrown by a teardown, but still exits with status 0.
     process.exitCode = 1;
     throw new Error(`the tests left behind:\n${[...processes, ...files.map((path) => `file ${path}`)].join("\n")}`);
   };
 }
 
-/** A run that was killed had no teardown. */
-function removeFoldersOfTheDead(parent) {
+/** Removes the directories of earlier runs that were killed before their teardown. */
+function removeAbandonedFolders(parent) {
   for (const name of readdirSync(parent)) {
     const pid = /^volley-tests-(\d+)-/.exec(name)?.[1];
     if (pid !== undefined && !isAlive(Number(pid))) rmSync(join(parent, name), { recursive: true, force: true });
@@ -49,10 +47,10 @@ function isAlive(pid) {
   }
 }
 
-/** Whatever was started with this temporary folder: executors inherit it, the scripts that tests run have one inside it. */
-async function processesLeft(folder) {
+/** Finds the processes whose TMPDIR is this directory or one inside it. */
+async function leakedProcesses(folder) {
   if (process.platform !== "linux") return [];
-  const until = performance.now() + PATIENCE_MS;
+  const until = performance.now() + GRACE_PERIOD_MS;
   for (;;) {
     const left = readdirSync("/proc").flatMap((name) => describe(name, folder));
     if (left.length === 0 || performance.now() > until) return left;
@@ -65,12 +63,12 @@ function describe(name, folder) {
   try {
     const environment = readFileSync(`/proc/${name}/environ`, "latin1").split("\0");
     if (!environment.some((entry) => entry.startsWith(`TMPDIR=${folder}`))) return [];
-    // Those of the test runner itself are ended by it, and a zombie has no program.
+    // This throws for a zombie. The test runner stops its own processes later.
     readlinkSync(`/proc/${name}/exe`);
     const command = readFileSync(`/proc/${name}/cmdline`, "latin1").split("\0").join(" ").trim();
     return /\b(vitest|esbuild)\b/.test(command) ? [] : [`process ${name}: ${command}`];
   } catch {
-    // It ended meanwhile, or is another user's.
+    // The process has exited or belongs to another user.
     return [];
   }
 }

@@ -1,0 +1,14 @@
+/** Loads a CommonJS entry from its ES module wrapper. `scripts/bundle.mjs` inlines this into the wrapper. */
+import { createRequire } from "node:module";
+import { bundledError } from "./bundled-error.ts";
+
+/** @param url the wrapper's `import.meta.url`, which is undefined if the user has bundled it into CommonJS */
+export function requireEntry(url: string | undefined, path: string): Record<string, unknown> {
+  try {
+    return createRequire(url as string)(path) as Record<string, unknown>;
+  } catch (error) {
+    const code = (error as NodeJS.ErrnoException).code;
+    if (code === "MODULE_NOT_FOUND" || code === "ERR_INVALID_ARG_VALUE") throw bundledError(error);
+    throw error;
+  }
+}

@@ -1,0 +1,5 @@
+export const LIBRARIES: readonly string[];
+export const ROOT: string;
+export const DIST: string;
+export function readJson<T>(path: string): T;
+export function externalPackages(): string[];
