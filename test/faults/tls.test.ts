@@ -222,6 +222,7 @@ describe("an executor that registers with a driver over TLS", () => {
         block: unreachable,
         isSpread: unreachable,
         pieces: unreachable,
+        lock: unreachable,
       },
       { host: "127.0.0.1", port: 0, secrets, applicationId: "app", tls: withCa(good), onDefect: unreachable },
     );
@@ -282,6 +283,7 @@ describe("an executor that registers with a driver over TLS", () => {
         locations: () => expect.unreachable(),
         isSpread: () => false,
         pieces: () => expect.unreachable(),
+        lock: () => expect.unreachable(),
         block: () => undefined,
       },
       { host: "127.0.0.2", port: 0, secrets, applicationId: "app", tls: withCa(good), onDefect: () => undefined },

@@ -383,6 +383,7 @@ export class ContextControl extends ContextExecutors {
 
   /**
    * Ends executors and server, removes every file; jobs that run reject. Calling it again waits for the same end.
+   * Writes, requests and timers that tasks left pending get `stopTimeoutMs` (5 s by default) to finish first.
    *
    * @example await vc.stop()
    * @see Spark's SparkContext.stop

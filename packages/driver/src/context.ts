@@ -413,8 +413,8 @@ export class DriverContext implements RddContext {
   }
 
   /** @internal */
-  checkpointAsked(node: RddNode, cleared?: Promise<void>): void {
-    this.#checkpoints.ask(node, cleared);
+  checkpointAsked(node: RddNode, wasMemoryOnly = false): void {
+    this.#checkpoints.ask(node, wasMemoryOnly ? this.driver.evictToDisk(node.id) : undefined);
   }
 }
 

@@ -7,6 +7,9 @@ import { isLoopback } from "@volley/engine/wire/loopback.js";
 import type {
   LocationsReply,
   LocationsRequest,
+  LockRelease,
+  LockReply,
+  LockRequest,
   MapStatus,
   PiecesReply,
   PiecesRequest,
@@ -28,6 +31,7 @@ import type { JobTable } from "./job-table.js";
 import { RefusedRequest } from "./net/refused-request.js";
 import type { DriverServices } from "./net/server.js";
 import type { EventLog } from "./observe/event-log.js";
+import { PartitionLocks } from "./partition-locks.js";
 import type { MapOutputLocation, SchedulerCore } from "./scheduler-core.js";
 
 /** Ports below this belong to the system: no executor listens there, and nobody is to be talked into calling them. */
@@ -72,6 +76,7 @@ export class DriverServicesImpl implements DriverServices {
   /** Cached partitions by RDD and partition: who has them, where, how large. */
   readonly #cached = new Map<number, Map<number, Map<string, { where: "memory" | "disk"; bytes: number }>>>();
   readonly #broadcasts: Broadcasts;
+  readonly #locks = new PartitionLocks<ExecutorLink>((link) => this.#parts.roster.get(link.identity.executorId) === link);
   readonly #fetchQueue: (() => Promise<void>)[] = [];
   #fetching = 0;
 
@@ -107,6 +112,7 @@ export class DriverServicesImpl implements DriverServices {
       // First: what it gives back from now on is nobody's fault.
       if (request.leaving !== undefined) events.push({ event: this.#leaving(link, request.leaving.graceMs) });
       for (const change of request.blocks) events.push({ event: this.#blockChanged(link, change) });
+      for (const release of request.released ?? []) this.#releaseLock(link, release, events);
       for (const end of request.tasks) this.#taskEnded(link, end, frames, events);
       for (const move of request.moved ?? []) {
         const { executorId, incarnation } = link.identity;
@@ -329,6 +335,31 @@ export class DriverServicesImpl implements DriverServices {
   }
 
   // --- cached partitions ---------------------------------------------------------------------------------------------------------
+
+  lock(request: LockRequest): LockReply {
+    this.#checkEpoch(request);
+    const { config, core, roster } = this.#parts;
+    const { block, lockId, taskId, step } = request;
+    const executor = roster.get(request.executorId) as ExecutorLink;
+    const attempt = { block, executor, lockId };
+    const isSpeculative = executor.orders.get(taskId)?.speculative === true;
+    return {
+      isGranted: step === "commit" ? this.#locks.commit(attempt) : this.#locks.acquire(attempt, isSpeculative),
+      mustCommit: config.speculation === true,
+      holders: core.blockLocations(block).flatMap((executorId) => {
+        const holder = roster.get(executorId)?.identity;
+        return holder === undefined ? [] : [{ executorId, host: holder.host, port: holder.port }];
+      }),
+    };
+  }
+
+  #releaseLock(executor: ExecutorLink, { block, lockId, staleOn }: LockRelease, events: QueuedEvent[]): void {
+    this.#locks.release({ block: blockName(block), executor, lockId });
+    for (const holder of staleOn.flatMap((executorId) => this.#parts.roster.get(executorId) ?? [])) {
+      void holder.remove({ blocks: [blockName(block)] });
+      events.push({ event: this.#blockChanged(holder, { block, where: "gone", bytes: 0 }) });
+    }
+  }
 
   #noteCached(
     executorId: string,

@@ -57,6 +57,8 @@ export interface DriverConfig {
   readonly maxResultBytes: number;
   /** Determines `Math.random` in tasks and samples without a seed. Random by default. */
   readonly seed?: number | undefined;
+  /** Whether the scheduler starts speculative attempts. */
+  readonly speculation?: boolean | undefined;
   readonly secrets?: ApplicationSecrets | undefined;
   /** Between driver and executors, both ways. */
   readonly tls?: Tls | undefined;
@@ -297,6 +299,11 @@ export class Driver {
   releaseRdd(rddId: number): Promise<void> {
     this.#services.forgetRdd(rddId);
     return this.#held(this.#loop.postAndSend({ type: "rddReleased", rddId }));
+  }
+
+  /** Makes executors evict an RDD's partitions to disk instead of dropping them. Resolves when all of them know. */
+  evictToDisk(rddId: number): Promise<void> {
+    return this.#removeEverywhere({ diskRddIds: [rddId] });
   }
 
   /** What is cached of an RDD is all there is of it. */

@@ -255,6 +255,7 @@ export class ExecutorLink {
       shuffleIds: all("shuffleIds"),
       broadcastIds: all("broadcastIds"),
       sourceRddIds: all("sourceRddIds"),
+      diskRddIds: all("diskRddIds"),
       blocks: removals.flatMap(({ removal }) => removal.blocks ?? []),
     };
     await this.#tell("remove", () => this.client.remove(request));

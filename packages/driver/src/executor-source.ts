@@ -35,6 +35,6 @@ export interface ExecutorSource {
   sendAway(executorId: string): void;
   /** Ends one that hangs or was given up: now. */
   end(executorId: string): void;
-  /** Ends all: asks first, then kills. Resolves when no process is left, within two seconds. */
+  /** Ends all: asks first, then kills. Resolves when no process is left, within two seconds after any wait for work that tasks left pending. */
   stopAll(reason: string): Promise<void>;
 }

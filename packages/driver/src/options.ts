@@ -93,6 +93,12 @@ export const OPTIONS = {
     "VOLLEY_DECOMMISSION_TIMEOUT_MS",
     "How long an executor that is told to end (SIGTERM) may take to finish its tasks and give its blocks to others, in milliseconds; 0: it ends at once. By default a little less than Kubernetes waits before it kills.",
   ),
+  stopTimeoutMs: row(
+    milliseconds(0),
+    5000,
+    "VOLLEY_STOP_TIMEOUT_MS",
+    "How long `stop()` waits for writes, requests and timers that tasks left pending, in milliseconds. It warns if it cuts any off, and does not wait when nothing is pending.",
+  ),
   noExecutorsTimeoutMs: row(
     milliseconds(1000),
     60_000,

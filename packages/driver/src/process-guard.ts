@@ -18,8 +18,8 @@ const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 
 export interface Guarded {
   readonly appName: string;
-  /** Ends the context; never rejects. */
-  stop(reason: string): Promise<void>;
+  /** Ends the context; never rejects. `isSignal`: pending work is not waited for. */
+  stop(reason: string, isSignal: boolean): Promise<void>;
   /** Kills processes and removes files before it returns. */
   killNow(): void;
 }
@@ -53,8 +53,8 @@ function killAll(): void {
   for (const context of guarded) context.killNow();
 }
 
-function stopAll(reason: string): Promise<unknown> {
-  return Promise.all(Array.from(guarded, (context) => context.stop(reason)));
+function stopAll(reason: string, isSignal = false): Promise<unknown> {
+  return Promise.all(Array.from(guarded, (context) => context.stop(reason, isSignal)));
 }
 
 function onBeforeExit(): void {
@@ -74,7 +74,7 @@ function onSignal(signal: NodeJS.Signals, isReraised: boolean): void {
   }
   stoppingForSignal = true;
   process.on("uncaughtException", onUncaught);
-  void stopAll(`the process got ${signal}`).then(() => raise(signal));
+  void stopAll(`the process got ${signal}`, true).then(() => raise(signal));
 }
 
 /** While a signal ends the contexts: that actions were cancelled is no news to whoever sent it. Anything else takes Node's own way. */

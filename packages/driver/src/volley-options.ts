@@ -24,6 +24,8 @@ export interface VolleyOptions {
   readonly executorLossTimeoutMs?: number | undefined;
   /** How long an executor that is told to end (SIGTERM) may take to finish its tasks and give its blocks to others, in milliseconds; 0: it ends at once. By default a little less than Kubernetes waits before it kills. Default: `25000`. */
   readonly decommissionTimeoutMs?: number | undefined;
+  /** How long `stop()` waits for writes, requests and timers that tasks left pending, in milliseconds. It warns if it cuts any off, and does not wait when nothing is pending. Default: `5000`. */
+  readonly stopTimeoutMs?: number | undefined;
   /** Jobs fail with NO_EXECUTORS after waiting so long without any executor, in milliseconds. Default: `60000`. */
   readonly noExecutorsTimeoutMs?: number | undefined;
   /** Start a second attempt of tasks that take much longer than the others of their stage; the first to finish counts. Side effects of such tasks can happen twice. Default: `false`. */

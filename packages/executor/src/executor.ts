@@ -16,6 +16,7 @@ import type { LaunchReply, LaunchRequest, RemoveRequest, ReportRequest } from "@
 import { WIRE_VERSION } from "@volley/engine/wire/messages.js";
 import { CLOSED_HINT } from "@volley/engine/wire/tls.js";
 import { BlockManager } from "./blocks/block-manager.js";
+import { CacheAccess } from "./blocks/cache-access.js";
 import { DiskStore } from "./blocks/disk-store.js";
 import { keepReceived } from "./blocks/keep-received.js";
 import { KnownGarbage } from "./blocks/known-garbage.js";
@@ -127,7 +128,14 @@ export class Executor {
       fetchBudget: new FetchBudget(Math.max(FETCH_BYTES_MIN, config.memoryBytes * FETCH_SHARE_OF_MEMORY)),
       outputsGeneration: () => Atomics.load(parts.memoryCells, MEMORY.outputsGeneration),
       locationsOf: (taskId) => this.#locationsOf(taskId),
-      replicate: (name, bytes, level) => replicator.push(name, bytes, level),
+      cache: new CacheAccess({
+        executorId: config.executorId,
+        blocks: this.#blocks,
+        client: this.#blockClient,
+        requestLock: (request) => this.#driver.lock({ ...request, executorId: config.executorId, epoch: this.#epoch ?? 0 }),
+        releaseLock: (release) => this.#reporter.released(release),
+        replicate: (name, bytes, level) => replicator.push(name, bytes, level),
+      }),
     });
   }
 
@@ -310,6 +318,8 @@ export class Executor {
   #remove(request: RemoveRequest): void {
     this.#checkEpoch(request.epoch);
     this.#shuffleLocations.forget(request.shuffleIds);
+    for (const rddId of request.diskRddIds ?? []) this.#blocks.evictToDisk(rddId);
+    for (const rddId of request.rddIds) this.#blocks.forgetRdd(rddId);
     const names = new Set(request.blocks);
     const rdds = new Set(request.rddIds);
     const shuffles = new Set(request.shuffleIds);

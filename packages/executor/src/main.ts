@@ -27,11 +27,12 @@ const TERMINATE_LIMIT_MS = 1_500;
 const CONFIG_LIMIT_MS = 30_000;
 
 let executor: Executor | undefined;
+let slots: SlotPool | undefined;
 let started = false;
 
 process.on("message", (message) => {
-  const { type, config } = message as { type?: unknown; config?: unknown };
-  if (type === "stop") return stopNow();
+  const { type, config, timeoutMs } = message as { type?: unknown; config?: unknown; timeoutMs?: unknown };
+  if (type === "stop") return typeof timeoutMs === "number" ? void stopAfterPendingWork(timeoutMs) : stopNow();
   if (type !== "config" || started) return;
   started = true;
   clearTimeout(patience);
@@ -79,6 +80,7 @@ async function start(config: ExecutorConfig): Promise<void> {
     },
     programs,
   );
+  slots = pool;
   const { ExecutorConfigSchema } = await import("@volley/engine/wire/executor-config.js");
   const checked = ExecutorConfigSchema.parse(config);
   const { Executor } = await import("./executor.js");
@@ -99,6 +101,19 @@ async function start(config: ExecutorConfig): Promise<void> {
 function machineBytes(): number {
   const constrained = process.constrainedMemory() ?? 0;
   return constrained > 0 ? Math.min(constrained, totalmem()) : totalmem();
+}
+
+async function stopAfterPendingWork(timeoutMs: number): Promise<void> {
+  if (executor !== undefined && slots !== undefined) {
+    await tellParent({ type: "draining" });
+    await tellParent({ type: "drained", warnings: await slots.finishPendingWork(timeoutMs) });
+  }
+  stopNow();
+}
+
+/** A failure to send is ignored: it means that the parent is gone, which ends this process anyway. */
+function tellParent(message: FromExecutor): Promise<void> {
+  return new Promise((resolve) => process.send?.(message, undefined, undefined, () => resolve()));
 }
 
 function stopNow(): void {

@@ -8,6 +8,7 @@ import type { TaskSpec } from "@volley/engine/task/task-spec.js";
 import { VolleyError } from "@volley/engine/wire/errors.js";
 import type { MapStatus } from "@volley/engine/wire/messages.js";
 import type { BlockManager } from "./blocks/block-manager.js";
+import type { CacheAccess } from "./blocks/cache-access.js";
 import { ChildProgram } from "./io/child-program.js";
 import type { ChunkSource } from "./io/chunk-source.js";
 import { InflatedFile } from "./io/inflate-file.js";
@@ -36,8 +37,7 @@ export interface SlotServiceParts {
   readonly fetchBudget: FetchBudget;
   readonly outputsGeneration: () => number;
   readonly locationsOf: (taskId: number) => LaunchLocations;
-  /** A cached partition was kept here that its level wants on other executors too. */
-  readonly replicate: (name: string, bytes: Uint8Array, level: StorageLevel) => void;
+  readonly cache: CacheAccess;
 }
 
 const AT_HAND_MAX = 2;
@@ -80,9 +80,12 @@ export class SlotService {
       case "block":
         return this.#block(request.name);
       case "cached":
-        return this.#parts.blocks.place(request.name) ?? this.#remoteCached(task, request.name);
+        return this.#parts.blocks.place(request.name) ?? this.#readCached(slotId, task, request.name);
       case "put":
-        return this.#put(request.name, request.bytes, request.level);
+        return this.#put(slotId, request.name, request.bytes, request.level);
+      case "unlock":
+        this.#parts.cache.unlock(slotId, request.name);
+        return undefined;
       case "segments":
         return this.#segments(slotId, task, request);
       case "nextChunks":
@@ -111,6 +114,7 @@ export class SlotService {
 
   /** The slot's task is over: what it left open goes. */
   release(slotId: number): void {
+    this.#parts.cache.unlockAll(slotId);
     for (const [stream, open] of this.#streams) if (open.slotId === slotId) this.closeStream(slotId, stream);
   }
 
@@ -157,27 +161,14 @@ export class SlotService {
     return fetching;
   }
 
-  async #remoteCached(task: TaskSpec, name: string): Promise<BlockPlace | undefined> {
-    for (const address of await this.#parts.locationsOf(task.taskId).holders(name)) {
-      if (address.executorId === this.#parts.executorId) continue;
-      try {
-        const bytes = await this.#parts.blockClient.block(address, name);
-        if (bytes !== undefined) return { at: "memory", bytes };
-      } catch (error) {
-        // A copy that cannot be had is computed again: slower, and right.
-        if (!VolleyError.is(error)) throw error;
-      }
-    }
-    return undefined;
+  #readCached(slotId: number, { taskId }: TaskSpec, name: string): Promise<BlockPlace | undefined> {
+    return this.#parts.cache.read(slotId, taskId, name, this.#parts.locationsOf(taskId).holders(name));
   }
 
-  async #put(name: string, bytes: Uint8Array, levelName: string): Promise<boolean> {
-    const id = parseBlockName(name);
+  #put(slotId: number, name: string, bytes: Uint8Array, levelName: string): Promise<SlotAnswers["put"]> {
     const level = StorageLevel[levelName as keyof typeof StorageLevel];
-    assert(id?.kind === "rdd" && level !== undefined, "cached partitions have an id and a level");
-    const kept = await this.#parts.blocks.putCached(id, bytes, level);
-    if (level.replication > 1) this.#parts.replicate(name, bytes, level);
-    return kept;
+    assert(level !== undefined, "cached partitions have a level");
+    return this.#parts.cache.put(slotId, name, bytes, level);
   }
 
   async #segments(

@@ -33,18 +33,18 @@ export class Checkpoints {
   /** Nodes that asked: while there are none, no job looks for them. */
   readonly #wanted = new Set<WeakRef<RddNode>>();
   readonly #underWay = new WeakMap<RddNode, Promise<void>>();
-  /** Of local ones: when what had been kept before is gone. */
-  readonly #cleared = new WeakMap<RddNode, Promise<void>>();
+  /** For local checkpoints: resolves when executors no longer drop the partitions that were already cached. */
+  readonly #secured = new WeakMap<RddNode, Promise<void>>();
   readonly #swept = new Map<string, Promise<void>>();
 
   constructor(host: CheckpointHost) {
     this.#host = host;
   }
 
-  /** `cleared`: what is kept of the RDD is going, and must have gone before it is counted on. */
-  ask(node: RddNode, cleared?: Promise<void>): void {
+  /** A local checkpoint relies on the cached partitions only after `secured` has resolved. */
+  ask(node: RddNode, secured?: Promise<void>): void {
     this.#wanted.add(new WeakRef(node));
-    if (cleared !== undefined) this.#cleared.set(node, cleared);
+    if (secured !== undefined) this.#secured.set(node, secured);
   }
 
   /** After a job over `root`: writes what was asked for in its lineage. */
@@ -107,7 +107,7 @@ export class Checkpoints {
 
   /** Computes the partitions that the action left out, so that all are cached. */
   async #local(node: RddNode, site: CallSite, partitions: number): Promise<{ stand: RddNode; path: undefined }> {
-    await this.#cleared.get(node);
+    await this.#secured.get(node);
     await this.#host.run({ node, sink: count(), site });
     this.#host.cut(node);
     return { stand: cachedOnly(this.#host.makeAt(site), node.id, partitions), path: undefined };

@@ -15,6 +15,9 @@ import {
   type LocationsReply,
   type LocationsRequest,
   LocationsRequestSchema,
+  type LockReply,
+  type LockRequest,
+  LockRequestSchema,
   type PiecesReply,
   type PiecesRequest,
   PiecesRequestSchema,
@@ -43,6 +46,7 @@ export interface DriverServices {
   register(request: RegisterRequest): RegisterReply;
   report(request: ReportRequest, frames: readonly Uint8Array[]): ReportReply;
   locations(request: LocationsRequest): LocationsReply;
+  lock(request: LockRequest): LockReply;
   /** The bytes of a block whose home is the driver. */
   block(id: BlockId): Uint8Array | undefined;
   /** Is this one to be fetched in pieces? */
@@ -146,6 +150,9 @@ function addRoutes(app: FastifyInstance, services: DriverServices): void {
   });
   app.post("/v1/pieces", json, (request, reply) => {
     sendJson(reply, services.pieces(parse(PiecesRequestSchema, request.body as string)));
+  });
+  app.post("/v1/locks", json, (request, reply) => {
+    sendJson(reply, services.lock(parse(LockRequestSchema, request.body as string)));
   });
   app.post("/v1/locations", json, (request, reply) => {
     sendJson(reply, services.locations(parse(LocationsRequestSchema, request.body as string)));

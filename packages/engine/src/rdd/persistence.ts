@@ -1,6 +1,6 @@
 /** Keeping computed partitions: cache, persist, checkpoints. */
 
-import { StorageLevel } from "../task/storage-level.js";
+import { StorageLevel, withDisk } from "../task/storage-level.js";
 import { refuse } from "./arguments.js";
 import type { RDD } from "./rdd.js";
 import { RddBase } from "./rdd-base.js";
@@ -9,12 +9,6 @@ function requireLevel(level: unknown): asserts level is StorageLevel {
   const known = Object.values(StorageLevel);
   if (known.includes(level as StorageLevel)) return;
   refuse(`persist takes a StorageLevel: one of ${known.map(({ name }) => `StorageLevel.${name}`).join(", ")}`);
-}
-
-/** The level at which what cannot be computed again is kept. */
-function withDisk(level: StorageLevel): StorageLevel {
-  if (level.useDisk) return level;
-  return level.replication > 1 ? StorageLevel.MEMORY_AND_DISK_2 : StorageLevel.MEMORY_AND_DISK;
 }
 
 export abstract class Persistence<T> extends RddBase {
@@ -29,7 +23,8 @@ export abstract class Persistence<T> extends RddBase {
   }
 
   /**
-   * Keeps the partitions at a storage level once an action has computed them. Returns this RDD.
+   * Keeps the partitions at a storage level once an action has computed them. Returns this RDD. A partition has one
+   * value for as long as it is stored: concurrent tasks wait for the first computation and use its result.
    *
    * @example rows.persist(StorageLevel.MEMORY_AND_DISK)
    * @throws STORAGE_LEVEL_SET when another level is set: unpersist first
@@ -107,16 +102,14 @@ export abstract class Persistence<T> extends RddBase {
     this.context.assertRunning();
     const settings = this.context.settingsOf(this.node);
     const level = withDisk(settings.storageLevel);
-    let cleared: Promise<void> | undefined;
+    const wasMemoryOnly = settings.storageLevel.useMemory && !settings.storageLevel.useDisk;
     if (settings.storageLevel !== level) {
-      // What is there already was kept so that it may be dropped.
-      if (settings.storageLevel !== StorageLevel.NONE) cleared = this.context.unpersist(this.node);
       settings.storageLevel = level;
       this.context.persisted(this.node, this);
     }
     if (settings.checkpointed === undefined) {
       settings.checkpointWanted = "local";
-      this.context.checkpointAsked(this.node, cleared);
+      this.context.checkpointAsked(this.node, wasMemoryOnly);
     }
     return this as unknown as RDD<T>;
   }

@@ -22,3 +22,9 @@ export const StorageLevel = Object.freeze({
   DISK_ONLY: level("DISK_ONLY", false, true, 1),
   DISK_ONLY_2: level("DISK_ONLY_2", false, true, 2),
 });
+
+/** The level for partitions that cannot be computed again: the same as `level`, but never dropped. */
+export function withDisk(level: StorageLevel): StorageLevel {
+  if (level.useDisk) return level;
+  return level.replication > 1 ? StorageLevel.MEMORY_AND_DISK_2 : StorageLevel.MEMORY_AND_DISK;
+}

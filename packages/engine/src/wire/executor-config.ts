@@ -3,8 +3,10 @@
  * the environment or a file. Both ends check with these schemas.
  *
  *   parent -> child  { type: "config", config }   the first message; the executor starts its server when it has it
- *                    { type: "stop", reason }     end cleanly (as POST /v1/stop)
+ *                    { type: "stop", reason, timeoutMs }   end cleanly, after waiting at most timeoutMs for work that tasks left pending
  *   child -> parent  { type: "failed", code, message }   it cannot start or go on; the process ends after that
+ *                    { type: "draining" }         it has received `stop` and is waiting for pending work
+ *                    { type: "drained", warnings }   that wait is over; the warnings describe work that was cut off
  *
  * The channel closing means that the driver is gone: the executor ends at once, removes `localDir`, and then `applicationDir` if that
  * is empty.
@@ -61,11 +63,13 @@ export type ExecutorConfig = z.infer<typeof ExecutorConfigSchema>;
 
 export const ToExecutorSchema = z.discriminatedUnion("type", [
   z.strictObject({ type: z.literal("config"), config: ExecutorConfigSchema }),
-  z.strictObject({ type: z.literal("stop"), reason: z.string().max(4096) }),
+  z.strictObject({ type: z.literal("stop"), reason: z.string().max(4096), timeoutMs: z.number().min(0).optional() }),
 ]);
 export type ToExecutor = z.infer<typeof ToExecutorSchema>;
 
 export const FromExecutorSchema = z.discriminatedUnion("type", [
   z.strictObject({ type: z.literal("failed"), code: z.enum(codes), message: z.string().max(1 << 16) }),
+  z.strictObject({ type: z.literal("draining") }),
+  z.strictObject({ type: z.literal("drained"), warnings: z.array(z.string()) }),
 ]);
 export type FromExecutor = z.infer<typeof FromExecutorSchema>;

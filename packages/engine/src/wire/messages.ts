@@ -17,6 +17,7 @@
  *   GET  /v1/blocks/:name[?range=from-until]      source, broadcast and class blocks; 300 for a broadcast to be fetched in pieces
  *   POST /v1/pieces   PiecesRequest -> PiecesReply (which piece of a broadcast to fetch next, and from whom)
  *   POST /v1/locations LocationsRequest -> LocationsReply (where blocks and map outputs are)
+ *   POST /v1/locks    LockRequest -> LockReply (whether a task may compute a cached partition; released by a report)
  */
 
 import { z } from "zod";
@@ -182,6 +183,8 @@ export const RemoveRequestSchema = z.strictObject({
   sourceRddIds: z.array(count),
   /** Attempts whose output was not accepted. */
   blocks: z.array(shortText),
+  /** Locally checkpointed RDDs: from now on, their partitions are evicted to disk instead of being dropped. */
+  diskRddIds: z.array(count).optional(),
 });
 export const StopRequestSchema = z.strictObject({ epoch: count, reason: shortText });
 
@@ -259,6 +262,12 @@ export const OutputMoveSchema = z.strictObject({
   attempt: count,
   toExecutorId: shortText,
 });
+export const LockReleaseSchema = z.strictObject({
+  lockId: count,
+  block: BlockIdSchema,
+  /** Executors whose copies could not be read. The partition was computed again, so these copies must be removed. */
+  staleOn: z.array(shortText),
+});
 export const ReportRequestSchema = z.strictObject({
   executorId: shortText,
   incarnation: shortText,
@@ -273,6 +282,7 @@ export const ReportRequestSchema = z.strictObject({
   /** In every report of one that leaves: it will be gone after so many milliseconds, or is about to go. */
   leaving: z.strictObject({ graceMs: count, hasLeft: z.boolean() }).optional(),
   moved: z.array(OutputMoveSchema).optional(),
+  released: z.array(LockReleaseSchema).optional(),
 });
 export const LaunchReplySchema = z.strictObject({
   executorId: shortText,
@@ -286,6 +296,22 @@ export const LocationsRequestSchema = z.strictObject({
   epoch: count,
   shuffleIds: z.array(count),
   blocks: z.array(shortText),
+});
+export const LockRequestSchema = z.strictObject({
+  executorId: shortText,
+  epoch: count,
+  lockId: count,
+  taskId: count,
+  block: shortText,
+  /** `acquire` comes before computing the partition, and `commit` before storing it. */
+  step: z.enum(["acquire", "commit"]),
+});
+export const LockReplySchema = z.strictObject({
+  isGranted: z.boolean(),
+  /** A speculative attempt may come to share the lock, so the `commit` step is required. */
+  mustCommit: z.boolean(),
+  /** Executors that have a copy of the partition. */
+  holders: z.array(ExecutorAddressSchema),
 });
 /** Which piece of a broadcast is this executor to fetch next? With all that it has, and what is on its way to it. */
 export const PiecesRequestSchema = z.strictObject({
@@ -327,6 +353,9 @@ export const MapOutputIndexSchema = z.strictObject({
   chunks: z.strictObject({ offsets: z.array(count), checksums: z.array(count) }).optional(),
 });
 
+export type LockRequest = z.infer<typeof LockRequestSchema>;
+export type LockReply = z.infer<typeof LockReplySchema>;
+export type LockRelease = z.infer<typeof LockReleaseSchema>;
 export type PiecesRequest = z.infer<typeof PiecesRequestSchema>;
 export type PiecesReply = z.infer<typeof PiecesReplySchema>;
 export type OutputMove = z.infer<typeof OutputMoveSchema>;

@@ -12,7 +12,7 @@
 import { assert } from "@volley/engine/lib/assert.js";
 import { type BlockId, blockName, parseBlockName } from "@volley/engine/task/block-id.js";
 import { segmentOf } from "@volley/engine/task/segment-of.js";
-import type { StorageLevel } from "@volley/engine/task/storage-level.js";
+import { type StorageLevel, withDisk } from "@volley/engine/task/storage-level.js";
 import type { MapOutput, SegmentChunks } from "@volley/engine/task/task-io.js";
 import type { BlockChange } from "@volley/engine/wire/messages.js";
 import { planEviction } from "../core/eviction.js";
@@ -53,6 +53,8 @@ export class BlockManager {
   readonly #mapOutputs = new Map<string, MapOutputIndex>();
   /** Of the cached partitions that are here. */
   readonly #levels = new Map<string, StorageLevel>();
+  /** Locally checkpointed RDDs whose running tasks may still have a storage level without disk. */
+  readonly #diskRddIds = new Set<number>();
   readonly #listener: BlockListener;
   readonly #cachedUnderWay = new Map<string, Promise<"memory" | "disk" | undefined>>();
   /** Those whose write was not over at once; `removed` when the block was removed meanwhile. */
@@ -91,9 +93,10 @@ export class BlockManager {
   }
 
   /** Keeps a cached partition if its level and the memory allow. */
-  async putCached(id: BlockId & { kind: "rdd" }, bytes: Uint8Array, level: StorageLevel): Promise<boolean> {
+  async putCached(id: BlockId & { kind: "rdd" }, bytes: Uint8Array, requested: StorageLevel): Promise<boolean> {
     const name = blockName(id);
-    // Another task computed the same partition: equal by D6, and others may be reading the first.
+    const level = this.#diskRddIds.has(id.rddId) ? withDisk(requested) : requested;
+    // The first copy stays, because tasks may have read it.
     if (this.place(name) !== undefined) return true;
     const other = this.#cachedUnderWay.get(name);
     if (other !== undefined) return (await other) !== undefined;
@@ -106,7 +109,28 @@ export class BlockManager {
     const where = await put;
     this.#cachedUnderWay.delete(name);
     if (this.place(name) !== undefined) this.#levels.set(name, level);
+    if (this.#diskRddIds.has(id.rddId)) this.#addDiskLevel(name);
     return where !== undefined;
+  }
+
+  /** From now on, the partitions of an RDD are evicted to disk instead of being dropped. */
+  evictToDisk(rddId: number): void {
+    this.#diskRddIds.add(rddId);
+    for (const name of this.#levels.keys()) {
+      const id = parseBlockName(name);
+      if (id?.kind === "rdd" && id.rddId === rddId) this.#addDiskLevel(name);
+    }
+  }
+
+  /** Undoes `evictToDisk` for an RDD that has been unpersisted. */
+  forgetRdd(rddId: number): void {
+    this.#diskRddIds.delete(rddId);
+  }
+
+  #addDiskLevel(name: string): void {
+    const [level, entry] = [this.#levels.get(name), this.#memory.peek(name)];
+    if (level !== undefined) this.#levels.set(name, withDisk(level));
+    if (entry !== undefined) entry.onEvict = "disk";
   }
 
   /** Throws when there is no room on disk either. */

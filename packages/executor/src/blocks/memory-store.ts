@@ -9,7 +9,7 @@ export interface MemoryEntry {
   readonly bytes: Uint8Array;
   readonly group: string | undefined;
   /** What becomes of it when it must go: written to disk, or dropped because it can be had again. */
-  readonly onEvict: "disk" | "drop";
+  onEvict: "disk" | "drop";
   /** Being written to disk; it can still be read. */
   moving: boolean;
 }

@@ -17,9 +17,9 @@ export class Replicator {
     this.#ask = ask;
   }
 
-  /** The task does not wait for it. */
-  push(name: string, bytes: Uint8Array, level: StorageLevel): void {
-    this.#push(name, bytes, level).catch((error: unknown) => {
+  /** Resolves when the copies have been sent or have failed. */
+  push(name: string, bytes: Uint8Array, level: StorageLevel): Promise<void> {
+    return this.#push(name, bytes, level).catch((error: unknown) => {
       if (!VolleyError.is(error)) throw error;
     });
   }

@@ -12,6 +12,9 @@ import {
   type LocationsReply,
   LocationsReplySchema,
   type LocationsRequest,
+  type LockReply,
+  LockReplySchema,
+  type LockRequest,
   type PiecesReply,
   PiecesReplySchema,
   type PiecesRequest,
@@ -78,6 +81,10 @@ export class DriverClient {
 
   locations(request: LocationsRequest): Promise<LocationsReply> {
     return this.#postJson("/v1/locations", request, LocationsReplySchema);
+  }
+
+  lock(request: LockRequest): Promise<LockReply> {
+    return this.#postJson("/v1/locks", request, LockReplySchema);
   }
 
   pieces(request: PiecesRequest): Promise<PiecesReply> {

@@ -7,7 +7,7 @@
  */
 
 import { VolleyError } from "@volley/engine/wire/errors.js";
-import type { BlockChange, OutputMove, ReportRequest, TaskEnd } from "@volley/engine/wire/messages.js";
+import type { BlockChange, LockRelease, OutputMove, ReportRequest, TaskEnd } from "@volley/engine/wire/messages.js";
 import type { DriverClient } from "./driver-client.js";
 
 /** Bytes of results in one report: a few large messages move as fast as one huge one, and both ends buffer them whole. */
@@ -52,6 +52,7 @@ export class Reporter {
   #tasks: TaskReport[] = [];
   #blocks: BlockChange[] = [];
   #moved: OutputMove[] = [];
+  #released: LockRelease[] = [];
   /** When this executor will be gone, by performance.now(). */
   #leavesAt: number | undefined;
   /** To be called when the driver knows that it goes now. */
@@ -128,6 +129,11 @@ export class Reporter {
     this.#pump();
   }
 
+  released(release: LockRelease): void {
+    this.#released.push(release);
+    this.#pumpSoon();
+  }
+
   moved(move: OutputMove): void {
     this.#moved.push(move);
     this.#pumpSoon();
@@ -163,7 +169,7 @@ export class Reporter {
     clearTimeout(this.#gathering);
     this.#gathering = undefined;
     if (this.#busy || this.#stopped || this.#epoch === undefined) return;
-    const isQuiet = this.#tasks.length + this.#blocks.length + this.#moved.length === 0;
+    const isQuiet = this.#tasks.length + this.#blocks.length + this.#moved.length + this.#released.length === 0;
     if (isQuiet && !this.#heartbeatDue && this.#hasLeft === undefined) return;
     if (this.#answer !== undefined) {
       const report = this.#host.moreToCome() || this.#leavesAt !== undefined ? undefined : this.#compose(this.#epoch);
@@ -212,12 +218,14 @@ export class Reporter {
       blocks: this.#blocks,
       ...(this.#heartbeatDue ? { status: this.#host.status() } : {}),
       ...(this.#moved.length > 0 ? { moved: this.#moved } : {}),
+      ...(this.#released.length > 0 ? { released: this.#released } : {}),
       ...(leavesAt === undefined
         ? {}
         : { leaving: { graceMs: Math.max(0, Math.round(leavesAt - performance.now())), hasLeft } }),
     };
     this.#blocks = [];
     this.#moved = [];
+    this.#released = [];
     this.#heartbeatDue = false;
     return { request, frames };
   }

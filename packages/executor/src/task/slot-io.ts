@@ -67,6 +67,8 @@ export class SlotIo implements TaskIo {
   readonly #atHand: Map<string, Uint8Array>;
   readonly #localDir: string;
   readonly #open = new Set<{ dispose(): void }>();
+  /** Cached partitions that this task is computing. */
+  readonly #locked = new Set<string>();
   #mapOutput: TaskMapOutput | undefined;
 
   constructor(data: SlotData, channel: SlotChannel, { outputs, garbage, atHand }: SlotBlocks, task: TaskSpec) {
@@ -99,20 +101,33 @@ export class SlotIo implements TaskIo {
 
   readCached(id: BlockId): Uint8Array | undefined {
     const name = blockName(id);
-    const place = this.#takeAtHand(name) ?? this.#channel.ask({ op: "cached", name });
-    if (place === undefined) return undefined;
-    try {
-      return this.#bytesAt(place);
-    } catch (error) {
-      // A damaged or vanished copy is a lost copy: its partition is computed again.
-      if (!VolleyError.is(error, "BLOCK_CORRUPT") && !VolleyError.is(error, "BLOCK_LOST")) throw error;
-      this.#channel.post({ type: "lostBlock", name });
-      return undefined;
+    for (;;) {
+      // A cancellation only interrupts a wait that has already begun.
+      this.#channel.checkCancelled();
+      const place = this.#takeAtHand(name) ?? this.#channel.ask({ op: "cached", name });
+      if (place === undefined) break;
+      try {
+        return this.#bytesAt(place);
+      } catch (error) {
+        // A damaged or vanished copy is a lost copy: look for another one, or compute the partition again.
+        if (!VolleyError.is(error, "BLOCK_CORRUPT") && !VolleyError.is(error, "BLOCK_LOST")) throw error;
+        this.#channel.post({ type: "lostBlock", name });
+      }
     }
+    this.#locked.add(name);
+    return undefined;
   }
 
-  putCached(id: BlockId, bytes: Uint8Array, level: StorageLevel): boolean {
-    return this.#channel.ask({ op: "put", name: blockName(id), bytes: this.shared(bytes), level: level.name });
+  putCached(id: BlockId, bytes: Uint8Array, level: StorageLevel): boolean | Uint8Array {
+    const name = blockName(id);
+    const stored = this.#channel.ask({ op: "put", name, bytes: this.shared(bytes), level: level.name });
+    this.#locked.delete(name);
+    return typeof stored === "boolean" ? stored : this.#bytesAt(stored);
+  }
+
+  unlockCached(id: BlockId): void {
+    const name = blockName(id);
+    if (this.#locked.delete(name)) this.#channel.ask({ op: "unlock", name });
   }
 
   readSegments(shuffleId: number, reducePartition: number, mapRange?: readonly [number, number]): Iterable<Uint8Array> {

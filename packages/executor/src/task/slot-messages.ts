@@ -99,7 +99,12 @@ export interface Cancel {
   readonly type: "cancel";
   readonly run: number;
 }
-export type ToSlot = RunTask | Cancel | ForgetPrograms | ForgetOutputs | Leave;
+/** The application is stopping: the thread exits when the work that its tasks left pending has finished. */
+export interface ExitWhenIdle {
+  readonly type: "exitWhenIdle";
+  readonly timeoutMs: number;
+}
+export type ToSlot = RunTask | Cancel | ExitWhenIdle | ForgetPrograms | ForgetOutputs | Leave;
 
 export interface TaskSuccess {
   readonly result?: Uint8Array | undefined;
@@ -125,6 +130,8 @@ export type FromSlot =
   | { readonly type: "cancelled"; readonly run: number }
   /** Not run: an earlier job changed this thread's intrinsics. Give the task to a fresh slot. */
   | { readonly type: "tainted"; readonly run: number; readonly what: string }
+  /** The timeout of `exitWhenIdle` has passed, and these kinds of resources still keep the thread alive. */
+  | { readonly type: "stillPending"; readonly resources: readonly string[] }
   /** An error that no task caught: the slot must be replaced. */
   | { readonly type: "lateError"; readonly failure: Failure }
   /** User code called process.exit; the thread ends right after this. */
@@ -169,6 +176,8 @@ export type SlotRequest =
   | { readonly op: "block"; readonly name: string }
   | { readonly op: "cached"; readonly name: string }
   | { readonly op: "put"; readonly name: string; readonly bytes: Uint8Array; readonly level: string }
+  /** Releases the lock that the task took when `cached` found nothing. */
+  | { readonly op: "unlock"; readonly name: string }
   | {
       readonly op: "segments";
       readonly shuffleId: number;
@@ -198,7 +207,9 @@ export type SlotRequest =
 export interface SlotAnswers {
   block: BlockPlace;
   cached: BlockPlace | undefined;
-  put: boolean;
+  /** Whether the partition was kept, or the copy that another attempt stored first. */
+  put: boolean | BlockPlace;
+  unlock: undefined;
   /** `stream` when some are remote. */
   segments:
     | { readonly segments: readonly SegmentPlace[]; readonly stream?: number | undefined }

@@ -14,7 +14,7 @@ import { outOfMemory, sampleOf, slotToEnd } from "./out-of-memory.js";
 import type { ProgramStore } from "./program-store.js";
 import type { FromSlot } from "./slot-messages.js";
 import type { SlotPoolHost, TaskEnding } from "./slot-pool-host.js";
-import { type SlotEvents, type SlotOptions, SlotThread } from "./slot-thread.js";
+import { type SlotEvents, type SlotMessage, type SlotOptions, SlotThread } from "./slot-thread.js";
 import { ProcessSettings } from "./task-environment.js";
 
 export interface SlotPoolOptions extends SlotOptions {
@@ -32,6 +32,9 @@ const WAIT_FOR_SLOT_MS = 10;
 /** The other early threads start when a script with one small job has ended, or is busy with its own. */
 const OTHERS_START_AFTER_MS = 100;
 
+/** When the application stops, a task that is still running has this long to react to its cancellation. */
+const STOP_TASK_MS = 400;
+
 /** Threads that end before they are ready, in a row, until the executor gives up. */
 const FAILED_STARTS_MAX = 3;
 
@@ -42,6 +45,8 @@ interface Slot {
   run: number;
   /** Sent while the slot was busy: it begins it without waiting for an answer. */
   next: SentAhead | undefined;
+  /** Called when the current task has ended. */
+  onTaskEnd?: () => void;
 }
 
 interface SentAhead {
@@ -133,6 +138,27 @@ export class SlotPool {
     return this.#options.heapMiB * 2 ** 20;
   }
 
+  /**
+   * The first step of an orderly stop: cancels all tasks, then waits for the writes, requests and timers that tasks left
+   * pending. Resolves with a description of each thread's work that did not finish within `timeoutMs`.
+   */
+  async finishPendingWork(timeoutMs: number): Promise<string[]> {
+    this.#stopped = true;
+    for (const taskId of this.#tasks.ids()) this.kill(taskId, "the application is stopping");
+    const unfinished = [...this.#slots.values()].map(async (slot) => {
+      if (slot.task !== undefined) {
+        await new Promise<void>((resolve) => {
+          slot.onTaskEnd = resolve;
+          this.#after(STOP_TASK_MS, resolve);
+        });
+      }
+      // Pending work cannot be told apart from a task that ignores its cancellation.
+      if (slot.task !== undefined || slot.state === "ending") return undefined;
+      return slot.thread.finishPendingWork(timeoutMs);
+    });
+    return (await Promise.all(unfinished)).filter((description) => description !== undefined);
+  }
+
   async stop(): Promise<void> {
     this.#stopped = true;
     for (const timer of this.#timers) clearTimeout(timer);
@@ -149,7 +175,9 @@ export class SlotPool {
       message: (thread, message) => this.#receive(this.#slots.get(thread.id) as Slot, message),
       call: (thread, request) => {
         const slot = this.#slots.get(thread.id) as Slot;
-        return (this.#host as SlotPoolHost).serve(thread.id, slot.task as TaskSpec, request);
+        // A thread that is being terminated can still ask, but its task has ended and holds no locks any more.
+        if (slot.task === undefined) throw new VolleyError("CANCELLED", "the task has ended");
+        return (this.#host as SlotPoolHost).serve(thread.id, slot.task, request);
       },
       gone: (thread, failure) => this.#gone(this.#slots.get(thread.id) as Slot, failure),
     };
@@ -157,7 +185,7 @@ export class SlotPool {
     this.#slots.set(thread.id, { thread, state: "starting", task: undefined, run: 0, next: undefined });
   }
 
-  #receive(slot: Slot, message: Exclude<FromSlot, { type: "call" }>): void {
+  #receive(slot: Slot, message: SlotMessage): void {
     switch (message.type) {
       case "ready":
         this.#failedStarts = 0;
@@ -211,6 +239,7 @@ export class SlotPool {
     const told = this.#tasks.stateOf(task.taskId)?.kind === "stopping";
     slot.task = undefined;
     this.#tasks.move(task.taskId, { kind: "ended" });
+    slot.onTaskEnd?.();
     this.#host?.release(slot.thread.id);
     // What a task that was told to stop dies of is nobody's failure.
     this.#host?.taskEnded(task, told && ending.outcome === "failed" ? { outcome: "killed" } : ending);

@@ -34,8 +34,11 @@ export interface SlotOptions {
   readonly youngMiB: number;
 }
 
+/** The messages that a SlotThread does not handle itself. */
+export type SlotMessage = Exclude<FromSlot, { type: "call" | "stillPending" }>;
+
 export interface SlotEvents {
-  message(slot: SlotThread, message: Exclude<FromSlot, { type: "call" }>): void;
+  message(slot: SlotThread, message: SlotMessage): void;
   call(slot: SlotThread, request: SlotRequest): SlotAnswer | Promise<SlotAnswer>;
   /** The thread is gone; `failure` is why. */
   gone(slot: SlotThread, failure: Failure): void;
@@ -47,6 +50,9 @@ const EXEC_ARGV = ["--experimental-import-meta-resolve", "--disable-warning=Expe
 /** The executor's own flags to be profiled and to run TypeScript hold for its slots too. */
 const OWN_ARGV = process.execArgv.filter((flag) => /^--(cpu-prof|experimental-(strip|transform)-types)/.test(flag));
 const isProfiled = OWN_ARGV.some((flag) => flag.startsWith("--cpu-prof"));
+
+/** How long a thread may take beyond the timeout to report what is pending, before it is considered blocked. */
+const PENDING_REPORT_MS = 500;
 
 let slots = 0;
 
@@ -66,6 +72,7 @@ export class SlotThread {
   #openCall: number | undefined;
   #lastWords: Failure | undefined;
   #ended = false;
+  #onDrained: ((warning: string | undefined) => void) | undefined;
 
   constructor(options: SlotOptions, events: SlotEvents) {
     const { port1, port2 } = new MessageChannel();
@@ -169,6 +176,20 @@ export class SlotThread {
     await this.#worker.terminate();
   }
 
+  /**
+   * Lets the work that tasks left pending run for at most `timeoutMs`. Resolves with undefined when the thread has
+   * finished it and exited, and otherwise with a description of what is unfinished.
+   */
+  async finishPendingWork(timeoutMs: number): Promise<string | undefined> {
+    if (this.#ended || this.#run === 0) return undefined;
+    const blocked = setTimeout(() => this.#onDrained?.("a callback is blocking the thread"), timeoutMs + PENDING_REPORT_MS);
+    const drained = new Promise<string | undefined>((resolve) => {
+      this.#onDrained = resolve;
+    });
+    this.#post({ type: "exitWhenIdle", timeoutMs });
+    return drained.finally(() => clearTimeout(blocked));
+  }
+
   /** The end of a slot that nothing is wrong with. One that is profiled ends by itself, after its task: else its profile would not be written. */
   async leave(why: Failure): Promise<void> {
     if (!isProfiled) return this.terminate(why);
@@ -184,6 +205,8 @@ export class SlotThread {
 
   #receive(message: FromSlot): void {
     if (message.type === "call") return this.#serve(message.call, message.request);
+    if (message.type === "stillPending")
+      return this.#onDrained?.(`still active: ${message.resources.join(", ") || "background work"}`);
     if (message.type === "exiting" || message.type === "lateError") this.#lastWords ??= message.failure;
     this.#events.message(this, message);
   }
@@ -226,6 +249,7 @@ export class SlotThread {
     this.#answers.close();
     giveBack(this.#control, this.#memory);
     const silent = new VolleyError("SLOT_LOST", `a worker thread ended with status ${code}`);
+    this.#onDrained?.(this.#lastWords?.message);
     this.#events.gone(this, this.#lastWords ?? failureOf(silent));
   }
 }

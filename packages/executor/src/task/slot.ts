@@ -24,6 +24,7 @@ import { writeThrough } from "./console-output.js";
 import { failureOf } from "./failure.js";
 import { watchIntrinsics } from "./intrinsics.js";
 import { withLateCertificates } from "./late-certificates.js";
+import { exitWhenIdle } from "./pending-work.js";
 import type { SlotCancellation } from "./slot-cancellation.js";
 import { SlotChannel } from "./slot-channel.js";
 import { SlotIo } from "./slot-io.js";
@@ -46,7 +47,10 @@ export function startSlot(createStageRunner: CreateStageRunner): void {
   writeThrough();
   useHiddenClasses(true);
   watchExits(post, slot);
-  port.on("message", (message: ToSlot) => keepingHiddenClasses(() => slot.receive(message)));
+  port.on("message", (message: ToSlot) => {
+    if (message.type !== "exitWhenIdle") keepingHiddenClasses(() => slot.receive(message));
+    else exitWhenIdle(port, message.timeoutMs, (resources) => post({ type: "stillPending", resources }));
+  });
   post({ type: "ready" });
 }
 
@@ -98,7 +102,7 @@ class Slot {
     this.#createStageRunner = createStageRunner;
   }
 
-  receive(message: ToSlot): void {
+  receive(message: Exclude<ToSlot, { type: "exitWhenIdle" }>): void {
     if (message.type === "leave") return this.#exit();
     if (message.type === "cancel") return this.#cancel(message.run);
     if (message.type === "forgetOutputs") {

@@ -116,6 +116,7 @@ export class FakeDriver {
       this.registered.set(registration.executorId, registration);
       return { epoch: 7, heartbeatIntervalMs: this.heartbeatIntervalMs, applicationId };
     }
+    if (path === "/v1/locks") return { isGranted: true, mustCommit: false, holders: [] };
     if (path === "/v1/locations") {
       this.locationRequests++;
       const asked = LocationsRequestSchema.parse(JSON.parse(body.toString()));

@@ -54,6 +54,11 @@ function startNode(args: readonly string[], memoryMiB: number): ChildProcess {
 export class ExecutorProcess {
   readonly #child: ChildProcess;
   readonly ended: Promise<void>;
+  /** Set when the executor has confirmed `stop`. Resolves when it no longer waits for pending work. */
+  drained: Promise<void> | undefined;
+  /** Describes the pending work that `stop` cut off. */
+  warnings: readonly string[] = [];
+  #onDrained: (() => void) | undefined;
   #watch: ExecutorWatch | undefined;
   /** Set before `watch` was. */
   #endedWith: ExecutorDeath | undefined;
@@ -90,9 +95,9 @@ export class ExecutorProcess {
     else this.#send({ type: "config", config });
   }
 
-  /** Asks it to end. */
-  stop(reason: string): void {
-    this.#send({ type: "stop", reason });
+  /** Asks it to end. With `timeoutMs`, it first waits at most that long for work that tasks left pending. */
+  stop(reason: string, timeoutMs?: number): void {
+    this.#send({ type: "stop", reason, timeoutMs });
   }
 
   /** Tells it alone: what its tasks have started goes on until they end. */
@@ -116,12 +121,23 @@ export class ExecutorProcess {
 
   #hear(message: unknown): void {
     const parsed = FromExecutorSchema.safeParse(message);
-    if (parsed.success) this.#watch?.failed(parsed.data.code, parsed.data.message);
+    if (!parsed.success) return;
+    if (parsed.data.type === "failed") {
+      this.#watch?.failed(parsed.data.code, parsed.data.message);
+    } else if (parsed.data.type === "draining") {
+      this.drained = new Promise((resolve) => {
+        this.#onDrained = resolve;
+      });
+    } else {
+      this.warnings = parsed.data.warnings;
+      this.#onDrained?.();
+    }
   }
 
   #ended(death: ExecutorDeath): void {
     if (this.#endedWith !== undefined) return;
     this.#endedWith = death;
+    this.#onDrained?.();
     this.#watch?.exited(death);
   }
 

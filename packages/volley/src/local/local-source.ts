@@ -12,7 +12,7 @@ import type { Tls } from "@volley/engine/wire/tls.js";
 import { ExecutorProcess } from "./executor-process.js";
 import { lateCertificates } from "./node-flags.js";
 
-/** How long an executor may take to end by itself when it is asked, then when it gets SIGTERM: with the kill after that, stop() takes less than two seconds. */
+/** How long an executor may take to end by itself when it is asked, then when it gets SIGTERM: with the kill after that, stop() takes less than two seconds beyond the wait for pending work. */
 const STOP_MS = 900;
 const TERMINATE_MS = 400;
 const KILL_MS = 500;
@@ -28,6 +28,10 @@ export interface LocalSourceOptions {
   readonly tls?: Tls | undefined;
   /** Where the application's folder is made. */
   readonly parentDir: string;
+  /** How long `stopAll` waits for work that tasks left pending. Without it, such work is cut off silently. */
+  readonly stopTimeoutMs?: number | undefined;
+  /** Told about pending work that `stopAll` cut off. */
+  readonly warn?: ((message: string) => void) | undefined;
 }
 
 export class LocalSource implements ExecutorSource {
@@ -36,6 +40,7 @@ export class LocalSource implements ExecutorSource {
   readonly #running = new Map<string, ExecutorProcess>();
   /** Started before the driver could say what for. */
   readonly #waiting: ExecutorProcess[] = [];
+  #dropsPendingWork = false;
 
   /** Starts `prestarted` processes at once: they load while the driver's server does. */
   constructor(options: LocalSourceOptions, prestarted: number) {
@@ -89,11 +94,25 @@ export class LocalSource implements ExecutorSource {
     this.#running.get(executorId)?.killGroup();
   }
 
+  /** Makes `stopAll` skip the wait for pending work, as Node does when a signal ends a script. */
+  dropPendingWork(): void {
+    this.#dropsPendingWork = true;
+  }
+
   async stopAll(reason: string): Promise<void> {
     const all = this.#all();
-    for (const each of all) each.stop(reason);
+    const timeoutMs = this.#dropsPendingWork ? undefined : this.#options.stopTimeoutMs;
+    for (const each of all) each.stop(reason, timeoutMs);
     const gone = Promise.all(all.map((each) => each.ended));
-    if (!(await within(gone, STOP_MS))) {
+    let isGone = await within(gone, STOP_MS);
+    // Only executors that have confirmed the request get more time, so a frozen one does not delay the stop.
+    const draining = all.filter((each) => each.drained !== undefined);
+    if (!isGone && draining.length > 0) {
+      await within(Promise.all(draining.map((each) => each.drained)), (timeoutMs ?? 0) + STOP_MS);
+      await within(Promise.all(draining.map((each) => each.ended)), STOP_MS);
+      isGone = await within(gone, 0);
+    }
+    if (!isGone) {
       for (const each of this.#all()) each.terminate();
       if (!(await within(gone, TERMINATE_MS))) {
         for (const each of this.#all()) each.killGroup();
@@ -101,6 +120,11 @@ export class LocalSource implements ExecutorSource {
       }
     }
     removeApplicationFolder(this.folder);
+    const warnings = new Set(all.flatMap((each) => each.warnings));
+    if (warnings.size > 0)
+      this.#options.warn?.(
+        `stop() cut off work that tasks left pending (${[...warnings].join("; ")}). Await it in the task, for example with foreachPartitionAsync, close connections in a task completion listener, or raise stopTimeoutMs (${timeoutMs} ms).`,
+      );
   }
 
   /** For the end of the process: kills and removes before it returns. */

@@ -56,13 +56,16 @@ export async function startLocal(start: StartLocalOptions): Promise<LocalDriver>
       host: isLoopback(options.driverHost) ? options.driverHost : "127.0.0.1",
       tls,
       parentDir: options.localDir ?? tmpdir(),
+      stopTimeoutMs: options.stopTimeoutMs,
+      warn: (message) => local?.driver.events.append({ kind: "log", level: "warn", message }),
     },
     executors,
   );
   let local: LocalDriver | undefined;
   const unguard = guardProcess({
     appName: options.appName,
-    stop: async (reason) => {
+    stop: async (reason, isSignal) => {
+      if (isSignal) source.dropPendingWork();
       if (local === undefined) source.killNow();
       else await (start.stop ?? local.stop)(reason);
     },
@@ -82,6 +85,7 @@ export async function startLocal(start: StartLocalOptions): Promise<LocalDriver>
       heartbeatIntervalMs: options.heartbeatIntervalMs,
       maxResultBytes: options.maxResultSizeMiB * (1 << 20),
       seed: options.seed,
+      speculation: options.speculation,
       secrets: makeSecrets(options.secret),
       tls,
       insecure: options.insecure,

@@ -1,0 +1,139 @@
+/** A persisted partition has one value. Rows hold UUIDs, so a second computation shows as different rows. */
+
+import { randomUUID } from "node:crypto";
+import { existsSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { expect, it } from "vitest";
+import { StorageLevel, TaskContext, type VolleyContext } from "volley";
+import { startCluster } from "../kit/local-cluster.js";
+import { appears, blockUntil, temporaryFolder } from "../kit/marker-files.js";
+import { onEveryMaster } from "../kit/masters.js";
+
+/** Slow enough for concurrent jobs to overlap. */
+function slowId(): string {
+  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 30);
+  return randomUUID();
+}
+
+const ids = (vc: VolleyContext, partitions = 1) => vc.range(0, 3 * partitions, 1, partitions).map(slowId);
+
+/** Returns true for the first caller with this path, in any process. */
+function isFirst(path: string): boolean {
+  try {
+    writeFileSync(path, "", { flag: "wx" });
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+onEveryMaster("concurrent actions on a persisted RDD", (context) => {
+  it.each(["MEMORY_ONLY", "DISK_ONLY", "MEMORY_AND_DISK_2"] as const)("compute it once at %s", async (level) => {
+    const computed = context().longAccumulator();
+    const rows = ids(context(), 3)
+      .map((id) => {
+        computed.add(1);
+        return id;
+      })
+      .persist(StorageLevel[level]);
+    const [head, first, second] = await Promise.all([rows.take(1), rows.collect(), rows.collect()]);
+    expect([head, second, await rows.collect()]).toEqual([first.slice(0, 1), first, first]);
+    expect(computed.value).toBe(9);
+  });
+
+  it("agree when the rows are computed asynchronously, and within one job", async () => {
+    const rows = ids(context())
+      .mapAsync(async (id) => id)
+      .cache();
+    const both = await rows.union(rows).collect();
+    expect(both.slice(3)).toEqual(both.slice(0, 3));
+  });
+
+  it("do not deadlock when they need two partitions in opposite orders", async () => {
+    const left = ids(context()).cache();
+    const right = ids(context()).cache();
+    const [forward, backward] = await Promise.all([left.zip(right).collect(), right.zip(left).collect()]);
+    expect(backward).toEqual(forward.map(([a, b]) => [b, a]));
+  });
+
+  it("agree with a local checkpoint that is requested later", async () => {
+    const rows = ids(context(), 2).cache();
+    const before = await rows.collect();
+    rows.localCheckpoint();
+    expect(await Promise.all([rows.collect(), rows.collect()])).toEqual([before, before]);
+    expect([rows.isCheckpointed, await rows.collect()]).toEqual([true, before]);
+  });
+
+  it("agree with a reliable checkpoint", async () => {
+    context().setCheckpointDir(temporaryFolder());
+    const rows = ids(context(), 3).cache();
+    rows.checkpoint();
+    const [, all] = await Promise.all([rows.take(1), rows.collect()]);
+    await rows.unpersist();
+    expect([rows.isCheckpointed, await rows.collect()]).toEqual([true, all]);
+  });
+
+  it("take over from a cancelled task, and never see its incomplete partition", async () => {
+    const started = join(temporaryFolder(), "started");
+    const rows = context()
+      .range(0, 3, 1, 1)
+      .mapPartitionsAsync(async (numbers, { signal }) => {
+        if (!isFirst(started)) return numbers;
+        await sleep(60_000, undefined, { signal }).catch(() => "the function gives up without an error");
+        return [];
+      })
+      .cache();
+    const controller = new AbortController();
+    const cancelled = rows.collect({ signal: controller.signal });
+    await appears(started);
+    const waiting = rows.collect();
+    controller.abort();
+    await expect(cancelled).rejects.toMatchObject({ code: "CANCELLED" });
+    expect(await waiting).toEqual([0, 1, 2]);
+  });
+
+  it.each(["thread", "process"])("take over when the computing %s dies", async (victim) => {
+    const folder = temporaryFolder();
+    const rows = ids(context())
+      .map((id) => {
+        if (!isFirst(join(folder, "started"))) return id;
+        blockUntil(join(folder, "waiting"));
+        return victim === "thread" ? process.exit(1) : String(process.kill(process.pid, "SIGKILL"));
+      })
+      .cache();
+    const first = rows.collect();
+    await appears(join(folder, "started"));
+    const second = rows.mapPartitions((all) => {
+      writeFileSync(join(folder, "waiting"), "");
+      return all;
+    });
+    expect(await second.collect()).toEqual(await first);
+  });
+});
+
+it("a speculative attempt overtakes the owner of a partition, which then uses the stored rows", async () => {
+  const vc = await startCluster({ speculation: true });
+  const folder = temporaryFolder();
+  const isLastPartition = () => TaskContext.get()?.partitionId === 3;
+  const rows = vc
+    .range(0, 4, 1, 4)
+    .map(() => {
+      if (isLastPartition() && TaskContext.get()?.attemptNumber === 0) blockUntil(join(folder, "stored"));
+      return randomUUID();
+    })
+    .cache();
+  const seen = await rows
+    .map((id) => {
+      if (isLastPartition() && TaskContext.get()?.attemptNumber === 1) {
+        writeFileSync(join(folder, "stored"), "");
+        writeFileSync(join(folder, id), "");
+        blockUntil(join(folder, "finished"));
+      }
+      return id;
+    })
+    .collect();
+  writeFileSync(join(folder, "finished"), "");
+  expect(existsSync(join(folder, seen[3] as string))).toBe(true);
+  expect(await rows.collect()).toEqual(seen);
+});
