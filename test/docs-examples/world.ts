@@ -15,6 +15,7 @@ import {
   Partitioner,
   RDD,
   StorageLevel,
+  TaskContext,
   type VolleyContext,
 } from "volley";
 import { MaxAccumulator } from "../spark/kit/accumulators.ts";
@@ -61,7 +62,7 @@ export async function createWorld(vc: VolleyContext): Promise<Record<string, unk
   );
   await vc.parallelize<Pair>([["a", 1]], 1).saveAsObjectFile("out/counts");
   return {
-    ...{ Accumulator, HashPartitioner, Partitioner, RDD, StorageLevel, VolleyContext: Context },
+    ...{ Accumulator, HashPartitioner, Partitioner, RDD, StorageLevel, TaskContext, VolleyContext: Context },
     ...{ applyOperator, defineOperator, createInterface, readFileSync, tableFromArrays, ByUser },
     Longest: MaxAccumulator,
     vc,

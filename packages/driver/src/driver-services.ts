@@ -76,7 +76,9 @@ export class DriverServicesImpl implements DriverServices {
   /** Cached partitions by RDD and partition: who has them, where, how large. */
   readonly #cached = new Map<number, Map<number, Map<string, { where: "memory" | "disk"; bytes: number }>>>();
   readonly #broadcasts: Broadcasts;
-  readonly #locks = new PartitionLocks<ExecutorLink>((link) => this.#parts.roster.get(link.identity.executorId) === link);
+  readonly #locks = new PartitionLocks<ExecutorLink>(
+    (link) => this.#parts.roster.get(link.identity.executorId) === link,
+  );
   readonly #fetchQueue: (() => Promise<void>)[] = [];
   #fetching = 0;
 

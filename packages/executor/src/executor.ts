@@ -132,7 +132,8 @@ export class Executor {
         executorId: config.executorId,
         blocks: this.#blocks,
         client: this.#blockClient,
-        requestLock: (request) => this.#driver.lock({ ...request, executorId: config.executorId, epoch: this.#epoch ?? 0 }),
+        requestLock: (request) =>
+          this.#driver.lock({ ...request, executorId: config.executorId, epoch: this.#epoch ?? 0 }),
         releaseLock: (release) => this.#reporter.released(release),
         replicate: (name, bytes, level) => replicator.push(name, bytes, level),
       }),

@@ -101,7 +101,14 @@ export class CacheAccess {
   }
 
   #addLock(slotId: number, taskId: number, name: string): Lock {
-    const lock: Lock = { lockId: this.#lockIds++, taskId, name, wasRequested: false, mustCommit: false, unreadable: [] };
+    const lock: Lock = {
+      lockId: this.#lockIds++,
+      taskId,
+      name,
+      wasRequested: false,
+      mustCommit: false,
+      unreadable: [],
+    };
     this.#lockToSlotId.set(lock, slotId);
     return lock;
   }

@@ -182,7 +182,10 @@ export class SlotThread {
    */
   async finishPendingWork(timeoutMs: number): Promise<string | undefined> {
     if (this.#ended || this.#run === 0) return undefined;
-    const blocked = setTimeout(() => this.#onDrained?.("a callback is blocking the thread"), timeoutMs + PENDING_REPORT_MS);
+    const blocked = setTimeout(
+      () => this.#onDrained?.("a callback is blocking the thread"),
+      timeoutMs + PENDING_REPORT_MS,
+    );
     const drained = new Promise<string | undefined>((resolve) => {
       this.#onDrained = resolve;
     });
