@@ -1,10 +1,10 @@
 /** A persisted partition has one value. Rows hold UUIDs, so a second computation shows as different rows. */
 
 import { randomUUID } from "node:crypto";
-import { existsSync, writeFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { expect, it } from "vitest";
+import { expect, it, vi } from "vitest";
 import { StorageLevel, TaskContext, type VolleyContext } from "volley";
 import { startCluster } from "../kit/local-cluster.js";
 import { appears, blockUntil, temporaryFolder } from "../kit/marker-files.js";
@@ -136,4 +136,25 @@ it("a speculative attempt overtakes the owner of a partition, which then uses th
   writeFileSync(join(folder, "finished"), "");
   expect(existsSync(join(folder, seen[3] as string))).toBe(true);
   expect(await rows.collect()).toEqual(seen);
+});
+
+it("a copy that cannot be read is removed when another executor computes the partition again", async () => {
+  const localDir = temporaryFolder();
+  const vc = await startCluster({ localDir });
+  const rows = ids(vc).persist(StorageLevel.DISK_ONLY);
+  await rows.count();
+  const [holderId] = await rows.preferredLocations(0);
+  const holderPid = vc.driver.executors().find(({ executorId }) => executorId === holderId)?.pid;
+  const name = readdirSync(localDir, { recursive: true, encoding: "utf8" }).find((path) => /rdd_\d+_0$/.test(path));
+  const file = join(localDir, name as string);
+  writeFileSync(file, readFileSync(file).fill(7));
+  // The barrier puts one task on each executor, and only the task without a local copy reads the partition.
+  const recomputed = await rows
+    .union(rows)
+    .barrier()
+    .mapPartitions((all) => (process.pid === holderPid ? [] : all))
+    .collect();
+  await vi.waitUntil(() => !existsSync(file), { timeout: 30_000 });
+  expect(await rows.preferredLocations(0)).not.toContain(holderId);
+  expect(await rows.collect()).toEqual(recomputed);
 });

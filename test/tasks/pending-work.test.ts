@@ -7,6 +7,7 @@ import { expect, it, onTestFinished } from "vitest";
 import { VolleyContext, type VolleyOptions } from "volley";
 import { appears, temporaryFolder } from "../kit/marker-files.js";
 import { MASTERS } from "../kit/masters.js";
+import { runScript } from "../server/run-script.js";
 
 /** Runs a job, stops the context, and returns the warnings that were logged. */
 async function warningsOf(options: VolleyOptions, job: (vc: VolleyContext) => Promise<unknown>): Promise<string[]> {
@@ -73,4 +74,15 @@ it("stop() runs the completion listeners of tasks that are still running", async
   await appears(join(folder, "started"));
   await Promise.all([expect(job).rejects.toMatchObject({ code: "CANCELLED" }), vc.stop()]);
   expect(existsSync(join(folder, "closed"))).toBe(true);
+});
+
+it("the end of a script waits for pending work, but Ctrl-C does not", async () => {
+  const leave = (delayMs: number) => `
+    const vc = await VolleyContext.create({ master: "local[1]", stopTimeoutMs: 600_000 });
+    await vc.range(0, 1, 1, 1).foreach(() => void setTimeout(() => console.error("finished"), ${delayMs}));`;
+  expect(await runScript(leave(300))).toMatchObject({ code: 0, stderr: expect.stringContaining("finished") });
+  const interrupted = await runScript(`${leave(600_000)} setInterval(() => {}, 10); console.log("idle");`, (_, child) =>
+    child.kill("SIGINT"),
+  );
+  expect(interrupted).toMatchObject({ signal: "SIGINT", hung: false, stderr: "" });
 });
