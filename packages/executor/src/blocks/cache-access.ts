@@ -3,7 +3,7 @@
  * partition's lock at the driver before computing it (the driver's `partition-locks.ts`); other tasks poll until there
  * is a copy to read or the lock is theirs.
  *
- * Releases travel in the executor's reports, behind the changes of blocks, so the next owner of a lock always learns
+ * Releases are sent in the executor's reports, behind the changes of blocks, so the next owner of a lock always learns
  * about the copy that the previous owner stored.
  */
 
