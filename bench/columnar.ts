@@ -4,6 +4,10 @@
 import { decodeRows, readBatches } from "@volley/engine/columnar/block-reader.js";
 import { BlockWriter, encodeRows } from "@volley/engine/columnar/block-writer.js";
 import type { ClassRegistry } from "@volley/engine/columnar/types.js";
+import { useHiddenClasses } from "@volley/engine/lib/hidden-class.js";
+
+// As on executors. HIDDEN_CLASSES=off measures what the driver pays.
+useHiddenClasses(process.env["HIDDEN_CLASSES"] !== "off");
 
 class Point {
   x: number;
@@ -24,6 +28,8 @@ const workloads: Record<string, (i: number) => unknown> = {
   "string (80)": (i) => `a line of text with some words in it, as a text file has them, number ${i} ....`,
   "string (non-ASCII)": (i) => `größe-${i % 100000}`,
   "Float64Array(8)": (i) => Float64Array.of(i, 1, 2, 3, 4, 5, 6, 7),
+  "Float64Array(100)": (i) => new Float64Array(100).fill(i),
+  "number[100]": (i) => Array.from({ length: 100 }, (_, j) => i + j / 2),
   "[Point, Point]": (i) => [new Point(i, 0), new Point(0, i)],
   "[string, number[]]": (i) => [`k${i}`, [i, i + 1, i + 2, i + 3].slice(0, 1 + (i % 4))],
   "[string, {n}[]]": (i) => [`k${i}`, [{ n: i }, { n: i + 1 }].slice(0, 1 + (i % 2))],

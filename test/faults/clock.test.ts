@@ -13,7 +13,6 @@ const READERS: Readonly<Record<string, string>> = {
   "driver/src/observe/observers.ts": "the times in the event log",
   "driver/src/observe/progress-line.ts": "what is drawn on a terminal",
   "driver/src/ui/routes.ts": "how long jobs have run, as pages show it",
-  "engine/src/closure/quiet-construction.ts": "a list of what has no effect; it is not called",
   "volley/src/local/start-local.ts": "a part of an application's id",
 };
 

@@ -1,4 +1,4 @@
-/** Accumulators of users' own classes against the same done with arrays, where their state is private too. */
+/** Accumulators of users' own classes against the same done with arrays. */
 
 import { expect, it } from "vitest";
 import { Accumulator } from "volley";
@@ -6,28 +6,25 @@ import { onEveryMaster } from "../kit/masters.ts";
 
 /** How often each word was added. */
 class Counts extends Accumulator<string, ReadonlyMap<string, number>> {
-  #counts = new Map<string, number>();
-  #longest = "";
+  counts = new Map<string, number>();
+  longest = "";
   readonly label = "counts";
 
   get isZero() {
-    return this.#counts.size === 0;
+    return this.counts.size === 0;
   }
   get value() {
-    return this.#counts;
-  }
-  get longest() {
-    return this.#longest;
+    return this.counts;
   }
   add(word: string) {
     this.#note(word, 1);
   }
   merge(other: Counts) {
-    for (const [word, count] of other.#counts) this.#note(word, count);
+    for (const [word, count] of other.counts) this.#note(word, count);
   }
   reset() {
-    this.#counts = new Map();
-    this.#longest = "";
+    this.counts = new Map();
+    this.longest = "";
   }
   copy() {
     const same = new Counts();
@@ -35,29 +32,26 @@ class Counts extends Accumulator<string, ReadonlyMap<string, number>> {
     return same;
   }
   #note(word: string, count: number) {
-    this.#counts.set(word, (this.#counts.get(word) ?? 0) + count);
-    if (word.length > this.#longest.length) this.#longest = word;
+    this.counts.set(word, (this.counts.get(word) ?? 0) + count);
+    if (word.length > this.longest.length) this.longest = word;
   }
 }
 
 /** The same, and how many rows were seen in all. */
 class CountsAndRows extends Counts {
-  #rows = 0;
+  rows = 0;
 
-  get rows() {
-    return this.#rows;
-  }
   override add(word: string) {
     super.add(word);
-    this.#rows++;
+    this.rows++;
   }
   override merge(other: CountsAndRows) {
     super.merge(other);
-    this.#rows += other.#rows;
+    this.rows += other.rows;
   }
   override reset() {
     super.reset();
-    this.#rows = 0;
+    this.rows = 0;
   }
   override copy() {
     const same = new CountsAndRows();
@@ -66,7 +60,7 @@ class CountsAndRows extends Counts {
   }
 }
 
-onEveryMaster("accumulators with private fields", (context) => {
+onEveryMaster("accumulators of the user's own classes", (context) => {
   it("come back from executors as they were filled there", async () => {
     const words = Array.from({ length: 60 }, (_, i) => "abcdefgh".slice(0, 1 + ((i * 7) % 8)));
     const counts = context().register(new CountsAndRows(), "counts");

@@ -1,4 +1,4 @@
-/** Rows of classes with private members: the same as arrays of the instances themselves. */
+/** Rows with private members move between executors and are rejected by name on the driver. */
 
 import { expect, it } from "vitest";
 import { onEveryMaster } from "../kit/masters.ts";
@@ -44,58 +44,56 @@ class Named extends Point {
 
 const points = Array.from({ length: 40 }, (_, i) => new Point(i % 7, i % 5));
 const named = Array.from({ length: 12 }, (_, i) => new Named(i, [` a${i} `, "b"]).see(i));
+const all = [...points, ...named];
 
 onEveryMaster("rows of classes with private members", (context) => {
-  it("are made on executors and come back", async () => {
-    const rows = await context()
-      .range(0, 20)
-      .map((i) => (i % 3 === 0 ? new Named(i, [" x "]).see(i) : new Point(i, 1)))
-      .collect();
-    const expected = Array.from({ length: 20 }, (_, i) =>
-      i % 3 === 0 ? new Named(i, [" x "]).see(i) : new Point(i, 1),
-    );
-    expect(rows.map(String)).toEqual(expected.map(String));
-    expect(rows.every((row) => row instanceof Point)).toBe(true);
-    expect(rows[3]).toBeInstanceOf(Named);
-  });
-  it("go there from the driver, through shuffles, caches and back", async () => {
-    const rdd = context()
-      .parallelize([...points, ...named], 4)
-      .cache();
-    expect((await rdd.repartition(3).map(String).collect()).sort()).toEqual([...points, ...named].map(String).sort());
+  /** The instances reach the executors in a closure, which keeps private members. */
+  const rows = () =>
+    context()
+      .range(0, all.length, 1, 4)
+      .map((i) => all[i] as Point);
+
+  it("pass through shuffles and caches", async () => {
+    const rdd = rows().cache();
+    expect((await rdd.repartition(3).map(String).collect()).sort()).toEqual(all.map(String).sort());
     const byNorm = await rdd
       .keyBy((point) => point.norm % 4)
       .reduceByKey((a, b) => a.plus(b))
       .mapValues(String)
       .collect();
     const expected = new Map<number, Point>();
-    for (const point of [...points, ...named]) {
+    for (const point of all) {
       const known = expected.get(point.norm % 4);
       expected.set(point.norm % 4, known === undefined ? point : known.plus(point));
     }
     const labels = (pairs: Iterable<readonly [number, unknown]>) =>
       [...pairs].map(([key, text]) => `${key}:${String(text).slice(1)}`).sort();
     expect(labels(byNorm)).toEqual(labels(expected));
-    const sorted = await rdd.sortBy((point) => point.norm).collect();
-    expect(sorted.map((point) => point.norm)).toEqual([...points, ...named].map((p) => p.norm).sort((a, b) => a - b));
-    expect((await rdd.first()).plus(points[1] as Point).norm).toBe((points[0] as Point).plus(points[1] as Point).norm);
+    const norms = rdd.sortBy((point) => point.norm).map((point) => point.norm);
+    expect(await norms.collect()).toEqual(all.map((point) => point.norm).sort((a, b) => a - b));
   });
-  it("stand inside other rows, twice and in a ring", async () => {
-    const rows = await context()
+  it("keep their identity and their non-enumerable properties inside other rows", async () => {
+    const found = await context()
       .parallelize([1, 2], 2)
       .map((n) => {
-        const point = new Point(n, n);
+        const point = Object.defineProperty(new Point(n, n), "id", { value: n });
         return { twice: [point, point], map: new Map([["k", new Named(n, ["z"])]]) };
       })
+      .repartition(1)
+      .map(({ twice: [a, b], map }) => [a === b, Reflect.get(a as Point, "id"), String(a), String(map.get("k"))])
       .collect();
-    expect(rows.map(({ twice, map }) => [twice[0] === twice[1], String(twice[0]), String(map.get("k"))])).toEqual(
-      [1, 2].map((n) => [true, String(new Point(n, n)), String(new Named(n, ["z"]))]),
-    );
+    expect(found.sort()).toEqual([1, 2].map((n) => [true, n, String(new Point(n, n)), String(new Named(n, ["z"]))]));
   });
-  it("are folded into a captured zero", async () => {
-    const sum = await context()
-      .parallelize(points, 3)
-      .fold(new Point(0, 0), (a, b) => a.plus(b));
-    expect(String(sum)).toBe(String(points.reduce((a, b) => a.plus(b), new Point(0, 0))));
+  it("are rejected by name where the driver would have to read or create them", async () => {
+    const rejection = { code: "ROW_NOT_TRANSFERABLE", message: expect.stringMatching(/Point.*#x.*ordinary field/) };
+    const actions = [
+      () => rows().collect(),
+      () => rows().first(),
+      () => rows().reduce((a, b) => a.plus(b)),
+      () => rows().fold(new Point(0, 0), (a, b) => a.plus(b)),
+      () => context().parallelize(points).count(),
+    ];
+    for (const action of actions) await expect((async () => action())()).rejects.toMatchObject(rejection);
+    expect(await rows().count()).toBe(all.length);
   });
 });

@@ -42,13 +42,6 @@ class Hidden extends Longest {
   }
 }
 
-class HiddenTwice extends Hidden {
-  #seen = 0;
-  override add(text: string) {
-    super.add(text.slice(0, ++this.#seen));
-  }
-}
-
 refusals("closures", FILE, (refuses) => {
   refuses(
     "an RDD in a function",
@@ -191,9 +184,9 @@ refusals("closures", FILE, (refuses) => {
     },
   );
   refuses(
-    "an accumulator with a private field of its own and of its parent under one name",
+    "an accumulator with a private field",
     { code: "INVALID_ARGUMENT", says: /#seen.*use an ordinary field/ },
-    (vc) => vc.register(new HiddenTwice()),
+    (vc) => vc.register(new Hidden()),
   );
   refuses("an accumulator registered twice", { code: "INVALID_ARGUMENT", says: /registered already/ }, (vc) =>
     vc.register(vc.register(new Longest())),

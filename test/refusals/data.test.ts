@@ -8,10 +8,8 @@ const FILE = fileURLToPath(import.meta.url);
 
 const wrong = (value: unknown) => value as never;
 
-const nextId = () => 1;
-
 class Numbered {
-  #id = nextId();
+  #id = 1;
   get id() {
     return this.#id;
   }
@@ -272,8 +270,8 @@ refusals("data", FILE, (refuses) => {
       .collect(),
   );
   refuses(
-    "a class whose private field calls a function, back on the driver",
-    { code: "ROW_NOT_TRANSFERABLE", says: /Numbered.*made again.*`nextId\(\)`.*in the constructor/, points: "place" },
+    "a class with a private field, back on the driver",
+    { code: "ROW_NOT_TRANSFERABLE", says: /Numbered.*#id.*use an ordinary field/, points: "place" },
     (vc) =>
       vc
         .range(0, 2)

@@ -91,24 +91,8 @@ class Spread extends Accumulator<number, number> {
   }
 }
 
-it("accumulators may keep their state in private fields", () => {
-  const shared = sharedVariables();
-  const spread = shared.register(new Spread());
-  spread.add(5);
-  shared.merge(encodeRows([[0, {}, { "#low": 2, "#high": 3, "#other": "of nobody" }]], classes));
-  expect(spread.value).toBe(3);
-  shared.merge(encodeRows([[0, {}, { "#low": 4, "#high": 12 }]], classes));
-  expect(spread.value).toBe(10);
-});
-
-it("refuses a private field that a class and its parent both have: a name does not tell which", () => {
-  class Wider extends Spread {
-    #low = 0;
-    get lowest() {
-      return this.#low;
-    }
-  }
-  expect(() => sharedVariables().register(new Wider())).toThrow(
-    /Wider keeps state in the private member #low, which its parent class has too/,
-  );
+it("rejects an accumulator with a private field of its own or of a parent class", () => {
+  class Wider extends Spread {}
+  expect(() => sharedVariables().register(new Spread())).toThrow(/Spread keeps state in the private member #low/);
+  expect(() => sharedVariables().register(new Wider())).toThrow(/Wider keeps state in the private member #low/);
 });

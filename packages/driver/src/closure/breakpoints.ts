@@ -37,11 +37,11 @@ export class Breakpoints {
     const entry: Entry = { condition, ids: [] };
     this.#entries.set(key, entry);
     entry.ids.push(this.#set("Debugger.setBreakpointOnFunctionCall", { objectId: this.#host.idOf(fn) }, condition));
-    if (until !== undefined) entry.ids.push(this.behind(place, until, condition));
+    if (until !== undefined) entry.ids.push(this.#behind(place, until, condition));
   }
 
-  /** As far behind a function's parameters as `until` is long; this one stays. */
-  behind({ scriptId, line, column }: ScriptPlace, until: string, condition: string): string {
+  /** As far behind a function's parameters as `until` is long. */
+  #behind({ scriptId, line, column }: ScriptPlace, until: string, condition: string): string {
     const lines = until.split(/\r\n|[\n\r\u2028\u2029]/);
     const columnNumber = (lines.length === 1 ? column : 0) + (lines.at(-1) as string).length;
     const location = { scriptId, lineNumber: line + lines.length - 1, columnNumber };

@@ -62,8 +62,6 @@ export class Inspector {
   #switchedOnInMs = 0;
   /** Set while the debugger's domain is on and nobody uses it. */
   #rest: NodeJS.Timeout | undefined;
-  /** Classes in whose constructors calls of `halfMade` end, as long as the debugger's domain is on. */
-  readonly #halves = new Set<Function>();
   readonly #breakpoints = new Breakpoints({
     post: (method, params) => this.#post(method, params),
     idOf: (fn) => this.#objects.idOf(fn),
@@ -84,7 +82,7 @@ export class Inspector {
   close(): void {
     this.#objects.release();
     const isKept = idle.length < IDLE_MAX;
-    if (!isKept || this.#halves.size > 0) this.stopDebugging();
+    if (!isKept) this.stopDebugging();
     else this.#breakpoints.clear();
     const restMs = Math.max(DEBUGGING_MS, DEBUGGING_TIMES * this.#switchedOnInMs);
     if (this.#debugging) this.#rest ??= setTimeout(() => this.stopDebugging(), restMs).unref();
@@ -98,7 +96,6 @@ export class Inspector {
     this.#rest = undefined;
     if (this.#debugging) this.#post("Debugger.disable");
     this.#debugging = false;
-    this.#halves.clear();
     this.#breakpoints.forget();
   }
 
@@ -131,23 +128,6 @@ export class Inspector {
     if (fields.length === 0) return [];
     const values = this.#objects.live(fields.map((field) => field.value as RemoteObject));
     return fields.map(({ name }, index) => ({ name, value: values[index] }));
-  }
-
-  /**
-   * Writes a private field that an object has; `name` is one that `privateFields` gave. V8 lets only what is typed into a console do that. False: this V8
-   * does not.
-   */
-  setPrivateField(object: object, name: string, value: unknown): boolean {
-    this.#objects.slot.subject = object;
-    this.#objects.slot.result = value;
-    // The effect comes at once, the answer, which holds nothing, with a promise.
-    const expression = `${SLOT_NAME}.subject.${name}=${SLOT_NAME}.result;undefined`;
-    this.#objects.withGlobalSlot(() =>
-      this.#session.post("Runtime.evaluate", { expression, replMode: true, silent: true }),
-    );
-    this.#objects.slot.subject = undefined;
-    this.#objects.slot.result = undefined;
-    return this.privateFields(object).some((field) => field.name === name && Object.is(field.value, value));
   }
 
   /** The keys of an array other than its indices, for an array that is too long to list. */
@@ -204,33 +184,6 @@ export class Inspector {
       }
       return found;
     }, fn);
-  }
-
-  /**
-   * The object of a constructor's call that ends before the constructor's first statement, or before the one that stands as far behind its
-   * parameters as `until` is long: its fields are there then. Undefined where V8 did not get there.
-   */
-  halfMade(constructor: Function, args: readonly unknown[], until: string | undefined): object | undefined {
-    this.#debug();
-    if (!this.#halves.has(constructor)) {
-      const [place, condition] = [this.#placeOf(constructor), `${SLOT_NAME}.subject.end(this)`];
-      if (until === undefined) this.#breakpoints.atEntry(constructor, place, undefined, condition);
-      else this.#breakpoints.behind(place, until, condition);
-    }
-    this.#halves.add(constructor);
-    return this.#objects.withGlobalSlot(() => {
-      let half: object | undefined;
-      this.#objects.slot.subject = {
-        call: () => Reflect.construct(constructor, args) as object,
-        end: this.#ending((instance: object) => (half = instance)),
-      };
-      try {
-        this.#evaluateUntilTerminated(`${SLOT_NAME}.subject.call();undefined`);
-      } finally {
-        this.#objects.slot.subject = undefined;
-      }
-      return half;
-    });
   }
 
   /**

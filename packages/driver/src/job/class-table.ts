@@ -1,9 +1,8 @@
 /** The user's classes whose instances are rows: numbered when first met; their definitions are blocks that executors ask for. */
 
-import type { ClassRegistry, PrivateFields } from "@volley/engine/columnar/types.js";
+import type { ClassRegistry } from "@volley/engine/columnar/types.js";
 import { VolleyError } from "@volley/engine/wire/errors.js";
 import { classesOf } from "../closure/package-classes.js";
-import { privateFieldsOnDriver } from "../private-rows.js";
 
 /**
  * Puts a definition where executors find it that meet an instance first: a class, or all classes of a package. It throws for a class that cannot travel; of one
@@ -15,7 +14,6 @@ export class ClassTable implements ClassRegistry {
   readonly #classToId = new Map<Function, number>();
   readonly #idToClass: Function[] = [];
   readonly #folderToId = new Map<string, number>();
-  readonly #privates = new Map<Function, PrivateFields | undefined>();
   readonly #publish: Publish;
 
   constructor(publish: Publish) {
@@ -51,11 +49,6 @@ export class ClassTable implements ClassRegistry {
       this.#publish(id, () => classesOf(folder), true);
     }
     return id;
-  }
-
-  privateFields(constructor: Function): PrivateFields | undefined {
-    if (!this.#privates.has(constructor)) this.#privates.set(constructor, privateFieldsOnDriver(constructor));
-    return this.#privates.get(constructor);
   }
 
   byId(classId: number): Function {

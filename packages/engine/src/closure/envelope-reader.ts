@@ -1,7 +1,7 @@
 /** Envelope bytes as records: parsed when first reached, then kept. */
 
+import { ByteSource } from "../columnar/byte-source.js";
 import { assert } from "../lib/assert.js";
-import { ByteReader } from "./byte-reader.js";
 import type { NodeKind, Template } from "./envelope-format.js";
 import { ATTRIBUTE, BYTES, hasBytes, MAGIC, NODE, PART, SLOT } from "./envelope-format.js";
 
@@ -66,7 +66,7 @@ export class EnvelopeReader {
   constructor(bytes: Uint8Array) {
     this.#bytes = bytes;
     this.#view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
-    const reader = new ByteReader(bytes);
+    const reader = new ByteSource(bytes);
     assert(reader.uint32() === MAGIC, "these bytes are an envelope of this version");
     this.nodeCount = reader.uint32();
     const headAt = reader.uint32();
@@ -74,7 +74,7 @@ export class EnvelopeReader {
     this.#records = new Array<NodeRecord | undefined>(this.nodeCount);
     reader.at = headAt + this.nodeCount * 4;
     const stringCount = reader.varint();
-    for (let index = 0; index < stringCount; index++) this.#strings.push(reader.text());
+    for (let index = 0; index < stringCount; index++) this.#strings.push(reader.string());
     const templateCount = reader.varint();
     for (let index = 0; index < templateCount; index++) this.templates.push(this.#template(reader));
     const roots: Slot[] = [];
@@ -87,17 +87,17 @@ export class EnvelopeReader {
     let record = this.#records[id];
     if (record === undefined) {
       assert(id < this.nodeCount, `node ${id} is in the envelope`);
-      record = this.#record(new ByteReader(this.#bytes, this.#view.getUint32(this.#offsetsAt + id * 4, true)));
+      record = this.#record(new ByteSource(this.#bytes, this.#view.getUint32(this.#offsetsAt + id * 4, true)));
       this.#records[id] = record;
     }
     return record;
   }
 
-  #string(reader: ByteReader): string {
+  #string(reader: ByteSource): string {
     return this.#strings[reader.varint()] as string;
   }
 
-  #template(reader: ByteReader): Template {
+  #template(reader: ByteSource): Template {
     const text = this.#string(reader);
     const file = this.#string(reader);
     const line = reader.varint();
@@ -119,13 +119,13 @@ export class EnvelopeReader {
     return { text, file, line, column, kind, bodyStart, bodyEnd, lateCount, names, ...said };
   }
 
-  #names(reader: ByteReader): string[] {
+  #names(reader: ByteSource): string[] {
     const names: string[] = [];
     for (let rest = reader.varint(); rest > 0; rest--) names.push(this.#string(reader));
     return names;
   }
 
-  #slot(reader: ByteReader): Slot {
+  #slot(reader: ByteSource): Slot {
     switch (reader.byte()) {
       case SLOT.undefined:
         return undefined;
@@ -144,9 +144,9 @@ export class EnvelopeReader {
       case SLOT.string:
         return this.#string(reader);
       case SLOT.text:
-        return reader.text();
+        return reader.string();
       case SLOT.bigint:
-        return BigInt(reader.text());
+        return BigInt(reader.string());
       case SLOT.node:
         return new NodeRef(reader.varint());
       default:
@@ -154,7 +154,7 @@ export class EnvelopeReader {
     }
   }
 
-  #record(reader: ByteReader): NodeRecord {
+  #record(reader: ByteSource): NodeRecord {
     const kind = reader.byte() as NodeKind;
     const texts: string[] = [];
     for (let rest = reader.varint(); rest > 0; rest--) texts.push(this.#string(reader));
@@ -179,7 +179,7 @@ export class EnvelopeReader {
     const written = many(reader.varint());
     const slots = kind === NODE.array ? unboxed(written) : written;
     const place = hasBytes(kind) ? reader.byte() : undefined;
-    const bytes = place === BYTES.here ? reader.raw() : undefined;
+    const bytes = place === BYTES.here ? reader.sized() : undefined;
     const block = place === BYTES.block ? reader.varint() : undefined;
     const parts = reader.byte();
     const prototype = (parts & PART.prototype) === 0 ? undefined : slot();
@@ -215,7 +215,7 @@ export class EnvelopeReader {
     };
   }
 
-  #special(reader: ByteReader, slot: () => Slot): SpecialProperty[] {
+  #special(reader: ByteSource, slot: () => Slot): SpecialProperty[] {
     const found: SpecialProperty[] = [];
     for (let rest = reader.varint(); rest > 0; rest--) {
       const key = slot();

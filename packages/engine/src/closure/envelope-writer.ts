@@ -1,7 +1,7 @@
 /** Writes an envelope. The caller numbers the nodes (see `envelope-format.ts`) and writes them in the order of their numbers. */
 
+import { ByteSink } from "../columnar/byte-sink.js";
 import { assert } from "../lib/assert.js";
-import { ByteWriter } from "./byte-writer.js";
 import type { NodeKind, Template } from "./envelope-format.js";
 import { ATTRIBUTE, BYTES, hasBytes, MAGIC, PART, SLOT } from "./envelope-format.js";
 
@@ -78,7 +78,7 @@ export const HOLE_MARK: unique symbol = Symbol("hole");
 const SHARED_TEXT_MAX = 48;
 
 export class EnvelopeWriter {
-  readonly #body = new ByteWriter();
+  readonly #body = new ByteSink();
   readonly #offsets: number[] = [];
   readonly #strings = new Map<string, number>();
   readonly #templates = new Map<string, number>();
@@ -158,7 +158,7 @@ export class EnvelopeWriter {
   #bytes(bytes: Uint8Array): void {
     const blockId = this.#keepApart(bytes);
     this.#body.byte(blockId === undefined ? BYTES.here : BYTES.block);
-    if (blockId === undefined) this.#body.raw(bytes);
+    if (blockId === undefined) this.#body.sized(bytes);
     else this.#body.varint(blockId);
   }
 
@@ -198,12 +198,12 @@ export class EnvelopeWriter {
           body.varint(this.#stringIndex(value));
         } else {
           body.byte(SLOT.text);
-          body.text(value);
+          body.string(value);
         }
         return;
       case "bigint":
         body.byte(SLOT.bigint);
-        body.text(value.toString());
+        body.string(value.toString());
         return;
       default:
         if (value === null) {
@@ -220,25 +220,25 @@ export class EnvelopeWriter {
   finish(roots: readonly unknown[]): Uint8Array {
     const body = this.#body;
     // Root slots and templates may name strings that no node did: they are written first, and stand behind the table of strings.
-    const rootBytes = new ByteWriter();
+    const rootBytes = new ByteSink();
     for (const root of roots) this.#slot(root, rootBytes);
-    const templates = new ByteWriter();
+    const templates = new ByteSink();
     for (const template of this.#templateList) this.#writeTemplate(templates, template);
     const headAt = body.length;
     for (const offset of this.#offsets) body.uint32(offset);
     body.varint(this.#strings.size);
-    for (const text of this.#strings.keys()) body.text(text);
+    for (const text of this.#strings.keys()) body.string(text);
     body.varint(this.#templateList.length);
-    body.append(templates.take());
+    body.raw(templates.take());
     body.varint(roots.length);
-    body.append(rootBytes.take());
+    body.raw(rootBytes.take());
     assert(body.length < 2 ** 32, "an envelope is smaller than 4 GiB");
     body.patchUint32(4, this.#offsets.length);
     body.patchUint32(8, headAt);
     return body.take();
   }
 
-  #writeTemplate(head: ByteWriter, template: Template): void {
+  #writeTemplate(head: ByteSink, template: Template): void {
     head.varint(this.#stringIndex(template.text));
     head.varint(this.#stringIndex(template.file));
     head.varint(template.line);
@@ -256,7 +256,7 @@ export class EnvelopeWriter {
   }
 }
 
-function writeNumber(value: number, body: ByteWriter): void {
+function writeNumber(value: number, body: ByteSink): void {
   if (Number.isSafeInteger(value) && !Object.is(value, -0) && Math.abs(value) < 2 ** 42) {
     body.byte(value < 0 ? SLOT.negativeInt : SLOT.int);
     body.varint(Math.abs(value));

@@ -8,13 +8,13 @@
 
 import { decodeRows } from "../columnar/block-reader.js";
 import { encodeRows } from "../columnar/block-writer.js";
+import { ByteSink } from "../columnar/byte-sink.js";
+import { ByteSource } from "../columnar/byte-source.js";
 import { hasHoles } from "../columnar/encoded-kinds.js";
 import type { ClassRegistry } from "../columnar/types.js";
 import { decodeValue, encodeValue } from "../columnar/value-codec.js";
 import { assert } from "../lib/assert.js";
 import { KeyMap } from "../lib/key-map.js";
-import { ByteReader } from "./byte-reader.js";
-import { ByteWriter } from "./byte-writer.js";
 
 const FORM = {
   /** One value of the value encoder. */
@@ -47,17 +47,17 @@ const NO_CLASSES: ClassRegistry = {
 
 /** `isTree`: no object stands in two places. The caller has made sure that `value` is plain. */
 export function encodePlain(value: object, isTree: boolean): Uint8Array {
-  const writer = new ByteWriter();
+  const writer = new ByteSink();
   write(writer, value, isTree);
   return writer.take();
 }
 
 /** A fresh copy of what `encodePlain` was given. */
 export function decodePlain(bytes: Uint8Array): object {
-  return read(new ByteReader(bytes)) as object;
+  return read(new ByteSource(bytes)) as object;
 }
 
-function write(writer: ByteWriter, value: unknown, isTree: boolean): void {
+function write(writer: ByteSink, value: unknown, isTree: boolean): void {
   if (isTree && isLarge(value)) {
     if (Array.isArray(value)) {
       if (!hasHoles(value)) return writeRows(writer, FORM.array, value);
@@ -70,28 +70,24 @@ function write(writer: ByteWriter, value: unknown, isTree: boolean): void {
     if (isObjectOfLarge(value, names)) return writeObject(writer, names, value);
   }
   writer.byte(FORM.value);
-  writer.raw(encodeValue(value, NO_CLASSES));
+  writer.sized(encodeValue(value, NO_CLASSES));
 }
 
-function writeRows(writer: ByteWriter, form: number, rows: readonly unknown[]): void {
+function writeRows(writer: ByteSink, form: number, rows: readonly unknown[]): void {
   writer.byte(form);
-  writer.raw(encodeRows(rows, NO_CLASSES));
+  writer.sized(encodeRows(rows, NO_CLASSES));
 }
 
-function writeMap(writer: ByteWriter, map: ReadonlyMap<unknown, unknown>): void {
+function writeMap(writer: ByteSink, map: ReadonlyMap<unknown, unknown>): void {
   writer.byte(map instanceof KeyMap ? FORM.keyMap : FORM.map);
-  writer.raw(encodeRows([...map.keys()], NO_CLASSES));
-  writer.raw(encodeRows([...map.values()], NO_CLASSES));
+  writer.sized(encodeRows([...map.keys()], NO_CLASSES));
+  writer.sized(encodeRows([...map.values()], NO_CLASSES));
 }
 
-function writeDictionary(
-  writer: ByteWriter,
-  names: readonly string[],
-  object: Readonly<Record<string, unknown>>,
-): void {
+function writeDictionary(writer: ByteSink, names: readonly string[], object: Readonly<Record<string, unknown>>): void {
   writer.byte(FORM.dictionary);
-  writer.raw(encodeRows(names, NO_CLASSES));
-  writer.raw(
+  writer.sized(encodeRows(names, NO_CLASSES));
+  writer.sized(
     encodeRows(
       names.map((name) => object[name]),
       NO_CLASSES,
@@ -99,11 +95,11 @@ function writeDictionary(
   );
 }
 
-function writeObject(writer: ByteWriter, names: readonly string[], object: Readonly<Record<string, unknown>>): void {
+function writeObject(writer: ByteSink, names: readonly string[], object: Readonly<Record<string, unknown>>): void {
   writer.byte(FORM.object);
   writer.varint(names.length);
   for (const name of names) {
-    writer.text(name);
+    writer.string(name);
     write(writer, object[name], true);
   }
 }
@@ -122,11 +118,11 @@ function isObjectOfLarge(value: Readonly<Record<string, unknown>>, names: readon
   return names.length < COLUMNS_FROM && !names.includes("__proto__") && names.some((name) => isLarge(value[name]));
 }
 
-function read(reader: ByteReader): unknown {
+function read(reader: ByteSource): unknown {
   const form = reader.byte();
   switch (form) {
     case FORM.value:
-      return decodeValue(reader.raw(), NO_CLASSES);
+      return decodeValue(reader.sized(), NO_CLASSES);
     case FORM.array:
       return rows(reader);
     case FORM.set:
@@ -143,11 +139,11 @@ function read(reader: ByteReader): unknown {
   }
 }
 
-function rows(reader: ByteReader): unknown[] {
-  return decodeRows(reader.raw(), NO_CLASSES);
+function rows(reader: ByteSource): unknown[] {
+  return decodeRows(reader.sized(), NO_CLASSES);
 }
 
-function readMap(reader: ByteReader, map: Map<unknown, unknown>): Map<unknown, unknown> {
+function readMap(reader: ByteSource, map: Map<unknown, unknown>): Map<unknown, unknown> {
   const keys = rows(reader);
   const values = rows(reader);
   // The keys are different ones: a KeyMap need not look for them.
@@ -155,7 +151,7 @@ function readMap(reader: ByteReader, map: Map<unknown, unknown>): Map<unknown, u
   return map;
 }
 
-function readDictionary(reader: ByteReader): object {
+function readDictionary(reader: ByteSource): object {
   const names = rows(reader) as string[];
   const values = rows(reader);
   const object: Record<string, unknown> = {};
@@ -163,8 +159,8 @@ function readDictionary(reader: ByteReader): object {
   return object;
 }
 
-function readObject(reader: ByteReader): object {
+function readObject(reader: ByteSource): object {
   const object: Record<string, unknown> = {};
-  for (let rest = reader.varint(); rest > 0; rest--) object[reader.text()] = read(reader);
+  for (let rest = reader.varint(); rest > 0; rest--) object[reader.string()] = read(reader);
   return object;
 }

@@ -59,18 +59,6 @@ export function remembered(image: ClassImage): ClassImage {
   return image;
 }
 
-/** The private fields of an instance by name (with the `#`), its parents' too; undefined where its classes are no revived ones that have any. */
-export function privateFieldsOf(instance: object): Readonly<Record<string, unknown>> | undefined {
-  let found: Record<string, unknown> | undefined;
-  for (let at = Object.getPrototypeOf(instance); at !== null; at = Object.getPrototypeOf(at)) {
-    const image = Object.hasOwn(at, "constructor") ? images.get(at.constructor) : undefined;
-    if (image?.getPrivate === undefined) continue;
-    const values = image.getPrivate(instance);
-    found = { ...Object.fromEntries(image.privateNames.map((name, index) => [name, values[index]])), ...found };
-  }
-  return found;
-}
-
 /** How instances of a revived class are read and made; undefined where one of its parents was not revived and has private members. */
 export function revivedPrivateFields(constructor: Function): PrivateFields | undefined {
   const owners: ClassImage[] = [];

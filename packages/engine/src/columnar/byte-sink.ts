@@ -1,6 +1,9 @@
-/** Bytes that grow at their end. */
+/** A growing byte buffer for the tagged value encoding and for closure envelopes. `ByteSource` reads it. */
+
+import { constants } from "node:buffer";
 
 const STRING_LOOP_MAX = 24;
+const LATIN1_ONLY = /^[\0-\xff]*$/;
 
 /** Node's own writers of strings: no bounds are checked, so the room must be there. */
 interface NodeBuffer extends Uint8Array {
@@ -24,7 +27,11 @@ export class ByteSink {
   reserve(count: number): void {
     const needed = this.length + count;
     if (needed <= this.bytes.length) return;
-    const larger = Buffer.allocUnsafeSlow(Math.max(needed, this.bytes.length * 2)) as unknown as NodeBuffer;
+    // Some room to spare, so that the few bytes that follow a large array do not cause another copy of it.
+    const generous = Math.max(needed + Math.floor(needed / 8), this.bytes.length * 2);
+    const larger = Buffer.allocUnsafeSlow(
+      Math.max(needed, Math.min(generous, constants.MAX_LENGTH)),
+    ) as unknown as NodeBuffer;
     larger.set(this.bytes.subarray(0, this.length));
     this.#buffer = larger;
     this.bytes = larger;
@@ -51,6 +58,17 @@ export class ByteSink {
     this.bytes[this.length++] = rest;
   }
 
+  uint32(value: number): void {
+    this.reserve(4);
+    this.length += 4;
+    this.patchUint32(this.length - 4, value);
+  }
+
+  /** Overwrites four bytes that were written earlier. */
+  patchUint32(at: number, value: number): void {
+    this.#view.setUint32(at, value, true);
+  }
+
   double(value: number): void {
     this.reserve(8);
     this.#view.setFloat64(this.length, value, true);
@@ -63,10 +81,29 @@ export class ByteSink {
     this.length += bytes.length;
   }
 
-  /** `text`'s units as single bytes; all must be below 256. */
-  latin1(text: string): void {
+  /** Bytes preceded by their length. */
+  sized(bytes: Uint8Array): void {
+    this.varint(bytes.length);
+    this.raw(bytes);
+  }
+
+  /** Any string, including lone surrogates: a varint of twice its length, plus one if it takes two bytes a unit. */
+  string(text: string): void {
+    const start = this.length;
+    this.varint(text.length * 2);
+    if (this.latin1(text)) return;
+    this.length = start;
+    this.varint(text.length * 2 + 1);
+    this.utf16(text);
+  }
+
+  /** Writes one byte a unit. Returns false, with nothing written, if a unit is above 255. */
+  latin1(text: string): boolean {
+    if (text.length <= STRING_LOOP_MAX) return this.#shortLatin1(text);
+    if (!LATIN1_ONLY.test(text)) return false;
     this.reserve(text.length);
     this.length += this.#buffer.latin1Write(text, this.length, text.length);
+    return true;
   }
 
   utf16(text: string): void {
@@ -74,10 +111,17 @@ export class ByteSink {
     this.length += this.#buffer.ucs2Write(text, this.length, text.length * 2);
   }
 
-  /** Tries a short text as single bytes: false, with nothing written, when it is long or a unit is above 255. */
-  shortLatin1(text: string): boolean {
+  /** Returns the bytes written, as a copy if much room is left over. Nothing may be written afterwards. */
+  take(): Uint8Array {
+    const written = new Uint8Array(this.bytes.buffer, 0, this.length);
+    if (this.length < this.bytes.length * 0.7) return written.slice();
+    // The spare room is uninitialized memory, which must not leave the process with the buffer.
+    this.bytes.fill(0, this.length);
+    return written;
+  }
+
+  #shortLatin1(text: string): boolean {
     const count = text.length;
-    if (count > STRING_LOOP_MAX) return false;
     this.reserve(count);
     const bytes = this.bytes;
     const start = this.length;

@@ -15,12 +15,14 @@ interface NodeBuffer {
 const nodeBuffer = Buffer.prototype as unknown as NodeBuffer;
 
 export class ByteSource {
-  at = 0;
-  #end = 0;
-  #bytes: Uint8Array = new Uint8Array(0);
-  #view: DataView = new DataView(new ArrayBuffer(0));
+  at: number;
+  #end: number;
+  readonly #bytes: Uint8Array;
+  readonly #view: DataView;
 
-  attach(bytes: Uint8Array): void {
+  constructor(bytes: Uint8Array, at = 0) {
+    this.at = at;
+    this.#end = bytes.length;
     this.#bytes = bytes;
     this.#view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   }
@@ -76,6 +78,15 @@ export class ByteSource {
     return start;
   }
 
+  uint32(): number {
+    return this.#view.getUint32(this.room(4), true);
+  }
+
+  /** Bytes preceded by their length, as a view rather than a copy. */
+  sized(): Uint8Array {
+    return this.#bytes.subarray(this.room(this.varint()), this.at);
+  }
+
   double(): number {
     return this.#view.getFloat64(this.room(8), true);
   }
@@ -100,8 +111,8 @@ export class ByteSource {
     return nodeBuffer.ucs2Slice.call(this.#bytes as never, start, start + length * 2);
   }
 
-  /** A property's name. Those of one value are mostly those of the next: V8 knows a name that it has seen already, and need not look it up. */
-  name(): string {
+  /** Reads what `ByteSink.string` wrote. Short strings are cached: V8 need not look up a property name it has seen. */
+  string(): string {
     const header = this.varint();
     const length = Math.floor(header / 2);
     if (header % 2 !== 0) return this.utf16(length);

@@ -92,7 +92,7 @@ export function subclassIdOf(prototype: object, classes: ClassRegistry): number 
 /** The refusal of an instance whose private members cannot be reached. */
 export function hiddenMember(constructor: Function): VolleyError {
   return notTransferable(
-    `an instance of the class ${nameOf(constructor)} with the private member ${privateMemberOf(constructor)} (it cannot be read from outside)`,
+    `an instance of the class ${nameOf(constructor)} with the private member ${privateMemberOf(constructor)} (only the class itself can read or create it)`,
     "use an ordinary field, or map it to plain data first",
   );
 }

@@ -7,7 +7,7 @@ import { ValueEncoder } from "./value-encoder.js";
 export function encodeValue(value: unknown, classes: ClassRegistry): Uint8Array {
   const encoder = new ValueEncoder(classes);
   encoder.encode(value);
-  return encoder.sink.bytes.slice(0, encoder.sink.length);
+  return encoder.sink.take();
 }
 
 /** The value of its bytes. Throws BLOCK_CORRUPT. */

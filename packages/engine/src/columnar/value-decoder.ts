@@ -2,7 +2,7 @@
 import { KeyMap } from "../lib/key-map.js";
 import { VolleyError } from "../wire/errors.js";
 import { ByteSource } from "./byte-source.js";
-import { hiddenMember } from "./row-classes.js";
+import { hiddenMember, privateMemberOf } from "./row-classes.js";
 import type { ClassRegistry } from "./types.js";
 import {
   corrupt,
@@ -25,7 +25,7 @@ const addToSet = Set.prototype.add;
 
 export class ValueDecoder {
   readonly #classes: ClassRegistry;
-  readonly #source = new ByteSource();
+  #source = new ByteSource(new Uint8Array(0));
   /** The first object of a value: most hold no other, and need no list. */
   #first: object | undefined;
   /** All others, as they are numbered. */
@@ -38,7 +38,7 @@ export class ValueDecoder {
 
   /** Chooses the bytes that `decode` reads from. */
   attach(bytes: Uint8Array): void {
-    this.#source.attach(bytes);
+    this.#source = new ByteSource(bytes);
   }
 
   /** The value that fills [start, end) exactly. */
@@ -75,11 +75,11 @@ export class ValueDecoder {
       case FRAME_EXTRA:
         if (!frame.isHalf) return this.#startExtra(frame);
         frame.left--;
-        return this.#define(frame.target, this.#source.name());
+        return this.#define(frame.target, this.#source.string());
       case FRAME_STAMPED:
         if (!frame.isHalf) return this.#startStamped(frame);
         frame.left--;
-        return this.#assign(frame.target as Record<string, unknown>, this.#source.name());
+        return this.#assign(frame.target as Record<string, unknown>, this.#source.string());
       case FRAME_SPARSE:
         frame.left--;
         (frame.target as unknown[])[this.#sparseIndex(frame.target as unknown[])] = this.#value();
@@ -94,7 +94,7 @@ export class ValueDecoder {
     const depth = this.#stack.length;
     while (frame.left > 0 && this.#stack.length === depth) {
       frame.left--;
-      this.#assign(target, this.#source.name());
+      this.#assign(target, this.#source.string());
     }
   }
 
@@ -150,7 +150,7 @@ export class ValueDecoder {
   }
 
   #sparseIndex(target: readonly unknown[]): number {
-    const index = Number(this.#source.name());
+    const index = Number(this.#source.string());
     if (!(Number.isInteger(index) && index >= 0 && index < target.length)) throw corrupt("an index outside its array");
     return index;
   }
@@ -243,7 +243,10 @@ export class ValueDecoder {
   #stamped(): object {
     const constructor = this.#classes.byId(this.#source.varint());
     const privates = this.#classes.privateFields?.(constructor);
-    if (privates === undefined) throw hiddenMember(constructor);
+    if (privates === undefined) {
+      if (privateMemberOf(constructor) === undefined) throw corrupt("private fields of a class that has none");
+      throw hiddenMember(constructor);
+    }
     const target = this.#register(privates.make());
     const left = this.#source.count(1);
     const at: StampedFields = { privates, values: [] };
@@ -286,7 +289,7 @@ export class ValueDecoder {
       case TAG.BOXED:
         return Object(this.#primitive()) as object;
       case TAG.URL:
-        return new URL(this.#source.name());
+        return new URL(this.#source.string());
       default:
         throw corrupt(`tag ${tag}`);
     }
@@ -329,8 +332,8 @@ export class ValueDecoder {
   }
 
   #regExp(): RegExp {
-    const source = this.#source.name();
-    const flags = this.#source.name();
+    const source = this.#source.string();
+    const flags = this.#source.string();
     const lastIndex = this.#primitive() as number;
     const made = new RegExp(source, flags);
     made.lastIndex = lastIndex;

@@ -27,7 +27,6 @@ type FrameKind = "plain" | "array" | "extra";
 
 const EXTRA_PENDING = -1;
 const SPARSE_LENGTH_MIN = 64;
-const LATIN1_ONLY = /^[\0-\xff]*$/;
 /** A record cannot be larger than the offsets of a column can say. */
 const VALUE_BYTES_MAX = 2 ** 31 - 1;
 
@@ -75,7 +74,7 @@ export class ValueEncoder {
         this.#writeElement(frame);
       } else {
         const name = frame.names[frame.at++] as string;
-        this.#name(name);
+        this.sink.string(name);
         if (frame.kind === "extra") this.sink.byte(enumerability(frame.items, name));
         this.#write(frame.items[name]);
       }
@@ -135,22 +134,9 @@ export class ValueEncoder {
     const start = sink.length;
     sink.byte(TAG.LATIN1);
     sink.varint(text.length);
-    if (sink.shortLatin1(text)) return;
-    if (LATIN1_ONLY.test(text)) return sink.latin1(text);
+    if (sink.latin1(text)) return;
     sink.bytes[start] = TAG.UTF16;
     sink.utf16(text);
-  }
-
-  /** A property's name: length and width in one varint, then the units. */
-  #name(name: string): void {
-    const sink = this.sink;
-    const start = sink.length;
-    sink.varint(name.length * 2);
-    if (sink.shortLatin1(name)) return;
-    if (LATIN1_ONLY.test(name)) return sink.latin1(name);
-    sink.length = start;
-    sink.varint(name.length * 2 + 1);
-    sink.utf16(name);
   }
 
   #bigint(value: bigint): void {
@@ -209,7 +195,7 @@ export class ValueEncoder {
       const name = names[at] as string;
       const item = items[name];
       if (!isLeaf(item)) break;
-      this.#name(name);
+      this.sink.string(name);
       this.#write(item);
     }
     if (at < count) this.#push(items, names, count, "plain", at);
@@ -364,8 +350,8 @@ export class ValueEncoder {
     const keys = Reflect.ownKeys(value).filter((key) => key !== "lastIndex");
     this.#extra(value, prototype, RegExp.prototype, keys);
     this.sink.byte(TAG.REGEXP);
-    this.#name(value.source);
-    this.#name(value.flags);
+    this.sink.string(value.source);
+    this.sink.string(value.flags);
     this.#write(value.lastIndex);
   }
 
@@ -383,7 +369,7 @@ export class ValueEncoder {
     if (prototype !== URL.prototype) throw notTransferable("an instance of a subclass of URL");
     this.#extra(value, prototype, URL.prototype);
     this.sink.byte(TAG.URL);
-    this.#name(value.href);
+    this.sink.string(value.href);
   }
 
   /** Adds to a refusal where in the row the thing stood. */
