@@ -6,6 +6,7 @@
  * are parsed only while a process-wide flag is set. It is therefore used in executors, never in the application's own
  * process, and only with the versions of V8 that it has been tested with.
  */
+import { types } from "node:util";
 import { setFlagsFromString } from "node:v8";
 
 /** The V8 of Node 24. Before raising it, run own-properties.test.ts with the newer Node. */
@@ -13,9 +14,12 @@ const NEWEST_TESTED_V8 = 13;
 /** Another thread may reset the flag just when this thread needs it. */
 const COMPILE_ATTEMPTS = 10;
 
-/** One function for both questions, so that one call compiles both. */
-type Intrinsics = (a: object, b: object | undefined) => boolean;
-const SOURCE = "return b === undefined ? %HasFastProperties(a) && !%HasDictionaryElements(a) : %HaveSameMap(a, b)";
+/** One function answers both questions, so that one call compiles both. */
+type Intrinsics = (value: object, examples: readonly object[] | undefined) => boolean;
+const SOURCE = `
+  if (examples === undefined) return %HasFastProperties(value) && !%HasDictionaryElements(value);
+  for (let i = 0; i < examples.length; i++) if (%HaveSameMap(value, examples[i])) return true;
+  return false;`;
 
 const unknown: Intrinsics = () => false;
 let intrinsics = unknown;
@@ -27,34 +31,35 @@ export function useHiddenClasses(isOn: boolean): void {
 
 /** Whether the hidden class of `value` describes its properties. Objects in dictionary mode share a hidden class. */
 export function hasDescriptiveHiddenClass(value: object): boolean {
-  return ask(value, undefined);
+  // On Node 24 these intrinsics abort the process if they are given a proxy.
+  return !types.isProxy(value) && ask(value, undefined);
 }
 
 /**
- * Whether two objects are known to have the same prototype and the same named properties with the same attributes.
- * `example` must have a descriptive hidden class. Integer-keyed properties are not compared.
+ * Whether `value` is known to have the same prototype and the same named properties, with the same attributes, as one
+ * of the examples. Each example must have a descriptive hidden class. Integer-keyed properties are not compared.
  */
-export function hasHiddenClassOf(value: object, example: object): boolean {
-  return ask(value, example);
+export function hasHiddenClassOf(value: object, examples: readonly object[]): boolean {
+  return ask(value, examples);
 }
 
-function ask(a: object, b: object | undefined): boolean {
+function ask(value: object, examples: readonly object[] | undefined): boolean {
   try {
-    return intrinsics(a, b);
+    return intrinsics(value, examples);
   } catch (error) {
     // V8 discards the bytecode of a function that has not run for a while, and cannot parse it again without the flag.
     if (!(error instanceof SyntaxError)) throw error;
-    return compileAndAsk(a, b);
+    return compileAndAsk(value, examples);
   }
 }
 
 /** The flag is reset at once: while it is set, V8 rejects cached code, and threads take twice as long to start. */
-function compileAndAsk(a: object, b: object | undefined): boolean {
+function compileAndAsk(value: object, examples: readonly object[] | undefined): boolean {
   for (let attempt = 0; attempt < COMPILE_ATTEMPTS; attempt++) {
     setFlagsFromString("--allow-natives-syntax");
     try {
-      intrinsics = new Function("a", "b", SOURCE) as Intrinsics;
-      return intrinsics(a, b);
+      intrinsics = new Function("value", "examples", SOURCE) as Intrinsics;
+      return intrinsics(value, examples);
     } catch (error) {
       if (!(error instanceof SyntaxError)) throw error;
     } finally {

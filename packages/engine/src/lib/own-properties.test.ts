@@ -61,7 +61,7 @@ it("still compares hidden classes after V8 has discarded unused bytecode, and le
   try {
     for (const round of [0, 1]) {
       expect(hasDescriptiveHiddenClass({ round })).toBe(true);
-      expect([hasHiddenClassOf({ round }, { round }), hasHiddenClassOf({ round }, {})]).toEqual([true, false]);
+      expect([hasHiddenClassOf({ round }, [{ round }]), hasHiddenClassOf({ round }, [{}])]).toEqual([true, false]);
       for (let i = 0; i < 10; i++) collect();
     }
     expect(() => new Function("a", "return %HasFastProperties(a)")).toThrow(SyntaxError);

@@ -39,19 +39,14 @@ export function isIndex(key: OwnKey): key is string {
 
 /** Whether an array is an instance of `Array` itself and has nothing but its elements. It may have holes. */
 export function isBareArray(array: readonly unknown[]): boolean {
-  if (matchesOneOf(array, BARE_ARRAYS)) return true;
+  if (hasHiddenClassOf(array, BARE_ARRAYS)) return true;
   return Object.getPrototypeOf(array) === Array.prototype && findExtraKeys(array, BARE_ARRAYS).length === 0;
 }
 
 /** The own keys of an array or typed array other than its indices and an array's `length`, in order. */
 export function extraKeys(value: Indexed): readonly OwnKey[] {
   const examples = BARE.get(Object.getPrototypeOf(value) as object | null);
-  return examples !== undefined && matchesOneOf(value, examples) ? NO_KEYS : findExtraKeys(value, examples);
-}
-
-function matchesOneOf(value: object, examples: readonly object[]): boolean {
-  for (let i = 0; i < examples.length; i++) if (hasHiddenClassOf(value, examples[i] as object)) return true;
-  return false;
+  return examples !== undefined && hasHiddenClassOf(value, examples) ? NO_KEYS : findExtraKeys(value, examples);
 }
 
 function findExtraKeys(value: Indexed, examples: readonly Indexed[] | undefined): readonly OwnKey[] {
@@ -92,7 +87,7 @@ export function someHaveHiddenProperties(values: readonly unknown[], count: numb
   const examples: object[] = [];
   for (let i = 0; i < count; i++) {
     const value = values[i];
-    if (typeof value !== "object" || value === null || matchesOneOf(value, examples)) continue;
+    if (typeof value !== "object" || value === null || hasHiddenClassOf(value, examples)) continue;
     if (hasHiddenProperties(value)) return true;
     if (examples.length < EXAMPLES_MAX && hasDescriptiveHiddenClass(value)) examples.push(value);
   }
