@@ -1,78 +1,109 @@
-import { fileURLToPath } from "node:url";
-import { defineConfig } from "vitest/config";
-import { BaseSequencer, type TestSpecification } from "vitest/node";
+import { join } from "node:path";
+import { availableParallelism } from "node:os";
+import { globSync } from "tinyglobby";
+import { defineConfig, type TestProjectInlineConfiguration } from "vitest/config";
+import { parseCLI } from "vitest/node";
+import { DIST, LIBRARIES, ROOT } from "./scripts/workspace.mjs";
 
-/** They take a minute or more each: the one that began last would run alone. */
-const LONG =
-  /(closures\/runners|faults\/(chaos|memory|out-of-memory|large-memory)|spark\/answers|package\/package)\.test\.ts$/;
+/** The slow tier, which `npm test` skips. All other test files are in the fast tier. */
+const SLOW = ["test/{faults,memory,network,package}/**/*.test.ts", "**/*.slow.test.ts"];
+/** Keeps one end-to-end test of a feature in the fast tier although its directory is slow. */
+const FAST = ["**/*.fast.test.ts"];
+const IGNORED = ["**/node_modules/**", "**/dist/**", "bench/.*/**"];
 
-class LongOnesFirst extends BaseSequencer {
-  override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
-    const sorted = await super.sort(files);
-    const isLong = ({ moduleId }: TestSpecification) => LONG.test(moduleId);
-    return [...sorted.filter(isLong), ...sorted.filter((file) => !isLong(file))];
-  }
-}
-
-/** Imports between packages resolve to their sources: a test never runs against a stale build (the spawned entries are bundled first). */
-const resolve = { conditions: ["volley-source", "module", "node", "development|production"] };
-
-/** Volley as users have it: one file, where its sources take some seconds to load. The set-up has bundled it. */
-const BUILT = fileURLToPath(new URL("packages/volley/dist/index.js", import.meta.url));
-
-/** Need processes of their own: one replaces modules of Node for those that it tests, one waits for the collector, which is slow in a heap that others have filled. */
-const ALONE = [
+/** Unit tests that need their own process: they mock Node's modules, or wait for the garbage collector. */
+const ISOLATED_UNITS = [
   "packages/executor/src/io/failing-writes.test.ts",
   "packages/executor/src/blocks/shared-memory.test.ts",
   "packages/executor/src/blocks/collect-in-steps.test.ts",
 ];
-/** These look at Volley's own modules beside the contexts that they make. */
-const INSIDE = ["test/{closures,corpus,golden,network,programs,sim,stage-compiler}/**/*.test.ts"];
+/** These tests use internal modules together with a context, so `volley` must resolve to the same sources. */
+const INTERNAL = ["test/{closures,corpus,golden,network,programs,sim,stage-compiler}/**/*.test.ts"];
 
-/** What every project has. */
-const shared = {
-  exclude: ["**/node_modules/**", "**/dist/**"],
+const conditions = ["volley-source", "module", "node", "development|production"];
+
+/** Resolves the workspaces to their sources. */
+const againstSources = {
+  resolve: {
+    conditions,
+    alias: LIBRARIES.map((name) => ({ find: `volley/${name}`, replacement: join(ROOT, `packages/${name}/src/index.ts`) })),
+  },
+  ssr: { resolve: { conditions } },
+};
+
+/** Resolves `volley` to the bundles, as users get it. They also load seconds faster than the sources. */
+const againstBundles = {
+  resolve: {
+    conditions,
+    alias: [
+      { find: /^volley$/, replacement: join(DIST, "index.js") },
+      { find: /^volley\/(\w+)$/, replacement: join(DIST, "libraries/$1.js") },
+    ],
+  },
+  ssr: { resolve: { conditions } },
+};
+
+/** The groups of test files that run with the same settings. Each group has a project in each tier. */
+const GROUPS = [
+  {
+    name: "units",
+    vite: againstSources,
+    include: ["packages/*/src/**/*.test.ts", "scripts/**/*.test.ts"],
+    exclude: ISOLATED_UNITS,
+    // Loading the modules again for each file would take as long as the tests themselves.
+    isolate: false,
+  },
+  { name: "internal", vite: againstSources, include: [...INTERNAL, ...ISOLATED_UNITS], exclude: [] },
+  {
+    name: "programs",
+    vite: againstBundles,
+    include: ["{test,examples}/**/*.test.ts"],
+    exclude: INTERNAL,
+    server: { deps: { external: [/packages\/volley\/dist/] } },
+  },
+];
+
+const COMMON = {
   expect: { requireAssertions: true },
-  // These find what hangs; how fast a machine is with all that it does they must not ask.
+  // The timeouts detect hangs. They are generous so that a busy machine does not fail a test.
   testTimeout: 60_000,
   hookTimeout: 60_000,
-  // A test that is red only sometimes is a defect to find, not to repeat.
+  // A flaky test is a defect, so failures are not retried.
   retry: 0,
 };
+
+/** Returns one project per group, named like the group, with the files of the fast tier. */
+function fastProjects(): TestProjectInlineConfiguration[] {
+  return GROUPS.map(({ vite, ...group }) => ({
+    ...vite,
+    test: { ...COMMON, ...group, exclude: [...IGNORED, ...group.exclude, ...slowFiles] },
+  }));
+}
+
+/** Returns one project per group, named `slow-<group>`, with the files of the slow tier. */
+function slowProjects(): TestProjectInlineConfiguration[] {
+  return GROUPS.map(({ vite, ...group }) => {
+    const include = findFiles(group.include, group.exclude).filter((file) => slowFiles.includes(file));
+    return { ...vite, test: { ...COMMON, ...group, name: `slow-${group.name}`, include } };
+  });
+}
+
+function findFiles(patterns: readonly string[], exclude: readonly string[]): string[] {
+  return globSync(patterns, { cwd: ROOT, ignore: [...IGNORED, ...exclude] });
+}
+
+const slowFiles = findFiles(SLOW, FAST);
+// The slow tier is left out unless the command line selects tests by path or by project.
+const { filter, options } = parseCLI(["vitest", ...process.argv.slice(2)], { allowUnknownOptions: true });
+const selectsTests = filter.length > 0 || options.project !== undefined;
 
 export default defineConfig({
   test: {
     globalSetup: ["scripts/bundle-for-tests.mjs", "scripts/check-test-leaks.mjs"],
     pool: "forks",
-    // Two cores, and a test may start executor processes of its own.
-    maxWorkers: 2,
-    sequence: { sequencer: LongOnesFirst },
+    // Vitest's default keeps one core free, which would halve the speed of a two-core machine.
+    maxWorkers: availableParallelism(),
     teardownTimeout: 5_000,
-    projects: [
-      {
-        resolve: { ...resolve, alias: [{ find: /^volley$/, replacement: BUILT }] },
-        ssr: { resolve },
-        test: {
-          ...shared,
-          name: "programs",
-          include: ["test/**/*.test.ts", "examples/**/*.test.ts"],
-          exclude: [...shared.exclude, ...INSIDE],
-          server: { deps: { external: [/packages\/volley\/dist/] } },
-        },
-      },
-      { resolve, ssr: { resolve }, test: { ...shared, name: "inside", include: [...INSIDE, ...ALONE] } },
-      {
-        resolve,
-        ssr: { resolve },
-        // They share the modules that they load: doing so for each file would take as long as the tests.
-        test: {
-          ...shared,
-          name: "units",
-          include: ["packages/*/src/**/*.test.ts", "scripts/**/*.test.ts"],
-          exclude: [...shared.exclude, ...ALONE],
-          isolate: false,
-        },
-      },
-    ],
+    projects: [...fastProjects(), ...(selectsTests ? slowProjects() : [])],
   },
 });
