@@ -1,5 +1,5 @@
-import { join } from "node:path";
 import { availableParallelism } from "node:os";
+import { join } from "node:path";
 import { globSync } from "tinyglobby";
 import { defineConfig, type TestProjectInlineConfiguration } from "vitest/config";
 import { parseCLI } from "vitest/node";
@@ -26,7 +26,10 @@ const conditions = ["volley-source", "module", "node", "development|production"]
 const againstSources = {
   resolve: {
     conditions,
-    alias: LIBRARIES.map((name) => ({ find: `volley/${name}`, replacement: join(ROOT, `packages/${name}/src/index.ts`) })),
+    alias: LIBRARIES.map((name) => ({
+      find: `volley/${name}`,
+      replacement: join(ROOT, `packages/${name}/src/index.ts`),
+    })),
   },
   ssr: { resolve: { conditions } },
 };
