@@ -9,7 +9,7 @@ import { StorageLevel, VolleyContext } from "volley";
 const ROWS = 12_000;
 const SUM = (ROWS * (ROWS - 1)) / 2;
 
-it.each(["local-cluster[1,2,16]", "local-cluster[2,1,16]"])(
+it.each(["local-cluster[1,2,16]", "local-cluster[5,1,16]"])(
   "recreates the directory and recomputes lost shuffles and caches on %s",
   async (master) => {
     const localDir = mkdtempSync(join(tmpdir(), "server-test-"));

@@ -39,13 +39,16 @@ import { ArrivingRows } from "./job/arriving-rows.js";
 import { Checkpoints } from "./job/checkpoints.js";
 import { ClassTable } from "./job/class-table.js";
 import { Cleaner } from "./job/cleaner.js";
+import { collectGarbage } from "./job/collect-garbage.js";
 import { FactStore } from "./job/fact-store.js";
+import { GcScheduler } from "./job/gc-scheduler.js";
 import { type JobLabels, JobRunner } from "./job/job-runner.js";
+import { LineageTruncator } from "./job/lineage-truncator.js";
 import { LargeValues } from "./large-values.js";
 import { bytesText } from "./observe/units.js";
 import { saveOutput } from "./output/save-output.js";
 import { sweepCheckpoints } from "./output/sweep-checkpoints.js";
-import { SharedVariables } from "./shared-variables.js";
+import { type BroadcastStore, SharedVariables } from "./shared-variables.js";
 
 export interface ContextParts {
   readonly driver: Driver;
@@ -87,6 +90,7 @@ export class DriverContext implements RddContext {
   readonly #classes: ClassTable;
   readonly #checkpoints: Checkpoints;
   readonly #cleaner: Cleaner;
+  readonly #gc = new GcScheduler(collectGarbage);
   /** Those that classes and other broadcasts use. */
   readonly #broadcastsForGood: object[] = [];
   readonly #largeValues: LargeValues;
@@ -110,7 +114,18 @@ export class DriverContext implements RddContext {
       const define = (): Uint8Array => (bytes ??= this.#capture([value()], () => site));
       driver.putBlock({ kind: "class", classId }, isLate ? define : define());
     });
-    this.shared = new SharedVariables(driver, this.#classes, (value) => {
+    driver.events.subscribe((event) => this.#gc.onEvent(event));
+    const broadcastStore: BroadcastStore = {
+      putBlock: (id, bytes) => {
+        this.#gc.stored("broadcast", id.broadcastId, bytes.byteLength);
+        driver.putBlock(id, bytes);
+      },
+      removeBroadcast: (id, destroy) => {
+        if (destroy) this.#gc.released("broadcast", id);
+        return driver.removeBroadcast(id, destroy);
+      },
+    };
+    this.shared = new SharedVariables(broadcastStore, this.#classes, (value) => {
       const site = new CallSite("broadcast");
       return this.#capture([value], () => site);
     });
@@ -121,6 +136,7 @@ export class DriverContext implements RddContext {
       classes: this.#classes,
       capture: (roots, siteOf) => this.#addEnvelope(roots, siteOf),
       labels,
+      exchangeOf: (shuffleId) => this.#cleaner.exchange(shuffleId),
       onAccumulators: (bytes) => this.shared.merge(bytes),
     });
     driver.onStopping = () => this.#sayThatNothingRan();
@@ -134,17 +150,27 @@ export class DriverContext implements RddContext {
       run: (request) => this.runJob(request),
       save: (request) => this.saveOutput(request),
       cut: (node) => driver.cutRdd(node.id),
+      truncator: new LineageTruncator({
+        jobs: this.jobs,
+        settingsOf: (node) => this.settingsOf(node),
+        knownPartitions: (node) => this.knownPartitions(node),
+        releaseShuffle: (shuffleId) => this.#releaseShuffle(shuffleId),
+      }),
       sweep: (root) => sweepCheckpoints(absolutePath(root)),
     });
     this.#cleaner = new Cleaner(({ rddId, isExchange, isSource }) => {
       this.#persisted.delete(rddId);
-      if (isExchange) {
-        this.jobs.stages.forget(rddId);
-        void driver.releaseShuffle(rddId);
-      }
+      if (isExchange) this.#releaseShuffle(rddId);
+      this.#gc.released("rdd", rddId);
       void driver.releaseRdd(rddId);
       if (isSource) void driver.removeSource(rddId);
     });
+  }
+
+  #releaseShuffle(shuffleId: number): void {
+    this.jobs.stages.forget(shuffleId);
+    this.#gc.released("shuffle", shuffleId);
+    void this.driver.releaseShuffle(shuffleId);
   }
 
   /** Captures what a job's functions use; its large values become blocks that live as long as the envelope, as do broadcasts that they use. */
@@ -240,7 +266,9 @@ export class DriverContext implements RddContext {
 
   /** @internal */
   makeAt(site: CallSite): NodeFactory {
-    return (kind, inputs, params, options) => {
+    return (kind, parents, params, options) => {
+      // A copy, because truncating the lineage at a checkpoint changes the array.
+      const inputs = [...parents];
       const node = Object.freeze({ id: this.#rddIds++, kind, inputs, params, site, partitioner: options?.partitioner });
       const { shape } = operatorOf(node);
       if (shape !== "source" && !this.jobs.wasAsked) this.#plannedLast = site;
@@ -344,6 +372,7 @@ export class DriverContext implements RddContext {
   /** @internal */
   async unpersist(node: RddNode): Promise<void> {
     this.#persisted.delete(node.id);
+    this.#gc.released("rdd", node.id);
     await this.driver.releaseRdd(node.id);
   }
 

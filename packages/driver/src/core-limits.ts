@@ -10,15 +10,18 @@ const LOCAL_START_BACKOFF_MS = 200;
 
 /** What the options say of the scheduler's limits. */
 export function coreLimits(options: ResolvedOptions, master: Master): Partial<CoreLimits> {
+  const localExecutors = master.kind === "local" ? 1 : master.kind === "local-cluster" ? master.executors : 0;
   return {
     queueTargetMs: QUEUE_TARGET_MS,
     taskFailuresMax: options.taskAttemptsMax,
-    stageFetchFailuresMax: options.stageAttemptsMax,
+    // A run reveals the losses of one executor, and a deleted temporary directory affects all local executors.
+    stageFetchFailuresMax:
+      options.stageAttemptsMax ?? Math.max(DEFAULT_LIMITS.stageFetchFailuresMax, localExecutors + 1),
     heartbeatTimeoutMs: options.executorLossTimeoutMs,
     noExecutorsMs: options.noExecutorsTimeoutMs,
     schedulingMode: options.schedulingMode,
     speculation: { ...DEFAULT_LIMITS.speculation, enabled: options.speculation },
     startBackoffMs: master.kind === "cluster" ? DEFAULT_LIMITS.startBackoffMs : LOCAL_START_BACKOFF_MS,
-    localExecutors: master.kind === "local" ? 1 : master.kind === "local-cluster" ? master.executors : 0,
+    localExecutors,
   };
 }

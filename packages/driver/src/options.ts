@@ -70,10 +70,10 @@ export const OPTIONS = {
   ),
   taskAttemptsMax: row(count(100), 4, "VOLLEY_TASK_ATTEMPTS_MAX", "Attempts of a task before its job fails."),
   stageAttemptsMax: row(
-    count(100),
-    4,
+    count(100).optional(),
+    undefined,
     "VOLLEY_STAGE_ATTEMPTS_MAX",
-    "Runs of a stage in a row that may end in lost inputs before its jobs fail.",
+    "Runs of a stage in a row that may end in lost inputs before its jobs fail. By default 4, or one more than the number of local executors if that is higher.",
   ),
   heartbeatIntervalMs: row(
     milliseconds(50),

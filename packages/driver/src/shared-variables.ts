@@ -6,28 +6,34 @@ import type { ClassRegistry } from "@volley/engine/columnar/types.js";
 import { Accumulator } from "@volley/engine/rdd/accumulator.js";
 import { Broadcast } from "@volley/engine/rdd/broadcast.js";
 import { VolleyError } from "@volley/engine/wire/errors.js";
-import type { Driver } from "./driver.js";
 
 type AnyAccumulator = Accumulator<never, unknown>;
 
 /** What a class must have to be one: in plain JavaScript no compiler says so. */
 const ACCUMULATOR_METHODS = ["add", "merge", "reset", "copy"] as const;
 
+/** Serves the bytes of broadcasts to executors. */
+export interface BroadcastStore {
+  putBlock(id: { readonly kind: "broadcast"; readonly broadcastId: number }, bytes: Uint8Array): void;
+  /** Removes the executors' copies, and with `destroy` also the driver's. */
+  removeBroadcast(broadcastId: number, destroy: boolean): Promise<void>;
+}
+
 export class SharedVariables {
-  readonly #driver: Driver;
+  readonly #store: BroadcastStore;
   readonly #encode: (value: unknown) => Uint8Array;
   readonly #classes: ClassRegistry;
   readonly #broadcasts = new WeakSet<object>();
   /** Removes broadcasts that nobody refers to any more, the envelopes of functions that may still run included (Spark's ContextCleaner). */
-  readonly #unreachable = new FinalizationRegistry<number>((id) => void this.#driver.removeBroadcast(id, true));
+  readonly #unreachable = new FinalizationRegistry<number>((id) => void this.#store.removeBroadcast(id, true));
   /** What is counted for one that nobody can read any more is dropped. */
   readonly #accumulators = new Map<number, WeakRef<AnyAccumulator>>();
   readonly #accumulatorIds = new WeakMap<object, number>();
   #ids = 0;
 
   /** `encode` captures a value with all it refers to. */
-  constructor(driver: Driver, classes: ClassRegistry, encode: (value: unknown) => Uint8Array) {
-    this.#driver = driver;
+  constructor(store: BroadcastStore, classes: ClassRegistry, encode: (value: unknown) => Uint8Array) {
+    this.#store = store;
     this.#classes = classes;
     this.#encode = encode;
   }
@@ -50,17 +56,17 @@ export class SharedVariables {
         );
       return value;
     };
-    this.#driver.putBlock({ kind: "broadcast", broadcastId: id }, bytes);
+    this.#store.putBlock({ kind: "broadcast", broadcastId: id }, bytes);
     const broadcast = new Broadcast(id, alive, {
       unpersist: async () => {
         alive();
-        await this.#driver.removeBroadcast(id, false);
+        await this.#store.removeBroadcast(id, false);
       },
       destroy: async () => {
         alive();
         destroyed = true;
         this.#unreachable.unregister(broadcast);
-        await this.#driver.removeBroadcast(id, true);
+        await this.#store.removeBroadcast(id, true);
       },
     });
     this.#broadcasts.add(broadcast);

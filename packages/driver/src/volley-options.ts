@@ -16,7 +16,7 @@ export interface VolleyOptions {
   readonly localDir?: string | undefined;
   /** Attempts of a task before its job fails. Default: `4`. */
   readonly taskAttemptsMax?: number | undefined;
-  /** Runs of a stage in a row that may end in lost inputs before its jobs fail. Default: `4`. */
+  /** Runs of a stage in a row that may end in lost inputs before its jobs fail. By default 4, or one more than the number of local executors if that is higher. */
   readonly stageAttemptsMax?: number | undefined;
   /** How often an executor tells that it lives, in milliseconds. Default: `1000`. */
   readonly heartbeatIntervalMs?: number | undefined;

@@ -71,7 +71,8 @@ export class LastWordsWriter {
     );
     const text = JSON.stringify({ ...words, slots: slots.slice(0, LAST_WORDS_SLOTS_MAX) }).padEnd(LAST_WORDS_BYTES);
     try {
-      if (fstatSync(this.#descriptor).nlink === 0) {
+      // The folder may have been deleted. An idle executor does not create it again, which would make the deletion fail.
+      if (slots.length > 0 && fstatSync(this.#descriptor).nlink === 0) {
         const deleted = this.#descriptor;
         this.#descriptor = createTemporaryFile(this.#path);
         closeSync(deleted);

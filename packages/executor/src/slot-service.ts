@@ -130,7 +130,7 @@ export class SlotService {
     if (id.kind !== "source" && id.kind !== "broadcast" && id.kind !== "class") {
       const why =
         id.kind === "rdd"
-          ? "was lost with its executor, and a local checkpoint keeps nothing to compute it from"
+          ? "was unpersisted or was lost with its executor, and a local checkpoint keeps nothing to compute it from"
           : "is not on this executor";
       throw new VolleyError("BLOCK_LOST", `the block ${name} ${why}`);
     }

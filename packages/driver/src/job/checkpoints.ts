@@ -13,6 +13,7 @@ import { parentsFirst } from "@volley/engine/plan/lineage.js";
 import { CallSite } from "@volley/engine/rdd/call-site.js";
 import type { NodeFactory, RddNode } from "@volley/engine/rdd/node.js";
 import type { JobRequest, RddSettings, SaveRequest } from "@volley/engine/rdd/rdd-context.js";
+import type { LineageTruncator } from "./lineage-truncator.js";
 
 export interface CheckpointHost {
   /** `<folder>/<application>`; undefined when no folder is set. */
@@ -24,6 +25,7 @@ export interface CheckpointHost {
   save(request: SaveRequest): Promise<void>;
   /** Nothing stands behind its cached partitions any more. */
   cut(node: RddNode): void;
+  readonly truncator: LineageTruncator;
   /** Removes what applications that died left in the folder that all share. */
   sweep(root: string): Promise<void>;
 }
@@ -49,6 +51,7 @@ export class Checkpoints {
 
   /** After a job over `root`: writes what was asked for in its lineage. */
   async afterJob(root: RddNode): Promise<void> {
+    this.#host.truncator.truncatePending();
     if (this.#wanted.size === 0) return;
     for (const reference of this.#wanted) if (reference.deref() === undefined) this.#wanted.delete(reference);
     const settings = (node: RddNode) => this.#host.settingsOf(node);
@@ -81,6 +84,9 @@ export class Checkpoints {
     if (settings.checkpointWanted !== "no") settings.checkpointed = { node: stand, path };
     settings.checkpointWanted = "no";
     for (const reference of this.#wanted) if (reference.deref() === node) this.#wanted.delete(reference);
+    // Until it is resolved, a call site holds stack frames, and through them the handles of other RDDs.
+    for (const each of [site, node.site]) void each.place;
+    if (settings.checkpointed !== undefined) this.#host.truncator.checkpointed(node);
   }
 
   async #reliable(node: RddNode, site: CallSite): Promise<{ stand: RddNode; path: string }> {

@@ -13,13 +13,23 @@ interface Held {
 
 export class Cleaner {
   readonly #registry: FinalizationRegistry<Held>;
+  readonly #idToExchange = new Map<number, WeakRef<RddNode>>();
 
   /** `free` is called some time after a node is gone. */
   constructor(free: (held: Held) => void) {
-    this.#registry = new FinalizationRegistry(free);
+    this.#registry = new FinalizationRegistry((held) => {
+      this.#idToExchange.delete(held.rddId);
+      free(held);
+    });
   }
 
   watch(node: RddNode, isExchange: boolean, isSource: boolean): void {
     this.#registry.register(node, { rddId: node.id, isExchange, isSource });
+    if (isExchange) this.#idToExchange.set(node.id, new WeakRef(node));
+  }
+
+  /** Returns the node of a shuffle, or undefined if it has been garbage collected. */
+  exchange(shuffleId: number): RddNode | undefined {
+    return this.#idToExchange.get(shuffleId)?.deref();
   }
 }

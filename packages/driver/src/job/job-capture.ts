@@ -19,7 +19,7 @@ export class JobCapture {
   readonly #capture: CaptureValues;
   readonly #actionSite: CallSite;
   /** Envelope and first root of each owner's bindings. */
-  readonly #places = new Map<Owner, readonly [number, number]>();
+  readonly #places = new WeakMap<Owner, readonly [number, number]>();
   readonly envelopeIds = new Set<number>();
   readonly environment = currentEnvironment();
   /** Joins that jobs of the action have computed in place. */

@@ -1,6 +1,6 @@
 /** Sends the driver's environment variables and working directory with the stages of a job. */
 
-import type { PlannedJob } from "@volley/engine/plan/planned-job.js";
+import type { PlannedStage } from "@volley/engine/plan/planned-job.js";
 import type { StageEnvironment } from "@volley/engine/task/task-spec.js";
 
 let latest: StageEnvironment | undefined;
@@ -16,11 +16,8 @@ export function currentEnvironment(): StageEnvironment {
 }
 
 /** A map stage of an earlier job keeps its environment, so that lost outputs are recomputed with the same values. */
-export function withEnvironment(job: PlannedJob, environment: StageEnvironment): PlannedJob {
-  const stages = job.stages.map((stage) =>
-    stage.spec.environment === undefined ? { ...stage, spec: { ...stage.spec, environment } } : stage,
-  );
-  return { ...job, stages };
+export function withEnvironment(stage: PlannedStage, environment: StageEnvironment): PlannedStage {
+  return stage.spec.environment === undefined ? { ...stage, spec: { ...stage.spec, environment } } : stage;
 }
 
 function workingDirectory(): string | undefined {

@@ -8,7 +8,7 @@ import { decodeRows } from "@volley/engine/columnar/block-reader.js";
 import type { Sink } from "@volley/engine/operators/operator.js";
 import type { ParallelizeParams } from "@volley/engine/operators/parallelize.js";
 import { isExchange, parentsFirst } from "@volley/engine/plan/lineage.js";
-import { type PlanRequest, planJob, shufflesToMeasure } from "@volley/engine/plan/plan-job.js";
+import { type PlanRequest, planJob, planMapStage, shufflesToMeasure } from "@volley/engine/plan/plan-job.js";
 import type { PlannedJob, PlannedStage } from "@volley/engine/plan/planned-job.js";
 import type { PrepareTools } from "@volley/engine/plan/prepare.js";
 import type { CallSite } from "@volley/engine/rdd/call-site.js";
@@ -26,7 +26,7 @@ import { type CaptureValues, JobCapture } from "./job-capture.js";
 import { withEnvironment } from "./job-environment.js";
 import { RowsRead } from "./rows-read.js";
 import { SliceEncoder } from "./slice-encoder.js";
-import { StageMemory } from "./stage-memory.js";
+import { type MapStagePlan, StageMemory } from "./stage-memory.js";
 
 /** Group, tags and pool of the async context in which an action was called. */
 export interface JobLabels {
@@ -43,6 +43,7 @@ export interface JobRunnerParts {
   readonly classes: ClassTable;
   readonly capture: CaptureValues;
   readonly labels: () => JobLabels;
+  readonly exchangeOf: (shuffleId: number) => RddNode | undefined;
   readonly onAccumulators: (bytes: Uint8Array) => void;
 }
 
@@ -75,6 +76,7 @@ export class JobRunner {
     this.stages = new StageMemory(
       (shuffleId) => driver.wasShuffleWhole(shuffleId),
       (envelopeId) => driver.releaseEnvelope(envelopeId),
+      parts.exchangeOf,
     );
   }
 
@@ -191,7 +193,7 @@ export class JobRunner {
     const job = this.#plan(request, capture, partitions);
     const reason = this.#underWay.get(labels);
     if (reason !== undefined) throw cancelledError(job, reason);
-    const done = this.stages.use(job.stages);
+    const done = this.stages.use(job.stages, capture);
     try {
       await this.#parts.driver.runJob(job, {
         ...labels,
@@ -259,7 +261,32 @@ export class JobRunner {
   }
 
   #plan(request: JobRequest, capture: JobCapture, partitions: readonly number[]): PlannedJob {
-    return withEnvironment(planJob(this.#planRequest(request, capture, partitions)), capture.environment);
+    const job = planJob(this.#planRequest(request, capture, partitions));
+    return { ...job, stages: job.stages.map((stage) => withEnvironment(stage, capture.environment)) };
+  }
+
+  /**
+   * Plans a written shuffle's map stage again, with the values that were captured for it, so that it reads from the
+   * checkpoints made since. Returns false and keeps the old plan if the new one could not replace single outputs.
+   */
+  replan(exchange: RddNode, { stage: old, capture }: MapStagePlan): boolean {
+    const earlierEnvelopeIds = new Set(capture.envelopeIds);
+    const request = this.#planRequest({ node: exchange, sink: count(), site: exchange.site }, capture, []);
+    const stage = withEnvironment(planMapStage(request, exchange), capture.environment);
+    const newEnvelopeIds = [...capture.envelopeIds].filter((id) => !earlierEnvelopeIds.has(id));
+    const available = new Set([...newEnvelopeIds, ...old.spec.bindings.map(([id]) => id)]);
+    const isEquivalent =
+      stage.partitionOf === undefined &&
+      old.partitionOf === undefined &&
+      stage.partitions.length === old.partitions.length &&
+      stage.parentShuffleIds.every((id) => old.parentShuffleIds.includes(id)) &&
+      stage.spec.bindings.every(([id]) => available.has(id));
+    if (isEquivalent) this.stages.use([stage], capture)();
+    for (const id of newEnvelopeIds) {
+      capture.envelopeIds.delete(id);
+      this.stages.letGo(id);
+    }
+    return isEquivalent;
   }
 
   #planRequest(request: JobRequest, capture: JobCapture, partitions: readonly number[]): PlanRequest {

@@ -4,29 +4,59 @@
  * no job has finished keeps nothing, as executors keep nothing of it: the next job captures anew.
  */
 
+import { assert } from "@volley/engine/lib/assert.js";
 import type { PlannedStage } from "@volley/engine/plan/planned-job.js";
 import type { RddNode } from "@volley/engine/rdd/node.js";
+import type { JobCapture } from "./job-capture.js";
+
+export interface MapStagePlan {
+  readonly stage: PlannedStage;
+  /** The capture of the action that planned the stage. */
+  readonly capture: JobCapture;
+}
 
 interface Remembered {
-  readonly stage: PlannedStage;
   readonly envelopeIds: readonly number[];
   jobs: number;
 }
 
 export class StageMemory {
   readonly #shuffleIdToStage = new Map<number, Remembered>();
+  /** A stage references its ancestors. Held strongly, a forgotten chain would lose one shuffle per garbage collection. */
+  readonly #exchangeToPlan = new WeakMap<RddNode, MapStagePlan>();
+  readonly #runningJobs = new Set<readonly PlannedStage[]>();
+  readonly #exchangeOf: (shuffleId: number) => RddNode | undefined;
   readonly #wasWhole: (shuffleId: number) => boolean;
   readonly #releaseEnvelope: (envelopeId: number) => void;
   readonly #envelopeUsers = new Map<number, number>();
 
-  constructor(wasWhole: (shuffleId: number) => boolean, releaseEnvelope: (envelopeId: number) => void) {
+  constructor(
+    wasWhole: (shuffleId: number) => boolean,
+    releaseEnvelope: (envelopeId: number) => void,
+    exchangeOf: (shuffleId: number) => RddNode | undefined,
+  ) {
+    this.#exchangeOf = exchangeOf;
     this.#wasWhole = wasWhole;
     this.#releaseEnvelope = releaseEnvelope;
   }
 
   /** The stage that writes this shuffle, if its output was there at one time or is on its way. */
   get(exchange: RddNode): PlannedStage | undefined {
-    return this.#shuffleIdToStage.get(exchange.id)?.stage;
+    return this.#exchangeToPlan.get(exchange)?.stage;
+  }
+
+  /** The remembered plans, each with the exchange that it writes. */
+  *plans(): Iterable<readonly [RddNode, MapStagePlan]> {
+    for (const shuffleId of [...this.#shuffleIdToStage.keys()]) {
+      const exchange = this.#exchangeOf(shuffleId);
+      const plan = exchange && this.#exchangeToPlan.get(exchange);
+      if (exchange !== undefined && plan !== undefined) yield [exchange, plan];
+    }
+  }
+
+  /** The stages of all running jobs, including their result stages. */
+  running(): readonly PlannedStage[] {
+    return [...this.#runningJobs].flat();
   }
 
   /** An envelope is kept until as many `letGo` as `hold` have been said of it. */
@@ -39,15 +69,17 @@ export class StageMemory {
   }
 
   /** A job begins to use these stages. Returns what ends that. */
-  use(stages: readonly PlannedStage[]): () => void {
+  use(stages: readonly PlannedStage[], capture: JobCapture): () => void {
+    this.#runningJobs.add(stages);
     const used: (readonly [number, Remembered])[] = [];
     for (const stage of stages) {
       if (stage.shuffleId === undefined) continue;
-      const remembered = this.#remember(stage.shuffleId, stage);
+      const remembered = this.#remember(stage.shuffleId, { stage, capture });
       remembered.jobs++;
       used.push([stage.shuffleId, remembered]);
     }
     return () => {
+      this.#runningJobs.delete(stages);
       for (const [shuffleId, remembered] of used) {
         remembered.jobs--;
         const isCurrent = this.#shuffleIdToStage.get(shuffleId) === remembered;
@@ -59,16 +91,23 @@ export class StageMemory {
   forget(shuffleId: number): void {
     const remembered = this.#shuffleIdToStage.get(shuffleId);
     this.#shuffleIdToStage.delete(shuffleId);
+    const exchange = this.#exchangeOf(shuffleId);
+    if (exchange !== undefined) this.#exchangeToPlan.delete(exchange);
     for (const id of remembered?.envelopeIds ?? []) this.#removeUser(id);
   }
 
-  #remember(shuffleId: number, stage: PlannedStage): Remembered {
+  #remember(shuffleId: number, plan: MapStagePlan): Remembered {
+    const { stage } = plan;
+    const exchange = this.#exchangeOf(shuffleId);
+    assert(exchange !== undefined, "a job keeps its lineage alive");
     const known = this.#shuffleIdToStage.get(shuffleId);
-    if (known?.stage === stage) return known;
-    if (known !== undefined) this.forget(shuffleId);
+    if (known !== undefined && this.get(exchange) === stage) return known;
     const envelopeIds = [...new Set(stage.spec.bindings.map(([envelopeId]) => envelopeId))];
     for (const id of envelopeIds) this.#addUser(id);
-    const remembered: Remembered = { stage, envelopeIds, jobs: 0 };
+    // After the new users are counted, because the old and the new stage may share envelopes.
+    if (known !== undefined) this.forget(shuffleId);
+    const remembered: Remembered = { envelopeIds, jobs: 0 };
+    this.#exchangeToPlan.set(exchange, plan);
     this.#shuffleIdToStage.set(shuffleId, remembered);
     return remembered;
   }

@@ -29,7 +29,7 @@ export async function sampleRangeBounds(
   const parts = await tools.prepared(node);
   const ranges = source?.sameCount === true ? parts : partitioner.numPartitions;
   if (ranges <= 1) {
-    partitioner.bounds = [];
+    partitioner.setBounds([]);
     return;
   }
   const enough = Math.min(SAMPLE_PER_RANGE * ranges, SAMPLE_MAX);
@@ -38,7 +38,7 @@ export async function sampleRangeBounds(
   const weighted = weigh(await sketch(node, source?.keyOf, sizes, tools));
   const compare = partitioner.compare === undefined ? undefined : (orderOnDriver(partitioner.compare, site) as Compare);
   // No more ranges than sampled keys, as in Spark: two rows never make three partitions.
-  partitioner.bounds = cutEvenly(weighted, Math.min(ranges, weighted.length), compare);
+  partitioner.setBounds(cutEvenly(weighted, Math.min(ranges, weighted.length), compare));
 }
 
 type Sketch = [rowsSeen: number, keys: readonly unknown[], readShare: number];

@@ -97,7 +97,7 @@ function parentsOf(exchange: RddNode, request: PlanRequest): RddNode[] {
   return uncut.filter((parent) => ids.includes(parent.id));
 }
 
-function planMapStage(request: PlanRequest, exchange: RddNode): PlannedStage {
+export function planMapStage(request: PlanRequest, exchange: RddNode): PlannedStage {
   const facts = mapFacts(exchange, request);
   const root = exchange.inputs[0] as RddNode;
   const partitions = everyPartition(root, facts);

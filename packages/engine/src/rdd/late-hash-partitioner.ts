@@ -40,5 +40,7 @@ export class LateHashPartitioner extends HashPartitioner {
   /** Called once the sources are prepared. */
   resolve(numPartitions: number): void {
     this.found ??= Math.max(this.fewest, numPartitions);
+    // Descendants inherit the partitioner, so it would keep its sources alive beyond a checkpoint.
+    sourcesOf.delete(this);
   }
 }

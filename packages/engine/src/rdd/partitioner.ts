@@ -120,6 +120,12 @@ export class RangePartitioner extends Partitioner {
     return sourceOf.get(this);
   }
 
+  /** @internal Also drops the sampled RDD, which the partitioner would otherwise keep alive beyond a checkpoint. */
+  setBounds(bounds: readonly unknown[]): void {
+    this.bounds = bounds;
+    sourceOf.delete(this);
+  }
+
   /** What was asked for; once the bounds are known, the number of ranges there really are. */
   override get numPartitions(): number {
     return this.bounds === undefined ? this.partitionCount : this.bounds.length + 1;

@@ -49,7 +49,8 @@ export abstract class Persistence<T> extends RddBase {
 
   /**
    * Forgets the storage level and removes the kept partitions everywhere; resolves with this RDD when they are gone. A local checkpoint goes with
-   * them: the RDD is computed from its parents again.
+   * them: the RDD is computed from its parents again, unless a later local checkpoint was derived from it. In that case
+   * its parents have been released, and an action that needs its rows rejects with BLOCK_LOST.
    *
    * @example await links.unpersist()
    * @see Spark's RDD.unpersist
@@ -58,7 +59,7 @@ export abstract class Persistence<T> extends RddBase {
     const settings = this.context.settingsOf(this.node);
     settings.storageLevel = StorageLevel.NONE;
     if (settings.checkpointWanted === "local") settings.checkpointWanted = "no";
-    if (settings.checkpointed?.path === undefined) settings.checkpointed = undefined;
+    if (settings.checkpointed?.path === undefined && !settings.isLineageTruncated) settings.checkpointed = undefined;
     await this.context.unpersist(this.node);
     return this as unknown as RDD<T>;
   }

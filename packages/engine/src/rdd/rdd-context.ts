@@ -44,6 +44,8 @@ export interface RddSettings {
   checkpointWanted: "no" | "reliable" | "local";
   /** The node that reads the checkpoint, once written, and the folder it lies in. */
   checkpointed: { readonly node: RddNode; readonly path: string | undefined } | undefined;
+  /** The checkpoint has replaced the node's inputs, so the RDD can no longer be computed from its parents. */
+  isLineageTruncated: boolean;
   /** Its first rows were asked for and found without sorting the others: who asks again gets it sorted, and that is kept. */
   headTaken: boolean;
 }
@@ -55,6 +57,7 @@ export function settingsOfNew(): RddSettings {
     storageLevel: StorageLevel.NONE,
     checkpointWanted: "no",
     checkpointed: undefined,
+    isLineageTruncated: false,
     headTaken: false,
   };
 }
