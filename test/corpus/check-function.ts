@@ -2,7 +2,6 @@
 
 import { inspect, isDeepStrictEqual } from "node:util";
 import { createContext, Script } from "node:vm";
-import { rememberStrict } from "@volley/engine/closure/captured-values.js";
 import { functionFacts } from "@volley/engine/closure/facts.js";
 import type { RDD } from "@volley/engine/rdd/rdd.js";
 import { LocalContext } from "@volley/engine/testing/local-context.js";
@@ -31,7 +30,6 @@ export function standsAlone(text: string): boolean {
 /** How many jobs have run, and the first difference. */
 export async function checkFunction(text: string): Promise<{ jobs: number; difference?: string }> {
   const f = new Function(`"use strict"; return (${text})`)() as AnyFunction;
-  rememberStrict(f);
   const uses = functionFacts(text).params.length === 1 ? UNARY_USES : BINARY_USES;
   let jobs = 0;
   for (const rowOf of rowsFor(text)) {

@@ -2,8 +2,7 @@
 
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { type AnyNode, isFunctionNode } from "@volley/engine/closure/syntax.js";
-import { nodesOf } from "@volley/engine/codegen/param-pattern.js";
+import { type AnyNode, isFunctionNode, nodesOf } from "@volley/engine/closure/syntax.js";
 import { parse } from "acorn";
 import { transformSync } from "esbuild";
 

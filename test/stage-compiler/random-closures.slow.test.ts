@@ -116,11 +116,3 @@ onEveryMaster(
   },
   ["local[2]"],
 );
-
-it("of the grammar stand in place of their calls, most of them", async () => {
-  const { inlineFunction } = await import("@volley/engine/codegen/inline-function.js");
-  const texts = fc.sample(closureText, { seed: 22, numRuns: 200 });
-  const inlined = texts.filter((text) => inlineFunction(made(text)) !== undefined);
-  expect(inlined.length).toBeGreaterThan(130);
-  expect(new Set(texts.map(({ text }) => text)).size).toBeGreaterThan(150);
-});

@@ -9,6 +9,7 @@ import { knownNameOf } from "@volley/engine/closure/known-classes.js";
 import { decodeRows } from "@volley/engine/columnar/block-reader.js";
 import { encodeRows } from "@volley/engine/columnar/block-writer.js";
 import { INSPECT } from "@volley/engine/lib/inspect-symbol.js";
+import { enabledOptimizations, type Optimizations, type OptimizeOption } from "@volley/engine/lib/optimizations.js";
 import { mixSeed } from "@volley/engine/lib/prng.js";
 import { operatorOf } from "@volley/engine/operators/define-operator.js";
 import { debugString } from "@volley/engine/plan/debug-string.js";
@@ -31,7 +32,7 @@ import { VolleyError } from "@volley/engine/wire/errors.js";
 import type { Schema, Table } from "apache-arrow";
 import { applicationArrow } from "./arrow/load-arrow.js";
 import { tableBuilder } from "./arrow/rows-to-table.js";
-import { captureEnvelope } from "./closure/capture.js";
+import { type CapturedEnvelope, captureEnvelope } from "./closure/capture.js";
 import type { CaptureWarning } from "./closure/capture-warnings.js";
 import type { Driver } from "./driver.js";
 import { absolutePath } from "./io/input-paths.js";
@@ -42,6 +43,7 @@ import { Cleaner } from "./job/cleaner.js";
 import { collectGarbage } from "./job/collect-garbage.js";
 import { FactStore } from "./job/fact-store.js";
 import { GcScheduler } from "./job/gc-scheduler.js";
+import type { CaptureValues } from "./job/job-capture.js";
 import { type JobLabels, JobRunner } from "./job/job-runner.js";
 import { LineageTruncator } from "./job/lineage-truncator.js";
 import { LargeValues } from "./large-values.js";
@@ -55,6 +57,7 @@ export interface ContextParts {
   readonly appName: string;
   readonly master: string;
   readonly defaultParallelism: number;
+  readonly optimize: OptimizeOption;
   readonly labels: () => JobLabels;
 }
 
@@ -79,6 +82,8 @@ export class DriverContext implements RddContext {
    */
   readonly defaultParallelism: number;
   /** @internal */
+  readonly optimizations: Optimizations;
+  /** @internal */
   readonly driver: Driver;
   /** @internal */
   readonly shared: SharedVariables;
@@ -102,16 +107,17 @@ export class DriverContext implements RddContext {
   /** The last transformation, while no action has been called. */
   #plannedLast: CallSite | undefined;
 
-  constructor({ driver, appName, master, defaultParallelism, labels }: ContextParts) {
+  constructor({ driver, appName, master, defaultParallelism, optimize, labels }: ContextParts) {
     this.driver = driver;
     this.appName = appName;
     this.master = master;
     this.defaultParallelism = defaultParallelism;
+    this.optimizations = enabledOptimizations(optimize);
     this.#facts = new FactStore((node) => this.settingsOf(node));
     this.#classes = new ClassTable((classId, value, isLate) => {
       const site = new CallSite("rows");
       let bytes: Uint8Array | undefined;
-      const define = (): Uint8Array => (bytes ??= this.#capture([value()], () => site));
+      const define = (): Uint8Array => (bytes ??= this.#capture([value()], () => site).bytes);
       driver.putBlock({ kind: "class", classId }, isLate ? define : define());
     });
     driver.events.subscribe((event) => this.#gc.onEvent(event));
@@ -127,12 +133,13 @@ export class DriverContext implements RddContext {
     };
     this.shared = new SharedVariables(broadcastStore, this.#classes, (value) => {
       const site = new CallSite("broadcast");
-      return this.#capture([value], () => site);
+      return this.#capture([value], () => site).bytes;
     });
     this.#largeValues = new LargeValues(driver, () => this.shared.nextId());
     this.jobs = new JobRunner({
       driver,
       facts: this.#facts,
+      optimizations: this.optimizations,
       classes: this.#classes,
       capture: (roots, siteOf) => this.#addEnvelope(roots, siteOf),
       labels,
@@ -174,7 +181,7 @@ export class DriverContext implements RddContext {
   }
 
   /** Captures what a job's functions use; its large values become blocks that live as long as the envelope, as do broadcasts that they use. */
-  #addEnvelope(roots: readonly unknown[], siteOf: (root: number) => CallSite): number {
+  #addEnvelope(roots: readonly unknown[], siteOf: (root: number) => CallSite): ReturnType<CaptureValues> {
     const held: number[] = [];
     const broadcasts: object[] = [];
     const keepApart = (bytes: Uint8Array): number | undefined => {
@@ -183,11 +190,13 @@ export class DriverContext implements RddContext {
       return id;
     };
     try {
-      const bytes = this.#capture(roots, siteOf, keepApart, broadcasts);
-      return this.driver.addEnvelope(bytes, () => {
+      const { bytes, describeRoots } = this.#capture(roots, siteOf, keepApart, broadcasts);
+      const infos = describeRoots();
+      const id = this.driver.addEnvelope(bytes, () => {
         broadcasts.length = 0;
         this.#largeValues.release(held);
       });
+      return { id, roots: infos };
     } catch (error) {
       this.#largeValues.release(held);
       throw error;
@@ -199,8 +208,8 @@ export class DriverContext implements RddContext {
     siteOf: (root: number) => CallSite,
     keepApart: (bytes: Uint8Array) => number | undefined = () => undefined,
     broadcasts: object[] = this.#broadcastsForGood,
-  ): Uint8Array {
-    const { bytes, warnings } = captureEnvelope(roots, {
+  ): CapturedEnvelope {
+    const captured = captureEnvelope(roots, {
       describe: (root) => {
         const site = siteOf(root);
         return { operator: site.operator, ...site.place };
@@ -210,9 +219,10 @@ export class DriverContext implements RddContext {
       classId: (constructor) => this.#classes.idOfCaptured(constructor),
       packageId: (folder) => this.#classes.idOfPackage(folder),
       keepApart,
+      rewritesSpread: this.optimizations.has("spreadRewrite"),
     });
-    for (const warning of warnings) this.#warn(warning);
-    return bytes;
+    for (const warning of captured.warnings) this.#warn(warning);
+    return captured;
   }
 
   /** What newcomers to lazy evaluation meet: a script that transforms, and never asks for an answer. */

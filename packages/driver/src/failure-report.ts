@@ -24,7 +24,6 @@ export interface ReportContext {
   readonly stage?:
     | {
         readonly name: string;
-        readonly partitionOf?: ((task: number) => number) | undefined;
         readonly site: (index: number) => { readonly operator: string; readonly place: UserPlace };
         readonly functions?: (() => readonly { readonly operator: string; readonly place: UserPlace }[]) | undefined;
       }
@@ -42,7 +41,6 @@ export function failureReport(failure: Failure, context: ReportContext): VolleyE
   const place = placeOf(failure, site?.place, mapPlace);
   const details: ErrorDetails = {
     ...failure.details,
-    ...partitionOf(failure, context),
     place,
     operator: failure.details.operator ?? site?.operator,
   };
@@ -80,12 +78,6 @@ function placeOf(
       return mapPlace(place);
   }
   return site === undefined || site.file === "" ? undefined : mapSite(site);
-}
-
-/** The RDD's own partition, of which the task may have computed a part. */
-function partitionOf({ details }: Failure, { stage }: ReportContext): Pick<ErrorDetails, "partition"> {
-  if (details.partition === undefined || stage?.partitionOf === undefined) return {};
-  return { partition: stage.partitionOf(details.partition) };
 }
 
 function isFrame(line: string): boolean {

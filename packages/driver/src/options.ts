@@ -2,6 +2,7 @@
  * Every option of `VolleyContext.create`, in one table: `docs/CONFIG.md` is generated from it. A value comes from the call, else from its
  * environment variable, else it is the default. Unknown names are errors.
  */
+import { OPTIMIZATION_NAMES } from "@volley/engine/lib/optimizations.js";
 import { VolleyError } from "@volley/engine/wire/errors.js";
 import { TlsSchema } from "@volley/engine/wire/tls.js";
 import { z } from "zod";
@@ -116,6 +117,14 @@ export const OPTIONS = {
     undefined,
     "VOLLEY_SEED",
     "Makes `Math.random` in tasks, and samples that are given no seed, the same in every run of a program. By default each application has a random seed.",
+  ),
+  optimize: row(
+    z.union([z.boolean(), z.strictObject({ disable: z.array(z.enum(OPTIMIZATION_NAMES)).readonly() })], {
+      error: `expected true, false or { disable: [...] } with some of ${OPTIMIZATION_NAMES.join(", ")}`,
+    }),
+    true,
+    "VOLLEY_OPTIMIZE",
+    `Set to \`false\` to switch off every optimization, or to \`{ disable: [names] }\` to switch off some: ${OPTIMIZATION_NAMES.join(", ")}. Results are the same either way.`,
   ),
   schedulingMode: row(
     z.enum(["FIFO", "FAIR"]),
@@ -260,7 +269,7 @@ function shorten(value: unknown): string {
 function valueOfText(schema: z.ZodType, text: string): unknown {
   const base = schema instanceof z.ZodOptional ? schema.unwrap() : schema;
   if (base instanceof z.ZodNumber) return text.trim() === "" ? text : Number(text);
-  if (base instanceof z.ZodBoolean)
+  if (base instanceof z.ZodBoolean || base instanceof z.ZodUnion)
     return text === "true" || text === "1" ? true : text === "false" || text === "0" ? false : text;
   return text;
 }

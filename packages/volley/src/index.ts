@@ -5,8 +5,9 @@ export type { VolleyListener } from "@volley/driver/observe/listener-bus.js";
 export type { RunSummary } from "@volley/driver/observe/run-summary.js";
 export type { StatusTracker } from "@volley/driver/observe/status-tracker.js";
 export type { VolleyOptions } from "@volley/driver/volley-options.js";
-export type { OperatorEmitter } from "@volley/engine/codegen/operator-emitter.js";
-export type { RowRef } from "@volley/engine/codegen/row-ref.js";
+export type { OperatorEmitter } from "@volley/engine/compiler/emit/operator-emitter.js";
+export type { StepBuilder } from "@volley/engine/compiler/ir/builder.js";
+export type { Expression } from "@volley/engine/compiler/ir/expression.js";
 export { defineOperator } from "@volley/engine/operators/define-operator.js";
 export type { Operator } from "@volley/engine/operators/operator.js";
 export {

@@ -69,6 +69,7 @@ export class VolleyContext extends ContextControl {
       appName: options.appName,
       master: options.master,
       defaultParallelism: options.defaultParallelism ?? (master.kind === "local" ? slots : Math.max(2, slots)),
+      optimize: options.optimize,
       uiLink: local.ui?.link,
       stop: (reason) => local.stop(reason),
     });

@@ -7,8 +7,8 @@ import { NODE } from "@volley/engine/closure/envelope-format.js";
 import { STAND_IN } from "@volley/engine/closure/factory-text.js";
 import type { NameUse } from "@volley/engine/closure/name-use.js";
 import type { AnyNode } from "@volley/engine/closure/syntax.js";
-import { nodesOf } from "@volley/engine/codegen/param-pattern.js";
-import { additionsIn, processMembers } from "./additions.js";
+import { nodesOf } from "@volley/engine/closure/syntax.js";
+import { type Addition, additionsIn, processMembers } from "./additions.js";
 import type { CaptureRun } from "./capture-run.js";
 import type { Binding, FunctionCapture, VariableScope } from "./function-capture.js";
 import { isGlobalName } from "./globals.js";
@@ -26,6 +26,7 @@ interface Found {
   readonly scope: VariableScope | undefined;
   /** It may stand at the top of its script, where imports do. */
   readonly isTop: boolean;
+  readonly isGlobal?: boolean;
 }
 
 /** Binds all free names of a function (or class). */
@@ -59,15 +60,43 @@ function bindEvaluated(run: CaptureRun, node: GraphNode, capture: FunctionCaptur
 
 /** The function takes the objects that the program has added to, which are made with what it uses of that. */
 function bindAdditions(run: CaptureRun, node: GraphNode, capture: FunctionCapture): void {
-  for (const { holder, key } of [...additionsIn(capture.text, run.added), ...processMembers(capture)]) {
-    const keys = run.additions.get(holder) ?? new Set();
-    run.additions.set(holder, keys.add(key));
-    const name = `$volleyAdded${[...run.additions.keys()].indexOf(holder)}`;
-    if (!capture.bindings.some((binding) => binding.name === name))
-      capture.bindings.push({ name, value: holder, scope: undefined, isAssigned: false, isCell: false });
-    run.graph.reach(holder, node, { kind: "silent" });
-    const { value, get, set } = Object.getOwnPropertyDescriptor(holder, key) ?? {};
-    for (const part of [value, get, set]) run.graph.reach(part, run.graph.node(holder), { kind: "property", key });
+  for (const addition of [...additionsIn(capture.text, run.added), ...processMembers(capture)])
+    bindAddition(run, node, capture, addition);
+}
+
+function bindAddition(run: CaptureRun, node: GraphNode, capture: FunctionCapture, { holder, key }: Addition): void {
+  const keys = run.additions.get(holder) ?? new Set();
+  run.additions.set(holder, keys.add(key));
+  const name = `$volleyAdded${[...run.additions.keys()].indexOf(holder)}`;
+  if (!capture.bindings.some((binding) => binding.name === name))
+    capture.bindings.push({ name, value: holder, scope: undefined, isAssigned: false, isCell: false });
+  run.graph.reach(holder, node, { kind: "silent" });
+  const { value, get, set } = Object.getOwnPropertyDescriptor(holder, key) ?? {};
+  for (const part of [value, get, set]) run.graph.reach(part, run.graph.node(holder), { kind: "property", key });
+}
+
+/**
+ * A global variable of the program is normally captured like any other, as a private copy per function. If some
+ * function can write to it, by name or through the global object, it is installed on the executor's global object
+ * instead, so that every function sees the write.
+ */
+export function shareWritableGlobals(run: CaptureRun): void {
+  const nodes = [...run.graph.nodes()].filter(({ fn }) => fn?.bindings.some(({ isGlobal }) => isGlobal));
+  if (nodes.length === 0) return;
+  const captures = [...run.graph.nodes()].flatMap(({ fn }) => fn ?? []);
+  const assigned = new Set(captures.flatMap(({ analysis }) => analysis.facts.assignedNames));
+  const usesGlobalObject = captures.some(
+    ({ analysis, bindings }) =>
+      analysis.facts.freeNames.some((name) => name === "globalThis" || name === "global") ||
+      bindings.some(({ value }) => value === globalThis),
+  );
+  for (const node of nodes) {
+    const capture = node.fn as FunctionCapture;
+    for (const binding of capture.bindings.filter(({ isGlobal }) => isGlobal)) {
+      if (!usesGlobalObject && !assigned.has(binding.name)) continue;
+      capture.bindings.splice(capture.bindings.indexOf(binding), 1);
+      bindAddition(run, node, capture, { holder: globalThis, key: binding.name });
+    }
   }
 }
 
@@ -82,7 +111,9 @@ function bindName(
   if (found === undefined) return;
   const isAssigned = uses.some((use) => use.access !== "read");
   const value = travelling(run, node, capture, name, uses, found);
-  capture.bindings.push({ name, value, scope: found.scope, isAssigned, isCell: false });
+  // Modules and `require`, which the REPL puts on the global object, are replaced by references and stay variables.
+  const isGlobal = found.isGlobal === true && Object.is(value, found.value);
+  capture.bindings.push({ name, value, scope: found.scope, isAssigned, isCell: false, isGlobal });
 }
 
 /** The global scope, and the function that Node puts around a CommonJS module. */
@@ -108,7 +139,12 @@ export function findVariable(capture: FunctionCapture, name: string): Found | un
   const globals = scopes.find(({ description }) => description === "Global")?.object ?? {};
   const holder = [globalThis, globals].find((candidate) => Object.hasOwn(candidate, name));
   if (holder === undefined) return undefined;
-  return { value: (holder as Record<string, unknown>)[name], scope: undefined, isTop: false };
+  return {
+    value: (holder as Record<string, unknown>)[name],
+    scope: undefined,
+    isTop: false,
+    isGlobal: holder === globalThis,
+  };
 }
 
 /**

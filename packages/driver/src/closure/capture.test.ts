@@ -1,7 +1,6 @@
 import { deprecate } from "node:util";
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
-import { readerParamsOf } from "@volley/engine/closure/captured-values.js";
 import { describe, expect, it } from "vitest";
 import { envelopeOf, reviveHost, travel } from "./testing/round-trip.js";
 
@@ -18,12 +17,6 @@ describe("functions", () => {
   });
   it("needs nothing for a plain function", () => {
     expect(travel((x: number) => Math.sqrt(x))(9)).toBe(3);
-  });
-  it("says of functions which parameters they only read", () => {
-    const sum = (x: number[]) => x.reduce((total, v) => total + v, 0);
-    const { sum: arrived } = travel({ sum, keep: (x: number[]) => [x] });
-    expect(JSON.parse(readerParamsOf(arrived))).toEqual([[]]);
-    expect(readerParamsOf(travel((x: number[]) => [x]))).toBe("");
   });
   it("recurses, alone and mutually", () => {
     expect(travel(fib)(10)).toBe(55);

@@ -7,21 +7,23 @@
  */
 
 import { types } from "node:util";
+import type { ValueInfo } from "@volley/engine/analysis/function-info.js";
 import { ATTRIBUTE, NODE } from "@volley/engine/closure/envelope-format.js";
 import type { NodeDescription, SpecialDescription } from "@volley/engine/closure/envelope-writer.js";
 import { EnvelopeWriter } from "@volley/engine/closure/envelope-writer.js";
 import type { CaptureOptions } from "@volley/engine/closure/types.js";
 import { assert } from "@volley/engine/lib/assert.js";
 import { VolleyError } from "@volley/engine/wire/errors.js";
+import { shareWritableGlobals } from "./bindings.js";
 import { costWarnings } from "./capture-cost.js";
 import { CaptureRun, type Parts } from "./capture-run.js";
 import { type CaptureWarning, captureWarnings } from "./capture-warnings.js";
 import { closedness, kindOf, ownProperties, specialOf } from "./data-nodes.js";
+import { describeValues } from "./describe-values.js";
 import { FunctionCapturer } from "./function-nodes.js";
 import { foreignPath, globalPath, globalRoot } from "./globals.js";
 import type { GraphNode } from "./graph.js";
 import { isReferent } from "./graph.js";
-import { rememberHelpers } from "./helpers.js";
 import { InstancePrivates } from "./instance-privates.js";
 import { refuseLater } from "./late-refusals.js";
 import { isMadeAgain } from "./made-by-node.js";
@@ -43,6 +45,8 @@ import { takeSchema } from "./zod-schemas.js";
 export interface CapturedEnvelope {
   readonly bytes: Uint8Array;
   readonly rootCount: number;
+  /** Describes each root to the stage compiler. Call it at once, before the captured values can change. */
+  readonly describeRoots: () => readonly ValueInfo[];
   /** What works, but not as its author may think: a counter that only changes on executors. */
   readonly warnings: readonly CaptureWarning[];
 }
@@ -100,6 +104,7 @@ class Capture {
       this.#expandAll();
       this.#functions.findHomes();
       this.#reachWeakEntries();
+      shareWritableGlobals(this.#run);
     } while (graph.hasPending);
     const pools = randomPools(graph);
     tieParts(graph);
@@ -107,13 +112,13 @@ class Capture {
     this.#expandAll();
     fillAnew(pools, graph);
     this.#functions.finish();
-    rememberHelpers(roots, graph);
     const order = graph.inOrder();
     const writer = new EnvelopeWriter((value) => graph.numberOf(value), this.#run.options.keepApart);
     for (const node of order) writer.node(this.#describe(node, writer));
     return {
       bytes: writer.finish(roots),
       rootCount: roots.length,
+      describeRoots: () => describeValues(roots, graph),
       warnings: [
         ...captureWarnings(order, this.#run.options),
         ...stateWarnings(this.#run.options),

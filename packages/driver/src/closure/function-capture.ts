@@ -18,6 +18,8 @@ export interface Binding {
   /** The function assigns to it. */
   readonly isAssigned: boolean;
   isCell: boolean;
+  /** The variable is a property that the program has added to the global object. */
+  readonly isGlobal?: boolean;
 }
 
 export interface VariableScope {

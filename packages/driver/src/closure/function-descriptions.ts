@@ -11,15 +11,12 @@ import {
   functionFactory,
   STAND_IN,
 } from "@volley/engine/closure/factory-text.js";
-import { readerParams } from "@volley/engine/codegen/reader-params.js";
-import { NO_TUNING, tuningOf } from "@volley/engine/codegen/tuned-text.js";
 import { assert } from "@volley/engine/lib/assert.js";
 import type { CaptureRun } from "./capture-run.js";
 import { parentOf } from "./class-nodes.js";
 import type { Binding, ClassDetails, FunctionCapture, FunctionExtras } from "./function-capture.js";
 import type { GraphNode, Referent } from "./graph.js";
 import { isReferent } from "./graph.js";
-import { steadyMemberNames } from "./helpers.js";
 
 /** Values that a factory must have at once, by the name under which it takes them. */
 interface Fixed {
@@ -207,7 +204,7 @@ function makeTemplate(
   const details = extras?.details;
   const made =
     details === undefined || extras === undefined
-      ? functionFactory(requestOf(capture, taken, capture.strict))
+      ? functionFactory(requestOf(capture, taken, capture.strict), run.options.rewritesSpread)
       : classFactory({
           ...requestOf(capture, taken, true),
           outline: details.outline,
@@ -218,13 +215,8 @@ function makeTemplate(
   const late = taken.late.length;
   const { facts, parsed } = capture.analysis;
   const assignsNothing = parsed !== undefined && facts.assignedNames.length === 0 && !facts.usesEval;
-  const said =
-    details !== undefined
-      ? ({ kind: "class", readerParams: "" } as const)
-      : ({ kind: "function", readerParams: readerParams(capture.analysis) } as const);
-  const members = () => steadyMemberNames(capture, run.graph);
-  const tuning = late === 0 && taken.selfNames.length === 0 ? tuningOf(capture.analysis, made, members) : NO_TUNING;
-  return factoryTemplate(made, capture.place, names, late, { ...said, assignsNothing, tuning });
+  const kind = details === undefined ? "function" : "class";
+  return factoryTemplate(made, capture.place, names, late, { kind, assignsNothing });
 }
 
 function nestedFactory(run: CaptureRun, node: GraphNode, extrasOf: ExtrasOf): string {

@@ -14,7 +14,7 @@ import {
   sourceWords,
 } from "@volley/engine/closure/package-touches.js";
 import type { AnyNode } from "@volley/engine/closure/syntax.js";
-import { nodesOf } from "@volley/engine/codegen/param-pattern.js";
+import { nodesOf } from "@volley/engine/closure/syntax.js";
 import { boundParts } from "./bound-functions.js";
 import { urlOf } from "./function-urls.js";
 import { isGlobalName } from "./globals.js";

@@ -2,7 +2,7 @@
 
 import type { FunctionAnalysis } from "@volley/engine/closure/facts.js";
 import type { AnyNode } from "@volley/engine/closure/syntax.js";
-import { nodesOf } from "@volley/engine/codegen/param-pattern.js";
+import { nodesOf } from "@volley/engine/closure/syntax.js";
 
 export function isScratch(analysis: FunctionAnalysis, name: string): boolean {
   return isTemporary(analysis, name) || isOnlyFilled(analysis, name);

@@ -3,7 +3,8 @@
  * envelope for the whole job, so that two functions that share a variable share it on the executors too.
  */
 
-import { operatorOf } from "@volley/engine/operators/define-operator.js";
+import type { ValueInfo } from "@volley/engine/analysis/function-info.js";
+import { bindingsOf } from "@volley/engine/operators/define-operator.js";
 import type { Sink } from "@volley/engine/operators/operator.js";
 import { parentsFirst } from "@volley/engine/plan/lineage.js";
 import type { CallSite } from "@volley/engine/rdd/call-site.js";
@@ -13,17 +14,19 @@ import { currentEnvironment } from "./job-environment.js";
 type Owner = RddNode | Sink;
 
 /** Makes an envelope of values; `siteOf` says for each root whose it is. */
-export type CaptureValues = (roots: readonly unknown[], siteOf: (root: number) => CallSite) => number;
+export type CaptureValues = (
+  roots: readonly unknown[],
+  siteOf: (root: number) => CallSite,
+) => { readonly id: number; readonly roots: readonly ValueInfo[] };
 
 export class JobCapture {
   readonly #capture: CaptureValues;
   readonly #actionSite: CallSite;
   /** Envelope and first root of each owner's bindings. */
   readonly #places = new WeakMap<Owner, readonly [number, number]>();
+  readonly #rootInfos = new Map<number, readonly ValueInfo[]>();
   readonly envelopeIds = new Set<number>();
   readonly environment = currentEnvironment();
-  /** Joins that jobs of the action have computed in place. */
-  readonly joinsInPlace = new Set<number>();
 
   /** `goesUp` says whether the parents of a node are to be captured too: not where their shuffle is written already. */
   constructor(
@@ -48,6 +51,12 @@ export class JobCapture {
     return [place[0], place[1] + index];
   }
 
+  /** Describes a binding to the stage compiler, as it was when it was captured. */
+  describe(owner: Owner, index: number): ValueInfo {
+    const [envelopeId, root] = this.place(owner, index);
+    return this.#rootInfos.get(envelopeId)?.[root] as ValueInfo;
+  }
+
   /** Values found since the action was called: plain data. */
   captureLate(values: readonly unknown[]): readonly (readonly [number, number])[] {
     const id = this.#envelope(values, () => this.#actionSite);
@@ -62,8 +71,7 @@ export class JobCapture {
       if (this.#places.has(owner)) continue;
       starts.push([owner, roots.length]);
       const isNode = "inputs" in owner;
-      const bindings = isNode ? operatorOf(owner).bindings?.(owner.params) : owner.operator.bindings?.(owner.params);
-      for (const value of bindings ?? []) {
+      for (const value of bindingsOf(owner)) {
         roots.push(value);
         sites.push(isNode ? owner.site : this.#actionSite);
       }
@@ -73,7 +81,8 @@ export class JobCapture {
   }
 
   #envelope(roots: readonly unknown[], siteOf: (root: number) => CallSite): number {
-    const id = this.#capture(roots, siteOf);
+    const { id, roots: infos } = this.#capture(roots, siteOf);
+    this.#rootInfos.set(id, infos);
     this.envelopeIds.add(id);
     return id;
   }

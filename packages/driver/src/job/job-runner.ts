@@ -5,10 +5,11 @@
 
 import { count } from "@volley/engine/actions/count.js";
 import { decodeRows } from "@volley/engine/columnar/block-reader.js";
+import type { Optimizations } from "@volley/engine/lib/optimizations.js";
 import type { Sink } from "@volley/engine/operators/operator.js";
 import type { ParallelizeParams } from "@volley/engine/operators/parallelize.js";
 import { isExchange, parentsFirst } from "@volley/engine/plan/lineage.js";
-import { type PlanRequest, planJob, planMapStage, shufflesToMeasure } from "@volley/engine/plan/plan-job.js";
+import { type PlanRequest, planJob, planMapStage } from "@volley/engine/plan/plan-job.js";
 import type { PlannedJob, PlannedStage } from "@volley/engine/plan/planned-job.js";
 import type { PrepareTools } from "@volley/engine/plan/prepare.js";
 import type { CallSite } from "@volley/engine/rdd/call-site.js";
@@ -19,7 +20,6 @@ import { VolleyError } from "@volley/engine/wire/errors.js";
 import type { Driver } from "../driver.js";
 import { listFiles } from "../io/list-files.js";
 import { cancelledError } from "../job-errors.js";
-import type { MapOutputLocation } from "../scheduler-core.js";
 import type { ClassTable } from "./class-table.js";
 import type { FactStore } from "./fact-store.js";
 import { type CaptureValues, JobCapture } from "./job-capture.js";
@@ -40,15 +40,13 @@ type OnResult = (partition: number, bytes: Uint8Array) => void;
 export interface JobRunnerParts {
   readonly driver: Driver;
   readonly facts: FactStore;
+  readonly optimizations: Optimizations;
   readonly classes: ClassTable;
   readonly capture: CaptureValues;
   readonly labels: () => JobLabels;
   readonly exchangeOf: (shuffleId: number) => RddNode | undefined;
   readonly onAccumulators: (bytes: Uint8Array) => void;
 }
-
-/** Of so many joins that were computed in place is known that they were: a driver may run for months. */
-const JOINS_MAX = 10_000;
 
 export class JobRunner {
   readonly #parts: JobRunnerParts;
@@ -61,8 +59,6 @@ export class JobRunner {
   readonly #endedActions = new FinalizationRegistry<ReadonlySet<number>>((envelopeIds) => this.#letGoOf(envelopeIds));
   /** Labels of actions between their call and the end of their job; a reason once they are to end. */
   readonly #underWay = new Map<JobLabels, string | undefined>();
-  /** Joins that the last actions have computed in place. */
-  readonly #joinsInPlace = new Set<number>();
   #stageIds = 0;
   #stageKeys = 0;
   /** An action, or a question that looks at data, has been asked for. */
@@ -102,7 +98,6 @@ export class JobRunner {
       })
       .finally(() => {
         this.#underWay.delete(labels);
-        this.#rememberJoins(capture.joinsInPlace);
         this.#letGo(capture, request);
       });
   }
@@ -110,14 +105,6 @@ export class JobRunner {
   /** Cancels actions whose job the driver does not know yet: they are still looking at files or sampling keys. */
   cancelUnderWay(matches: (labels: JobLabels) => boolean, reason: string): void {
     for (const labels of this.#underWay.keys()) if (matches(labels)) this.#underWay.set(labels, reason);
-  }
-
-  #rememberJoins(ids: Iterable<number>): void {
-    for (const id of ids) this.#joinsInPlace.add(id);
-    for (const oldest of this.#joinsInPlace) {
-      if (this.#joinsInPlace.size <= JOINS_MAX) return;
-      this.#joinsInPlace.delete(oldest);
-    }
   }
 
   /** Envelopes of an action that may run further jobs go with the action's object. */
@@ -173,9 +160,9 @@ export class JobRunner {
       return isExchange(at) && driver.isShuffleComplete(at.id) ? [] : at.inputs;
     };
     const held: CaptureValues = (roots, siteOf) => {
-      const id = capture(roots, siteOf);
-      this.stages.hold(id);
-      return id;
+      const envelope = capture(roots, siteOf);
+      this.stages.hold(envelope.id);
+      return envelope;
     };
     return new JobCapture(node, sink, site, goesUp, held);
   }
@@ -189,7 +176,6 @@ export class JobRunner {
     await request.after;
     await this.#prepare(request.node, capture, request, labels);
     const partitions = this.#partitionsOf(request);
-    await this.#measure(request, capture, labels);
     const job = this.#plan(request, capture, partitions);
     const reason = this.#underWay.get(labels);
     if (reason !== undefined) throw cancelledError(job, reason);
@@ -202,9 +188,8 @@ export class JobRunner {
         onAccumulators: this.#parts.onAccumulators,
         isFinal: request.isFinal,
       });
-      for (const id of job.stages.flatMap((stage) => stage.joinsInPlace ?? [])) capture.joinsInPlace.add(id);
       if (request.action !== undefined) this.#rowsRead.check(request.action, job.stages.at(-1) as PlannedStage);
-      return request.inParts === true ? (job.stages.at(-1) as PlannedStage).partitions : partitions;
+      return partitions;
     } finally {
       done();
     }
@@ -250,16 +235,6 @@ export class JobRunner {
     return wanted;
   }
 
-  /** Writes the shuffles whose size decides about the plan. */
-  async #measure(request: JobRequest, capture: JobCapture, labels: JobLabels): Promise<void> {
-    const { site, options } = request;
-    for (const node of shufflesToMeasure(this.#planRequest(request, capture, []))) {
-      // A job that reads nothing would write nothing.
-      const partitions = (all: number) => (all === 0 ? [] : [0]);
-      await this.#runCaptured({ node, sink: count(), partitions, site, options }, capture, labels, () => {});
-    }
-  }
-
   #plan(request: JobRequest, capture: JobCapture, partitions: readonly number[]): PlannedJob {
     const job = planJob(this.#planRequest(request, capture, partitions));
     return { ...job, stages: job.stages.map((stage) => withEnvironment(stage, capture.environment)) };
@@ -276,8 +251,6 @@ export class JobRunner {
     const newEnvelopeIds = [...capture.envelopeIds].filter((id) => !earlierEnvelopeIds.has(id));
     const available = new Set([...newEnvelopeIds, ...old.spec.bindings.map(([id]) => id)]);
     const isEquivalent =
-      stage.partitionOf === undefined &&
-      old.partitionOf === undefined &&
       stage.partitions.length === old.partitions.length &&
       stage.parentShuffleIds.every((id) => old.parentShuffleIds.includes(id)) &&
       stage.spec.bindings.every(([id]) => available.has(id));
@@ -290,12 +263,11 @@ export class JobRunner {
   }
 
   #planRequest(request: JobRequest, capture: JobCapture, partitions: readonly number[]): PlanRequest {
-    const { facts, driver } = this.#parts;
+    const { facts, optimizations } = this.#parts;
     return {
       node: request.node,
       sink: request.sink,
       partitions: [...new Set(partitions)],
-      inParts: request.inParts,
       site: request.site,
       facts,
       plannedStage: (exchange) => this.stages.get(exchange),
@@ -303,11 +275,7 @@ export class JobRunner {
       nextStageKey: () => this.#stageKeys++,
       captured: (owner, index) => capture.place(owner, index),
       captureLate: (values) => capture.captureLate(values),
-      shuffles: {
-        sizeOf: ({ id }) => (driver.isShuffleComplete(id) ? bytesOf(driver.mapOutputs(id)) : undefined),
-        wasInPlace: ({ id }) => this.#joinsInPlace.has(id) && !capture.joinsInPlace.has(id),
-        memoryBytes: () => Math.min(...driver.executors().map(({ memoryBytes }) => memoryBytes)),
-      },
+      compiler: { optimizations, describe: (owner, index) => capture.describe(owner, index) },
     };
   }
 
@@ -330,10 +298,6 @@ export class JobRunner {
       driver.putBlock({ kind: "source", rddId: node.id, partition }, () => this.#sliceEncoder.encode(slice(partition)));
     }
   }
-}
-
-function bytesOf(outputs: readonly MapOutputLocation[]): number {
-  return outputs.reduce((sum, { offsets }) => sum + (offsets.at(-1) ?? 0), 0);
 }
 
 function cancelled(site: CallSite, cause: unknown): VolleyError {

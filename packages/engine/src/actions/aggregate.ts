@@ -1,3 +1,4 @@
+import { emitFold } from "../compiler/emit/fold.js";
 import type { Sink, SinkOperator } from "../operators/operator.js";
 
 interface AggregateParams {
@@ -10,20 +11,10 @@ const aggregateOperator: SinkOperator<AggregateParams> = {
   shape: "sink",
   // A copy, though each task revives its own: what the functions captured may be the same object as the zero.
   bindings: ({ zero, seqOp }) => [zero, seqOp],
-  textParams: ({ seqOp }) => seqOp,
+  codeParams: ({ seqOp }) => seqOp,
   emit(e) {
-    const total = e.total(1);
-    e.w.line(total.begin(`t.copier(${e.binding(0)})()`));
-    return {
-      row(row) {
-        total.add(row);
-      },
-      end() {
-        const last = total.end();
-        e.w.line(`t.noPromise(${last});`);
-        return `t.block([${last}])`;
-      },
-    };
+    const { state, fragments } = emitFold(e, 1, 0);
+    return { ...fragments, end: () => `t.block([${state.name}])` };
   },
 };
 

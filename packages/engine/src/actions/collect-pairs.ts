@@ -1,21 +1,11 @@
-import { wholeText } from "../codegen/row-ref.js";
+import { writeBlock } from "../compiler/emit/pipeline-ends.js";
+import { tuple } from "../compiler/ir/expression.js";
 import type { Sink, SinkOperator } from "../operators/operator.js";
 
 const collectPairsOperator: SinkOperator<object> = {
   kind: "collectPairs",
   shape: "sink",
-  emit(e) {
-    const writer = e.let("writer");
-    e.w.line(`${writer} = t.writer();`);
-    return {
-      row(row) {
-        const pair = e.pair(row);
-        e.mark(row);
-        e.w.line(`${writer}.pushPair(${pair.map(wholeText).join(", ")});`);
-      },
-      end: () => `${writer}.finish()`,
-    };
-  },
+  emit: (e) => ({ ...writeBlock(e), lower: (ir, row) => tuple(...ir.unpair(row)) }),
 };
 
 /** All rows of a partition, which must be pairs. */

@@ -1,11 +1,11 @@
-import { emitRowWriter } from "../codegen/emit-row-writer.js";
+import { writeBlock } from "../compiler/emit/pipeline-ends.js";
 import type { Sink, SinkOperator } from "../operators/operator.js";
 
 const collectOperator: SinkOperator<object> = {
   kind: "collect",
   shape: "sink",
-  givesRows: true,
-  emit: emitRowWriter,
+  returnsRows: true,
+  emit: writeBlock,
 };
 
 /** All rows of a partition. */

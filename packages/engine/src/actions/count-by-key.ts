@@ -1,16 +1,15 @@
-import type { OperatorEmitter } from "../codegen/operator-emitter.js";
-import { type RowRef, slotText } from "../codegen/row-ref.js";
+import type { OperatorEmitter } from "../compiler/emit/operator-emitter.js";
 import type { Sink, SinkFragments, SinkOperator } from "../operators/operator.js";
 
 /** A table of counts; each row adds one to its key's. */
-function emitCounts(e: OperatorEmitter<object>, keyOf: (row: RowRef) => RowRef): SinkFragments {
+function emitCounts(e: OperatorEmitter<object>): SinkFragments {
   const [keys, counts, slot] = [e.let("keys"), e.let("counts"), e.let("slot")];
   e.w.line(`${keys} = t.keyIndex(); ${counts} = [];`);
   return {
-    row(row) {
-      const key = keyOf(row);
+    capabilities: ["hashesWords"],
+    row(key) {
       e.mark(key);
-      e.w.line(`${slot} = ${slotText(keys, key)};`);
+      e.w.line(`${slot} = ${e.groupIdOf(keys, key)};`);
       e.w.line(`if (${slot} === ${counts}.length) ${counts}.push(1); else ${counts}[${slot}]++;`);
     },
     end: () => `t.tableBlock(${keys}, ${counts})`,
@@ -20,13 +19,13 @@ function emitCounts(e: OperatorEmitter<object>, keyOf: (row: RowRef) => RowRef):
 const countByKeyOperator: SinkOperator<object> = {
   kind: "countByKey",
   shape: "sink",
-  emit: (e) => emitCounts(e, (row) => e.pair(row)[0]),
+  emit: (e) => ({ ...emitCounts(e), lower: (ir, row) => ir.unpair(row)[0] }),
 };
 
 const countByValueOperator: SinkOperator<object> = {
   kind: "countByValue",
   shape: "sink",
-  emit: (e) => emitCounts(e, (row) => e.key(row)),
+  emit: emitCounts,
 };
 
 /** Rows `[key, number of pairs]`, each key of a partition once. */

@@ -1,4 +1,3 @@
-import { wholeText } from "../codegen/row-ref.js";
 import { addToRegisters, newRegisters } from "../lib/hyper-log-log.js";
 import type { Sink, SinkOperator } from "../operators/operator.js";
 
@@ -15,7 +14,7 @@ const countDistinctOperator: SinkOperator<CountDistinctParams> = {
     e.w.line(`${registers} = ${e.binding(0)}(${e.binding(1)});`);
     return {
       row(row) {
-        const value = wholeText(e.whole(row));
+        const value = e.code(row);
         e.mark(row);
         e.w.line(`${e.binding(2)}(${registers}, ${value});`);
       },

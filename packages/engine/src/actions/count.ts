@@ -1,3 +1,4 @@
+import { constant } from "../compiler/ir/expression.js";
 import type { Sink, SinkOperator } from "../operators/operator.js";
 
 const countOperator: SinkOperator<object> = {
@@ -6,8 +7,9 @@ const countOperator: SinkOperator<object> = {
   emit(e) {
     const n = e.let("n", "0");
     return {
+      lower: () => constant(undefined),
       row: () => e.w.line(`${n}++;`),
-      rows: (count) => e.w.line(`${n} = ${count};`),
+      rowCount: (count) => e.w.line(`${n} = ${count};`),
       end: () => `t.block([${n}])`,
     };
   },

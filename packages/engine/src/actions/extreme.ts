@@ -1,7 +1,3 @@
-import { standInRow } from "../codegen/narrow-row.js";
-import { noteRow } from "../codegen/note-row.js";
-import { comparedReads } from "../codegen/param-reads.js";
-import { wholeText } from "../codegen/row-ref.js";
 import type { Sink, SinkOperator } from "../operators/operator.js";
 import type { Compare } from "../rdd/partitioner.js";
 
@@ -16,16 +12,16 @@ const extremeOperator: SinkOperator<ExtremeParams> = {
   shape: "sink",
   bindings: ({ compare }) => [compare],
   emit(e) {
-    const [seen, best, shown, at] = [e.let("seen", "false"), e.let("v"), e.let("shown"), e.let("at", "-1")];
+    const [seen, best] = [e.let("seen", "false"), e.let("best")];
     const compare = e.params.compare === undefined ? "t.compare" : e.let("order", `t.orderBothWays(${e.binding(0)})`);
     const better = e.params.sign === 1 ? "> 0" : "< 0";
     return {
       row(row) {
-        const held = row.kind === "columns" ? row : e.whole(row);
-        const value = wholeText(e.assign(wholeText(standInRow(comparedReads(e.params.compare), held))));
-        e.mark(row);
-        const take = `${shown} = ${value}; ${noteRow(held, best, at)}`;
-        e.w.line(`if (!${seen} || ${compare}(${value}, ${shown}) ${better}) { ${take} ${seen} = true; }`);
+        const value = e.materialize(row);
+        e.mark(value);
+        e.w.line(
+          `if (!${seen} || ${compare}(${value.name}, ${best}) ${better}) { ${best} = ${value.name}; ${seen} = true; }`,
+        );
       },
       end: () => `t.block(${seen} ? [${best}] : [])`,
     };

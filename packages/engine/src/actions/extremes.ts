@@ -1,4 +1,3 @@
-import { wholeText } from "../codegen/row-ref.js";
 import type { Sink, SinkOperator } from "../operators/operator.js";
 
 const extremesOperator: SinkOperator<object> = {
@@ -8,7 +7,7 @@ const extremesOperator: SinkOperator<object> = {
     const [min, max, seen] = [e.let("min", "Infinity"), e.let("max", "-Infinity"), e.let("seen", "false")];
     return {
       row(row) {
-        const value = wholeText(e.whole(row));
+        const value = e.code(row);
         e.mark(row);
         e.w.line(`if (typeof ${value} !== "number") t.notANumber(${value});`);
         e.w.line(`${min} = Math.min(${min}, ${value}); ${max} = Math.max(${max}, ${value}); ${seen} = true;`);

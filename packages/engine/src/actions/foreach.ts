@@ -8,16 +8,7 @@ const foreachOperator: SinkOperator<ForeachParams> = {
   kind: "foreach",
   shape: "sink",
   bindings: ({ f }) => [f],
-  emit(e) {
-    const last = e.lastValue();
-    return {
-      row: (row) => void last.set(e.apply(0, [row])),
-      end() {
-        last.refusePromise();
-        return "t.block([])";
-      },
-    };
-  },
+  emit: () => ({ lower: (ir, row) => ir.call(0, [row]), row: () => undefined, end: () => "t.block([])" }),
 };
 
 /** Calls `f` for each row; no result. */

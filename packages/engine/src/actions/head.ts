@@ -1,4 +1,3 @@
-import { wholeText } from "../codegen/row-ref.js";
 import type { Sink, SinkOperator } from "../operators/operator.js";
 
 interface HeadParams {
@@ -16,7 +15,7 @@ const headOperator: SinkOperator<HeadParams> = {
       row(row) {
         if (!e.params.counts) e.w.line(`if (${rows}.length >= ${e.binding(0)}) ${e.stop()}`);
         e.w.line(`${count}++;`);
-        e.w.block(`if (${rows}.length < ${e.binding(0)})`, () => e.w.line(`${rows}.push(${wholeText(row)});`));
+        e.w.block(`if (${rows}.length < ${e.binding(0)})`, () => e.w.line(`${rows}.push(${e.code(row)});`));
       },
       end: () => `t.block([[${count}, ${rows}]])`,
     };

@@ -1,4 +1,3 @@
-import { wholeText } from "../codegen/row-ref.js";
 import type { Sink, SinkOperator } from "../operators/operator.js";
 import { Buckets } from "../rdd/buckets.js";
 
@@ -16,7 +15,7 @@ const histogramOperator: SinkOperator<HistogramParams> = {
     e.w.line(`${buckets} = new ${e.binding(0)}(${e.binding(1)}, ${e.binding(2)});`);
     return {
       row(row) {
-        const value = wholeText(e.whole(row));
+        const value = e.code(row);
         e.mark(row);
         e.w.line(`if (typeof ${value} !== "number") t.notANumber(${value});`);
         e.w.line(`${buckets}.add(${value});`);

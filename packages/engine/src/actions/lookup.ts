@@ -1,4 +1,4 @@
-import { wholeText } from "../codegen/row-ref.js";
+import { tuple } from "../compiler/ir/expression.js";
 import { hashKey } from "../lib/hash.js";
 import type { Sink, SinkOperator } from "../operators/operator.js";
 
@@ -14,10 +14,11 @@ const lookupOperator: SinkOperator<LookupParams> = {
     const writer = e.let("writer");
     e.w.line(`${writer} = t.writer();`);
     return {
+      lower: (ir, row) => tuple(...ir.unpair(row)),
       row(row) {
         const [key, value] = e.pair(row);
         e.mark(row);
-        e.w.line(`if (t.keysEqual(${wholeText(key)}, ${e.binding(0)})) ${writer}.push(${wholeText(value)});`);
+        e.w.block(`if (t.keysEqual(${e.code(key)}, ${e.binding(0)}))`, () => e.writeRow(writer, value));
       },
       end: () => `${writer}.finish()`,
     };

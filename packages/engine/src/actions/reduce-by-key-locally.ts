@@ -1,4 +1,4 @@
-import { slotText, tupleRef, wholeText } from "../codegen/row-ref.js";
+import { tuple } from "../compiler/ir/expression.js";
 import type { Sink, SinkOperator } from "../operators/operator.js";
 
 interface ReduceByKeyLocallyParams {
@@ -13,22 +13,20 @@ const reduceByKeyLocallyOperator: SinkOperator<ReduceByKeyLocallyParams> = {
     const [keys, totals, slot] = [e.let("keys"), e.let("totals"), e.let("slot")];
     e.w.line(`${keys} = t.keyIndex(); ${totals} = [];`);
     return {
+      capabilities: ["hashesWords"],
+      lower: (ir, row) => tuple(...ir.unpair(row)),
       row(row) {
-        const [keyRow, valueRow] = e.pair(row);
-        const [key, value] = [e.key(keyRow), e.whole(valueRow)];
-        const record = tupleRef(key, value);
-        e.mark(record);
-        e.w.line(`${slot} = ${slotText(keys, key)};`);
-        e.w.line(`if (${slot} === ${totals}.length) ${totals}.push(${wholeText(value)});`);
-        e.w.block("else", () => {
-          const merged = e.apply(0, [e.assign(`${totals}[${slot}]`), value], record);
-          e.w.line(`${totals}[${slot}] = ${wholeText(merged)};`);
-        });
+        const [key, valuePart] = e.pair(row);
+        const value = e.materialize(valuePart);
+        e.mark(row);
+        e.w.line(`${slot} = ${e.groupIdOf(keys, key)};`);
+        e.w.branch(
+          `${slot} === ${totals}.length`,
+          () => e.w.line(`${totals}.push(${value.name});`),
+          () => e.w.line(`${totals}[${slot}] = ${e.apply(0, [e.assign(`${totals}[${slot}]`), value], row).name};`),
+        );
       },
-      end() {
-        e.w.line(`for (const total of ${totals}) t.noPromise(total);`);
-        return `t.tableBlock(${keys}, ${totals})`;
-      },
+      end: () => `t.tableBlock(${keys}, ${totals})`,
     };
   },
 };

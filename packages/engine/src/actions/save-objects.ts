@@ -1,4 +1,3 @@
-import { wholeText } from "../codegen/row-ref.js";
 import type { Sink, SinkOperator } from "../operators/operator.js";
 
 interface SaveObjectsParams {
@@ -16,7 +15,7 @@ const saveObjectsOperator: SinkOperator<SaveObjectsParams> = {
     return {
       row(row) {
         e.mark(row);
-        e.w.line(`${writer}.push(${wholeText(row)});`);
+        e.w.line(`${writer}.push(${e.code(row)});`);
       },
       end: () => `t.block([${writer}.finish()])`,
     };

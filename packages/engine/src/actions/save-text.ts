@@ -1,4 +1,3 @@
-import { wholeText } from "../codegen/row-ref.js";
 import type { Sink, SinkOperator } from "../operators/operator.js";
 
 interface SaveTextParams {
@@ -15,7 +14,7 @@ const saveTextOperator: SinkOperator<SaveTextParams> = {
     e.w.line(`${writer} = t.textOutput(${e.binding(0)}, ${e.binding(1)});`);
     return {
       row(row) {
-        const value = wholeText(e.whole(row));
+        const value = e.code(row);
         e.mark(row);
         e.w.line(`${writer}.push(${value});`);
       },

@@ -1,4 +1,4 @@
-import { wholeText } from "../codegen/row-ref.js";
+import { tuple } from "../compiler/ir/expression.js";
 import type { Sink, SinkOperator } from "../operators/operator.js";
 import type { CallSite } from "../rdd/call-site.js";
 
@@ -15,12 +15,12 @@ const smallestKeysOperator: SinkOperator<SmallestKeysParams> = {
     const heap = e.let("heap");
     e.w.line(`${heap} = t.boundedHeap(${e.binding(0)}, t.compare, ${e.params.descending});`);
     return {
+      lower: (ir, row) => tuple(...ir.unpair(row)),
       row(row) {
         const [key, value] = e.pair(row);
-        const k = wholeText(e.whole(key));
+        const k = e.code(key);
         e.mark(row);
-        // Few rows are kept, and no others are made.
-        e.w.line(`if (${heap}.takes(${k})) ${heap}.add(${wholeText(value)}, ${k});`);
+        e.w.block(`if (${heap}.takes(${k}))`, () => e.w.line(`${heap}.add(${e.code(value)}, ${k});`));
       },
       end: () => `t.block(${heap}.sortedPairs())`,
     };

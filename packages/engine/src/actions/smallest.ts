@@ -1,7 +1,3 @@
-import { stepsText } from "../codegen/column-reads.js";
-import { standInRow } from "../codegen/narrow-row.js";
-import { comparedReads } from "../codegen/param-reads.js";
-import { wholeText } from "../codegen/row-ref.js";
 import type { Sink, SinkOperator } from "../operators/operator.js";
 import type { Compare } from "../rdd/partitioner.js";
 
@@ -21,13 +17,9 @@ const smallestOperator: SinkOperator<SmallestParams> = {
     e.w.line(`${heap} = t.boundedHeap(${e.binding(0)}, ${order}, ${e.params.descending});`);
     return {
       row(row) {
-        const value = wholeText(e.assign(wholeText(standInRow(comparedReads(e.params.compare), row))));
+        const value = e.code(row);
         e.mark(row);
-        if (row.kind !== "columns") return e.w.line(`if (${heap}.takes(${value})) ${heap}.add(${value}, ${value});`);
-        e.w.line(`if (${heap}.takes(${value})) ${heap}.addIndex(${row.reads.index}, ${value});`);
-        row.reads.afterRows(
-          (reader) => `if (${heap}.hasIndices) ${heap}.settle(${reader}, (row) => row${stepsText(row.path)});`,
-        );
+        e.w.line(`if (${heap}.takes(${value})) ${heap}.add(${value}, ${value});`);
       },
       end: () => `t.block(${heap}.sorted())`,
     };

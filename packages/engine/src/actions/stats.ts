@@ -1,4 +1,3 @@
-import { wholeText } from "../codegen/row-ref.js";
 import type { Sink, SinkOperator } from "../operators/operator.js";
 import { StatCounter } from "../rdd/stat-counter.js";
 
@@ -12,7 +11,7 @@ const statsOperator: SinkOperator<object> = {
     e.w.line(`${counter} = new ${e.binding(0)}();`);
     return {
       row(row) {
-        const value = wholeText(e.whole(row));
+        const value = e.code(row);
         e.mark(row);
         e.w.line(`if (typeof ${value} !== "number") t.notANumber(${value});`);
         e.w.line(`${counter}.add(${value});`);

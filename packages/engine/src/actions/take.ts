@@ -1,4 +1,3 @@
-import { wholeText } from "../codegen/row-ref.js";
 import type { Sink, SinkOperator } from "../operators/operator.js";
 
 interface TakeParams {
@@ -15,7 +14,7 @@ const takeOperator: SinkOperator<TakeParams> = {
     return {
       row(row) {
         e.mark(row);
-        e.w.line(`${writer}.push(${wholeText(row)});`);
+        e.w.line(`${writer}.push(${e.code(row)});`);
         // Stopping before the next row is asked for: nothing beyond the n-th is computed.
         e.w.line(`if (${writer}.rowCount >= ${e.binding(0)}) ${e.stop()}`);
       },

@@ -111,26 +111,8 @@ export interface Template {
   readonly lateCount: number;
   /** `class`: the factory gives a ClassImage; `function`: the function, or [function, setLate]. */
   readonly kind: "function" | "class";
-  /** The function's own text inside `text`. */
-  readonly bodyStart: number;
-  readonly bodyEnd: number;
-  /** Which parameters the function only reads (`codegen/reader-params.ts`). */
-  readonly readerParams: string;
   /** It assigns to nothing that it captures: what it remembers from call to call lies elsewhere. */
   readonly assignsNothing: boolean;
-  readonly tuning: Tuning;
-}
-
-/** How a function that a stage calls can be made faster (`codegen/tuned-text.ts`). */
-export interface Tuning {
-  /** An expression that takes `lib/remainder.ts` and `lib/vector-loops.ts`, and gives another factory; empty where the text stays. */
-  readonly text: string;
-  /** The same, but it takes a place for vectors in between, where the function then makes what it gives; empty where it makes none. */
-  readonly lendingText: string;
-  /** JSON: what must hold for that (`task/needs-met.ts`). */
-  readonly lendingNeeds: string;
-  /** Free names that the function does nothing with but call, them or their members; and, as `math.dot`, called members that stay what they are and need no `this`. */
-  readonly calledNames: readonly string[];
 }
 
 /** What a class's factory gives. */

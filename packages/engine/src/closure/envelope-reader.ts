@@ -105,18 +105,9 @@ export class EnvelopeReader {
     const flags = reader.byte();
     const kind = (flags & 1) !== 0 ? "class" : "function";
     const assignsNothing = (flags & 2) !== 0;
-    const bodyStart = reader.varint();
-    const bodyEnd = reader.varint();
     const lateCount = reader.varint();
     const names = this.#names(reader);
-    const tuning = {
-      calledNames: this.#names(reader),
-      text: this.#string(reader),
-      lendingText: this.#string(reader),
-      lendingNeeds: this.#string(reader),
-    };
-    const said = { readerParams: this.#string(reader), assignsNothing, tuning };
-    return { text, file, line, column, kind, bodyStart, bodyEnd, lateCount, names, ...said };
+    return { text, file, line, column, kind, lateCount, names, assignsNothing };
   }
 
   #names(reader: ByteSource): string[] {

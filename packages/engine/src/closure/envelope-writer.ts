@@ -106,7 +106,7 @@ export class EnvelopeWriter {
 
   /** The number of a template; equal ones are one. */
   template(template: Template): number {
-    const key = `${template.file}\n${template.line}:${template.column}\n${template.lateCount}\n${template.names}\n${template.tuning.calledNames}\n${template.text}`;
+    const key = `${template.file}\n${template.line}:${template.column}\n${template.lateCount}\n${template.names}\n${template.text}`;
     let index = this.#templates.get(key);
     if (index === undefined) {
       index = this.#templateList.push(template) - 1;
@@ -244,15 +244,9 @@ export class EnvelopeWriter {
     head.varint(template.line);
     head.double(template.column);
     head.byte((template.kind === "class" ? 1 : 0) | (template.assignsNothing ? 2 : 0));
-    head.varint(template.bodyStart);
-    head.varint(template.bodyEnd);
     head.varint(template.lateCount);
-    for (const names of [template.names, template.tuning.calledNames]) {
-      head.varint(names.length);
-      for (const name of names) head.varint(this.#stringIndex(name));
-    }
-    const { text, lendingText, lendingNeeds } = template.tuning;
-    for (const said of [text, lendingText, lendingNeeds, template.readerParams]) head.varint(this.#stringIndex(said));
+    head.varint(template.names.length);
+    for (const name of template.names) head.varint(this.#stringIndex(name));
   }
 }
 

@@ -10,7 +10,7 @@
 import type { Template } from "./envelope-format.js";
 import type { FunctionAnalysis } from "./facts.js";
 import type { NameUse, Span } from "./name-use.js";
-import { SPREAD_TOOL, spreadEdits } from "./spread-edits.js";
+import { SPREAD_PREFIX, spreadRewriteOffset } from "./spread-rewrite.js";
 import type { Edit } from "./text-edit.js";
 import { applyEdits, blankOf } from "./text-edit.js";
 
@@ -46,27 +46,22 @@ export interface FactoryRequest {
 export interface FactoryText {
   readonly text: string;
   readonly bodyStart: number;
-  readonly bodyEnd: number;
 }
 
-export function functionFactory(request: FactoryRequest): FactoryText {
-  const { analysis } = request;
-  const spreads = spreadsOf(request);
-  const body = applyEdits(request.text, [...functionEdits(request), ...spreads]);
+export function functionFactory(request: FactoryRequest, rewritesSpread = false): FactoryText {
+  const { analysis, text } = request;
+  const offset = rewritesSpread ? spreadRewriteOffset(analysis.parsed?.node as never, text) : undefined;
+  const spread = offset === undefined ? [] : [{ start: offset, end: offset, text: SPREAD_PREFIX }];
+  const body = applyEdits(text, [...functionEdits(request), ...spread]);
   const [before, after] = wrapFunction(request, analysis);
-  return assemble(request, { before, body, after }, spreads.length > 0 ? SPREAD_TOOL : "");
+  const factory = assemble(request, { before, body, after });
+  return { ...factory, bodyStart: factory.bodyStart + spread.length * SPREAD_PREFIX.length };
 }
 
-function spreadsOf({ analysis, early, late }: FactoryRequest): readonly Edit[] {
-  const hasObject = [...early, ...late].includes("Object");
-  return analysis.parsed === undefined || analysis.free === undefined || hasObject ? [] : spreadEdits(analysis.parsed);
-}
-
-/** Puts `(early) => ...` around an expression; shared with classes. `tools`: statements before it. */
+/** Puts `(early) => ...` around an expression; shared with classes. */
 export function assemble(
   request: Pick<FactoryRequest, "early" | "late" | "selfNames" | "strict">,
   own: { readonly before: string; readonly body: string; readonly after: string },
-  tools = "",
 ): FactoryText {
   const params = `(${request.early.join(",")})=>`;
   const finish = (head: string, tail: string): FactoryText => {
@@ -74,21 +69,17 @@ export function assemble(
     return {
       text: head + own.before + own.body + own.after + tail,
       bodyStart: start,
-      bodyEnd: start + own.body.length,
     };
   };
   const strict = request.strict ? '"use strict";' : "";
   if (request.late.length === 0 && request.selfNames.length === 0) {
-    return strict + tools === "" ? finish(params, "") : finish(`${params}{${strict}${tools}return `, "}");
+    return strict === "" ? finish(params, "") : finish(`${params}{${strict}return `, "}");
   }
   const declared = [...request.late, ...request.selfNames];
   const setLate = `($v)=>{${request.late.map((name, index) => `${name}=$v[${index}];`).join("")}}`;
   const selves = request.selfNames.map((name) => `${name}=`).join("");
   const result = request.late.length === 0 ? "$volleyMade" : `[$volleyMade,${setLate}]`;
-  return finish(
-    `${params}{${strict}${tools}let ${declared.join(",")};const $volleyMade=${selves}`,
-    `;return ${result}}`,
-  );
+  return finish(`${params}{${strict}let ${declared.join(",")};const $volleyMade=${selves}`, `;return ${result}}`);
 }
 
 function wrapFunction(request: FactoryRequest, { parsed, free, facts }: FunctionAnalysis): readonly [string, string] {
@@ -172,7 +163,7 @@ export function factoryTemplate(
   place: { readonly file: string; readonly line: number; readonly column: number },
   names: readonly string[],
   lateCount: number,
-  said: Pick<Template, "kind" | "readerParams" | "assignsNothing" | "tuning">,
+  said: Pick<Template, "kind" | "assignsNothing">,
 ): Template {
   return {
     text: made.text,
@@ -182,7 +173,5 @@ export function factoryTemplate(
     names,
     lateCount,
     ...said,
-    bodyStart: made.bodyStart,
-    bodyEnd: made.bodyEnd,
   };
 }

@@ -7,12 +7,11 @@
  */
 
 import { assert } from "../lib/assert.js";
-import { Cell, rememberCaptured, rememberLate, rememberReaderParams, rememberStrict } from "./captured-values.js";
 import type { ClassImage, Template } from "./envelope-format.js";
 import { ATTRIBUTE, ATTRIBUTE_PLAIN, BLOCK_HANDLE, NODE } from "./envelope-format.js";
 import type { NodeRecord, Slot, SpecialProperty } from "./envelope-reader.js";
 import { EnvelopeReader, HOLE, NodeRef } from "./envelope-reader.js";
-import { compiledFactory, type Factory, givesStrictCode } from "./factories.js";
+import { compiledFactory, type Factory } from "./factories.js";
 import { resolveGlobalPath } from "./global-paths.js";
 import { KeptCode } from "./kept-code.js";
 import { makeBuiltin } from "./revive-builtins.js";
@@ -24,6 +23,11 @@ import type { UnfinishedSchemas } from "./zod-schemas.js";
 import { finishSchema } from "./zod-schemas.js";
 
 type SetLate = (values: readonly unknown[]) => void;
+
+/** Holds a captured variable that some function assigns to. All functions that capture the variable share one cell. */
+class Cell {
+  v: unknown = undefined;
+}
 
 /** Orders of revival that are kept for an envelope: a stage asks for the same roots in each task. */
 const ORDERS_MAX = 64;
@@ -228,14 +232,12 @@ class Revival {
 
   #makeFunction(id: number, record: NodeRecord): object {
     const index = record.numbers[0] as number;
-    const { lateCount, readerParams } = this.#reader.templates[index] as Template;
-    const fn = lateCount === 0 ? this.#makeAtOnce(index, record) : this.#makeWithLate(id, index, record);
-    if (readerParams !== "") rememberReaderParams(fn as Function, readerParams);
-    return fn;
+    const { lateCount } = this.#reader.templates[index] as Template;
+    return lateCount === 0 ? this.#makeAtOnce(index, record) : this.#makeWithLate(id, index, record);
   }
 
   #makeAtOnce(index: number, record: NodeRecord): object {
-    const { names, assignsNothing } = this.#reader.templates[index] as Template;
+    const { assignsNothing } = this.#reader.templates[index] as Template;
     const factory = this.#factoryOf(index);
     const values = this.#resolveAll(record.slots);
     const isBare = assignsNothing && isAsWritten(record) && record.numbers[1] === -1;
@@ -248,8 +250,6 @@ class Revival {
         : values.length === 2
           ? factory(values[0], values[1])
           : factory(...values);
-    rememberCaptured(fn as Function, names, values, factory);
-    if (givesStrictCode(factory)) rememberStrict(fn as Function);
     if (isBare) this.#kept.keep(factory, values, fn, fn as Function);
     return fn as object;
   }
@@ -259,7 +259,6 @@ class Revival {
     const early = this.#resolveAll(slots.slice(0, slots.length - lateCount));
     const [made, setLate] = this.#factoryOf(index)(...early) as [Function, SetLate];
     this.#late.set(id, setLate);
-    rememberLate(made);
     return made;
   }
 

@@ -51,3 +51,12 @@ export function isFunctionNode(node: AnyNode): node is FunctionNode {
 export function isClassNode(node: AnyNode): node is ClassNode {
   return node.type === "ClassExpression" || node.type === "ClassDeclaration";
 }
+
+/** Yields a node and all of its descendants. */
+export function* nodesOf(root: AnyNode): Iterable<AnyNode> {
+  const pending = [root];
+  for (let node = pending.pop(); node !== undefined; node = pending.pop()) {
+    yield node;
+    pending.push(...childrenOf(node));
+  }
+}

@@ -21,6 +21,8 @@ export interface CaptureOptions {
   readonly handle: (value: object) => { readonly type: string; readonly data: unknown } | undefined;
   /** Takes the bytes of a large value for a block of its own and gives the block's number; undefined leaves them in the envelope. Not to be kept: the bytes may be the user's own memory. */
   readonly keepApart?: (bytes: Uint8Array) => number | undefined;
+  /** Whether the `spreadRewrite` optimization is applied to the source of functions. */
+  readonly rewritesSpread?: boolean;
   /** The number of a class, for instances in rows. */
   readonly classId: (constructor: Function) => number;
   /** The number under which the classes of a package (by its folder) can be asked for: rows may be instances of any. */

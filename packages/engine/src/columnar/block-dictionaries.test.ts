@@ -70,10 +70,6 @@ function expectColumn(batch: BatchView, path: readonly (number | string)[], rows
   expect(rows.map((_, i) => Buffer.from(bytes.subarray(offsets[i], offsets[i + 1])).toString())).toEqual(rows);
   if (coded === undefined) return;
   expect(coded.texts.stringsOf(coded.codes)).toEqual(rows);
-  for (const one of [...TEXTS, "none"]) {
-    const { codes, code } = coded.texts.matches(coded.codes, one);
-    expect(Array.from(codes, (value) => value === code)).toEqual(rows.map((value) => value === one));
-  }
 }
 
 it("rows of every kind come back, whole and in parts, and other implementations read them", () => {

@@ -1,7 +1,6 @@
 /** The texts that the codes of a column mean. What is found out about them holds for every row of every batch that has this dictionary. */
 
-import { textMatches } from "./text-matches.js";
-import type { Codes, Matches, TextColumn } from "./types.js";
+import type { Codes, TextColumn } from "./types.js";
 import { decodeStrings } from "./utf8-decode.js";
 
 /** Bytes that all texts of a batch may have row by row: no codes are given to more, or some bytes could ask for any number. */
@@ -14,7 +13,6 @@ export class DictionaryTexts implements TextColumn {
   #strings: readonly string[] | undefined;
   #table: object | undefined;
   #slots = new Int32Array(0);
-  readonly #matches = new Map<string, Uint8Array>();
 
   constructor({ bytes, offsets, count }: TextColumn) {
     [this.bytes, this.offsets, this.count] = [bytes, offsets, count];
@@ -35,25 +33,10 @@ export class DictionaryTexts implements TextColumn {
     return this.#strings[codes[row] as number] as string;
   }
 
-  /** By code the slots in a table of keys, for who asks it: -1 where nobody has yet. */
+  /** Returns the group id of each dictionary entry in a key table, with -1 for those not looked up yet. */
   slotsIn(table: object): Int32Array<ArrayBuffer> {
     if (table !== this.#table) [this.#table, this.#slots] = [table, new Int32Array(this.count).fill(-1)];
     return this.#slots;
-  }
-
-  /** Rows whose text is `text`. */
-  matches(codes: Codes, text: string): Matches {
-    let known = this.#matches.get(text);
-    if (known === undefined) {
-      known = textMatches(this, text);
-      this.#matches.set(text, known);
-    }
-    const code = known.indexOf(1);
-    if (known.lastIndexOf(1) === code) return { codes, code };
-    // A batch that had no codes when it was written may have a text twice.
-    const matches = new Uint8Array(codes.length);
-    for (let i = 0; i < codes.length; i++) matches[i] = known[codes[i] as number] as number;
-    return { codes: matches, code: 1 };
   }
 }
 

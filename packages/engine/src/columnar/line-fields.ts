@@ -3,7 +3,7 @@
  * numbers without a string. `task/field-scanner.ts` fills them, and fills them again when all have been seen.
  */
 
-import { numberIn, ofBegin, ofWhole, type ToNumber } from "./decimal.js";
+import { numberIn, ofWhole, type ToNumber } from "./decimal.js";
 import type { GrowingTexts } from "./growing-texts.js";
 import { isText, nodeBuffer } from "./text-views.js";
 
@@ -27,11 +27,10 @@ export class LineFields {
   /** Which of `ends` is that of a line's first field. One more for what follows the last line. */
   readonly firsts = new Int32Array(LINES_MAX + 4);
 
-  readonly #separator: string;
   readonly #isUtf8: (bytes: Uint8Array) => boolean;
 
-  constructor(separator: string, isUtf8: (bytes: Uint8Array) => boolean) {
-    [this.#separator, this.#isUtf8] = [separator, isUtf8];
+  constructor(isUtf8: (bytes: Uint8Array) => boolean) {
+    this.#isUtf8 = isUtf8;
   }
 
   /** The whole line. */
@@ -45,23 +44,6 @@ export class LineFields {
     if (end >= (this.firsts[index + 1] as number)) return undefined;
     return this.#textOf((this.ends[end - 1] as number) + 1, this.ends[end] as number);
   }
-
-  /** `line.split(separator)` */
-  all(index: number): string[] {
-    return this.line(index).split(this.#separator);
-  }
-
-  /** `line.split(separator).map(toNumber)` */
-  numbers(index: number, toNumber: ToNumber): number[] {
-    if (toNumber !== ofWhole && toNumber !== ofBegin) return this.all(index).map(toNumber);
-    const count = this.lengthAt(index);
-    // Copied from one of the same length: an array that is filled place by place changes its kind on the way.
-    if (this.#numbers.length !== count) this.#numbers = Array.from({ length: count }, () => 0.5);
-    for (let field = 0; field < count; field++) this.#numbers[field] = this.number(index, field, toNumber);
-    return this.#numbers.slice();
-  }
-
-  #numbers: number[] = [];
 
   /** Puts a field into a column of texts. */
   copy(index: number, field: number, into: GrowingTexts): void {
@@ -115,28 +97,5 @@ export class LineFields {
   #isAsciiIn(start: number, end: number): boolean {
     for (let at = start; at < end; at++) if ((this.bytes[at] as number) > 127) return false;
     return true;
-  }
-}
-
-/** The same for a program that has put something else in the place of `split`. */
-export class OwnSplitFields extends LineFields {
-  override at(index: number, field: number): string | undefined {
-    return this.all(index)[field];
-  }
-
-  override copy(index: number, field: number, into: GrowingTexts): void {
-    into.addValue(this.at(index, field));
-  }
-
-  override lengthAt(index: number): number {
-    return this.all(index).length;
-  }
-
-  override number(index: number, field: number, toNumber: ToNumber = ofWhole, radix?: number): number {
-    return toNumber(this.at(index, field), radix);
-  }
-
-  override equals(index: number, field: number, value: string): boolean {
-    return this.at(index, field) === value;
   }
 }

@@ -1,9 +1,6 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
-import { KeyColumn } from "./key-column.js";
-import { KeyIndex } from "./key-index.js";
 import { repeatedTexts } from "./repeated-texts.js";
-import type { BatchView } from "./types.js";
 import { decodeStrings } from "./utf8-decode.js";
 import { encodeStrings } from "./utf8-encode.js";
 
@@ -40,16 +37,4 @@ it("a column of many texts is left to others, however late it shows", () => {
     expect(repeatedTexts(bytes, offsets, count)).toBeUndefined();
     expect(decodeStrings(bytes, offsets, count)).toEqual(texts);
   }
-});
-
-it("keys have the slots that a table gives them, in each table that is asked", () => {
-  const texts = Array.from({ length: 500 }, (_, i) => TEXTS[(i * 7) % TEXTS.length] as string);
-  const keys = new KeyColumn({ texts: () => columnOf(texts) } as Partial<BatchView> as BatchView, "key");
-  expect(keys.values).toBeUndefined();
-  expect(texts.map((_, row) => keys.at(row))).toEqual(texts);
-  const tables = [new KeyIndex(), new KeyIndex()] as const;
-  tables[1].slotOf("another");
-  for (const table of [...tables, tables[0]])
-    expect(texts.map((_, row) => keys.slotIn(table, row))).toEqual(texts.map((text) => table.slotOf(text)));
-  expect(tables.map(({ size }) => size)).toEqual([TEXTS.length, TEXTS.length + 1]);
 });

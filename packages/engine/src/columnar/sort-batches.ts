@@ -7,7 +7,7 @@ import { ColumnBatch } from "./column-batch.js";
 import type { ColumnGather, ColumnPiece } from "./column-pieces.js";
 import { type ColumnPlace, placeColumn } from "./column-place.js";
 import { type ColumnMaker, type MadeColumns, MadeSource } from "./column-source.js";
-import { type ColumnType, mergeTypes, ownType, type StructField, type StructType, widenNulls } from "./column-type.js";
+import { type ColumnType, mergeTypes, ownType, type StructType, widenNulls } from "./column-type.js";
 import { ColumnDecoder } from "./decode-column.js";
 import { joinBytes } from "./gather-bytes.js";
 import { canGather, columnGather, joinBooleans, joinNumbers, joinTimes } from "./gather-columns.js";
@@ -29,33 +29,20 @@ export class PairBatches {
   readonly #batches: readonly ColumnBatch[];
   readonly #type: StructType;
   readonly #classes: ClassRegistry;
-  /** Of the values' fields those that are made; undefined: all. */
-  readonly #kept: readonly number[] | undefined;
   readonly rowCount: number;
   /** What texts of the keys were joined in to be ordered: the first column that is made lies there. */
   #spare: Uint8Array[] = [];
 
-  /** Undefined unless all rows are pairs in columns of types that one type can hold. `fields`: values that are plain objects are made with no others. */
-  static of(
-    batches: readonly BatchView[],
-    classes: ClassRegistry,
-    fields?: readonly string[],
-  ): PairBatches | undefined {
+  /** Undefined unless all rows are pairs in columns of types that one type can hold. */
+  static of(batches: readonly BatchView[], classes: ClassRegistry): PairBatches | undefined {
     const type = pairType(batches);
     if (batches.reduce((sum, batch) => sum + batch.byteLength, 0) > BYTES_MAX) return undefined;
-    return type && new PairBatches(batches as readonly ColumnBatch[], type, classes, fields);
+    return type && new PairBatches(batches as readonly ColumnBatch[], type, classes);
   }
 
-  private constructor(
-    batches: readonly ColumnBatch[],
-    type: StructType,
-    classes: ClassRegistry,
-    fields: readonly string[] | undefined,
-  ) {
-    const [key, value] = type.fields as readonly [StructField, StructField];
-    this.#kept = fields && fieldsKept(value.type, fields);
+  private constructor(batches: readonly ColumnBatch[], type: StructType, classes: ClassRegistry) {
     this.#batches = batches;
-    this.#type = { ...type, fields: [key, { ...value, type: withFields(value.type, this.#kept) }] };
+    this.#type = type;
     this.#classes = classes;
     this.rowCount = batches.reduce((sum, batch) => sum + batch.rowCount, 0);
   }
@@ -128,29 +115,12 @@ export class PairBatches {
 
   #pieces(element: number): ColumnPiece[] {
     return this.#batches.map(({ place, decoder, rowCount }) => {
-      const own = place.children[element] as ColumnPlace;
-      const children = element === 1 ? picked(own.children, this.#kept) : own.children;
-      return { parts: decoder.parts, place: { ...own, children }, count: rowCount };
+      return { parts: decoder.parts, place: place.children[element] as ColumnPlace, count: rowCount };
     });
   }
 }
 
 /** The places of some fields among those of a type; undefined where its values might have one of them from elsewhere. */
-function fieldsKept(type: ColumnType, fields: readonly string[]): readonly number[] | undefined {
-  if (type.kind !== "struct" || type.form !== "object" || fields.some((field) => field in Object.prototype))
-    return undefined;
-  return type.fields.flatMap(({ name }, index) => (fields.includes(name) ? [index] : []));
-}
-
-function withFields(type: ColumnType, kept: readonly number[] | undefined): ColumnType {
-  return type.kind === "struct" ? { ...type, fields: picked(type.fields, kept) } : type;
-}
-
-/** Pieces that are null have no children. */
-function picked<T>(items: readonly T[], kept: readonly number[] | undefined): readonly T[] {
-  return kept === undefined || items.length === 0 ? items : kept.map((index) => items[index] as T);
-}
-
 function pairType(batches: readonly BatchView[]): StructType | undefined {
   const types: StructType[] = [];
   for (const batch of batches) {

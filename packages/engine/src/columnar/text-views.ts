@@ -3,8 +3,6 @@
  * them again when all have been seen.
  */
 
-import type { GrowingTexts } from "./growing-texts.js";
-
 interface NodeBuffer {
   latin1Slice(start: number, end: number): string;
   utf8Slice(start: number, end: number): string;
@@ -56,11 +54,6 @@ export class TextViews {
     return this.isAscii
       ? nodeBuffer.latin1Slice.call(this.bytes as never, start, end)
       : nodeBuffer.utf8Slice.call(this.bytes as never, start, end);
-  }
-
-  /** Puts a text into a column. */
-  copy(index: number, into: GrowingTexts): void {
-    into.add(this.view, this.starts[index] as number, this.ends[index] as number);
   }
 
   isFilled(index: number): boolean {

@@ -89,9 +89,3 @@ export interface CodedTexts {
 }
 
 export type Codes = Uint8Array | Uint16Array | Uint32Array;
-
-/** An answer for each row: yes where `codes` has `code`. */
-export interface Matches {
-  readonly codes: Codes;
-  readonly code: number;
-}

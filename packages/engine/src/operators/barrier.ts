@@ -15,11 +15,11 @@ const barrierOperator = defineOperator<BarrierParams, CutOperator<BarrierParams>
   barrier: true,
   bindings: ({ f }) => [f],
   emit(e, next) {
-    const rows = e.lentPort(0);
+    const rows = e.borrowPort(0);
     e.mark();
     const index = e.params.withIndex ? `${e.partition()}, ` : "";
     e.iterate(`t.iterable(${e.binding(0)}(${index}${rows}))`, next);
-    e.letGo(rows);
+    e.release(rows);
   },
 });
 

@@ -13,7 +13,7 @@ const cachedOnlyOperator = defineOperator<CachedOnlyParams>({
   mayRunAhead: true,
   partitions: (node) => node.params.numPartitions,
   input: (node, partition) => ({ kind: "block", block: { kind: "rdd", rddId: node.params.rddId, partition } }),
-  emit: (e, next) => e.batches(`t.blockBatches(${e.input()})`, next),
+  emit: (e) => e.scanBatches(`t.blockBatches(${e.input()})`),
   emitCount: (e) => `t.blockCount(${e.input()})`,
   emitBlock: (e) => `t.wholeBlock(${e.input()})`,
 });

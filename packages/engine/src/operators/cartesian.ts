@@ -1,4 +1,4 @@
-import { tupleRef, valueRef } from "../codegen/row-ref.js";
+import { tuple, variable } from "../compiler/ir/expression.js";
 import type { NodeFactory, RddNode } from "../rdd/node.js";
 import { defineOperator } from "./define-operator.js";
 
@@ -20,7 +20,7 @@ const cartesianOperator = defineOperator<object>({
       e.w.block(`for (const ${rows} of ${right}.chunks())`, () => {
         e.loop(`for (let ${index} = 0; ${index} < ${rows}.length; ${index}++)`, () => {
           e.w.line(`${item} = ${rows}[${index}];`);
-          next(tupleRef(row, valueRef(item)));
+          next(tuple(row, variable(item)));
         });
       });
     });

@@ -31,7 +31,7 @@ describe("partitions put together", () => {
         .coalesce(2)
         .map(({ id }) => id)
         .explain(),
-    ).toContain('.column("id")');
+    ).toContain('.column(["id"])');
   });
 
   it("of one partitioner too", async () => {

@@ -17,7 +17,7 @@ const coalesceOperator = defineOperator<CoalesceParams>({
     const until = Math.floor(((partition + 1) * parents) / own);
     return [Array.from({ length: until - from }, (_, index) => ({ input: 0, partition: from + index }))];
   },
-  emit: (e, next) => e.rowsOf(0, next),
+  emit: (e, next) => e.scanPort(0, next),
 });
 
 /** Contiguous runs of the parent's partitions as one each; never more partitions than the parent has. */

@@ -1,11 +1,11 @@
 /** Rows of several RDDs by key: cogroup, the four joins, subtractByKey. Inputs are placed by one partitioner; those that are not yet are shuffled. */
 
-import type { OperatorEmitter } from "../codegen/operator-emitter.js";
-import { type RowRef, tupleRef, wholeText } from "../codegen/row-ref.js";
+import { HashAggregate } from "../compiler/emit/hash-aggregate.js";
+import type { OperatorEmitter } from "../compiler/emit/operator-emitter.js";
+import { tuple, type Variable } from "../compiler/ir/expression.js";
 import type { NodeFactory, RddNode } from "../rdd/node.js";
-import type { Partitioner } from "../rdd/partitioner.js";
+import { HashPartitioner, type Partitioner } from "../rdd/partitioner.js";
 import { defineOperator } from "./define-operator.js";
-import { KeyTable } from "./key-table.js";
 import type { CutOperator, EmitNext } from "./operator.js";
 import { partitionBy } from "./partition-by.js";
 
@@ -13,35 +13,22 @@ export interface CogroupParams {
   readonly partitioner: Partitioner;
 }
 
-interface Group {
-  readonly key: RowRef;
-  /** Names of the arrays of values, one a parent; `undefined` in the emitted code where a parent has none. */
-  readonly sides: readonly string[];
-}
-
-/** Reads every port into a table by key, then loops over the keys in the order in which they were first seen. */
-function emitGroups<P>(e: OperatorEmitter<P>, each: (group: Group) => void): void {
-  const width = e.node.inputs.length;
-  let side = 0;
-  const table = new KeyTable(e, {
-    create: (value) =>
-      `[${Array.from({ length: width }, (_, index) => (index === side ? `[${wholeText(value)}]` : "undefined")).join(", ")}]`,
-    add(entry, value) {
-      const group = wholeText(e.assign(entry));
-      e.w.line(
-        `if (${group}[${side}] === undefined) ${group}[${side}] = [${wholeText(value)}]; else ${group}[${side}].push(${wholeText(value)});`,
-      );
-    },
-    merge: (entry, other) => void e.w.line(`t.appendSides(${entry}, ${wholeText(other)});`),
+/** Reads every port into a hash aggregate, then visits each key with one array of values per parent, or undefined. */
+function emitGroups<P>(e: OperatorEmitter<P>, visit: (key: Variable, sides: readonly string[]) => void): void {
+  const sides = [...e.node.inputs.keys()];
+  let current = 0;
+  const table = new HashAggregate(e, {
+    create: ({ name }) => `[${sides.map((side) => (side === current ? `[${name}]` : "undefined")).join(", ")}]`,
+    add: (state, { name }) => void e.w.line(`(${state}[${current}] ??= []).push(${name});`),
+    merge: (state, { name }) => void e.w.line(`t.appendSides(${state}, ${name});`),
   });
-  for (; side < width; side++) table.addPairBatches(e.pairPort(side));
-  const groups = e.node.inputs.map(() => e.let("group"));
-  table.each((key, entry) => {
-    groups.forEach((group, index) => {
-      e.w.line(`${group} = ${wholeText(entry)}[${index}];`);
-    });
-    each({ key, sides: groups });
-  });
+  for (current of sides) table.addBatches(e.pairPort(current), "pairs");
+  table.forEachGroup((key, state) =>
+    visit(
+      e.materialize(key),
+      sides.map((side) => `${state.name}[${side}]`),
+    ),
+  );
 }
 
 const ports: NonNullable<CutOperator<CogroupParams>["ports"]> = (node, partition) =>
@@ -55,16 +42,16 @@ const cogroupOperator = defineOperator<CogroupParams>({
   partitions,
   ports,
   emit: (e, next) =>
-    emitGroups(e, ({ key, sides }) =>
-      next(tupleRef(key, e.assign(`[${sides.map((side) => `${side} ?? []`).join(", ")}]`))),
-    ),
+    emitGroups(e, (key, sides) => next(tuple(key, e.assign(`[${sides.map((side) => `${side} ?? []`).join(", ")}]`)))),
 });
 
-export interface JoinParams extends CogroupParams {
+interface JoinSides {
   /** Keep keys that the other side has not. */
   readonly keepLeft: boolean;
   readonly keepRight: boolean;
 }
+
+type JoinParams = CogroupParams & JoinSides;
 
 const joinOperator = defineOperator<JoinParams>({
   kind: "join",
@@ -72,60 +59,70 @@ const joinOperator = defineOperator<JoinParams>({
   shape: "cut",
   partitions,
   ports,
-  emit: (e, next) => {
-    if (e.params.keepLeft && e.params.keepRight) emitGroups(e, ({ key, sides }) => emitProduct(e, key, sides, next));
-    else emitProbe(e, next);
-  },
+  emit: (e, next) => (e.params.keepLeft && e.params.keepRight ? emitFullOuterJoin(e, next) : emitHashJoin(e, next)),
 });
 
-/** A table of the side that is held: gives its name. */
-function emitHeld<P>(e: OperatorEmitter<P>, port: number, hasValues: boolean): string {
+/** Every task reads the whole right side, which has one partition, and probes it with one partition of the left. */
+const broadcastJoinOperator = defineOperator<JoinSides>({
+  kind: "broadcastJoin",
+  label: "BroadcastJoinRDD",
+  shape: "cut",
+  ports: (_, partition) => [[{ input: 0, partition }], [{ input: 1, partition: 0 }]],
+  emit: emitHashJoin,
+});
+
+/**
+ * Builds a hash table from one port and probes it with the pairs of the other. `visit` gets each probing pair, the
+ * table, and the pair's index in its batch.
+ */
+function emitProbe<P>(
+  e: OperatorEmitter<P>,
+  { buildPort, hasValues }: { buildPort: 0 | 1; hasValues: boolean },
+  visit: (key: Variable, value: Variable, table: string, index: string) => void,
+): void {
   const [table, batch] = [e.let("table"), e.fresh("batch")];
   e.w.line(`${table} = t.joinTable(${e.site()}, ${hasValues});`);
-  e.w.block(e.forEach(batch, e.pairPort(port)), () => e.w.line(`${table}.add(${batch});`));
-  return table;
+  e.w.block(e.forOf(batch, e.pairPort(buildPort)), () => {
+    e.mark();
+    e.w.line(`${table}.add(${batch});`);
+  });
+  e.mark();
+  e.w.block(e.forOf(batch, `${table}.${e.isAsync ? "probeAsync" : "probe"}(${e.pairPort(1 - buildPort)})`), () => {
+    e.forEachPair(batch, (key, value, index) => visit(key, value, table, index));
+    e.mark();
+  });
 }
 
-/** The side that may miss is held (the right, unless its rows are kept): rows come in the order of the side that streams, for each in the order of the other. */
-function emitProbe(e: OperatorEmitter<JoinParams>, next: EmitNext): void {
+/** The side that may be missing is the build side. Rows come in the order of the probe side. */
+function emitHashJoin<P extends JoinSides>(e: OperatorEmitter<P>, next: EmitNext): void {
   const { keepLeft, keepRight } = e.params;
-  const { streamed, held } = keepRight ? { streamed: 1, held: 0 } : { streamed: 0, held: 1 };
-  const table = emitHeld(e, held, true);
-  const [at, from, until, others] = [e.let("at"), e.fresh("from"), e.fresh("until"), e.fresh("others")];
-  const before = `const { from: ${from}, until: ${until}, values: ${others} } = ${table};`;
-  e.pairsPast(table, streamed, before, (row, index) => {
-    const [key, value] = e.pair(row);
-    const pair = (text: string) => {
-      const other = e.assign(text);
-      next(tupleRef(key, keepRight ? tupleRef(other, value) : tupleRef(value, other)));
+  emitProbe(e, { buildPort: keepRight ? 0 : 1, hasValues: true }, (key, value, table, index) => {
+    const [at, until] = [e.assign(`${table}.from[${index}]`).name, e.assign(`${table}.until[${index}]`).name];
+    const pairWith = (code: string) => {
+      const other = e.assign(code);
+      next(tuple(key, keepRight ? tuple(other, value) : tuple(value, other)));
     };
-    if (!keepLeft && !keepRight) {
-      e.loop(`for (${at} = ${from}[${index}]; ${at} < ${until}[${index}]; ${at}++)`, () => pair(`${others}[${at}]`));
-      return;
-    }
-    // At least once: where a key has none, the row that is missing.
-    e.w.line(`${at} = ${from}[${index}];`);
+    if (!keepLeft && !keepRight)
+      return e.loop(`for (; ${at} < ${until}; ${at}++)`, () => pairWith(`${table}.values[${at}]`));
+    // An outer join emits one row even if the key has no match.
     e.loop(
       "do",
-      () => pair(`${at} === ${until}[${index}] ? undefined : ${others}[${at}]`),
-      `} while (++${at} < ${until}[${index}]);`,
+      () => pairWith(`${at} === ${until} ? undefined : ${table}.values[${at}]`),
+      `} while (++${at} < ${until});`,
     );
   });
 }
 
-/** Every value of the left with every value of the right; `undefined` stands for a missing side that is kept. */
-function emitProduct(e: OperatorEmitter<JoinParams>, key: RowRef, sides: readonly string[], next: EmitNext): void {
-  const { keepLeft, keepRight } = e.params;
-  const [left, right] = sides as readonly [string, string];
-  if (keepLeft) e.w.line(`if (${right} === undefined) ${right} = t.missing;`);
-  if (keepRight) e.w.line(`if (${left} === undefined) ${left} = t.missing;`);
-  const [i, j] = [e.fresh("i"), e.fresh("j")];
-  e.w.block(`if (${left} !== undefined && ${right} !== undefined)`, () => {
-    e.w.block(`for (let ${i} = 0; ${i} < ${left}.length; ${i}++)`, () => {
-      e.loop(`for (let ${j} = 0; ${j} < ${right}.length; ${j}++)`, () => {
-        next(tupleRef(key, tupleRef(e.assign(`${left}[${i}]`), e.assign(`${right}[${j}]`))));
-      });
-    });
+/** Pairs every left value of a key with every right value, with `undefined` in place of a missing side. */
+function emitFullOuterJoin<P>(e: OperatorEmitter<P>, next: EmitNext): void {
+  emitGroups(e, (key, sides) => {
+    const [left, right] = sides.map((side) => e.assign(`${side} ?? t.missing`).name);
+    const [i, j] = [e.fresh("i"), e.fresh("j")];
+    e.w.block(`for (let ${i} = 0; ${i} < ${left}.length; ${i}++)`, () =>
+      e.loop(`for (let ${j} = 0; ${j} < ${right}.length; ${j}++)`, () =>
+        next(tuple(key, tuple(e.assign(`${left}[${i}]`), e.assign(`${right}[${j}]`)))),
+      ),
+    );
   });
 }
 
@@ -135,13 +132,10 @@ const subtractByKeyOperator = defineOperator<CogroupParams>({
   shape: "cut",
   partitions,
   ports,
-  emit: (e, next) => {
-    const table = emitHeld(e, 1, false);
-    const [from, until] = [e.fresh("from"), e.fresh("until")];
-    e.pairsPast(table, 0, `const { from: ${from}, until: ${until} } = ${table};`, (row, index) =>
-      e.w.block(`if (${from}[${index}] === ${until}[${index}])`, () => next(row)),
-    );
-  },
+  emit: (e, next) =>
+    emitProbe(e, { buildPort: 1, hasValues: false }, (key, value, table, index) =>
+      e.w.block(`if (${table}.from[${index}] === ${table}.until[${index}])`, () => next(tuple(key, value))),
+    ),
 });
 
 const commonKeysOperator = defineOperator<CogroupParams>({
@@ -150,13 +144,10 @@ const commonKeysOperator = defineOperator<CogroupParams>({
   shape: "cut",
   partitions,
   ports,
-  emit: (e, next) => {
-    const table = emitHeld(e, 1, false);
-    e.pairsPast(table, 0, undefined, (row, index) => {
-      const [key] = e.pair(row);
-      e.w.block(`if (${table}.takeKey(${index}))`, () => next(key));
-    });
-  },
+  emit: (e, next) =>
+    emitProbe(e, { buildPort: 1, hasValues: false }, (key, _, table, index) =>
+      e.w.block(`if (${table}.takeKey(${index}))`, () => next(key)),
+    ),
 });
 
 /** The parents, each shuffled unless it is placed by the partitioner already. `keysOnly`: nobody asks for their values. */
@@ -188,6 +179,13 @@ export function join(
 ): RddNode {
   const params: JoinParams = { partitioner, keepLeft: keep.left, keepRight: keep.right };
   return make(joinOperator.kind, placed(make, [left, right], partitioner), params, { partitioner });
+}
+
+/** Like `join`, but the left side keeps its partitions and its partitioner, and is not shuffled. */
+export function broadcastJoin(make: NodeFactory, left: RddNode, small: RddNode, keepLeft: boolean): RddNode {
+  const gathered = partitionBy(make, small, new HashPartitioner(1), { keysApart: true });
+  const params: JoinSides = { keepLeft, keepRight: false };
+  return make(broadcastJoinOperator.kind, [left, gathered], params, { partitioner: left.partitioner });
 }
 
 /** The rows of the left whose key the right has not. */

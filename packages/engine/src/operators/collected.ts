@@ -24,7 +24,7 @@ const collectedOperator = defineOperator<CollectedParams>({
     );
   },
   input: (node, partition) => ({ kind: "block", block: { kind: "source", rddId: node.id, partition } }),
-  emit: (e, next) => e.batches(`t.blockBatches(${e.input()})`, next),
+  emit: (e) => e.scanBatches(`t.blockBatches(${e.input()})`),
   emitCount: (e) => `t.blockCount(${e.input()})`,
 });
 

@@ -3,16 +3,14 @@
  * combining each map task sends one combiner a key. Where the parent is already placed by the partitioner nothing is shuffled.
  */
 
-import { emitSegmentRecord } from "../codegen/emit-record.js";
-import { standInRow } from "../codegen/narrow-row.js";
-import type { OperatorEmitter } from "../codegen/operator-emitter.js";
-import { keptText, objectsIn, type RowRef, tupleRef, valueRef, wholeText } from "../codegen/row-ref.js";
+import { HashAggregate } from "../compiler/emit/hash-aggregate.js";
+import type { OperatorEmitter } from "../compiler/emit/operator-emitter.js";
+import { type Expression, tuple, type Variable } from "../compiler/ir/expression.js";
 import type { NodeFactory, RddNode } from "../rdd/node.js";
 import type { Partitioner } from "../rdd/partitioner.js";
 import { defineOperator } from "./define-operator.js";
 import { emitKeyedWrite } from "./exchange.js";
-import { KeyTable, type PickCode } from "./key-table.js";
-import type { EmitNext, ExchangeOperator } from "./operator.js";
+import type { ExchangeOperator } from "./operator.js";
 import {
   emitHashPartitions,
   emitNumPartitions,
@@ -44,68 +42,31 @@ const MERGE_VALUE = CREATE + 1;
 const MERGE_COMBINERS = CREATE + 2;
 const ZERO = CREATE + 3;
 
-/** More numbers a key are better read from an object of their own. */
-const SHOWN_FIELDS_MAX = 4;
-
 function aggregatorBindings({ aggregator }: CombineParams): readonly unknown[] {
   return [aggregator.create, aggregator.mergeValue, aggregator.mergeCombiners, aggregator.zero?.value];
 }
 
 /** All but the zero itself, which may be large, and new each time. */
-function textParams({ aggregator, partitioner, mapSideCombine }: CombineParams): unknown {
+function codeParams({ aggregator, partitioner, mapSideCombine }: CombineParams): unknown {
   const { create, mergeValue, mergeCombiners, zero } = aggregator;
   return [create, mergeValue, mergeCombiners, zero === undefined, partitioner, mapSideCombine];
 }
 
 /** Declares a table of combiners; rows added to it are values or, after map-side combining, combiners. */
-function emitCombiners<P extends CombineParams>(e: OperatorEmitter<P>, how: "values" | "combiners"): KeyTable<P> {
+function emitCombiners<P extends CombineParams>(e: OperatorEmitter<P>, rows: "values" | "combiners"): HashAggregate<P> {
   const { create, zero } = e.params.aggregator;
-  const zeros = how === "values" && zero !== undefined ? e.let("zeros") : undefined;
-  if (zeros !== undefined) e.w.line(`${zeros} = t.copier(${e.binding(ZERO)});`);
-  const first = (value: RowRef): string => {
-    if (zeros !== undefined) return wholeText(e.apply(MERGE_VALUE, [e.assign(`${zeros}()`), value], value));
-    return keptText(how === "values" && create !== undefined ? e.apply(CREATE, [value], value) : value);
-  };
-  const mergeValue = how === "values" ? MERGE_VALUE : MERGE_COMBINERS;
-  const asksOwn = e.foldsInPlace(mergeValue) || e.foldsInPlace(MERGE_COMBINERS);
-  const merge = (binding: number) => (entry: string, value: RowRef, own: string) => {
-    if (!asksOwn) return wholeText(e.apply(binding, [e.assign(entry), value], value));
-    e.fold(binding, wholeText(e.assign(entry)), value, own, entry);
-    return undefined;
-  };
-  const pick = how === "values" && create === undefined && zero === undefined ? pickCode(e) : undefined;
-  const fold = pick === undefined ? e.functions.recordFold(mergeValue) : undefined;
-  return new KeyTable(e, {
-    create: first,
-    add: merge(mergeValue),
-    merge: merge(MERGE_COMBINERS),
-    asksOwn,
-    mayBeNumbers: !asksOwn && fold === undefined,
-    records: fold && { fold, add: (old, value) => e.apply(mergeValue, [old, value], value) },
-    pick,
-  });
-}
-
-/** For `reduceByKey((a, b) => (a.price > b.price ? a : b))`. */
-function pickCode<P>(e: OperatorEmitter<P>): PickCode | undefined {
-  const reads = e.functions.pickReads(MERGE_VALUE);
-  if (reads === undefined) return undefined;
-  const fields = [...new Set(reads.map(([key]) => key))];
-  // In a literal `__proto__` would be the prototype.
-  const areFields = reads.every(
-    ([key, ...inside]) => typeof key === "string" && key !== "__proto__" && inside.length === 0,
-  );
-  return {
-    fields: areFields && fields.length > 0 && fields.length <= SHOWN_FIELDS_MAX ? (fields as string[]) : undefined,
-    shown: (value) => wholeText(standInRow(reads, value)),
-    takes: (entry, value) => e.functions.picks(MERGE_VALUE, entry, value),
-  };
-}
-
-function emitEachCombiner<P>(e: OperatorEmitter<P>, table: KeyTable<P>, next: EmitNext): void {
-  table.each((key, combiner) => {
-    e.w.line(`if (typeof ${wholeText(combiner)} === "object") t.noPromise(${wholeText(combiner)});`);
-    next(tupleRef(key, combiner));
+  const newZero = rows === "values" && zero !== undefined ? e.let("newZero") : undefined;
+  if (newZero !== undefined) e.w.line(`${newZero} = t.copier(${e.binding(ZERO)});`);
+  const mergeWith = (binding: number) => (state: string, value: Variable) =>
+    e.apply(binding, [e.assign(state), value], value).name;
+  return new HashAggregate(e, {
+    create(value) {
+      if (newZero !== undefined) return mergeWith(MERGE_VALUE)(`${newZero}()`, value);
+      return (rows === "values" && create !== undefined ? e.apply(CREATE, [value]) : value).name;
+    },
+    add: mergeWith(rows === "values" ? MERGE_VALUE : MERGE_COMBINERS),
+    merge: mergeWith(MERGE_COMBINERS),
+    mayBeNumbers: true,
   });
 }
 
@@ -115,7 +76,7 @@ const combineByKeyOperator = defineOperator<CombineParams, ExchangeOperator<Comb
   shape: "exchange",
   mayRunAhead: true,
   bindings: (params) => [...partitioningBindings(params), ...aggregatorBindings(params)],
-  textParams,
+  codeParams,
   lateBindings: partitioningLateBindings,
   prepare: preparePartitioning,
   partitions: partitioningCount,
@@ -124,43 +85,36 @@ const combineByKeyOperator = defineOperator<CombineParams, ExchangeOperator<Comb
     const table = emitCombiners(e, "values");
     const writer = e.let("writer");
     e.w.line(`${writer} = t.segmentWriter(${emitNumPartitions(e)}, true);`);
-    const push = (key: RowRef, combiner: RowRef, held = key): void => {
-      const k = wholeText(key);
-      const isUnbuilt = combiner.kind === "tuple" || combiner.kind === "object";
-      if (isUnbuilt && !objectsIn(combiner).some(({ use }) => use.gives))
-        return emitSegmentRecord(e, tupleRef(valueRef(k), combiner), writer, emitPartition(e, k, held), keptText);
-      const c = keptText(combiner);
-      e.w.line(`${writer}.pushPair(${emitPartition(e, k, held)}, ${k}, ${c});`);
+    const writePair = (key: Expression, combiner: Variable): void => {
+      const k = e.materialize(key);
+      e.writeSegment(writer, emitPartition(e, k.name), tuple(k, combiner));
     };
     const numPartitions = emitHashPartitions(e);
-    const each = (key: RowRef, combiner: RowRef): void => {
-      e.w.line(`if (typeof ${wholeText(combiner)} === "object") t.noPromise(${wholeText(combiner)});`);
-      push(key, combiner);
-    };
-    const writeTable = (keys: string, entries: string): void => {
-      if (numPartitions === undefined) return table.eachEntry(each);
-      e.w.line(`t.writeTable(${writer}, ${keys}, ${entries}, ${numPartitions});`);
+    const writeTable = (keys: string, states: string): void => {
+      if (numPartitions === undefined) return table.forEachInTable(writePair);
+      e.w.line(`t.writeTable(${writer}, ${keys}, ${states}, ${numPartitions});`);
     };
     const { create, zero } = e.params.aggregator;
-    // What a zero or a first combiner adds, it adds once a key and map task: only values that are combiners may pass.
-    const mayPass = create === undefined && zero === undefined;
+    // A zero or a first combiner must be applied once per key and map task, so only plain values may skip the table.
+    const mayBypass = create === undefined && zero === undefined;
     return {
+      capabilities: ["hashesWords"],
+      lower: (ir, row) => tuple(...ir.unpair(row)),
       row(row) {
-        const [key, given] = e.pair(row);
-        const value = e.functions.toFold(MERGE_VALUE, given);
-        if (mayPass) table.addOrPass(key, value, { row: push, table: writeTable });
+        const [key, value] = e.pair(row);
+        if (mayBypass) table.addOrBypass(key, value, { row: writePair, table: writeTable });
         else table.add(key, value);
       },
       end() {
-        table.eachTable(writeTable);
+        table.forEachTable(writeTable);
         return `${writer}.finish()`;
       },
     };
   },
   emitRead(e, next) {
     const table = emitCombiners(e, e.params.mapSideCombine ? "combiners" : "values");
-    table.addPairBatches(`t.segments(${e.input()})`);
-    emitEachCombiner(e, table, next);
+    table.addBatches(`t.segments(${e.input()})`, "pairs");
+    table.forEachGroup((key, combiner) => next(tuple(key, combiner)));
   },
 });
 
@@ -169,11 +123,11 @@ const combineLocallyOperator = defineOperator<CombineParams>({
   label: "MapPartitionsRDD",
   shape: "cut",
   bindings: (params) => [undefined, undefined, ...aggregatorBindings(params)],
-  textParams,
+  codeParams,
   emit(e, next) {
     const table = emitCombiners(e, "values");
-    table.addPairBatches(e.pairPort(0));
-    emitEachCombiner(e, table, next);
+    table.addBatches(e.pairPort(0), "pairs");
+    table.forEachGroup((key, combiner) => next(tuple(key, combiner)));
   },
 });
 

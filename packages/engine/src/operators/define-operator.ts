@@ -2,7 +2,7 @@
 
 import { assert } from "../lib/assert.js";
 import type { RddNode } from "../rdd/node.js";
-import type { AnyOperator, Operator } from "./operator.js";
+import type { AnyOperator, Operator, Sink } from "./operator.js";
 
 const operators = new Map<string, AnyOperator>();
 
@@ -15,7 +15,7 @@ const operators = new Map<string, AnyOperator>();
  *   kind: "example.keys",
  *   label: "KeysRDD", // what toDebugString calls it
  *   shape: "row", // one row after the other of its parent
- *   emit: (e) => ({ row: (row, next) => next(e.pair(row)[0]) }),
+ *   lower: (ir, row) => ir.unpair(row)[0],
  * });
  */
 export function defineOperator<P, O extends Operator<P> = Operator<P>>(operator: O & Operator<P>): O {
@@ -23,6 +23,11 @@ export function defineOperator<P, O extends Operator<P> = Operator<P>>(operator:
   const frozen = Object.freeze(operator);
   operators.set(operator.kind, frozen as unknown as AnyOperator);
   return frozen;
+}
+
+/** Returns the user functions and values that a node or a sink binds. */
+export function bindingsOf(owner: RddNode | Sink): readonly unknown[] {
+  return ("inputs" in owner ? operatorOf(owner) : owner.operator).bindings?.(owner.params) ?? [];
 }
 
 /** What toDebugString calls a node. */

@@ -1,10 +1,10 @@
-import type { OperatorEmitter } from "../codegen/operator-emitter.js";
-import { type RowRef, valueRef, wholeText } from "../codegen/row-ref.js";
+import { HashAggregate } from "../compiler/emit/hash-aggregate.js";
+import type { OperatorEmitter } from "../compiler/emit/operator-emitter.js";
+import { constant, type Expression } from "../compiler/ir/expression.js";
 import type { NodeFactory, RddNode } from "../rdd/node.js";
 import type { Partitioner } from "../rdd/partitioner.js";
 import { defineOperator } from "./define-operator.js";
-import { KeyTable, type Passing } from "./key-table.js";
-import type { EmitNext, ExchangeOperator } from "./operator.js";
+import type { ExchangeOperator } from "./operator.js";
 import {
   emitHashPartitions,
   emitNumPartitions,
@@ -16,45 +16,12 @@ import {
   preparePartitioning,
 } from "./partitioning.js";
 
-/** A table that holds keys only. */
-class RowSet<P> {
-  readonly #e: OperatorEmitter<P>;
-  readonly #table: KeyTable<P>;
-
-  constructor(e: OperatorEmitter<P>) {
-    this.#e = e;
-    this.#table = new KeyTable(e, { create: () => "undefined", add: () => undefined, merge: () => undefined });
-  }
-
-  add(row: RowRef): void {
-    const key = this.#e.key(row);
-    this.#table.add(key, NOTHING, key);
-  }
-
-  addOrPass(row: RowRef, pass: Passing): void {
-    const key = this.#e.key(row);
-    this.#table.addOrPass(key, NOTHING, pass, key);
-  }
-
-  addBatches(batches: string): void {
-    this.#table.addKeyBatches(batches, NOTHING);
-  }
-
-  each(next: EmitNext): void {
-    this.#table.each(next);
-  }
-
-  eachTable(write: (keys: string) => void): void {
-    this.#table.eachTable(write);
-  }
-
-  /** A loop over the rows of the table at hand. */
-  eachEntry(next: EmitNext): void {
-    this.#table.eachEntry(next);
-  }
+/** Declares a hash aggregate that holds only keys. */
+function emitKeySet<P>(e: OperatorEmitter<P>): HashAggregate<P> {
+  return new HashAggregate(e, { create: () => "undefined", add: () => undefined, merge: () => undefined });
 }
 
-const NOTHING = valueRef("undefined");
+const NO_VALUE = constant(undefined);
 
 const distinctOperator = defineOperator<KeyedParams, ExchangeOperator<KeyedParams>>({
   kind: "distinct",
@@ -66,28 +33,31 @@ const distinctOperator = defineOperator<KeyedParams, ExchangeOperator<KeyedParam
   prepare: preparePartitioning,
   partitions: partitioningCount,
   emitWrite(e) {
-    const set = new RowSet(e);
+    const set = emitKeySet(e);
     const writer = e.let("writer");
     e.w.line(`${writer} = t.segmentWriter(${emitNumPartitions(e)});`);
-    const push = (row: RowRef, held = row): void =>
-      e.w.line(`${writer}.push(${emitPartition(e, wholeText(row), held)}, ${wholeText(row)});`);
+    const writeKey = (key: Expression): void => {
+      const row = e.materialize(key);
+      e.writeSegment(writer, emitPartition(e, row.name), row);
+    };
     const numPartitions = emitHashPartitions(e);
     const writeTable = (keys: string): void => {
-      if (numPartitions === undefined) return set.eachEntry((row) => push(row));
+      if (numPartitions === undefined) return set.forEachInTable(writeKey);
       e.w.line(`t.writeKeys(${writer}, ${keys}, ${numPartitions});`);
     };
     return {
-      row: (row) => set.addOrPass(row, { row: (key, _, held) => push(key, held), table: writeTable }),
+      capabilities: ["hashesWords"],
+      row: (row) => set.addOrBypass(row, NO_VALUE, { row: writeKey, table: writeTable }, row),
       end() {
-        set.eachTable(writeTable);
+        set.forEachTable(writeTable);
         return `${writer}.finish()`;
       },
     };
   },
   emitRead(e, next) {
-    const set = new RowSet(e);
-    set.addBatches(`t.segments(${e.input()})`);
-    set.each(next);
+    const set = emitKeySet(e);
+    set.addBatches(`t.segments(${e.input()})`, "keys");
+    set.forEachGroup(next);
   },
 });
 
@@ -96,9 +66,9 @@ const distinctLocallyOperator = defineOperator<object>({
   label: "MapPartitionsRDD",
   shape: "cut",
   emit(e, next) {
-    const set = new RowSet(e);
-    e.iterate(e.port(0), (row) => set.add(row));
-    set.each(next);
+    const set = emitKeySet(e);
+    e.iterate(e.port(0), (row) => set.add(row, NO_VALUE, row));
+    set.forEachGroup(next);
   },
 });
 

@@ -1,8 +1,7 @@
 /** The writing half that exchanges by key share: each row goes to the segment of its key's partition. */
 
-import { emitSegmentRecord, isApart } from "../codegen/emit-record.js";
-import type { OperatorEmitter } from "../codegen/operator-emitter.js";
-import { tupleRef, valueRef, wholeText } from "../codegen/row-ref.js";
+import type { OperatorEmitter } from "../compiler/emit/operator-emitter.js";
+import { constant, tuple } from "../compiler/ir/expression.js";
 import type { SinkFragments } from "./operator.js";
 import { emitNumPartitions, emitPartition, type KeyedParams } from "./partitioning.js";
 
@@ -20,26 +19,16 @@ export function emitKeyedWrite<P extends KeyedParams>(
   const writer = e.let("writer");
   e.w.line(`${writer} = t.segmentWriter(${emitNumPartitions(e)}${keysApart ? ", true" : ""});`);
   return {
+    capabilities: ["copiesValues", "writesFields"],
+    lower(ir, row) {
+      const [key, value] = ir.unpair(row);
+      return tuple(ir.materialize(key), keysOnly ? constant(undefined) : value);
+    },
     row(row) {
-      const [keyRow, sent] = e.pair(row);
-      const valueRow = keysOnly ? valueRef("undefined") : sent;
-      const held = e.held(keyRow);
-      const key = wholeText(e.whole(held));
-      // What lies in columns goes on as it lies.
-      if (valueRow.kind === "columns" && valueRow.path.length <= 1) {
-        const { reads, path } = valueRow;
-        e.mark(row);
-        e.w.line(`${writer}.holdPair(${emitPartition(e, key, held)}, ${key}, ${reads.index});`);
-        reads.afterRows(() => `${writer}.takeBatch(${reads.batch}, ${JSON.stringify(path)});`);
-        return;
-      }
-      if (valueRow.kind === "tuple" || isApart(valueRow)) {
-        e.mark(row);
-        return emitSegmentRecord(e, tupleRef(valueRef(key), valueRow), writer, emitPartition(e, key, held));
-      }
-      const value = wholeText(e.whole(valueRow));
-      e.mark(row);
-      e.w.line(`${writer}.pushPair(${emitPartition(e, key, held)}, ${key}, ${value});`);
+      const [keyPart, value] = e.pair(row);
+      const key = e.materialize(keyPart);
+      e.mark(tuple(key, value));
+      e.writeSegment(writer, emitPartition(e, key.name), tuple(key, value));
     },
     end: () => `${writer}.finish()`,
   };

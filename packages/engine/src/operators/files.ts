@@ -1,7 +1,7 @@
 /** Sources that read files other than as UTF-8 lines. All describe what to read; hosts open it. */
 
-import type { OperatorEmitter } from "../codegen/operator-emitter.js";
-import { valueRef } from "../codegen/row-ref.js";
+import type { OperatorEmitter } from "../compiler/emit/operator-emitter.js";
+import { variable } from "../compiler/ir/expression.js";
 import type { ListOptions } from "../plan/prepare.js";
 import type { NodeFactory, RddNode } from "../rdd/node.js";
 import type { TextFormat } from "../task/delimited-text.js";
@@ -36,7 +36,7 @@ function filesSource<P extends FilesParams>(
 
 function eachOf<P>(e: OperatorEmitter<P>, rows: string, next: EmitNext): void {
   const row = e.fresh("row");
-  e.loop(`for (const ${row} of ${rows})`, () => next(valueRef(row)));
+  e.loop(`for (const ${row} of ${rows})`, () => next(variable(row)));
 }
 
 type DelimitedTextParams = FilesParams & TextFormat;
@@ -82,7 +82,7 @@ function objectFileOperator(kind: string, label: string, keepsClasses: boolean) 
     ...filesSource<FilesParams>({ raw: true, minPartitions: 0 }),
     kind,
     label,
-    emit: (e, next) => e.batches(`t.objectBatches(${e.input()}, ${keepsClasses})`, next),
+    emit: (e: OperatorEmitter<FilesParams>) => e.scanBatches(`t.objectBatches(${e.input()}, ${keepsClasses})`),
   });
 }
 

@@ -1,4 +1,4 @@
-import { wholeText } from "../codegen/row-ref.js";
+import { tuple } from "../compiler/ir/expression.js";
 import type { NodeFactory, RddNode } from "../rdd/node.js";
 import type { Compare, RangePartitioner } from "../rdd/partitioner.js";
 import { defineOperator } from "./define-operator.js";
@@ -19,10 +19,10 @@ const filterByRangeOperator = defineOperator<FilterByRangeParams>({
     return {
       row(row, next) {
         const [key, value] = e.pair(row);
-        const name = wholeText(e.whole(key));
+        const name = e.code(key);
         e.mark(row);
         e.w.block(`if (${compare}(${name}, ${e.binding(0)}) >= 0 && ${compare}(${name}, ${e.binding(1)}) <= 0)`, () =>
-          next({ kind: "tuple", items: [{ kind: "value", text: name }, value] }),
+          next(tuple(key, value)),
         );
       },
     };

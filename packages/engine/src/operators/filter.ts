@@ -1,4 +1,3 @@
-import { valueRef, wholeText } from "../codegen/row-ref.js";
 import type { NodeFactory, RddNode } from "../rdd/node.js";
 import { defineOperator } from "./define-operator.js";
 
@@ -10,19 +9,12 @@ const filterOperator = defineOperator<FilterParams>({
   kind: "filter",
   label: "MapPartitionsRDD",
   shape: "row",
-  eachRow: true,
   bindings: ({ f }) => [f],
-  emit: (e) => ({
-    row(given, next) {
-      const row = e.functions.shared(0, given);
-      const filled = e.functions.dropsEmpty(0, row);
-      const result = filled === undefined ? e.whole(e.apply(0, [row])) : valueRef(filled, "boolean");
-      const kept = wholeText(result);
-      const isPrimitive = result.kind === "value" && result.type !== undefined;
-      if (!isPrimitive) e.w.line(`if (typeof ${kept} === "object") t.noPromise(${kept});`);
-      e.w.block(`if (${kept})`, () => e.passed(row, next));
-    },
-  }),
+  lower(ir, input) {
+    const row = ir.materialize(input);
+    ir.filter(ir.call(0, [row]));
+    return row;
+  },
 });
 
 /** The rows for which `f` gives something truthy. Keeps the parent's partitioner. */

@@ -3,8 +3,8 @@
  * value is merged into a copy of the zero before it is sent.
  */
 
-import type { OperatorEmitter } from "../codegen/operator-emitter.js";
-import { keptText, type RowRef, valueRef } from "../codegen/row-ref.js";
+import { emitFold } from "../compiler/emit/fold.js";
+import { variable } from "../compiler/ir/expression.js";
 import type { NodeFactory, RddNode } from "../rdd/node.js";
 import { defineOperator } from "./define-operator.js";
 import type { ExchangeOperator } from "./operator.js";
@@ -30,30 +30,6 @@ const COUNT = 0;
 const MERGE = 1;
 const ROWS = 3;
 
-/** A running total: what adds to it, the condition under which there is one, and what ends it. */
-function emitTotal(e: OperatorEmitter<FoldByPlaceParams>, fold: Fold, binding: number) {
-  const [seen, total] = [e.let("seen"), e.total(binding)];
-  const hasZero = fold.zero !== undefined;
-  e.w.line(hasZero ? `${total.begin(`t.copier(${e.binding(binding + 1)})()`)} ${seen} = false;` : `${seen} = false;`);
-  return {
-    seen,
-    end: total.end,
-    add(row: RowRef): void {
-      if (hasZero) {
-        total.add(row);
-        e.w.line(`${seen} = true;`);
-        return;
-      }
-      const value = e.held(e.functions.toFold(binding, row));
-      e.w.branch(
-        `!${seen}`,
-        () => e.w.line(`${total.begin(keptText(value))} ${seen} = true;`),
-        () => total.add(value),
-      );
-    },
-  };
-}
-
 const foldByPlaceOperator = defineOperator<FoldByPlaceParams, ExchangeOperator<FoldByPlaceParams>>({
   kind: "foldByPlace",
   label: "ShuffledRDD",
@@ -64,31 +40,28 @@ const foldByPlaceOperator = defineOperator<FoldByPlaceParams, ExchangeOperator<F
     const writer = e.let("writer");
     const { merge, rows } = e.params;
     e.w.line(`${writer} = t.segmentWriter(${e.binding(COUNT)});`);
-    const merged = emitTotal(e, merge, MERGE);
-    const push = () => {
-      const total = merged.end();
-      e.w.line(`if (${merged.seen}) ${writer}.push(t.io.partition % ${e.binding(COUNT)}, ${total});`);
+    const merged = emitFold(e, MERGE, merge.zero && MERGE + 1);
+    const write = () => {
+      e.w.line(`if (${merged.hasValue}) ${writer}.push(t.io.partition % ${e.binding(COUNT)}, ${merged.state.name});`);
       return `${writer}.finish()`;
     };
-    if (rows === undefined) return { row: merged.add, end: push };
-    const { add, end, seen } = emitTotal(e, rows, ROWS);
+    if (rows === undefined) return { ...merged.fragments, end: write };
+    const folded = emitFold(e, ROWS, rows.zero && ROWS + 1);
     return {
-      row: add,
+      ...folded.fragments,
       end() {
-        const total = end();
-        e.w.line(`t.noPromise(${total});`);
-        if (rows.zero === undefined) e.w.block(`if (${seen})`, () => merged.add(valueRef(total)));
-        else merged.add(valueRef(total));
-        return push();
+        e.w.block(`if (${rows.zero === undefined ? folded.hasValue : "true"})`, () => merged.add(folded.state));
+        return write();
       },
     };
   },
   emitRead(e, next) {
-    const { add, end, seen } = emitTotal(e, { f: e.params.merge.f, zero: undefined }, MERGE);
-    e.batches(`t.segments(${e.input()})`, add);
-    const total = end();
-    e.w.line(`t.noPromise(${total});`);
-    e.w.block(`if (${seen})`, () => next(valueRef(total)));
+    const { add, hasValue, state } = emitFold(e, MERGE, undefined);
+    const [batch, row] = [e.fresh("batch"), e.fresh("row")];
+    e.w.block(`for (const ${batch} of t.segments(${e.input()}))`, () =>
+      e.loop(`for (const ${row} of ${batch}.rows())`, () => add(variable(row))),
+    );
+    e.w.block(`if (${hasValue})`, () => next(state));
   },
 });
 

@@ -1,11 +1,10 @@
-import { GroupReads } from "../codegen/group-reads.js";
-import type { OperatorEmitter } from "../codegen/operator-emitter.js";
-import { tupleRef, wholeText } from "../codegen/row-ref.js";
+import { HashAggregate } from "../compiler/emit/hash-aggregate.js";
+import type { OperatorEmitter } from "../compiler/emit/operator-emitter.js";
+import { tuple } from "../compiler/ir/expression.js";
 import type { NodeFactory, RddNode } from "../rdd/node.js";
 import type { Partitioner } from "../rdd/partitioner.js";
 import { defineOperator } from "./define-operator.js";
 import { emitKeyedWrite } from "./exchange.js";
-import { KeyTable } from "./key-table.js";
 import type { ExchangeOperator } from "./operator.js";
 import {
   type KeyedParams,
@@ -16,11 +15,11 @@ import {
 } from "./partitioning.js";
 
 /** Declares a table of arrays of values. */
-function emitGroups<P>(e: OperatorEmitter<P>): KeyTable<P> {
-  return new KeyTable(e, {
-    create: (value) => `[${wholeText(value)}]`,
-    add: (entry, value) => void e.w.line(`${entry}.push(${wholeText(value)});`),
-    merge: (entry, other) => void e.w.line(`t.append(${entry}, ${wholeText(other)});`),
+function emitGroups<P>(e: OperatorEmitter<P>): HashAggregate<P> {
+  return new HashAggregate(e, {
+    create: ({ name }) => `[${name}]`,
+    add: (state, { name }) => void e.w.line(`${state}.push(${name});`),
+    merge: (state, { name }) => void e.w.line(`t.append(${state}, ${name});`),
   });
 }
 
@@ -34,18 +33,12 @@ const groupByKeyOperator = defineOperator<KeyedParams, ExchangeOperator<KeyedPar
   partitions: partitioningCount,
   emitWrite: (e) => emitKeyedWrite(e, true),
   emitRead(e, next) {
-    const [chunk, index, keys, values] = [e.fresh("chunk"), e.let("i"), e.fresh("keys"), e.fresh("values")];
-    const [input, site, reads] = [e.input(), e.site(), new GroupReads()];
-    const body = e.w.capture(() => {
-      e.w.line(`const { keys: ${keys}, values: ${values} } = ${chunk};`);
-      e.loop(`for (${index} = 0; ${index} < ${keys}.length; ${index}++)`, () => {
-        const [key, rows] = [e.assign(`${keys}[${index}]`), e.assign(`${values}[${index}]`)];
-        next(tupleRef(key, { kind: "group", text: wholeText(rows), reads }));
-      });
-    });
-    const read = reads.areOnlyCounted ? "length" : reads.fields;
-    const groups = [input, site, ...(read === undefined ? [] : [JSON.stringify(read)])];
-    e.w.block(`for (const ${chunk} of t.groups(${groups.join(", ")}))`, () => e.w.paste(body));
+    const [keys, values, index] = [e.fresh("keys"), e.fresh("values"), e.fresh("i")];
+    e.w.block(`for (const { keys: ${keys}, values: ${values} } of t.groups(${e.input()}, ${e.site()}))`, () =>
+      e.loop(`for (let ${index} = 0; ${index} < ${keys}.length; ${index}++)`, () =>
+        next(tuple(e.assign(`${keys}[${index}]`), e.assign(`${values}[${index}]`))),
+      ),
+    );
   },
 });
 
@@ -56,7 +49,7 @@ const groupLocallyOperator = defineOperator<KeyedParams>({
   emit(e, next) {
     const groups = emitGroups(e);
     e.iterate(e.port(0), (row) => groups.add(...e.pair(row)));
-    groups.each((key, values) => next(tupleRef(key, values)));
+    groups.forEachGroup((key, values) => next(tuple(key, values)));
   },
 });
 

@@ -1,4 +1,4 @@
-import { tupleRef } from "../codegen/row-ref.js";
+import { tuple } from "../compiler/ir/expression.js";
 import type { NodeFactory, RddNode } from "../rdd/node.js";
 import { defineOperator } from "./define-operator.js";
 
@@ -6,16 +6,14 @@ const keysOperator = defineOperator<object>({
   kind: "keys",
   label: "MapPartitionsRDD",
   shape: "row",
-  eachRow: true,
-  emit: (e) => ({ row: (row, next) => next(e.pair(row)[0]) }),
+  lower: (ir, row) => ir.unpair(row)[0],
 });
 
 const valuesOperator = defineOperator<object>({
   kind: "values",
   label: "MapPartitionsRDD",
   shape: "row",
-  eachRow: true,
-  emit: (e) => ({ row: (row, next) => next(e.pair(row)[1]) }),
+  lower: (ir, row) => ir.unpair(row)[1],
 });
 
 interface KeyByParams {
@@ -26,17 +24,10 @@ const keyByOperator = defineOperator<KeyByParams>({
   kind: "keyBy",
   label: "MapPartitionsRDD",
   shape: "row",
-  eachRow: true,
   bindings: ({ f }) => [f],
-  emit(e) {
-    const last = e.lastValue();
-    return {
-      row(row, next) {
-        const held = row.kind === "columns" || row.kind === "object" ? e.functions.shared(0, row) : e.whole(row);
-        next(tupleRef(last.set(e.apply(0, [held])), held));
-      },
-      end: () => last.refusePromise(),
-    };
+  lower(ir, input) {
+    const row = ir.materialize(input);
+    return tuple(ir.call(0, [row]), row);
   },
 });
 

@@ -1,7 +1,5 @@
-import { wholeText } from "../codegen/row-ref.js";
 import type { NodeFactory, RddNode } from "../rdd/node.js";
 import { defineOperator } from "./define-operator.js";
-import { emitEach } from "./flat-map.js";
 import type { CutOperator } from "./operator.js";
 
 interface MapAsyncParams {
@@ -30,7 +28,7 @@ const flatMapAsyncOperator = defineOperator<MapAsyncParams, CutOperator<MapAsync
     // What an async generator gives is gathered within its call: those of several rows go on side by side.
     const gathered = `async ($r) => { const $a = await ${e.binding(0)}($r); return $a?.[Symbol.asyncIterator] === undefined ? $a : t.gather($a); }`;
     e.iterate(`t.mapAsync(${e.port(0)}, ${gathered}, ${e.binding(1)}, ($p, $r) => $p)`, (row) =>
-      emitEach(e, wholeText(row), row, next),
+      e.unnest(e.materialize(row), next),
     );
   },
 });
@@ -40,7 +38,7 @@ const filterAsyncOperator = defineOperator<MapAsyncParams, CutOperator<MapAsyncP
   kind: "filterAsync",
   emit: (e, next) =>
     e.iterate(`t.mapAsync(${e.port(0)}, ${e.binding(0)}, ${e.binding(1)}, ($p, $r) => [$p, $r])`, (row) => {
-      e.w.block(`if (${wholeText(row)}[0])`, () => next(e.assign(`${wholeText(row)}[1]`)));
+      e.w.block(`if (${e.code(row)}[0])`, () => next(e.assign(`${e.code(row)}[1]`)));
     }),
 });
 

@@ -1,6 +1,3 @@
-import { partitionReads } from "../codegen/partition-reads.js";
-import { partitionVectors } from "../codegen/partition-vectors.js";
-import { wholeText } from "../codegen/row-ref.js";
 import type { NodeFactory, RddNode } from "../rdd/node.js";
 import { defineOperator } from "./define-operator.js";
 
@@ -13,12 +10,11 @@ const mapPartitionsOperator = defineOperator<MapPartitionsParams>({
   label: "MapPartitionsRDD",
   shape: "cut",
   bindings: ({ f }) => [f],
-  vectorsRead: ({ f }) => partitionVectors(f, 0),
   emit(e, next) {
-    const rows = e.lentPort(0, partitionReads(e.params.f, 0));
+    const rows = e.borrowPort(0);
     e.mark();
     e.iterate(`t.iterable(${e.binding(0)}(${rows}))`, next);
-    e.letGo(rows);
+    e.release(rows);
   },
 });
 
@@ -27,12 +23,11 @@ const mapPartitionsWithIndexOperator = defineOperator<MapPartitionsParams>({
   label: "MapPartitionsRDD",
   shape: "cut",
   bindings: ({ f }) => [f],
-  vectorsRead: ({ f }) => partitionVectors(f, 1),
   emit(e, next) {
-    const rows = e.lentPort(0, partitionReads(e.params.f, 1));
+    const rows = e.borrowPort(0);
     e.mark();
     e.iterate(`t.iterable(${e.binding(0)}(${e.partition()}, ${rows}))`, next);
-    e.letGo(rows);
+    e.release(rows);
   },
 });
 
@@ -48,12 +43,11 @@ const onePerPartitionOperator = defineOperator<MapPartitionsParams>({
   label: "MapPartitionsRDD",
   shape: "cut",
   bindings: ({ f }) => [f],
-  vectorsRead: ({ f }) => partitionVectors(f, 0),
   emit(e, next) {
-    const rows = e.lentPort(0, partitionReads(e.params.f, 0));
+    const rows = e.borrowPort(0);
     e.mark();
     const result = e.assign(`${e.binding(0)}(${rows})`);
-    e.w.line(`t.noPromise(${wholeText(result)});`);
+    e.w.line(`t.noPromise(${result.name});`);
     next(result);
   },
 });

@@ -1,7 +1,6 @@
-import { type RowRef, tupleRef, wholeText } from "../codegen/row-ref.js";
+import { tuple } from "../compiler/ir/expression.js";
 import type { NodeFactory, RddNode } from "../rdd/node.js";
 import { defineOperator } from "./define-operator.js";
-import { emitEach } from "./flat-map.js";
 
 interface MapValuesParams {
   readonly f: (value: never) => unknown;
@@ -11,17 +10,10 @@ const mapValuesOperator = defineOperator<MapValuesParams>({
   kind: "mapValues",
   label: "MapPartitionsRDD",
   shape: "row",
-  eachRow: true,
   bindings: ({ f }) => [f],
-  emit(e) {
-    const last = e.lastValue();
-    return {
-      row(row, next) {
-        const [key, value] = e.pair(row);
-        e.applied(0, [value], row, (made) => next(tupleRef(key, last.set(made))));
-      },
-      end: () => last.refusePromise(),
-    };
+  lower(ir, row) {
+    const [key, value] = ir.unpair(row);
+    return tuple(key, ir.call(0, [value], row));
   },
 });
 
@@ -29,15 +21,11 @@ const flatMapValuesOperator = defineOperator<MapValuesParams>({
   kind: "flatMapValues",
   label: "MapPartitionsRDD",
   shape: "row",
-  eachRow: true,
   bindings: ({ f }) => [f],
-  emit: (e) => ({
-    row(row, next) {
-      const [key, value] = e.pair(row);
-      const each = (item: RowRef) => next(tupleRef(key, item));
-      if (!e.functions.yields(0, value, row, each)) emitEach(e, wholeText(e.apply(0, [value], row)), row, each);
-    },
-  }),
+  lower(ir, row) {
+    const [key, value] = ir.unpair(row);
+    return tuple(ir.materialize(key), ir.unnest(ir.call(0, [value], row), row));
+  },
 });
 
 /** The same keys with other values; keeps the partitioner. */

@@ -9,19 +9,8 @@ const mapOperator = defineOperator<MapParams>({
   kind: "map",
   label: "MapPartitionsRDD",
   shape: "row",
-  eachRow: true,
   bindings: ({ f }) => [f],
-  emit(e) {
-    const last = e.lastValue();
-    return {
-      row(row, next) {
-        const text = e.functions.ofText(0, row, false);
-        if (text !== undefined) next(text);
-        else e.applied(0, [row], row, (made) => next(last.set(made)));
-      },
-      end: () => last.refusePromise(),
-    };
-  },
+  lower: (ir, row) => ir.call(0, [row]),
 });
 
 /** One row for each row. */

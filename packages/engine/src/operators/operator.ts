@@ -1,18 +1,18 @@
 /**
- * What an operator is: how a node's partitions come from its parents', and what code it emits. One file an operator, each made by
- * `defineOperator`; other packages define theirs in the same way. No `switch (kind)` stands outside an operator's file.
+ * The operator contract: how a node's partitions derive from its parents', and what the operator computes. Each
+ * operator is defined in its own file with `defineOperator`, and other packages define theirs in the same way.
  *
- * The set of shapes is closed:
- * - source: makes rows from a task input
- * - row:    takes one row after the other of the same partition of its parent (map, filter, flatMap)
- * - cut:    takes all rows of its parents' partitions as iterables (mapPartitions, zip, coalesce, cogroup, sort)
- * - alias:  a partition is one partition of one parent, unchanged (union)
- * - exchange: a shuffle: writes in one stage, reads in the next
+ * There are five shapes:
+ * - `source` produces rows from a task input.
+ * - `row` processes one row at a time (map, filter, flatMap).
+ * - `cut` reads whole partitions of its parents as iterables (mapPartitions, zip, coalesce, cogroup).
+ * - `alias` passes on one partition of one parent unchanged (union).
+ * - `exchange` is a shuffle: one stage writes it and the next stage reads it.
  */
 
-import type { OperatorEmitter } from "../codegen/operator-emitter.js";
-import type { PartitionVector } from "../codegen/partition-vectors.js";
-import type { RowRef } from "../codegen/row-ref.js";
+import type { OperatorEmitter } from "../compiler/emit/operator-emitter.js";
+import type { StepBuilder } from "../compiler/ir/builder.js";
+import type { Expression, Variable } from "../compiler/ir/expression.js";
 import type { Facts } from "../plan/facts.js";
 import type { PrepareTools } from "../plan/prepare.js";
 import type { CallSite } from "../rdd/call-site.js";
@@ -26,7 +26,7 @@ interface OperatorBase<P> {
   /** User functions and values that the emitted code binds, in the order of `e.binding(index)`. Captured when the action is called. */
   bindings?(params: P): readonly unknown[];
   /** What of the parameters `emit` reads: where that is the same, the text is not written again. Default: all of them. */
-  textParams?(params: P): unknown;
+  codeParams?(params: P): unknown;
   /** Values known only after `prepare`, in the order of `e.late(index)`. Plain data. */
   lateBindings?(node: RddNode<P>, facts: Facts): readonly unknown[];
   /** What must be found out before stages can be cut: splits of files, bounds of ranges. Done once a node. */
@@ -40,20 +40,17 @@ interface OperatorBase<P> {
 }
 
 /** Called in the order of the loop's nesting: `next` writes all that follows. */
-export type EmitNext = (row: RowRef) => void;
+export type EmitNext = (row: Expression) => void;
 
+/** The code of a row operator that writes its own. */
 export interface RowFragments {
   /** Writes this operator's part of the loop body. */
-  row(row: RowRef, next: EmitNext): void;
-  /** Text after the loop, for checks; cannot make rows. */
-  end?(): void;
+  row(row: Variable, next: EmitNext): void;
 }
 
 export interface SourceOperator<P> extends OperatorBase<P> {
   readonly shape: "source";
   input(node: RddNode<P>, partition: number, facts: Facts): TaskInput;
-  /** The rows of an input as those of several, one after the other: at most so many. The input itself where that cannot be, or does not pay. */
-  divide?(input: TaskInput, most: number): readonly TaskInput[];
   /** Hosts where this partition's data lies. */
   hosts?(node: RddNode<P>, partition: number, facts: Facts): readonly string[];
   emit(e: OperatorEmitter<P>, next: EmitNext): void;
@@ -63,14 +60,20 @@ export interface SourceOperator<P> extends OperatorBase<P> {
   emitBlock?(e: OperatorEmitter<P>): string;
 }
 
-export interface RowOperator<P> extends OperatorBase<P> {
+/** A row operator that is described by IR steps, which the passes can analyze. */
+export interface LoweredRowOperator<P> extends OperatorBase<P> {
   readonly shape: "row";
-  /** True when what it makes of a row depends on that row alone, and not on its number or on those before it. */
-  readonly eachRow?: boolean;
-  /** As of a cut operator, for what is read beside the rows; the first port is empty: the rows come through it. */
-  ports?(node: RddNode<P>, partition: number, facts: Facts): readonly (readonly ParentPartition[])[];
+  /** Appends the steps for one row, and returns the row that is passed on. */
+  lower(ir: StepBuilder, row: Expression): Expression;
+}
+
+/** A row operator that writes its own code. It always receives the complete row. */
+export interface CustomRowOperator<P> extends OperatorBase<P> {
+  readonly shape: "row";
   emit(e: OperatorEmitter<P>): RowFragments;
 }
+
+export type RowOperator<P> = LoweredRowOperator<P> | CustomRowOperator<P>;
 
 export interface ParentPartition {
   readonly input: number;
@@ -79,8 +82,6 @@ export interface ParentPartition {
 
 export interface CutOperator<P> extends OperatorBase<P> {
   readonly shape: "cut";
-  /** @internal Vectors in the rows of its one port that its first function only reads. */
-  vectorsRead?(params: P): readonly PartitionVector[];
   /** For each port (an iterable that the code reads by `e.port(index)`): the parents' partitions in it, one after the other. Default: one port, the same partition of the first parent. */
   ports?(node: RddNode<P>, partition: number, facts: Facts): readonly (readonly ParentPartition[])[];
   /** True when `emit` writes `await`: the pipeline becomes asynchronous. */
@@ -103,29 +104,39 @@ export interface ExchangeOperator<P> extends OperatorBase<P> {
   emitWrite(e: OperatorEmitter<P>): SinkFragments;
   /** The beginning of the reduce stage. */
   emitRead(e: OperatorEmitter<P>, next: EmitNext): void;
-  /** Emits nothing but an expression for the batches of pairs that its rows are, where they are read as they were written. */
-  emitPairBatches?(e: OperatorEmitter<P>): string | undefined;
+  /** Writes code that yields the shuffle's batches of pairs unchanged. Returns false if they need processing. */
+  emitPairBatches?(e: OperatorEmitter<P>): boolean;
 }
 
 /** What an action computes in each partition. */
 export interface SinkOperator<P> {
   readonly kind: string;
   readonly shape: "sink";
-  /** Where it only estimates: a source may then read parts of a partition, if all between takes each row by itself. `t.readShare` is how much was read. */
-  takesParts?(params: P): boolean;
   /** Its result is a block of all rows, as a cache keeps them: such a block is given as it lies there. */
-  readonly givesRows?: boolean;
+  readonly returnsRows?: boolean;
   bindings?(params: P): readonly unknown[];
   /** What of the parameters `emit` reads. Default: all of them. */
-  textParams?(params: P): unknown;
+  codeParams?(params: P): unknown;
   emit(e: OperatorEmitter<P>): SinkFragments;
 }
 
+/**
+ * A kind of expression that a sink handles without materializing it:
+ * - `copiesRows` and `copiesValues`: a `stored` row, or a pair with a `stored` value.
+ * - `writesFields`: a literal.
+ * - `hashesWords`: a `word` as its key.
+ */
+export type SinkCapability = "copiesRows" | "copiesValues" | "writesFields" | "hashesWords";
+
 export interface SinkFragments {
-  row(row: RowRef): void;
-  /** Where the number of rows is all that is asked for: gets an expression of it, instead of the loop. */
-  rows?(count: string): void;
-  /** After the loop; the text of the task's result: a block's bytes, or a MapOutput. */
+  readonly capabilities?: readonly SinkCapability[];
+  /** Appends steps that compute the part of a row that the sink needs. By default `row` gets the complete row. */
+  lower?(ir: StepBuilder, row: Expression): Expression;
+  /** Writes the sink's part of the loop body. It may be called more than once, for alternative loops. */
+  row(row: Expression): void;
+  /** Called instead of `row` with code for the number of rows, if that is known without a loop. */
+  rowCount?(count: string): void;
+  /** Writes the code after the loop. Returns code for the task's result: a block or a MapOutput. */
   end(): string;
 }
 

@@ -15,10 +15,10 @@ const parallelizeOperator = defineOperator<ParallelizeParams>({
   label: ({ params }) => (params.numSlices === 0 ? "EmptyRDD" : "ParallelCollectionRDD"),
   shape: "source",
   mayRunAhead: true,
-  textParams: () => undefined,
+  codeParams: () => undefined,
   partitions: (node) => node.params.numSlices,
   input: (node, partition) => ({ kind: "block", block: { kind: "source", rddId: node.id, partition } }),
-  emit: (e, next) => e.batches(`t.blockBatches(${e.input()})`, next),
+  emit: (e) => e.scanBatches(`t.blockBatches(${e.input()})`),
   emitCount: (e) => `t.blockCount(${e.input()})`,
   emitBlock: (e) => `t.wholeBlock(${e.input()})`,
 });

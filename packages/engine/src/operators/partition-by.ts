@@ -30,13 +30,16 @@ const partitionByOperator = defineOperator<PartitionByParams, ExchangeOperator<P
   prepare: preparePartitioning,
   partitions: partitioningCount,
   emitWrite: (e) => emitKeyedWrite(e, e.params.keysApart, e.params.keysOnly),
-  emitPairBatches: (e) => (e.params.order === undefined ? `t.segments(${e.input()})` : undefined),
-  emitRead(e, next) {
+  emitPairBatches(e) {
+    if (e.params.order === undefined) e.w.line(`yield* t.segments(${e.input()});`);
+    return e.params.order === undefined;
+  },
+  emitRead(e) {
     const { order } = e.params;
-    if (order === undefined) return e.pairBatches(`t.segments(${e.input()})`, next);
+    if (order === undefined) return e.scanPairs(`t.segments(${e.input()})`);
     e.mark();
     const compare = e.binding(PARTITIONING_BINDINGS);
-    e.pairBatches(`t.sortedByKey(${e.input()}, ${compare}, ${order.ascending}, ${e.site()})`, next);
+    e.scanPairs(`t.sortedByKey(${e.input()}, ${compare}, ${order.ascending}, ${e.site()})`);
   },
 });
 

@@ -1,7 +1,6 @@
 /** Code that finds the reduce partition of a key, for every operator that shuffles by key. */
 
-import type { OperatorEmitter } from "../codegen/operator-emitter.js";
-import { hashText, type RowRef, valueRef } from "../codegen/row-ref.js";
+import type { OperatorEmitter } from "../compiler/emit/operator-emitter.js";
 import type { Facts } from "../plan/facts.js";
 import type { PrepareTools } from "../plan/prepare.js";
 import { LateHashPartitioner } from "../rdd/late-hash-partitioner.js";
@@ -46,16 +45,12 @@ export async function preparePartitioning(node: RddNode<KeyedParams>, tools: Pre
     await sampleRangeBounds(partitioner, tools, node.site);
 }
 
-/** Expression: the partition of the key in `key` (a name); `held`: the same key, whose parts may lie in variables. */
-export function emitPartition<P extends KeyedParams>(
-  e: OperatorEmitter<P>,
-  key: string,
-  held: RowRef = valueRef(key),
-): string {
+/** Expression: the partition of the key in `key` (a name). */
+export function emitPartition<P extends KeyedParams>(e: OperatorEmitter<P>, key: string): string {
   const { partitioner } = e.params;
-  if (partitioner instanceof LateHashPartitioner) return `t.partitionOfHash(${hashText(held, key)}, ${e.late(0)})`;
+  if (partitioner instanceof LateHashPartitioner) return `t.partitionOfHash(t.hash(${key}), ${e.late(0)})`;
   if (placesByHash(partitioner)) {
-    return partitioner.numPartitions === 1 ? "0" : `t.partitionOfHash(${hashText(held, key)}, ${e.binding(0)})`;
+    return partitioner.numPartitions === 1 ? "0" : `t.partitionOfHash(t.hash(${key}), ${e.binding(0)})`;
   }
   if (partitioner instanceof RangePartitioner) {
     return `t.rangeOf(${key}, ${e.late(0)}, ${e.binding(1)}, ${partitioner.ascending})`;

@@ -32,40 +32,23 @@ export async function sampleRangeBounds(
     partitioner.setBounds([]);
     return;
   }
-  const enough = Math.min(SAMPLE_PER_RANGE * ranges, SAMPLE_MAX);
-  const perPartition = (keys: number): number => Math.ceil((OVERSAMPLING * keys) / Math.max(1, parts));
-  const sizes = { wanted: perPartition(Math.max(enough, SAMPLE_MIN)), enough: perPartition(enough) };
-  const weighted = weigh(await sketch(node, source?.keyOf, sizes, tools));
+  const sampleSize = Math.max(Math.min(SAMPLE_PER_RANGE * ranges, SAMPLE_MAX), SAMPLE_MIN);
+  const sketches = await tools.run(
+    node,
+    sampleKeys(source?.keyOf, Math.ceil((OVERSAMPLING * sampleSize) / Math.max(1, parts))),
+  );
+  const weighted = weigh(sketches.map(([row]) => row as Sketch));
   const compare = partitioner.compare === undefined ? undefined : (orderOnDriver(partitioner.compare, site) as Compare);
   // No more ranges than sampled keys, as in Spark: two rows never make three partitions.
   partitioner.setBounds(cutEvenly(weighted, Math.min(ranges, weighted.length), compare));
 }
 
-type Sketch = [rowsSeen: number, keys: readonly unknown[], readShare: number];
-
-/** A sketch a partition. Where too few keys came out of parts of a partition, after a filter perhaps, all of it is read. */
-async function sketch(
-  node: RddNode,
-  keyOf: ((row: never) => unknown) | undefined,
-  { wanted, enough }: { readonly wanted: number; readonly enough: number },
-  tools: PrepareTools,
-): Promise<Sketch[]> {
-  const sketches = (await tools.run(node, sampleKeys(keyOf, wanted, false))).map(([row]) => row as Sketch);
-  const poor = [...sketches.keys()].filter((partition) => {
-    const [, keys, share] = sketches[partition] as Sketch;
-    return share < 1 && keys.length < enough;
-  });
-  if (poor.length > 0) {
-    const whole = await tools.run(node, sampleKeys(keyOf, wanted, true), poor);
-    for (const [index, partition] of poor.entries()) sketches[partition] = whole[index]?.[0] as Sketch;
-  }
-  return sketches;
-}
+type Sketch = [rowCount: number, keys: readonly unknown[]];
 
 /** Keys, each with the number of rows that it stands for. */
 function weigh(sketches: readonly Sketch[]): { key: unknown; weight: number }[] {
-  return sketches.flatMap(([seen, keys, share]) => {
-    const weight = seen / share / keys.length;
+  return sketches.flatMap(([seen, keys]) => {
+    const weight = seen / keys.length;
     return keys.map((key) => ({ key, weight }));
   });
 }

@@ -18,7 +18,7 @@ const rangeOperator = defineOperator<RangeParams>({
   shape: "source",
   mayRunAhead: true,
   bindings: ({ start, step, count, numSlices }) => [start, step, count, numSlices],
-  textParams: isCount,
+  codeParams: isCount,
   partitions: (node) => node.params.numSlices,
   input: (_, partition) => ({ kind: "partition", partition }),
   emit(e, next) {
@@ -32,8 +32,8 @@ const rangeOperator = defineOperator<RangeParams>({
       e.binding(2),
       e.binding(3),
     );
-    e.count(index, until, (i) => {
-      next(e.assign(isCount(e.params) ? i : `${e.binding(0)} + ${i} * ${e.binding(1)}`, "number"));
+    e.forRange(index, until, (i) => {
+      next(e.assign(isCount(e.params) ? i : `${e.binding(0)} + ${i} * ${e.binding(1)}`));
     });
   },
   emitCount(e) {

@@ -1,5 +1,3 @@
-import { emitSegmentRecord, isApart } from "../codegen/emit-record.js";
-import { wholeText } from "../codegen/row-ref.js";
 import type { NodeFactory, RddNode } from "../rdd/node.js";
 import { defineOperator } from "./define-operator.js";
 import type { ExchangeOperator } from "./operator.js";
@@ -21,15 +19,16 @@ const repartitionOperator = defineOperator<RepartitionParams, ExchangeOperator<R
     // Round robin from a start of the partition's own: equal rows spread too, and a second attempt places every row alike (D6).
     e.w.line(`${at} = t.roundRobinStart(t.io.partition, ${e.binding(0)});`);
     return {
+      capabilities: ["writesFields"],
       row(row) {
+        e.mark(row);
         e.w.line(`if (++${at} >= ${e.binding(0)}) ${at} = 0;`);
-        if (isApart(row)) emitSegmentRecord(e, row, writer, at);
-        else e.w.line(`${writer}.push(${at}, ${wholeText(row)});`);
+        e.writeSegment(writer, at, row);
       },
       end: () => `${writer}.finish()`,
     };
   },
-  emitRead: (e, next) => e.batches(`t.segments(${e.input()})`, next),
+  emitRead: (e) => e.scanBatches(`t.segments(${e.input()})`),
 });
 
 /** The rows spread evenly over another number of partitions. */

@@ -1,4 +1,4 @@
-import { tupleRef, valueRef } from "../codegen/row-ref.js";
+import { constant, tuple } from "../compiler/ir/expression.js";
 import type { NodeFactory, RddNode } from "../rdd/node.js";
 import { defineOperator } from "./define-operator.js";
 
@@ -6,8 +6,7 @@ const rowAsKeyOperator = defineOperator<object>({
   kind: "rowAsKey",
   label: "MapPartitionsRDD",
   shape: "row",
-  eachRow: true,
-  emit: (e) => ({ row: (row, next) => next(tupleRef(e.whole(row), valueRef("undefined"))) }),
+  lower: (ir, row) => tuple(ir.materialize(row), constant(undefined)),
 });
 
 /** `[row, undefined]`: rows as keys, for what treats RDDs as sets. */

@@ -4,7 +4,6 @@
  */
 
 import { countByKey } from "../actions/count-by-key.js";
-import { wholeText } from "../codegen/row-ref.js";
 import { assert } from "../lib/assert.js";
 import { KeyMap } from "../lib/key-map.js";
 import { mixSeed, Prng } from "../lib/prng.js";
@@ -42,7 +41,7 @@ const sampleByKeyExactOperator = defineOperator<SampleByKeyExactParams>({
       row(row, next) {
         const [key] = e.pair(row);
         e.mark(row);
-        e.w.line(`${times} = ${draws}.next(${wholeText(key)});`);
+        e.w.line(`${times} = ${draws}.next(${e.code(key)});`);
         e.loop(`for (; ${times} > 0; ${times}--)`, () => next(row));
       },
     };

@@ -1,4 +1,3 @@
-import { wholeText } from "../codegen/row-ref.js";
 import type { NodeFactory, RddNode } from "../rdd/node.js";
 import { defineOperator } from "./define-operator.js";
 
@@ -20,7 +19,7 @@ const sampleOperator = defineOperator<SampleParams>({
     return {
       row(row, next) {
         e.w.line(`const ${x} = ${random}.nextDouble();`);
-        e.w.block(`if (${x} >= ${e.binding(1)} && ${x} < ${e.binding(2)})`, () => e.passed(row, next));
+        e.w.block(`if (${x} >= ${e.binding(1)} && ${x} < ${e.binding(2)})`, () => next(row));
       },
     };
   },
@@ -41,9 +40,8 @@ const poissonSampleOperator = defineOperator<PoissonParams>({
     e.w.line(`${random} = t.randomOf(${e.binding(0)}, ${e.partition()});`);
     return {
       row(row, next) {
-        const whole = e.whole(row);
         e.loop(`for (let ${times} = ${random}.nextPoisson(${e.binding(1)}); ${times} > 0; ${times}--)`, () =>
-          next(whole),
+          next(row),
         );
       },
     };
@@ -72,7 +70,7 @@ const sampleByKeyOperator = defineOperator<SampleByKeyParams>({
       row(row, next) {
         const [key] = e.pair(row);
         e.mark(row);
-        e.w.line(`${fraction} = t.fractionOf(${e.binding(1)}, ${wholeText(key)});`);
+        e.w.line(`${fraction} = t.fractionOf(${e.binding(1)}, ${e.code(key)});`);
         e.loop(`for (let ${times} = ${draws}; ${times} > 0; ${times}--)`, () => next(row));
       },
     };

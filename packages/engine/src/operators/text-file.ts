@@ -1,5 +1,4 @@
 import type { NodeFactory, RddNode } from "../rdd/node.js";
-import { cutSplit } from "../task/split-parts.js";
 import type { FileSplit } from "../task/task-io.js";
 import { defineOperator } from "./define-operator.js";
 
@@ -21,20 +20,7 @@ const textFileOperator = defineOperator<TextFileParams>({
     kind: "splits",
     splits: facts.prepared<FileSplit[][]>(node)[partition] as FileSplit[],
   }),
-  divide: (input, most) => {
-    const [split, ...others] = input.kind === "splits" ? input.splits : [];
-    if (split === undefined || others.length > 0) return [input];
-    return cutSplit(split, most).map((part) => ({ kind: "splits", splits: [part] }));
-  },
-  emit(e, next) {
-    if (!e.readsParts && e.texts(next)) return;
-    const [lines, index] = [e.fresh("lines"), e.fresh("i")];
-    e.w.block(`for (const ${lines} of t.${e.readsParts ? "someLines" : "lines"}(${e.input()}))`, () => {
-      e.loop(`for (let ${index} = 0; ${index} < ${lines}.length; ${index}++)`, () =>
-        next(e.assign(`${lines}[${index}]`, "string")),
-      );
-    });
-  },
+  emit: (e) => e.scanLines(),
 });
 
 /** The lines of text files, in the order of the files' names. */

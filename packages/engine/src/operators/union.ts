@@ -18,7 +18,7 @@ const partitionerAwareUnionOperator = defineOperator<object>({
   label: "PartitionerAwareUnionRDD",
   shape: "cut",
   ports: (node, partition) => [node.inputs.map((_, input) => ({ input, partition }))],
-  emit: (e, next) => e.rowsOf(0, next),
+  emit: (e, next) => e.scanPort(0, next),
 });
 
 /** The union of parents with one partitioner: as many partitions as each has, the rows of all parents one after the other in each. */

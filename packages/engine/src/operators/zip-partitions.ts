@@ -1,5 +1,4 @@
-import { partitionReads } from "../codegen/partition-reads.js";
-import { tupleRef, valueRef } from "../codegen/row-ref.js";
+import { tuple } from "../compiler/ir/expression.js";
 import type { Facts } from "../plan/facts.js";
 import type { NodeFactory, RddNode } from "../rdd/node.js";
 import { VolleyError } from "../wire/errors.js";
@@ -32,10 +31,10 @@ const zipPartitionsOperator = defineOperator<ZipPartitionsParams>({
   partitions: sharedPartitions,
   ports: (node, partition) => node.inputs.map((_, input) => [{ input, partition }]),
   emit(e, next) {
-    const ports = e.node.inputs.map((_, port) => e.lentPort(port, partitionReads(e.params.f, port)));
+    const ports = e.node.inputs.map((_, port) => e.borrowPort(port));
     e.mark();
     e.iterate(`t.iterable(${e.binding(0)}(${ports.join(", ")}))`, next);
-    e.letGo(...ports);
+    e.release(...ports);
   },
 });
 
@@ -46,16 +45,14 @@ const zipOperator = defineOperator<object>({
   partitions: sharedPartitions,
   ports: (node, partition) => node.inputs.map((_, input) => [{ input, partition }]),
   emit(e, next) {
-    const [left, right] = [e.lentPort(0), e.lentPort(1)];
+    const [left, right] = [e.borrowPort(0), e.borrowPort(1)];
     e.loop("for (;;)", () => {
-      const [a, b] = [e.local("v"), e.local("v")];
       e.mark();
-      e.w.line(`${a} = ${left}.next(); ${b} = ${right}.next();`);
+      const [a, b] = [e.assign(`${left}.next()`).name, e.assign(`${right}.next()`).name];
       e.w.line(`if (${a}.done || ${b}.done) { if (!${a}.done || !${b}.done) t.unequalZip(); break; }`);
-      e.w.line(`${a} = ${a}.value; ${b} = ${b}.value;`);
-      next(tupleRef(valueRef(a), valueRef(b)));
+      next(tuple(e.assign(`${a}.value`), e.assign(`${b}.value`)));
     });
-    e.letGo(left, right);
+    e.release(left, right);
   },
 });
 

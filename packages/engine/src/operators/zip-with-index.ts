@@ -1,5 +1,5 @@
 import { count } from "../actions/count.js";
-import { tupleRef } from "../codegen/row-ref.js";
+import { tuple } from "../compiler/ir/expression.js";
 import type { NodeFactory, RddNode } from "../rdd/node.js";
 import { defineOperator } from "./define-operator.js";
 
@@ -26,7 +26,7 @@ const zipWithIndexOperator = defineOperator<object>({
   emit(e) {
     const at = e.let("at");
     e.w.line(`${at} = ${e.late(0)}[${e.partition()}];`);
-    return { row: (row, next) => next(tupleRef(row, e.assign(`${at}++`))) };
+    return { row: (row, next) => next(tuple(row, e.assign(`${at}++`))) };
   },
 });
 
@@ -38,7 +38,7 @@ const zipWithUniqueIdOperator = defineOperator<object>({
   emit(e) {
     const at = e.let("at");
     e.w.line(`${at} = ${e.partition()} - ${e.late(0)};`);
-    return { row: (row, next) => next(tupleRef(row, e.assign(`${at} += ${e.late(0)}`))) };
+    return { row: (row, next) => next(tuple(row, e.assign(`${at} += ${e.late(0)}`))) };
   },
 });
 

@@ -23,7 +23,8 @@ function explainStage(stage: PlannedStage): string {
   const pipelines = stage.spec.sources.map((source, index) => {
     const users = stage.spec.pipelines.flatMap((pipeline, at) => (pipeline.source === index ? [at] : []));
     const shown = users.length > 4 ? `${users.slice(0, 4).join(", ")}, …` : users.join(", ");
-    return `${users.length === 1 ? "pipeline" : "pipelines"} ${shown}:\n${source}`;
+    const passes = [...new Set(users.flatMap((user) => stage.passes?.[user] ?? []))].join(", ") || "none";
+    return `${users.length === 1 ? "pipeline" : "pipelines"} ${shown} (passes: ${passes}):\n${source}`;
   });
   return [head, ...pipelines].join("\n");
 }

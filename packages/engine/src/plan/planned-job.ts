@@ -23,16 +23,14 @@ export interface PlannedStage {
   /** Reduce partitions of the shuffle it writes. */
   readonly reducePartitions?: number | undefined;
   readonly parentShuffleIds: readonly number[];
-  /** Partitions to compute. Where several tasks share a partition: the numbers of the tasks. */
+  /** Partitions to compute. */
   readonly partitions: readonly number[];
-  /** The partition of which a task computes a part; undefined where each computes its own. */
-  readonly partitionOf?: ((task: number) => number) | undefined;
   readonly barrier: boolean;
   readonly task: (partition: number) => PlannedTask;
   /** RDDs whose cached blocks or sources it touches. */
   readonly rddIds: readonly number[];
-  /** Joins among them that look a small side up where the other one is computed. */
-  readonly joinsInPlace?: readonly number[] | undefined;
+  /** The optimizations that changed each pipeline of `spec`, for `explain`. */
+  readonly passes?: readonly (readonly string[])[] | undefined;
   /** Whose function a failing task's `details.site` was. */
   readonly site: (index: number) => { readonly operator: string; readonly place: Place };
   /** Operators of the stage that call a function of the user's, each once: what may be to blame when a task dies without a word. */

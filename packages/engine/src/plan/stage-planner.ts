@@ -7,10 +7,11 @@
  * When changing this: nothing may recurse over nodes, and a walk must not cost more than the pipeline is long.
  */
 
-import type { PipelineEnd, PipelineHead } from "../codegen/emit-pipeline.js";
-import type { BindingRef, InputRef } from "../codegen/pipeline-draft.js";
-import { pipelineText } from "../codegen/pipeline-memo.js";
+import type { CompilerOptions, PipelineEnd, PipelineHead } from "../compiler/compile-pipeline.js";
+import type { BindingRef, InputRef } from "../compiler/emit/function-builder.js";
+import { compileCached } from "../compiler/pipeline-cache.js";
 import { assert } from "../lib/assert.js";
+import type { OptimizationName } from "../lib/optimizations.js";
 import { operatorOf } from "../operators/define-operator.js";
 import type { AliasOperator, CutOperator, Sink } from "../operators/operator.js";
 import type { CallSite } from "../rdd/call-site.js";
@@ -48,6 +49,8 @@ export interface StagePipelines {
   readonly sources: readonly string[];
   readonly pipelines: readonly PipelineSpec[];
   readonly bindings: readonly BindingRef[];
+  /** The optimizations that changed each pipeline. */
+  readonly passes: readonly (readonly OptimizationName[])[];
   /** Call site of each user function; undefined: the action's. */
   readonly sites: readonly (CallSite | undefined)[];
 }
@@ -59,19 +62,21 @@ export class StagePlanner {
   readonly #root: RddNode;
   /** Undefined once all is planned: a map stage must not hold on to its exchange, whose end frees the shuffle. */
   #end: PipelineEnd | undefined;
+  #compiler: CompilerOptions | undefined;
+  readonly #passes: (readonly OptimizationName[])[] = [];
   readonly #async: ReadonlySet<RddNode>;
   readonly #sources: string[] = [];
   readonly #sourceIndex = new Map<string, number>();
   readonly #pipelines: PipelineSpec[] = [];
   readonly #inputRefs: (readonly InputRef[])[] = [];
-  readonly #takeEachRow = new Set<number>();
   readonly #pipelineIndex = new Map<string, number>();
   readonly #sites: (CallSite | undefined)[] = [];
   readonly #unionLeaves = new Map<RddNode, UnionLeaves>();
   #bindings: BindingRef[] = [];
   #bindingIndex = new Map<RddNode | Sink, Map<string, number>>();
 
-  constructor(root: RddNode, end: PipelineEnd, facts: Facts, partitions: readonly number[]) {
+  constructor(root: RddNode, end: PipelineEnd, facts: Facts, partitions: readonly number[], compiler: CompilerOptions) {
+    this.#compiler = compiler;
     this.#root = root;
     this.#end = end;
     const replaced = (node: RddNode) => facts.checkpoint(node);
@@ -82,6 +87,7 @@ export class StagePlanner {
     const uniform = nodes.every((node) => operatorOf(node).shape !== "alias");
     for (const partition of uniform ? partitions.slice(0, 1) : partitions) this.task(partition);
     this.#end = undefined;
+    this.#compiler = undefined;
   }
 
   /** What an executor needs to be sent. To be asked for once, after the planner is made. */
@@ -89,7 +95,7 @@ export class StagePlanner {
     const bindings = this.#bindings;
     this.#bindings = [];
     this.#bindingIndex = new Map();
-    return { sources: this.#sources, pipelines: this.#pipelines, bindings, sites: this.#sites };
+    return { sources: this.#sources, pipelines: this.#pipelines, bindings, sites: this.#sites, passes: this.#passes };
   }
 
   /** The pipeline and inputs of one task. */
@@ -115,15 +121,6 @@ export class StagePlanner {
       table[at] = { kind: "pipeline", pipeline, partition: want.partition, inputs };
     }
     return { pipeline: root.pipeline, roots: root.inputs, inputs: table, cachedBlocks, hosts: [] };
-  }
-
-  /** The work of one task as that of several, at most so many, where each row is taken by itself: their rows one after the other are its own. */
-  tasks(partition: number, most: number): readonly PlannedTask[] {
-    const task = this.task(partition);
-    const [source, ...others] = this.#takeEachRow.has(task.pipeline) ? (this.#inputRefs[task.pipeline] ?? []) : [];
-    const operator = source && others.length === 0 ? operatorOf(source.node) : undefined;
-    if (operator?.shape !== "source" || operator.divide === undefined) return [task];
-    return operator.divide(task.inputs[0] as TaskInput, most).map((input) => ({ ...task, inputs: [input] }));
   }
 
   #place(want: Want, table: TaskInput[], enter: (want: Want) => number, cached: (block: BlockId) => void) {
@@ -191,18 +188,24 @@ export class StagePlanner {
   #pipeline(walk: Walk, want: Want): number {
     const known = this.#pipelineIndex.get(walk.key);
     if (known !== undefined) return known;
-    assert(this.#end !== undefined, "every pipeline is known once the stage is planned");
+    assert(
+      this.#end !== undefined && this.#compiler !== undefined,
+      "every pipeline is known once the stage is planned",
+    );
     const end = want.end === "root" ? this.#end : want.end;
-    const text = pipelineText(walk.head, walk.chain, end, this.#async.has(want.node));
+    const text = compileCached(
+      { head: walk.head, chain: walk.chain, end, isAsync: this.#async.has(want.node) },
+      this.#compiler,
+    );
+    this.#passes.push(text.passes);
     const index = this.#pipelines.length;
     this.#pipelines.push({
       source: this.#source(text.source),
       bindings: text.bindings.map((ref) => this.#binding(ref)),
       firstSite: this.#sites.length,
     });
-    for (const { owner } of text.sites) this.#sites.push("site" in owner ? owner.site : undefined);
+    for (const owner of text.sites) this.#sites.push("site" in owner ? owner.site : undefined);
     this.#inputRefs.push(text.inputs);
-    if (text.takesEachRow) this.#takeEachRow.add(index);
     this.#pipelineIndex.set(walk.key, index);
     return index;
   }
@@ -261,10 +264,7 @@ export class StagePlanner {
         if (head.kind === "continued" && head.node === node) return rows(node, partition);
         const parents = portsOf(node, partition, this.#facts)[what.port];
         assert(parents !== undefined, `port ${what.port} of ${node.kind}`);
-        const end: Want["end"] =
-          what.pairs === true
-            ? { kind: "pairs", consumer: node }
-            : { kind: "rows", reads: what.reads, vectors: vectorsRead(node) };
+        const end: Want["end"] = what.pairs === true ? { kind: "pairs", consumer: node } : { kind: "rows" };
         const items = parents.map(({ input, partition: at }) => {
           const parent = node.inputs[input] as RddNode;
           const walk = what.blocks === true ? this.#walk({ node: parent, partition: at, end }) : undefined;
@@ -288,13 +288,7 @@ export class StagePlanner {
 function endKey(end: Want["end"]): string {
   if (end === "root") return end;
   if (end.kind === "pairs") return `pairs for ${end.consumer.id}`;
-  if (end.kind === "rows" && end.vectors !== undefined) return `rows for ${end.vectors.consumer.id}`;
-  return end.kind === "rows" && end.reads !== undefined ? `rows ${JSON.stringify(end.reads)}` : end.kind;
-}
-
-function vectorsRead(consumer: RddNode) {
-  const list = (operatorOf(consumer) as CutOperator<unknown>).vectorsRead?.(consumer.params) ?? [];
-  return list.length === 0 ? undefined : { consumer, list };
+  return end.kind;
 }
 
 function portsOf(node: RddNode, partition: number, facts: Facts) {

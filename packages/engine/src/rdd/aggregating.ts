@@ -32,9 +32,7 @@ export abstract class Aggregating<T> extends RddBase {
       refuse("reduce takes no value to start from; fold does, and aggregate where the result is of another type");
     requireActionOptions(options, "reduce");
     const site = new CallSite("reduce");
-    const totals = concat<unknown>(
-      await this.context.runJob({ node: this.node, sink: reduce(f), inParts: true, site, options }),
-    );
+    const totals = concat<unknown>(await this.context.runJob({ node: this.node, sink: reduce(f), site, options }));
     if (totals.length === 0)
       refuseAt(site, "reduce of an RDD without rows; fold takes a value to start from", "EMPTY_COLLECTION");
     return totals.reduce(onDriver(f, site)) as never;
@@ -87,9 +85,7 @@ export abstract class Aggregating<T> extends RddBase {
   async countByValue(options?: ActionOptions): Promise<Map<T, number>> {
     requireActionOptions(options, "countByValue");
     const { context, node } = this;
-    return addCounts(
-      await context.runJob({ node, sink: countByValue(), inParts: true, site: new CallSite("countByValue"), options }),
-    );
+    return addCounts(await context.runJob({ node, sink: countByValue(), site: new CallSite("countByValue"), options }));
   }
 }
 

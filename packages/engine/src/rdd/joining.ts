@@ -1,6 +1,6 @@
 /** Key-value methods over several RDDs: joins and cogroups. Sides that are placed by the same partitioner already are not shuffled. */
 
-import { cogroup, join, subtractByKey } from "../operators/cogroup.js";
+import { broadcastJoin, cogroup, join, subtractByKey } from "../operators/cogroup.js";
 import { refuse, requireSameContext } from "./arguments.js";
 import { CallSite } from "./call-site.js";
 import { hashLike, type Partitioning, partitionerFor } from "./default-partitioner.js";
@@ -39,6 +39,34 @@ export abstract class Joining<T> extends RddBase {
     by?: Partitioning,
   ): RDD<[KeyOf<T>, [ValueOf<T>, W | undefined]]> {
     return joined(this, other, by, "leftOuterJoin", { left: true, right: false });
+  }
+
+  /**
+   * Returns the rows of `join` without shuffling this RDD (a broadcast hash join). Every task reads all of `small`
+   * into a hash table, so use this only if `small` is much smaller than this RDD.
+   * The result has the partitions and the partitioner of this RDD. A table that exceeds the task's memory spills.
+   *
+   * Throws INVALID_ARGUMENT if `small` is not an RDD of this context. The job fails with NOT_A_PAIR if a row of either
+   * side is not a pair.
+   *
+   * @example orders.broadcastJoin(users) // RDD<[id, [Order, User]]>
+   * @see Spark SQL's broadcast join hint
+   */
+  broadcastJoin<W extends Row>(this: PairsOnly<T>, small: Other<T, W>): RDD<[KeyOf<T>, [ValueOf<T>, W]]> {
+    return broadcastJoined(this, small, "broadcastJoin", false);
+  }
+
+  /**
+   * Returns the rows of `leftOuterJoin` without shuffling this RDD. See `broadcastJoin`.
+   *
+   * @example orders.broadcastLeftOuterJoin(users) // [id, [order, undefined]] for an order without a user
+   * @see Spark SQL's broadcast join hint
+   */
+  broadcastLeftOuterJoin<W extends Row>(
+    this: PairsOnly<T>,
+    small: Other<T, W>,
+  ): RDD<[KeyOf<T>, [ValueOf<T>, W | undefined]]> {
+    return broadcastJoined(this, small, "broadcastLeftOuterJoin", true);
   }
 
   /**
@@ -149,6 +177,11 @@ function joined<U>(
   requireSameContext([rdd, other], method);
   const partitioner = partitionerFor([rdd, other], by, method);
   return derive(self, new CallSite(method), (make, parent) => join(make, parent, other.node, partitioner, keep));
+}
+
+function broadcastJoined<U>(self: unknown, small: RddBase, method: string, keepLeft: boolean): RDD<U> {
+  requireSameContext([baseOf(self), small], method);
+  return derive(self, new CallSite(method), (make, parent) => broadcastJoin(make, parent, small.node, keepLeft));
 }
 
 function grouped(self: unknown, args: readonly unknown[], method: string): RDD<never> {

@@ -91,7 +91,6 @@ export abstract class KeyValue<T> extends RddBase {
     const parts = await context.runJob({
       node,
       sink: collectPairs(),
-      inParts: true,
       site: new CallSite("collectAsMap"),
       options,
     });
@@ -107,9 +106,7 @@ export abstract class KeyValue<T> extends RddBase {
   async countByKey(this: PairsOnly<T>, options?: ActionOptions): Promise<Map<KeyOf<T>, number>> {
     requireActionOptions(options, "countByKey");
     const { context, node } = baseOf(this);
-    return addCounts(
-      await context.runJob({ node, sink: countByKey(), inParts: true, site: new CallSite("countByKey"), options }),
-    );
+    return addCounts(await context.runJob({ node, sink: countByKey(), site: new CallSite("countByKey"), options }));
   }
 
   /**
@@ -158,7 +155,7 @@ export abstract class KeyValue<T> extends RddBase {
     requireActionOptions(options, "reduceByKeyLocally");
     const { context, node } = baseOf(this);
     const site = new CallSite("reduceByKeyLocally");
-    const parts = await context.runJob({ node, sink: reduceByKeyLocally(f), inParts: true, site, options });
+    const parts = await context.runJob({ node, sink: reduceByKeyLocally(f), site, options });
     return mapOfPairs(parts, onDriver(f, site)) as Map<never, never>;
   }
 }

@@ -19,7 +19,7 @@ const BUCKETS_MAX = 10_000_000;
 async function statsOf(rdd: unknown, method: string, options: ActionOptions | undefined): Promise<StatCounter> {
   requireActionOptions(options, method);
   const { context, node } = baseOf(rdd);
-  const parts = await context.runJob({ node, sink: stats(), inParts: true, site: new CallSite(method), options });
+  const parts = await context.runJob({ node, sink: stats(), site: new CallSite(method), options });
   const all = new StatCounter();
   for (const [state] of parts) all.merge(StatCounter.ofState(state as StatState));
   return all;
@@ -36,7 +36,7 @@ export abstract class Numeric<T> extends RddBase {
   async sum(this: NumbersOnly<T>, options?: ActionOptions): Promise<number> {
     requireActionOptions(options, "sum");
     const { context, node } = baseOf(this);
-    const sums = await context.runJob({ node, sink: sum(), inParts: true, site: new CallSite("sum"), options });
+    const sums = await context.runJob({ node, sink: sum(), site: new CallSite("sum"), options });
     return sums.reduce((total, rows) => total + (rows[0] as number), 0);
   }
 

@@ -149,9 +149,7 @@ async function takeSmallest<T>(
   requireCompare(compare, site.operator);
   requireActionOptions(options, site.operator);
   if (n === 0) return [];
-  const rows = concat<T>(
-    await context.runJob({ node, sink: smallest(n, compare, descending), inParts: true, site, options }),
-  );
+  const rows = concat<T>(await context.runJob({ node, sink: smallest(n, compare, descending), site, options }));
   const order = driverOrder(compare, site, rows);
   // Boxed: Array.prototype.sort asks no comparator about `undefined`, it puts it last.
   const boxes = rows.map((row) => ({ row }));
@@ -168,7 +166,7 @@ async function findExtreme<T>(
 ): Promise<T> {
   requireCompare(compare, site.operator);
   requireActionOptions(options, site.operator);
-  const rows = concat<T>(await context.runJob({ node, sink: extreme(compare, sign), inParts: true, site, options }));
+  const rows = concat<T>(await context.runJob({ node, sink: extreme(compare, sign), site, options }));
   if (rows.length === 0)
     refuseAt(site, `${site.operator} of an RDD without rows; takeOrdered(1) and top(1) give none`, "EMPTY_COLLECTION");
   const order = driverOrder(compare, site, rows);

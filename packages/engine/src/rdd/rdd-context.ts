@@ -1,6 +1,7 @@
 /** What RDD handles ask of their context. The driver's context is one; tests have small ones. Everything a handle does goes through here. */
 
 import type { Schema, Table } from "apache-arrow";
+import type { Optimizations } from "../lib/optimizations.js";
 import type { Sink } from "../operators/operator.js";
 import { StorageLevel } from "../task/storage-level.js";
 import type { CallSite } from "./call-site.js";
@@ -17,8 +18,6 @@ export interface JobRequest {
   readonly sink: Sink;
   /** Undefined: all. A function gets the number of partitions, which may be known only when the job starts. */
   readonly partitions?: readonly number[] | ((numPartitions: number) => readonly number[]) | undefined;
-  /** Of all partitions, by who does not ask where they end: large ones may give several results, one after the other. */
-  readonly inParts?: boolean;
   /** The action's call site. */
   readonly site: CallSite;
   readonly options?: ActionOptions | undefined;
@@ -72,6 +71,7 @@ export type ContextOfRdds = ContextTypes extends { readonly context: infer Conte
 
 export interface RddContext {
   readonly defaultParallelism: number;
+  readonly optimizations: Optimizations;
   /** Spark's min(defaultParallelism, 2). */
   readonly defaultMinPartitions: number;
   /** A factory whose nodes all carry this call site: a public method takes the site once, whatever it is made of. */

@@ -102,7 +102,6 @@ export abstract class Reading<T> extends RddBase {
       await this.context.runJob({
         node: this.node,
         sink: collect(),
-        inParts: true,
         site: new CallSite("collect"),
         options,
       }),
@@ -120,7 +119,6 @@ export abstract class Reading<T> extends RddBase {
     const counts = await this.context.runJob({
       node: this.node,
       sink: count(),
-      inParts: true,
       site: new CallSite("count"),
       options,
     });
@@ -178,7 +176,6 @@ export abstract class Reading<T> extends RddBase {
     await this.context.runJob({
       node: this.node,
       sink: foreach(f),
-      inParts: true,
       site: new CallSite("foreach"),
       options,
       isFinal: true,

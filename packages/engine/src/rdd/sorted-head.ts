@@ -24,7 +24,7 @@ export function sortedHead(
   site: CallSite,
   options?: ActionOptions,
 ): Promise<readonly unknown[]> | undefined {
-  if (n < 1 || n > HEAD_ROWS_MAX) return undefined;
+  if (!context.optimizations.has("topK") || n < 1 || n > HEAD_ROWS_MAX) return undefined;
   const valuesOnly = isValues(node);
   const sorted = valuesOnly ? (node.inputs[0] as RddNode) : node;
   const sort = sortOf(sorted);
@@ -33,7 +33,7 @@ export function sortedHead(
   if (settings.headTaken) return undefined;
   settings.headTaken = true;
   const sink = smallestKeys(n, sort.descending, sorted.site);
-  const request = { node: sorted.inputs[0] as RddNode, sink, inParts: true, site, options };
+  const request = { node: sorted.inputs[0] as RddNode, sink, site, options };
   return context.runJob(request).then((parts) => {
     const pairs = joinArrays(parts) as [unknown, unknown][];
     pairs.sort(sort.descending ? ([a], [b]) => compareValues(b, a) : ([a], [b]) => compareValues(a, b));

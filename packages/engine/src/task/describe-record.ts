@@ -1,5 +1,3 @@
-import { GroupSize } from "./group-sizes.js";
-
 /** Characters of a record that an error shows: enough to find it, too few to fill a screen or a log. */
 export const RECORD_TEXT_MAX = 200;
 const DEPTH_MAX = 4;
@@ -44,7 +42,6 @@ function describeObject(value: object, depth: number): string {
     const items = value.slice(0, ITEMS_MAX).map((item) => describe(item, depth + 1));
     return `[${items.join(", ")}${value.length > ITEMS_MAX ? `, … ${value.length} in all` : ""}]`;
   }
-  if (value instanceof GroupSize) return `[… ${value.length} in all]`;
   const entries = Object.entries(Object.getOwnPropertyDescriptors(value)).filter(([, property]) => property.enumerable);
   if (entries.length === 0) return "{}";
   const fields = entries

@@ -4,12 +4,8 @@
  */
 
 import { doubledNumbers } from "../lib/fresh-places.js";
-import type { NumberRecords } from "./number-records.js";
 
 export type Entries = Float64Array<ArrayBuffer> | unknown[];
-
-/** Of any table. */
-export type AnyEntries = Entries | NumberRecords;
 
 const FIRST_ENTRIES = 64;
 

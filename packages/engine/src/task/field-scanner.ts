@@ -1,9 +1,8 @@
 /** Finds the fields of lines: a character cuts them, as `line.split(",")` does. */
 
 import { WORD_BYTES } from "../columnar/growing-texts.js";
-import { LINES_MAX, LineFields, OwnSplitFields } from "../columnar/line-fields.js";
+import { LINES_MAX, LineFields } from "../columnar/line-fields.js";
 import { withoutMark } from "./decode-lines.js";
-import { hasOwnTextMethods } from "./own-methods.js";
 import type { FileSplit, TaskIo } from "./task-io.js";
 import { readWholeLines } from "./text-lines.js";
 
@@ -12,7 +11,7 @@ const [LF, CR] = [10, 13];
 /** The lines of text splits, in order, many at a time: the same object each time, filled anew. `separator` is one ASCII character. */
 export function* cutFields(io: TaskIo, splits: readonly FileSplit[], separator: string): Generator<LineFields> {
   const isUtf8 = (bytes: Uint8Array) => io.isUtf8(bytes);
-  const fields = hasOwnTextMethods() ? new LineFields(separator, isUtf8) : new OwnSplitFields(separator, isUtf8);
+  const fields = new LineFields(isUtf8);
   const scanner = new FieldScanner(separator);
   for (const bytes of readWholeLines(io, splits, withoutMark)) {
     scanner.begin(bytes, fields);

@@ -8,22 +8,21 @@ import { PairTable } from "./pair-table.js";
 import { SpilledPairs } from "./spilled-pairs.js";
 import type { TaskIo } from "./task-io.js";
 
-/** Keys, and the values of each, or what stands for them. */
-export interface Groups<V = unknown[]> {
+/** Keys, and the values of each. */
+export interface Groups {
   readonly keys: readonly unknown[];
-  readonly values: readonly V[];
+  readonly values: readonly unknown[][];
 }
 
 /** Groups that are made at once: they die young. */
 const CHUNK_GROUPS = 128;
 
-/** Keys come in the order in which they are first seen, unless they were spilled; the values of a key in the order of the pairs. `fields`: all that is read of values that are objects. */
+/** Keys come in the order in which they are first seen, unless they were spilled; the values of a key in the order of the pairs. */
 export function* groupPairs(
   io: TaskIo,
   classes: ClassRegistry,
   pairs: Iterable<BatchView>,
   site: number,
-  fields?: readonly string[],
 ): Generator<Groups> {
   const table = new PairTable(io, site, true, true);
   let spilled: SpilledPairs | undefined;
@@ -44,7 +43,7 @@ export function* groupPairs(
     if (table.mustSpill()) spill();
   }
   if (spilled === undefined) {
-    yield* chunks(table.keys, table.valuesInOrder(classes, fields));
+    yield* chunks(table.keys, table.valuesInOrder(classes));
   } else {
     spill();
     for (let bucket = 0; bucket < spilled.bucketCount; bucket++) yield* merged(spilled.read(bucket));
@@ -75,10 +74,10 @@ function* merged(batches: Iterable<BatchView>): Generator<Groups> {
 }
 
 /** `valuesOfSlot` is asked about one slot after the other. */
-export function* chunks<V>(index: KeyIndex, valuesOfSlot: (slot: number) => V): Generator<Groups<V>> {
+function* chunks(index: KeyIndex, valuesOfSlot: (slot: number) => unknown[]): Generator<Groups> {
   for (let start = 0; start < index.size; start += CHUNK_GROUPS) {
     const keys: unknown[] = [];
-    const values: V[] = [];
+    const values: unknown[][] = [];
     for (let slot = start; slot < Math.min(index.size, start + CHUNK_GROUPS); slot++) {
       keys.push(index.keyAt(slot));
       values.push(valuesOfSlot(slot));

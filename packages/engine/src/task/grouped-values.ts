@@ -52,11 +52,11 @@ export class GroupedValues {
 
   /**
    * Gives the values of the first slot, of the second, and so on: each is made when it is asked for, and may die before the next one is. Undefined where
-   * they do not all lie in columns that can be put in this order. `fields`: all that is read of values that are objects. Nothing else is asked after this.
+   * they do not all lie in columns that can be put in this order. Nothing else is asked after this.
    */
-  inOrder(size: number, classes: ClassRegistry, fields?: readonly string[]): (() => unknown[]) | undefined {
+  inOrder(size: number, classes: ClassRegistry): (() => unknown[]) | undefined {
     const batches = this.#values.filter(isBatch);
-    const pairs = batches.length < this.#values.length ? undefined : PairBatches.of(batches, classes, fields);
+    const pairs = batches.length < this.#values.length ? undefined : PairBatches.of(batches, classes);
     if (pairs === undefined) return undefined;
     const order = new Uint32Array(this.#rows);
     const next = this.#starts(size);
@@ -108,13 +108,6 @@ export class GroupedValues {
       start = end;
     }
     return slots;
-  }
-
-  /** Once all are there: where the values of each slot begin, from the second place on; the last ones end where the next would begin. */
-  starts(): Int32Array {
-    const starts = new Int32Array(this.#ends.length + 2);
-    starts.set(this.#ends, 2);
-    return starts;
   }
 
   /** Where the values of some slots begin and end in `values`; none for a slot of -1. */

@@ -69,9 +69,9 @@ export class PairTable {
     this.#watch.replace(NOTE_BYTES * this.#values.rows, VALUE_BYTES * this.#values.rows);
   }
 
-  /** Instead of `close`: what gives the values of one key after the other, in the order of `keys`. `fields`: all that is read of objects. */
-  valuesInOrder(classes: ClassRegistry, fields?: readonly string[]): () => unknown[] {
-    const inOrder = this.#values.inOrder(this.#keys.size, classes, fields);
+  /** Instead of `close`: what gives the values of one key after the other, in the order of `keys`. */
+  valuesInOrder(classes: ClassRegistry): () => unknown[] {
+    const inOrder = this.#values.inOrder(this.#keys.size, classes);
     if (inOrder !== undefined) return inOrder;
     this.close();
     let slot = 0;

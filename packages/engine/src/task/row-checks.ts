@@ -1,13 +1,8 @@
 /** The part of the task runtime that refuses what rows and functions must not be. The messages say what to do. */
 
 import { VolleyError } from "../wire/errors.js";
-import { mapsAfresh } from "./maps-afresh.js";
-import { spreadCopier } from "./spread-copier.js";
 
 export class RowChecks {
-  readonly mapsAfresh = mapsAfresh;
-  readonly spreadCopier = spreadCopier;
-
   fractionOf(fractions: { get(key: unknown): unknown }, key: unknown): number {
     const fraction = fractions.get(key);
     if (typeof fraction === "number" && fraction >= 0) return fraction;

@@ -1,31 +1,25 @@
 /** The part of the task runtime that reads and writes files and talks to programs. */
 
-import type { BlockWriter } from "../columnar/block-writer.js";
-import { FieldRows } from "../columnar/field-rows.js";
 import type { LineFields } from "../columnar/line-fields.js";
 import type { TextViews } from "../columnar/text-views.js";
 import type { BatchView, ClassRegistry } from "../columnar/types.js";
 import { assert } from "../lib/assert.js";
-import { mixSeed, Prng } from "../lib/prng.js";
 import { readDelimitedText } from "./delimited-text.js";
 import { cutFields } from "./field-scanner.js";
-import type { LineCut } from "./line-cut.js";
-import { cutLines, type LineFunctions } from "./line-cutter.js";
 import { ObjectOutput, objectBatches } from "./object-file.js";
 import { pipeLines } from "./pipe-lines.js";
-import { splitParts } from "./split-parts.js";
+import { readWords } from "./read-words.js";
+import { RowChecks } from "./row-checks.js";
 import type { FileSplit, TaskIo } from "./task-io.js";
 import type { TaskInput } from "./task-spec.js";
-import { TaskVectors } from "./task-vectors.js";
 import { readLines } from "./text-lines.js";
 import { TextOutput } from "./text-output.js";
 import { fixedRecords, wholeFiles, wholeTexts } from "./whole-files.js";
+import type { WordSplit } from "./word-split.js";
 
-export class TaskFiles extends TaskVectors {
+export class TaskFiles extends RowChecks {
   readonly io: TaskIo;
   readonly classes: ClassRegistry;
-  /** Of its input, how much the task has read: less than 1 where parts were enough. */
-  readShare = 1;
 
   constructor(io: TaskIo, classes: ClassRegistry) {
     super();
@@ -39,25 +33,13 @@ export class TaskFiles extends TaskVectors {
   }
 
   /** The words that functions cut lines into, as bytes. */
-  texts(input: TaskInput, cut: LineCut, functions: LineFunctions): Iterable<TextViews> {
-    return cutLines(this.io, splitsOf(input), cut, functions);
+  words(input: TaskInput, split: WordSplit): Iterable<TextViews> {
+    return readWords(this.io, splitsOf(input), split);
   }
 
   /** Lines as bytes, and the fields that a character cuts them into. */
   fields(input: TaskInput, separator: string): Iterable<LineFields> {
     return cutFields(this.io, splitsOf(input), separator);
-  }
-
-  /** For rows that are all fields of such a line. */
-  fieldRows(writer: BlockWriter): FieldRows {
-    return new FieldRows(writer);
-  }
-
-  /** Lines from all over the splits, few of many: `readShare` is how many, about. */
-  someLines(input: TaskInput): Iterable<readonly string[]> {
-    const { splits, share } = splitParts(splitsOf(input), new Prng(mixSeed(0, this.io.partition)));
-    this.readShare = share;
-    return readLines(this.io, splits);
   }
 
   delimitedText(input: TaskInput, encoding: string, lineSep: string | undefined): Iterable<string> {

@@ -3,8 +3,6 @@
  * everything that touches the host goes through `io`.
  */
 
-import { constantsOf, isStrict, rememberLate } from "../closure/captured-values.js";
-import { withTunedCopies } from "../closure/tuned-copies.js";
 import { countRows, readBatches } from "../columnar/block-reader.js";
 import { BlockWriter, encodeRows } from "../columnar/block-writer.js";
 import { KeyIndex } from "../columnar/key-index.js";
@@ -15,33 +13,26 @@ import { BoundedHeap } from "../lib/bounded-heap.js";
 import { orderBothWays } from "../lib/order-both-ways.js";
 import { compareValues } from "../lib/ordering.js";
 import { mixSeed, Prng } from "../lib/prng.js";
-import { remainder } from "../lib/remainder.js";
 import { roundRobinStart } from "../lib/round-robin.js";
 import { same } from "../lib/same.js";
 import { estimateSize } from "../lib/size-estimate.js";
 import { mapPartitionAsync } from "./async-partition.js";
 import { type CachedInput, getOrCompute, getOrComputeAsync } from "./cached-partitions.js";
-import { type AnyEntries, noEntries, roomFor } from "./entries.js";
+import { type Entries, noEntries, roomFor } from "./entries.js";
 import { ExactDraws } from "./exact-draws.js";
 import { sortPairs } from "./external-sort.js";
-import { noParts, roomForParts } from "./flat-parts.js";
-import { type GroupRead, groupsOf } from "./groups.js";
+import { type Groups, groupPairs } from "./group-pairs.js";
 import { KeptRows } from "./kept-rows.js";
 import { LentRows } from "./lent-rows.js";
 import { mapAsyncOrdered } from "./map-async-ordered.js";
 import { MemoryWatch } from "./memory-watch.js";
-import { NotedRows } from "./noted-rows.js";
-import { NumberRecords } from "./number-records.js";
-import { patternElements } from "./pattern-elements.js";
 import { Reservoir } from "./reservoir.js";
-import { rowAgain } from "./row-again.js";
 import { RowFailure } from "./row-failure.js";
 import { SegmentWriter } from "./segment-writer.js";
 import { SpilledPairs } from "./spilled-pairs.js";
 import { TaskBatches } from "./task-batches.js";
 import type { TaskIo } from "./task-io.js";
 import type { TaskInput } from "./task-spec.js";
-import { thrownBy } from "./thrown-by.js";
 import { userFailure } from "./user-failure.js";
 import { valueCopier } from "./value-copier.js";
 import { windows } from "./windows.js";
@@ -57,11 +48,13 @@ export type OpenPipeline = (
   input: TaskInput & { kind: "pipeline" },
 ) => Iterable<unknown> | AsyncIterable<unknown> | Uint8Array | PromiseLike<Uint8Array>;
 
+const ARRAY_ITERATOR = Array.prototype[Symbol.iterator];
+
 export class TaskRuntime extends TaskBatches {
   readonly compare = compareValues;
   readonly orderBothWays = orderBothWays;
-  readonly remainder = remainder;
   readonly same = same;
+  readonly arrayIterator = ARRAY_ITERATOR;
   readonly mapPartitionAsync = mapPartitionAsync;
   readonly lent = new LentRows();
   /** The values of a side that a join keeps though it has none. */
@@ -215,14 +208,6 @@ export class TaskRuntime extends TaskBatches {
     return new KeyIndex();
   }
 
-  numberRecords(keys: readonly (number | string)[], takesAnyOrder: boolean): NumberRecords {
-    return new NumberRecords(keys, takesAnyOrder);
-  }
-
-  notedRows(): NotedRows {
-    return new NotedRows();
-  }
-
   /** Appends without spreading: an array may be longer than the stack takes arguments. */
   append(to: unknown[], from: readonly unknown[]): void {
     for (let index = 0; index < from.length; index++) to.push(from[index]);
@@ -252,14 +237,14 @@ export class TaskRuntime extends TaskBatches {
     return new MemoryWatch(this.io.memory, site, this.io.spills.table(site));
   }
 
-  /** Whether a table of keys and entries, some of which may be noted only, has outgrown the task's memory. */
-  mustSpill(watch: MemoryWatch, rows: number, keys: KeyIndex, entries: AnyEntries, noted?: NotedRows): boolean {
-    const sizeOf = (index: number) => keys.sizeAt(index) + estimateSize(noted?.at(index) ?? entries.at(index));
+  /** Whether a table of keys and entries has outgrown the task's memory. */
+  mustSpill(watch: MemoryWatch, rows: number, keys: KeyIndex, entries: Entries): boolean {
+    const sizeOf = (index: number) => keys.sizeAt(index) + estimateSize(entries.at(index));
     return watch.mustSpill(rows, keys.size, sizeOf, keys.isFull);
   }
 
   /** Writes a table to the disk, by key; the first time it makes what holds it. */
-  spill(spilled: SpilledPairs | undefined, keys: KeyIndex, entries: AnyEntries): SpilledPairs {
+  spill(spilled: SpilledPairs | undefined, keys: KeyIndex, entries: Entries): SpilledPairs {
     const to = spilled ?? new SpilledPairs(this.io, this.classes);
     to.add({
       count: keys.size,
@@ -270,9 +255,9 @@ export class TaskRuntime extends TaskBatches {
     return to;
   }
 
-  /** All keys of a reduce partition with their values, in chunks. `read`: fields of values that are objects, or how many values there are; nobody asks for more. */
-  groups(input: TaskInput, site: number, read?: GroupRead): ReturnType<typeof groupsOf> {
-    return groupsOf(this.io, this.classes, this.segments(input), site, read);
+  /** All keys of a reduce partition with their values, in chunks. */
+  groups(input: TaskInput, site: number): Iterable<Groups> {
+    return groupPairs(this.io, this.classes, this.segments(input), site);
   }
 
   /** All pairs of a reduce partition in the order of their keys, in batches; equal keys in the order of the map partitions. */
@@ -310,11 +295,8 @@ export class TaskRuntime extends TaskBatches {
   }
 
   readonly windows = windows;
-  readonly rowAgain = rowAgain;
   readonly entries = noEntries;
   readonly roomFor = roomFor;
-  readonly noParts = noParts;
-  readonly roomForParts = roomForParts;
   readonly roundRobinStart = roundRobinStart;
 
   boundedHeap(limit: number, compare: (a: unknown, b: unknown) => number, descending: boolean): BoundedHeap<unknown> {
@@ -338,40 +320,11 @@ export class TaskRuntime extends TaskBatches {
     return all;
   }
 
-  /** The first elements of any iterable, as a destructuring pattern takes them. */
-  elements(value: unknown, count: number): readonly unknown[] {
-    return patternElements(value as Iterable<unknown>, count);
-  }
-
-  /**
-   * What free names of a user function mean while the task runs; undefined when one of them may change, or when the function must be
-   * strict code and is not known to be.
-   */
-  constants(f: Function, names: readonly string[], mustBeStrict = false): readonly unknown[] | undefined {
-    const values = mustBeStrict && !isStrict(f) ? undefined : constantsOf(f, names);
-    return values && withTunedCopies(f, names, values);
-  }
-
-  /** The function that `f` calls by a name that it has captured, or by a member of that; one whose captured names may change where it is not known. */
-  helper(f: Function, [name, member]: readonly [name: string, member?: string]): Function {
-    const value = constantsOf(f, [name])?.[0];
-    const helper = member === undefined ? value : (value as Record<string, unknown> | undefined)?.[member];
-    return typeof helper === "function" ? helper : unknownHelper;
-  }
-
-  /** The error to throw for what went wrong at a site of a pipeline. `call`: a function whose body stood there, and its arguments. */
-  failed(
-    error: unknown,
-    pipeline: RunningPipeline,
-    site: number,
-    record: unknown,
-    call?: readonly [(...args: unknown[]) => unknown, ...unknown[]],
-  ): unknown {
+  /** Returns the error to report for something that was thrown at an error site of a pipeline. */
+  failed(error: unknown, pipeline: RunningPipeline, site: number, record: unknown): unknown {
     const at = site === 0 ? undefined : pipeline.firstSite + site - 1;
-    if (RowFailure.is(error)) return userFailure(error.error, this.io, at, error.row);
-    return userFailure(call === undefined ? error : thrownBy(call, error), this.io, at, record);
+    return RowFailure.is(error)
+      ? userFailure(error.error, this.io, at, error.row)
+      : userFailure(error, this.io, at, record);
   }
 }
-
-const unknownHelper = () => undefined;
-rememberLate(unknownHelper);

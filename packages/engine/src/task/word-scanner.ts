@@ -1,7 +1,7 @@
 /** Finds words in bytes: whole lines of sound UTF-8 that end with a line feed. */
 
 import { TEXTS_MAX, type TextViews } from "../columnar/text-views.js";
-import type { LineCut } from "./line-cut.js";
+import type { WordSplit } from "./word-split.js";
 
 /** What a byte is: 0 in a word, and odd where one may end. */
 const BETWEEN = 1;
@@ -24,10 +24,10 @@ export class Separators {
   /** By unit: 1 for those that part words. */
   readonly #parts: Uint8Array;
 
-  constructor({ character, isOfWords = false, ignoresCase = false, runs = false, dropsEmpty = false }: LineCut) {
+  constructor({ character, matchesWords = false, ignoresCase = false, runs = false }: WordSplit) {
     this.runs = runs;
-    this.keepsEmpty = !dropsEmpty && !isOfWords;
-    this.#parts = partsOf(character, ignoresCase, isOfWords);
+    this.keepsEmpty = !matchesWords;
+    this.#parts = partsOf(character, ignoresCase, matchesWords);
     for (let code = 0; code < FIRST_WIDE; code++) if (this.#parts[code] === 1) this.#kinds[code] = BETWEEN;
     // The first bytes of characters beyond ASCII.
     if (this.#parts.indexOf(1, FIRST_WIDE) >= 0) this.#kinds.fill(WIDE, 0xc0);
@@ -36,12 +36,6 @@ export class Separators {
 
   get kinds(): Uint8Array {
     return this.#kinds;
-  }
-
-  /** Whether it makes no difference to them if a letter is an upper or a lower one. */
-  get ignoreCase(): boolean {
-    for (let upper = 65; upper <= 90; upper++) if (this.#parts[upper] !== this.#parts[upper + 32]) return false;
-    return true;
   }
 
   /** Whether a character beyond ASCII parts words. */
@@ -54,14 +48,14 @@ export class Separators {
 const known = new Map<string, Uint8Array>();
 const KNOWN_MAX = 100;
 
-function partsOf(character: string, ignoresCase: boolean, isOfWords: boolean): Uint8Array {
-  const key = `${character} ${ignoresCase} ${isOfWords}`;
+function partsOf(character: string, ignoresCase: boolean, matchesWords: boolean): Uint8Array {
+  const key = `${character} ${ignoresCase} ${matchesWords}`;
   const found = known.get(key);
   if (found !== undefined) return found;
   const units = Uint16Array.from({ length: UNITS }, (_, unit) => unit);
   const others = textOf(units).replace(new RegExp(character, ignoresCase ? "gi" : "g"), "");
-  const parts = new Uint8Array(UNITS).fill(isOfWords ? 0 : 1);
-  for (let at = 0; at < others.length; at++) parts[others.charCodeAt(at)] = isOfWords ? 1 : 0;
+  const parts = new Uint8Array(UNITS).fill(matchesWords ? 0 : 1);
+  for (let at = 0; at < others.length; at++) parts[others.charCodeAt(at)] = matchesWords ? 1 : 0;
   if (known.size >= KNOWN_MAX) known.clear();
   known.set(key, parts);
   return parts;

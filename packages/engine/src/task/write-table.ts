@@ -1,21 +1,19 @@
 /** A table's keys and entries to the segments of their hash partitions. Keys that have columns and entries that are numbers go as they lie. */
 
-import type { ColumnPlan } from "../columnar/column-plan.js";
 import type { KeyIndex } from "../columnar/key-index.js";
 import { haveColumns } from "../columnar/key-plan.js";
 import { partitionOfHash } from "../lib/hash.js";
 import { byPartition } from "./by-partition.js";
-import type { AnyEntries } from "./entries.js";
+import type { Entries } from "./entries.js";
 import { pushKeyColumns } from "./key-columns.js";
 import type { KeyDigest } from "./key-digest.js";
-import { NumberRecords, numbersAt } from "./number-records.js";
 import type { SegmentWriter } from "./segment-writer.js";
 
 /** `entries`: undefined where the keys are the rows. Rows of a segment are in the order of their slots. */
 export function writeTable(
   writer: SegmentWriter,
   keys: KeyIndex,
-  entries: AnyEntries | undefined,
+  entries: Entries | undefined,
   numPartitions: number,
 ): void {
   const partitions = partitionsOf(keys, numPartitions, writer.keys);
@@ -33,21 +31,21 @@ export function writeTable(
   }
 }
 
-function entriesAt(entries: AnyEntries, slots: Uint32Array): ArrayLike<unknown> | ColumnPlan {
-  if (entries instanceof NumberRecords) return entries.column(slots);
+function entriesAt(entries: Entries, slots: Uint32Array): ArrayLike<unknown> {
   if (entries instanceof Float64Array) return numbersAt(entries, slots);
   const own = new Array<unknown>(slots.length);
   for (let i = 0; i < slots.length; i++) own[i] = entries[slots[i] as number];
   return own;
 }
 
+function numbersAt(numbers: Float64Array, slots: Uint32Array): Float64Array {
+  const picked = new Float64Array(slots.length);
+  for (let i = 0; i < slots.length; i++) picked[i] = numbers[slots[i] as number] as number;
+  return picked;
+}
+
 /** Where the keys have no columns. */
-function writeKeys(
-  writer: SegmentWriter,
-  keys: KeyIndex,
-  entries: AnyEntries | undefined,
-  partitions: Uint32Array,
-): void {
+function writeKeys(writer: SegmentWriter, keys: KeyIndex, entries: Entries | undefined, partitions: Uint32Array): void {
   for (const [slot, partition] of partitions.entries()) {
     const key = keys.keyAt(slot);
     if (entries === undefined) writer.push(partition, key);

@@ -1,8 +1,9 @@
 /** Envelopes without capture: plain data is written, so that each task gets its own copy; functions and all else are handed over as they are. */
 
-import { rememberStrict } from "../closure/captured-values.js";
+import { DATA, FunctionInfo, UNKNOWN, type ValueInfo } from "../analysis/function-info.js";
 import { NODE } from "../closure/envelope-format.js";
 import { EnvelopeWriter, HOLE_MARK, type NodeDescription } from "../closure/envelope-writer.js";
+import { functionFacts } from "../closure/facts.js";
 import { defineKnown, knownName } from "../closure/known.js";
 import { isPlainObject } from "../lib/plain-object.js";
 
@@ -13,6 +14,14 @@ export function directEnvelope(roots: readonly unknown[]): Uint8Array {
   const writer = new EnvelopeWriter((value) => numbers.get(value) as number);
   for (const root of roots) write(root, numbers, writer);
   return writer.finish(roots);
+}
+
+/** Describes a value without capture: every free variable that is not a global counts as unknown. */
+export function describeDirect(value: unknown): ValueInfo {
+  if (typeof value !== "function") return typeof value === "object" && value !== null ? UNKNOWN : DATA;
+  const source = Function.prototype.toString.call(value);
+  const captured = functionFacts(source).freeNames.filter((name) => !(name in globalThis));
+  return FunctionInfo.of(source, new Map(captured.map((name) => [name, UNKNOWN])));
 }
 
 /** Writes what a value is made of, then the value: smaller numbers first. */
@@ -40,8 +49,6 @@ function describe(value: object): { readonly description: NodeDescription; reado
   let name = knownName(value);
   if (name === undefined) {
     name = `handed-over-${handed++}`;
-    // Tests are modules.
-    if (typeof value === "function") rememberStrict(value);
     defineKnown(name, value);
   }
   return { description: { kind: NODE.known, texts: [name] }, parts: [] };

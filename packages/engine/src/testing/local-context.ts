@@ -8,7 +8,8 @@ import { decodeRows } from "../columnar/block-reader.js";
 import { encodeRows } from "../columnar/block-writer.js";
 import type { ClassRegistry } from "../columnar/types.js";
 import { assert } from "../lib/assert.js";
-import { operatorOf } from "../operators/define-operator.js";
+import { enabledOptimizations, type Optimizations, type OptimizeOption } from "../lib/optimizations.js";
+import { bindingsOf, operatorOf } from "../operators/define-operator.js";
 import { binaryFiles, binaryRecords, objectFile, wholeTextFiles } from "../operators/files.js";
 import type { Sink } from "../operators/operator.js";
 import { type ParallelizeParams, parallelize } from "../operators/parallelize.js";
@@ -38,7 +39,7 @@ import { createStageRunner, ProgramCache } from "../task/create-stage-runner.js"
 import { StorageLevel } from "../task/storage-level.js";
 import type { MapOutput } from "../task/task-io.js";
 import { VolleyError } from "../wire/errors.js";
-import { directEnvelope } from "./direct-envelope.js";
+import { describeDirect, directEnvelope } from "./direct-envelope.js";
 import { LocalStore, localTaskIo } from "./local-task-io.js";
 
 /** Instances of classes need capture to travel: rows here are plain data. */
@@ -54,6 +55,7 @@ interface Known {
 
 export class LocalContext implements RddContext {
   readonly defaultParallelism: number;
+  readonly optimizations: Optimizations;
   readonly store = new LocalStore();
   checkpointDir: string | undefined;
 
@@ -70,7 +72,8 @@ export class LocalContext implements RddContext {
   #timers: (() => void)[] = [];
   #ids = 0;
 
-  constructor(defaultParallelism = 2) {
+  constructor(defaultParallelism = 2, optimize: OptimizeOption = true) {
+    this.optimizations = enabledOptimizations(optimize);
     this.defaultParallelism = defaultParallelism;
     const known = (node: RddNode): Known => {
       const found = this.#known.get(node);
@@ -289,14 +292,16 @@ export class LocalContext implements RddContext {
       envelopes.set(id, directEnvelope(values));
       return id;
     };
-    const bindingsOf = (owner: RddNode | Sink): readonly unknown[] =>
-      ("inputs" in owner ? operatorOf(owner).bindings?.(owner.params) : owner.operator.bindings?.(owner.params)) ?? [];
     return planJob({
       node: request.node,
       sink: request.sink,
       partitions: [...new Set(partitions)],
       site: request.site,
       facts: this.#facts,
+      compiler: {
+        optimizations: this.optimizations,
+        describe: (owner, index) => describeDirect(bindingsOf(owner)[index]),
+      },
       plannedStage: () => undefined,
       nextStageId: () => this.#ids++,
       nextStageKey: () => this.#ids++,

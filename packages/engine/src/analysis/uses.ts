@@ -1,0 +1,223 @@
+/**
+ * Use analysis (a form of escape analysis): finds out which parts of an argument a function and its callees read.
+ *
+ * The analysis works backwards from every reference to a parameter and does not depend on control flow, so `var`,
+ * reassignment and loops need no special treatment. A reference in any context that is not listed here lets the value
+ * escape.
+ */
+
+import type { AnyNode, CallExpression, MemberExpression } from "acorn";
+import type { Variable } from "eslint-scope";
+import { TUPLE_WIDTH_MAX } from "../columnar/column-type.js";
+import { ARRAY_READ_METHODS, CALLBACK_METHODS } from "../lib/builtins.js";
+import type { FunctionInfo, ValueInfo } from "./function-info.js";
+import { type FunctionTree, isFunctionLiteral, staticKeyOf } from "./function-tree.js";
+
+export type Use =
+  | { readonly kind: "unused" }
+  /** Only these properties are read. */
+  | { readonly kind: "object"; readonly fields: Readonly<Record<string, Use>> }
+  /** Only the leading elements are read. With `isPair`, the length must also be exactly two. */
+  | { readonly kind: "array"; readonly elements: readonly Use[]; readonly isPair?: boolean }
+  /**
+   * The length and arbitrary elements are read, and no reference to the value outlives the call. With
+   * `assumesPurity`, that holds only if the functions have no side effects and the built-in methods are unmodified.
+   */
+  | { readonly kind: "vector"; readonly assumesPurity: boolean }
+  /** Anything may happen to the value. */
+  | { readonly kind: "escapes" };
+
+export const UNUSED: Use = { kind: "unused" };
+export const ESCAPES: Use = { kind: "escapes" };
+const INDEXED: Use = { kind: "vector", assumesPurity: false };
+const ITERATED: Use = { kind: "vector", assumesPurity: true };
+
+/** Returns a use that covers both uses. */
+export function mergeUses(a: Use, b: Use): Use {
+  if (a.kind === "unused" || b.kind === "unused") return a.kind === "unused" ? b : a;
+  if (a.kind === "object" && b.kind === "object") {
+    const fields = { ...a.fields };
+    for (const [name, use] of Object.entries(b.fields)) fields[name] = mergeUses(fields[name] ?? UNUSED, use);
+    return { kind: "object", fields };
+  }
+  if (a.kind === "array" && b.kind === "array") {
+    const length = Math.max(a.elements.length, b.elements.length);
+    const elements = Array.from({ length }, (_, at) => mergeUses(a.elements[at] ?? UNUSED, b.elements[at] ?? UNUSED));
+    return { kind: "array", elements, isPair: a.isPair === true || b.isPair === true };
+  }
+  if (a.kind === "vector" && b.kind === "vector") return a.assumesPurity ? a : b;
+  return [a.kind, b.kind].sort().join() === "array,vector" ? ITERATED : ESCAPES;
+}
+
+const results = new WeakMap<FunctionInfo, Use[]>();
+
+/** Returns how a function uses the argument at `index`. */
+export function useOfArgument(callee: ValueInfo | undefined, index: number): Use {
+  if (callee?.kind !== "function" || callee.tree === undefined) return ESCAPES;
+  const uses = results.get(callee) ?? [];
+  results.set(callee, uses);
+  uses[index] ??= new UseAnalysis(callee, callee.tree).ofParameter(index);
+  return uses[index];
+}
+
+class UseAnalysis {
+  readonly #info: FunctionInfo;
+  readonly #tree: FunctionTree;
+  /** The variables being analyzed. `var a = b; var b = a;` would otherwise never end. */
+  readonly #visiting = new Set<Variable>();
+
+  constructor(info: FunctionInfo, tree: FunctionTree) {
+    this.#info = info;
+    this.#tree = tree;
+  }
+
+  ofParameter(index: number): Use {
+    const { params, async, generator } = this.#tree.root;
+    if (params.slice(0, index + 1).some(({ type }) => type === "RestElement")) return ESCAPES;
+    const use = params[index] === undefined ? UNUSED : this.#ofPattern(params[index]);
+    return async || generator ? deferred(use) : use;
+  }
+
+  #ofPattern(pattern: AnyNode): Use {
+    switch (pattern.type) {
+      case "Identifier":
+        return this.#ofVariable(this.#tree.localVariable(pattern));
+      case "AssignmentPattern":
+        // The default value applies if the value is undefined, so the value is needed even if the name is unused.
+        return atLeastRead(this.#ofPattern(pattern.left));
+      case "ArrayPattern":
+        if (pattern.elements.some((element) => element?.type === "RestElement")) return ESCAPES;
+        return { kind: "array", elements: pattern.elements.map((item) => (item ? this.#ofPattern(item) : UNUSED)) };
+      case "ObjectPattern":
+        return pattern.properties.reduce<Use>(
+          (use, property) => {
+            const key = property.type === "Property" ? staticKeyOf(property) : undefined;
+            if (property.type !== "Property" || key === undefined) return ESCAPES;
+            return mergeUses(use, propertyRead(key, this.#ofPattern(property.value)));
+          },
+          { kind: "object", fields: {} },
+        );
+      default:
+        return ESCAPES;
+    }
+  }
+
+  #ofVariable(variable: Variable | undefined): Use {
+    if (variable === undefined || this.#visiting.has(variable)) return ESCAPES;
+    this.#visiting.add(variable);
+    let use = UNUSED;
+    for (const reference of variable.references) {
+      if (!reference.isRead()) continue;
+      const here = this.#ofExpression(reference.identifier as AnyNode);
+      const isInClosure = reference.from.variableScope !== variable.scope.variableScope;
+      use = mergeUses(use, isInClosure ? deferred(here) : here);
+    }
+    this.#visiting.delete(variable);
+    return use;
+  }
+
+  /** Returns what the surrounding code does with the value of an expression. */
+  #ofExpression(node: AnyNode): Use {
+    const { parent, child } = this.#tree.parentOf(node);
+    switch (parent?.type) {
+      case "MemberExpression":
+        return parent.object === child ? this.#ofMember(parent) : ESCAPES;
+      case "VariableDeclarator":
+        return this.#ofPattern(parent.id);
+      case "CallExpression": {
+        const index = parent.arguments.indexOf(child as never);
+        if (index < 0 || parent.arguments.some(({ type }) => type === "SpreadElement")) return ESCAPES;
+        return useOfArgument(this.#info.resolve(parent.callee), index);
+      }
+      case "ForOfStatement":
+        return parent.right === child ? ITERATED : ESCAPES;
+      case "SpreadElement":
+        return ITERATED;
+      default:
+        return ESCAPES;
+    }
+  }
+
+  #ofMember(member: MemberExpression): Use {
+    if (this.#tree.isWritten(member)) return ESCAPES;
+    const key = staticKeyOf(member);
+    if (this.#tree.isCallee(member)) {
+      const { parent } = this.#tree.parentOf(member);
+      return parent?.type === "CallExpression" && onlyReadsReceiver(String(key), parent) ? ITERATED : ESCAPES;
+    }
+    if (key !== undefined) return propertyRead(key, this.#ofExpression(member));
+    // An arbitrary key could be "buffer", which would expose the memory of a typed array.
+    return this.#isNumber(member.property, new Set()) ? INDEXED : ESCAPES;
+  }
+
+  /** Whether an expression evaluates to a number, a bigint or undefined, whatever its operands are. */
+  #isNumber(node: AnyNode, assumed: Set<Variable>): boolean {
+    if (node.type === "Literal") return typeof node.value === "number";
+    if (node.type === "UpdateExpression") return true;
+    if (node.type === "BinaryExpression")
+      return node.operator !== "+" || (this.#isNumber(node.left, assumed) && this.#isNumber(node.right, assumed));
+    const variable = this.#tree.localVariable(node);
+    if (variable === undefined) return false;
+    if (assumed.has(variable)) return true;
+    assumed.add(variable);
+    const isNumberWrite = (identifier: AnyNode): boolean => {
+      const { parent } = this.#tree.parentOf(identifier);
+      if (parent?.type === "UpdateExpression") return true;
+      if (parent?.type === "AssignmentExpression") return this.#isNumber(parent.right, assumed);
+      return parent?.type === "VariableDeclarator" && !!parent.init && this.#isNumber(parent.init, assumed);
+    };
+    return (
+      variable.defs.every(({ type, name }) => type === "Variable" || this.#isCallbackIndex(name as AnyNode)) &&
+      variable.references.every((reference) => !reference.isWrite() || isNumberWrite(reference.identifier as AnyNode))
+    );
+  }
+
+  /** Whether a parameter is `i` in `array.map((value, i) => ...)`. A use inside a callback always assumes purity. */
+  #isCallbackIndex(parameter: AnyNode): boolean {
+    const { parent: callback } = this.#tree.parentOf(parameter);
+    if (!isFunctionLiteral(callback)) return false;
+    const { parent: call } = this.#tree.parentOf(callback);
+    if (call?.type !== "CallExpression" || call.callee.type !== "MemberExpression") return false;
+    const method = String(staticKeyOf(call.callee));
+    // `Map.prototype.forEach` passes a key in that position.
+    const count = method === "forEach" ? undefined : CALLBACK_METHODS.get(method);
+    return count !== undefined && callback.params[count - 1] === parameter;
+  }
+}
+
+function propertyRead(key: string | number, use: Use): Use {
+  if (key === "length") return INDEXED;
+  if (typeof key === "string") return key in Object.prototype ? ESCAPES : { kind: "object", fields: { [key]: use } };
+  if (!Number.isInteger(key) || key >= TUPLE_WIDTH_MAX) return INDEXED;
+  return { kind: "array", elements: [...Array.from({ length: key }, () => UNUSED), use] };
+}
+
+function atLeastRead(use: Use): Use {
+  return use.kind === "unused" ? ESCAPES : use;
+}
+
+/** Whether a call such as `vector.map(callback)` neither modifies the array nor passes it to the callback. */
+function onlyReadsReceiver(method: string, call: CallExpression): boolean {
+  const count = CALLBACK_METHODS.get(method);
+  if (count === undefined) return ARRAY_READ_METHODS.has(method);
+  const [callback] = call.arguments;
+  if (!isFunctionLiteral(callback)) return false;
+  return callback.params.length <= count && callback.params.every(({ type }) => type !== "RestElement");
+}
+
+/** Adjusts a use that occurs in a closure, a generator or an async function, which may run after the call returns. */
+function deferred(use: Use): Use {
+  switch (use.kind) {
+    case "vector":
+      return ITERATED;
+    case "array":
+      return { ...use, elements: use.elements.map(deferred) };
+    case "object":
+      return {
+        ...use,
+        fields: Object.fromEntries(Object.entries(use.fields).map(([name, it]) => [name, deferred(it)])),
+      };
+    default:
+      return use;
+  }
+}

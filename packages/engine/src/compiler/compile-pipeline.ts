@@ -1,0 +1,242 @@
+/**
+ * Compiles a pipeline, a chain of operators without a shuffle, to the source of one function:
+ *
+ *     operators -> IR (`ir/`) -> passes (`passes/`) -> source (`emit/`)
+ *
+ * With no pass enabled the function calls each user function once per row, in order. That defines the result.
+ */
+
+import { hasSideEffects } from "../analysis/effects.js";
+import type { ValueInfo } from "../analysis/function-info.js";
+import { spreadRewriteOffset } from "../closure/spread-rewrite.js";
+import { assert } from "../lib/assert.js";
+import type { OptimizationName, Optimizations } from "../lib/optimizations.js";
+import { bindingsOf, operatorOf } from "../operators/define-operator.js";
+import type { RowFragments, Sink } from "../operators/operator.js";
+import type { RddNode } from "../rdd/node.js";
+import { type BindingRef, FunctionBuilder, type InputRef } from "./emit/function-builder.js";
+import { OperatorEmitter, type Scanner } from "./emit/operator-emitter.js";
+import {
+  type EndFragments,
+  flattenChunks,
+  writeBlock,
+  yieldCachedPairBatches,
+  yieldChunks,
+  yieldPairBatches,
+  yieldRows,
+} from "./emit/pipeline-ends.js";
+import { emitBatchScan, emitTextScan, type ScanVersions } from "./emit/scans.js";
+import { emitSteps, newVariable } from "./emit/steps.js";
+import { StepBuilder } from "./ir/builder.js";
+import type { Expression } from "./ir/expression.js";
+import type { Owner, Pipeline, Scan, Step } from "./ir/pipeline.js";
+import { runPasses } from "./passes/passes.js";
+
+export interface PipelineHead {
+  /**
+   * `operator` runs the node's own code, `cached` reads its cached block, and `continued` reads the rows of a
+   * pipeline that was split because it grew too long.
+   */
+  readonly kind: "operator" | "cached" | "continued";
+  readonly node: RddNode;
+}
+
+export type PipelineEnd =
+  /** Yields rows to another pipeline. */
+  | { readonly kind: "rows" }
+  /** Yields batches of pairs to `consumer`. */
+  | { readonly kind: "pairs"; readonly consumer: RddNode }
+  /** Writes the block that becomes the cached partition of `node`. */
+  | { readonly kind: "fill"; readonly node: RddNode }
+  /** Writes the map output of the shuffle `node`. */
+  | { readonly kind: "write"; readonly node: RddNode }
+  | { readonly kind: "sink"; readonly sink: Sink };
+
+export interface PipelineRequest {
+  readonly head: PipelineHead;
+  /** The row operators between the head and the end, first to last. */
+  readonly chain: readonly RddNode[];
+  readonly end: PipelineEnd;
+  readonly isAsync: boolean;
+}
+
+export interface CompilerOptions {
+  readonly optimizations: Optimizations;
+  /** Describes an element of an operator's `bindings` as it was when the action was called. */
+  describe(owner: Owner, binding: number): ValueInfo;
+}
+
+export interface CompiledPipeline {
+  readonly source: string;
+  readonly bindings: readonly BindingRef[];
+  readonly inputs: readonly InputRef[];
+  readonly sites: readonly Owner[];
+  /** The optimizations that changed the pipeline or its functions. */
+  readonly passes: readonly OptimizationName[];
+}
+
+export function compilePipeline(request: PipelineRequest, options: CompilerOptions): CompiledPipeline {
+  return new PipelineCompiler(request, options).compile();
+}
+
+/** Returns the operator at the end of a pipeline, if there is one. */
+export function ownerOfEnd(end: PipelineEnd): Owner | undefined {
+  if (end.kind === "rows") return undefined;
+  if (end.kind === "pairs") return end.consumer;
+  return end.kind === "sink" ? end.sink : end.node;
+}
+
+class PipelineCompiler {
+  readonly #request: PipelineRequest;
+  readonly #options: CompilerOptions;
+  readonly #fn: FunctionBuilder;
+  readonly #endOwner: Owner;
+  readonly #fired = new Set<OptimizationName>();
+  /** The code of the operators in the chain that write their own. */
+  readonly #customSteps = new Map<RddNode, RowFragments>();
+
+  constructor(request: PipelineRequest, options: CompilerOptions) {
+    this.#request = request;
+    this.#options = options;
+    this.#fn = new FunctionBuilder(request.isAsync);
+    this.#endOwner = ownerOfEnd(request.end) ?? request.head.node;
+  }
+
+  compile(): CompiledPipeline {
+    const source = (this.#request.chain.length === 0 ? this.#forwardBlocks() : undefined) ?? this.#loopOverRows();
+    const { bindings, inputs, sites } = this.#fn;
+    const { optimizations, describe } = this.#options;
+    // Capture applies this rewrite to the function's own source, so it is only reported here.
+    const isRewritten = (value: ValueInfo) =>
+      value.kind === "function" && spreadRewriteOffset(value.tree?.root, value.source) !== undefined;
+    if (
+      optimizations.has("spreadRewrite") &&
+      bindings.some((it) => !it.late && isRewritten(describe(it.owner, it.index)))
+    )
+      this.#fired.add("spreadRewrite");
+    return { source, bindings, inputs, sites, passes: [...this.#fired] };
+  }
+
+  /** Compiles a pipeline whose head already has the rows in the form that the end needs. */
+  #forwardBlocks(): string | undefined {
+    const { head, end, isAsync } = this.#request;
+    const [e, operator] = [new OperatorEmitter(this.#fn, head.node), operatorOf(head.node)];
+    if (end.kind === "pairs" && head.kind === "cached") {
+      yieldCachedPairBatches(new OperatorEmitter(this.#fn, end.consumer), cachedBatches(e));
+      return this.#fn.finish(true, () => undefined);
+    }
+    if (end.kind === "pairs" && head.kind === "operator" && operator.shape === "exchange")
+      return operator.emitPairBatches?.(e) === true ? this.#fn.finish(true, () => undefined) : undefined;
+    if (isAsync || !(end.kind === "fill" || (end.kind === "sink" && end.sink.operator.returnsRows === true)))
+      return undefined;
+    if (head.kind === "cached") return this.#fn.finish(false, () => `t.cachedBlock(${e.cached()})`);
+    const block = head.kind === "operator" && operator.shape === "source" ? operator.emitBlock?.(e) : undefined;
+    return block === undefined ? undefined : this.#fn.finish(false, () => block);
+  }
+
+  #loopOverRows(): string {
+    const { head, chain, end, isAsync } = this.#request;
+    const mayRunAhead =
+      head.kind === "cached" || (head.kind === "operator" && operatorOf(head.node).mayRunAhead === true);
+    const isChunked = end.kind === "rows" && chain.length === 0 && !isAsync && mayRunAhead;
+    const sink = this.#emitEnd(isChunked);
+    for (const node of chain) {
+      const operator = operatorOf(node);
+      assert(operator.shape === "row", `${node.kind} is a row operator`);
+      if ("emit" in operator) this.#customSteps.set(node, operator.emit(new OperatorEmitter(this.#fn, node)));
+    }
+    const count = sink.rowCount !== undefined && chain.length === 0 ? this.#knownRowCount() : undefined;
+    if (count === undefined) this.#emitHead(sink);
+    else sink.rowCount?.(count);
+    const source = this.#fn.finish(end.kind === "rows" || end.kind === "pairs", () => sink.end?.());
+    return isChunked ? flattenChunks(source) : source;
+  }
+
+  #emitEnd(isChunked: boolean): EndFragments {
+    const { end } = this.#request;
+    const e = new OperatorEmitter(this.#fn, this.#endOwner);
+    switch (end.kind) {
+      case "rows":
+        return isChunked ? yieldChunks(e) : yieldRows(e);
+      case "pairs":
+        return yieldPairBatches(e);
+      case "fill":
+        return writeBlock(e);
+      case "sink":
+        return end.sink.operator.emit(e);
+      case "write": {
+        const operator = operatorOf(end.node);
+        assert(operator.shape === "exchange", "only an exchange writes a shuffle");
+        return operator.emitWrite(e);
+      }
+    }
+  }
+
+  /** Returns code for the number of the head's rows, if that needs no loop. */
+  #knownRowCount(): string | undefined {
+    const { head, isAsync } = this.#request;
+    const [e, operator] = [new OperatorEmitter(this.#fn, head.node), operatorOf(head.node)];
+    if (head.kind === "cached") return isAsync ? undefined : `t.cachedCount(${e.cached()})`;
+    return head.kind === "operator" && operator.shape === "source" ? operator.emitCount?.(e) : undefined;
+  }
+
+  #emitHead(sink: EndFragments): void {
+    const [fn, { head }] = [this.#fn, this.#request];
+    const scanner: Scanner = {
+      batches: (batches, arePairs) => {
+        const row = newVariable(fn);
+        emitBatchScan(fn, batches, this.#optimize({ kind: "batches", row, arePairs }, row, sink));
+      },
+      lines: (input) => {
+        const row = newVariable(fn);
+        emitTextScan(fn, input, this.#optimize({ kind: "lines", row }, row, sink));
+      },
+    };
+    const next = (row: Expression) => {
+      const { optimized, emitRow } = this.#optimize({ kind: "custom" }, row, sink);
+      emitRow(optimized);
+    };
+    const [e, operator] = [new OperatorEmitter(fn, head.node, scanner), operatorOf(head.node)];
+    if (head.kind === "cached") e.scanBatches(cachedBatches(e));
+    else if (head.kind === "continued") e.iterate(e.port(0), next);
+    else if (operator.shape === "exchange") operator.emitRead(e, next);
+    else {
+      assert(operator.shape === "source" || operator.shape === "cut", `${head.node.kind} can start a pipeline`);
+      operator.emit(e, next);
+    }
+  }
+
+  #optimize(scan: Scan, row: Expression, sink: EndFragments): ScanVersions {
+    const original = this.#lower(scan, row, sink);
+    const { pipeline: optimized, fired } = runPasses(original, this.#options.optimizations);
+    for (const name of fired) this.#fired.add(name);
+    return { original, optimized, emitRow: ({ steps, output }) => emitSteps(this.#fn, steps, () => sink.row(output)) };
+  }
+
+  /** Builds the IR of everything that happens to a scanned row. */
+  #lower(scan: Scan, scanned: Expression, sink: EndFragments): Pipeline {
+    const steps: Step[] = [];
+    const context = { steps, describe: this.#options.describe, newVariable: () => newVariable(this.#fn) };
+    let row = scanned;
+    for (const node of this.#request.chain) {
+      const [ir, operator] = [new StepBuilder(context, node), operatorOf(node)];
+      row = "lower" in operator ? operator.lower(ir, row) : ir.custom(this.#customSteps.get(node) as RowFragments, row);
+    }
+    const output = sink.lower?.(new StepBuilder(context, this.#endOwner), row) ?? row;
+    return { scan, steps, output, sinkCapabilities: sink.capabilities ?? [], isPure: () => this.#isPure() };
+  }
+
+  #isPure(): boolean {
+    const { chain, end } = this.#request;
+    // A consumer runs between the rows, and nothing is known about it or about an operator's own code.
+    if (end.kind === "rows" || end.kind === "pairs" || this.#customSteps.size > 0) return false;
+    const owners = end.kind === "fill" ? chain : [...chain, this.#endOwner];
+    return owners.every((owner) =>
+      bindingsOf(owner).every((_, at) => !hasSideEffects(this.#options.describe(owner, at))),
+    );
+  }
+}
+
+function cachedBatches(e: OperatorEmitter<unknown>): string {
+  return `t.cachedBatches${e.isAsync ? "Async" : ""}(${e.cached()})`;
+}

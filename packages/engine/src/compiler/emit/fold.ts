@@ -1,0 +1,37 @@
+import type { SinkFragments } from "../../operators/operator.js";
+import { type Expression, type Variable, variable } from "../ir/expression.js";
+import type { OperatorEmitter } from "./operator-emitter.js";
+
+export interface EmittedFold {
+  readonly state: Variable;
+  /** Code that is true once a value has been added. */
+  readonly hasValue: string;
+  /** Writes the code that adds one value. */
+  add(value: Expression): void;
+  /** The parts of a sink that adds every row. */
+  readonly fragments: Pick<SinkFragments, "lower" | "row">;
+}
+
+/**
+ * Emits a left fold with the user function `bindings[fn]`. The state starts as a copy of `bindings[zero]`, or as the
+ * first value if there is no zero.
+ */
+export function emitFold<P>(e: OperatorEmitter<P>, fn: number, zero: number | undefined): EmittedFold {
+  const [state, hasValue] = [variable(e.total()), e.let("hasValue", "false")];
+  const store = (value: Expression) => e.w.line(`${state.name} = ${e.code(value)}; ${hasValue} = true;`);
+  const merge = (value: Expression) => store(e.apply(fn, [state, value], value));
+  if (zero === undefined) {
+    const add = (input: Expression) => {
+      const value = e.materialize(input);
+      e.w.branch(
+        hasValue,
+        () => merge(value),
+        () => store(value),
+      );
+    };
+    return { state, hasValue, add, fragments: { row: add } };
+  }
+  e.w.line(`${state.name} = t.copier(${e.binding(zero)})();`);
+  // With a zero, every row goes through the function, so the call is an IR step that the passes can analyze.
+  return { state, hasValue, add: merge, fragments: { lower: (ir, row) => ir.call(fn, [state, row], row), row: store } };
+}

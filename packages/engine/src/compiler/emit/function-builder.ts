@@ -1,0 +1,184 @@
+/**
+ * Assembles the function of one pipeline, `function (t, b, p)`: `t` is the task runtime, `b` holds the bindings (user
+ * functions and constants), and `p` holds the task's inputs. The source contains no captured value and no partition
+ * number, so pipelines that differ only in those share one compiled function.
+ *
+ * `$s` holds the number of the current error site: the operator to blame if something throws.
+ */
+
+import type { RddNode } from "../../rdd/node.js";
+import { type Expression, substitute } from "../ir/expression.js";
+import type { Owner } from "../ir/pipeline.js";
+import { CodeWriter } from "./code-writer.js";
+import { codeOf } from "./expressions.js";
+
+/** Says what `b[i]` is: an element of an operator's `bindings`, or of its `lateBindings`. */
+export interface BindingRef {
+  readonly owner: Owner;
+  readonly index: number;
+  readonly late: boolean;
+}
+
+/** Says what `p.inputs[i]` is. */
+export interface InputRef {
+  readonly node: RddNode;
+  readonly what:
+    | { readonly kind: "input" | "partition" | "cached" }
+    | {
+        readonly kind: "port";
+        readonly port: number;
+        /** The rows arrive as batches of pairs. */
+        readonly pairs?: boolean;
+        /** Cached partitions arrive as blocks instead of rows. */
+        readonly blocks?: boolean;
+      };
+}
+
+/** The function body or a loop body: its variables, and the record that its error handler reports for each site. */
+class Scope {
+  readonly variables = new Map<string, string | undefined>();
+  readonly records = new Map<number, string>();
+
+  declaration(): string {
+    return `let ${Array.from(this.variables, ([name, init]) => (init === undefined ? name : `${name} = ${init}`)).join(", ")};`;
+  }
+
+  handler(): string {
+    const record = Array.from(this.records, ([site, code]) => `$s === ${site} ? ${code} : `).join("");
+    return `} catch (error) { throw t.failed(error, p, $s, ${record}undefined); }`;
+  }
+}
+
+export class FunctionBuilder {
+  readonly bindings: BindingRef[] = [];
+  readonly inputs: InputRef[] = [];
+  /** The operator of each error site. `$s` is the index plus one. */
+  readonly sites: Owner[] = [];
+  readonly w = new CodeWriter();
+  readonly isAsync: boolean;
+  /** For variables that hold only some columns of a row: the complete row, which is what an error should show. */
+  readonly completeRecords = new Map<string, Expression>();
+  /** Statements that the current scan runs before and after the rows of each batch. */
+  readonly beforeRows = new Set<string>();
+  readonly afterRows = new Set<string>();
+  readonly #function = new Scope();
+  #scope = this.#function;
+  readonly #totals: string[] = [];
+  #nameCount = 0;
+  #canStop = false;
+
+  constructor(isAsync: boolean) {
+    this.isAsync = isAsync;
+    this.#function.variables.set("$s", "0");
+  }
+
+  /** Returns a name that no other part of the source uses. */
+  fresh(prefix: string): string {
+    return `$${prefix}${this.#nameCount++}`;
+  }
+
+  /** Declares a variable of the whole function. */
+  let(prefix: string, init?: string): string {
+    const name = this.fresh(prefix);
+    this.#function.variables.set(name, init);
+    return name;
+  }
+
+  /** Declares a variable of the whole function that is updated for each row and often holds a number. */
+  total(): string {
+    const name = this.let("total", "0");
+    this.#totals.push(name);
+    return name;
+  }
+
+  get hasTotals(): boolean {
+    return this.#totals.length > 0;
+  }
+
+  /** Declares a variable of the current loop iteration, and writes an assignment to it if `code` is given. */
+  local(name: string, code?: string): string {
+    this.#scope.variables.set(name, undefined);
+    if (code !== undefined) this.w.line(`${name} = ${code};`);
+    return name;
+  }
+
+  /**
+   * Writes a loop over rows. Each iteration has its own variables and error handler. With one handler around the whole
+   * loop, V8 would keep every value alive into the next iteration and allocate each double on the heap.
+   */
+  loop(head: string, body: () => void, tail?: string): void {
+    const [outer, scope] = [this.#scope, new Scope()];
+    this.#scope = scope;
+    const lines = this.w.capture(body);
+    this.#scope = outer;
+    // This changes no value, but it tells V8 that a number enters the loop, so that the total stays unboxed.
+    for (const total of outer === this.#function ? this.#totals : [])
+      this.w.line(`${total} = typeof ${total} === "number" ? ${total} * 1 : t.same(${total});`);
+    this.w.block(
+      head,
+      () => {
+        if (scope.variables.size > 0) this.w.line(scope.declaration());
+        if (scope.records.size === 0) this.w.paste(lines);
+        else this.w.block("try", () => this.w.paste(lines), scope.handler());
+      },
+      tail,
+    );
+  }
+
+  /** Returns the head of a `for...of` loop, which awaits each element if the pipeline is asynchronous. */
+  forOf(name: string, iterable: string): string {
+    return `for ${this.isAsync ? "await " : ""}(const ${name} of ${iterable})`;
+  }
+
+  binding(owner: Owner, index: number, late = false): string {
+    const known = this.bindings.findIndex((ref) => ref.owner === owner && ref.index === index && ref.late === late);
+    return `$b${known >= 0 ? known : this.bindings.push({ owner, index, late }) - 1}`;
+  }
+
+  input(ref: InputRef): string {
+    return `p.inputs[${this.inputs.push(ref) - 1}]`;
+  }
+
+  /** Registers an error site and returns the statement that makes it the current one. */
+  site(owner: Owner, record?: Expression): string {
+    const site = this.sites.push(owner);
+    if (record !== undefined)
+      this.#scope.records.set(site, codeOf(substitute(record, (name) => this.completeRecords.get(name))));
+    return `$s = ${site};`;
+  }
+
+  /** Returns a statement that ends the loop over rows. */
+  stop(): string {
+    this.#canStop = true;
+    return "break done;";
+  }
+
+  /** Returns the source. `writeEnd` writes the code that follows the loop and returns the function's result, if any. */
+  finish(isGenerator: boolean, writeEnd: () => string | undefined): string {
+    const loop = this.w.toString().split("\n").filter(Boolean);
+    let result: string | undefined;
+    const end = this.w.capture(() => {
+      result = writeEnd();
+    });
+    const out = new CodeWriter();
+    const body = () => {
+      if (this.#canStop) out.block("done:", () => out.paste(loop));
+      else out.paste(loop);
+      out.paste(end);
+      if (result !== undefined) out.line(`return ${result};`);
+    };
+    const head = `(${this.isAsync ? "async " : ""}function${isGenerator ? "*" : ""} (t, b, p)`;
+    out.block(
+      head,
+      () => {
+        out.line('"use strict";');
+        if (this.bindings.length > 0)
+          out.line(`const ${this.bindings.map((_, at) => `$b${at} = b[${at}]`).join(", ")};`);
+        out.line(this.#function.declaration());
+        out.block("try", body, this.#function.handler());
+      },
+      "})",
+    );
+    return out.toString();
+  }
+}

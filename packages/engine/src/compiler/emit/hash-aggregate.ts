@@ -1,0 +1,179 @@
+/**
+ * Emits a hash aggregate that spills when it runs out of memory. `combineByKey`, `groupByKey`, `distinct` and
+ * `cogroup` are built on it: they add rows, and then visit every key once with its aggregate state.
+ */
+
+import { type Expression, tuple, type Variable, variable } from "../ir/expression.js";
+import type { OperatorEmitter } from "./operator-emitter.js";
+
+/** Writes the code that maintains the state of one key. `state` is code for the state's array element. */
+export interface Aggregation {
+  /** Returns code for the state of a new key. */
+  create(value: Variable): string;
+  /** Adds a value. Returns code for the new state, or undefined if the state was updated in place. */
+  add(state: string, value: Variable): string | undefined;
+  /** Merges a state that was spilled. Returns the same as `add`. */
+  merge(state: string, other: Variable): string | undefined;
+  /** Stores the states in a Float64Array for as long as all of them are numbers. */
+  readonly mayBeNumbers?: boolean;
+}
+
+/** Writes the code that sends rows, or a whole table, to the shuffle without further aggregation. */
+export interface Bypass {
+  row(key: Variable, value: Variable): void;
+  table(keys: string, states: string): void;
+}
+
+/**
+ * Partial aggregation stops paying once the table has outgrown the CPU caches and has merged less than a tenth of its
+ * rows. The table is then flushed, and a number of rows skip it before it is tried again.
+ */
+const BYPASS_KEYS = 1 << 18;
+const BYPASS_DISTINCT_SHARE = 0.9;
+const BYPASSED_ROWS = 4 * BYPASS_KEYS;
+
+export class HashAggregate<P> {
+  readonly #e: OperatorEmitter<P>;
+  readonly #aggregation: Aggregation;
+  // The names of the emitted variables.
+  readonly #keys: string;
+  readonly #states: string;
+  readonly #size: string;
+  readonly #groupId: string;
+  readonly #rows: string;
+  readonly #watch: string;
+  readonly #spilled: string;
+
+  /** Declares an empty table. */
+  constructor(e: OperatorEmitter<P>, aggregation: Aggregation) {
+    this.#e = e;
+    this.#aggregation = aggregation;
+    [this.#keys, this.#states, this.#groupId] = [e.let("keys"), e.let("states"), e.let("group")];
+    [this.#rows, this.#watch, this.#spilled] = [e.let("rows", "0"), e.let("watch"), e.let("spilled")];
+    this.#size = aggregation.mayBeNumbers === true ? e.let("size") : `${this.#states}.length`;
+    e.w.line(`${this.#newTable()} ${this.#watch} = t.memoryWatch(${e.site()});`);
+  }
+
+  /** Adds one row. `record` is shown if that fails. */
+  add(key: Expression, value: Expression, record: Expression = tuple(key, value)): void {
+    const e = this.#e;
+    e.mark(record);
+    e.w.line(`${this.#groupId} = ${e.groupIdOf(this.#keys, key)};`);
+    this.#update(e.materialize(value), "add");
+    this.#spillIfLarge(`++${this.#rows}`);
+  }
+
+  /** Adds one row, or sends it to `bypass` while partial aggregation does not pay. A key's rows stay in order. */
+  addOrBypass(key: Expression, value: Expression, bypass: Bypass, record: Expression = tuple(key, value)): void {
+    const e = this.#e;
+    const [keys, rows, bypassing] = [this.#keys, this.#rows, e.let("bypassing", "0")];
+    const skip = () => {
+      e.w.line(`${bypassing}--;`);
+      e.mark(record);
+      bypass.row(e.materialize(key), e.materialize(value));
+    };
+    const aggregate = () => {
+      this.add(key, value, record);
+      const isIneffective = `${keys}.size > ${BYPASS_DISTINCT_SHARE} * ${rows} && ${this.#spilled} === undefined`;
+      e.w.block(`if (${this.#groupId} === ${BYPASS_KEYS} && ${isIneffective})`, () => {
+        bypass.table(keys, this.#states);
+        e.w.line(`${this.#watch}.passed(${rows});`);
+        this.#reset();
+        e.w.line(`${bypassing} = ${BYPASSED_ROWS};`);
+      });
+    };
+    e.w.branch(`${bypassing} > 0`, skip, aggregate);
+  }
+
+  /** Adds batches of pairs, or batches of keys without values. The keys are looked up without being decoded. */
+  addBatches(batches: string, rows: "pairs" | "keys"): void {
+    const e = this.#e;
+    const [batch, values, groupIds, index] = [e.fresh("batch"), e.fresh("values"), e.fresh("groups"), e.fresh("i")];
+    e.w.block(e.forOf(batch, batches), () => {
+      e.mark();
+      if (rows === "pairs") e.w.line(`const ${values} = t.valuesOf(${batch});`);
+      e.w.line(`const ${groupIds} = t.slotsOf(${this.#keys}, ${batch}, ${rows === "pairs"});`);
+      e.loop(`for (let ${index} = 0, $n = ${batch}.rowCount; ${index} < $n; ${index}++)`, () => {
+        const value = e.assign(rows === "pairs" ? `${values}[${index}]` : "undefined");
+        if (rows === "pairs") e.mark(tuple(variable(`t.keyOf(${batch}, ${index})`), value));
+        e.w.line(`${this.#groupId} = ${groupIds}[${index}];`);
+        this.#update(value, "add");
+      });
+      this.#spillIfLarge(`(${this.#rows} += ${batch}.rowCount)`);
+    });
+  }
+
+  /** Visits every key with its final state. */
+  forEachGroup(visit: (key: Expression, state: Variable) => void): void {
+    this.forEachTable(() => this.forEachInTable(visit));
+  }
+
+  /** Visits the table, or each hash bucket's table if it has spilled. `visit` gets the names of its two arrays. */
+  forEachTable(visit: (keys: string, states: string) => void): void {
+    const e = this.#e;
+    const [keys, states, watch, spilled] = [this.#keys, this.#states, this.#watch, this.#spilled];
+    const [bucket, batch] = [e.fresh("bucket"), e.fresh("batch")];
+    const readBucket = () => {
+      e.w.line(`${this.#newTable()} ${watch}.reset();`);
+      e.w.block(`for (const ${batch} of ${spilled}.read(${bucket}))`, () =>
+        e.forEachPair(batch, (key, state) => {
+          e.w.line(`${this.#groupId} = ${e.groupIdOf(keys, key)};`);
+          this.#update(state, "merge");
+        }),
+      );
+    };
+    e.w.line(`if (${spilled} !== undefined) t.spill(${spilled}, ${keys}, ${states});`);
+    e.w.block(`for (let ${bucket} = 0; ${bucket} < (${spilled}?.bucketCount ?? 1); ${bucket}++)`, () => {
+      e.w.block(`if (${spilled} !== undefined)`, readBucket);
+      visit(keys, states);
+    });
+    e.w.line(`${keys} = undefined; ${states} = undefined; ${watch}.reset();`);
+  }
+
+  /** Visits the keys of the table that is in memory, for use inside `forEachTable` and `Bypass.table`. */
+  forEachInTable(visit: (key: Expression, state: Variable) => void): void {
+    const e = this.#e;
+    const index = e.fresh("i");
+    e.loop(`for (let ${index} = 0; ${index} < ${this.#size}; ${index}++)`, () =>
+      visit({ kind: "tableKey", keys: this.#keys, index }, e.assign(`${this.#states}[${index}]`)),
+    );
+  }
+
+  /** Creates or updates the state of the current group. */
+  #update(value: Variable, how: "add" | "merge"): void {
+    const e = this.#e;
+    const [states, size, { mayBeNumbers = false }] = [this.#states, this.#size, this.#aggregation];
+    const makeRoom = (state: string) => `${states} = t.roomFor(${states}, ${size}, ${state});`;
+    const append = () => {
+      const state = how === "add" ? this.#aggregation.create(value) : value.name;
+      if (!mayBeNumbers) return e.w.line(`${states}.push(${state});`);
+      e.w.line(`if (${size} === ${states}.length || typeof ${state} !== "number") ${makeRoom(state)}`);
+      e.w.line(`${states}[${size}++] = ${state};`);
+    };
+    const replace = () => {
+      const state = this.#aggregation[how](`${states}[${this.#groupId}]`, value);
+      if (state === undefined) return;
+      if (mayBeNumbers) e.w.line(`if (typeof ${state} !== "number") ${makeRoom(state)}`);
+      e.w.line(`${states}[${this.#groupId}] = ${state};`);
+    };
+    e.w.branch(`${this.#groupId} === ${size}`, append, replace);
+  }
+
+  #spillIfLarge(countRows: string): void {
+    const { w } = this.#e;
+    const table = `${this.#keys}, ${this.#states}`;
+    w.block(`if (${countRows} >= ${this.#watch}.next && t.mustSpill(${this.#watch}, ${this.#rows}, ${table}))`, () => {
+      w.line(`${this.#spilled} = t.spill(${this.#spilled}, ${table});`);
+      this.#reset();
+    });
+  }
+
+  #reset(): void {
+    this.#e.w.line(`${this.#newTable()} ${this.#rows} = 0; ${this.#watch}.reset();`);
+  }
+
+  #newTable(): string {
+    const states = this.#aggregation.mayBeNumbers === true ? `t.entries(); ${this.#size} = 0` : "[]";
+    return `${this.#keys} = t.keyIndex(); ${this.#states} = ${states};`;
+  }
+}

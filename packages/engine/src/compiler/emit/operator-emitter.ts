@@ -1,0 +1,284 @@
+import { assert } from "../../lib/assert.js";
+import type { EmitNext, Sink } from "../../operators/operator.js";
+import type { RddNode } from "../../rdd/node.js";
+import { type Expression, type Variable, variable } from "../ir/expression.js";
+import type { CodeWriter } from "./code-writer.js";
+import { codeOf, SCAN } from "./expressions.js";
+import type { FunctionBuilder, InputRef } from "./function-builder.js";
+import { emitBlockWrite, emitSegmentWrite } from "./row-writers.js";
+import { emitCall, emitUnnest, emitUnpair, newVariable } from "./steps.js";
+
+/** Rows per inner loop of a range: few enough that V8 has seen that loop end before it optimizes the function. */
+const RANGE_CHUNK_ROWS = 512;
+
+/** Runs the rest of the pipeline over a scan, which gives the passes a chance to optimize the scan. */
+export interface Scanner {
+  batches(batches: string, arePairs: boolean): void;
+  lines(input: string): void;
+}
+
+/**
+ * The interface through which an operator writes its part of a pipeline. Strings are JavaScript code, in which `t` is
+ * the task runtime. Rows are IR expressions: use `code` to turn one into a variable name.
+ */
+export class OperatorEmitter<P> {
+  /** Writes lines and blocks of code. */
+  readonly w: CodeWriter;
+  /** The node's parameters. Read only those that affect the code, and pass values as bindings. */
+  readonly params: P;
+  readonly #fn: FunctionBuilder;
+  readonly #owner: RddNode<P> | Sink<P>;
+  readonly #scanner: Scanner | undefined;
+
+  /** @internal */
+  constructor(fn: FunctionBuilder, owner: RddNode<P> | Sink<P>, scanner?: Scanner) {
+    this.#fn = fn;
+    this.#owner = owner;
+    this.#scanner = scanner;
+    this.params = owner.params;
+    this.w = fn.w;
+  }
+
+  /** The operator's node. Sinks have none. The code may depend on the number of its inputs, but on nothing else. */
+  get node(): RddNode<P> {
+    assert("inputs" in this.#owner, "a sink has no node");
+    return this.#owner;
+  }
+
+  // Names and values
+
+  /** Returns the name of the operator's `bindings[index]`. */
+  binding(index: number): string {
+    return this.#fn.binding(this.#owner, index);
+  }
+
+  /** Returns the name of the operator's `lateBindings[index]`. */
+  late(index: number): string {
+    return this.#fn.binding(this.#owner, index, true);
+  }
+
+  /** Declares a variable that lives for the whole partition. */
+  let(prefix: string, init?: string): string {
+    return this.#fn.let(prefix, init);
+  }
+
+  /** Declares a variable for the whole partition that starts as 0 and is updated for each row. */
+  total(): string {
+    return this.#fn.total();
+  }
+
+  /** Returns a unique name without declaring it. */
+  fresh(prefix: string): string {
+    return this.#fn.fresh(prefix);
+  }
+
+  /** Evaluates code once and stores the result in a variable of the current loop iteration. */
+  assign(code: string): Variable {
+    return variable(this.#fn.local(this.fresh("v"), code));
+  }
+
+  /** Returns a variable that holds a row. Call it once per row, because it allocates a row that is still a literal. */
+  materialize(row: Expression): Variable {
+    return row.kind === "variable" ? row : this.assign(codeOf(row));
+  }
+
+  /** Returns the name of the variable that `materialize` returns. */
+  code(row: Expression): string {
+    return this.materialize(row).name;
+  }
+
+  // User functions and errors
+
+  /** Calls the user function `bindings[index]`. If it throws, the error shows `record` or the first argument. */
+  apply(index: number, values: readonly Expression[], record?: Expression): Variable {
+    const args = values.map((value) => this.materialize(value));
+    const result = newVariable(this.#fn);
+    emitCall(this.#fn, { owner: this.#owner, binding: index, args, result, record: record ?? (args[0] as Variable) });
+    return result;
+  }
+
+  /** Returns the key and the value of a row. The task fails with NOT_A_PAIR if the row is not a pair. */
+  pair(row: Expression): readonly [key: Expression, value: Expression] {
+    if (row.kind === "tuple" && row.items.length === 2) return row.items as readonly [Expression, Expression];
+    const [key, value] = [newVariable(this.#fn), newVariable(this.#fn)];
+    emitUnpair(this.#fn, this.#owner, this.materialize(row), key, value);
+    return [key, value];
+  }
+
+  /** Attributes any error in the code that follows to this operator, and makes the error show `record`. */
+  mark(record?: Expression): void {
+    this.w.line(this.#fn.site(this.#owner, record));
+  }
+
+  /** Returns code for a number that identifies this operator in errors and memory reports. */
+  site(): string {
+    this.#fn.site(this.#owner);
+    return `p.firstSite + ${this.#fn.sites.length - 1}`;
+  }
+
+  // Inputs
+
+  /** Returns code for the index of this node's partition. */
+  partition(): string {
+    return `${this.#input({ kind: "partition" })}.partition`;
+  }
+
+  /** Returns code for the task input of a source or a shuffle. */
+  input(): string {
+    return this.#input({ kind: "input" });
+  }
+
+  /** Returns code for the task input of a persisted node. */
+  cached(): string {
+    return this.#input({ kind: "cached" });
+  }
+
+  /** Returns code for an iterable over the rows of a port. It is asynchronous if the pipeline is. */
+  port(port: number): string {
+    return `t.open(${this.#input({ kind: "port", port })})`;
+  }
+
+  /** Like `port`, but the iterable yields batches of pairs. */
+  pairPort(port: number): string {
+    return `t.open(${this.#input({ kind: "port", port, pairs: true })})`;
+  }
+
+  /** Returns code for a synchronous iterator over the rows of a port. Asynchronous rows are buffered first. */
+  syncPort(port: number): string {
+    const rows = this.port(port);
+    return this.#fn.isAsync ? `(await t.gather(${rows}))[Symbol.iterator]()` : `${rows}[Symbol.iterator]()`;
+  }
+
+  /**
+   * Returns the name of an iterator over a port for a user function, which may stop reading it or resume after a
+   * `break`. The iterator is closed by `release` or at the end of the task.
+   */
+  borrowPort(port: number): string {
+    const rows = this.fresh("rows");
+    this.w.line(`const ${rows} = t.lent.lend(${this.syncPort(port)});`);
+    return rows;
+  }
+
+  /** Closes iterators that `borrowPort` returned. */
+  release(...iterators: readonly string[]): void {
+    this.w.line(`t.lent.letGo(${iterators.join(", ")});`);
+  }
+
+  #input(what: InputRef["what"]): string {
+    return this.#fn.input({ node: this.node, what });
+  }
+
+  // Scans: each of these feeds the rest of the pipeline, so only the first operator can use them.
+
+  /** Scans an iterable of `BatchView`. */
+  scanBatches(batches: string): void {
+    this.#scan().batches(batches, false);
+  }
+
+  /** Scans batches whose rows are known to be pairs. */
+  scanPairs(batches: string): void {
+    this.#scan().batches(batches, true);
+  }
+
+  /** Scans the lines of the text file splits that are this source's input. */
+  scanLines(): void {
+    this.#scan().lines(this.input());
+  }
+
+  /** Scans the rows of a port. Cached partitions are read as batches. */
+  scanPort(port: number, next: EmitNext): void {
+    if (this.#fn.isAsync) return this.iterate(this.port(port), next);
+    const part = this.fresh("part");
+    this.w.block(`for (const ${part} of t.parts(${this.#input({ kind: "port", port, blocks: true })}))`, () =>
+      this.w.branch(
+        `${part}.kind === "cached"`,
+        () => this.scanBatches(`t.cachedBatches(${part})`),
+        () => this.iterate(`t.open(${part})`, next),
+      ),
+    );
+  }
+
+  #scan(): Scanner {
+    assert(this.#scanner !== undefined, "only the first operator of a pipeline can scan");
+    return this.#scanner;
+  }
+
+  // Loops
+
+  /** Whether the pipeline is an async function. */
+  get isAsync(): boolean {
+    return this.#fn.isAsync;
+  }
+
+  /** Writes a loop whose iterations are rows. `tail` replaces the closing brace. */
+  loop(head: string, body: () => void, tail?: string): void {
+    this.#fn.loop(head, body, tail);
+  }
+
+  /** Returns the head of a `for...of` loop, which awaits each element if the pipeline is asynchronous. */
+  forOf(name: string, iterable: string): string {
+    return this.#fn.forOf(name, iterable);
+  }
+
+  /** Loops over an iterable of rows, and attributes the iterable's errors to this operator. */
+  iterate(iterable: string, next: EmitNext): void {
+    const [row, mark] = [this.fresh("row"), this.#fn.site(this.#owner)];
+    this.w.line(mark);
+    this.loop(this.forOf(row, iterable), () => {
+      next(variable(row));
+      this.w.line(mark);
+    });
+  }
+
+  /** Loops over a value that a user function returned. The task fails with NOT_ITERABLE if that is not possible. */
+  unnest(source: Variable, next: EmitNext): void {
+    const result = newVariable(this.#fn);
+    emitUnnest(this.#fn, { owner: this.#owner, source, result, record: source }, () => next(result));
+  }
+
+  /** Loops over the rows of one batch of pairs. */
+  forEachPair(batch: string, body: (key: Variable, value: Variable, index: string) => void): void {
+    const [keys, values, index] = [this.fresh("keys"), this.fresh("values"), this.fresh("i")];
+    this.w.line(`const ${keys} = t.keysOf(${batch}), ${values} = t.valuesOf(${batch});`);
+    this.loop(`for (let ${index} = 0; ${index} < ${keys}.length; ${index}++)`, () =>
+      body(this.assign(`${keys}[${index}]`), this.assign(`${values}[${index}]`), index),
+    );
+  }
+
+  /** Loops over the integers from `from` (inclusive) to `until` (exclusive). */
+  forRange(from: string, until: string, body: (index: string) => void): void {
+    const i = this.fresh("i");
+    const loop = (start: string, end: string) =>
+      this.loop(`for (let ${i} = ${start}; ${i} < ${end}; ${i}++)`, () => body(i));
+    if (!this.#fn.hasTotals) return loop(from, until);
+    const [start, end] = [this.fresh("start"), this.fresh("end")];
+    this.w.block(`for (let ${start} = ${from}; ${start} < ${until}; ${start} += ${RANGE_CHUNK_ROWS})`, () => {
+      this.w.line(`const ${end} = Math.min(${until}, ${start} + ${RANGE_CHUNK_ROWS});`);
+      loop(start, end);
+    });
+  }
+
+  /** Returns a statement that ends the loop over rows. */
+  stop(): string {
+    return this.#fn.stop();
+  }
+
+  // Outputs
+
+  /** Returns code for the group id of a key in the `KeyIndex` named `keys`, adding the key if it is new. */
+  groupIdOf(keys: string, key: Expression): string {
+    if (key.kind !== "word") return `${keys}.slotOf(${this.code(key)})`;
+    this.#fn.beforeRows.add(`${keys}.locate(${SCAN.words});`);
+    return `${keys}.slotOfView(${SCAN.words}, ${SCAN.index})`;
+  }
+
+  /** Writes a row to the `BlockWriter` named `writer`. */
+  writeRow(writer: string, row: Expression): void {
+    emitBlockWrite(this.#fn, writer, row);
+  }
+
+  /** Writes a row to one reduce partition of the `SegmentWriter` named `writer`. */
+  writeSegment(writer: string, partition: string, row: Expression): void {
+    emitSegmentWrite(this.#fn, writer, partition, row);
+  }
+}

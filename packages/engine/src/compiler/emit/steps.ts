@@ -1,0 +1,101 @@
+/** Emits the steps of a pipeline. A filter or an unnest step nests the code of all later steps inside its own. */
+
+import { type Expression, type Variable, variable } from "../ir/expression.js";
+import type { CallStep, Owner, Step } from "../ir/pipeline.js";
+import { codeOf, conditionOf, SCAN } from "./expressions.js";
+import type { FunctionBuilder } from "./function-builder.js";
+
+/** Writes the steps, and then calls `emitSink` at the point that each surviving row reaches. */
+export function emitSteps(fn: FunctionBuilder, steps: readonly Step[], emitSink: () => void): void {
+  const [step, ...rest] = steps;
+  if (step === undefined) return emitSink();
+  const next = () => emitSteps(fn, rest, emitSink);
+  switch (step.kind) {
+    case "filter":
+      return fn.w.block(`if (${conditionOf(step.condition)})`, next);
+    case "unnest":
+      return emitUnnest(fn, step, next);
+    case "custom":
+      return step.fragments.row(step.row, (row) => {
+        fn.local(step.result.name, codeOf(row));
+        next();
+      });
+    case "let":
+      fn.local(step.result.name, codeOf(step.value));
+      break;
+    case "call":
+      emitCall(fn, step);
+      break;
+    case "unpair":
+      emitUnpair(fn, step.owner, step.row, step.key, step.value);
+      break;
+    case "decode":
+      fn.beforeRows.add(`const $readRow = ${SCAN.batch}.rowReader();`);
+      fn.w.line(`${step.row.name} = $readRow(${SCAN.index});`);
+      fn.completeRecords.delete(step.row.name);
+      break;
+  }
+  next();
+}
+
+/** Writes a call of a user function. Each call has its own call site, which lets V8 inline the function there. */
+export function emitCall(
+  fn: FunctionBuilder,
+  { owner, binding, args, result, record }: Omit<CallStep, "kind" | "callee">,
+): void {
+  fn.w.line(fn.site(owner, record));
+  const name = fn.local(result.name, `${fn.binding(owner, binding)}(${args.map(codeOf).join(", ")})`);
+  fn.w.line(`if (typeof ${name} === "object" && typeof ${name}?.then === "function") t.noPromise(${name});`);
+}
+
+export function emitUnpair(fn: FunctionBuilder, owner: Owner, row: Variable, key: Variable, value: Variable): void {
+  fn.w.line(fn.site(owner, row));
+  fn.w.line(`if (!Array.isArray(${row.name}) || ${row.name}.length !== 2) t.notAPair(${row.name});`);
+  const complete = fn.completeRecords.get(row.name);
+  for (const [index, { name }] of [key, value].entries()) {
+    fn.local(name, `${row.name}[${index}]`);
+    if (complete !== undefined) fn.completeRecords.set(name, { kind: "property", of: complete, key: index });
+  }
+}
+
+/**
+ * Writes a loop over an iterable that a user function returned. Arrays are read by index and everything else through
+ * its iterator, with one copy of the loop body. An iterator that is left early is closed, as `for...of` does.
+ */
+export function emitUnnest(
+  fn: FunctionBuilder,
+  { owner, source, result, record }: { owner: Owner; source: Variable; result: Variable; record: Expression },
+  body: () => void,
+): void {
+  const { w } = fn;
+  const all = source.name;
+  const [iterator, step, isOpen] = ["iterator", "step", "isOpen"].map((prefix) => fn.local(fn.fresh(prefix)));
+  const index = fn.fresh("i");
+  const readElement = () => {
+    w.line(`if (${index} >= ${all}.length) break;`);
+    fn.local(result.name, `${all}[${index}]`);
+  };
+  const readIterator = () => {
+    w.line(fn.site(owner, record));
+    w.line(`${isOpen} = false; ${step} = ${iterator}.next(); if (${step}.done) break;`);
+    w.line(`${result.name} = ${step}.value; ${isOpen} = true;`);
+  };
+  const isPlainArray = `Array.isArray(${all}) && ${all}[Symbol.iterator] === t.arrayIterator`;
+  w.line(`${iterator} = ${isPlainArray} ? undefined : t.iterable(${all})[Symbol.iterator]();`);
+  w.block(
+    "try",
+    () =>
+      fn.loop(`for (let ${index} = 0; ; ${index}++)`, () => {
+        w.branch(`${iterator} === undefined`, readElement, readIterator);
+        body();
+      }),
+    `} catch (error) { if (${isOpen}) { ${isOpen} = false; t.abandon(${iterator}); } throw error; } finally {`,
+  );
+  w.indented(() => w.line(`if (${isOpen}) { ${fn.site(owner, record)} ${iterator}.return?.(); }`));
+  w.line("}");
+}
+
+/** Returns a new variable. The step that assigns it declares it. */
+export function newVariable(fn: FunctionBuilder): Variable {
+  return variable(fn.fresh("v"));
+}

@@ -1,0 +1,30 @@
+import type { Pass } from "./pass.js";
+import { projectionOf, useOfRow } from "./row-use.js";
+
+/**
+ * Copies each row's numeric vector into one reused array instead of allocating an array per row.
+ *
+ * Precondition: the vector is only read, and no reference to it outlives the call. If it is read through array
+ * methods, `for...of` or a closure, the pipeline must also be pure, because other code could retain it otherwise.
+ *
+ * Gain: GAIN_bufferReuse
+ */
+export const bufferReuse: Pass = {
+  name: "bufferReuse",
+  run(pipeline) {
+    const { scan, steps, output } = pipeline;
+    if (scan.kind !== "batches" || scan.decodesLate === true) return pipeline;
+    const use = useOfRow(scan.row, steps, output);
+    // Below the top level this pass refines the projection of `columnPruning`.
+    if (use.kind !== "vector" && scan.projection === undefined) return pipeline;
+    let reusesBuffers = false;
+    let assumesPurity = false;
+    const projection = projectionOf(use, (leaf) => {
+      if (leaf.kind !== "vector" || (leaf.assumesPurity && !pipeline.isPure())) return { kind: "value" };
+      reusesBuffers = true;
+      assumesPurity ||= leaf.assumesPurity;
+      return { kind: "vector" };
+    });
+    return reusesBuffers ? { ...pipeline, scan: { ...scan, projection, assumesPurity } } : pipeline;
+  },
+};

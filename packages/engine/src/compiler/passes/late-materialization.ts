@@ -1,0 +1,57 @@
+import type { Use } from "../../analysis/uses.js";
+import { constant, type Expression, tuple } from "../ir/expression.js";
+import type { Pipeline, Scan, Step } from "../ir/pipeline.js";
+import type { Pass } from "./pass.js";
+import { needsWholeValue, projectionOf, useOfRow } from "./row-use.js";
+
+type BatchScan = Scan & { readonly kind: "batches" };
+
+/**
+ * Runs filters and key functions on the columns that they read. The complete row is decoded only after it has passed
+ * the filters, or not at all if the sink can copy its columns.
+ *
+ * Precondition: until the row is decoded, functions only read fixed properties of it, and those hold primitives. The
+ * functions therefore cannot modify the row or keep a reference into it.
+ *
+ * Gain: GAIN_lateMaterialization
+ */
+export const lateMaterialization: Pass = {
+  name: "lateMaterialization",
+  run(pipeline) {
+    const { scan } = pipeline;
+    if (scan.kind !== "batches") return pipeline;
+    return copyColumns(pipeline, scan) ?? decodeAfterFilters(pipeline, scan) ?? pipeline;
+  },
+};
+
+/** Lets the sink copy the scanned row, or the value of the scanned pair, from its columns. */
+function copyColumns(pipeline: Pipeline, scan: BatchScan): Pipeline | undefined {
+  const { steps, output, sinkCapabilities } = pipeline;
+  const isKeyed = sinkCapabilities.includes("copiesValues") && output.kind === "tuple";
+  if (!isKeyed && !sinkCapabilities.includes("copiesRows")) return undefined;
+  const copied = isKeyed ? output.items[1] : output;
+  const isPairValue = steps.some((step) => step.kind === "unpair" && step.row === scan.row && step.value === copied);
+  if (copied !== scan.row && !isPairValue) return undefined;
+  const stored: Expression = { kind: "stored", path: isPairValue ? [1] : [] };
+  const rewritten = isKeyed ? tuple(output.items[0] as Expression, stored) : stored;
+  const use = useOfRow(scan.row, steps, rewritten);
+  return needsWholeValue(use) ? undefined : { ...pipeline, scan: projected(scan, use), output: rewritten };
+}
+
+function decodeAfterFilters(pipeline: Pipeline, scan: BatchScan): Pipeline | undefined {
+  const { steps, output } = pipeline;
+  if (!needsWholeValue(useOfRow(scan.row, steps, output))) return undefined;
+  const useBefore = (end: number) => useOfRow(scan.row, steps.slice(0, end), constant(undefined));
+  let end = 0;
+  for (const [index, step] of steps.entries()) {
+    if ((step.kind !== "call" && step.kind !== "filter") || needsWholeValue(useBefore(index + 1))) break;
+    if (step.kind === "filter") end = index + 1;
+  }
+  if (end === 0) return undefined;
+  const decode: Step = { kind: "decode", row: scan.row };
+  return { ...pipeline, scan: projected(scan, useBefore(end)), steps: steps.toSpliced(end, 0, decode) };
+}
+
+function projected(scan: BatchScan, use: Use): BatchScan {
+  return { ...scan, projection: projectionOf(use, () => ({ kind: "primitive" })), decodesLate: true };
+}

@@ -1,0 +1,104 @@
+import { describe, expect, it } from "vitest";
+import type { OptimizationName, OptimizeOption } from "../../lib/optimizations.js";
+import type { RDD } from "../../rdd/rdd.js";
+import { LocalContext } from "../../testing/local-context.js";
+
+interface Order {
+  id: number;
+  price: number;
+  tags: string[];
+  x: number[];
+  typed: Float64Array;
+}
+
+const orders = (): Order[] =>
+  Array.from({ length: 300 }, (_, id) => ({
+    id,
+    price: id % 7,
+    tags: [`t${id % 3}`],
+    x: Array.from({ length: 10 + (id % 2) }, (_, d) => id + d),
+    typed: Float64Array.of(id, 0.5),
+  }));
+
+type Program = (rdd: RDD<Order>) => RDD<unknown>;
+
+async function run(program: Program, optimize: OptimizeOption) {
+  const rdd = program(new LocalContext(2, optimize).parallelize(orders(), 2));
+  const passes = [...(await rdd.explain()).matchAll(/passes: ([^)]*)/g)].flatMap((match) => match[1]?.split(", "));
+  return { rows: await rdd.collect(), passes };
+}
+
+const CASES: readonly (readonly [OptimizationName, applies: Program[], doesNotApply: Program[]])[] = [
+  [
+    "columnPruning",
+    [
+      (rdd) => rdd.map((o) => o.id * o.price),
+      (rdd) => rdd.filter(({ tags }) => tags.push("new") > 1).map((o) => o.tags),
+    ],
+    [(rdd) => rdd.map((o) => Object.keys(o)), (rdd) => rdd.map((o) => o.id++ + o.id)],
+  ],
+  [
+    "lateMaterialization",
+    [
+      (rdd) => rdd.filter((o) => o.price > 1),
+      (rdd) => rdd.filter((o) => o.price > 1).map((o) => Object.keys(o)),
+      (rdd) => rdd.sortBy((o) => o.price),
+      // The pass fires, but its guard sends batches to the original loop because the filter reads a mutable column.
+      (rdd) => rdd.filter((o) => o.tags.push("new") > 1),
+    ],
+    [(rdd) => rdd.filter((o) => ++o.price > 1)],
+  ],
+  [
+    "bufferReuse",
+    [(rdd) => rdd.map(({ x }) => x.map((v) => v * 2)), (rdd) => rdd.map(({ typed, x }) => [typed.slice(), x.length])],
+    [
+      (rdd) => rdd.map(({ x }) => x),
+      (rdd) => rdd.map(({ typed }) => typed.subarray(1)),
+      (rdd) =>
+        rdd
+          .map(
+            ({ x }) =>
+              () =>
+                x.length,
+          )
+          .mapPartitions((all) => [...all].map((length) => length())),
+    ],
+  ],
+  [
+    "scalarReplacement",
+    [(rdd) => rdd.map((o) => ({ id: o.id, at: [o.x, o.x] })), (rdd) => rdd.map((o) => [o.price, { o }]).groupByKey()],
+    [(rdd) => rdd.map((o) => (o.id > 1 ? { a: 1 } : { b: 2 })), (rdd) => rdd.map((o) => ({ 2: o.id, 1: o.price }))],
+  ],
+];
+
+describe.each(CASES)("%s", (name, applies, doesNotApply) => {
+  it.each(applies)("applies to %s without changing the result, and can be disabled", async (program) => {
+    const [optimized, unoptimized] = [await run(program, true), await run(program, false)];
+    expect(optimized.passes).toContain(name);
+    expect(new Set(unoptimized.passes)).toEqual(new Set(["none"]));
+    expect(optimized.rows).toEqual(unoptimized.rows);
+    expect((await run(program, { disable: [name] })).passes).not.toContain(name);
+  });
+
+  it.each(doesNotApply)("does not apply to %s", async (program) => {
+    expect((await run(program, true)).passes).not.toContain(name);
+  });
+});
+
+it("shows the complete record when a function throws on a projected row", async () => {
+  const rows = new LocalContext(1).parallelize(
+    [
+      [1, { id: 7, user: { name: "a" } }],
+      [2, { id: 8, user: null }],
+    ] as [number, { id: number; user: { name: string } | null }][],
+    1,
+  );
+  const names = rows.values().map((value) => (value.user as { name: string }).name);
+  expect(await names.explain()).toContain("columnPruning");
+  await expect(names.collect()).rejects.toMatchObject({ details: { record: "{ id: 8, user: null }" } });
+});
+
+it("rejects a promise that a function returns for any row, not only the last", async () => {
+  const rows = new LocalContext(1).range(0, 3, 1, 1).map((x) => (x === 1 ? Promise.resolve(x) : x) as number);
+  await expect(rows.count()).rejects.toMatchObject({ code: "PROMISE_IN_SYNC_FUNCTION" });
+});

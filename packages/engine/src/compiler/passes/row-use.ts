@@ -1,0 +1,49 @@
+/** Combines the uses of all steps into the use of the scanned row, for the passes that project columns. */
+
+import { ESCAPES, mergeUses, UNUSED, type Use, useOfArgument } from "../../analysis/uses.js";
+import type { Projection } from "../../columnar/projection.js";
+import { type Expression, type Variable, variablesIn } from "../ir/expression.js";
+import { inputsOf, type Step } from "../ir/pipeline.js";
+
+/** Returns how the steps, and a sink that receives `output`, use the row. */
+export function useOfRow(row: Variable, steps: readonly Step[], output: Expression): Use {
+  const uses = new Map<string, Use>();
+  const useOf = ({ name }: Variable) => uses.get(name) ?? UNUSED;
+  const add = (variable: Variable, use: Use) => uses.set(variable.name, mergeUses(useOf(variable), use));
+  for (const variable of variablesIn(output)) add(variable, ESCAPES);
+  for (const step of steps.toReversed()) {
+    if (step.kind === "call")
+      for (const [index, arg] of step.args.entries()) add(arg, useOfArgument(step.callee, index));
+    else if (step.kind === "unpair")
+      add(step.row, { kind: "array", elements: [useOf(step.key), useOf(step.value)], isPair: true });
+    else for (const variable of inputsOf(step).flatMap(variablesIn)) add(variable, ESCAPES);
+  }
+  return useOf(row);
+}
+
+/** Whether a use needs the complete value. */
+export function needsWholeValue({ kind }: Use): boolean {
+  return kind === "escapes" || kind === "vector";
+}
+
+/**
+ * Returns the projection that satisfies a use. `leaf` chooses how each complete value is read.
+ *
+ * The fields of an object are always read whole. They are often null, strings or dates, and a projection that expects
+ * an object there would never match a batch.
+ */
+export function projectionOf(use: Use, leaf: (use: Use) => Projection): Projection {
+  switch (use.kind) {
+    case "unused":
+      return { kind: "skip" };
+    case "array":
+      return { kind: "array", elements: use.elements.map((it) => projectionOf(it, leaf)), isPair: use.isPair === true };
+    case "object": {
+      const fieldOf = (field: Use): Projection => (field.kind === "unused" ? { kind: "skip" } : leaf(field));
+      const fields = Object.entries(use.fields).map(([name, field]) => [name, fieldOf(field)] as const);
+      return { kind: "object", fields: Object.fromEntries(fields) };
+    }
+    default:
+      return leaf(use);
+  }
+}

@@ -1,0 +1,22 @@
+/** The optimizations that the `optimize` option can switch off. `docs/stage-compiler.md` describes each of them. */
+export const OPTIMIZATION_NAMES = [
+  "byteScan",
+  "lateMaterialization",
+  "columnPruning",
+  "bufferReuse",
+  "scalarReplacement",
+  "spreadRewrite",
+  "topK",
+] as const;
+
+export type OptimizationName = (typeof OPTIMIZATION_NAMES)[number];
+
+/** The optimizations that are switched on. */
+export type Optimizations = ReadonlySet<OptimizationName>;
+
+export type OptimizeOption = boolean | { readonly disable: readonly OptimizationName[] };
+
+export function enabledOptimizations(option: OptimizeOption): Optimizations {
+  if (typeof option === "boolean") return new Set(option ? OPTIMIZATION_NAMES : []);
+  return new Set(OPTIMIZATION_NAMES.filter((name) => !option.disable.includes(name)));
+}
