@@ -119,8 +119,8 @@ onEveryMaster("helpers", (context) => {
       const mapped = cached(rows).map(f as (order: Order) => never);
       expect(await mapped.collect()).toEqual(oracle(f, rows));
       const source = (await mapped.explain()).split("pipeline 1")[0];
-      if (name in READERS) expect(source).toContain("t.hasFields($batch");
-      else expect(source).not.toContain("$col");
+      if (name in READERS) expect(source).toContain("columnPruning");
+      else expect(source).not.toContain("columnPruning");
     }
   });
 

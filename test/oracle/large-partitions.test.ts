@@ -1,4 +1,4 @@
-/** Large partitions of a text are computed by several tasks of a map stage, and nobody can tell. */
+/** A large partition of a text file is computed by exactly one task, so functions can keep state across its rows. */
 
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -23,19 +23,21 @@ onEveryMaster("a text of two partitions of 17 MiB", (context) => {
       .map((line): [number, number] => [Number.parseInt(line, 10) % KEYS, Number.parseInt(line, 10)]);
   const tasksOf = async (rdd: { explain(): Promise<string> }) => /(\d+) tasks.*, writes/.exec(await rdd.explain())?.[1];
 
-  it("is written to a shuffle by four tasks, each value once and in order", { timeout: 60_000 }, async () => {
+  it("is written to a shuffle by one task per partition, each value once and in order", {
+    timeout: 60_000,
+  }, async () => {
     const grouped = keyed().groupByKey(3);
     expect(await keyed().getNumPartitions()).toBe(2);
-    expect(await tasksOf(grouped)).toBe("4");
+    expect(await tasksOf(grouped)).toBe("2");
     expect((await grouped.collect()).sort(([a], [b]) => a - b)).toEqual(groups);
   });
 
-  it("gives actions the same rows from four tasks", { timeout: 60_000 }, async () => {
+  it("gives actions the same rows from one task per partition", { timeout: 60_000 }, async () => {
     const rows = keyed().values();
     const tasks = () => context().summary().tasks;
     const before = tasks();
     expect(await rows.collect()).toEqual(numbers);
-    expect(tasks() - before).toBe(4);
+    expect(tasks() - before).toBe(2);
     expect(await rows.count()).toBe(LINES);
     expect(await rows.reduce((a, b) => Math.max(a, b))).toBe(LINES - 1);
     expect(await rows.max()).toBe(LINES - 1);
@@ -61,7 +63,8 @@ onEveryMaster("a text of two partitions of 17 MiB", (context) => {
   it("stays whole for functions that remember something", { timeout: 60_000 }, async () => {
     let row = 0;
     const seen = new Set<number>();
-    const counted = keyed().map(([key]): [number, number] => [key, row++]);
+    const next = () => row++;
+    const counted = keyed().map(([key]): [number, number] => [key, next()]);
     const first = keyed().filter(([key]) => !seen.has(key) && seen.add(key) !== undefined);
     expect(await counted.filter(([, at]) => at === 0).count()).toBe(2);
     expect(await first.count()).toBe(2 * KEYS);

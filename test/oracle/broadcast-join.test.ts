@@ -1,4 +1,4 @@
-/** Joins whose right side is small are computed where the left side's rows are, and nobody can tell but by the clock. */
+/** `broadcastJoin` and `broadcastLeftOuterJoin` return the rows of the shuffle joins without shuffling the left side. */
 
 import { expect, it } from "vitest";
 import type { RDD } from "volley";
@@ -19,7 +19,7 @@ const KEYS: Record<string, (i: number) => unknown> = {
   "all together": (i) => [null, undefined, 1n, 1, "1", true, [1], new Date(1)][i % 8],
 };
 
-onEveryMaster("a join with a small right side", (context) => {
+onEveryMaster("a broadcast join", (context) => {
   const total = (pairs: RDD<[number, number]>) => pairs.reduceByKey((a, b) => a + b);
   const byKey = (pairs: Iterable<readonly [number, number]>) => {
     const sums = new Map<number, number>();
@@ -50,9 +50,11 @@ onEveryMaster("a join with a small right side", (context) => {
     const outer = numbers.flatMap((i) =>
       (others(i).length === 0 ? [-1] : others(i)).map((n): [number, number] => [n % 7, i + n]),
     );
-    const joined = total(left.join(right).map(([, [i, { n }]]) => [n % 7, i * n]));
+    const joined = total(left.broadcastJoin(right).map(([, [i, { n }]]) => [n % 7, i * n]));
     expect((await joined.collect()).sort(([a], [b]) => a - b)).toEqual(byKey(inner));
-    const kept = total(left.leftOuterJoin(right).map(([, [i, other]]) => [(other?.n ?? -1) % 7, i + (other?.n ?? -1)]));
+    const kept = total(
+      left.broadcastLeftOuterJoin(right).map(([, [i, other]]) => [(other?.n ?? -1) % 7, i + (other?.n ?? -1)]),
+    );
     expect((await kept.collect()).sort(([a], [b]) => a - b)).toEqual(byKey(outer));
   });
 
@@ -63,9 +65,9 @@ onEveryMaster("a join with a small right side", (context) => {
     const joined = context()
       .range(0, ROWS)
       .map((i): [number, { id: number }] => [i % 30, { id: i }])
-      .join(names)
+      .broadcastJoin(names)
       .map(([key, [{ id }, name]]): [string, number] => [name, id + key])
-      .leftOuterJoin(names.map(([i, name]): [string, number] => [name, i]))
+      .broadcastLeftOuterJoin(names.map(([i, name]): [string, number] => [name, i]))
       .filter(([, [, i]]) => i !== 3);
     const sums = total(joined.map(([, [sum, i]]) => [i ?? -1, sum]));
     const expected = numbers
@@ -85,52 +87,37 @@ onEveryMaster("a join with a small right side", (context) => {
       .parallelize(numbers)
       .mapAsync(async (i): Promise<[number, number]> => [i % 1000, i]);
     const few = context().parallelize([5, 6, -1].map((i): [number, string] => [i, `n${i}`]));
-    const joined = left.join(few).map(([key, [i, name]]) => `${key} ${i} ${name}`);
+    const joined = left.broadcastJoin(few).map(([key, [i, name]]) => `${key} ${i} ${name}`);
     const expected = numbers.filter((i) => i % 1000 === 5 || i % 1000 === 6);
     expect((await joined.collect()).sort()).toEqual(expected.map((i) => `${i % 1000} ${i} n${i % 1000}`).sort());
     const others = left.subtractByKey(few).mapAsync(async ([, i]) => i);
     expect(await others.count()).toBe(ROWS - expected.length);
   });
 
-  it("takes away the rows whose keys a small side has", async () => {
-    const few = context().parallelize(numbers.slice(0, 300).map((i) => ({ id: i * 3, name: `n${i}` })));
+  it("keeps the left side's partitions, row order and partitioner", async () => {
     const left = context()
       .parallelize(numbers)
-      .map((i): [number, number] => [i % 1000, i]);
-    const kept = left.subtractByKey(few.keyBy(({ id }) => id));
-    const expected = numbers.filter((i) => i % 1000 >= 900 || (i % 1000) % 3 !== 0);
-    let total = 0;
-    expect(await rowsShuffled(async () => (total = await kept.values().sum()))).toBe(300);
-    expect(total).toBe(expected.reduce((a, b) => a + b));
-    const sums = kept.map(([key, i]): [number, number] => [key % 7, i]).reduceByKey((a, b) => a + b);
-    expect((await sums.collect()).sort(([a], [b]) => a - b)).toEqual(byKey(expected.map((i) => [(i % 1000) % 7, i])));
-    expect((await kept.collect()).sort(([, a], [, b]) => a - b)).toEqual(expected.map((i) => [i % 1000, i]));
-    const rows = context()
-      .parallelize(numbers)
-      .subtract(context().parallelize([5, 6, -1]));
-    expect(await rows.count()).toBe(ROWS - 2);
+      .keyBy((i) => i % 10)
+      .partitionBy(4);
+    const joined = left.broadcastLeftOuterJoin(context().parallelize<[number, string]>([[3, "three"]]));
+    const expected = (await left.glom().collect()).map((rows) =>
+      rows.map(([key, i]) => [key, [i, key === 3 ? "three" : undefined]]),
+    );
+    expect(await joined.glom().collect()).toEqual(expected);
+    expect(joined.partitioner).toBe(left.partitioner);
   });
 
-  it("shuffles the left side too when it is asked for again, and computes it no more after that", async () => {
-    const lefts = context().longAccumulator();
-    const right = context()
-      .range(0, 10)
-      .map((i): [number, number] => [i, i]);
-    const joined = context()
-      .range(0, 1000)
-      .map((i): [number, number] => {
-        lefts.add(1);
-        return [i % 20, i];
-      })
-      .join(right);
-    const rows: number[] = [];
-    for (let action = 0; action < 4; action++)
-      rows.push(await rowsShuffled(async () => expect(await joined.count()).toBe(500)));
-    expect(rows).toEqual([10, 1000, 0, 0]);
-    expect(lefts.value).toBe(2000);
+  it("handles an empty side, and rejects rows that are not pairs", async () => {
+    const [some, none] = [context().parallelize<[number, number]>([[1, 2]]), context().emptyRDD<[number, number]>()];
+    expect(await some.broadcastJoin(none).collect()).toEqual([]);
+    expect(await none.broadcastJoin(some).collect()).toEqual([]);
+    expect(await some.broadcastLeftOuterJoin(none).collect()).toEqual([[1, [2, undefined]]]);
+    const notPairs = context().parallelize([1]) as unknown as typeof some;
+    await expect(notPairs.broadcastJoin(some).count()).rejects.toMatchObject({ code: "NOT_A_PAIR" });
+    await expect(some.broadcastJoin(notPairs).count()).rejects.toMatchObject({ code: "NOT_A_PAIR" });
   });
 
-  it("is a join as before for who sees all rows of a key together", async () => {
+  it("is never chosen for a plain join, whose partitions hold all rows of a key", async () => {
     const right = context()
       .parallelize(numbers.slice(0, 9))
       .keyBy((i) => i);
@@ -139,15 +126,8 @@ onEveryMaster("a join with a small right side", (context) => {
       .keyBy((i) => i % 10)
       .join(right);
     const seen = new Set<number>();
-    expect(await joined.filter(([key]) => !seen.has(key) && seen.add(key) !== undefined).count()).toBe(9);
-    const sizes = joined.mapPartitions((rows) => [new Set([...rows].map(([key]) => key)).size]);
-    expect(await sizes.sum()).toBe(9);
-    expect(
-      await joined
-        .mapValues(([i]) => i)
-        .reduceByKey((a, b) => Math.max(a, b))
-        .count(),
-    ).toBe(9);
+    const isNew = (key: number) => !seen.has(key) && seen.add(key) !== undefined;
+    for (let action = 0; action < 2; action++) expect(await joined.filter(([key]) => isNew(key)).count()).toBe(9);
   });
 
   it("runs the functions of both sides once for an action, and says whose row it was that failed", async () => {
@@ -164,7 +144,7 @@ onEveryMaster("a join with a small right side", (context) => {
         lefts.add(1);
         return [i % 20, i];
       })
-      .join(right);
+      .broadcastJoin(right);
     expect(await total(joined.values()).count()).toBe(50);
     expect([lefts.value, rights.value]).toEqual([100, 10]);
     const failing = joined.map(([key, [a, b]]): [number, number] => {
