@@ -4,13 +4,13 @@
  */
 import { Prng } from "@volley/engine/lib/prng.js";
 
-export class Point {
+class Point {
   x: unknown;
   constructor(x: unknown) {
     this.x = x;
   }
 }
-export class Path extends Array<unknown> {}
+class Path extends Array<unknown> {}
 export const ROW_CLASSES: readonly Function[] = [Point, Path];
 
 type Make = () => unknown;

@@ -1,8 +1,8 @@
 /** A growing byte buffer for the tagged value encoding and for closure envelopes. `ByteSource` reads it. */
 
-import { constants } from "node:buffer";
-
 const STRING_LOOP_MAX = 24;
+/** The largest Buffer of Node 20. */
+const BUFFER_BYTES_MAX = 2 ** 32;
 const LATIN1_ONLY = /^[\0-\xff]*$/;
 
 /** Node's own writers of strings: no bounds are checked, so the room must be there. */
@@ -30,7 +30,7 @@ export class ByteSink {
     // Some room to spare, so that the few bytes that follow a large array do not cause another copy of it.
     const generous = Math.max(needed + Math.floor(needed / 8), this.bytes.length * 2);
     const larger = Buffer.allocUnsafeSlow(
-      Math.max(needed, Math.min(generous, constants.MAX_LENGTH)),
+      Math.max(needed, Math.min(generous, BUFFER_BYTES_MAX)),
     ) as unknown as NodeBuffer;
     larger.set(this.bytes.subarray(0, this.length));
     this.#buffer = larger;
