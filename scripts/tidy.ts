@@ -22,6 +22,7 @@ const MANIFESTS = [
   "packages/driver",
   "packages/executor",
   "packages/volley",
+  "packages/consensus",
   "examples",
   "test",
   "scripts/api-reference",

@@ -7,7 +7,7 @@ import { fileURLToPath } from "node:url";
  * The workspaces that are published as subpaths of the `volley` package. To add a library, add its name here:
  * `packages/<name>/src/index.ts` is then bundled, typed and documented as `volley/<name>`. See docs/HACKING.md.
  */
-export const LIBRARIES = [];
+export const LIBRARIES = ["consensus"];
 
 export const ROOT = resolve(dirname(fileURLToPath(import.meta.url)), "..");
 export const DIST = join(ROOT, "packages/volley/dist");

@@ -14,6 +14,8 @@ import { LIBRARIES, ROOT } from "../workspace.mjs";
 export interface ApiItem {
   /** For example `StorageLevel` or `RDD.map`. */
   readonly name: string;
+  /** The specifier that exports it, for example `volley/consensus`. */
+  readonly module: string;
   readonly kind: "export" | "constructor" | "method" | "property";
   readonly summary: string;
   /** The source code of each `@example` tag. */
@@ -45,12 +47,14 @@ export async function convert(): Promise<{ app: Application; project: ProjectRef
 export async function apiItems(): Promise<ApiItem[]> {
   const { project } = await convert();
   const modules = project.getChildrenByKind(ReflectionKind.Module);
-  return (modules.length > 0 ? modules : [project])
-    .flatMap((module) => module.children ?? [])
-    .flatMap((exported) => [
-      toItem(exported.name, "export", exported),
-      ...(exported.children ?? []).map((member) => toItem(`${exported.name}.${member.name}`, kindOf(member), member)),
-    ]);
+  return modules.flatMap((module) =>
+    (module.children ?? [])
+      .flatMap((exported) => [
+        toItem(exported.name, "export", exported),
+        ...(exported.children ?? []).map((member) => toItem(`${exported.name}.${member.name}`, kindOf(member), member)),
+      ])
+      .map((item) => ({ ...item, module: module.name })),
+  );
 }
 
 function kindOf(member: DeclarationReflection): ApiItem["kind"] {
@@ -58,7 +62,7 @@ function kindOf(member: DeclarationReflection): ApiItem["kind"] {
   return member.kindOf(ReflectionKind.Method) ? "method" : "property";
 }
 
-function toItem(name: string, kind: ApiItem["kind"], declaration: DeclarationReflection): ApiItem {
+function toItem(name: string, kind: ApiItem["kind"], declaration: DeclarationReflection): Omit<ApiItem, "module"> {
   const comments = [declaration, ...declaration.getAllSignatures()].flatMap(({ comment }) => comment ?? []);
   // Overloads without a comment of their own repeat the comment of the implementation, so duplicates are dropped.
   const tags = (tag: `@${string}`): string[] => [

@@ -15,8 +15,9 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   "packages/driver": ["@volley/engine"],
   "packages/executor": ["@volley/engine"],
   "packages/volley": ["@volley/engine", "@volley/driver", "@volley/executor"],
+  "packages/consensus": ["@volley/engine"],
   examples: ["volley"],
-  test: ["@volley/engine", "@volley/driver", "@volley/executor", "volley"],
+  test: ["@volley/engine", "@volley/driver", "@volley/executor", "@volley/consensus", "volley"],
   bench: ["@volley/engine", "@volley/driver", "@volley/executor", "volley"],
   scripts: ["@volley/engine", "@volley/driver"],
 };

@@ -7,6 +7,7 @@ import { pathToFileURL } from "node:url";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { RDD, VolleyContext, VolleyError } from "volley";
 import { apiItems } from "../../scripts/api-reference/model.ts";
+import { CONSENSUS_NAMES, inConsensusWorld } from "./consensus-world.ts";
 import { docExamples, exampleModule } from "./example-module.ts";
 import { createWorld, writeFiles } from "./world.ts";
 
@@ -18,7 +19,8 @@ const REFUSED: Readonly<Record<string, string>> = {
 const LAST = "VolleyContext.stop";
 
 const items = await apiItems();
-const examples = [...docExamples(items)].sort((a, b) => Number(a.name === LAST) - Number(b.name === LAST));
+const examplesOf = (module: string) => docExamples(items.filter((item) => item.module === module));
+const examples = [...examplesOf("volley")].sort((a, b) => Number(a.name === LAST) - Number(b.name === LAST));
 const start = process.cwd();
 const folder = mkdtempSync(join(tmpdir(), "volley-docs-"));
 let vc: VolleyContext;
@@ -53,6 +55,14 @@ for (const { name, stated } of examples) {
     else expect(value).toBe(value);
   });
 }
+
+it.each(examplesOf("volley/consensus"))("volley/consensus: $name", async (example) => {
+  const path = join(folder, `consensus-${example.name}.mjs`);
+  writeFileSync(path, exampleModule([example], CONSENSUS_NAMES));
+  const loaded = (await import(/* @vite-ignore */ pathToFileURL(path).href)) as { run: typeof run };
+  const value = await inConsensusWorld(example.text, loaded.run[example.name]!);
+  expect([value]).toEqual(example.stated ?? [value]);
+});
 
 it("says what comes out where that is a list of values", () => {
   expect(examples.filter(({ stated }) => stated !== undefined).length).toBeGreaterThan(15);

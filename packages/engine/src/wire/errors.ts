@@ -141,6 +141,30 @@ export const ERRORS = {
     doc: "Driver and executor do not accept each other's certificate, or one of them speaks no TLS.",
   },
   UNAUTHORIZED: { blame: "environment", retry: false, doc: "A request came without the right secret." },
+  NO_QUORUM: {
+    blame: "environment",
+    retry: false,
+    doc: "A replica's request timed out, usually because no majority is reachable. A command may still take effect.",
+  },
+  REPLICA_CLOSED: { blame: "user", retry: false, doc: "The replica has been closed." },
+  LISTEN_FAILED: { blame: "environment", retry: false, doc: "A replica cannot listen on its own address." },
+  DATA_DIR_IN_USE: { blame: "environment", retry: false, doc: "Another replica has locked the data directory." },
+  DATA_DIR_MISMATCH: {
+    blame: "user",
+    retry: false,
+    doc: "The data directory belongs to another replica, protocol, set of Paxos members or storage format.",
+  },
+  LOG_DAMAGED: {
+    blame: "environment",
+    retry: false,
+    doc: "A replica's log or snapshot is missing or fails its checksum, other than by a torn last write.",
+  },
+  STORAGE_FAILED: {
+    blame: "environment",
+    retry: false,
+    doc: "A replica cannot read or write its data directory, for example because the disk is full. It has stopped.",
+  },
+  WATCH_OVERFLOW: { blame: "user", retry: false, doc: "The consumer of a replica's watch() fell too far behind." },
   INTERNAL: { blame: "engine", retry: false, doc: "A defect in Volley." },
 } as const satisfies Record<string, ErrorRow>;
 

@@ -1,0 +1,93 @@
+import { allMembers, isJoint, type Membership, type NodeId } from "../core/membership.js";
+import type { RaftNode } from "../core/raft/raft-node.js";
+import { RETRY_TICKS } from "./client.js";
+import type { Goal, LeaderReply } from "./transport/messages.js";
+
+interface Task {
+  readonly from: NodeId;
+  readonly requestId: string;
+  readonly goal: Goal;
+  /** The task is dropped unless its request is repeated, so that an abandoned change does not happen much later. */
+  ticksLeft: number;
+}
+
+/** Carries out membership changes and leadership transfers on a Raft leader, one protocol step at a time. */
+export class Administrator {
+  readonly #node: RaftNode;
+  readonly #reply: (to: NodeId, reply: LeaderReply) => void;
+  readonly #tasks = new Set<Task>();
+
+  constructor(node: RaftNode, reply: (to: NodeId, reply: LeaderReply) => void) {
+    this.#node = node;
+    this.#reply = reply;
+  }
+
+  add(from: NodeId, requestId: string, goal: Goal): void {
+    for (const task of this.#tasks) {
+      if (task.from === from && task.requestId === requestId) this.#tasks.delete(task);
+      else if (conflicts(task.goal, goal)) this.#reject(task, "a later request conflicts with this one");
+    }
+    this.#tasks.add({ from, requestId, goal, ticksLeft: 2 * RETRY_TICKS });
+  }
+
+  tick(): void {
+    for (const task of this.#tasks) if (--task.ticksLeft === 0) this.#tasks.delete(task);
+  }
+
+  /** Answers the tasks that are complete or impossible, and takes the next step of the others. */
+  work(): void {
+    for (const task of this.#tasks) {
+      const { from, requestId, goal } = task;
+      const problem = problemWith(goal, this.#node.status.membership);
+      if (problem !== undefined) {
+        this.#reject(task, problem);
+      } else if (this.#isReached(goal)) {
+        this.#tasks.delete(task);
+        // A removed member receives no more entries, so it cannot wait for them.
+        const index = goal.type === "remove" && goal.id === from ? 0 : this.#node.status.commitIndex;
+        this.#reply(from, { kind: "done", requestId, index });
+      } else {
+        this.#takeStep(goal);
+      }
+    }
+  }
+
+  #isReached({ type, id }: Goal): boolean {
+    const { role, leader, membership } = this.#node.status;
+    // Only the new leader confirms a transfer, so that the requester already knows it when the request completes.
+    if (type === "transfer") return role === "leader" && leader === id;
+    if (membership !== this.#node.committedMembership || isJoint(membership)) return false;
+    return type === "add" ? membership.voters.includes(id) : !allMembers(membership).includes(id);
+  }
+
+  /** The node refuses a step that is not possible yet, and `work` then tries it again. */
+  #takeStep(goal: Goal): void {
+    const { id } = goal;
+    const { membership } = this.#node.status;
+    if (goal.type === "transfer") this.#node.transferLeadership(id);
+    else if (goal.type === "remove") this.#node.changeMembership([{ id, to: "removed" }]);
+    else if (!allMembers(membership).includes(id))
+      this.#node.changeMembership([{ id, to: "learner", address: goal.url }]);
+    else if (this.#node.isCaughtUp(id)) this.#node.changeMembership([{ id, to: "voter" }]);
+  }
+
+  #reject(task: Task, reason: string): void {
+    this.#tasks.delete(task);
+    this.#reply(task.from, { kind: "invalid", requestId: task.requestId, reason });
+  }
+}
+
+/** Two goals that cannot both hold would otherwise undo each other forever. */
+function conflicts(a: Goal, b: Goal): boolean {
+  if (a.type === "transfer" || b.type === "transfer") return a.type === b.type && a.id !== b.id;
+  return a.id === b.id && a.type !== b.type;
+}
+
+function problemWith(goal: Goal, { voters, addresses }: Membership): string | undefined {
+  if (goal.type === "transfer") return voters.includes(goal.id) ? undefined : `"${goal.id}" is not a voting member`;
+  if (goal.type === "remove") {
+    return voters.length === 1 && voters[0] === goal.id ? `"${goal.id}" is the last voting member` : undefined;
+  }
+  const clash = [...addresses].find(([id, url]) => (id === goal.id) !== (url === goal.url));
+  return clash && `"${clash[0]}" is already a member at ${clash[1]}; remove it first`;
+}

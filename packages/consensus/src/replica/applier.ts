@@ -1,0 +1,83 @@
+import type { Entry, Snapshot } from "../core/consensus-node.js";
+import type { Client } from "./client.js";
+import { decode, decodeUserValue } from "./codec.js";
+import type { Settings } from "./settings.js";
+import { type SessionCommand, SessionStateMachine } from "./state-machine.js";
+import type { ReplicaEvent, Watchers } from "./watchers.js";
+
+/** Large commands cause a snapshot before `snapshotEvery` does, because the log is kept in memory. */
+const MAX_LOG_BYTES = 64 << 20;
+
+/** Feeds committed entries to the state machine, and reports the outcomes to the client and the watchers. */
+export class Applier {
+  readonly #settings: Settings;
+  readonly #machine: SessionStateMachine;
+  readonly #client: Client;
+  readonly #watchers: Watchers<ReplicaEvent<unknown, unknown>>;
+  #appliedIndex = 0;
+  #lastSnapshot = { index: 0, bytes: 0 };
+  #bytesSinceSnapshot = 0;
+
+  constructor(settings: Settings, client: Client, watchers: Watchers<ReplicaEvent<unknown, unknown>>) {
+    this.#settings = settings;
+    this.#machine = new SessionStateMachine(settings.stateMachine);
+    this.#client = client;
+    this.#watchers = watchers;
+  }
+
+  get appliedIndex(): number {
+    return this.#appliedIndex;
+  }
+
+  get state(): unknown {
+    return this.#machine.state;
+  }
+
+  apply(snapshot: Snapshot | undefined, committed: readonly Entry[]): void {
+    if (snapshot !== undefined && snapshot.index > this.#appliedIndex) this.#restore(snapshot);
+    for (const { index, data } of committed) {
+      this.#appliedIndex = index;
+      if (data !== undefined) this.#applyCommand(index, data);
+    }
+    this.#client.handleApplied(this.#appliedIndex);
+  }
+
+  /** Returns a snapshot of the state machine if the log has grown enough since the last one. */
+  snapshotIfDue(): Snapshot | undefined {
+    const isLong = this.#appliedIndex - this.#lastSnapshot.index >= this.#settings.snapshotEvery;
+    const isLarge = this.#bytesSinceSnapshot > Math.max(MAX_LOG_BYTES, this.#lastSnapshot.bytes);
+    if (!isLong && !isLarge) return undefined;
+    const snapshot = { index: this.#appliedIndex, data: this.#machine.snapshot() };
+    this.#noteSnapshot(snapshot);
+    return snapshot;
+  }
+
+  #applyCommand(index: number, data: Uint8Array): void {
+    this.#bytesSinceSnapshot += data.length;
+    const sessionCommand = decode<SessionCommand>(data);
+    const outcome = this.#machine.apply(sessionCommand);
+    if (outcome === undefined) return;
+    this.#client.handleOutcome(sessionCommand, outcome);
+    this.#watchers.emit(() => ({
+      type: "command",
+      index,
+      command: decodeUserValue(sessionCommand.command),
+      ...("result" in outcome
+        ? { result: decodeUserValue(outcome.result) }
+        : { result: undefined, error: outcome.message }),
+    }));
+  }
+
+  #restore(snapshot: Snapshot): void {
+    this.#machine.restore(snapshot.data);
+    this.#appliedIndex = snapshot.index;
+    this.#noteSnapshot(snapshot);
+    this.#client.handleRestoredSession(this.#machine.sessionOf(this.#settings.id));
+    this.#watchers.emit(() => ({ type: "snapshot", index: snapshot.index }));
+  }
+
+  #noteSnapshot({ index, data }: Snapshot): void {
+    this.#lastSnapshot = { index, bytes: data.length };
+    this.#bytesSinceSnapshot = 0;
+  }
+}

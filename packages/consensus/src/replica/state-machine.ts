@@ -1,0 +1,127 @@
+/**
+ * The user's state machine, wrapped in client sessions so that a command that is in the log twice is applied once
+ * (Ongaro's dissertation, §6.3). The clients are the replicas themselves: each start of a replica opens a new session
+ * that supersedes its previous one, so the table has one row per replica and needs no expiry.
+ */
+
+import { isPromise } from "node:util/types";
+import { type ErrorCode, messageOf, volleyError } from "../errors.js";
+import { decode, decodeUserValue, encode, encodeUserValue } from "./codec.js";
+
+/** A deterministic state machine. States, commands and results must be values that `structuredClone` accepts. */
+export interface StateMachine<State, Command, Result> {
+  /** Returns the state before the first command. */
+  initial(): State;
+  /**
+   * Returns the next state and the command's result. It may mutate and return `state`. It must be synchronous and
+   * depend only on its arguments, not on the time, random numbers or I/O. If it throws, the command's `propose`
+   * rejects and the replicas continue; mutations made before the exception remain.
+   */
+  apply(state: State, command: Command): { readonly state: State; readonly result?: Result };
+}
+
+/** The data of a log entry. */
+export interface SessionCommand {
+  readonly replicaId: string;
+  readonly incarnation: number;
+  readonly sequence: number;
+  /** The replica is no longer waiting for any command with a lower sequence number. */
+  readonly firstPending: number;
+  readonly command: Uint8Array;
+}
+
+/** A result is serialized immediately, because it may refer to state that later commands mutate. */
+export type Outcome =
+  | { readonly result: Uint8Array }
+  | { readonly code: ErrorCode; readonly message: string; readonly cause?: unknown };
+
+export interface Session {
+  readonly incarnation: number;
+  firstPending: number;
+  /** By sequence number, the outcomes of the applied commands from `firstPending` on. */
+  readonly outcomes: Map<number, Outcome>;
+}
+
+export class SessionStateMachine {
+  readonly #machine: StateMachine<unknown, unknown, unknown>;
+  #state: unknown;
+  #sessions = new Map<string, Session>();
+
+  /** Throws USER_FUNCTION_FAILED if `initial` throws or returns a state that cannot be serialized. */
+  constructor(machine: StateMachine<unknown, unknown, unknown>) {
+    this.#machine = machine;
+    try {
+      // The copy keeps replicas in one process apart if `initial` returns a shared object.
+      this.#state = decodeUserValue(encodeUserValue(machine.initial()));
+    } catch (error) {
+      throw volleyError("USER_FUNCTION_FAILED", `stateMachine.initial failed: ${messageOf(error)}`, error);
+    }
+  }
+
+  get state(): unknown {
+    return this.#state;
+  }
+
+  sessionOf(replicaId: string): Session | undefined {
+    return this.#sessions.get(replicaId);
+  }
+
+  /** Applies a command. Returns undefined for a duplicate, and for a command that its proposer has abandoned. */
+  apply({ replicaId, incarnation, sequence, firstPending, command }: SessionCommand): Outcome | undefined {
+    let session = this.#sessions.get(replicaId);
+    if (session === undefined || session.incarnation < incarnation) {
+      session = { incarnation, firstPending, outcomes: new Map() };
+      this.#sessions.set(replicaId, session);
+    }
+    if (incarnation < session.incarnation) return undefined;
+    if (sequence < session.firstPending || session.outcomes.has(sequence)) return undefined;
+    while (session.firstPending < firstPending) session.outcomes.delete(session.firstPending++);
+    const outcome = this.#run(decodeUserValue(command));
+    // The thrown value may not be serializable, so the session does not keep it.
+    session.outcomes.set(sequence, "result" in outcome ? outcome : { code: outcome.code, message: outcome.message });
+    return outcome;
+  }
+
+  /** Throws USER_FUNCTION_FAILED if the state cannot be serialized. */
+  snapshot(): Uint8Array {
+    try {
+      return encode([encodeUserValue(this.#state), this.#sessions]);
+    } catch (error) {
+      const message = `the state must be a value that structuredClone accepts: ${messageOf(error)}`;
+      throw volleyError("USER_FUNCTION_FAILED", message, error);
+    }
+  }
+
+  restore(snapshot: Uint8Array): void {
+    const [state, sessions] = decode<[Uint8Array, Map<string, Session>]>(snapshot);
+    this.#state = decodeUserValue(state);
+    this.#sessions = sessions;
+  }
+
+  #run(command: unknown): Outcome {
+    try {
+      const next = this.#machine.apply(this.#state, command);
+      if (isPromise(next)) {
+        // The outcome reports the mistake. An unhandled rejection would also end every replica's process.
+        next.catch(() => {});
+        return { code: "PROMISE_IN_SYNC_FUNCTION", message: "stateMachine.apply must not be asynchronous" };
+      }
+      if (!("state" in Object(next))) {
+        return { code: "USER_FUNCTION_FAILED", message: "stateMachine.apply must return { state, result }" };
+      }
+      this.#state = next.state;
+      return serializeResult(next.result);
+    } catch (cause) {
+      return { code: "USER_FUNCTION_FAILED", message: `stateMachine.apply threw: ${messageOf(cause)}`, cause };
+    }
+  }
+}
+
+function serializeResult(result: unknown): Outcome {
+  try {
+    return { result: encodeUserValue(result) };
+  } catch (cause) {
+    const message = `the command was applied, but structuredClone does not accept its result: ${messageOf(cause)}`;
+    return { code: "USER_FUNCTION_FAILED", message, cause };
+  }
+}
