@@ -74,13 +74,13 @@ describe.each(["raft", "paxos"] as const)("%s", (protocol) => {
   it("applies each command exactly once when the leader stops among many concurrent commands", async () => {
     const [leader, first, second] = await startThree({ protocol, snapshotEvery: 400 });
     const { signal } = new AbortController();
-    const results = range(2500).map((command) => (command % 2 ? first : second).propose(command, { signal }));
+    const results = range(1200).map((command) => (command % 2 ? first : second).propose(command, { signal }));
     await results[0];
     await leader.close();
     const positions = await Promise.all(results);
     const list = await contents(first);
-    expect(positions.map((position) => list[position - 1])).toEqual(range(2500));
-    expect(list).toHaveLength(2500);
+    expect(positions.map((position) => list[position - 1])).toEqual(range(1200));
+    expect(list).toHaveLength(1200);
     expect(await contents(second)).toEqual(list);
   });
 

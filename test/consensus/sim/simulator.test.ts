@@ -57,7 +57,7 @@ interface PlantedBug extends Mutation {
   readonly protocol: Protocol;
   readonly bug: string;
   readonly breaks: RegExp;
-  /** Where the search starts for a bug that few seeds expose. It only saves time. */
+  /** Where the search for a failing seed starts. It only saves time. */
   readonly firstSeed?: number;
 }
 
@@ -77,6 +77,7 @@ const PLANTED_BUGS: readonly PlantedBug[] = [
     from: "this.#setTerm(this.#term, from);",
     to: "this.#votedFor = from;",
     breaks: /one vote per term/,
+    firstSeed: 18,
   },
   {
     protocol: "raft",
@@ -85,6 +86,7 @@ const PLANTED_BUGS: readonly PlantedBug[] = [
     from: "this.#log.termAt(index) !== this.#node.term",
     to: "false",
     breaks: /leader completeness/,
+    firstSeed: 13,
   },
   {
     protocol: "raft",
@@ -93,6 +95,7 @@ const PLANTED_BUGS: readonly PlantedBug[] = [
     from: "lastIndex >= this.lastIndex",
     to: "true",
     breaks: /leader completeness/,
+    firstSeed: 6,
   },
   {
     protocol: "raft",
@@ -118,9 +121,10 @@ const PLANTED_BUGS: readonly PlantedBug[] = [
     from: "if (!this.#hasCommittedInTerm) return;",
     to: "",
     breaks: /linearizable reads/,
+    firstSeed: 9,
   },
-  { protocol: "raft", ...READ_WITHOUT_QUORUM },
-  { protocol: "paxos", ...READ_WITHOUT_QUORUM },
+  { protocol: "raft", ...READ_WITHOUT_QUORUM, firstSeed: 28 },
+  { protocol: "paxos", ...READ_WITHOUT_QUORUM, firstSeed: 8 },
   {
     protocol: "paxos",
     bug: "a proposer that ignores accepted values",
@@ -136,6 +140,7 @@ const PLANTED_BUGS: readonly PlantedBug[] = [
     from: 'this.#output.store({ type: "promise", id });',
     to: "",
     breaks: /one value per proposal|one chosen value per slot/,
+    firstSeed: 14,
   },
   {
     protocol: "paxos",
