@@ -1,69 +1,55 @@
-/** A random program as a text, run on a context and on arrays. */
+/** The form of a fuzzed program, and of what is observed when it runs. */
 
-import { writeFileSync } from "node:fs";
-import type { VolleyContext } from "volley";
-import { ArrayRdd, textOf } from "./array-rdd.ts";
-import { Dice } from "./dice.ts";
-import { Functions } from "./functions.ts";
-import { prelude } from "./prelude.ts";
-import { NUMBER, TEXT, type Term } from "./shapes.ts";
-import { action, step } from "./steps.ts";
+import { describeValue } from "./oracle/values.ts";
 
-export interface Program {
-  readonly prelude: string;
-  /** Statements that know `vc` and `path`, and return the promise of some rows. */
-  readonly body: string;
-  /** Of the file at `path`. */
-  readonly lines: readonly string[];
+// biome-ignore lint/suspicious/noExplicitAny: programs are untyped source text
+export type Any = any;
+
+/** The variables that a program can use. */
+export interface Environment {
+  /** A Volley context, or the oracle. */
+  readonly vc: unknown;
+  /** Returns `count` rows. */
+  generate(count: number, rowAt: (index: number) => unknown): unknown[];
+  /** Writes a text file of `count` lines and returns the argument for `textFile`. */
+  file(count: number, lineAt: (index: number) => string, terminator: string): unknown;
+  /** Records a side effect and returns `value`. */
+  trace(tag: string, value: unknown): unknown;
 }
 
-const FIELDS = ["", "a", "Bee", "Zü rich", "12", "2.5", " 7 ", "a b  c", "😀"];
+export type Action = () => Promise<unknown>;
+export type Program = (environment: Environment) => Action[];
 
-export function programOf(seed: number, rowsMax: number): Program {
-  const dice = new Dice(seed);
-  const f = new Functions(dice);
-  const [count, partitions, isFile] = [
-    dice.pick(9, 60, 300, rowsMax),
-    dice.isDirty ? 1 : dice.pick(1, 1, 2, 2, 3, 7),
-    dice.likes("texts"),
-  ];
-  let rdd: Term = isFile
-    ? [`vc.textFile(path, ${partitions})`, TEXT]
-    : [`vc.range(0, ${count}, 1, ${partitions})`, NUMBER];
-  for (let steps = 1 + dice.pick(0, 1, 1, 2, 2, 3, 5); steps > 0; steps--) rdd = step(f, rdd);
-  const answer = action(f, rdd);
-  const line = () =>
-    Array.from({ length: dice.below(4) }, () => dice.pick(...FIELDS, String(dice.below(count)))).join();
-  return {
-    prelude: (dice.oneIn(4) ? "" : '"use strict";') + prelude(dice.pick(2, 5, 9, 18)),
-    body: [...f.declarations, `return ${answer};`].join("\n"),
-    lines: Array.from({ length: isFile ? count : 0 }, line),
-  };
+/** A program is the body of a function that builds RDDs and returns the actions to run, one after the other. */
+export function compile(source: string): Program {
+  const build = new Function("vc", "generate", "file", "trace", source);
+  return ({ vc, generate, file, trace }) => build(vc, generate, file, trace);
 }
 
-/** Undefined where the answers agree. `path` is of a file that may be written. */
-export async function differenceIn(program: Program, vc: VolleyContext, path: string): Promise<string | undefined> {
-  const run = new Function("vc", "path", `${program.prelude}\n${program.body}`);
-  const answerOn = async (context: unknown) => ((await run(context, path)) as unknown[]).map(textOf).sort();
-  writeFileSync(path, program.lines.map((line) => `${line}\n`).join(""));
-  const wanted = await answerOn({
-    range: (_: number, count: number) => new ArrayRdd(() => Array(count).keys()),
-    textFile: () => new ArrayRdd(() => program.lines),
-  }).catch(failureOf);
-  const given = await answerOn(vc).catch(failureOf);
-  await Promise.all([...vc.getPersistentRDDs().values()].map((rdd) => rdd.unpersist()));
-  const at = [...wanted, undefined].findIndex((row, index) => row !== given[index]);
-  return at < 0
-    ? undefined
-    : `${given.length} rows for ${wanted.length}; row ${at} is\n  ${given[at]}\ninstead of\n  ${wanted[at]}`;
+export const generate: Environment["generate"] = (count, rowAt) => Array.from({ length: count }, (_, i) => rowAt(i));
+
+export function fileContents(...[count, lineAt, terminator]: Parameters<Environment["file"]>): string {
+  return generate(count, lineAt).join(terminator) + terminator;
 }
 
-/** The same for failures that both sides must have. Which of several bad rows comes first is not defined. */
-function failureOf({ message, stack }: Error): string[] {
-  if (/of empty array|without rows/.test(message)) return ["no rows to reduce"];
-  return [
-    /(?:^|threw )TypeError|NOT_A_PAIR|NOT_ITERABLE|UNSUPPORTED_KEY/.test(String(stack))
-      ? "a function has thrown"
-      : String(stack),
-  ];
+export interface Outcome {
+  /** For each action that finished, a description of each row of its result. */
+  readonly results: string[][];
+  /** The error of the action that failed, which ends the program. */
+  readonly error: Error | undefined;
+}
+
+export async function runActions(actions: readonly Action[]): Promise<Outcome> {
+  const results: string[][] = [];
+  for (const action of actions) {
+    let result: unknown;
+    try {
+      result = await action();
+    } catch (error) {
+      return { results, error: error as Error };
+    }
+    const rows = Array.isArray(result) || result instanceof Map ? [...result] : [result];
+    results.push(rows.map((row) => describeValue(row)));
+  }
+  return { results, error: undefined };
 }

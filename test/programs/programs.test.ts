@@ -1,26 +1,67 @@
-/** Some of `npm run programs`. */
+/** A fixed set of seeds of the differential fuzzer, and programs that it has found in the past. */
 
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { afterAll, expect, it } from "vitest";
-import { onEveryMaster } from "../kit/masters.ts";
-import { prelude } from "./prelude.ts";
-import { differenceIn, programOf } from "./program.ts";
+import { OPTIMIZATION_NAMES } from "@volley/engine/lib/optimizations.js";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { MASTERS } from "../kit/masters.ts";
+import { check } from "./compare.ts";
+import { inProcess, onMaster, type RealEngine } from "./engines.ts";
+import { fuzz } from "./fuzz.ts";
+import { withPrelude } from "./generator/prelude.ts";
+import { type Generator, largeProgram, smallProgram } from "./generator/program.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "volley-programs-"));
-const path = join(folder, "lines");
-afterAll(() => rmSync(folder, { recursive: true }));
+const IN_PROCESS = [inProcess(false), inProcess(true)];
 
-const POINTS = "vc.range(0, 300).map((i) => ({ x: filled(i), y: w.map((v) => v + i) })).cache()";
+/** The report for the first seed that shows a difference. */
+async function firstFailure(generator: Generator, engines: typeof IN_PROCESS, first: number, count: number) {
+  for (let seed = first; seed < first + count; seed++) {
+    const { report } = await fuzz(seed, generator, engines, { shrinks: false });
+    if (report !== undefined)
+      return `${report}\nShrink it with: npm run programs -- --seed ${seed} --count 1 --every 1`;
+  }
+  return undefined;
+}
 
-onEveryMaster("programs", (context) => {
-  it("of random shapes give the answers of arrays", { timeout: 120_000 }, async () => {
-    for (let seed = 1; seed <= 60; seed++) {
-      const program = programOf(seed, 400);
-      expect(await differenceIn(program, context(), path), `seed ${seed}\n${program.body}`).toBeUndefined();
-    }
+it.each([1, 101, 201, 301])("100 random programs from seed %i agree with plain arrays", async (first) => {
+  expect(await firstFailure(smallProgram, IN_PROCESS, first, 100)).toBeUndefined();
+});
+
+it("the fixed seeds exercise every compiler pass", async () => {
+  // `topK` changes which job runs, and is not a pass over a stage.
+  const missing = new Set<string>(OPTIMIZATION_NAMES.filter((name) => name !== "topK"));
+  for (let seed = 1; seed <= 400 && missing.size > 0; seed++)
+    for (const name of (await fuzz(seed, smallProgram, IN_PROCESS.slice(1), { shrinks: false })).applied ?? [])
+      missing.delete(name);
+  expect([...missing]).toEqual([]);
+});
+
+describe.each(MASTERS)("on %s", (master) => {
+  let engines: RealEngine[];
+  beforeAll(async () => {
+    engines = [await onMaster(master, false), await onMaster(master, true)];
   });
+  afterAll(() => Promise.all(engines.map((engine) => engine.stop())));
+
+  it("random programs agree with plain arrays", async () => {
+    expect(await firstFailure(smallProgram, engines, 401, 30)).toBeUndefined();
+  });
+
+  it("a stateful function sees a large partition as a whole", async () => {
+    const { difference } = await check(
+      `const counter = { n: 0, next() { return ++this.n; } };
+      const lines = vc.textFile(file(40000, (i) => String(i).padEnd(500), "\\n"), 1);
+      return [() => lines.filter(() => counter.next() > 1).count()];`,
+      engines,
+    );
+    expect(difference).toBeUndefined();
+    expect(await firstFailure(largeProgram, engines, 500, 1)).toBeUndefined();
+  });
+});
+
+describe("regressions", () => {
+  async function expectAgreement(rdd: string): Promise<void> {
+    const source = `"use strict";${withPrelude(`return [() => ${rdd}.collect()];`, 9)}`;
+    expect(await check(source, IN_PROCESS)).toMatchObject({ oracle: "answers", difference: undefined });
+  }
 
   it.each([
     "map(({ x }) => { x[0]++; return x; }).map((x) => dot(x, x))",
@@ -28,28 +69,25 @@ onEveryMaster("programs", (context) => {
     "filter((p) => addTo(p.x, w)[0] > 5)",
     "filter((p) => math.addTo(p.y, w)[0] > 5).map((p) => JSON.stringify(p))",
     "map((p) => p.x).cache().filter((x) => addTo(x, w)[0] > 5)",
-  ])("go on with a cached vector as it was changed: %s", async (steps) => {
-    const program = { prelude: `"use strict";${prelude(9)}`, body: `return ${POINTS}.${steps}.collect();`, lines: [] };
-    expect(await differenceIn(program, context(), path)).toBeUndefined();
-  });
+  ])("later steps see the changes to a cached vector: %s", (steps) =>
+    expectAgreement(`vc.range(0, 300, 1, 2).map((i) => ({ x: filled(i), y: w.map((v) => v + i) })).cache().${steps}`),
+  );
 
   it.each([
     "map((r) => { const pair = r.pair; pair[0]++; return r.pair[0]; })",
     "map((r) => { const { at } = r; at.x = -1; return r.at.x; })",
     "cache().map((r) => { const pair = r.pair; pair[0]++; return r.pair[0]; })",
     "cache().map((r) => { const { at } = r; at.x = -1; return r.at.x; })",
-  ])("read inside of an element what was changed under another name: %s", async (steps) => {
-    const body = `return vc.range(0, 300).map((i) => ({ pair: [i, 1], at: { x: i } })).${steps}.collect();`;
-    expect(await differenceIn({ prelude: '"use strict";', body, lines: [] }, context(), path)).toBeUndefined();
-  });
+  ])("a nested field can be changed through an alias: %s", (steps) =>
+    expectAgreement(`vc.range(0, 300, 1, 2).map((i) => ({ pair: [i, 1], at: { x: i } })).${steps}`),
+  );
 
   it.each([
     "map((i) => ({ x: i % 2 ? BigInt(i) : String(i) })).cache().map((r) => (typeof r.x === 'string' ? +r.x : 0))",
     "map((i) => ({ x: new Date(i) })).cache().map((r) => { r.x.setUTCHours(3); return +r.x; })",
     "map((i) => [[i], i]).cache().map((r) => { r[0].pop(); return Number(r[0]); })",
     "map((i) => ({ x: String(i) })).cache().map((r) => w.map((v) => v + Number(r.x)))",
-  ])("make a number where their text says so, not before: %s", async (steps) => {
-    const program = { prelude: prelude(2), body: `return vc.range(0, 300).${steps}.collect();`, lines: [] };
-    expect(await differenceIn(program, context(), path)).toBeUndefined();
-  });
+  ])("a value is converted to a number only where the function does so: %s", (steps) =>
+    expectAgreement(`vc.range(0, 300, 1, 2).${steps}`),
+  );
 });

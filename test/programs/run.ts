@@ -1,35 +1,98 @@
-/**
- * `npm run programs`: random programs, whose functions fit the shapes of their rows, against the same over arrays. Those with another answer are printed.
- *
- * - `--count 2000` from `--seed 1` on
- * - `--rows 5000` at most in a source
- * - `--master local[2]`
- */
+/** `npm run programs`: the differential fuzzer. docs/fuzzing.md describes the options. */
 
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { fork } from "node:child_process";
+import { once } from "node:events";
+import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
+import { availableParallelism } from "node:os";
 import { join } from "node:path";
+import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
-import { VolleyContext } from "volley";
-import { differenceIn, programOf } from "./program.ts";
+import { build } from "esbuild";
 
-const option = (value: string) => ({ type: "string", default: value }) as const;
+export interface Batch {
+  readonly first: number;
+  readonly count: number;
+  readonly master: string;
+  readonly every: number;
+  readonly shrinks: number;
+  readonly file: string | undefined;
+}
+
+export interface BatchMessage {
+  readonly outcome: string;
+  /** Set if the program shows a difference. */
+  readonly report: string | undefined;
+  readonly applied: readonly string[];
+}
+
+/** V8 keeps every script that it has compiled while the debugger is on, so workers are replaced regularly. */
+const BATCH_SEEDS = 1000;
+
+const option = (value: string | number) => ({ type: "string", default: String(value) }) as const;
 const { values } = parseArgs({
-  options: { count: option("2000"), seed: option("1"), rows: option("5000"), master: option("local[2]") },
+  options: {
+    seed: option(1),
+    count: option(2000),
+    master: option("local[2]"),
+    every: option(50),
+    shrinks: option(5),
+    jobs: option(availableParallelism()),
+    file: { type: "string" },
+  },
 });
-const folder = mkdtempSync(join(tmpdir(), "volley-programs-"));
+
+// The bundle starts faster and runs faster than the sources do under tsx. It must be able to resolve `volley`.
+const cache = fileURLToPath(new URL("../../node_modules/.cache/", import.meta.url));
+mkdirSync(cache, { recursive: true });
+const folder = mkdtempSync(join(cache, "programs-"));
 process.on("exit", () => rmSync(folder, { recursive: true }));
 for (const signal of ["SIGINT", "SIGTERM"]) process.on(signal, () => process.exit(1));
+const worker = join(folder, "batch.mjs");
+await build({
+  entryPoints: [fileURLToPath(new URL("batch.ts", import.meta.url))],
+  outfile: worker,
+  bundle: true,
+  platform: "node",
+  format: "esm",
+  conditions: ["volley-source"],
+  external: ["volley"],
+  banner: { js: 'const require = process.getBuiltinModule("node:module").createRequire(import.meta.url);' },
+});
 
-const vc = await VolleyContext.create({ master: values.master });
-let differences = 0;
-for (let seed = Number(values.seed); seed < Number(values.seed) + Number(values.count); seed++) {
-  const program = programOf(seed, Number(values.rows));
-  const difference = await differenceIn(program, vc, join(folder, "lines"));
-  if (difference !== undefined)
-    console.log(`${++differences}. seed ${seed}\n${program.body}\n${difference.slice(0, 700)}\n`);
-  if (seed % 500 === 0) console.log(`seed ${seed} after ${process.uptime().toFixed()} s`);
+const tally = new Map<string, number>();
+let failures = 0;
+let nextSeed = Number(values.seed);
+const endSeed = nextSeed + (values.file === undefined ? Number(values.count) : 1);
+await Promise.all(Array.from({ length: Number(values.jobs) }, runBatches));
+for (const [outcome, programs] of [...tally].sort()) console.log(`${String(programs).padStart(7)}  ${outcome}`);
+console.log(`${failures} failures in ${process.uptime().toFixed()} s`);
+process.exitCode = failures > 0 ? 1 : 0;
+
+async function runBatches(): Promise<void> {
+  while (nextSeed < endSeed) {
+    const [first, count] = [nextSeed, Math.min(BATCH_SEEDS, endSeed - nextSeed)];
+    nextSeed += count;
+    const { master, file } = values;
+    const shrinks = Number(values.shrinks) - failures;
+    const batch: Batch = { first, count, master, every: Number(values.every), shrinks, file };
+    const child = fork(worker, [JSON.stringify(batch)], { execArgv: [] });
+    const kill = () => child.kill();
+    process.on("exit", kill);
+    let checked = 0;
+    child.on("message", (message) => {
+      checked++;
+      record(message as BatchMessage);
+    });
+    const [status] = await once(child, "close");
+    process.off("exit", kill);
+    if (status !== 0) record({ outcome: "crashed", report: `seed ${first + checked} crashed its worker`, applied: [] });
+    console.log(`seeds ${first} to ${first + checked - 1} done after ${process.uptime().toFixed()} s`);
+  }
 }
-await vc.stop();
-console.log(`${values.count} programs, ${differences} with another answer`);
-process.exitCode = differences > 0 ? 1 : 0;
+
+function record({ outcome, report, applied }: BatchMessage): void {
+  for (const key of [outcome, ...applied.map((name) => `applied ${name}`)]) tally.set(key, (tally.get(key) ?? 0) + 1);
+  if (report === undefined) return;
+  failures++;
+  console.log(report);
+}

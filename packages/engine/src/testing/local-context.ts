@@ -4,6 +4,7 @@
  * where capture is.
  */
 
+import type { ValueInfo } from "../analysis/function-info.js";
 import { decodeRows } from "../columnar/block-reader.js";
 import { encodeRows } from "../columnar/block-writer.js";
 import type { ClassRegistry } from "../columnar/types.js";
@@ -36,6 +37,7 @@ import {
 import type { Row } from "../rdd/row-types.js";
 import { unionNode } from "../rdd/set-operations.js";
 import { createStageRunner, ProgramCache } from "../task/create-stage-runner.js";
+import type { CodeHost } from "../task/stage-runner.js";
 import { StorageLevel } from "../task/storage-level.js";
 import type { MapOutput } from "../task/task-io.js";
 import { VolleyError } from "../wire/errors.js";
@@ -46,6 +48,25 @@ import { LocalStore, localTaskIo } from "./local-task-io.js";
 const CLASSES: ClassRegistry = {
   idOf: () => undefined,
   byId: (classId) => assert(false, `class ${classId} is known`) as never,
+};
+
+/** How functions and classes reach tasks. */
+export interface Transport {
+  capture(values: readonly unknown[]): { readonly bytes: Uint8Array; describeRoots(): readonly ValueInfo[] };
+  readonly classes: ClassRegistry;
+  readonly host: CodeHost;
+}
+
+const DIRECT: Transport = {
+  capture: (values) => ({ bytes: directEnvelope(values), describeRoots: () => values.map(describeDirect) }),
+  classes: CLASSES,
+  host: {
+    requireFrom: () => () => assert(false, "a test's functions require nothing"),
+    importFrom: () => () => assert(false, "a test's functions import nothing") as never,
+    variableOf: () => assert(false, "a test's functions come from no package"),
+    resolveFrom: () => () => assert(false, "a test's functions resolve nothing") as never,
+    compile: (text: string) => new Function(`return ${text};`)() as unknown,
+  },
 };
 
 interface Known {
@@ -64,16 +85,20 @@ export class LocalContext implements RddContext {
 
   /** What every job ran: the partitions of each of its stages. */
   readonly ran: { readonly stage: string; readonly partition: number }[] = [];
+  /** The compiler passes that have been applied to any stage. */
+  readonly applied = new Set<string>();
   readonly #known = new Map<RddNode, Known>();
   readonly #settings = new Map<RddNode, RddSettings>();
   readonly #programs = new ProgramCache();
   readonly #mapOutputs = new Map<number, MapOutput[]>();
   readonly #facts: Facts;
+  readonly #transport: Transport;
   #timers: (() => void)[] = [];
   #ids = 0;
 
-  constructor(defaultParallelism = 2, optimize: OptimizeOption = true) {
+  constructor(defaultParallelism = 2, optimize: OptimizeOption = true, transport = DIRECT) {
     this.optimizations = enabledOptimizations(optimize);
+    this.#transport = transport;
     this.defaultParallelism = defaultParallelism;
     const known = (node: RddNode): Known => {
       const found = this.#known.get(node);
@@ -157,7 +182,7 @@ export class LocalContext implements RddContext {
   }
 
   cloneValue<T>(value: T): T {
-    return decodeRows(encodeRows([value], CLASSES), CLASSES)[0] as T;
+    return decodeRows(encodeRows([value], this.#transport.classes), this.#transport.classes)[0] as T;
   }
 
   /** Timers run when `fireTimers` is called: time is what a test says it is. */
@@ -179,14 +204,14 @@ export class LocalContext implements RddContext {
   }
 
   async runJob(request: JobRequest): Promise<readonly (readonly unknown[])[]> {
-    return (await this.runJobBlocks(request)).map((block) => decodeRows(block, CLASSES));
+    return (await this.runJobBlocks(request)).map((block) => decodeRows(block, this.#transport.classes));
   }
 
   async runJobEach(
     request: JobRequest,
     onResult: (partition: number, rows: readonly unknown[]) => void,
   ): Promise<void> {
-    await this.#run(request, (partition, block) => onResult(partition, decodeRows(block, CLASSES)));
+    await this.#run(request, (partition, block) => onResult(partition, decodeRows(block, this.#transport.classes)));
   }
 
   async runJobAsTable(): Promise<never> {
@@ -256,7 +281,9 @@ export class LocalContext implements RddContext {
       listFiles: async (paths, options) => this.store.list(paths, options),
       run: (node, sink, partitions) => this.runJob({ node, sink, partitions, site: new CallSite("prepare") }),
       putSource: (node, slices) =>
-        slices.forEach((rows, partition) => void this.store.putSource(node.id, partition, encodeRows(rows, CLASSES))),
+        slices.forEach(
+          (rows, partition) => void this.store.putSource(node.id, partition, encodeRows(rows, this.#transport.classes)),
+        ),
     };
     for (const node of parentsFirst([root], (at) => (this.#known.has(at) ? [] : at.inputs))) {
       if (this.#known.has(node)) continue;
@@ -280,17 +307,31 @@ export class LocalContext implements RddContext {
     const envelopes = new Map<number, Uint8Array>();
     const job = this.#plan(request, partitions, envelopes);
     for (const stage of job.stages) {
+      for (const name of stage.passes?.flat() ?? []) this.applied.add(name);
       if (stage.shuffleId !== undefined && this.#mapOutputs.has(stage.shuffleId)) continue;
       await this.#runStage(stage, stage.shuffleId === undefined ? partitions : stage.partitions, envelopes, onResult);
     }
   }
 
   #plan(request: JobRequest, partitions: readonly number[], envelopes: Map<number, Uint8Array>): PlannedJob {
-    const places = new Map<RddNode | Sink, number>();
-    const envelope = (values: readonly unknown[]): number => {
+    const envelope = (values: readonly unknown[]) => {
+      const { bytes, describeRoots } = this.#transport.capture(values);
       const id = this.#ids++;
-      envelopes.set(id, directEnvelope(values));
-      return id;
+      envelopes.set(id, bytes);
+      return { id, roots: describeRoots() };
+    };
+    // Like the driver, this captures all functions of a job in one envelope.
+    const values: unknown[] = [];
+    const firstRoots = new Map<RddNode | Sink, number>();
+    for (const owner of [...parentsFirst([request.node], (node) => node.inputs), request.sink]) {
+      firstRoots.set(owner, values.length);
+      values.push(...bindingsOf(owner));
+    }
+    const jobEnvelope = envelope(values);
+    const locate = (owner: RddNode | Sink, index: number) => {
+      const first = firstRoots.get(owner);
+      if (first === undefined) return { ...envelope(bindingsOf(owner)), root: index };
+      return { ...jobEnvelope, root: first + index };
     };
     return planJob({
       node: request.node,
@@ -300,21 +341,20 @@ export class LocalContext implements RddContext {
       facts: this.#facts,
       compiler: {
         optimizations: this.optimizations,
-        describe: (owner, index) => describeDirect(bindingsOf(owner)[index]),
+        describe: (owner, index) => {
+          const { roots, root } = locate(owner, index);
+          return roots[root] as ValueInfo;
+        },
       },
       plannedStage: () => undefined,
       nextStageId: () => this.#ids++,
       nextStageKey: () => this.#ids++,
       captured: (owner, index) => {
-        let place = places.get(owner);
-        if (place === undefined) {
-          place = envelope(bindingsOf(owner));
-          places.set(owner, place);
-        }
-        return [place, index];
+        const { id, root } = locate(owner, index);
+        return [id, root];
       },
       captureLate: (values) => {
-        const id = envelope(values);
+        const { id } = envelope(values);
         return values.map((_, index) => [id, index] as const);
       },
     });
@@ -326,14 +366,12 @@ export class LocalContext implements RddContext {
     envelopes: ReadonlyMap<number, Uint8Array>,
     onResult: (partition: number, block: Uint8Array) => void,
   ): Promise<void> {
-    const host = {
-      requireFrom: () => () => assert(false, "a test's functions require nothing"),
-      importFrom: () => () => assert(false, "a test's functions import nothing") as never,
-      variableOf: () => assert(false, "a test's functions come from no package"),
-      resolveFrom: () => () => assert(false, "a test's functions resolve nothing") as never,
-      compile: (text: string) => new Function(`return ${text};`)() as unknown,
-    };
-    const runner = createStageRunner(stage.spec, (id) => envelopes.get(id) as Uint8Array, host, this.#programs);
+    const runner = createStageRunner(
+      stage.spec,
+      (id) => envelopes.get(id) as Uint8Array,
+      this.#transport.host,
+      this.#programs,
+    );
     const outputs: MapOutput[] = [];
     for (const partition of partitions) {
       this.ran.push({ stage: stage.name, partition });
@@ -355,7 +393,7 @@ export class LocalContext implements RddContext {
       if (node.kind !== "parallelize" || this.store.hasSource(node.id)) continue;
       const { slice, numSlices } = node.params as ParallelizeParams;
       for (let partition = 0; partition < numSlices; partition++)
-        this.store.putSource(node.id, partition, encodeRows(slice(partition), CLASSES));
+        this.store.putSource(node.id, partition, encodeRows(slice(partition), this.#transport.classes));
     }
   }
 }

@@ -1,0 +1,53 @@
+/** A worker process of `npm run programs`. It checks a range of seeds and sends each result to its parent. */
+
+import { readFileSync } from "node:fs";
+import { OPTIMIZATION_NAMES } from "@volley/engine/lib/optimizations.js";
+import { check } from "./compare.ts";
+import { type Engine, inProcess, onMaster } from "./engines.ts";
+import { fuzz } from "./fuzz.ts";
+import { largeProgram, smallProgram } from "./generator/program.ts";
+import type { Batch, BatchMessage } from "./run.ts";
+
+const LARGE_EVERY = 500;
+
+const { first, count, master, every, shrinks, file } = JSON.parse(process.argv[2] as string) as Batch;
+const send = (message: BatchMessage) => new Promise((resolve) => process.send?.(message, resolve));
+
+const local = [inProcess(false), inProcess(true)];
+const withoutOne = OPTIMIZATION_NAMES.map((name) => inProcess({ disable: [name] }));
+const real = [await onMaster(master, false), await onMaster(master, true)];
+try {
+  if (file === undefined) await checkSeeds();
+  else {
+    const { difference } = await check(readFileSync(file, "utf8"), [...local, ...withoutOne, ...real]);
+    await send({ outcome: difference?.kind ?? "agreed", report: difference?.details, applied: [] });
+  }
+} finally {
+  for (const engine of real) await engine.stop();
+}
+process.disconnect();
+
+function enginesFor(seed: number): Engine[] {
+  const engines = [...local];
+  // A pass must not depend on another one having run.
+  if (seed % 10 === 5) engines.push(withoutOne[Math.floor(seed / 10) % withoutOne.length] as Engine);
+  if (seed % every === 0) engines.push(...real);
+  return engines;
+}
+
+async function checkSeeds(): Promise<void> {
+  let failures = 0;
+  for (let seed = first; seed < first + count; seed++) {
+    const isLarge = seed % LARGE_EVERY === 0;
+    const engines = isLarge ? real : enginesFor(seed);
+    const options = { shrinks: failures < shrinks && !isLarge };
+    const {
+      oracle,
+      difference,
+      report,
+      applied = [],
+    } = await fuzz(seed, isLarge ? largeProgram : smallProgram, engines, options);
+    if (difference !== undefined) failures++;
+    await send({ outcome: difference?.kind ?? `agreed (oracle: ${oracle})`, report, applied });
+  }
+}

@@ -1,0 +1,27 @@
+/** Generates, checks and shrinks the program of one seed. */
+
+import { check, type Verdict } from "./compare.ts";
+import type { Engine } from "./engines.ts";
+import { Choices } from "./generator/choices.ts";
+import type { Generator } from "./generator/program.ts";
+import { shrink } from "./shrink.ts";
+
+export interface SeedResult extends Verdict {
+  /** The difference and a short program that shows it. */
+  readonly report: string | undefined;
+}
+
+export async function fuzz(
+  seed: number,
+  generator: Generator,
+  engines: readonly Engine[],
+  { shrinks = true } = {},
+): Promise<SeedResult> {
+  const choices = new Choices(seed);
+  const source = generator(choices);
+  const verdict = await check(source, engines);
+  if (verdict.difference === undefined) return { ...verdict, report: undefined };
+  const found = { source, difference: verdict.difference };
+  const { difference, source: shortest } = shrinks ? await shrink(generator, choices.tree, found, engines) : found;
+  return { ...verdict, report: `seed ${seed}, ${difference.kind}\n${difference.details}\n\n${shortest}\n` };
+}

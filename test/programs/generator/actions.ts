@@ -1,0 +1,65 @@
+/** Generates the action that ends a chain of steps. */
+
+import { chain, computedOnce, type Dataset, prepared, pure } from "./dataset.ts";
+import type { Functions } from "./functions.ts";
+import { mergeFunction, zeroOf } from "./merges.ts";
+import { aggregateShape, keyShape, NUMBER, type Shape, STRING, termsIn, tuple } from "./shapes.ts";
+import { aggregation, combine, distinct, group, maxBy } from "./shuffle-steps.ts";
+
+/** Any function of two aggregates. It need not be associative, so it is only used on sequential rows. */
+function arbitraryMerge(f: Functions, shape: Shape): string {
+  return f.withRow(pure(shape), (row, e) => {
+    e.terms.push(...termsIn("a", shape));
+    return `(a, ${row}) => (${e.of(shape)})`;
+  });
+}
+
+function orderDependent(f: Functions, rdd: Dataset): string {
+  const { choices } = f;
+  const aggregate = choices.group(() => aggregateShape(choices));
+  const isKeyed = choices.oneIn(2);
+  const { code } = prepared(f, rdd, isKeyed ? tuple(keyShape(choices), aggregate) : aggregate);
+  const merge = choices.oneIn(2) ? mergeFunction(choices, aggregate, f.areRowsDistinct) : arbitraryMerge(f, aggregate);
+  return isKeyed ? chain(code, `reduceByKey(${merge})`, "collect()") : chain(code, `reduce(${merge})`);
+}
+
+function orderIndependent(f: Functions, rdd: Dataset): string {
+  const { choices } = f;
+  const aggregate = choices.group(() => aggregateShape(choices));
+  const of = (shape: Shape) => prepared(f, rdd, shape).code;
+  return choices.oneOf(
+    () => chain(of(NUMBER), choices.pick("sum()", "max()")),
+    () => chain(rdd.shape.kind === "string" ? rdd.code : of(choices.pick(NUMBER, STRING)), "countByValue()"),
+    () => chain(of(tuple(choices.pick(NUMBER, STRING), NUMBER)), "countByKey()"),
+    () =>
+      chain(
+        of(aggregate),
+        `${choices.pick("reduce", "treeReduce")}(${mergeFunction(choices, aggregate, f.areRowsDistinct)})`,
+      ),
+    () => chain(of(aggregate), `fold(${zeroOf(aggregate)}, ${mergeFunction(choices, aggregate, true)})`),
+    () => chain(rdd.code, `${choices.pick("aggregate", "treeAggregate")}(${aggregation(f, rdd.shape, aggregate)})`),
+    () => {
+      const { rank } = maxBy(f, rdd.shape);
+      const key = `(row) => ${rank("row")}`;
+      return chain(computedOnce(f, rdd).code, `sortBy(${key})`, "take(3)", `then((rows) => rows.map(${key}))`);
+    },
+    () => {
+      const { keep, rank } = maxBy(f, rdd.shape);
+      const [compare, rankOf] = [`(a, b) => ${rank("a")} - ${rank("b")}`, `(row) => ${rank("row")}`];
+      return choices.oneIn(2)
+        ? chain(rdd.code, `top(3, ${compare})`, `then((rows) => rows.map(${rankOf}))`)
+        : chain(rdd.code, `reduce(${keep})`, `then(${rankOf})`);
+    },
+  );
+}
+
+export function action(f: Functions, rdd: Dataset): string {
+  const { choices } = f;
+  if (choices.below(5) < 2) return chain(rdd.code, "collect()");
+  if (choices.oneIn(5))
+    return chain(rdd.code, choices.has("traces") && choices.oneIn(2) ? `foreach(${f.unary(rdd, NUMBER)})` : "count()");
+  if (rdd.isSequential && choices.oneIn(2)) return orderDependent(f, rdd);
+  if (!choices.has("irregularRows")) return orderIndependent(f, rdd);
+  // Merging values of the wrong type is not associative.
+  return chain((rdd.isSequential ? choices.pick(combine, group, distinct)(f, rdd) : rdd).code, "collect()");
+}

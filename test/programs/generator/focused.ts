@@ -1,0 +1,147 @@
+/**
+ * Short pipelines that invite one optimization and contain one reason why it may be wrong. In freely generated programs
+ * such a pair is rare, because some other construct usually disables the optimization first.
+ */
+
+import { cache, type Dataset, map, narrow, type Step, shuffled } from "./dataset.ts";
+import { ODD_OBJECTS, ODD_PRIMITIVES } from "./expressions.ts";
+import type { Functions } from "./functions.ts";
+import { NUMBER, type Shape, STRING, tuple } from "./shapes.ts";
+import { statefulJoin } from "./shuffle-steps.ts";
+
+/** Takes the numbers from 0 to `count`. */
+type Focused = (f: Functions, numbers: Dataset, count: number) => Dataset;
+
+const record = (...fields: Shape[]): Shape => ({ kind: "object", fields });
+
+/** Sends rows through columns, or leaves them in the fused loop. */
+const maybeStored: Step = (f, rdd) =>
+  f.choices.oneOf(
+    () => rdd,
+    () => cache(f, rdd),
+    () => shuffled(rdd, rdd.shape, "repartition(2)"),
+  );
+
+/** An effect, if the program has that feature. */
+const effect = (f: Functions, rdd: Dataset, write: (number: string) => string) =>
+  f.withRow({ ...rdd, shape: NUMBER }, (_, e) => write(e.scope.effects.around("1")));
+
+/** A value that is computed and then discarded, though computing it can throw or has an effect. */
+const unusedValue: Focused = (f, numbers, count) => {
+  const { choices } = f;
+  const odd = choices.pick("null", "void 0", "{}", "{ x: 7n }", "{ x: null }");
+  const create = `map((i) => ({ x: i, y: i === ${count - 2} ? ${odd} : { x: i }, z: "a" }))`;
+  const rows = maybeStored(f, narrow(numbers, NUMBER, create));
+  const value = choices.pick("o.y.x", "o.y.x + 1", "+o.y.x", "o.y.x.toFixed()", "o.y.x.length", "o.z.missing()");
+  const unused = effect(f, rows, (number) => (number === "1" ? value : number));
+  const calls = choices.pick(
+    [`map((o) => [o.x, ${unused}])`, "keys()"],
+    [`map((o) => [${unused}, o.x])`, "map(([, x]) => x)"],
+    [`map((o) => ({ x: o.x, y: ${unused} }))`, "map((o) => o.x)"],
+    [`map((o) => ({ x: o.x, y: ${unused} }))`, "filter((o) => o.x < 1)", "map((o) => Object.keys(o).length)"],
+    [`map((o) => { const unused = ${unused}; return o.x; })`],
+    ["map(({ x, y: { x: unused } }) => x)"],
+    // These reads must not be moved above their guards.
+    [`filter((o) => o.x !== ${count - 2})`, "map((o) => o.y.x)"],
+    [`map((o) => (o.x === ${count - 2} ? 0 : o.y.x))`],
+  );
+  return narrow(rows, NUMBER, ...calls);
+};
+
+/** One late row differs from all others, as a whole or in one field. */
+const lateOddRow: Focused = (f, numbers, count) => {
+  const { choices } = f;
+  const usual = choices.pick("[i, i]", "{ x: i, y: 1 }", "new Point(i, 1, 2)", "new Date(i)", "i", '"k" + i');
+  const row = `(i === ${count - 2} ? ${choices.pick(...ODD_OBJECTS, ...ODD_PRIMITIVES)} : ${usual})`;
+  const [wrapped, read] = choices.pick([row, "o"], [`[i, ${row}]`, "o[1]"], [`({ x: i, y: ${row} })`, "o.y"]);
+  const rows = maybeStored(f, narrow(numbers, NUMBER, `map((i) => ${wrapped})`));
+  const value = read + choices.pick("", "", ".x", "[0]", ".length", "?.x");
+  return narrow(rows, STRING, `map((o) => ${value})`);
+};
+
+/** A function of a group that reads few fields of its rows in a loop, and another one somewhere else. */
+const groupLoop: Focused = (f, numbers) => {
+  const loop = (kind: string) => `let sum = 0; for (${kind} o of rows) sum += o.x;`;
+  const body = f.choices.pick(
+    `${loop("const")} return sum;`,
+    `${loop("var")} return sum + o.y;`,
+    `let o; ${loop("")} return sum + o.y;`,
+    "let last; for (const o of rows) last = o; return last.y + rows.length;",
+    "const all = rows; return rows.reduce((sum, o) => sum + o.x, 0) + all[0].y;",
+    "return rows.reduce((sum, o, i, all) => sum + o.x + all[i].y, 0);",
+    `rows.push({ x: 5 }); ${loop("const")} return sum + rows.length;`,
+    "return rows.filter((o) => o.x > 0).map((o) => Object.keys(o).length).length + Object.keys(rows[0]).length;",
+  );
+  const head = f.choices.pick("(rows) =>", "function (rows)");
+  const pairs = narrow(numbers, NUMBER, 'map((i) => [i % 3, { x: i, y: 7, z: "a" }])');
+  return shuffled(pairs, tuple(NUMBER, NUMBER), "groupByKey()", `mapValues(${head} { ${body} })`);
+};
+
+/** A loop over a cached vector whose bound, index or elements change while it runs. */
+const vectorLoop: Focused = (f, numbers) => {
+  const { choices } = f;
+  const type = choices.pick("Array", "Float64Array");
+  const vectors = cache(f, narrow(numbers, NUMBER, `map((i) => ${type}.from({ length: D }, (_, d) => i + d))`));
+  const loop = (bound: string, term: string) => `let sum = 0; for (let d = 0; d < ${bound}; d++) sum += ${term};`;
+  const queue =
+    "const q = { left: [...v], get length() { return this.left.length; }, get next() { return this.left.pop(); } };";
+  const body = effect(f, vectors, (number) =>
+    choices.pick(
+      loop("v.length", `v[d] * ${number}`),
+      loop("v.length", "v[d++]"),
+      loop("v.length", "(v[D - 1] += 1)"),
+      `${queue} ${loop("q.length", "q.next")}`,
+      `const q = new ${f.names.declare("class { constructor(n) { this.n = n; } get length() { return this.n; } get next() { return this.n--; } }")}(D + 4); ${loop("q.length", "q.next")}`,
+    ),
+  );
+  return narrow(vectors, NUMBER, `map((v) => { ${body} return sum; })`);
+};
+
+/** A function keeps or passes on the vector that it receives, so its buffer must not be reused for the next row. */
+const escapingVector: Focused = (f, numbers) => {
+  const { choices, names } = f;
+  const type = choices.pick("Array", "Float64Array");
+  const vector: Shape = { kind: "vector", type };
+  const vectors = cache(f, narrow(numbers, NUMBER, `map((i) => ${type}.from({ length: D }, (_, d) => i + d))`));
+  const escape = choices.oneOf(
+    () => choices.pick("v", "same(v)", "[v][0]", "v.valueOf()", "v.reverse()", "(v[0] > 1 ? v : v.slice())"),
+    () => "v.reduce((found, x, d, all) => all, null)",
+    () => "(() => v)()",
+    () => (type === "Array" ? "v.concat()" : choices.pick("v.subarray(0)", "new Float64Array(v.buffer)")),
+    () => `${names.declare("{ slice: (a) => a }")}.slice(v)`,
+    () => "larger(v.map((x) => x + 1), v)",
+  );
+  const escaped = narrow(vectors, vector, `map((v) => ${escape})`);
+  return choices.oneOf(
+    () => narrow(escaped, vector, "glom()", "flatMap(same)"),
+    () => shuffled(escaped, tuple(NUMBER, vector), "map((v) => [1, v])", "reduceByKey((a, b) => larger(a, b))"),
+    () => shuffled(escaped, tuple(NUMBER, vector), "map((v) => [v[0] % 2, v])", "reduceByKey((a, b) => add(a, b))"),
+    () => escaped,
+  );
+};
+
+/** An aggregation whose first value is shared between keys, so it must not be updated in place. */
+const sharedAggregate: Focused = (f, numbers) => {
+  const [value, merge, shape] = f.choices.pick<[string, string, Shape]>(
+    ["[1, 2]", "(a, b) => [a[0] + b[0], a[1] + b[1]]", tuple(NUMBER, NUMBER)],
+    ["{ x: 1, y: 2 }", "(a, b) => ({ x: a.x + b.x, y: a.y + b.y })", record(NUMBER, NUMBER)],
+    ["{ x: 1, y: 2 }", "(a, b) => ({ ...a, x: a.x + b.x })", record(NUMBER, NUMBER)],
+    ["new Float64Array(D).fill(1)", "(a, b) => a.map((v, d) => v + b[d])", { kind: "vector", type: "Float64Array" }],
+  );
+  const pairs = f.choices.oneOf(
+    () => `map((i) => [i % 3, ${f.names.declare(value)}])`,
+    () => `flatMap((i) => { const v = ${value}; return [[i % 3, v], [3, v]]; })`,
+  );
+  return shuffled(numbers, tuple(NUMBER, shape), pairs, `reduceByKey(${merge})`);
+};
+
+const joinWithState: Focused = (f, numbers) => {
+  f.choices.enable("state");
+  return statefulJoin(f, f.choices.oneIn(2) ? map(f, numbers) : numbers);
+};
+
+/** The rows that these return may be irregular, so they are only collected or counted. */
+export const FOCUSED: readonly Focused[] = [
+  ...[unusedValue, unusedValue, lateOddRow, lateOddRow, groupLoop],
+  ...[vectorLoop, escapingVector, sharedAggregate, joinWithState],
+];
