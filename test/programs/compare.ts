@@ -51,7 +51,7 @@ const codeOf = (error: Error | undefined) => (error as { code?: string } | undef
 
 function againstOracle(actual: EngineOutcome, expected: Outcome, plain: PlainRun): Difference | undefined {
   if (REJECTIONS.includes(codeOf(actual.error)) && (plain.mayReject || expected.error !== undefined)) return undefined;
-  const isTraceSpecified = expected.error === undefined || (plain.tasks.length === 1 && !plain.buffersRows);
+  const isTraceSpecified = expected.error === undefined || !plain.mayRunAhead;
   return compareOutcomes(actual, expected, plain) ?? (isTraceSpecified ? compareTraces(actual, plain) : undefined);
 }
 

@@ -157,7 +157,7 @@ export class PlainRdd {
 
   /** Starts a new segment. */
   #derive(partitions: number, compute: Compute, isOrdered = this.#segment.isOrdered): PlainRdd {
-    this.#run.buffersRows = true;
+    this.#run.mayRunAhead = true;
     return new PlainRdd(this.#run, partitions, { isOrdered }, compute);
   }
 
@@ -190,6 +190,7 @@ export class PlainRdd {
   }
 
   #runJob(each: Fn = (row) => row): Any[][] {
+    this.#run.mayRunAhead ||= this.#partitions > 1;
     return Array.from({ length: this.#partitions }, (_, index) =>
       Array.from(this.#compute(index, this.#run.newTask()), (row) => each(row)),
     );

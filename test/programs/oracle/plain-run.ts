@@ -26,8 +26,8 @@ export class PlainRun {
   hasAnswer = true;
   /** Whether a row or key is one that Volley may reject. */
   mayReject = false;
-  /** Whether rows are buffered anywhere, in which case it is unspecified how far a failed job got. */
-  buffersRows = false;
+  /** Whether rows are buffered or tasks run concurrently, so that it is unspecified how far a failed job got. */
+  mayRunAhead = false;
   /** The function call in progress. */
   current: { task: Task; segment: Segment } | undefined;
   /** A run that only builds the RDDs, to create new copies of their functions. */
