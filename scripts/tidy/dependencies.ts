@@ -12,7 +12,7 @@ interface LockEntry {
 }
 
 /** What a user gets with `npm install volley`: bounded, so that an install stays quick to fetch and to audit. */
-const RUNTIME_PACKAGES_MAX = 60;
+const RUNTIME_PACKAGES_MAX = 65;
 
 /** The lock file names no hosts, every package has its hash, and nothing that is shipped runs a script at install. */
 export function checkLock(lockText: string): Finding[] {

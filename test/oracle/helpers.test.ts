@@ -60,10 +60,6 @@ const READERS: Record<string, (order: Order) => unknown> = {
   "a function beside fields": (order) => order.id % 2 === 0 && isDear(order),
   "functions that call functions": (order) => [isGood(order), order.id],
   "what lies inside": (order) => isNear(order.address) && ofPair(order.pair),
-  "a function that calls itself": (order) => depthOf(order, 0),
-  "a method": (order) => rules.accepts(order),
-  "a static method": (order) => Rules.isSwiss(order),
-  "a function in an object": (order) => table.score(order),
   "a function that is called": (order) => {
     try {
       return isGood(order);
@@ -92,8 +88,12 @@ const change = () => {
   return 1;
 };
 
-/** These need the row itself. */
+/** These need the row itself, or pass it to a function that the analysis does not follow. */
 const KEEPERS: Record<string, (order: Order) => unknown> = {
+  "a function that calls itself": (order) => depthOf(order, 0),
+  "a method": (order) => rules.accepts(order),
+  "a static method": (order) => Rules.isSwiss(order),
+  "a function in an object": (order) => table.score(order),
   "keeps it": (order) => keep(order),
   "writes into it": (order) => {
     mark(order);

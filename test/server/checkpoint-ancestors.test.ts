@@ -111,7 +111,10 @@ it("rejects reading an unpersisted local checkpoint whose parents were released"
   await first.count();
   await first.keys().localCheckpoint().count();
   await first.unpersist();
-  await expect(first.collect()).rejects.toMatchObject({ code: "BLOCK_LOST", message: expect.stringContaining("unpersisted") });
+  await expect(first.collect()).rejects.toMatchObject({
+    code: "BLOCK_LOST",
+    message: expect.stringContaining("unpersisted"),
+  });
 });
 
 it("recomputes a lost shuffle from the checkpoint, with the values that were captured for the shuffle", async () => {

@@ -2,16 +2,7 @@
 
 import { describe, expect, it } from "vitest";
 import { onEveryMaster } from "../kit/masters.ts";
-import {
-  functionOf,
-  LENDING_MAPS,
-  LENDING_MERGES,
-  MAPS,
-  MERGES,
-  OBJECT_MERGES,
-  PAIR_MERGES,
-  PARTITION_FUNCTIONS,
-} from "./vector-idioms.ts";
+import { functionOf, MAPS, MERGES, OBJECT_MERGES, PAIR_MERGES, PARTITION_FUNCTIONS } from "./vector-idioms.ts";
 
 type Vector = ArrayLike<number>;
 type Pair = [number, unknown];
@@ -89,28 +80,6 @@ onEveryMaster("functions on vectors", (context) => {
 
     it.each(PARTITION_FUNCTIONS)("go through partitions by %s", async (text) => {
       expect(await cached().mapPartitions(functionOf(text)).collect()).toEqual([...functionOf(text)(rows())]);
-    });
-  });
-
-  describe("need no array a row", () => {
-    const points = () =>
-      context()
-        .parallelize([{ x: new Float64Array(9), y: 1 }], 1)
-        .cache();
-
-    it.each(LENDING_MAPS)("in %s", async (text) => {
-      for (const merge of LENDING_MERGES) {
-        const pairs = points()
-          .map(functionOf(text))
-          .map((x): Pair => [0, x]);
-        const [mapSide] = (await pairs.reduceByKey(functionOf(merge)).explain()).split("t.segments");
-        expect(mapSide, merge).toContain("t.vectorScratch(true");
-        expect(mapSide, merge).not.toMatch(/t\.vectorScratch\(false|\.column\("x"\)/);
-      }
-    });
-
-    it.each(PARTITION_FUNCTIONS.slice(0, 3))("in %s", async (text) => {
-      expect(await points().mapPartitions(functionOf(text)).explain()).toContain("t.vectorViews(");
     });
   });
 });

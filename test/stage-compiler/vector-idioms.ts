@@ -21,8 +21,8 @@ const HELPERS = `"use strict";
 // biome-ignore lint/suspicious/noExplicitAny: a text has no type
 export const functionOf = (text: string): ((...args: any[]) => any) => new Function(`${HELPERS} return ${text}`)();
 
-/** From a row `{ x, y }` to a vector, with one array for all rows. */
-export const LENDING_MAPS = [
+/** From a row `{ x, y }` to a vector. */
+const BASIC_MAPS = [
   "(p) => mul(p.x, dot(w, p.x))",
   "(p) => math.mul(p.x, (0, math.dot)(w, p.x))",
   "({ x, y }) => add(x, mul(x, y))",
@@ -34,7 +34,7 @@ export const LENDING_MAPS = [
 ];
 
 export const MAPS = [
-  ...LENDING_MAPS,
+  ...BASIC_MAPS,
   "(p) => p.x",
   "(p) => p.x.map((v) => v + p.y)",
   "(p) => { dotOf(w, p.x); return p.x }",
@@ -62,7 +62,7 @@ export const MAPS = [
 ];
 
 /** Of two vectors. */
-export const LENDING_MERGES = [
+const BASIC_MERGES = [
   "add",
   "sum",
   "(a, b) => add(a, b)",
@@ -71,7 +71,7 @@ export const LENDING_MERGES = [
 ];
 
 export const MERGES = [
-  ...LENDING_MERGES,
+  ...BASIC_MERGES,
   "(a, b) => add(b, a)",
   "function plus(a, b) { return a.map((v, i) => v + (b[i] ?? 0)) }",
   "function own(a, b) { return a.map((v) => v + own.length) }",

@@ -15,15 +15,17 @@ it.each([0, 1, CHUNK_ROWS - 1, CHUNK_ROWS, 2 * CHUNK_ROWS + 1])(
 it("numbers of a range and rows of shuffles come in chunks too", async () => {
   const count = 2 * CHUNK_ROWS + 1;
   const numbers = new LocalContext(1).range(0, count, 1, 1);
-  const sums = numbers
-    .map((n): [number, number] => [n, n])
-    .reduceByKey((a, b) => a + b)
-    .values();
-  for (const rdd of [numbers, numbers.distinct(), numbers.repartition(1), sums]) {
+  for (const rdd of [numbers, numbers.distinct(), numbers.repartition(1)]) {
     const all = rdd.mapPartitions((given) => [...given]);
     expect(await all.explain()).toContain("oneByOne");
     expect(await all.collect()).toEqual([...Array(count).keys()]);
   }
+  const sums = numbers
+    .map((n): [number, number] => [n, n])
+    .reduceByKey((a, b) => a + b)
+    .mapPartitions((given) => [...given]);
+  expect(await sums.explain()).toContain("oneByOne");
+  expect(await sums.collect()).toEqual(Array.from({ length: count }, (_, n) => [n, n]));
 });
 
 it("no function of the user's meets a row that nobody has asked for", async () => {
