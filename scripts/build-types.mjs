@@ -16,8 +16,11 @@ const EMITTED = {
   volley: "packages/volley/dist/.tsc",
   ...Object.fromEntries(["engine", "driver", "executor", ...LIBRARIES].map((name) => [name, `packages/${name}/dist`])),
 };
-/** Bundled packages whose declarations are copied too. The types of messages are inferred from zod schemas. */
-const VENDORED = { zod: "node_modules/zod" };
+/**
+ * Bundled packages whose declarations are copied too. The types of messages are inferred from zod schemas, and the
+ * types of the stage compiler, which custom operators use, refer to acorn's AST.
+ */
+const VENDORED = { zod: "node_modules/zod", acorn: "node_modules/acorn/dist" };
 const EXTERNAL = externalPackages();
 
 /** Writes `dist/types` and `dist/src`, and returns the number of declaration files. */
@@ -69,7 +72,7 @@ function targetOf(module, specifier) {
 
 /** Resolves a subpath of a vendored package to a file, or to the index of a directory. */
 function vendoredPath(name, subpath) {
-  const found = [subpath, posix.join(subpath, "index")].find((path) =>
+  const found = [subpath, posix.join(subpath, "index"), posix.join(subpath, name)].find((path) =>
     existsSync(join(ROOT, VENDORED[name], `${path}.d.ts`)),
   );
   if (found === undefined) throw new Error(`types: no declarations of ${name}/${subpath}`);

@@ -6,8 +6,8 @@ export type { RunSummary } from "@volley/driver/observe/run-summary.js";
 export type { StatusTracker } from "@volley/driver/observe/status-tracker.js";
 export type { VolleyOptions } from "@volley/driver/volley-options.js";
 export type { OperatorEmitter } from "@volley/engine/compiler/emit/operator-emitter.js";
-export type { StepBuilder } from "@volley/engine/compiler/ir/builder.js";
 export type { Expression } from "@volley/engine/compiler/ir/expression.js";
+export type { StepBuilder } from "@volley/engine/compiler/ir/step-builder.js";
 export { defineOperator } from "@volley/engine/operators/define-operator.js";
 export type { Operator } from "@volley/engine/operators/operator.js";
 export {

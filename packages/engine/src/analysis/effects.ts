@@ -7,7 +7,7 @@
  * call, so if its arguments are plain data, its result is plain data too. It may still throw.
  */
 
-import type { AnyNode, CallExpression, NewExpression } from "acorn";
+import type { AnyNode, CallExpression, NewExpression, VariableDeclaration, VariableDeclarator } from "acorn";
 import { CALLBACK_METHODS, GLOBAL_CONSTANTS, PURE_GLOBALS, READ_METHODS, WRITE_METHODS } from "../lib/builtins.js";
 import type { FunctionInfo, ValueInfo } from "./function-info.js";
 import { type FunctionTree, isFunctionLiteral, staticKeyOf } from "./function-tree.js";
@@ -107,7 +107,7 @@ function isCallback(node: AnyNode, info: FunctionInfo, tree: FunctionTree): bool
 /** Whether an expression is a `const` variable that holds an object created by a literal or by `new`. */
 function isOwnAllocation(node: AnyNode, tree: FunctionTree): boolean {
   const [definition] = tree.localVariable(node)?.defs ?? [];
-  if (definition?.type !== "Variable" || definition.parent.kind !== "const") return false;
-  const { id, init } = definition.node;
+  if (definition?.type !== "Variable" || (definition.parent as VariableDeclaration).kind !== "const") return false;
+  const { id, init } = definition.node as VariableDeclarator;
   return id.type === "Identifier" && /^(Array|Object|New)Expression$/.test(init?.type ?? "");
 }

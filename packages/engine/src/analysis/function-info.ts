@@ -50,10 +50,7 @@ export class FunctionInfo {
     this.#captures = captures;
   }
 
-  /**
-   * Undefined if the function cannot be analyzed.
-   * @internal
-   */
+  /** Undefined if the function cannot be analyzed. */
   get tree(): FunctionTree | undefined {
     if (this.#tree === null) this.#tree = FunctionTree.parse(this.source);
     return this.#tree;
@@ -62,7 +59,6 @@ export class FunctionInfo {
   /**
    * Resolves an expression that names a captured variable (`helper`) or an export of a captured module
    * (`math.dot`, or `(0, math.dot)` as compilers write it). Returns undefined for any other expression.
-   * @internal
    */
   resolve(node: AnyNode): ValueInfo | undefined {
     if (this.tree?.isFree(node) === true) return this.#captures.get(node.name);
@@ -73,10 +69,7 @@ export class FunctionInfo {
     return object?.kind === "module" ? (object.members.get(String(staticKeyOf(node))) ?? UNKNOWN) : undefined;
   }
 
-  /**
-   * Returns the path of an expression that names a global or one of its members: `Number` or `Math.floor`.
-   * @internal
-   */
+  /** Returns the path of an expression that names a global or one of its members: `Number` or `Math.floor`. */
   globalPath(node: AnyNode): string | undefined {
     if (this.tree?.isFree(node) === true) return this.#captures.has(node.name) ? undefined : node.name;
     if (node.type !== "MemberExpression" || node.object.type !== "Identifier") return undefined;

@@ -14,6 +14,23 @@ import { analyzeFunction } from "../closure/facts.js";
 import { childrenOf } from "../closure/syntax.js";
 import { analyzeScopes, blockFunctionsOf } from "./scopes.js";
 
+/** The part of an eslint-scope variable that the analyses read. It keeps eslint-scope out of the published types. */
+export interface LocalVariable {
+  readonly scope: { readonly variableScope: object };
+  readonly defs: readonly {
+    readonly type: string;
+    readonly name: object;
+    readonly node: object;
+    readonly parent?: object | null;
+  }[];
+  readonly references: readonly {
+    readonly identifier: object;
+    readonly from: LocalVariable["scope"];
+    isWrite(): boolean;
+    isRead(): boolean;
+  }[];
+}
+
 export class FunctionTree {
   readonly root: FunctionNode;
   /** Every node of the function, starting with the root. */
@@ -59,7 +76,7 @@ export class FunctionTree {
   }
 
   /** Returns the variable that a node names, if the node is an identifier declared inside the function. */
-  localVariable(node: AnyNode): Variable | undefined {
+  localVariable(node: AnyNode): LocalVariable | undefined {
     return this.#variables.get(node) ?? undefined;
   }
 

@@ -7,10 +7,10 @@
  */
 
 import type { AnyNode, CallExpression, MemberExpression } from "acorn";
-import type { Variable } from "eslint-scope";
 import { TUPLE_WIDTH_MAX } from "../columnar/column-type.js";
 import { ARRAY_READ_METHODS, CALLBACK_METHODS } from "../lib/builtins.js";
 import type { FunctionInfo, ValueInfo } from "./function-info.js";
+import type { LocalVariable } from "./function-tree.js";
 import { type FunctionTree, isFunctionLiteral, staticKeyOf } from "./function-tree.js";
 
 export type Use =
@@ -64,7 +64,7 @@ class UseAnalysis {
   readonly #info: FunctionInfo;
   readonly #tree: FunctionTree;
   /** The variables being analyzed. `var a = b; var b = a;` would otherwise never end. */
-  readonly #visiting = new Set<Variable>();
+  readonly #visiting = new Set<LocalVariable>();
 
   constructor(info: FunctionInfo, tree: FunctionTree) {
     this.#info = info;
@@ -102,7 +102,7 @@ class UseAnalysis {
     }
   }
 
-  #ofVariable(variable: Variable | undefined): Use {
+  #ofVariable(variable: LocalVariable | undefined): Use {
     if (variable === undefined || this.#visiting.has(variable)) return ESCAPES;
     this.#visiting.add(variable);
     let use = UNUSED;
@@ -151,7 +151,7 @@ class UseAnalysis {
   }
 
   /** Whether an expression evaluates to a number, a bigint or undefined, whatever its operands are. */
-  #isNumber(node: AnyNode, assumed: Set<Variable>): boolean {
+  #isNumber(node: AnyNode, assumed: Set<LocalVariable>): boolean {
     if (node.type === "Literal") return typeof node.value === "number";
     if (node.type === "UpdateExpression") return true;
     if (node.type === "BinaryExpression")

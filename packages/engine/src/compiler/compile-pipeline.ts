@@ -27,7 +27,7 @@ import {
 } from "./emit/pipeline-ends.js";
 import { emitBatchScan, emitTextScan, type ScanVersions } from "./emit/scans.js";
 import { emitSteps, newVariable } from "./emit/steps.js";
-import { StepBuilder } from "./ir/builder.js";
+import { PipelineStepBuilder } from "./ir/builder.js";
 import type { Expression } from "./ir/expression.js";
 import type { Owner, Pipeline, Scan, Step } from "./ir/pipeline.js";
 import { runPasses } from "./passes/passes.js";
@@ -219,10 +219,10 @@ class PipelineCompiler {
     const context = { steps, describe: this.#options.describe, newVariable: () => newVariable(this.#fn) };
     let row = scanned;
     for (const node of this.#request.chain) {
-      const [ir, operator] = [new StepBuilder(context, node), operatorOf(node)];
+      const [ir, operator] = [new PipelineStepBuilder(context, node), operatorOf(node)];
       row = "lower" in operator ? operator.lower(ir, row) : ir.custom(this.#customSteps.get(node) as RowFragments, row);
     }
-    const output = sink.lower?.(new StepBuilder(context, this.#endOwner), row) ?? row;
+    const output = sink.lower?.(new PipelineStepBuilder(context, this.#endOwner), row) ?? row;
     return { scan, steps, output, sinkCapabilities: sink.capabilities ?? [], isPure: () => this.#isPure() };
   }
 

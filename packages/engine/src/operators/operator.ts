@@ -11,8 +11,8 @@
  */
 
 import type { OperatorEmitter } from "../compiler/emit/operator-emitter.js";
-import type { StepBuilder } from "../compiler/ir/builder.js";
 import type { Expression, Variable } from "../compiler/ir/expression.js";
+import type { StepBuilder } from "../compiler/ir/step-builder.js";
 import type { Facts } from "../plan/facts.js";
 import type { PrepareTools } from "../plan/prepare.js";
 import type { CallSite } from "../rdd/call-site.js";

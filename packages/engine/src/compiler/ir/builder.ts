@@ -2,6 +2,7 @@ import type { ValueInfo } from "../../analysis/function-info.js";
 import type { RowFragments } from "../../operators/operator.js";
 import type { Expression, Variable } from "./expression.js";
 import type { Owner, Step } from "./pipeline.js";
+import type { StepBuilder } from "./step-builder.js";
 
 export interface BuilderContext {
   readonly steps: Step[];
@@ -9,18 +10,16 @@ export interface BuilderContext {
   describe(owner: Owner, binding: number): ValueInfo;
 }
 
-/** The interface through which an operator says what it does with one row. Each method appends a step. */
-export class StepBuilder {
+/** Appends the steps of one operator to a pipeline. */
+export class PipelineStepBuilder implements StepBuilder {
   readonly #context: BuilderContext;
   readonly #owner: Owner;
 
-  /** @internal */
   constructor(context: BuilderContext, owner: Owner) {
     this.#context = context;
     this.#owner = owner;
   }
 
-  /** Returns a variable that holds the value. Call this before a row is used twice, so that both uses share it. */
   materialize(value: Expression): Variable {
     if (value.kind === "variable") return value;
     const result = this.#context.newVariable();
@@ -28,7 +27,6 @@ export class StepBuilder {
     return result;
   }
 
-  /** Calls the user function `bindings[binding]`. If it throws, the error shows `record` or the first argument. */
   call(binding: number, values: readonly Expression[], record?: Expression): Variable {
     const owner = this.#owner;
     const args = values.map((value) => this.materialize(value));
@@ -45,19 +43,16 @@ export class StepBuilder {
     return result;
   }
 
-  /** Drops the row unless the condition is truthy. */
   filter(condition: Expression): void {
     this.#context.steps.push({ kind: "filter", condition });
   }
 
-  /** Continues once for each element of an iterable, and returns the element. */
   unnest(source: Variable, record: Expression): Variable {
     const result = this.#context.newVariable();
     this.#context.steps.push({ kind: "unnest", owner: this.#owner, source, result, record });
     return result;
   }
 
-  /** Returns the key and the value of a row. The task fails with NOT_A_PAIR if the row is not a pair. */
   unpair(pair: Expression): readonly [key: Expression, value: Expression] {
     if (pair.kind === "tuple" && pair.items.length === 2) return pair.items as readonly [Expression, Expression];
     const [row, key, value] = [this.materialize(pair), this.#context.newVariable(), this.#context.newVariable()];
@@ -65,7 +60,7 @@ export class StepBuilder {
     return [key, value];
   }
 
-  /** @internal Runs the code that an operator writes itself, and returns each row that it passes on. */
+  /** Runs the code that an operator writes itself, and returns each row that it passes on. */
   custom(fragments: RowFragments, input: Expression): Variable {
     const [row, result] = [this.materialize(input), this.#context.newVariable()];
     this.#context.steps.push({ kind: "custom", fragments, row, result });

@@ -7,8 +7,8 @@
  */
 
 import type { AnyNode, CallExpression, Function as FunctionNode, MemberExpression } from "acorn";
-import type { Variable } from "eslint-scope";
 import type { FunctionInfo, ValueInfo } from "../../analysis/function-info.js";
+import type { LocalVariable } from "../../analysis/function-tree.js";
 import { isFunctionLiteral, plainProperties, staticKeyOf } from "../../analysis/function-tree.js";
 import type { LineTransform, WordSplit } from "../../task/word-split.js";
 import { BINARY_OPERATORS, constant, type Expression, isLiteral, subexpressions } from "../ir/expression.js";
@@ -67,7 +67,7 @@ export class SymbolicEvaluator {
 class Frame {
   readonly #evaluator: SymbolicEvaluator;
   readonly #info: FunctionInfo;
-  readonly #variables = new Map<Variable | undefined, SymbolicValue>();
+  readonly #variables = new Map<LocalVariable | undefined, SymbolicValue>();
 
   constructor(evaluator: SymbolicEvaluator, info: FunctionInfo) {
     this.#evaluator = evaluator;
