@@ -1,6 +1,6 @@
 /**
- * Files and packages that the user's functions need on executors (Spark's addFile, addPyFile). Executors of local masters run on the
- * driver's machine and read its disk: what must be true there is that the thing exists, and that is checked at the call, not by a task.
+ * Files and packages that user functions need on executors (Spark's addFile, addPyFile). Executors of local masters
+ * share the driver's disk, so the file or package only has to exist. That is checked when it is added, not in a task.
  */
 
 import { accessSync, constants } from "node:fs";
@@ -13,7 +13,7 @@ export class AddedCode {
   readonly #files = new Set<string>();
   readonly #packages = new Set<string>();
 
-  /** The absolute path under which functions on executors find the file. Throws FILE_NOT_FOUND or FILE_UNREADABLE. */
+  /** Returns the absolute path at which executors can read the file. Throws FILE_NOT_FOUND or FILE_UNREADABLE. */
   addFile(path: string): string {
     if (typeof path !== "string" || path === "")
       throw new VolleyError("INVALID_ARGUMENT", "addFile takes a file's path");
@@ -29,7 +29,7 @@ export class AddedCode {
     return absolute;
   }
 
-  /** Throws INVALID_ARGUMENT when the package cannot be found from the working folder. */
+  /** Throws INVALID_ARGUMENT if the package cannot be resolved from the working directory. */
   addPackage(specifier: string): void {
     if (typeof specifier !== "string" || specifier === "") {
       throw new VolleyError("INVALID_ARGUMENT", "addPackage takes a package's name");
@@ -60,7 +60,7 @@ function exists(path: string): boolean {
     accessSync(path, constants.R_OK);
     return true;
   } catch {
-    // Not there is the answer, not a failure.
+    // A missing file is an expected result, not an error.
     return false;
   }
 }

@@ -1,6 +1,6 @@
 /**
- * The one folder of an application on this machine's disk: 0700, under the temporary folder, with a folder for each executor inside. Its
- * name says whose it is (process id and start time), so that a later application can tell and remove what a killed one left.
+ * The application's local directory: mode 0700, under the temporary directory, with one subdirectory per executor. Its
+ * name identifies the owner (process id and start time), so a later application can clean up after a killed one.
  */
 
 import { randomBytes } from "node:crypto";
@@ -11,12 +11,12 @@ import { isProcessAlive, processStart } from "./process-identity.js";
 
 const NAME = /^volley-(\d{1,10})-([0-9a-f]{1,24})-[0-9a-f]{12}$/;
 
-/** A name of its own for a folder of this process. */
+/** Returns a unique name for a directory owned by this process. */
 export function applicationFolderName(): string {
   return `volley-${process.pid}-${processStart(process.pid)}-${randomBytes(6).toString("hex")}`;
 }
 
-/** Makes it. */
+/** Creates the directory, accessible only to the current user. */
 export function makeApplicationFolder(path: string): void {
   try {
     mkdirSync(path, { mode: 0o700 });
@@ -33,7 +33,7 @@ export function removeApplicationFolder(path: string): void {
   rmSync(path, { recursive: true, force: true, maxRetries: 2 });
 }
 
-/** Removes the folders of this user's applications whose process is gone. Returns their paths. */
+/** Removes the current user's application directories whose process has exited. Returns their paths. */
 export function removeStaleFolders(parent: string): readonly string[] {
   const removed: string[] = [];
   for (const name of namesIn(parent)) {
@@ -59,7 +59,7 @@ function namesIn(parent: string): readonly string[] {
   }
 }
 
-/** Not a link that somebody planted, and not another user's. */
+/** Rejects planted symbolic links and directories owned by other users. */
 function isOwnFolder(path: string): boolean {
   const stat = lstatSync(path, { throwIfNoEntry: false });
   return stat?.isDirectory() === true && (process.getuid === undefined || stat.uid === process.getuid());

@@ -1,4 +1,7 @@
-/** Large broadcasts go out in pieces, and from executor to executor: what the driver knows of each (core/swarm.ts decides who fetches what from whom). */
+/**
+ * The driver's state for torrent broadcasts: large values are split into pieces that executors fetch from each other.
+ * core/swarm.ts decides which executor fetches which piece from which peer.
+ */
 
 import { crc32 } from "node:zlib";
 import { blockName } from "@volley/engine/task/block-id.js";
@@ -12,7 +15,7 @@ import { RefusedRequest } from "./net/refused-request.js";
 interface Spreading {
   readonly bytes: Uint8Array;
   readonly swarm: Swarm;
-  /** crc32 of each piece, once somebody was to fetch it. */
+  /** The CRC-32 of each piece, computed when the piece is first assigned. */
   readonly checksums: (number | undefined)[];
 }
 
@@ -28,7 +31,7 @@ export class Broadcasts {
     this.#now = now;
   }
 
-  /** Is it to be fetched in pieces? One executor alone gets it in one go. */
+  /** Whether the value should be fetched in pieces. With only one executor, it is fetched in a single request. */
   isSpread(bytes: Uint8Array): boolean {
     return bytes.byteLength > BROADCAST_PIECE_BYTES && this.#roster.count > 1;
   }
@@ -48,7 +51,7 @@ export class Broadcasts {
     };
   }
 
-  /** Its copies are removed: nobody has anything of it to offer. */
+  /** Called when the broadcast's copies are removed, after which no executor can serve its pieces. */
   forget(broadcastId: number): void {
     this.#spreading.delete(broadcastId);
   }

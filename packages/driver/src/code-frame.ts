@@ -1,13 +1,13 @@
 import { readFileSync } from "node:fs";
 
-/** Lines of a file longer than this are cut: minified code would fill the terminal. */
+/** Longer lines are truncated, because minified code would fill the terminal. */
 const LINE_WIDTH_MAX = 120;
-/** A larger file is no source that somebody wants to see a line of. */
+/** Larger files are unlikely to be source code worth quoting. */
 const FILE_BYTES_MAX = 16 << 20;
 
 /**
- * Three lines of a file around a place, the middle one marked, as lines of text; none when the file cannot be read (it lies elsewhere, or the
- * place names compiled text).
+ * Returns three lines of a file around a location, with the middle line marked. Returns no lines if the file cannot be
+ * read (it is on another machine, or the location refers to generated code).
  */
 export function codeFrame(file: string, line: number, column: number): readonly string[] {
   const lines = linesOf(file);
@@ -33,7 +33,7 @@ function linesOf(file: string): readonly string[] | undefined {
     const text = readFileSync(file, "utf8");
     return text.length > FILE_BYTES_MAX ? undefined : text.split("\n").map((line) => line.replace(/\r$/, ""));
   } catch {
-    // Not there any more, or not for us to read: the report goes without a frame.
+    // The file was deleted or is unreadable, so the report has no code frame.
     return undefined;
   }
 }

@@ -1,4 +1,4 @@
-/** What a context controls beside its sources: shared variables, jobs, groups and tags, and its own end. */
+/** The context's methods for shared variables, jobs, job groups, tags and shutdown. */
 
 import { collect } from "@volley/engine/actions/collect.js";
 import { onePerPartition } from "@volley/engine/operators/map-partitions.js";
@@ -26,9 +26,9 @@ import { SPARK_LOG_LEVELS, type SparkLogLevel } from "./observe/spark-log-levels
 import type { StatusTracker } from "./observe/status-tracker.js";
 
 export interface ControlParts extends Omit<ContextParts, "labels"> {
-  /** A link to the web UI. */
+  /** Returns a link to the web UI. */
   readonly uiLink: (() => string) | undefined;
-  /** Ends driver and executors. */
+  /** Stops the driver and the executors. */
   readonly stop: (reason: string) => Promise<void>;
 }
 
@@ -47,7 +47,7 @@ export class ContextControl extends ContextExecutors {
   }
 
   /**
-   * The application's id: part of the names of its folders and files, and of the event log.
+   * The application's id, which is used in the names of its directories, its files and its event log.
    *
    * @see Spark's SparkContext.applicationId
    */
@@ -56,7 +56,8 @@ export class ContextControl extends ContextExecutors {
   }
 
   /**
-   * A link to the web UI, for a browser: it works once, and each reading gives another. Undefined without the option `uiPort`, and after `stop()`.
+   * A single-use link to the web UI. Each access returns a new link. Undefined if the `uiPort` option is not set, and
+   * after `stop()`.
    *
    * @see Spark's SparkContext.uiWebUrl
    */
@@ -67,7 +68,8 @@ export class ContextControl extends ContextExecutors {
   // --- shared variables ------------------------------------------------------------------------------------------------------------
 
   /**
-   * Sends a value to each executor once, when a function there first reads `.value`; all its slots share it. The value is captured now.
+   * Creates a broadcast variable. The value is captured immediately and sent to each executor once, when a function
+   * there first reads `.value`. All of the executor's slots share it.
    *
    * @example const table = vc.broadcast(new Map(entries)); orders.map((o) => [o.id, table.value.get(o.user)])
    * @see Spark's SparkContext.broadcast
@@ -78,7 +80,8 @@ export class ContextControl extends ContextExecutors {
   }
 
   /**
-   * A sum of integers that tasks add to and the driver reads. In actions each task counts once, however often it is tried.
+   * Creates an integer accumulator that tasks add to and the driver reads. In actions, each task's updates are counted
+   * once, even if the task is retried.
    *
    * @example const bad = vc.longAccumulator("bad lines"); await lines.foreach((line) => { if (line === "") bad.add(1); }); bad.value
    * @see Spark's SparkContext.longAccumulator
@@ -88,7 +91,7 @@ export class ContextControl extends ContextExecutors {
   }
 
   /**
-   * A sum of numbers, with count and average.
+   * Creates an accumulator that tracks the sum, count and average of numbers.
    *
    * @example const loss = vc.doubleAccumulator("loss")
    * @see Spark's SparkContext.doubleAccumulator
@@ -98,7 +101,7 @@ export class ContextControl extends ContextExecutors {
   }
 
   /**
-   * A list that tasks append to.
+   * Creates an accumulator that collects the values that tasks add into a list.
    *
    * @example const examples = vc.collectionAccumulator<string>("examples")
    * @see Spark's SparkContext.collectionAccumulator
@@ -108,7 +111,7 @@ export class ContextControl extends ContextExecutors {
   }
 
   /**
-   * Makes an accumulator of a class of one's own (extending `Accumulator`) usable in functions.
+   * Registers a custom accumulator (a subclass of `Accumulator`) so that tasks can use it.
    *
    * @example const longest = vc.register(new Longest(), "longest")
    * @see Spark's SparkContext.register
@@ -119,7 +122,7 @@ export class ContextControl extends ContextExecutors {
   }
 
   /**
-   * Says that functions on executors will read this file; returns the absolute path to read it by.
+   * Declares a file that functions on executors will read, and returns the absolute path to read it from.
    *
    * @example const path = vc.addFile("table.json"); rows.mapPartitions((rows) => lookUp(rows, readFileSync(path, "utf8")))
    * @throws FILE_NOT_FOUND, FILE_UNREADABLE
@@ -131,7 +134,7 @@ export class ContextControl extends ContextExecutors {
   }
 
   /**
-   * Says that functions on executors will import this package, which must be installed.
+   * Declares a package that functions on executors will import. The package must be installed.
    *
    * @example vc.addPackage("sharp")
    * @throws INVALID_ARGUMENT when it is not
@@ -145,7 +148,7 @@ export class ContextControl extends ContextExecutors {
   // --- jobs ------------------------------------------------------------------------------------------------------------------------
 
   /**
-   * Runs `f` over the rows of each partition (or of those given) and gives its values in their order.
+   * Runs `f` on the rows of each partition (or of the given partitions) and returns the results in the same order.
    *
    * @example await vc.runJob(rdd, (rows) => [...rows].length)
    * @see Spark's SparkContext.runJob
@@ -175,7 +178,7 @@ export class ContextControl extends ContextExecutors {
   }
 
   /**
-   * Jobs of this async context from now on belong to a group, which `cancelJobGroup` ends.
+   * Assigns subsequent jobs in this async context to a group, which can be cancelled with `cancelJobGroup`.
    *
    * @example vc.setJobGroup("nightly", "the nightly report")
    * @see Spark's SparkContext.setJobGroup
@@ -187,7 +190,7 @@ export class ContextControl extends ContextExecutors {
   }
 
   /**
-   * Jobs of this async context from now on belong to no group.
+   * Clears the job group for subsequent jobs in this async context.
    *
    * @example vc.clearJobGroup()
    * @see Spark's SparkContext.clearJobGroup
@@ -198,7 +201,7 @@ export class ContextControl extends ContextExecutors {
   }
 
   /**
-   * Cancels the jobs of a group that run now; their actions reject with CANCELLED.
+   * Cancels the running jobs of a group. Their actions reject with CANCELLED.
    *
    * @example vc.cancelJobGroup("nightly", "it is day")
    * @see Spark's SparkContext.cancelJobGroup
@@ -208,7 +211,7 @@ export class ContextControl extends ContextExecutors {
   }
 
   /**
-   * Jobs of this async context from now on carry a tag (text without commas), which `cancelJobsWithTag` looks for.
+   * Adds a tag to subsequent jobs in this async context, for use with `cancelJobsWithTag`. Tags cannot contain commas.
    *
    * @example vc.addJobTag("exploring")
    * @see Spark's SparkContext.addJobTag
@@ -218,7 +221,7 @@ export class ContextControl extends ContextExecutors {
   }
 
   /**
-   * Takes a tag away from the jobs of this async context from now on.
+   * Removes a tag from subsequent jobs in this async context.
    *
    * @example vc.removeJobTag("exploring")
    * @see Spark's SparkContext.removeJobTag
@@ -228,7 +231,7 @@ export class ContextControl extends ContextExecutors {
   }
 
   /**
-   * Takes all tags away from the jobs of this async context from now on.
+   * Removes all tags from subsequent jobs in this async context.
    *
    * @example vc.clearJobTags()
    * @see Spark's SparkContext.clearJobTags
@@ -238,7 +241,7 @@ export class ContextControl extends ContextExecutors {
   }
 
   /**
-   * The tags of this async context.
+   * Returns the job tags set in this async context.
    *
    * @example vc.getJobTags().has("exploring")
    * @see Spark's SparkContext.getJobTags
@@ -248,7 +251,7 @@ export class ContextControl extends ContextExecutors {
   }
 
   /**
-   * Cancels the jobs with a tag that run now; their actions reject with CANCELLED.
+   * Cancels the running jobs that have a tag. Their actions reject with CANCELLED.
    *
    * @example vc.cancelJobsWithTag("exploring")
    * @see Spark's SparkContext.cancelJobsWithTag
@@ -258,7 +261,7 @@ export class ContextControl extends ContextExecutors {
   }
 
   /**
-   * Cancels a job by its number, as `statusTracker` and listeners tell it.
+   * Cancels a job by its id, as reported by `statusTracker` and to listeners.
    *
    * @example for (const id of vc.statusTracker.getActiveJobIds()) vc.cancelJob(id)
    * @see Spark's SparkContext.cancelJob
@@ -268,7 +271,7 @@ export class ContextControl extends ContextExecutors {
   }
 
   /**
-   * Cancels every job that runs now.
+   * Cancels all running jobs.
    *
    * @example vc.cancelAllJobs()
    * @see Spark's SparkContext.cancelAllJobs
@@ -283,7 +286,7 @@ export class ContextControl extends ContextExecutors {
   }
 
   /**
-   * A property of the jobs of this async context; undefined removes it.
+   * Sets a property for jobs in this async context. Passing undefined removes the property.
    *
    * @example vc.setLocalProperty("spark.scheduler.pool", "background")
    * @see Spark's SparkContext.setLocalProperty
@@ -293,7 +296,7 @@ export class ContextControl extends ContextExecutors {
   }
 
   /**
-   * A property of this async context; undefined when it is not set.
+   * Returns a local property of this async context, or undefined if it is not set.
    *
    * @example vc.getLocalProperty("spark.scheduler.pool")
    * @see Spark's SparkContext.getLocalProperty
@@ -303,7 +306,7 @@ export class ContextControl extends ContextExecutors {
   }
 
   /**
-   * The folder for `checkpoint()`: each application writes to a folder of its own in it.
+   * Sets the directory for `checkpoint()`. Each application writes to its own subdirectory.
    *
    * @example vc.setCheckpointDir("checkpoints")
    * @see Spark's SparkContext.setCheckpointDir
@@ -314,7 +317,7 @@ export class ContextControl extends ContextExecutors {
   }
 
   /**
-   * The folder that `setCheckpointDir` named; undefined before.
+   * Returns the directory set by `setCheckpointDir`, or undefined if none has been set.
    *
    * @example vc.getCheckpointDir()
    * @see Spark's SparkContext.getCheckpointDir
@@ -326,7 +329,7 @@ export class ContextControl extends ContextExecutors {
   // --- watching --------------------------------------------------------------------------------------------------------------------
 
   /**
-   * What runs now and what ran lately.
+   * Reports the status of running and recent jobs and stages.
    *
    * @see Spark's SparkContext.statusTracker
    */
@@ -335,7 +338,7 @@ export class ContextControl extends ContextExecutors {
   }
 
   /**
-   * Calls a listener's methods for what happens from now on, in order, outside of the scheduler.
+   * Registers a listener for subsequent events. Its methods are called in event order, outside the scheduler.
    *
    * @example vc.addListener({ onStageCompleted: (event) => console.log(event) })
    * @see Spark's SparkContext.addSparkListener
@@ -347,7 +350,7 @@ export class ContextControl extends ContextExecutors {
   }
 
   /**
-   * The listener hears of nothing any more.
+   * Removes a listener, so that it receives no further events.
    *
    * @example vc.removeListener(listener)
    * @see Spark's SparkContext.removeSparkListener
@@ -357,7 +360,8 @@ export class ContextControl extends ContextExecutors {
   }
 
   /**
-   * Jobs, stages, tasks, seconds and bytes (read, shuffled, cached, spilled) so far; as text a few lines for people. Not in Spark.
+   * Returns the totals so far: jobs, stages, tasks, seconds, and bytes read, shuffled, cached and spilled. Convert the
+   * result to a string for a short, readable report. Not in Spark.
    *
    * @example console.log(String(vc.summary()))
    */
@@ -366,7 +370,8 @@ export class ContextControl extends ContextExecutors {
   }
 
   /**
-   * What Volley says on stderr about itself: "silent", "error", "warn", "info" or "debug", or Spark's names for these ("OFF", "ERROR", ...).
+   * Sets the level of Volley's own logging on stderr: "silent", "error", "warn", "info" or "debug". Spark's names for
+   * these levels ("OFF", "ERROR", ...) are also accepted.
    *
    * @example vc.setLogLevel("debug")
    * @see Spark's SparkContext.setLogLevel
@@ -382,8 +387,9 @@ export class ContextControl extends ContextExecutors {
   // --- the end ---------------------------------------------------------------------------------------------------------------------
 
   /**
-   * Ends executors and server, removes every file; jobs that run reject. Calling it again waits for the same end.
-   * Writes, requests and timers that tasks left pending get `stopTimeoutMs` (5 s by default) to finish first.
+   * Shuts down the executors and the server and removes all temporary files. Running jobs reject. Further calls wait
+   * for the same shutdown. Writes, requests and timers that tasks left pending get `stopTimeoutMs` (5 s by default) to
+   * finish first.
    *
    * @example await vc.stop()
    * @see Spark's SparkContext.stop

@@ -1,4 +1,4 @@
-/** How many executors a context has. */
+/** The context's methods for changing the number of executors. */
 
 import { rejectSurplusArguments } from "@volley/engine/rdd/argument-count.js";
 import { refuse } from "@volley/engine/rdd/arguments.js";
@@ -7,7 +7,8 @@ import { parseMaster } from "./master.js";
 
 export class ContextExecutors extends ContextSources {
   /**
-   * Asks for more executors than there are to be now. False where their number is not up to the program: `local` and `local[n]` have one.
+   * Requests additional executors on top of the current target. Returns false if the number of executors is fixed:
+   * `local` and `local[n]` always have one.
    *
    * @example vc.requestExecutors(2)
    * @see Spark's SparkContext.requestExecutors
@@ -22,8 +23,9 @@ export class ContextExecutors extends ContextSources {
   }
 
   /**
-   * Sends executors away, and has fewer from now on (`requestExecutors` asks for others). They go in order: tasks that run may end, cached partitions and map
-   * outputs move to those that stay, for `decommissionTimeoutMs` at most. False when none of them is there, or the master is `local` or `local[n]`.
+   * Decommissions executors without replacing them (use `requestExecutors` to add new ones). Running tasks may finish,
+   * and cached partitions and map outputs migrate to the remaining executors, for at most `decommissionTimeoutMs`.
+   * Returns false if none of the executors exists, or if the master is `local` or `local[n]`.
    *
    * @example vc.killExecutors(vc.statusTracker.getExecutorInfos().slice(1).map((executor) => executor.executorId))
    * @see Spark's SparkContext.killExecutors
@@ -35,7 +37,7 @@ export class ContextExecutors extends ContextSources {
   }
 
   /**
-   * Sends one executor away, as `killExecutors` does.
+   * Decommissions one executor. See `killExecutors`.
    *
    * @example vc.killExecutor("1")
    * @see Spark's SparkContext.killExecutor

@@ -1,4 +1,4 @@
-/** The sources of a context: how data becomes an RDD. */
+/** The context's methods for creating RDDs from collections and files. */
 
 import { collected } from "@volley/engine/operators/collected.js";
 import {
@@ -32,7 +32,7 @@ import type { Table } from "apache-arrow";
 import { tableRows } from "./arrow/table-to-rows.js";
 import { DriverContext } from "./context.js";
 
-/** A record is one piece of memory. */
+/** A record must fit in one contiguous buffer. */
 const RECORD_BYTES_MAX = 2 ** 30;
 
 /** A path, a glob, a folder, the `file:` URL of one, or several of these. */
@@ -50,8 +50,8 @@ export interface TextFileOptions {
 
 export class ContextSources extends DriverContext {
   /**
-   * An RDD of the elements of an array (or any iterable, which is read at once), cut into `numSlices` partitions of about equal size. The array is read when
-   * the first action is called.
+   * Returns an RDD of the elements of an array or other iterable, split into `numSlices` partitions of about equal
+   * size. An array is read when the first action is called; any other iterable is consumed immediately.
    *
    * @example vc.parallelize([1, 2, 3], 2)
    * @see Spark's SparkContext.parallelize
@@ -74,7 +74,8 @@ export class ContextSources extends DriverContext {
   }
 
   /**
-   * The numbers from `start` to before `end` by `step`; with one argument those from 0.
+   * Returns an RDD of the numbers from `start` (inclusive) to `end` (exclusive), in increments of `step`. A single
+   * argument is taken as `end`, and the range starts at 0.
    *
    * @example vc.range(0, 10, 2) // 0, 2, 4, 6, 8
    * @see Spark's SparkContext.range
@@ -93,7 +94,7 @@ export class ContextSources extends DriverContext {
   }
 
   /**
-   * An RDD without rows and without partitions.
+   * Returns an RDD with no rows and no partitions.
    *
    * @example await vc.emptyRDD<number>().sum() // 0
    * @see Spark's SparkContext.emptyRDD
@@ -127,7 +128,8 @@ export class ContextSources extends DriverContext {
   }
 
   /**
-   * `[path, text]` of each file, for many small ones: several share a partition, at most about `minPartitions` of them.
+   * Returns a `[path, text]` pair for each file. Intended for many small files, which are grouped into at most about
+   * `minPartitions` partitions.
    *
    * @example vc.wholeTextFiles("pages/").mapValues((html) => html.length)
    * @see Spark's SparkContext.wholeTextFiles
@@ -140,7 +142,7 @@ export class ContextSources extends DriverContext {
   }
 
   /**
-   * `[path, bytes]` of each file, a Uint8Array.
+   * Returns a `[path, bytes]` pair for each file, with the contents as a Uint8Array.
    *
    * @example vc.binaryFiles("images/*.png").mapValues((bytes) => bytes.length)
    * @see Spark's SparkContext.binaryFiles
@@ -153,7 +155,8 @@ export class ContextSources extends DriverContext {
   }
 
   /**
-   * A Uint8Array for each record of `recordLength` bytes; a file that is no whole number of records is FILE_DAMAGED.
+   * Returns a Uint8Array for each record of `recordLength` bytes. Fails with FILE_DAMAGED if a file's size is not a
+   * multiple of the record length.
    *
    * @example vc.binaryRecords("points.bin", 16).map((bytes) => new DataView(bytes.buffer, bytes.byteOffset).getFloat64(0))
    * @see Spark's SparkContext.binaryRecords
@@ -167,7 +170,7 @@ export class ContextSources extends DriverContext {
   }
 
   /**
-   * The rows that `saveAsObjectFile` wrote, as they were; a file is a partition.
+   * Reads the rows written by `saveAsObjectFile`, with one partition per file.
    *
    * @example vc.objectFile<[string, number]>("out/counts")
    * @see Spark's SparkContext.objectFile
@@ -177,7 +180,7 @@ export class ContextSources extends DriverContext {
   }
 
   /**
-   * The rows of several RDDs, one after the other.
+   * Concatenates several RDDs, in order.
    *
    * @example vc.union([monday, tuesday, wednesday])
    * @see Spark's SparkContext.union
@@ -191,7 +194,8 @@ export class ContextSources extends DriverContext {
   }
 
   /**
-   * The rows of an async iterable (or a web stream) that arrives on the driver: read once, when the first action needs it, and kept. Not in Spark.
+   * Returns an RDD of the rows of an async iterable or web stream. The driver consumes the source once, when the first
+   * action needs it, and retains the rows. Not in Spark.
    *
    * @example vc.fromAsyncIterable(createInterface({ input: process.stdin }))
    */
@@ -252,7 +256,7 @@ function textFormat({ encoding: label = "utf-8", lineSep }: TextFileOptions): Te
   return { encoding, lineSep };
 }
 
-/** Paths as a list of texts. */
+/** Normalizes `paths` to a list of strings. */
 export function pathList(paths: Paths, method: string): readonly string[] {
   const list: unknown = typeof paths === "string" || paths instanceof URL ? [paths] : paths;
   const texts = Array.isArray(list) ? list.map((path) => (path instanceof URL ? path.href : (path as unknown))) : [];

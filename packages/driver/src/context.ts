@@ -1,6 +1,6 @@
 /**
- * The driver's context: makes RDDs, runs their actions, holds what they share, and ends it all. Users know it as `VolleyContext`; the
- * front door adds `create` and the executors of a local master.
+ * The driver's context, which creates RDDs, runs their actions and owns their shared state. Users see it as
+ * `VolleyContext`; the `volley` package adds `create` and the executors of a local master.
  */
 
 import { join } from "node:path";
@@ -61,7 +61,7 @@ export interface ContextParts {
   readonly labels: () => JobLabels;
 }
 
-/** What a context is made of and RDD handles ask for; the public methods stand in `volley-context.ts`. */
+/** The context's state and the services that RDDs call. Subclasses add most of the public methods. */
 export class DriverContext implements RddContext {
   /**
    * The name given to `create`.
@@ -76,7 +76,7 @@ export class DriverContext implements RddContext {
    */
   readonly master: string;
   /**
-   * Partitions where nobody says how many: the slots of all executors.
+   * The default number of partitions, which is the total number of executor slots.
    *
    * @see Spark's SparkContext.defaultParallelism
    */
@@ -96,7 +96,7 @@ export class DriverContext implements RddContext {
   readonly #checkpoints: Checkpoints;
   readonly #cleaner: Cleaner;
   readonly #gc = new GcScheduler(collectGarbage);
-  /** Those that classes and other broadcasts use. */
+  /** Broadcasts used by classes or by other broadcasts, which must never be garbage-collected. */
   readonly #broadcastsForGood: object[] = [];
   readonly #largeValues: LargeValues;
   readonly #warned = new Set<string>();
@@ -104,7 +104,7 @@ export class DriverContext implements RddContext {
   readonly #persisted = new Map<number, WeakRef<RDD<unknown>>>();
   #rddIds = 0;
   #seeds = 0;
-  /** The last transformation, while no action has been called. */
+  /** The call site of the last transformation, tracked until the first action is called. */
   #plannedLast: CallSite | undefined;
 
   constructor({ driver, appName, master, defaultParallelism, optimize, labels }: ContextParts) {
@@ -180,7 +180,10 @@ export class DriverContext implements RddContext {
     void this.driver.releaseShuffle(shuffleId);
   }
 
-  /** Captures what a job's functions use; its large values become blocks that live as long as the envelope, as do broadcasts that they use. */
+  /**
+   * Serializes a job's closures into an envelope. Large captured values become separate blocks. These blocks, and the
+   * broadcasts that the closures use, live as long as the envelope.
+   */
   #addEnvelope(roots: readonly unknown[], siteOf: (root: number) => CallSite): ReturnType<CaptureValues> {
     const held: number[] = [];
     const broadcasts: object[] = [];
@@ -225,14 +228,14 @@ export class DriverContext implements RddContext {
     return captured;
   }
 
-  /** What newcomers to lazy evaluation meet: a script that transforms, and never asks for an answer. */
+  /** Warns about a common mistake with lazy evaluation: a script that has transformations but never calls an action. */
   #sayThatNothingRan(): void {
     if (this.jobs.wasAsked || this.#plannedLast === undefined) return;
     const message = `nothing has run: ${this.#plannedLast} only says what is to be done; an action does it, such as collect(), count() or saveAsTextFile()`;
     this.driver.events.append({ kind: "log", level: "warn", message });
   }
 
-  /** Once a place: a loop would say it in every round. */
+  /** Warns once per location and variable, so that a loop does not repeat the warning on every iteration. */
   #warn({ message, place, variable }: CaptureWarning): void {
     const at = `${place.file}:${place.line}`;
     if (this.#warned.has(`${at} ${variable}`)) return;
@@ -240,7 +243,7 @@ export class DriverContext implements RddContext {
     this.driver.events.append({ kind: "log", level: "warn", message: `${message} (${at})` });
   }
 
-  /** What a captured object travels as; RDDs and contexts do not. */
+  /** Returns the serialized handle for a captured object, if it has one. Throws for RDDs and contexts. */
   #handle(value: object, broadcasts: object[]): { readonly type: string; readonly data: unknown } | undefined {
     if (value instanceof RDD || value instanceof DriverContext) {
       const what = value instanceof RDD ? "an RDD" : "the VolleyContext";
@@ -252,12 +255,12 @@ export class DriverContext implements RddContext {
     return this.shared.handle(value, broadcasts);
   }
 
-  /** @internal One line for people: `VolleyContext local[2] "words" (app-...)`. */
+  /** @internal Returns a one-line description: `VolleyContext local[2] "words" (app-...)`. */
   toString(): string {
     return `VolleyContext ${this.master} ${JSON.stringify(this.appName)} (${this.driver.config.applicationId})`;
   }
 
-  /** @internal What `console.log` and JSON show: the line, and not the driver with its secrets. */
+  /** @internal `console.log` and JSON show the one-line description, so that the driver's secrets are not printed. */
   [INSPECT](): string {
     return this.toString();
   }
@@ -322,7 +325,7 @@ export class DriverContext implements RddContext {
   /** @internal */
   async runJob(request: JobRequest): Promise<readonly (readonly unknown[])[]> {
     const decode = (bytes: Uint8Array) => this.#decoded(bytes, request);
-    // Of chosen partitions one may be asked for twice: then each has rows of its own.
+    // An explicit list may name a partition twice, and each occurrence needs its own copy of the rows.
     if (request.partitions !== undefined) return (await this.#runJobBlocks(request)).map(decode);
     this.assertRunning();
     const results = new ArrivingRows(decode);
@@ -394,7 +397,7 @@ export class DriverContext implements RddContext {
   }
 
   /**
-   * The persisted RDDs that the script still holds, by id.
+   * Returns the persisted RDDs that the application still references, keyed by id.
    *
    * @example for (const rdd of vc.getPersistentRDDs().values()) await rdd.unpersist()
    * @see Spark's SparkContext.getPersistentRDDs

@@ -3,12 +3,15 @@ import { DEFAULT_LIMITS } from "./core/limits.js";
 import type { Master } from "./master.js";
 import type { ResolvedOptions } from "./options.js";
 
-/** Between orders of a local executor after one did not start: a broken installation is to be known in seconds, and twelve tries fork nobody to death. */
-/** A few round trips on one machine. */
+/**
+ * The delay before a local executor that failed to start is retried (LOCAL_START_BACKOFF_MS) is short, so that a broken
+ * installation is detected in seconds. Twelve attempts cannot overload the machine.
+ */
+/** The duration of a few round trips on one machine. */
 const QUEUE_TARGET_MS = 10;
 const LOCAL_START_BACKOFF_MS = 200;
 
-/** What the options say of the scheduler's limits. */
+/** Derives the scheduler's limits from the options. */
 export function coreLimits(options: ResolvedOptions, master: Master): Partial<CoreLimits> {
   const localExecutors = master.kind === "local" ? 1 : master.kind === "local-cluster" ? master.executors : 0;
   return {

@@ -5,28 +5,28 @@ import type { AcceptableEnd } from "./task-end.js";
 
 export interface QueuedEvent {
   readonly event: CoreEvent;
-  /** What a task that ended brought with it. */
+  /** The result, accumulator updates and metrics of a finished task. */
   readonly end?: AcceptableEnd | undefined;
-  /** The same of the tasks in a batch. */
+  /** Like `end`, for the tasks in a batch. */
   readonly ends?: readonly AcceptableEnd[] | undefined;
-  /** Called when the event has been carried out, with what it sent to executors. */
+  /** Called after the event is processed, with promises for the messages that it sent to executors. */
   readonly done?: ((sent: readonly Promise<void>[]) => void) | undefined;
 }
 
 export interface CoreLoopHost {
   perform(instruction: Instruction): void;
-  /** After the last of the events that were there: what was ordered may go out. */
+  /** Called when the queue has been drained, so that buffered messages can be sent. */
   turnEnded(): void;
-  /** The core contradicted itself: nothing that runs can be trusted to end. */
+  /** Called when the scheduler violates an invariant. Running jobs can no longer be trusted to finish. */
   broke(error: VolleyError): void;
 }
 
 /**
- * One queue of events into the core. Whoever posts while a step is carried out is served after it; nothing in here waits. After the first
- * defect the core is asked nothing more.
+ * The scheduler core's single, synchronous event queue. Events posted during a step are processed after it. After the
+ * first internal error, no more events are passed to the core.
  */
 export class CoreLoop {
-  /** What tasks brought that are neither accepted nor discarded: those of a barrier stage wait for its last one. */
+  /** Task results not yet accepted or discarded. Those of a barrier stage wait for its last task. */
   readonly #ends = new Map<number, AcceptableEnd>();
   #decided: number[] = [];
   readonly #core: SchedulerCore;
@@ -45,17 +45,17 @@ export class CoreLoop {
     return this.#broken;
   }
 
-  /** What a task brought that the core has not decided about. */
+  /** Returns a task's result if the core has not yet accepted or discarded it. */
   end(taskId: number): AcceptableEnd | undefined {
     return this.#ends.get(taskId);
   }
 
-  /** It is decided: forgotten after the present step, whose notes may still speak of it. */
+  /** Drops a task's result after the current step, because the step's notes may still refer to it. */
   forgetEnd(taskId: number): void {
     this.#decided.push(taskId);
   }
 
-  /** No job runs: whatever is left came too late to be decided about. */
+  /** Called when no job is running. Any remaining results arrived too late to be used. */
   forgetEnds(): void {
     this.#ends.clear();
   }
@@ -69,20 +69,20 @@ export class CoreLoop {
     this.#drain();
   }
 
-  /** Many as one step: tasks are handed out when all have been told, so that an executor gets one launch. */
+  /** Processes the events as one step. Tasks are assigned only at its end, so each executor gets one launch message. */
   postBatch(events: readonly QueuedEvent[]): void {
     if (events.length < 2) return this.postAll(events);
     const ends = events.flatMap(({ end }) => (end === undefined ? [] : [end]));
     this.postAll([{ event: { type: "batch", events: events.map(({ event }) => event) }, ends }]);
   }
 
-  /** Resolves when the event has been carried out and what it sent has arrived. */
+  /** Resolves when the event has been processed and the messages that it sent have been delivered. */
   async postAndSend(event: CoreEvent): Promise<void> {
     const sent = await new Promise<readonly Promise<void>[]>((done) => this.postAll([{ event, done }]));
     await Promise.all(sent);
   }
 
-  /** Something that the present step sent. */
+  /** Records a message sent by the current step. */
   sending(promise: Promise<void>): void {
     this.#sent.push(promise);
   }

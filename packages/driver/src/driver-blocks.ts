@@ -3,14 +3,14 @@ import { type BlockId, blockName } from "@volley/engine/task/block-id.js";
 type Content = Uint8Array | (() => Uint8Array);
 
 /**
- * Blocks whose home is the driver: slices given to parallelize, broadcasts, definitions of classes. A block given as a function is
- * encoded each time an executor asks (an executor keeps what it got): its rows are there already, in the user's array.
+ * Blocks served by the driver: `parallelize` slices, broadcasts and class definitions. A block stored as a function is
+ * encoded on every request, because its rows are already in the user's array and executors cache what they fetch.
  */
 export class DriverBlocks {
   readonly #blocks = new Map<string, Content>();
-  /** Slices by RDD: there may be many, and they go together. */
+  /** Slices grouped by RDD, because there may be many and they are removed together. */
   readonly #sources = new Map<number, Map<number, Content>>();
-  /** A slice that was too large to be sent unasked. */
+  /** The last slice that was encoded but was too large to send with a launch. */
   #encoded: { readonly name: string; readonly bytes: Uint8Array } | undefined;
 
   put(id: BlockId, content: Content): void {
@@ -26,7 +26,7 @@ export class DriverBlocks {
     slices.set(id.partition, content);
   }
 
-  /** Undefined for one of more bytes: an executor will ask for it, and it is not encoded again then. */
+  /** Returns undefined if the block exceeds `bytesMax`, and caches the encoding for the executor's later request. */
   small(id: BlockId, bytesMax: number): Uint8Array | undefined {
     const bytes = this.get(id);
     if (bytes === undefined || bytes.byteLength <= bytesMax) return bytes;

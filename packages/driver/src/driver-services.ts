@@ -1,4 +1,4 @@
-/** What the driver answers to its executors: registration, reports, where things are, blocks. */
+/** The driver's handlers for executor requests: registration, reports, location lookups and block fetches. */
 
 import { isIP } from "node:net";
 import { type BlockId, blockName } from "@volley/engine/task/block-id.js";
@@ -34,12 +34,12 @@ import type { EventLog } from "./observe/event-log.js";
 import { PartitionLocks } from "./partition-locks.js";
 import type { MapOutputLocation, SchedulerCore } from "./scheduler-core.js";
 
-/** Ports below this belong to the system: no executor listens there, and nobody is to be talked into calling them. */
+/** Lower ports are privileged. No executor listens there, and a registration must not direct requests to them. */
 const EXECUTOR_PORT_MIN = 1024;
-/** Locations that an executor is told unasked: of so many executors, and so many outputs and segments. */
+/** Locations are sent with a launch only up to these numbers of executors, and of map outputs and segments. */
 const FEW_EXECUTORS = 100;
 const FEW_SEGMENTS = 1_000;
-/** Results fetched at once, over all executors: each may be large. */
+/** The limit on concurrent result fetches across all executors, since each result may be large. */
 const RESULT_FETCHES_MAX = 8;
 
 export interface ServicesParts {
@@ -51,11 +51,11 @@ export interface ServicesParts {
   readonly events: EventLog;
   readonly now: () => number;
   readonly post: (events: readonly QueuedEvent[]) => void;
-  /** Is an RDD persisted still? */
+  /** Whether an RDD is still persisted. */
   readonly isPersisted: (rddId: number) => boolean;
 }
 
-/** Where a cached partition lies. */
+/** The location of a cached partition. */
 export interface CachedBlock {
   readonly partition: number;
   readonly executorIds: readonly string[];
@@ -73,7 +73,7 @@ type Succeeded = TaskEnd & { outcome: "succeeded" };
 
 export class DriverServicesImpl implements DriverServices {
   readonly #parts: ServicesParts;
-  /** Cached partitions by RDD and partition: who has them, where, how large. */
+  /** The executors, storage tier and size of each cached partition, by RDD and partition. */
   readonly #cached = new Map<number, Map<number, Map<string, { where: "memory" | "disk"; bytes: number }>>>();
   readonly #broadcasts: Broadcasts;
   readonly #locks = new PartitionLocks<ExecutorLink>(
@@ -94,7 +94,7 @@ export class DriverServicesImpl implements DriverServices {
     return { epoch, heartbeatIntervalMs: config.heartbeatIntervalMs, applicationId: config.applicationId };
   }
 
-  /** The driver will call this address with its secret. */
+  /** Validates the address, because the driver will send its secret there. */
   #checkAddress({ host, port }: RegisterRequest): void {
     const name = /^[a-z0-9]([a-z0-9.-]{0,252}[a-z0-9])?$/i;
     const allowed = isLoopback(this.#parts.config.host)
@@ -111,7 +111,7 @@ export class DriverServicesImpl implements DriverServices {
       throw new RefusedRequest(410, "EXECUTOR_LOST", "this incarnation was given up");
     if (link.firstSight(request.seq)) {
       const events: QueuedEvent[] = [];
-      // First: what it gives back from now on is nobody's fault.
+      // Queued first, so that tasks which the executor hands back from now on do not count as failures.
       if (request.leaving !== undefined) events.push({ event: this.#leaving(link, request.leaving.graceMs) });
       for (const change of request.blocks) events.push({ event: this.#blockChanged(link, change) });
       for (const release of request.released ?? []) this.#releaseLock(link, release, events);
@@ -157,7 +157,7 @@ export class DriverServicesImpl implements DriverServices {
     return { type: "blockChanged", executorId, incarnation, block, where: change.where, bytes: change.bytes };
   }
 
-  /** What tasks kept that had begun before their RDD was unpersisted: nobody else would remove it. */
+  /** Removes blocks cached by tasks that started before their RDD was unpersisted, which would otherwise leak. */
   #removeStrays(changes: ReportRequest["blocks"]): void {
     for (const { block, where } of changes) {
       if (block.kind !== "rdd" || where === "gone" || this.#parts.isPersisted(block.rddId)) continue;
@@ -208,8 +208,8 @@ export class DriverServicesImpl implements DriverServices {
   }
 
   /**
-   * A large result is brought here before the core hears of the task's success: once it is accepted its partition is never computed
-   * again, so it must not depend on an executor that can die.
+   * Fetches a large result before reporting the task's success to the core. An accepted partition is never recomputed,
+   * so its result must not depend on an executor that could die.
    */
   #fetchResult(
     link: ExecutorLink,
@@ -306,7 +306,7 @@ export class DriverServicesImpl implements DriverServices {
     return this.#broadcasts.pieces(request);
   }
 
-  /** Its copies are removed. */
+  /** Called when the broadcast's copies are removed. */
   forgetBroadcast(broadcastId: number): void {
     this.#broadcasts.forget(broadcastId);
   }
@@ -329,7 +329,7 @@ export class DriverServicesImpl implements DriverServices {
     try {
       return read(blocks);
     } catch (error) {
-      // Rows that cannot leave this process: no executor is to blame, and none will have more luck.
+      // The rows cannot be serialized. No executor is at fault, and a retry would fail too.
       if (id.kind !== "source") throw error;
       jobs.cancelReaders(id.rddId, callbackFailed("rows given to parallelize cannot be sent", error));
       return undefined;
@@ -384,7 +384,7 @@ export class DriverServicesImpl implements DriverServices {
     if (partitions.size === 0) this.#cached.delete(rddId);
   }
 
-  /** Executors do not tell what they remove by order: it is noted here, so that the log has the end of every block. */
+  /** Executors do not report removals that the driver requested, so they are logged here to keep the log complete. */
   forgetRdd(rddId: number): void {
     const { core, events } = this.#parts;
     for (const [partition, holders] of this.#cached.get(rddId) ?? []) {
@@ -416,7 +416,10 @@ export class DriverServicesImpl implements DriverServices {
   }
 }
 
-/** Without their segments when all are the asker's own: it knows those, and with thousands of partitions they are most of the answer. */
+/**
+ * Omits the segments if the requesting executor owns all the outputs. It already knows them, and with thousands of
+ * partitions they make up most of the reply.
+ */
 function statusesFor(askerId: string, outputs: readonly MapOutputLocation[]): MapStatus[] {
   const isWholeThere = outputs.every(({ executorId }) => executorId === askerId);
   return outputs.map(({ partitions, offsets, ...output }) => {
@@ -428,6 +431,6 @@ function statusesFor(askerId: string, outputs: readonly MapOutputLocation[]): Ma
 function frameOf(frames: readonly Uint8Array[], index: number): Uint8Array {
   const frame = frames[index];
   if (frame === undefined) throw new VolleyError("PROTOCOL", `a report names frame ${index} of ${frames.length}`);
-  // A copy of its own (a Buffer's slice() is none): a small result must not keep the whole report alive, and its columns need alignment.
+  // Copy (Buffer's slice() does not): a small result must not retain the whole report, and its columns need alignment.
   return new Uint8Array(frame);
 }

@@ -1,11 +1,12 @@
 /**
- * The driver's shell: the only place where the core's instructions become effects.
+ * The imperative shell around the scheduler core, and the only place where the core's instructions have side effects.
  *
- * Events (a job submitted, a report, a process that ended, a tick) pass one queue into `core.step` (core-loop.ts); what it orders is carried out
- * at once, and what is to be sent leaves at the end of the same turn, so that a job's first tasks are on the wire before `runJob` returns.
- * While an action runs the driver holds one reference on Node's event loop, otherwise none: a script that has nothing left to do ends.
+ * Events (job submissions, reports, process exits, ticks) go through one queue into `core.step` (core-loop.ts). The
+ * resulting instructions run immediately and messages are flushed at the end of the same turn, so a job's first tasks
+ * are sent before `runJob` returns. The driver keeps Node's event loop alive only while an action is running, so a
+ * script with no work left exits.
  *
- * Reviewer: nothing here decides who runs what (core/), and nothing awaits inside a step.
+ * Scheduling decisions belong in core/, not here, and nothing may await inside a step.
  */
 
 import { randomInt } from "node:crypto";
@@ -36,22 +37,24 @@ import { type RunJobOptions, RunningJob } from "./running-job.js";
 import type { MapOutputLocation, SchedulerCore } from "./scheduler-core.js";
 import { onceAborted } from "./signal-fan-out.js";
 
-/** How often the core is told the time: speculation, delay scheduling and lost heartbeats are decided to this grain. */
+/** The interval between ticks, which is the time resolution of speculation, delay scheduling and heartbeat timeouts. */
 const TICK_MS = 100;
-/** The clock moves on by no more than this between two readings: five missed ticks are the script's doing. */
+/**
+ * The most that the clock advances between two readings. Five missed ticks mean that the script blocked the event loop.
+ */
 const CLOCK_STEP_MAX_MS = 500;
 
 export interface DriverConfig {
   readonly applicationId: string;
   readonly appName: string;
   readonly master: string;
-  /** Address to listen on and the port, 0 for any. */
+  /** The address and port to listen on. Port 0 selects any free port. */
   readonly host: string;
   readonly port: number;
   readonly core: SchedulerCore;
-  /** Undefined: executors dial in. */
+  /** Undefined if executors are started externally and connect on their own. */
   readonly source?: ExecutorSource | undefined;
-  /** Executors to ask of the source at once. */
+  /** The number of executors to request from the source at startup. */
   readonly initialExecutors: number;
   readonly heartbeatIntervalMs: number;
   readonly maxResultBytes: number;
@@ -60,7 +63,7 @@ export interface DriverConfig {
   /** Whether the scheduler starts speculative attempts. */
   readonly speculation?: boolean | undefined;
   readonly secrets?: ApplicationSecrets | undefined;
-  /** Between driver and executors, both ways. */
+  /** TLS settings for both directions between the driver and executors. */
   readonly tls?: Tls | undefined;
   readonly insecure?: boolean | undefined;
   readonly observers?: Observers | undefined;
@@ -71,7 +74,7 @@ export class Driver {
   readonly config: DriverConfig;
   readonly secrets: ApplicationSecrets;
   readonly seed: number;
-  /** The event log and those who follow it. */
+  /** The event log and its subscribers. */
   readonly observers: Observers;
   readonly events: EventLog;
   readonly #core: SchedulerCore;
@@ -86,9 +89,9 @@ export class Driver {
   #ticker: NodeJS.Timeout | undefined;
   #server: DriverServer | undefined;
   #stopped: Promise<void> | undefined;
-  /** Called before the end begins: the last moment to say something. */
+  /** Called just before shutdown begins, as the last chance to log anything. */
   onStopping: (() => void) | undefined;
-  /** Is an RDD persisted still? */
+  /** Whether an RDD is still persisted. */
   isPersisted: (rddId: number) => boolean = () => true;
   #jobIds = 0;
 
@@ -158,7 +161,7 @@ export class Driver {
     });
   }
 
-  /** Listens, and asks the source for executors; does not wait until one is there. */
+  /** Starts the server and requests executors from the source, without waiting for them to register. */
   static async start(config: DriverConfig): Promise<Driver> {
     const driver = new Driver(config);
     driver.#hold.acquire();
@@ -172,7 +175,7 @@ export class Driver {
 
   async #listen(): Promise<void> {
     const { config, secrets } = this;
-    // What serves HTTP loads while executor processes start.
+    // The HTTP modules are imported lazily so that they load while the executor processes start.
     const [{ startServer }, { ExecutorClient }] = await Promise.all([
       import("./net/server.js"),
       import("./net/executor-client.js"),
@@ -256,7 +259,8 @@ export class Driver {
   // --- what jobs share -----------------------------------------------------------------------------------------------------------
 
   /**
-   * Keeps a closure envelope until `releaseEnvelope`, which calls `released`; executors are sent it with the first stage that names it.
+   * Stores a closure envelope until `releaseEnvelope`, which calls `released`. It is sent to each executor with the
+   * first stage that uses it.
    */
   addEnvelope(bytes: Uint8Array, released: () => void = () => undefined): number {
     return this.#envelopes.add(bytes, released);
@@ -267,12 +271,15 @@ export class Driver {
     for (const link of this.#roster.links()) link.forgetEnvelope(envelopeId);
   }
 
-  /** Serves a block to executors; a function is called whenever one asks, and what it throws fails the jobs that read the block's RDD. */
+  /**
+   * Serves a block to executors. If `bytes` is a function, it is called on every request, and an error that it throws
+   * fails the jobs that read the block's RDD.
+   */
   putBlock(id: BlockId, bytes: Uint8Array | (() => Uint8Array)): void {
     this.#blocks.put(id, bytes);
   }
 
-  /** Forgets blocks here and on the executors; resolves when all have. */
+  /** Removes blocks from the driver and the executors. Resolves when all of them are done. */
   async removeBlocks(ids: readonly BlockId[]): Promise<void> {
     for (const id of ids) this.#blocks.delete(id);
     await this.#removeEverywhere({ blocks: ids.map(blockName) });
@@ -285,12 +292,12 @@ export class Driver {
     await this.#removeEverywhere({ broadcastIds: [broadcastId] });
   }
 
-  /** Forgets the slices that were given to parallelize, here and on the executors. */
+  /** Removes an RDD's `parallelize` slices from the driver and the executors. */
   async removeSource(rddId: number): Promise<void> {
     if (this.#blocks.deleteSource(rddId)) await this.#removeEverywhere({ sourceRddIds: [rddId] });
   }
 
-  /** Forgets a shuffle's outputs everywhere. */
+  /** Removes a shuffle's map outputs everywhere. */
   releaseShuffle(shuffleId: number): Promise<void> {
     return this.#held(this.#loop.postAndSend({ type: "shuffleReleased", shuffleId }));
   }
@@ -306,7 +313,7 @@ export class Driver {
     return this.#removeEverywhere({ diskRddIds: [rddId] });
   }
 
-  /** What is cached of an RDD is all there is of it. */
+  /** Tells the scheduler that an RDD's lineage was truncated, so its cached blocks cannot be recomputed. */
   cutRdd(rddId: number): void {
     this.#loop.post({ type: "rddCut", rddId });
   }
@@ -327,7 +334,7 @@ export class Driver {
     return this.#core.rowsVersion(shuffleId);
   }
 
-  /** The partitions of an RDD that are cached somewhere, by number. */
+  /** Returns the cached partitions of an RDD, sorted by index. */
   cachedBlocks(rddId: number): readonly CachedBlock[] {
     return this.#services.cachedBlocks(rddId);
   }
@@ -340,12 +347,12 @@ export class Driver {
     return Array.from(this.#roster.links(), (link) => link.identity);
   }
 
-  /** Has so many executors more from now on. */
+  /** Changes the target number of executors by `count`. */
   requestExecutors(count: number): void {
     this.#loop.post({ type: "executorsRequested", change: count, now: this.#clock.now() });
   }
 
-  /** Tells executors to leave; nobody takes their places. Returns how many there were to tell. */
+  /** Decommissions executors without replacing them. Returns the number of executors affected. */
   sendAway(executorIds: Iterable<string>): number {
     const count = this.#roster.sendAway(executorIds);
     this.requestExecutors(-count);
@@ -354,7 +361,7 @@ export class Driver {
 
   // --- the end -------------------------------------------------------------------------------------------------------------------
 
-  /** Ends every executor, rejects what runs, closes the server. Again: the same promise. */
+  /** Stops all executors, rejects running jobs and closes the server. Repeated calls return the same promise. */
   stop(reason = "the context was stopped"): Promise<void> {
     if (this.#stopped === undefined) this.onStopping?.();
     this.#stopped ??= this.#held(this.#stop(reason));
@@ -384,7 +391,7 @@ export class Driver {
     await this.#held(Promise.all(removed));
   }
 
-  /** Keeps the process alive while something the user waits for is under way. */
+  /** Keeps the process alive until work that the user is awaiting has settled. */
   async #held(work: Promise<unknown>): Promise<void> {
     this.#hold.acquire();
     try {

@@ -1,7 +1,7 @@
-/** Names of files are no longer; longer words are not compared to their end. */
+/** The maximum length of a file name. Longer strings are compared only up to this length. */
 const LENGTH_MAX = 255;
 
-/** Insertions, deletions and substitutions from one word to another. */
+/** Returns the Levenshtein distance: the number of insertions, deletions and substitutions that turn `a` into `b`. */
 export function editDistance(a: string, b: string): number {
   let previous = Array.from({ length: b.length + 1 }, (_, index) => index);
   for (let i = 1; i <= Math.min(a.length, LENGTH_MAX); i++) {

@@ -1,10 +1,10 @@
-/** The closure envelopes of the stages that may run still: each is kept until nobody needs it, for executors that ask. */
+/** Holds the closure envelopes of stages that may still run, so that they can be sent to executors until released. */
 export class EnvelopeStore {
   readonly #envelopes = new Map<number, { readonly bytes: Uint8Array; readonly released: () => void }>();
   /** Ids start at 1. */
   #lastId = 0;
 
-  /** Returns its id. `released` is called once, by `release`. */
+  /** Returns the envelope's id. `released` is called once, by `release`. */
   add(bytes: Uint8Array, released: () => void): number {
     this.#envelopes.set(++this.#lastId, { bytes, released });
     return this.#lastId;
@@ -14,7 +14,7 @@ export class EnvelopeStore {
     return this.#envelopes.get(envelopeId)?.bytes;
   }
 
-  /** False where it is released already. */
+  /** Returns false if the envelope was already released. */
   release(envelopeId: number): boolean {
     const envelope = this.#envelopes.get(envelopeId);
     this.#envelopes.delete(envelopeId);

@@ -1,6 +1,6 @@
 import type { ErrorImage } from "@volley/engine/wire/errors.js";
 
-/** The builtin classes that an error keeps on its way from an executor. */
+/** The built-in error classes that are preserved when an error is sent from an executor. */
 const BUILTIN_CLASSES: Readonly<Record<string, new (message: string) => Error>> = {
   Error,
   TypeError,
@@ -15,7 +15,8 @@ const BUILTIN_CLASSES: Readonly<Record<string, new (message: string) => Error>> 
 const CAUSE_DEPTH_MAX = 16;
 
 /**
- * The user's own error again, from data: of its builtin class where it had one, else an Error under its name. Nothing in an image is run.
+ * Deserializes a user error. Built-in error classes are restored; any other error becomes an Error with the original
+ * name. No code from the serialized error is executed.
  */
 export function errorOfImage(image: ErrorImage, mapStack: (stack: string) => string = (stack) => stack): Error {
   const images: ErrorImage[] = [];
@@ -40,7 +41,7 @@ function oneError(image: ErrorImage, mapStack: (stack: string) => string): Error
   const error = new Class(image.message);
   const hidden = (value: unknown) => ({ value, enumerable: false, configurable: true, writable: true });
   if (error.name !== image.name) Object.defineProperty(error, "name", hidden(image.name));
-  // A stack made here would name the driver's own lines, which say nothing.
+  // A stack captured here would show only irrelevant driver frames.
   Object.defineProperty(
     error,
     "stack",

@@ -1,9 +1,9 @@
 import { assert } from "@volley/engine/lib/assert.js";
 
-/** A timer that never fires in practice: what matters is that it is there. */
+/** The timer only has to exist. With this delay it practically never fires. */
 const FOREVER_MS = 2 ** 31 - 1;
 
-/** One reference on Node's event loop while somebody holds it, none otherwise: sockets and child processes of a driver hold none. */
+/** Keeps Node's event loop alive while acquired. The driver's sockets and child processes are all unref'd. */
 export class EventLoopHold {
   #holders = 0;
   #timer: NodeJS.Timeout | undefined;

@@ -1,7 +1,7 @@
 /**
- * The driver's end of one executor incarnation: what it has been sent already, and the lane in which messages go out one after the other. A
- * launch may name a stage that an earlier launch carried, and a kill a task of it, so their order must hold; with one message under way,
- * whatever comes meanwhile is put together into the next.
+ * The driver's connection to one executor incarnation. It tracks what has been sent and sends one message at a time.
+ * Order matters, because a launch may refer to a stage, and a kill to a task, from an earlier launch. Requests made
+ * while a message is in flight are batched into the next one.
  */
 
 import type { PlannedStage } from "@volley/engine/plan/planned-job.js";
@@ -12,9 +12,9 @@ import type { TaskOrder } from "./core/events.js";
 import { LaunchSupplies, type SupplyHost } from "./launch-supplies.js";
 import { EndedMidCall, type ExecutorClient } from "./net/executor-client.js";
 
-/** In one message, so that it stays far below what a server takes: a removal names a block or two. */
+/** Keeps a message well below the server's size limit, given that a removal names one or two blocks. */
 const REMOVALS_PER_MESSAGE = 4_000;
-/** Reports remembered by number, to know one that was sent twice; an executor has few under way. */
+/** The number of report sequence numbers kept to detect duplicates. An executor has few reports in flight. */
 const REPORT_SEQS_KEPT = 256;
 
 export interface LinkHost extends SupplyHost {
@@ -22,13 +22,13 @@ export interface LinkHost extends SupplyHost {
   taskSpec(order: TaskOrder, stage: PlannedStage): TaskSpec;
   shuffleVersion(shuffleId: number): number;
   tasksWait(): boolean;
-  /** A report that came with the answer to a launch. */
+  /** Handles a report piggybacked on the reply to a launch. */
   report(request: ReportRequest, frames: readonly Uint8Array[]): void;
   /** These tasks did not start. */
   launchFailed(link: ExecutorLink, taskIds: readonly number[], error: VolleyError): void;
-  /** A kill or a removal did not arrive. */
+  /** Called when a kill or removal message could not be delivered. */
   messageFailed(link: ExecutorLink, what: string, error: VolleyError): void;
-  /** Something threw that must not. */
+  /** Called on an unexpected exception, which indicates a bug. */
   defect(error: unknown): void;
 }
 
@@ -52,7 +52,7 @@ type Removal = Partial<Omit<RemoveRequest, "epoch">>;
 
 export class ExecutorLink {
   readonly identity: LinkIdentity;
-  /** Tasks it was given (or is about to be), by id. */
+  /** The tasks that have been or are about to be sent to the executor, by id. */
   readonly orders = new Map<number, TaskOrder>();
   readonly client: ExecutorClient;
   readonly #host: LinkHost;
@@ -60,7 +60,7 @@ export class ExecutorLink {
   readonly #sentEnvelopes = new Set<number>();
   readonly #sentStages = new Set<number>();
   readonly #seenSeqs = new Set<number>();
-  /** Reports numbered below this have come: an executor sends one after the other. */
+  /** All reports with a lower sequence number have arrived, since an executor sends them sequentially. */
   #heard = 0;
   #waiting: Waiting[] = [];
   #kills: { readonly taskIds: readonly number[]; readonly reason: string }[] = [];
@@ -78,7 +78,7 @@ export class ExecutorLink {
     this.#supplies = new LaunchSupplies(identity.executorId, host);
   }
 
-  /** False for a report that came before. */
+  /** Returns false for a duplicate report. */
   firstSight(seq: number): boolean {
     if (this.#seenSeqs.has(seq)) return false;
     this.#seenSeqs.add(seq);
@@ -97,7 +97,7 @@ export class ExecutorLink {
     this.#waiting.push({ order, stage });
   }
 
-  /** Returns the tasks that had not been sent yet: they will not be. */
+  /** Returns the tasks that had not been sent yet, which are dropped from the queue. */
   kill(taskIds: readonly number[], reason: string): readonly number[] {
     const wanted = new Set(taskIds);
     const unsent: number[] = [];
@@ -112,7 +112,7 @@ export class ExecutorLink {
     return unsent;
   }
 
-  /** Resolves when the executor has forgotten these, or is gone. */
+  /** Resolves when the executor has removed the data or has been lost. */
   remove(removal: Removal): Promise<void> {
     if (this.#closed) return Promise.resolve();
     this.#supplies.forget(removal);
@@ -129,7 +129,7 @@ export class ExecutorLink {
     if (this.#sentEnvelopes.delete(envelopeId)) this.#forgetEnvelopes.push(envelopeId);
   }
 
-  /** Sends what waits. The first message leaves within this call. */
+  /** Flushes the queued messages. The first one is sent synchronously. */
   pump(): void {
     if (this.#busy || this.#closed) return;
     this.#busy = true;
@@ -154,7 +154,8 @@ export class ExecutorLink {
         else return;
       }
     } finally {
-      // In the turn that found nothing to send: a job that the last answer has ended may be followed by another in the next.
+      // Reset in the same turn that found the queue empty: the last reply may have finished a job, and another job may
+      // start in the next turn.
       this.#busy = false;
     }
   }
@@ -173,7 +174,8 @@ export class ExecutorLink {
       if (!VolleyError.is(error)) throw error;
       for (const { stageKey } of request.stages) this.#sentStages.delete(stageKey);
       for (const { envelopeId } of request.envelopes) this.#sentEnvelopes.delete(envelopeId);
-      // Then its tasks go with the executor, and are charged: one that ends every process at once must not run for ever.
+      // The tasks fail with the executor and the failures count, so a task that instantly crashes every process is not
+      // retried forever.
       if (this.#closed || error instanceof EndedMidCall) return;
       const ids = request.tasks.map((task) => task.taskId);
       this.#host.launchFailed(this, ids, error);
@@ -208,7 +210,7 @@ export class ExecutorLink {
       shuffleId,
       version: this.#host.shuffleVersion(shuffleId),
     }));
-    // What is sent again in this very message is not forgotten.
+    // Do not tell the executor to forget anything that this message sends again.
     const forgetStages = this.#forgetStages.splice(0).filter((key) => !this.#sentStages.has(key));
     const forgetEnvelopes = this.#forgetEnvelopes.splice(0).filter((id) => !this.#sentEnvelopes.has(id));
     const request = {
@@ -227,7 +229,7 @@ export class ExecutorLink {
     return { request, frames, missing };
   }
 
-  /** Undefined when an envelope is gone: the job ended meanwhile. */
+  /** Returns undefined if an envelope has been released because the job has since ended. */
   #unsentEnvelopes(spec: StageSpec): Map<number, Uint8Array> | undefined {
     const needed = new Map<number, Uint8Array>();
     if (this.#sentStages.has(spec.stageKey)) return needed;

@@ -1,4 +1,6 @@
-/** The executors of a driver: those that were asked for, those that registered, and the fenced incarnations that nobody listens to any more. */
+/**
+ * The driver's registry of executors: those starting, those registered, and fenced incarnations, which are rejected.
+ */
 
 import { VolleyError } from "@volley/engine/wire/errors.js";
 import type { RegisterRequest } from "@volley/engine/wire/messages.js";
@@ -8,7 +10,7 @@ import type { ExecutorDeath, ExecutorSource } from "./executor-source.js";
 import type { ExecutorAddress, ExecutorClient } from "./net/executor-client.js";
 import { RefusedRequest } from "./net/refused-request.js";
 
-/** Fenced incarnations remembered; what an older one says is refused as unknown instead, which is answered alike. */
+/** The number of fenced incarnations remembered. Older ones are rejected as unknown, which gets the same response. */
 const FENCED_KEPT_MAX = 10_000;
 
 export interface RosterParts {
@@ -26,10 +28,10 @@ export class ExecutorRoster {
   driverUrl = "";
   readonly #parts: RosterParts;
   readonly #links = new Map<string, ExecutorLink>();
-  /** Started by the source and not registered yet: id to incarnation. */
+  /** Maps executor id to incarnation for executors that the source has started but that have not registered yet. */
   readonly #starting = new Map<string, string>();
   readonly #fenced = new Set<string>();
-  /** Told to leave: who is told twice goes at once. */
+  /** Executors being decommissioned. A second request would make one exit immediately. */
   readonly #sentAway = new Set<string>();
   #executorIds = 0;
   #epochs = 0;
@@ -97,7 +99,7 @@ export class ExecutorRoster {
     this.#parts.post({ type: "executorLost", executorId, incarnation, reason, detail, lastWords, now });
   }
 
-  /** Tells executors to leave, each once. Returns how many there were to tell. */
+  /** Decommissions executors, each at most once. Returns the number of executors affected. */
   sendAway(executorIds: Iterable<string>): number {
     const told = [...new Set(executorIds)].filter((id) => this.#links.has(id) && !this.#sentAway.has(id));
     for (const executorId of told) {
@@ -107,7 +109,7 @@ export class ExecutorRoster {
     return told.length;
   }
 
-  /** The link of an executor that registers; the same again when it says so twice. */
+  /** Registers an executor and returns its link. A repeated registration returns the same link. */
   register(request: RegisterRequest): ExecutorLink {
     const { executorId, incarnation } = request;
     if (this.#stopping) throw new RefusedRequest(410, "CONTEXT_STOPPED", "the application is over");
@@ -157,7 +159,7 @@ export class ExecutorRoster {
     this.#drop(executorId, incarnation);
   }
 
-  /** Ends the process, if it is one of the source's. */
+  /** Terminates the executor's process if the source started it. */
   end(executorId: string, incarnation: string): void {
     this.#drop(executorId, incarnation);
     this.#parts.source?.end(executorId);

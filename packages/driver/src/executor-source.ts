@@ -1,9 +1,12 @@
-/** Where executors come from: a local master starts processes; without a source they dial in by themselves. Implemented by the front door. */
+/**
+ * The interface for starting executors, which the `volley` package implements for local masters. Without a source,
+ * executors connect to the driver on their own.
+ */
 
 import type { ErrorCode } from "@volley/engine/wire/errors.js";
 import type { LastWords } from "@volley/engine/wire/last-words.js";
 
-/** What a new executor is told. The source adds slots, memory and folders. */
+/** The startup parameters of an executor. The source adds slots, memory and directories. */
 export interface ExecutorOrder {
   readonly executorId: string;
   readonly incarnation: string;
@@ -15,26 +18,29 @@ export interface ExecutorOrder {
 export interface ExecutorDeath {
   /** "exit code 1", "signal SIGKILL". */
   readonly detail: string;
-  /** As far as it can be told from outside. */
+  /** A best guess, made from outside the process. */
   readonly isOutOfMemory: boolean;
-  /** What it left behind about its memory. */
+  /** The executor's crash report on its memory use. */
   readonly lastWords?: LastWords | undefined;
 }
 
 export interface ExecutorWatch {
-  /** The process ended, by whatever; said once. */
+  /** Called once when the process exits, for any reason. */
   exited(death: ExecutorDeath): void;
-  /** It said why it cannot start or go on; `exited` follows. */
+  /** Called when the executor reports why it cannot start or continue. `exited` follows. */
   failed(code: ErrorCode, message: string): void;
 }
 
 export interface ExecutorSource {
-  /** Starts one process and returns at once. */
+  /** Starts one process and returns immediately. */
   start(order: ExecutorOrder, watch: ExecutorWatch): void;
-  /** Tells one to leave in order. */
+  /** Asks an executor to decommission gracefully. */
   sendAway(executorId: string): void;
-  /** Ends one that hangs or was given up: now. */
+  /** Immediately kills an executor that is hung or has been declared lost. */
   end(executorId: string): void;
-  /** Ends all: asks first, then kills. Resolves when no process is left, within two seconds after any wait for work that tasks left pending. */
+  /**
+   * Asks all executors to stop, then kills those that remain. Resolves when no process is left, within two seconds
+   * after any wait for work that tasks left pending.
+   */
   stopAll(reason: string): Promise<void>;
 }

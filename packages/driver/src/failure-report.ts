@@ -1,6 +1,6 @@
 /**
- * From a failure as data to the error with which an action rejects: at most REPORT_LINES_MAX lines that say what failed, in the user's own words first, at
- * which line of the user's, and on which record.
+ * Turns a serialized failure into the error that an action rejects with. In at most REPORT_LINES_MAX lines, the message
+ * states what failed, starting with the user's own error message, at which line of user code, and on which record.
  */
 
 import { isOwnFile, placeOfFrame } from "@volley/engine/rdd/call-site.js";
@@ -10,17 +10,17 @@ import { codeFrame } from "./code-frame.js";
 import { errorOfImage } from "./error-image.js";
 
 export const REPORT_LINES_MAX = 12;
-/** Of the user's own message; the whole of it is in `cause`. */
+/** Limits for the user's error message. The full message is available in `cause`. */
 const MESSAGE_LINES_MAX = 3;
 const MESSAGE_WIDTH_MAX = 400;
 const RECORD_WIDTH_MAX = 160;
-/** Operators named when it is not known which of them is to blame. */
+/** The maximum number of operators listed when it is unknown which one failed. */
 const SUSPECTS_MAX = 4;
 
 export interface ReportContext {
   /** Call site of the action: `collect at words.ts:12`. */
   readonly action: string;
-  /** The stage's name and the user's function behind a site, when the stage is known. */
+  /** The stage's name and a lookup from site index to user function, if the stage is known. */
   readonly stage?:
     | {
         readonly name: string;
@@ -28,13 +28,13 @@ export interface ReportContext {
         readonly functions?: (() => readonly { readonly operator: string; readonly place: UserPlace }[]) | undefined;
       }
     | undefined;
-  /** Compiled place to the user's own (source maps). Without it places stay as they are. */
+  /** Maps a compiled location to the original source through source maps. If absent, locations are left unchanged. */
   readonly mapPlace?: ((place: UserPlace) => UserPlace) | undefined;
 }
 
 export function failureReport(failure: Failure, context: ReportContext): VolleyError {
   const suspects = diedSilently(failure) ? (context.stage?.functions?.() ?? []) : [];
-  // The only function there is must have been it.
+  // If the stage has only one function, that function must be the cause.
   const only = suspects.length === 1 ? suspects[0] : undefined;
   const site = failure.details.site === undefined ? only : context.stage?.site(failure.details.site);
   const mapPlace = context.mapPlace ?? ((place) => place);
@@ -54,22 +54,22 @@ export function failureReport(failure: Failure, context: ReportContext): VolleyE
       details,
     },
   );
-  // Where the driver made this error says nothing to the user; where the user's function threw does.
+  // Show the stack of the user's function. The driver frames that created this error are of no use to the user.
   const frames = cause?.stack === undefined ? [] : framesOf(cause.stack);
   error.stack = [`VolleyError [${error.code}]: ${error.message}`, ...frames].join("\n");
   return error;
 }
 
-/** Where the user's code threw, if its stack says so; else where the function was handed to an operator. */
+/** Returns the location where user code threw, if the stack shows it, or else the operator's call site. */
 function placeOf(
   failure: Failure,
   site: UserPlace | undefined,
   mapPlace: (place: UserPlace) => UserPlace,
 ): UserPlace | undefined {
-  // Call sites are of the driver's own stacks; only an executor's always name code as it runs.
+  // Call sites come from driver stacks, which may already be source-mapped. Executor stacks never are.
   const mapSite = stacksAreMapped() ? (at: UserPlace) => at : mapPlace;
   if (failure.details.place !== undefined) return mapSite(failure.details.place);
-  // Outside of any user function the stack is Volley's own; but a thread that user code ended tells where.
+  // Outside user functions the stack is Volley's own, unless user code terminated the thread.
   const isUsers = failure.details.site !== undefined || failure.code === "SLOT_LOST";
   const stack = isUsers ? failure.cause?.stack : undefined;
   for (const line of stack?.split("\n") ?? []) {
@@ -84,7 +84,7 @@ function isFrame(line: string): boolean {
   return /^\s+at /.test(line);
 }
 
-/** A thread or process that was killed, or ran out of memory, cannot say what it was at. */
+/** A thread or process that was killed or ran out of memory cannot report what it was running. */
 function diedSilently({ code, details, cause }: Failure): boolean {
   if (details.site !== undefined || details.place !== undefined) return false;
   return code === "OUT_OF_MEMORY" || code === "EXECUTOR_LOST" || (code === "SLOT_LOST" && cause?.stack === undefined);
@@ -157,7 +157,7 @@ function framesOf(stack: string): readonly string[] {
   return stack.split("\n").filter(isFrame);
 }
 
-/** Each frame of a stack with its place mapped; those of the stage program, of Volley itself and of what called it left out. */
+/** Source-maps each frame, and drops the frames of the generated stage program, of Volley and of its Node callers. */
 function mapStack(stack: string, mapPlace: (place: UserPlace) => UserPlace): string {
   const lines = stack.split("\n").flatMap((line) => (isFrame(line) ? mapFrame(line, mapPlace) : line));
   while (/^\s+at .*node:internal\//.test(lines.at(-1) ?? "")) lines.pop();

@@ -1,4 +1,6 @@
-/** Carries out what the core orders: finds the executor and the stage behind the numbers, and hands on. */
+/**
+ * Executes the scheduler core's instructions by resolving their ids to executors and stages and dispatching to them.
+ */
 
 import { unreachable } from "@volley/engine/lib/assert.js";
 import { blockName } from "@volley/engine/task/block-id.js";
@@ -37,7 +39,7 @@ export class InstructionPerformer {
     };
   }
 
-  /** One instruction; never waits. */
+  /** Executes one instruction synchronously. */
   perform(instruction: Instruction): void {
     switch (instruction.type) {
       case "launch":
@@ -109,7 +111,7 @@ export class InstructionPerformer {
       try {
         const isResult = job.resultStage.stageId === stageId;
         const { accumulators } = end;
-        // Accumulators are the context's, whichever job the task ran for: they are added once.
+        // Accumulators belong to the context, so updates are merged once even if several jobs share the task.
         if (index === 0 && accumulators !== undefined && (!isResult || job.isFirstCount(partition, accumulators)))
           job.options.onAccumulators(accumulators);
         if (isResult && job.endsWith === undefined) job.takeResult(partition, end.result ?? new Uint8Array(0));

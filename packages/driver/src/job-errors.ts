@@ -1,9 +1,9 @@
-/** Errors with which an action rejects that no task is to blame for. */
+/** Errors that an action rejects with when no task is at fault. */
 
 import type { PlannedJob } from "@volley/engine/plan/planned-job.js";
 import { VolleyError } from "@volley/engine/wire/errors.js";
 
-/** For an action that was called in time: usually without `await`. */
+/** For an action that was called before `stop()` but had not started yet, usually because it was not awaited. */
 export function stoppedError(): VolleyError {
   return new VolleyError(
     "CONTEXT_STOPPED",
@@ -31,7 +31,7 @@ function mebibytes(bytes: number): string {
   return (bytes / (1 << 20)).toFixed(bytes < 10 << 20 ? 1 : 0);
 }
 
-/** What a callback on the driver threw, as the error of its job. */
+/** Converts an exception from a driver-side callback to its job's error. */
 export function callbackFailed(what: string, error: unknown): VolleyError {
   if (VolleyError.is(error)) return error;
   return new VolleyError("INTERNAL", `${what}: ${error instanceof Error ? error.message : String(error)}`, {

@@ -1,6 +1,6 @@
 /**
- * Job groups, tags and local properties. They belong to the async context in which they were set: two requests that a server handles
- * at once do not see each other's. What counts for a job is how they stood when its action was called.
+ * Job groups, tags and local properties. They are scoped to the async context that set them, so concurrent requests in
+ * a server do not see each other's values. A job uses the values in effect when its action was called.
  */
 
 import { AsyncLocalStorage } from "node:async_hooks";
@@ -23,7 +23,8 @@ export class JobScope {
   readonly #storage = new AsyncLocalStorage<Scope>();
 
   /**
-   * Node before version 24 keeps apart only what began to wait after a storage's first use. Were that the first `setJobGroup`, its group would be everybody's.
+   * Enables the storage up front. Before version 24, Node isolates only async operations that start after a storage's
+   * first use, so the first `setJobGroup` would otherwise leak its group into every context.
    */
   constructor() {
     this.#storage.run(EMPTY, () => {});

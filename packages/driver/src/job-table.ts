@@ -1,4 +1,4 @@
-/** The jobs that run: whose stage is whose, and how each ends. */
+/** Tracks the running jobs, their stages and how each job ends. */
 
 import type { PlannedStage } from "@volley/engine/plan/planned-job.js";
 import type { Failure, UserPlace, VolleyError } from "@volley/engine/wire/errors.js";
@@ -24,7 +24,7 @@ export interface JobLabel {
 export class JobTable {
   readonly #host: JobTableHost;
   readonly #jobs = new Map<number, RunningJob>();
-  /** Running jobs that use a stage's program, by its key. */
+  /** The number of running jobs that use each stage program, by stage key. */
   readonly #stageKeyUsers = new Map<number, number>();
 
   constructor(host: JobTableHost) {
@@ -62,13 +62,15 @@ export class JobTable {
     return undefined;
   }
 
-  /** The job that waits for the result of this task; none for map tasks and for jobs that are being given up. */
+  /**
+   * Returns the job waiting for this task's result, or undefined for map tasks and for jobs that are being cancelled.
+   */
   jobOfResult(order: TaskOrder | undefined): RunningJob | undefined {
     const job = order === undefined ? undefined : this.#jobs.get(order.jobId);
     return job?.resultStage.stageId === order?.stageId && job?.endsWith === undefined ? job : undefined;
   }
 
-  /** Counts bytes of a job's results. False when they are too many: the job is given up. */
+  /** Adds to a job's result size. If that exceeds the limit, cancels the job and returns false. */
   countResult(job: RunningJob, bytes: number): boolean {
     job.resultBytes += bytes;
     if (job.resultBytes <= this.#host.maxResultBytes) return true;
@@ -76,7 +78,7 @@ export class JobTable {
     return false;
   }
 
-  /** Has the core give a job up; it rejects with `error`. */
+  /** Asks the core to cancel a job, which then rejects with `error`. */
   cancel(job: RunningJob, error: VolleyError): void {
     if (job.endsWith !== undefined) return;
     job.endsWith = error;
@@ -90,7 +92,7 @@ export class JobTable {
     }
   }
 
-  /** Gives up the jobs that read an RDD's rows. */
+  /** Cancels the jobs that read an RDD. */
   cancelReaders(rddId: number, { code, message, details }: VolleyError): void {
     for (const job of this.all()) {
       if (!job.plan.stages.some((stage) => stage.rddIds.includes(rddId))) continue;
@@ -112,7 +114,7 @@ export class JobTable {
     );
   }
 
-  /** Settles a job; without an error it has succeeded. */
+  /** Settles a job. It succeeds unless `error` is given or the job was cancelled. */
   end(job: RunningJob | undefined, error?: VolleyError): void {
     if (job === undefined || !this.#jobs.delete(job.jobId)) return;
     for (const { spec } of job.plan.stages) {

@@ -1,10 +1,10 @@
 /**
- * The core's clock: monotonic milliseconds that leave out the time in which this process could not listen. The driver shares its event
- * loop with the user's script; when that blocks it for a minute, or stops in a debugger, the executors' heartbeats wait unread in their sockets, and
- * nobody may be declared lost for it.
+ * The scheduler's clock: monotonic milliseconds, excluding time during which the event loop was blocked. The driver
+ * shares its event loop with the user's script. If the script blocks it or pauses in a debugger, heartbeats wait unread
+ * in their sockets, and executors must not be declared lost because of that.
  *
- * The shell reads the clock at least once every TICK_MS. Between two readings it moves on by at most `stepMaxMs`: whatever is beyond
- * that was lag.
+ * The driver reads the clock at least once every TICK_MS. The clock advances by at most `stepMaxMs` between two
+ * readings, and any excess counts as lag.
  */
 export class LagFreeClock {
   readonly #read: () => number;
@@ -13,7 +13,7 @@ export class LagFreeClock {
   #now = 0;
   #lagMs = 0;
 
-  /** `read` gives monotonic milliseconds. */
+  /** `read` returns monotonic milliseconds. */
   constructor(read: () => number, stepMaxMs: number) {
     this.#read = read;
     this.#stepMaxMs = stepMaxMs;
@@ -23,7 +23,7 @@ export class LagFreeClock {
   now(): number {
     const read = this.#read();
     const passed = read - this.#lastRead;
-    // Whatever the source does: here time does not go back.
+    // Never go backwards, even if the time source does.
     const counted = Math.max(0, Math.min(passed, this.#stepMaxMs));
     this.#lastRead = read;
     this.#now += counted;
@@ -31,7 +31,7 @@ export class LagFreeClock {
     return this.#now;
   }
 
-  /** Milliseconds left out so far. */
+  /** The total milliseconds excluded so far. */
   get lagMs(): number {
     return this.#lagMs;
   }

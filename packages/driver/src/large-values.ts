@@ -1,15 +1,18 @@
 /**
- * Large captured values as blocks of their own, named by what they hold: as long as a value does not change from job to job, its bytes
- * are sent to an executor once. Envelopes hold the blocks that they name. A block that no envelope holds stays for a while, since the next
- * job of a loop will capture the same value again.
+ * Stores large captured values as content-addressed blocks, so that a value that does not change between jobs is sent
+ * to each executor only once. Blocks are reference-counted by the envelopes that use them. An unreferenced block is
+ * kept for a while, because the next job in a loop is likely to capture the same value.
  */
 
 import { crc32 } from "node:zlib";
 import type { Driver } from "./driver.js";
 
-/** Smaller values ride in their envelope: a block costs a request of its own. */
+/** Smaller values are embedded in their envelope, because a block costs an extra request. */
 const LARGE_BYTES_MIN = 1 << 20;
-/** Bytes of blocks that no envelope holds; the last one stays whatever its size. Half of what a small driver process has to spare. */
+/**
+ * The limit on the total size of unreferenced blocks, half of what a small driver process can spare. The most recent
+ * block is kept whatever its size.
+ */
 const UNUSED_BYTES_MAX = 128 << 20;
 
 interface LargeValue {
@@ -22,16 +25,16 @@ interface LargeValue {
 export class LargeValues {
   readonly #driver: Pick<Driver, "putBlock" | "removeBroadcast">;
   readonly #nextId: () => number;
-  /** By checksum and length; bytes are compared before two are taken for one. */
+  /** Keyed by checksum and length. The bytes are compared as well, in case of a collision. */
   readonly #byKey = new Map<string, LargeValue[]>();
   readonly #byId = new Map<number, LargeValue>();
-  /** Longest unused first. */
+  /** Unreferenced blocks, least recently used first. */
   readonly #unused = new Set<LargeValue>();
   #unusedBytes = 0;
 
   readonly #unusedBytesMax: number;
 
-  /** `nextId` gives numbers of broadcasts. */
+  /** `nextId` allocates broadcast ids. */
   constructor(
     driver: Pick<Driver, "putBlock" | "removeBroadcast">,
     nextId: () => number,
@@ -42,7 +45,10 @@ export class LargeValues {
     this.#unusedBytesMax = unusedBytesMax;
   }
 
-  /** The number of the block with these bytes, held once more; undefined for bytes that are not worth a block. They are copied where they are new. */
+  /**
+   * Adds a reference to the block with these bytes and returns its id, copying the bytes if the block is new. Returns
+   * undefined if the value is too small to need a block.
+   */
   hold(bytes: Uint8Array): number | undefined {
     if (bytes.length < LARGE_BYTES_MIN) return undefined;
     const key = `${crc32(bytes)} ${bytes.length}`;
@@ -60,7 +66,7 @@ export class LargeValues {
     return value;
   }
 
-  /** As often as `hold` gave the number. */
+  /** Drops one reference per id. Each id must be released as many times as `hold` returned it. */
   release(ids: readonly number[]): void {
     for (const id of ids) {
       const value = this.#byId.get(id);

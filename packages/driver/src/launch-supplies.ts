@@ -1,23 +1,27 @@
 /**
- * What the tasks of a launch would ask for before all else: where map outputs lie, and the slices that parallelize was given. Where it is little it goes with
- * the launch, for a question takes as long as a small task. Remembered is what one executor was sent; nothing depends on its being there still: an executor asks for what it lacks.
+ * Piggybacks the data that tasks would request first on the launch message: map output locations and `parallelize`
+ * slices. Small amounts are included because a round trip takes as long as a small task. Each instance tracks what one
+ * executor has been sent. This is only an optimization, since an executor requests anything that it lacks.
  */
 
 import { type BlockId, blockName } from "@volley/engine/task/block-id.js";
 import type { TaskSpec } from "@volley/engine/task/task-spec.js";
 import type { LaunchRequest, LocationsReply, RemoveRequest } from "@volley/engine/wire/messages.js";
 
-/** Of all slices in one launch: as much as goes over a loopback connection in the time of a question. */
+/** The limit for all slices in one launch: about what a loopback connection transfers during one round trip. */
 const SLICE_BYTES_MAX = 256 << 10;
 
 export interface SupplyHost {
-  /** Where these shuffles lie, and those of the cached blocks that only others have; undefined when that is much, or nothing that the executor would ask for. */
+  /**
+   * Returns the locations of these shuffles and of the cached blocks that only other executors hold. Returns undefined
+   * if the reply would be large or the executor needs none of it.
+   */
   fewLocations(
     executorId: string,
     shuffleIds: readonly number[],
     cachedBlocks: readonly string[],
   ): LocationsReply | undefined;
-  /** Undefined for a slice of more bytes. */
+  /** Returns undefined if the slice is larger than `bytesMax`. */
   smallSlice(id: BlockId, bytesMax: number): Uint8Array | undefined;
 }
 

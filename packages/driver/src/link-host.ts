@@ -1,4 +1,4 @@
-/** What links to executors ask of their driver, and where they tell of messages that did not arrive. */
+/** The driver services that executor links use, including the reporting of undelivered messages. */
 
 import type { CoreEvent } from "./core/events.js";
 import type { LinkHost } from "./executor-link.js";
@@ -10,7 +10,7 @@ import { taskSpecOf } from "./task-spec-of.js";
 export interface LinkHostParts extends Pick<LinkHost, "envelope" | "defect"> {
   readonly core: SchedulerCore;
   readonly seed: number;
-  /** They come after the links. */
+  /** A getter, because the services are constructed after the link host. */
   readonly services: () => SupplyHost & Pick<LinkHost, "report">;
   readonly events: EventLog;
   readonly now: () => number;

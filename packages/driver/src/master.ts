@@ -2,9 +2,9 @@ import { availableParallelism } from "node:os";
 import { VolleyError } from "@volley/engine/wire/errors.js";
 import { editDistance } from "./edit-distance.js";
 
-/** Of a master's text in a message. */
+/** The maximum length of a master string quoted in an error message. */
 const TEXT_MAX = 80;
-/** Letters that may be wrong in the master that is suggested instead. */
+/** The maximum edit distance for a "did you mean" suggestion. */
 const TYPOS_MAX = 2;
 const FORMS = /^local(?:\[(?:\*|[1-9]\d{0,2})\])?$|^local-cluster\[[1-9]\d{0,2},[1-9]\d{0,2},[1-9]\d{0,6}\]$/;
 /** More worker threads or processes than this on one machine is a typing error. */
@@ -18,7 +18,7 @@ export type Master =
   /** Masters of a cluster, tried in order. */
   | { readonly kind: "cluster"; readonly addresses: readonly { readonly host: string; readonly port: number }[] };
 
-/** Reads a master's text; throws INVALID_MASTER. `local` has one slot, `local[*]` one for each core. */
+/** Parses a master string, or throws INVALID_MASTER. `local` has one slot, and `local[*]` has one per core. */
 export function parseMaster(text: string): Master {
   if (text === "local") return { kind: "local", slots: 1 };
   const local = /^local\[\s*(\*|\d+)\s*\]$/.exec(text);
@@ -56,13 +56,13 @@ function positive(text: string, digits: string | undefined, max: number): number
   throw invalid(text, `; ${digits} is not between 1 and ${max}`);
 }
 
-/** The master that was probably meant: its kind may be mistyped, or its brackets. */
+/** Suggests the intended master when its name or brackets are mistyped. */
 function hint(text: string): string {
   const [, kind = "", rest = ""] = /^([a-z_-]*)\s*[[({]?([^\])}]*)/i.exec(text.slice(0, TEXT_MAX)) ?? [];
   const near = ["local", "local-cluster"].find((known) => editDistance(kind.toLowerCase(), known) <= TYPOS_MAX);
   if (near === undefined) return "";
   const meant = rest === "" ? near : `${near}[${rest}]`;
-  // A suggestion that is refused too would be worse than none.
+  // An invalid suggestion would be worse than none.
   return meant !== text && FORMS.test(meant) ? `; did you mean ${meant}?` : "";
 }
 

@@ -1,9 +1,9 @@
 import type { CoreNote } from "./core/events.js";
 import type { EventBody } from "./observe/events.js";
 
-/** What the shell knows beyond a note. */
+/** Driver state that supplements the scheduler's notes. */
 export interface NoteContext {
-  /** Of a task that has just ended, as its executor measured it. */
+  /** Returns the run time and metrics that the executor reported for a task that has just ended. */
   readonly measured: (
     taskId: number,
   ) => { readonly runMs: number; readonly metrics: Readonly<Record<string, number>> } | undefined;
@@ -34,7 +34,7 @@ type JobNote = NoteOf<"jobStarted">;
 type StageNote = NoteOf<"stageStarted">;
 type TaskEndNote = NoteOf<"taskEnded">;
 
-/** A change in the core as an event of the log; undefined for what the log does not tell. */
+/** Converts a scheduler note to an event log entry. Returns undefined if the note is not logged. */
 export function eventOfNote(note: CoreNote, context: NoteContext): EventBody | undefined {
   switch (note.kind) {
     case "jobStarted":

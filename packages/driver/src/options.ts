@@ -1,6 +1,6 @@
 /**
- * Every option of `VolleyContext.create`, in one table: `docs/CONFIG.md` is generated from it. A value comes from the call, else from its
- * environment variable, else it is the default. Unknown names are errors.
+ * The table of all `VolleyContext.create` options, from which `docs/CONFIG.md` is generated. A value passed in the call
+ * takes precedence over the environment variable, which takes precedence over the default. Unknown names are errors.
  */
 import { OPTIMIZATION_NAMES } from "@volley/engine/lib/optimizations.js";
 import { VolleyError } from "@volley/engine/wire/errors.js";
@@ -11,9 +11,11 @@ import type { VolleyOptions } from "./volley-options.js";
 
 interface OptionRow<S extends z.ZodType, D> {
   readonly schema: S;
-  /** Undefined: chosen when the context is created, as `doc` says. */
+  /** Undefined if the default is chosen when the context is created, as described in `doc`. */
   readonly default: D;
-  /** Environment variable that stands in for it. Secrets have none: an environment is read by too many. */
+  /**
+   * The environment variable that sets the option. Secrets have none, because the environment is too widely readable.
+   */
   readonly env?: string;
   readonly doc: string;
 }
@@ -190,7 +192,7 @@ export const OPTIONS = {
 
 export type OptionName = keyof typeof OPTIONS;
 
-/** What the table says; `VolleyOptions` is the same, written out for editors by `npm run docs`. */
+/** The options type derived from the table. `npm run docs` generates `VolleyOptions`, its expanded form for editors. */
 type OptionsOfTable = { readonly [K in OptionName]?: z.infer<(typeof OPTIONS)[K]["schema"]> | undefined };
 /** Fails to compile when the two differ. */
 type Same<A, B> = [A, B] extends [B, A]
@@ -219,7 +221,7 @@ export function resolveOptions(
   ) as ResolvedOptions;
 }
 
-/** Every option with where its value comes from. */
+/** Returns every option with its value and the source of that value. */
 export function explainOptions(
   given: VolleyOptions,
   env: Readonly<Record<string, string | undefined>>,
@@ -265,7 +267,7 @@ function shorten(value: unknown): string {
   return text.length > 60 ? `${text.slice(0, 59)}…` : text;
 }
 
-/** An environment variable as what its option is: a number, true or false, or text. */
+/** Parses an environment variable as its option's type: a number, a boolean or a string. */
 function valueOfText(schema: z.ZodType, text: string): unknown {
   const base = schema instanceof z.ZodOptional ? schema.unwrap() : schema;
   if (base instanceof z.ZodNumber) return text.trim() === "" ? text : Number(text);

@@ -1,13 +1,16 @@
 /**
- * However the user's process ends, nothing of Volley stays behind. Hooks stand only while a context lives:
+ * Cleans up executors and files however the user's process ends. The hooks are installed only while a context is
+ * running.
  *
- *   the event loop runs empty   the contexts are stopped, one line on stderr says that stop() was forgotten
- *   exit (process.exit, an uncaught error)   executors are killed and files removed, synchronously
- *   SIGINT, SIGTERM, SIGHUP     the contexts are stopped, then the signal is raised again so that the exit status is its own; a
- *                               script with a handler of its own decides alone what the signal means. Actions reject with CANCELLED
- *                               meanwhile; a script that does not catch that ends by the signal all the same, and in silence
+ * When the event loop empties, the contexts are stopped and a line on stderr says that stop() was not called.
  *
- * (After SIGKILL nothing runs here; the executors notice it by their IPC channel.)
+ * On exit (process.exit or an uncaught error), executors are killed and files are removed synchronously.
+ *
+ * On SIGINT, SIGTERM or SIGHUP, the contexts are stopped and the signal is re-raised, so that the exit status reflects
+ * it. Running actions reject with CANCELLED; if the script does not catch that, it still exits silently by the signal.
+ * If the script has its own handler for the signal, Volley leaves the signal to it.
+ *
+ * Nothing runs here after SIGKILL. Executors detect it through their IPC channel.
  */
 
 import { VolleyError } from "@volley/engine/wire/errors.js";
@@ -18,9 +21,9 @@ const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 
 export interface Guarded {
   readonly appName: string;
-  /** Ends the context; never rejects. `isSignal`: pending work is not waited for. */
+  /** Stops the context and never rejects. If `isSignal` is true, it does not wait for pending work. */
   stop(reason: string, isSignal: boolean): Promise<void>;
-  /** Kills processes and removes files before it returns. */
+  /** Synchronously kills processes and removes files. */
   killNow(): void;
 }
 
@@ -28,7 +31,7 @@ const guarded = new Set<Guarded>();
 let stoppingForSignal = false;
 let removeSignalHandlers: (() => void) | undefined;
 
-/** Watches over a context until the returned function is called. */
+/** Guards a context until the returned function is called. */
 export function guardProcess(context: Guarded): () => void {
   if (guarded.size === 0) install();
   guarded.add(context);
@@ -77,7 +80,7 @@ function onSignal(signal: NodeJS.Signals, isReraised: boolean): void {
   void stopAll(`the process got ${signal}`, true).then(() => raise(signal));
 }
 
-/** While a signal ends the contexts: that actions were cancelled is no news to whoever sent it. Anything else takes Node's own way. */
+/** Suppresses the expected cancellation errors during a signal shutdown. Other errors get Node's default handling. */
 function onUncaught(error: unknown): void {
   if (VolleyError.is(error, "CANCELLED") || VolleyError.is(error, "CONTEXT_STOPPED")) return;
   process.off("uncaughtException", onUncaught);

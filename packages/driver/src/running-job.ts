@@ -9,26 +9,29 @@ export interface RunJobOptions {
   readonly pool: string;
   readonly group: string | undefined;
   readonly tags: readonly string[];
-  /** For each partition asked for, in order of arrival. What it throws fails the job. Unless `isFinal`, one that was given may come again: the last counts. */
+  /**
+   * Called for each requested partition, in order of arrival. An exception fails the job. Unless `isFinal` is set, a
+   * partition may be delivered again, and the last delivery wins.
+   */
   readonly onResult: (partition: number, bytes: Uint8Array) => void;
-  /** A block of [accumulatorId, value] rows of an accepted task. */
+  /** Called with a block of [accumulatorId, value] rows from an accepted task. */
   readonly onAccumulators: (bytes: Uint8Array) => void;
-  /** What is done with results cannot be undone: each comes once, or the job fails. */
+  /** Set if handling a result cannot be undone. Each result is then delivered exactly once, or the job fails. */
   readonly isFinal?: boolean | undefined;
 }
 
-/** A job between its submission and its end, as the shell sees it. */
+/** The driver's state for a job between its submission and its end. */
 export class RunningJob {
   readonly jobId: number;
   readonly plan: PlannedJob;
   readonly options: RunJobOptions;
   readonly finished: Promise<void>;
-  /** Why the shell cancels it, when that is not what the core will say. */
+  /** The error that the driver cancelled the job with, which takes precedence over the failure reported by the core. */
   endsWith: VolleyError | undefined;
-  /** Bytes of results that are here or on their way. */
+  /** The total size in bytes of the results received or being fetched. */
   resultBytes = 0;
   #results = 0;
-  /** Of partitions whose results have come with counts: a digest of these. */
+  /** A checksum of each result partition's accumulator updates, for partitions that had any. */
   readonly #counted = new Map<number, number>();
   #resolve!: () => void;
   #reject!: (error: VolleyError) => void;
@@ -75,15 +78,16 @@ export class RunningJob {
     this.options.onResult(partition, bytes);
   }
 
-  /** All results come again. */
+  /** Resets the result counts, because all results will be delivered again. */
   takeBack(): void {
     this.#results = 0;
     this.resultBytes = 0;
   }
 
   /**
-   * A result's accumulators are added once, and cannot be taken off again. False: those of this partition have been. Throws when they were others: then
-   * they would be of rows that no result is made of.
+   * Returns false if this partition's accumulator updates have already been merged. Updates are merged once and cannot
+   * be undone, so this throws if the new updates differ: the accumulators would reflect rows that are not in the
+   * result.
    */
   isFirstCount(partition: number, accumulators: Uint8Array): boolean {
     const digest = crc32(accumulators);
@@ -109,7 +113,7 @@ export class RunningJob {
     this.#reject(error);
   }
 
-  /** What the core is told of it. */
+  /** Returns the description of the job that is passed to the scheduler core. */
   shape(): JobShape {
     const { pool, group, tags, isFinal } = this.options;
     return {
@@ -137,7 +141,7 @@ function stageShape(stage: PlannedStage): StageShape {
   };
 }
 
-/** All partitions are made alike, so the first one tells. */
+/** All partitions have the same input structure, so it is enough to inspect the first. */
 function keptRddIds({ partitions: [first], task }: PlannedStage): number[] {
   const inputs = first === undefined ? [] : task(first).inputs;
   const readsShuffle = (from: number): boolean => {

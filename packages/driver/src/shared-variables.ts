@@ -1,4 +1,4 @@
-/** Broadcasts and accumulators of a context: what makes, captures and merges them. */
+/** Creates, serializes and merges a context's broadcast variables and accumulators. */
 
 import { decodeRows } from "@volley/engine/columnar/block-reader.js";
 import { privateMemberOf, privateStateOf } from "@volley/engine/columnar/row-classes.js";
@@ -9,7 +9,7 @@ import { VolleyError } from "@volley/engine/wire/errors.js";
 
 type AnyAccumulator = Accumulator<never, unknown>;
 
-/** What a class must have to be one: in plain JavaScript no compiler says so. */
+/** The methods that an accumulator must implement. They are checked at run time for the sake of plain JavaScript. */
 const ACCUMULATOR_METHODS = ["add", "merge", "reset", "copy"] as const;
 
 /** Serves the bytes of broadcasts to executors. */
@@ -24,26 +24,29 @@ export class SharedVariables {
   readonly #encode: (value: unknown) => Uint8Array;
   readonly #classes: ClassRegistry;
   readonly #broadcasts = new WeakSet<object>();
-  /** Removes broadcasts that nobody refers to any more, the envelopes of functions that may still run included (Spark's ContextCleaner). */
+  /**
+   * Removes broadcasts that are no longer referenced, not even by the envelope of a closure that may still run (like
+   * Spark's ContextCleaner).
+   */
   readonly #unreachable = new FinalizationRegistry<number>((id) => void this.#store.removeBroadcast(id, true));
-  /** What is counted for one that nobody can read any more is dropped. */
+  /** Held weakly. Updates to an accumulator that has been garbage-collected are dropped. */
   readonly #accumulators = new Map<number, WeakRef<AnyAccumulator>>();
   readonly #accumulatorIds = new WeakMap<object, number>();
   #ids = 0;
 
-  /** `encode` captures a value with all it refers to. */
+  /** `encode` serializes a value and everything that it references. */
   constructor(store: BroadcastStore, classes: ClassRegistry, encode: (value: unknown) => Uint8Array) {
     this.#store = store;
     this.#classes = classes;
     this.#encode = encode;
   }
 
-  /** A number for a broadcast: all block names of a context's broadcasts differ. */
+  /** Allocates an id that is unique within the context, so that broadcast block names never collide. */
   nextId(): number {
     return this.#ids++;
   }
 
-  /** Captures the value at once: what it is now is what executors see. */
+  /** Serializes the value immediately, so executors do not see later changes to it. */
   broadcast<T>(value: T): Broadcast<T> {
     const id = this.nextId();
     const bytes = this.#encode(value);
@@ -102,12 +105,15 @@ export class SharedVariables {
     return accumulator;
   }
 
-  /** What a captured broadcast or accumulator travels as; undefined for anything else. A broadcast is added to `broadcasts`, which keeps it. */
+  /**
+   * Returns the serialized handle for a captured broadcast or accumulator, or undefined for other values. A broadcast
+   * is also added to `broadcasts`, which keeps it alive.
+   */
   handle(value: object, broadcasts: object[] = []): { readonly type: string; readonly data: unknown } | undefined {
-    // A prototype is an instance of its parent class, and travels with its class.
+    // A prototype passes `instanceof` for its parent class, but it is serialized with its own class.
     if (Object.hasOwn(value, "constructor")) return undefined;
     if (value instanceof Broadcast) {
-      // Ids count from 0 in every context: another context's broadcast would be read as one of this one's.
+      // Ids start at 0 in every context, so another context's broadcast would be mistaken for one of ours.
       if (!this.#broadcasts.has(value)) {
         throw new VolleyError(
           "INVALID_ARGUMENT",
@@ -120,7 +126,7 @@ export class SharedVariables {
     }
     if (!(value instanceof Accumulator)) return undefined;
     const id = this.#accumulatorIds.get(value);
-    // The zero that a task starts from is an accumulator too, captured by value.
+    // The zeroed copy that a task starts from is also an accumulator, but it is captured by value.
     if (id === undefined) return this.#zeros.has(value) ? undefined : refuseUnregistered();
     const zero = value.copy() as AnyAccumulator;
     zero.reset();
@@ -130,7 +136,7 @@ export class SharedVariables {
 
   readonly #zeros = new WeakSet<object>();
 
-  /** Adds what an accepted task counted. */
+  /** Merges the accumulator updates of an accepted task. */
   merge(bytes: Uint8Array): void {
     for (const [id, fields] of decodeRows(bytes, this.#classes) as [id: number, fields: object][]) {
       const accumulator = this.#accumulators.get(id)?.deref();
@@ -140,7 +146,10 @@ export class SharedVariables {
   }
 }
 
-/** A user's `merge`, which is called here whatever the action was: what it throws is the user's, not a defect. */
+/**
+ * Calls the user's `merge`, which any action can trigger. An exception is reported as a user error, not an internal
+ * one.
+ */
 function mergeInto(accumulator: AnyAccumulator, update: object): void {
   try {
     accumulator.merge(update as never);
@@ -152,7 +161,9 @@ function mergeInto(accumulator: AnyAccumulator, update: object): void {
   }
 }
 
-/** An instance of an accumulator's class to be filled. Only its constructor gives an instance its private methods. */
+/**
+ * Returns an instance of the accumulator's class to fill in. A class with private methods needs its constructor to run.
+ */
 function zeroLike(accumulator: AnyAccumulator): object {
   if (privateMemberOf(accumulator.constructor) === undefined)
     return Object.create(Object.getPrototypeOf(accumulator) as object) as object;

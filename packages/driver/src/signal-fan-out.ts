@@ -1,5 +1,5 @@
 /**
- * Calls on abort, with one listener for each signal however many actions share it: Node warns of a leak at eleven listeners.
+ * The abort callbacks of one signal. They share a single listener, because Node warns of a leak at eleven listeners.
  */
 interface Fan {
   readonly calls: Set<() => void>;
@@ -8,7 +8,7 @@ interface Fan {
 
 const signalToFan = new WeakMap<AbortSignal, Fan>();
 
-/** Calls `onAbort` once when the signal aborts. Returns what takes that back. */
+/** Calls `onAbort` once when the signal aborts. Returns a function that unsubscribes. */
 export function onceAborted(signal: AbortSignal, onAbort: () => void): () => void {
   let fan = signalToFan.get(signal);
   if (fan === undefined) {

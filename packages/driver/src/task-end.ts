@@ -1,7 +1,7 @@
-/** What a successful task brought, until the core accepts it or not. */
+/** The output of a successful task, held until the core accepts or discards it. */
 export interface AcceptableEnd {
   readonly taskId: number;
-  /** A result stage's block. */
+  /** The result block, for tasks of a result stage. */
   readonly result?: Uint8Array | undefined;
   readonly accumulators?: Uint8Array | undefined;
   readonly runMs: number;

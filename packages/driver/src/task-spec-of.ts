@@ -2,7 +2,7 @@ import type { PlannedStage } from "@volley/engine/plan/planned-job.js";
 import type { TaskSpec } from "@volley/engine/task/task-spec.js";
 import type { TaskOrder } from "./core/events.js";
 
-/** The task that the core ordered, with the inputs that the planner gives it. */
+/** Combines the core's task description with the planner's inputs into the spec that is sent to an executor. */
 export function taskSpecOf(order: TaskOrder, stage: PlannedStage, seed: number): TaskSpec {
   const { pipeline, roots, inputs } = stage.task(order.partition);
   return {

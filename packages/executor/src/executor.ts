@@ -1,8 +1,9 @@
 /**
- * The shell of an executor: puts the parts together and turns what happens in one into effects in the others.
+ * Wires the executor's components together and routes events between them.
  *
- * Life: a first slot starts (main.ts), the server listens, the executor registers, tasks come. It ends when the driver says so, when
- * the driver is gone, or when a slot cannot be ended; then nothing of it stays, no thread and no file.
+ * Lifecycle: the first slot starts (main.ts), the server starts listening, the executor registers, and tasks arrive.
+ * The executor stops when the driver asks it to, when the driver is gone, or when a slot cannot be terminated. It
+ * leaves no threads or files behind.
  */
 
 import { rmdirSync, rmSync } from "node:fs";
@@ -44,18 +45,18 @@ import type { SlotPool } from "./task/slot-pool.js";
 import type { SlotPoolHost, TaskEnding } from "./task/slot-pool-host.js";
 import { reportOf } from "./task-report.js";
 
-/** Segments that all tasks of an executor have in flight: a share of the budget that blocks can do without. */
+/** Limits the shuffle data in flight across all tasks to a fraction of the budget that storage can spare. */
 const FETCH_SHARE_OF_MEMORY = 0.2;
 const FETCH_BYTES_MIN = 16 << 20;
-/** A driver on another machine that is silent for so long is gone. */
+/** A remote driver that does not respond for this long is considered lost. */
 const SILENCE_MAX_MS = 30_000;
-/** Blocks that others give this executor, on their way. */
+/** Limits the bytes in flight for blocks that other executors push to this one. */
 const INCOMING_SHARE_OF_MEMORY = 0.1;
 const INCOMING_BYTES_MIN = 16 << 20;
 const REGISTER_RETRY_MS = 50;
-/** Connections in a row that the driver closes without an answer to a registration, after which it is taken to refuse them. */
+/** If the driver closes this many registration connections in a row without replying, it is assumed to reject them. */
 const REGISTER_CLOSED_MAX = 5;
-/** Threads that have not ended by then are ended with the process. */
+/** Threads that have not exited after this long are killed with the process. */
 const STOP_LIMIT_MS = 1_000;
 
 export interface ExecutorParts {
@@ -65,9 +66,9 @@ export interface ExecutorParts {
   readonly memoryCells: Int32Array;
   /** The process's memory may not grow beyond this. */
   readonly rssLimitBytes: number;
-  /** Is the driver's process known to live, whatever it answers? */
+  /** Whether the driver process is known to be alive, even if it does not respond. */
   readonly driverLives: () => boolean;
-  /** The executor is over: `failure` says why if that was not asked for. Called once. */
+  /** Called once, when the executor has stopped. `failure` is the cause if the stop was not requested. */
   readonly ended: (failure: Failure | undefined, threadsEnded: boolean) => void;
 }
 
@@ -88,10 +89,10 @@ export class Executor {
   #epoch: number | undefined;
   #ending = false;
   #forgetPlanned = false;
-  /** Tasks wait at the driver for this executor's slots. */
+  /** Whether the driver has more tasks waiting for this executor's slots. */
   #othersWait = false;
   #leaving: Leaving | undefined;
-  /** Tasks that have ended and whose output has no place yet. */
+  /** The number of finished tasks whose output has not been stored yet. */
   #unreported = 0;
 
   constructor(parts: ExecutorParts) {
@@ -140,7 +141,7 @@ export class Executor {
     });
   }
 
-  /** Resolves when the driver knows this executor. */
+  /** Resolves when the executor has registered with the driver. */
   async start(): Promise<void> {
     this.#lastWords = new LastWordsWriter({
       ...this.#parts,
@@ -153,7 +154,7 @@ export class Executor {
     this.#reporter.start(epoch, heartbeatIntervalMs);
   }
 
-  /** Gives away what it holds and ends; when it is told so again, at once. */
+  /** Decommissions the executor: migrates its blocks, then stops. A second call stops it immediately. */
   leave(): void {
     if (this.#ending) return;
     const { decommissionMs, executorId } = this.#config;
@@ -174,7 +175,10 @@ export class Executor {
     );
   }
 
-  /** Ends everything; `failure` when this was not asked for. `threadsEnd` is false where one is known not to: it is not waited for. */
+  /**
+   * Stops the executor. Pass `failure` if the stop was not requested, and set `threadsEnd` to false to skip waiting for
+   * threads when one is known to be stuck.
+   */
   stop(failure?: Failure, threadsEnd = true): void {
     if (this.#ending) return;
     this.#ending = true;
@@ -199,7 +203,7 @@ export class Executor {
     try {
       rmdirSync(this.#config.applicationDir);
     } catch {
-      // Other executors, or the driver, still have something in it: the last one removes it.
+      // Other executors or the driver still have files in the directory. The last one to stop removes it.
     }
     return threadsEnded;
   }
@@ -281,7 +285,7 @@ export class Executor {
       envelopes: new Set(request.envelopes.map(({ envelopeId }) => envelopeId)),
     };
     const { programs, pool } = this.#parts;
-    // The launch that carried a stage may have been lost: the driver sends all of it again.
+    // The launch that carried a stage may have been lost. Rejecting makes the driver resend everything.
     const stageKeys = new Set(request.tasks.map(({ stageKey }) => stageKey));
     for (const key of stageKeys) if (!programs.has(key, incoming)) return { executorId, accepted: false };
     this.#launches.firstSight(request.seq);
@@ -297,7 +301,7 @@ export class Executor {
     for (const { rddId, partition, frame } of request.slices ?? []) {
       const bytes = frames[frame];
       if (bytes === undefined) throw new VolleyError("PROTOCOL", `a slice names frame ${frame}, which is not there`);
-      // One for which there is no room is fetched when it is read.
+      // A slice that does not fit in memory is fetched when it is read.
       void this.#blocks.putCopy({ kind: "source", rddId, partition }, onSharedMemory(bytes));
     }
     const isLocal = (name: string) => this.#blocks.place(name) !== undefined;
@@ -306,12 +310,12 @@ export class Executor {
     );
     for (const task of request.tasks) this.#taskToLocations.set(task.taskId, locations);
     pool.launch(request.tasks);
-    // Last: the tasks need not wait for it.
+    // Done last, so that it does not delay the tasks.
     pool.forgetPrograms(request.forgetStages, request.forgetEnvelopes);
     return { executorId, accepted: true };
   }
 
-  /** A driver that was restarted, or another one, does not speak of these tasks and blocks. */
+  /** Rejects requests from a restarted or different driver, whose ids do not refer to these tasks and blocks. */
   #checkEpoch(epoch: number): void {
     if (epoch !== this.#epoch) throw new VolleyError("PROTOCOL", `epoch ${epoch} is not this executor's`);
   }
@@ -336,7 +340,7 @@ export class Executor {
     });
   }
 
-  /** Slots look at the generation before they use what they remember; the message is for those that have nothing to do. */
+  /** Invalidates the slots' cached map outputs. Slots check the generation before each use; idle ones get a message. */
   #outputsChanged(): void {
     Atomics.add(this.#parts.memoryCells, MEMORY.outputsGeneration, 1);
     if (this.#forgetPlanned) return;
@@ -398,7 +402,7 @@ export class Executor {
   }
 }
 
-/** A defect of Volley: there is nobody to throw it to. */
+/** Logs an internal error for which there is no caller to throw to. */
 function reportDefect(error: unknown): void {
   process.stderr.write(`volley executor: ${error instanceof Error ? (error.stack ?? error.message) : String(error)}\n`);
 }

@@ -1,4 +1,4 @@
-/** Writes what the executor would have to say if it died now (engine/wire/last-words.ts). */
+/** Keeps a crash report on disk up to date, in case the executor dies (see engine/wire/last-words.ts). */
 
 import { closeSync, fstatSync, writeSync } from "node:fs";
 import { join } from "node:path";
@@ -24,7 +24,7 @@ interface Speaker {
   readonly pool: SlotPool;
 }
 
-/** What there is to say at this moment. */
+/** Returns a crash report for the executor's current state. */
 export function wordsOf({ config, memoryCells, pool }: Speaker): LastWords {
   return {
     rssBytes: rss(),
@@ -43,7 +43,10 @@ export class LastWordsWriter {
 
   #wasBusy = false;
 
-  /** While the process holds more than `rssLimitBytes` the pool is told to end a task: V8 does not count buffers towards a heap's limit. */
+  /**
+   * While RSS exceeds `rssLimitBytes`, also asks the pool to kill a task, because V8's heap limit does not cover
+   * buffers.
+   */
   constructor(speaker: Speaker & { readonly rssLimitBytes: number; readonly garbage: KnownGarbage }) {
     this.#path = join(speaker.config.localDir, LAST_WORDS_FILE);
     this.#descriptor = createTemporaryFile(this.#path);
@@ -79,7 +82,7 @@ export class LastWordsWriter {
       }
       writeSync(this.#descriptor, text, 0, "latin1");
     } catch {
-      // A disk that is full: the process lives, and may have nothing to say later.
+      // A full disk is not fatal. At worst, there is no crash report later.
     }
   }
 }

@@ -1,8 +1,9 @@
 /**
- * Leaves the application (Spark's decommissioning): no more tasks, those that run may end, cached partitions and map outputs go to other
- * executors, the driver hears where they are; and then this executor is not needed. All of it within a time, after which what is left is lost with it.
+ * Decommissions the executor, as in Spark. It accepts no new tasks, lets running tasks finish, migrates cached
+ * partitions and map outputs to other executors, and reports their new locations to the driver. Anything not migrated
+ * within the grace period is lost.
  *
- * What goes where is decided in core/departure.ts. Tasks that still run here go on reading from here: nothing is removed.
+ * core/departure.ts decides which block goes where. Local copies are not removed, so running tasks can still read them.
  */
 
 import { Readable } from "node:stream";
@@ -19,11 +20,11 @@ import type { BlockPlace } from "./task/slot-messages.js";
 
 const crc32 = zlibCrc32 as (bytes: Uint8Array) => number;
 
-/** How often it is looked whether something has changed that nobody tells: a result that was fetched, an executor that came. */
+/** Polling interval for changes that raise no event, such as a fetched result or a new executor. */
 const LOOK_MS = 100;
-/** Peers are asked for anew when there is nobody to take what is left: a replacement takes a second to start. */
+/** Interval for refreshing the peer list while blocks have no destination. A replacement takes a second to start. */
 const ASK_AGAIN_MS = 300;
-/** A piece of a block that goes out: the socket takes no more at a time, and nothing is copied. */
+/** Blocks are sent as zero-copy slices of this size, so that the socket buffers no more at a time. */
 const PIECE_BYTES = 1 << 20;
 
 export interface LeavingParts {
@@ -33,7 +34,7 @@ export interface LeavingParts {
   readonly reporter: Reporter;
   readonly client: BlockClient;
   readonly ask: () => Promise<LocationsReply>;
-  /** Tasks that have not ended, or whose end has not been put into words. */
+  /** The number of tasks that are unfinished or whose report has not been built yet. */
   readonly taskCount: () => number;
 }
 
@@ -53,7 +54,7 @@ export class Leaving {
     parts.reporter.leaving(parts.graceMs);
   }
 
-  /** Resolves when the executor may end: all is elsewhere and the driver knows it, or the time is over. */
+  /** Resolves when the executor may stop: all blocks are migrated and the driver knows it, or the time is up. */
   async run(): Promise<void> {
     while (performance.now() < this.#endsAt) {
       this.#look();
@@ -61,11 +62,11 @@ export class Leaving {
       if (this.#isDone()) break;
       await this.#changed(Math.min(LOOK_MS, this.#endsAt - performance.now()));
     }
-    // A driver that does not answer is told by the process's end.
+    // A driver that does not respond finds out when the process exits.
     await Promise.race([this.#parts.reporter.left(), delay(Math.max(LOOK_MS, this.#endsAt - performance.now()))]);
   }
 
-  /** A task has ended. */
+  /** Called when a task has ended. */
   poke(): void {
     this.#wake();
   }
@@ -114,7 +115,7 @@ export class Leaving {
       });
   }
 
-  /** Another executor or the driver that cannot be reached is no failure of this one. */
+  /** Records unexpected errors only. An unreachable peer or driver is not a failure of this executor. */
   #note(error: unknown): void {
     if (!VolleyError.is(error)) this.#failure ??= error;
   }
@@ -165,7 +166,10 @@ function indexText({ partitions, offsets, checksums, chunks }: MapOutputIndex): 
   return JSON.stringify(index);
 }
 
-/** The block's bytes after those of `head`. Without a head a checksum goes with them; the index of a map output has its own. */
+/**
+ * Builds a request body of `head` followed by the block. A checksum is sent only without `head`, because a map output's
+ * index has its own checksums.
+ */
 function bodyOf(place: BlockPlace, head?: Uint8Array): GivenBlock {
   const length = (place.at === "memory" ? place.bytes.byteLength : place.length) + (head?.byteLength ?? 0);
   return {

@@ -1,8 +1,9 @@
 /**
- * Entry of an executor process, and the only reader of its surroundings. A local master starts it with an IPC channel and sends the
- * configuration, secrets included, as the first message.
+ * Entry point of an executor process, and the only module that reads its environment. A local master starts it with an
+ * IPC channel and sends the configuration, including secrets, as the first message.
  *
- * Start-up counts: the first slot's thread starts as soon as there is a configuration, and what serves HTTP loads beside it.
+ * To minimize startup time, the first slot thread starts as soon as the configuration arrives, while the HTTP modules
+ * load in parallel.
  */
 
 import { rmdirSync } from "node:fs";
@@ -17,13 +18,17 @@ import { ProgramStore } from "./task/program-store.js";
 import { MEMORY_BYTES } from "./task/slot-messages.js";
 import { SlotPool } from "./task/slot-pool.js";
 
-/** Beside this file after bundling; this file must not become part of a shared chunk. */
+/** Resolved relative to this file after bundling, so this file must not end up in a shared chunk. */
 const SLOT_ENTRY = new URL("./slot.cjs", import.meta.url);
 
 const KILL_GRACE_MS = 1_000;
-/** Of threads outside of native code, some milliseconds; freeing a heap of gigabytes on a busy machine, some hundred. Then the process goes, and another one needs a second or two to be there: six after the task was told to stop all of it is over. */
+/**
+ * Terminating a thread outside native code takes a few milliseconds, or a few hundred to free a multi-gigabyte heap on
+ * a busy machine. After this limit the process exits, and its replacement takes a second or two to start, so recovery
+ * is complete within six seconds of the cancellation.
+ */
 const TERMINATE_LIMIT_MS = 1_500;
-/** A parent that sends nothing for so long is not a master. */
+/** A parent that sends no configuration for this long is assumed not to be a master. */
 const CONFIG_LIMIT_MS = 30_000;
 
 let executor: Executor | undefined;
@@ -40,18 +45,18 @@ process.on("message", (message) => {
 });
 const patience = setTimeout(() => leaveEarly(1), CONFIG_LIMIT_MS);
 
-// The channel closes with the driver's process: in milliseconds, however it died.
+// The IPC channel closes within milliseconds of the driver's exit, however the driver died.
 process.on("disconnect", stopNow);
 process.on("SIGTERM", () => (executor === undefined ? leaveEarly(0) : executor.leave()));
 process.on("SIGHUP", stopNow);
-// Ctrl-C is the driver's to handle; it ends its executors itself.
+// The driver handles Ctrl-C and stops its executors itself.
 process.on("SIGINT", () => undefined);
-// What it says is for people: an executor does not end because nobody is there to read it.
+// Stderr is only for diagnostics, so a closed pipe must not stop the executor.
 process.stderr.on("error", () => undefined);
 process.on("uncaughtException", (error) => fail(failureOf(error)));
 process.on("unhandledRejection", (error) => fail(failureOf(error)));
 
-// A driver that died while this file was loading: its end was told before anybody listened.
+// If the driver died while this file was loading, "disconnect" fired before the listener was added.
 if (process.send !== undefined && !process.connected) leaveEarly(0);
 if (process.send === undefined) {
   process.stderr.write("volley: executors are started by a master; this program has no use on its own\n");
@@ -62,9 +67,9 @@ async function start(config: ExecutorConfig): Promise<void> {
   const memoryCells = new Int32Array(new SharedArrayBuffer(MEMORY_BYTES));
   const programs = new ProgramStore();
   const { extraCertificates } = config;
-  // User code, and what it starts, find the variable that this process was started without.
+  // This process was started without the variable. Restore it for user code and its child processes.
   if (extraCertificates !== undefined) process.env["NODE_EXTRA_CA_CERTS"] = String(extraCertificates);
-  // Only the threads' number and place are needed to start them; the whole is checked before anything else is done with it.
+  // Starting the threads needs only a few fields. The whole configuration is validated before any other use.
   const pool = new SlotPool(
     {
       entry: SLOT_ENTRY,
@@ -97,7 +102,7 @@ async function start(config: ExecutorConfig): Promise<void> {
   await executor.start();
 }
 
-/** What the machine or the container has. */
+/** Returns the memory of the machine or container. */
 function machineBytes(): number {
   const constrained = process.constrainedMemory() ?? 0;
   return constrained > 0 ? Math.min(constrained, totalmem()) : totalmem();
@@ -121,13 +126,13 @@ function stopNow(): void {
   else executor.stop();
 }
 
-/** Before there is an executor that cleans up: the driver may have made the application's folder and died at once. */
+/** Exits before there is an Executor to clean up. The driver may have created the application directory and died. */
 function leaveEarly(status: number): never {
   const [, , applicationDir] = process.argv;
   try {
     if (applicationDir !== undefined) rmdirSync(applicationDir);
   } catch {
-    // It was not made, or other executors have something in it: the last one removes it.
+    // The directory does not exist, or other executors still use it. The last one to stop removes it.
   }
   process.exit(status);
 }

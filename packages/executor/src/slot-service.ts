@@ -1,4 +1,4 @@
-/** Answers what running tasks ask of the main thread: blocks, segments, files and programs. */
+/** Serves running tasks' requests to the main thread: blocks, shuffle segments, files and child processes. */
 
 import { assert, unreachable } from "@volley/engine/lib/assert.js";
 import { type BlockId, blockName, parseBlockName } from "@volley/engine/task/block-id.js";
@@ -60,12 +60,15 @@ export class SlotService {
     this.#broadcasts = new BroadcastFetcher({ executorId, driver, epoch, client: parts.blockClient });
   }
 
-  /** Bytes of a broadcast that is on its way here, for other executors. */
+  /** Returns a range of a broadcast that is still being fetched, to serve to other executors. */
   part(broadcastId: number, from: number, until: number): Uint8Array | undefined {
     return this.#broadcasts.part(broadcastId, from, until);
   }
 
-  /** Of a task that reads one or two. More would all be held for as long as it runs. */
+  /**
+   * Returns the in-memory input blocks to send along with a task. Limited to tasks that read one or two, because all of
+   * them would be held while the task runs.
+   */
   atHand({ inputs }: TaskSpec): BlocksAtHand {
     const names = inputs.flatMap((input) => ("block" in input ? [blockName(input.block)] : []));
     if (names.length > AT_HAND_MAX) return [];
@@ -112,7 +115,7 @@ export class SlotService {
     open.source.close();
   }
 
-  /** The slot's task is over: what it left open goes. */
+  /** Releases the locks and streams that the slot's finished task left open. */
   release(slotId: number): void {
     this.#parts.cache.unlockAll(slotId);
     for (const [stream, open] of this.#streams) if (open.slotId === slotId) this.closeStream(slotId, stream);
@@ -151,7 +154,7 @@ export class SlotService {
           return bytes;
         })
         .catch((error: unknown) => {
-          // FETCH_FAILED speaks of map outputs to the scheduler.
+          // The scheduler would interpret FETCH_FAILED as a lost map output.
           if (!VolleyError.is(error, "FETCH_FAILED")) throw error;
           throw new VolleyError("BLOCK_LOST", `the block ${name} could not be read from the driver`, { cause: error });
         })

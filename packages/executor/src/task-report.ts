@@ -1,4 +1,4 @@
-/** What the driver is told of a task's end, after its output has a place on this executor. */
+/** Stores a finished task's output on this executor and builds the task's report for the driver. */
 
 import type { TaskMetrics } from "@volley/engine/task/task-io.js";
 import type { TaskSpec } from "@volley/engine/task/task-spec.js";

@@ -1,4 +1,4 @@
-/** Volley: a Spark-like dataflow engine for TypeScript. `docs/` says more; everything public is exported here by name. */
+/** Volley: a Spark-like dataflow engine for TypeScript. The whole public API is exported here by name. See `docs/`. */
 
 export type { TextFileOptions } from "@volley/driver/context-sources.js";
 export type { VolleyListener } from "@volley/driver/observe/listener-bus.js";

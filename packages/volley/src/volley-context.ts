@@ -1,4 +1,4 @@
-/** The front door: a driver with its executors as one object. */
+/** The public entry point, which combines a driver and its executors in one object. */
 
 import { setArrowImporter } from "@volley/driver/arrow/load-arrow.js";
 import { mapPosition } from "@volley/driver/closure/source-position.js";
@@ -21,7 +21,8 @@ declare module "@volley/engine/rdd/rdd-context.js" {
 }
 
 /**
- * Where a program begins: makes RDDs, and runs them on executors of this machine. Source: Spark's SparkContext.
+ * The main entry point of a Volley program, equivalent to Spark's SparkContext. It creates RDDs and runs their jobs on
+ * executors on this machine.
  *
  * @example
  * const vc = await VolleyContext.create({ master: "local[*]" });
@@ -30,7 +31,7 @@ declare module "@volley/engine/rdd/rdd-context.js" {
  */
 export class VolleyContext extends ContextControl {
   private constructor(parts: ControlParts) {
-    // JavaScript lets a program try, as it would in Spark.
+    // Plain JavaScript can call the private constructor, and Spark users are likely to try.
     if (!(parts?.driver instanceof Driver))
       throw new VolleyError(
         "INVALID_ARGUMENT",
@@ -40,8 +41,9 @@ export class VolleyContext extends ContextControl {
   }
 
   /**
-   * Starts a driver and its executors. Resolves at once; the first job waits until an executor is there. Without options: `local[*]`, one executor
-   * process with a slot for each core. Rejects with INVALID_OPTION, INVALID_MASTER or NO_EXECUTORS.
+   * Starts a driver and its executors. Resolves without waiting for the executors; the first job waits until one is
+   * available. The default master is `local[*]`, which is one executor process with one slot per core. Rejects with
+   * INVALID_OPTION, INVALID_MASTER or NO_EXECUTORS.
    *
    * @example await using vc = await VolleyContext.create({ master: "local-cluster[2,1,512]", appName: "words" })
    * @see Spark's SparkContext's constructor

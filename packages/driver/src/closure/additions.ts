@@ -1,6 +1,7 @@
 /**
- * What a program has put into objects that every process has: `Array.prototype.sum = ...`, `Reflect.getMetadata`, `globalThis.settings`. Code reads them as
- * members, so no variable leads there: a function takes those along whose names it mentions.
+ * Finds properties that the program has added to built-in objects, such as `Array.prototype.sum`, `Reflect.getMetadata`
+ * or `globalThis.settings`. Code reads them as members, so no captured variable leads to them. Instead, a function
+ * captures the additions whose names appear in its source.
  */
 
 import type { FunctionCapture } from "./function-capture.js";
@@ -12,7 +13,7 @@ export interface Addition {
   readonly key: string;
 }
 
-/** Classes of the language: they and their prototypes. */
+/** Built-in classes. Both the constructors and their prototypes are checked. */
 const CLASSES = [
   Object,
   Function,
@@ -35,17 +36,17 @@ const HOLDERS: readonly object[] = [
   ...[Math, JSON, Reflect],
 ];
 
-/** Of V8 and Node: how this process writes its stack traces. */
+/** V8 and Node properties that configure this process's stack traces. */
 const OWN = /^(stackTraceLimit|prepareStackTrace|captureStackTrace)$/;
-/** Libraries call it `globalScope`, `_global` and the like. */
+/** Matches member accesses on the global object, which libraries alias as `globalScope`, `_global` and so on. */
 const GLOBAL_MEMBER = /\b(?:[\w$]*[gG]lobal[\w$]*|window|self)\s*(?:\?\.|\.)\s*([\w$]+)/g;
 
-/** All that are there now, but those to `globalThis`. */
+/** Returns all current additions, except those to `globalThis`. */
 export function additionsNow(): readonly Addition[] {
   return HOLDERS.flatMap((holder) => addedKeys(holder).map((key) => ({ holder, key })));
 }
 
-/** Those that a function's text mentions. */
+/** Returns the additions that a function's source mentions. */
 export function additionsIn(text: string, added: readonly Addition[]): Addition[] {
   const mentioned = added.filter(({ key }) => text.includes(`.${key}`) || text.includes(`"${key}"`));
   for (const [, key = ""] of text.matchAll(GLOBAL_MEMBER))
@@ -53,7 +54,10 @@ export function additionsIn(text: string, added: readonly Addition[]): Addition[
   return mentioned;
 }
 
-/** Arguments and environment are those of the program, not of an executor: what is read of them by name. */
+/**
+ * Returns `process.argv` and the environment variables that a function reads by name, so that it sees the driver's
+ * values rather than the executor's.
+ */
 export function processMembers({ analysis, bindings }: Pick<FunctionCapture, "analysis" | "bindings">): Addition[] {
   const names = analysis.free?.names;
   const ofProcess = names?.get("process") ?? [];
@@ -70,14 +74,14 @@ export function processMembers({ analysis, bindings }: Pick<FunctionCapture, "an
   return found;
 }
 
-/** What is added comes behind the language's own members, which are functions of native code or are not enumerable. */
+/** Scans backwards, because added keys follow the built-in ones, which are native functions or non-enumerable. */
 function addedKeys(holder: object): string[] {
   const added: string[] = [];
   for (const key of Object.getOwnPropertyNames(holder).reverse()) {
     if (OWN.test(key)) continue;
     const { value, get, enumerable } = Object.getOwnPropertyDescriptor(holder, key) ?? {};
     const fn: unknown = get ?? value;
-    // The last: what Node puts there under --frozen-intrinsics.
+    // The last check excludes the accessors that Node installs under --frozen-intrinsics.
     const isAdded = typeof fn === "function" && !isNative(fn) && !Object.hasOwn(fn, "value");
     if (enumerable !== true && !isAdded) break;
     added.push(key);

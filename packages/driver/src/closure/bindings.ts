@@ -1,4 +1,4 @@
-/** From the names that a function's text takes from outside to the values that travel with it. */
+/** Resolves the free variables of a function to the values that are serialized with it. */
 
 import { dirname } from "node:path";
 import { pathToFileURL } from "node:url";
@@ -24,7 +24,7 @@ import { typeScriptLoader } from "./typescript-loader.js";
 interface Found {
   readonly value: unknown;
   readonly scope: VariableScope | undefined;
-  /** It may stand at the top of its script, where imports do. */
+  /** The variable may be declared at the top level of its script, so it may be an import. */
   readonly isTop: boolean;
   readonly isGlobal?: boolean;
 }
@@ -42,7 +42,7 @@ export function bindNames(run: CaptureRun, node: GraphNode, capture: FunctionCap
   bindAdditions(run, node, capture);
 }
 
-/** `eval("rate * x")`: what is evaluated stands in the function's strings, or in those that it captures. */
+/** Binds the variables that `eval("rate * x")` may use: identifiers in the function's own or captured strings. */
 function bindEvaluated(run: CaptureRun, node: GraphNode, capture: FunctionCapture): void {
   const { free, parsed } = capture.analysis;
   const written = [...nodesOf(parsed?.node as AnyNode)].map(({ type, value }) =>
@@ -58,7 +58,7 @@ function bindEvaluated(run: CaptureRun, node: GraphNode, capture: FunctionCaptur
   }
 }
 
-/** The function takes the objects that the program has added to, which are made with what it uses of that. */
+/** Captures the built-in objects that the program has extended, along with the additions that the function uses. */
 function bindAdditions(run: CaptureRun, node: GraphNode, capture: FunctionCapture): void {
   for (const addition of [...additionsIn(capture.text, run.added), ...processMembers(capture)])
     bindAddition(run, node, capture, addition);
@@ -116,10 +116,10 @@ function bindName(
   capture.bindings.push({ name, value, scope: found.scope, isAssigned, isCell: false, isGlobal });
 }
 
-/** The global scope, and the function that Node puts around a CommonJS module. */
+/** The number of outermost scopes: the global scope and Node's CommonJS module wrapper. */
 const TOP_HEIGHT = 2;
 
-/** Undefined for names of every process and for names that nothing binds: they stay as they are in the text. */
+/** Returns undefined for standard globals and unbound names, which are left unchanged in the source. */
 export function findVariable(capture: FunctionCapture, name: string): Found | undefined {
   const scopes = capture.image?.scopes ?? [];
   for (const [index, image] of scopes.entries()) {
@@ -135,7 +135,7 @@ export function findVariable(capture: FunctionCapture, name: string): Found | un
     };
   }
   if (isGlobalName(name)) return undefined;
-  // A function of another context has a global object of its own.
+  // A function from another VM context has its own global object.
   const globals = scopes.find(({ description }) => description === "Global")?.object ?? {};
   const holder = [globalThis, globals].find((candidate) => Object.hasOwn(candidate, name));
   if (holder === undefined) return undefined;
@@ -148,8 +148,8 @@ export function findVariable(capture: FunctionCapture, name: string): Found | un
 }
 
 /**
- * The name of a function expression around this function (`function retry(n) { return () => retry(n - 1) }`), which V8 lists in no scope
- * although it hides variables of that name further out. Read in a frame, where nothing else explains the name.
+ * Resolves the name of an enclosing function expression (`function retry(n) { return () => retry(n - 1) }`). V8 lists
+ * this name in no scope, although it shadows outer variables. It is evaluated in a call frame if nothing else binds it.
  */
 function ownNameAround(
   run: CaptureRun,
@@ -162,7 +162,7 @@ function ownNameAround(
   const scopes = image.scopes.filter(({ description }) => description !== "Global");
   const holder = scopes.findIndex(({ object }) => Object.hasOwn(object, name));
   const around = scopes.findIndex(({ description }) => description === `Closure (${name})`);
-  // A function whose variables nobody captures is not listed: only the source tells that it is there.
+  // V8 omits the scope of a function whose variables are never captured, so only the source reveals it.
   const isHidden = around < 0 ? isInFunctionOfName(capture, name) : holder < 0 || holder > around;
   if (holder >= 0) {
     if (!isHidden || isAround(readVariable(scopes[holder]?.object ?? {}, name), name, text)) return undefined;
@@ -180,12 +180,12 @@ function isInFunctionOfName({ script, text, place }: FunctionCapture, name: stri
   return start !== undefined && script?.namedFunctions.isAround(name, start.offset) === true;
 }
 
-/** The function around one of this text. Where names are short, another may bear its name further out. */
+/** Whether `value` is the function that encloses `text`. In minified code, an outer function may have the same name. */
 function isAround(value: unknown, name: string, text: string): boolean {
   return typeof value === "function" && value.name === name && Function.prototype.toString.call(value).includes(text);
 }
 
-/** A variable in its dead zone reads as undefined; newer V8 throws instead. */
+/** A variable in its temporal dead zone reads as undefined. Newer versions of V8 throw instead. */
 export function readVariable(scope: Readonly<Record<string, unknown>>, name: string): unknown {
   try {
     return scope[name];
@@ -231,7 +231,7 @@ function travelling(
   return value;
 }
 
-/** `require`, vitest's `import()` and `import.meta`: they mean the file in which they stand. */
+/** Handles `require` and Vitest's `import()` and `import.meta`, which are relative to the file that contains them. */
 function fileBound(
   run: CaptureRun,
   node: GraphNode,
@@ -249,14 +249,14 @@ function fileBound(
   return undefined;
 }
 
-/** Node's own, or one that a loader, a test runner or `createRequire` made. */
+/** Recognizes Node's `require`, or one created by a loader, a test runner or `createRequire`. */
 function isRequire(value: Function): boolean {
   if (types.isProxy(value)) return false;
   const { resolve, extensions } = value as { resolve?: unknown; extensions?: unknown };
   return typeof resolve === "function" && typeof extensions === "object" && Object.hasOwn(value, "cache");
 }
 
-/** `env`: what a bundler's loader adds to Node's own. */
+/** `env` is the property that a bundler's loader adds to Node's `import.meta`. */
 function importMeta(run: CaptureRun, node: GraphNode, file: string, env?: unknown): object {
   const path = scriptPath(file);
   const url = file.startsWith("file:") || path === "" ? file : pathToFileURL(path).href;

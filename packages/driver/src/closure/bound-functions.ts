@@ -1,11 +1,11 @@
-/** What `bind` has put together. */
+/** Reads the internals of functions created by `bind`. */
 
 import type { Inspector } from "./inspector.js";
 
-/** They stay what they are, and values of packages have dozens of bound functions each. */
+/** Cached because the parts never change, and a single object from a package can hold dozens of bound functions. */
 const functionToBound = new WeakMap<Function, readonly unknown[]>();
 
-/** Target, `this` and arguments; no target for native functions that are not bound. */
+/** Returns the target, `this` and the arguments. The target is undefined for a native function that is not bound. */
 export function boundParts(fn: Function, inspector: Inspector): readonly unknown[] {
   const known = functionToBound.get(fn);
   if (known !== undefined) return known;

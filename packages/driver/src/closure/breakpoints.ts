@@ -1,11 +1,12 @@
 /**
- * The places at which calls end that a capture makes. V8 takes a millisecond or two to set one and to take it away, and functions of one place in the source (the
- * counters that `makeCounter()` gives) have it in common: so they stay until the capture is over.
+ * Breakpoints that stop the function calls made during a capture. V8 takes 1-2 ms to set and remove one, and closures
+ * from the same source location (such as the counters returned by `makeCounter()`) can share it, so breakpoints are
+ * kept until the capture ends.
  */
 
 export interface ScriptPlace {
   readonly scriptId: string;
-  /** 0-based, where V8 puts the function: at its parameters. */
+  /** Zero-based. V8 locates a function at its parameter list. */
   readonly line: number;
   readonly column: number;
 }
@@ -28,7 +29,10 @@ export class Breakpoints {
     this.#host = host;
   }
 
-  /** Where a function begins, and as far behind its parameters as `until` is long. One condition at a time: V8 wants no second breakpoint at a place. */
+  /**
+   * Sets a breakpoint at the function's entry, and another after the source text `until`. Replaces any previous
+   * condition, because V8 allows only one breakpoint per location.
+   */
   atEntry(fn: Function, place: ScriptPlace, until: string | undefined, condition: string): void {
     const key = `${place.scriptId}:${place.line}:${place.column}`;
     const standing = this.#entries.get(key);
@@ -40,7 +44,7 @@ export class Breakpoints {
     if (until !== undefined) entry.ids.push(this.#behind(place, until, condition));
   }
 
-  /** As far behind a function's parameters as `until` is long. */
+  /** Sets a breakpoint at the end of `until`, the source text that starts at the function's parameter list. */
   #behind({ scriptId, line, column }: ScriptPlace, until: string, condition: string): string {
     const lines = until.split(/\r\n|[\n\r\u2028\u2029]/);
     const columnNumber = (lines.length === 1 ? column : 0) + (lines.at(-1) as string).length;
@@ -48,13 +52,13 @@ export class Breakpoints {
     return this.#set("Debugger.setBreakpoint", { location }, condition);
   }
 
-  /** Takes away what `atEntry` has set. */
+  /** Removes the breakpoints set by `atEntry`. */
   clear(): void {
     for (const entry of this.#entries.values()) this.#remove(entry);
     this.forget();
   }
 
-  /** They are gone with the debugger's domain. */
+  /** Drops the entries without removing the breakpoints, for when the Debugger domain has been disabled. */
   forget(): void {
     this.#entries.clear();
   }

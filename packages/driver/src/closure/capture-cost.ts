@@ -1,11 +1,11 @@
-/** Which variable makes a capture take long: a program that stands still for seconds should not leave its author guessing. */
+/** Warns about the variable that makes a capture slow, so that users know why their program paused for seconds. */
 
 import type { CaptureOptions } from "@volley/engine/closure/types.js";
 import type { CaptureWarning } from "./capture-warnings.js";
 import type { GraphNode } from "./graph.js";
 
 const LONG_MS = 3000;
-/** With fewer it is something else: large data, a busy machine. */
+/** With fewer functions, the cause is something else, such as large data or a busy machine. */
 const FUNCTIONS_MANY = 100;
 
 export function costWarnings(nodes: readonly GraphNode[], options: CaptureOptions, ms: number): CaptureWarning[] {
@@ -25,7 +25,7 @@ export function costWarnings(nodes: readonly GraphNode[], options: CaptureOption
   return [{ variable, place, message }];
 }
 
-/** The variable of a given function by which a value was reached. */
+/** Returns the variable of a root function through which a value was reached. */
 function variableOf(node: GraphNode, known: Map<GraphNode, GraphNode | undefined>): GraphNode | undefined {
   const passed: GraphNode[] = [];
   let at: GraphNode | undefined = node;

@@ -1,4 +1,4 @@
-/** What the parts of one capture share. */
+/** State shared by all steps of one capture. */
 
 import { NODE } from "@volley/engine/closure/envelope-format.js";
 import type { NodeDescription } from "@volley/engine/closure/envelope-writer.js";
@@ -15,25 +15,31 @@ import type { Refused } from "./refusal.js";
 import { refusal } from "./refusal.js";
 import { scriptPath } from "./scripts.js";
 
-/** What Node's modules export and the program's own process or thread was started with. */
+/** Exports of Node modules that hold the startup state of the driver's process or thread, and are captured by value. */
 const GIVEN = new Set(["node:process argv", "node:worker_threads workerData", "node:worker_threads parentPort"]);
 
-/** What is taken of objects that functions only touch by the names of members: nothing less than all, these members, or these with values in place of accessors. */
+/**
+ * How to capture objects that functions access only through named members: in full (`none`), only those members
+ * (`members`), or those members with accessors replaced by their values (`values`).
+ */
 export type Parts = "none" | "members" | "values";
 
 export class CaptureRun {
   readonly graph = new CaptureGraph();
   readonly options: CaptureOptions;
-  /** What travels of the program's own in objects that every process has. */
+  /** The program's additions to built-in objects that this capture includes. */
   readonly additions = new Map<object, Set<string>>();
-  /** Members that functions touch of objects which travel whole; undefined where they do anything else with one. See object-parts.ts. */
+  /**
+   * The members that functions access on fully captured objects; undefined if an object is used in any other way. See
+   * object-parts.ts.
+   */
   readonly touched = new Map<Referent, Set<string> | undefined>();
   #added: readonly Addition[] | undefined;
   #inspector: Inspector | undefined;
 
-  /** Objects may be taken in part: see object-parts.ts. */
+  /** Whether objects may be captured partially. See object-parts.ts. */
   readonly inParts: boolean;
-  /** Of what packages' accessors would give, the value of now. */
+  /** Whether accessors defined by packages are replaced by their current values. */
   readonly readsNow: boolean;
 
   constructor(options: CaptureOptions, parts: Parts = "none") {
@@ -42,13 +48,13 @@ export class CaptureRun {
     this.readsNow = parts === "values";
   }
 
-  /** What the program had put into such objects when the capture began: it may do so between two actions. */
+  /** The program's additions to built-in objects. Read once per capture, because they can change between actions. */
   get added(): readonly Addition[] {
     this.#added ??= additionsNow();
     return this.#added;
   }
 
-  /** Opened when first needed: most functions need none. */
+  /** Opened lazily, because most functions do not need it. */
   get inspector(): Inspector {
     this.#inspector ??= Inspector.open();
     return this.#inspector;
@@ -63,7 +69,10 @@ export class CaptureRun {
     return refusal(node, refused, this.options);
   }
 
-  /** Makes `value` travel as an export of a module. Gives what stands for it: primitives need a stand-in. */
+  /**
+   * Serializes `value` as a reference to a module export. Returns the value to bind, which is a placeholder for
+   * primitives.
+   */
   refer(value: unknown, ref: ModuleRef, from: GraphNode, step: Step): unknown {
     const { specifier, file, path } = ref;
     const texts = [specifier, file, ...path];

@@ -1,4 +1,4 @@
-/** Things that run without an error and yet not as meant. */
+/** Warnings about closures that run without errors but probably not as intended. */
 
 import { isMutation } from "@volley/engine/closure/facts.js";
 import type { NameUse } from "@volley/engine/closure/name-use.js";
@@ -15,7 +15,7 @@ export interface CaptureWarning {
   readonly message: string;
 }
 
-/** Functions given to operators that write to what they captured: the driver never sees it. */
+/** Warns about functions passed to operators that mutate captured state, because the driver never sees the change. */
 export function captureWarnings(nodes: readonly GraphNode[], options: CaptureOptions): CaptureWarning[] {
   const warnings: CaptureWarning[] = [];
   for (const { fn, step } of nodes) {
@@ -29,7 +29,7 @@ export function captureWarnings(nodes: readonly GraphNode[], options: CaptureOpt
       if (!mutatedNames.includes(variable) && isScratch(fn.analysis, variable)) continue;
       if (!assigned.has(variable) && !binding.isCell) {
         const { value } = binding;
-        // `acc.add(1)` and `counts.add(key)` look alike: an accumulator is meant to be added to.
+        // `acc.add(1)` looks like `counts.add(key)`, but adding to an accumulator is intended.
         const isHandle = typeof value === "object" && value !== null && options.handle(value) !== undefined;
         if (isHandle || !isChanged(value, fn.analysis.free?.names.get(variable) ?? [])) continue;
       }
@@ -49,7 +49,10 @@ function isChanged(value: unknown, uses: readonly NameUse[]): boolean {
   return uses.some((use) => isMutation(use) && (use.memberWritten === true || changesThis(value, String(use.member))));
 }
 
-/** `price.add(tax)` of many classes gives another price: only the language's own methods, and those that write to `this`, change their object. */
+/**
+ * In many classes, `price.add(tax)` returns a new object. Only native methods and methods that write to `this` count as
+ * mutating.
+ */
 function changesThis(value: unknown, name: string): boolean {
   const method = (value as Readonly<Record<string, unknown>> | undefined)?.[name];
   if (typeof method !== "function") return false;

@@ -1,9 +1,9 @@
 /**
- * Captures user functions and data: whatever the roots reach becomes one envelope. The values are read now; what the user changes
- * afterwards is not seen.
+ * Serializes user functions and data. Everything reachable from the roots is written to one envelope. Values are read
+ * at capture time, so later changes are not seen.
  *
- * The work: *expand* each value that is reached, from a list (a chain of 20,000 objects needs no stack); *share* variables that functions
- * assign to; *order* the nodes so that they can be made again; *write*.
+ * There are four phases: expand each reachable value using a work list (so a chain of 20,000 objects cannot overflow
+ * the stack), share the variables that functions assign to, sort the nodes by dependency, and write them.
  */
 
 import { types } from "node:util";
@@ -47,11 +47,14 @@ export interface CapturedEnvelope {
   readonly rootCount: number;
   /** Describes each root to the stage compiler. Call it at once, before the captured values can change. */
   readonly describeRoots: () => readonly ValueInfo[];
-  /** What works, but not as its author may think: a counter that only changes on executors. */
+  /** Warnings about code that runs but may surprise its author, such as a counter that changes only on executors. */
   readonly warnings: readonly CaptureWarning[];
 }
 
-/** @throws VolleyError CLOSURE_CAPTURE (or what `options.handle` throws) naming variable, path and place of what cannot travel. */
+/**
+ * @throws VolleyError CLOSURE_CAPTURE (or the error from `options.handle`) if a value cannot be serialized. The error
+ * names the variable, path and source location.
+ */
 export function captureEnvelope(roots: readonly unknown[], options: CaptureOptions): CapturedEnvelope {
   let refusal: VolleyError | undefined;
   for (const parts of PARTS) {
@@ -65,7 +68,7 @@ export function captureEnvelope(roots: readonly unknown[], options: CaptureOptio
   throw refusal;
 }
 
-/** How objects are taken, one after the other until one way works. */
+/** The strategies for capturing objects, tried in order until one succeeds. */
 const PARTS: readonly Parts[] = ["none", "members", "values"];
 
 const beganAt = onceACapture(() => performance.now());
@@ -211,7 +214,7 @@ class Capture {
       return;
     }
     if (types.isWeakMap(value) || types.isWeakSet(value)) {
-      // Entries of weak maps travel whose keys are nodes.
+      // A weak entry is serialized only if its key is a graph node, so plain data must not bypass the graph.
       this.#islands.switchOff();
       const slots: unknown[] = [];
       node.description = { kind: types.isWeakMap(value) ? NODE.weakMap : NODE.weakSet, slots };
@@ -230,7 +233,7 @@ class Capture {
       if (refused !== undefined) throw this.#run.refuse(node, refused);
     }
     if (takeSchema(this.#run, node, value)) return;
-    // Functions are what tells a module from data, and no island has any.
+    // A module object contains functions and plain data does not, so this cannot match a module.
     if (this.#islands.take(node)) return;
     if (prototype === Object.prototype && this.#expandBuiltinModule(node, value)) return;
     this.#expandData(node, value, prototype);
@@ -291,7 +294,7 @@ class Capture {
     node.hard = needed.filter(isReferent);
   }
 
-  /** In some packages only the instance says whose prototype it has. */
+  /** In some packages, a prototype's constructor can only be found through the instance. */
   #reachPrototype(node: GraphNode, value: object, prototype: object | null): void {
     const { graph } = this.#run;
     const maker: unknown = Object.getOwnPropertyDescriptor(value, "constructor")?.value;
@@ -301,7 +304,7 @@ class Capture {
     else graph.reach(prototype, node, { kind: "silent" });
   }
 
-  /** Entries of weak maps whose keys travel. */
+  /** Captures the entries of weak collections whose keys are captured. */
   #reachWeakEntries(): void {
     const { graph } = this.#run;
     for (const { node, slots } of this.#weakMaps) {
@@ -334,7 +337,7 @@ class Capture {
   }
 }
 
-/** Configurable, whatever they are here: each task sets its own. */
+/** Additions are always made configurable, because each task installs its own. */
 function additionsOf(holder: object, keys: ReadonlySet<string>): SpecialDescription[] {
   const properties = [...keys].map((key) => specialOf(holder, key)).filter((property) => property !== undefined);
   return properties.map((property) => ({ ...property, attributes: property.attributes | ATTRIBUTE.configurable }));
@@ -350,8 +353,9 @@ function placeText(error: VolleyError): string {
 }
 
 /**
- * A weak map whose entries the travelling code only looks up, while no key travels: it would find nothing. One that it also fills (a
- * cache, or the private fields of compiled classes, whose other instances may stay behind) starts empty.
+ * Whether the captured code only reads from a weak map. If none of its keys are captured, every lookup would miss. A
+ * map that the code also writes to (a cache, or the private fields of transpiled classes, whose other instances may not
+ * be captured) can start empty.
  */
 function isOnlyLookedUp({ value, step, from }: GraphNode, nodes: Iterable<GraphNode>): boolean {
   if (step.kind !== "variable") return false;
@@ -375,15 +379,15 @@ function isPlainData(value: object): boolean {
 }
 
 /**
- * The same kind's prototype in another context. Told by name: test runners put other classes into the globals of their contexts than those that the
- * language uses there (`new Float64Array(1).buffer`).
+ * Whether `prototype` is the same built-in prototype from another VM context. Compares by name, because test runners
+ * replace the globals of their contexts with classes other than the intrinsic ones (`new Float64Array(1).buffer`).
  */
 function isForeign(prototype: object | null, own: object | null): boolean {
   const constructor: unknown = prototype && Object.getOwnPropertyDescriptor(prototype, "constructor")?.value;
   return typeof constructor === "function" && isNative(constructor) && constructor.name === own?.constructor.name;
 }
 
-/** The path of `Map.prototype` and its like. */
+/** Returns the global path of a built-in prototype such as `Map.prototype`. */
 function prototypePath(value: object): readonly string[] | undefined {
   const owner = prototypeOwner(value);
   if (owner === undefined || (globalRoot(owner) === undefined && !isNative(owner))) return undefined;

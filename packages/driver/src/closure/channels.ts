@@ -2,7 +2,10 @@ import { channel, tracingChannel } from "node:diagnostics_channel";
 import { NODE } from "@volley/engine/closure/envelope-format.js";
 import type { NodeDescription } from "@volley/engine/closure/envelope-writer.js";
 
-/** Channels of node:diagnostics_channel, which many packages hold: every process has those of a name. Undefined for other objects. */
+/**
+ * Serializes a node:diagnostics_channel channel, which many packages hold, by its name. Returns undefined for other
+ * objects.
+ */
 export function channelByName(value: object): NodeDescription | undefined {
   const { name, start } = value as { readonly name?: unknown; readonly start?: { readonly name?: unknown } };
   if (typeof name === "string" && channel(name) === value) return called("channel", name);

@@ -1,9 +1,9 @@
-/** Classes: which members the source defines, the names of computed ones, statics and private fields. */
+/** Matches the members in a class's source, including computed and static ones, to the class at run time. */
 
 import type { ClassMember, ClassOutline } from "@volley/engine/closure/class-text.js";
 import { MEMBER } from "@volley/engine/closure/envelope-format.js";
 
-/** A function that the class's source makes: `holder[key]`'s value, getter or setter. */
+/** A function defined by the class's source: the value, getter or setter of `holder[key]`. */
 export interface SourceMember {
   readonly fn: Function;
   readonly key: PropertyKey;
@@ -13,8 +13,8 @@ export interface SourceMember {
 }
 
 /**
- * Finds the class's own functions for its members. A computed name was an expression that has run; the key is that of the function with
- * this member's text.
+ * Finds the function for each member of the class. A computed name cannot be evaluated again, so its key is found by
+ * looking for the function with the member's source text.
  */
 export function sourceMembers(constructor: Function, outline: ClassOutline): SourceMember[] {
   const found: SourceMember[] = [];
@@ -43,7 +43,7 @@ function functionAt(holder: object, key: PropertyKey, which: number): Function |
   return typeof fn === "function" ? fn : undefined;
 }
 
-/** True when a property stands as the class's evaluation makes it: nothing to restore. */
+/** True if a property is exactly as the class definition creates it, so it does not need to be restored. */
 export function isUnchanged(
   holder: object,
   key: PropertyKey,

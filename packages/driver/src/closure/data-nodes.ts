@@ -1,4 +1,4 @@
-/** How values of the language's own kinds are written: arrays, maps, dates, errors, typed arrays and plain objects. */
+/** Serializes built-in types: arrays, maps, dates, errors, typed arrays and plain objects. */
 
 import { types } from "node:util";
 import { ATTRIBUTE, ATTRIBUTE_PLAIN, CLOSED, NODE } from "@volley/engine/closure/envelope-format.js";
@@ -8,22 +8,22 @@ import { isIndex, type OwnKey } from "@volley/engine/lib/own-properties.js";
 import { foreignPath } from "./globals.js";
 import type { Step } from "./graph.js";
 
-/** Told of every value below the one that is described. */
+/** Called for every child of the value being described. */
 export type Reach = (value: unknown, step: Step) => void;
 
-/** The own part of a description, the prototype that this kind has by itself, and keys that the kind has made already. */
+/** The type-specific part of a node description, the type's default prototype, and the keys that it already covers. */
 export interface Kind {
   readonly own: NodeDescription;
   readonly prototype: object | null;
-  /** Own keys that are no properties to copy. */
+  /** Selects own keys that must not be copied as properties. */
   readonly skip?: (key: string) => boolean;
-  /** All own keys that count, where listing them would list a million elements. */
+  /** The own keys to copy, for values where `Reflect.ownKeys` could list a million indices. */
   readonly keys?: readonly OwnKey[];
 }
 
 const BIG_ARRAY = 512;
 
-/** The kind of an object that is no function, proxy or module. */
+/** Classifies an object that is not a function, proxy or module. */
 export function kindOf(value: object, reach: Reach, namedProperties: (value: object) => OwnKey[]): Kind {
   if (Object.getPrototypeOf(value) === Object.prototype && !types.isNativeError(value))
     return { own: { kind: NODE.object }, prototype: Object.prototype };
@@ -55,7 +55,7 @@ function arrayKind(array: unknown[], reach: Reach, namedProperties: (value: obje
   return { own: { kind: NODE.array, slots: elementsOf(array, reach) }, prototype: Array.prototype, skip: isBuiltIn };
 }
 
-/** The elements of an array of numbers alone, as float64s. A hole is no number. */
+/** Returns the elements as float64s, or undefined if the array has holes or non-numbers. */
 function numbersOf(array: readonly unknown[]): Uint8Array | undefined {
   const numbers = new Float64Array(array.length);
   for (let index = 0; index < array.length; index++) {
@@ -66,7 +66,7 @@ function numbersOf(array: readonly unknown[]): Uint8Array | undefined {
   return new Uint8Array(numbers.buffer);
 }
 
-/** Looks at some places of a long array: mostly holes? Reading all of a length of a thousand million would never end. */
+/** Samples a long array to see whether it is mostly holes. Scanning a length of a billion would take too long. */
 export function isSparse(array: readonly unknown[]): boolean {
   if (array.length < 100_000) return false;
   let present = 0;
@@ -105,7 +105,7 @@ function viewKind(view: ArrayBufferView, reach: Reach, namedProperties: (value: 
   const { buffer, byteOffset } = view;
   const isLong = name !== "DataView" && (view as Uint8Array).length > BIG_ARRAY;
   const own = isLong ? { keys: namedProperties(view).filter((key) => !isIndex(key)) } : { skip: isIndex };
-  // A small buffer is a slice of Node's shared pool, which nobody means to capture.
+  // A small Buffer is a slice of Node's shared pool, which must not be captured with it.
   if (isBuffer && buffer.byteLength > view.byteLength) {
     const copy = new Uint8Array(view as Buffer).buffer;
     reach(copy, { kind: "silent" });
@@ -176,7 +176,7 @@ function errorKind(error: Error): Kind {
   };
 }
 
-/** Errors of another context keep their class. */
+/** Finds the built-in class of an error from another VM context. */
 function foreignErrorName(error: Error): string {
   const path = foreignPath(Object.getPrototypeOf(error) as object);
   return ERROR_NAMES.find((candidate) => candidate === path?.[0]) ?? "Error";
@@ -225,7 +225,7 @@ function weakRefKind(ref: WeakRef<WeakKey>, reach: Reach): Kind {
   return { own: { kind: NODE.weakRef, slots: [target] }, prototype: WeakRef.prototype };
 }
 
-/** Objects of Node and Intl that are made again from what describes them. */
+/** Handles Node and Intl objects that are rebuilt by calling their constructor. */
 function constructKind(value: object): Kind | undefined {
   const made = constructed(value);
   if (made === undefined) return undefined;
@@ -242,7 +242,7 @@ function constructKind(value: object): Kind | undefined {
   };
 }
 
-/** Arguments are primitives; `options` are the properties of a last one. */
+/** `args` are primitives. `options` holds the properties of a final object argument. */
 interface Constructed {
   readonly path: readonly string[];
   readonly args: readonly unknown[];
@@ -277,7 +277,7 @@ const DURATION = "years months weeks days hours minutes seconds milliseconds mic
 function temporal(value: object, name: string): Constructed | undefined {
   const prototype = (globalThis as { Temporal?: Record<string, { prototype: object }> }).Temporal?.[name]?.prototype;
   if (prototype === undefined || Object.getPrototypeOf(value) !== prototype) return undefined;
-  // The text of a duration is balanced: 90 minutes would come back as 90, 1500 ms as 1 s and 500 ms.
+  // A duration's string form is balanced: 90 minutes would round-trip, but 1500 ms would become 1 s and 500 ms.
   if (name === "Duration")
     return {
       path: ["Temporal", name],
@@ -287,7 +287,10 @@ function temporal(value: object, name: string): Constructed | undefined {
   return { path: ["Temporal", name, "from"], args: [String(value)], prototype };
 }
 
-/** Asked by name first: a look at the global loads all of `fetch`. Several cookies are no object's properties. */
+/**
+ * Checks the name first, because reading the `Headers` global loads all of `fetch`. Multiple cookies cannot be
+ * represented as object properties.
+ */
 function headers(value: object): Constructed | undefined {
   const prototype = Object.getPrototypeOf(value) as { readonly constructor?: Function } | null;
   if (prototype?.constructor?.name !== "Headers" || prototype !== Headers.prototype) return undefined;
@@ -303,7 +306,7 @@ function intl(value: object, name: string): Constructed | undefined {
   if (described.resolvedOptions === undefined)
     return { path: ["Intl", name], args: [String(value)], prototype: constructor.prototype };
   const { locale, ...resolved } = described.resolvedOptions();
-  // `hour12` overrules `hourCycle`, which says it all: midnight became 24 where it was 00.
+  // `hour12` is redundant and overrides `hourCycle`, which can turn midnight from 00 into 24.
   const isGiven = ([key, option]: [string, unknown]) => typeof option !== "object" && key !== "hour12";
   const options = Object.fromEntries(Object.entries(resolved).filter(isGiven));
   return { path: ["Intl", name], args: [locale], options, prototype: constructor.prototype };
@@ -315,7 +318,7 @@ export interface OwnProperties {
   readonly special?: readonly SpecialDescription[];
 }
 
-/** Own properties: plain ones as two lists where all are, otherwise each with its attributes, in their order. */
+/** Describes own properties in order: as key and value lists if all are plain, otherwise each with its attributes. */
 export function ownProperties(
   value: object,
   reach: Reach,
@@ -365,7 +368,7 @@ export function specialOf(value: object, key: string | symbol): SpecialDescripti
   return { key, attributes, value: descriptor.value as unknown, set: undefined };
 }
 
-/** How an object is closed to changes: a value of CLOSED, undefined for one that is open. */
+/** Returns the CLOSED value for a frozen, sealed or non-extensible object, or undefined for an extensible one. */
 export function closedness(value: object): number | undefined {
   if (ArrayBuffer.isView(value) || Object.isExtensible(value)) return undefined;
   return Object.isFrozen(value) ? CLOSED.frozen : Object.isSealed(value) ? CLOSED.sealed : CLOSED.notExtensible;

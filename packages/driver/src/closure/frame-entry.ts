@@ -1,4 +1,7 @@
-/** How a function is called so that its call can end before anything of it has run: its parameters' default values included. */
+/**
+ * Works out how to call a function so that the call can be stopped before any of its code runs, including default
+ * parameter values.
+ */
 
 import { analyzeFunction } from "@volley/engine/closure/facts.js";
 import type { ParsedFunction } from "@volley/engine/closure/parse-function.js";
@@ -6,22 +9,25 @@ import type { FunctionNode } from "@volley/engine/closure/syntax.js";
 
 export interface FrameEntry {
   readonly args: readonly unknown[];
-  /** What follows the call: a generator's body is entered by its first step. */
+  /** Source appended to the call. A generator's body is only entered by the first `next()`. */
   readonly rest: string;
-  /** The text from the function's parameters to its body, where the call must end as well: the first place at which V8 can stop may be a default value, which does not run. */
+  /**
+   * The source from the parameter list to the body, where a second breakpoint is needed: V8's first break location may
+   * be in a default value that is never evaluated.
+   */
   readonly untilBody: string | undefined;
 }
 
-/** Of a function by its text; a class has none. */
+/** Computes the entry from a function's source. Not applicable to classes. */
 export function frameEntry(text: string): FrameEntry {
   const { facts, parsed } = analyzeFunction(text);
   const rest = facts.isGenerator ? ".next()" : "";
   if (parsed === undefined || !facts.params.includes(undefined)) return { args: [], rest, untilBody: undefined };
-  // Default values are not asked for where an argument is given, and this one has parts of every name.
+  // Passing every argument suppresses default values, and this proxy satisfies any destructuring pattern.
   return { args: facts.params.map(() => ANYTHING), rest, untilBody: untilBody(parsed) };
 }
 
-/** More than any pattern takes. */
+/** More elements than any array pattern consumes. */
 const PARTS_MAX = 100;
 
 const ANYTHING: unknown = new Proxy(() => undefined, {
@@ -31,7 +37,7 @@ const ANYTHING: unknown = new Proxy(() => undefined, {
   },
 });
 
-/** V8 puts an arrow where its text begins, other functions at the parenthesis of their parameters. */
+/** V8 locates an arrow function at the start of its source, and other functions at the opening parenthesis. */
 function untilBody({ text, base, kind, node }: ParsedFunction): string {
   const { id, params, body } = node as FunctionNode;
   const bodyStart = body.start - base;

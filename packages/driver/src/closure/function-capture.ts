@@ -1,4 +1,4 @@
-/** What capture knows of one function or class that travels by value. */
+/** The information collected about a function or class that is serialized by value. */
 
 import type { ClassOutline } from "@volley/engine/closure/class-text.js";
 import type { SpecialDescription } from "@volley/engine/closure/envelope-writer.js";
@@ -11,9 +11,9 @@ import type { Script, TextPlace } from "./scripts.js";
 /** A captured variable. */
 export interface Binding {
   readonly name: string;
-  /** Its value; for a variable in a cell, the stand-in of the cell. */
+  /** The variable's value, or the cell's placeholder if the variable is stored in a cell. */
   value: unknown;
-  /** Undefined for what is no variable (`this`, `import`). */
+  /** Undefined for bindings that are not variables (`this`, `import`). */
   readonly scope: VariableScope | undefined;
   /** The function assigns to it. */
   readonly isAssigned: boolean;
@@ -24,7 +24,7 @@ export interface Binding {
 
 export interface VariableScope {
   readonly image: ScopeImage;
-  /** Counted from the outermost: the same for all functions of one place in the source. */
+  /** Depth from the outermost scope, which is the same for all closures from one source location. */
   readonly height: number;
   readonly scriptId: string;
 }
@@ -39,24 +39,24 @@ export interface FunctionCapture {
   readonly strict: boolean;
   readonly bindings: Binding[];
   dropOwnName: boolean;
-  /** The object whose method it is, once that object has been met; only asked for where `super` is used. */
+  /** The method's home object, once it has been reached. Only needed if the method uses `super`. */
   home: object | undefined;
-  /** Set when its class was met: it is made with the class. */
+  /** Set if the function is a member of a captured class, in which case it is created with the class. */
   member:
     | { readonly owner: Function; readonly key: PropertyKey; readonly which: number; readonly isStatic: boolean }
     | undefined;
-  /** The class inside whose text it stands and whose private names it uses. */
+  /** The enclosing class whose private names the function uses. */
   nestedIn: Function | undefined;
-  /** It must be known as a class to rows. */
+  /** Classes need a class id, so that rows can refer to them. */
   isClass: boolean;
 }
 
-/** What describing a class needs beyond a function. */
+/** The additional information needed to describe a class. */
 export interface ClassDetails {
   readonly outline: ClassOutline;
   readonly members: readonly SourceMember[];
   readonly staticPrivates: readonly unknown[];
-  /** Functions that must be made inside the class. */
+  /** Functions that must be created inside the class body. */
   readonly nested: GraphNode[];
 }
 
@@ -67,7 +67,7 @@ export interface FunctionExtras {
   readonly details: ClassDetails | undefined;
 }
 
-/** Its text (or, where that has no name, the factory) gives the function the name that it has. */
+/** Whether the source (or the factory, if the source is anonymous) already produces the function's current `name`. */
 export function hasOwnName({ fn, analysis, dropOwnName }: FunctionCapture): boolean {
   const descriptor = Object.getOwnPropertyDescriptor(fn, "name");
   const written = dropOwnName ? undefined : analysis.parsed?.node.id?.name;

@@ -1,4 +1,7 @@
-/** The last step for a function or class: its factory's text and the values it takes, once it is known what exists before it. */
+/**
+ * The last step in capturing a function or class: builds the source and arguments of its factory, once the node order
+ * is known.
+ */
 
 import type { ClassMember } from "@volley/engine/closure/class-text.js";
 import { classFactory } from "@volley/engine/closure/class-text.js";
@@ -18,13 +21,13 @@ import type { Binding, ClassDetails, FunctionCapture, FunctionExtras } from "./f
 import type { GraphNode, Referent } from "./graph.js";
 import { isReferent } from "./graph.js";
 
-/** Values that a factory must have at once, by the name under which it takes them. */
+/** A value that must exist when the factory is called, and the name of its parameter. */
 interface Fixed {
   readonly name: string;
   readonly value: unknown;
 }
 
-/** Sets what must exist before the function, and what had better. */
+/** Sets the function's hard dependencies (must be created first) and soft ones (preferably created first). */
 export function setDependencies(
   run: CaptureRun,
   node: GraphNode,
@@ -86,7 +89,7 @@ function bindingOf(capture: FunctionCapture, name: string): Binding | undefined 
   return capture.bindings.find((binding) => binding.name === name);
 }
 
-/** A function's name tells the key it was made under: "[Symbol.iterator]", "get size". */
+/** Derives a method's property key from its name, such as "[Symbol.iterator]" or "get size". */
 function keyFromName(name: string): string | symbol {
   const plain = name.replace(/^(get|set) /, "");
   const found = /^\[Symbol\.(\w+)\]$/.exec(plain);
@@ -94,7 +97,7 @@ function keyFromName(name: string): string | symbol {
   return typeof symbol === "symbol" ? symbol : plain;
 }
 
-/** Computed members that have a key of the class's own: the name of the parameter that takes it. */
+/** Maps each computed member to the name of the factory parameter that supplies its key. */
 function computedKeys(
   run: CaptureRun,
   node: GraphNode,
@@ -127,7 +130,7 @@ function keyOf({ members }: ClassDetails, member: ClassMember): PropertyKey | un
 
 type ExtrasOf = (node: GraphNode) => FunctionExtras | undefined;
 
-/** What a factory takes: at once, later, and the names by which the function knows itself. */
+/** A factory's inputs: values passed at once, values bound later, and the names that refer to the function itself. */
 interface Taken {
   readonly early: readonly Fixed[];
   readonly late: readonly Fixed[];
@@ -187,7 +190,7 @@ function takenBy(
   };
 }
 
-/** An old-style class: a function whose prototype travels. */
+/** Detects an ES5-style class: a function whose prototype is captured. */
 function isInstantiated(run: CaptureRun, fn: Function): boolean {
   const prototype: unknown = Object.getOwnPropertyDescriptor(fn, "prototype")?.value;
   return isReferent(prototype) && run.graph.has(prototype);

@@ -1,4 +1,4 @@
-/** Where functions come from that use `super` or private names outside the class or object they were written in. */
+/** Finds the original class or object of a detached function that uses `super` or private names. */
 
 import { classOutline } from "@volley/engine/closure/class-text.js";
 import { analyzeFunction } from "@volley/engine/closure/facts.js";
@@ -9,12 +9,14 @@ import { isNative } from "./unfit.js";
 
 const toText = Function.prototype.toString;
 
-/** What `super` starts from in a function that is no member of its object or class. */
+/** Returns the home object for `super` in a function that is not a member of its object or class. */
 export function homeOf(run: CaptureRun, capture: FunctionCapture): object | undefined {
   return homeOfArrow(capture) ?? homeOfReplaced(run, capture);
 }
 
-/** A method that a decorator has put another in the place of: the class whose text has it, where there is one only among what travels. */
+/**
+ * For a method that a decorator has replaced, finds the captured class whose source contains it, if exactly one does.
+ */
 function homeOfReplaced(run: CaptureRun, { analysis, text }: FunctionCapture): object | undefined {
   if (!analysis.facts.usesSuper || analysis.facts.kind === "arrow") return undefined;
   const homes: object[] = [];
@@ -27,7 +29,7 @@ function homeOfReplaced(run: CaptureRun, { analysis, text }: FunctionCapture): o
   return homes.length === 1 ? homes[0] : undefined;
 }
 
-/** An arrow with `super` stands in a method: of one of the objects in the chain of its `this`. */
+/** An arrow function that uses `super` is inside a method of some object in the prototype chain of its `this`. */
 function homeOfArrow(capture: FunctionCapture): object | undefined {
   const { facts, free } = capture.analysis;
   if (facts.kind !== "arrow" || free === undefined || free.superUses.length === 0) return undefined;
@@ -38,7 +40,7 @@ function homeOfArrow(capture: FunctionCapture): object | undefined {
   return undefined;
 }
 
-/** One of the object's methods, or the class that it is the prototype of (or is), contains the text. */
+/** Whether `text` appears in one of the object's methods, or in its class (or the object itself, if it is a class). */
 function homeHolds(home: object, text: string): boolean {
   if (typeof home === "function") return !isNative(home) && toText.call(home).includes(text);
   for (const key of Reflect.ownKeys(home)) {
@@ -51,7 +53,10 @@ function homeHolds(home: object, text: string): boolean {
   return false;
 }
 
-/** The class whose text holds a function: of the chain of the function's `this`, or one that travels as well. */
+/**
+ * Finds the class whose source contains a function, searching the prototype chain of its `this`, the captured classes
+ * and its scopes.
+ */
 export function classAround(run: CaptureRun, capture: FunctionCapture): Function | undefined {
   const holds = (fn: unknown): fn is Function =>
     typeof fn === "function" &&

@@ -1,19 +1,25 @@
 /**
- * What functions see, asked of the inspector for many at once: values that packages made consist of hundreds of functions, and a question for each takes
- * three times as long.
+ * Fetches function scopes from the inspector in batches. Objects created by packages can contain hundreds of functions,
+ * and one request per function takes three times as long.
  */
 
 import type { GraphNode } from "./graph.js";
 import type { FunctionImage, Inspector } from "./inspector.js";
 
-/** In one round. The first rounds are small: functions of one text may need no look after some. */
+/**
+ * The maximum batch size. Batches start small, because repeated functions with the same source may soon need no
+ * inspection.
+ */
 const ROUND_MAX = 256;
 
 export class FunctionImages {
   readonly #images = new Map<Function, FunctionImage>();
   #round = 1;
 
-  /** `ahead`: what the capture will look at next; `isWanted` says of a function that its image will be asked for. */
+  /**
+   * `ahead` lists the nodes that the capture will expand next. `isWanted` predicts whether a function will be
+   * inspected.
+   */
   of(
     fn: Function,
     inspector: Inspector,

@@ -1,4 +1,4 @@
-/** Where a function stands and in which mode it runs; the inspector is asked no more than needed. */
+/** Finds a function's source location and whether it is strict, with as few inspector calls as possible. */
 
 import { types } from "node:util";
 import type { FunctionAnalysis } from "@volley/engine/closure/facts.js";
@@ -20,13 +20,13 @@ const toText = Function.prototype.toString;
 
 type Look = Pick<FunctionCapture, "image" | "script" | "place" | "strict">;
 
-/** What was seen of functions of packages and of bundles, by function. `isSettled` is found out when the function is met again. */
+/** Cached inspections of functions from packages and bundles. `isSettled` is computed when a function is seen again. */
 const seenLooks = new WeakMap<Function, { readonly look: Look; isSettled: boolean | undefined }>();
 
 const presentLooks = onceACapture(() => new Map<Function, Look>());
 const presentImages = onceACapture(() => new FunctionImages());
 
-/** Whether a function that the capture has met will be looked at: as far as can be told without its analysis. */
+/** Predicts, without analyzing it, whether a reached function will be inspected. */
 function isLookedAtSoon(fn: Function): boolean {
   const text = toText.call(fn);
   if (presentLooks().has(fn) || text.endsWith("{ [native code] }") || trustedText(text) !== undefined) return false;
@@ -37,8 +37,8 @@ function isLookedAtSoon(fn: Function): boolean {
 }
 
 /**
- * A look at a function copies all variables that it sees, and values of packages consist of hundreds of functions: where nothing assigns to what a function
- * uses, the first look is the last one.
+ * Inspecting a function copies every variable in its scopes, and objects from packages can contain hundreds of
+ * functions. The first result is therefore reused if the variables that the function uses are never reassigned.
  */
 export function lookAt(run: CaptureRun, fn: Function, text: string, analysis: FunctionAnalysis): Look {
   const present = presentLooks().get(fn);
@@ -56,7 +56,7 @@ export function lookAt(run: CaptureRun, fn: Function, text: string, analysis: Fu
   return look;
 }
 
-/** To parse a script takes as long as so many looks at its functions. */
+/** Parsing a script costs about as much as this many function inspections. */
 const LOOKS_OF_PARSING = 32;
 const scriptToLooks = new WeakMap<Script, number>();
 
@@ -67,7 +67,7 @@ function isWorthParsing(script: Script | undefined): boolean {
   return looks > LOOKS_OF_PARSING;
 }
 
-/** Of a user's script so many functions in one capture say that it is a bundle, with values of packages inside. */
+/** A user script with more functions than this in one capture is assumed to be a bundle that includes packages. */
 const FUNCTIONS_OF_BUNDLE = 64;
 const presentCounts = onceACapture(() => new Map<Script, number>());
 
@@ -94,13 +94,13 @@ function isSettled({ image, script, place }: Look, text: string, { free }: Funct
   });
 }
 
-/** Of what modules export: other modules, and functions under their own name. */
+/** Imports that are assumed constant: module namespaces, and functions imported under their own name. */
 function isNeverReplaced(value: unknown, name: string): boolean {
   if (typeof value === "object" && value !== null) return types.isModuleNamespaceObject(value);
   return typeof value === "function" && value.name === name && /^(async )?(function|class)\b/.test(toText.call(value));
 }
 
-/** Without the variables that the function does not use: they may hold on to much. */
+/** Drops the variables that the function does not use, because they may retain a lot of memory. */
 function withNames(look: Look, { free }: FunctionAnalysis): Look {
   const { image } = look;
   if (image === undefined || free === undefined || free.privateNames.size > 0) return look;
@@ -130,7 +130,7 @@ function freshLook(run: CaptureRun, fn: Function, text: string, analysis: Functi
   return { image, script, place, strict };
 }
 
-/** Nothing but its own text: the language's settled names apart. */
+/** Whether the function depends on nothing but its own source and built-in names that are assumed constant. */
 function takesNothing({ free, facts }: FunctionAnalysis): boolean {
   if (free === undefined || facts.kind === "class") return false;
   for (const name of free.names.keys()) if (!isSettledName(name)) return false;
@@ -170,7 +170,10 @@ function isStrict(
   );
 }
 
-/** Only sloppy code says who called it. Older V8s give each such function a property for that; newer ones one getter for all, which refuses strict code. */
+/**
+ * Only sloppy-mode functions expose `caller`. Older V8 versions define it as an own property; newer ones use a shared
+ * getter that throws for strict functions.
+ */
 function showsCaller(fn: Function): boolean {
   if (Object.hasOwn(fn, "caller")) return true;
   try {
@@ -183,7 +186,7 @@ function showsCaller(fn: Function): boolean {
 
 const callerOf = Object.getOwnPropertyDescriptor(Function.prototype, "caller")?.get;
 
-/** An ES module of whose variables no function captures any has no scope of its own in the list. */
+/** V8 lists no module scope for an ES module whose variables are never captured, so this checks the file instead. */
 function isModuleScript({ path, source }: Script): boolean {
   if (/\.m[jt]s$/.test(path)) return true;
   if (/\.c[jt]s$/.test(path)) return false;
@@ -191,8 +194,8 @@ function isModuleScript({ path, source }: Script): boolean {
 }
 
 /**
- * `function f() { f() }`: a declaration's name means the outer variable, an expression's the function itself. They differ when the
- * variable was given another value (`f = memoize(f)`).
+ * In `function f() { f() }`, the name refers to the outer variable in a declaration, but to the function itself in an
+ * expression. The two differ if the variable was reassigned (`f = memoize(f)`).
  */
 export function ownNameIsAnother(capture: FunctionCapture): boolean {
   const { analysis, script, place } = capture;

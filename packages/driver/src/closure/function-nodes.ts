@@ -1,4 +1,7 @@
-/** Functions and classes as nodes of the graph: by reference where a module or the language has them, else by value. */
+/**
+ * Turns functions and classes into graph nodes: by reference if they are built in or exported by a module, otherwise by
+ * value.
+ */
 
 import type { ClassOutline } from "@volley/engine/closure/class-text.js";
 import { classOutline } from "@volley/engine/closure/class-text.js";
@@ -99,7 +102,7 @@ export class FunctionCapturer {
     node.hard = slots.filter(isReferent);
   }
 
-  /** Node's own functions, and what packages export. */
+  /** Serializes Node's built-in functions and package exports by reference. */
   #expandReference(node: GraphNode, fn: Function, url: string): boolean {
     if (!url.startsWith("node:") && !travelsByName(fn, url, this.#run.inspector)) return false;
     const path = url.startsWith("node:") ? globalPath(fn, true) : undefined;
@@ -114,7 +117,7 @@ export class FunctionCapturer {
     }
     if (!url.startsWith("node:")) return false;
     if (expandMadeByUtil(this.#run, node, fn, url)) return true;
-    // `emitter.once` wraps its listener in one that works with nothing but its `this`.
+    // `emitter.once` wraps its listener in a function that depends only on `this`, so it can be copied.
     const { free } = analyzeFunction(toText.call(fn));
     if (free !== undefined && [...free.names.keys()].every(isGlobalName)) return false;
     throw this.#run.refuse(node, {
@@ -123,10 +126,10 @@ export class FunctionCapturer {
     });
   }
 
-  /** True when a class or function travels as a module's export. */
+  /** True if a class or function is serialized as a reference to a module export. */
   isByReference(fn: Function): boolean {
     const node = this.#run.graph.get(fn);
-    // What travels in part may yet be asked for whole.
+    // A partially captured value may still be needed in full later.
     if (node?.description !== undefined && node.fn === undefined && node.onReached === undefined) return true;
     const url = this.urlOf(fn);
     return url.startsWith("node:") || (travelsByName(fn, url, this.#run.inspector) && exportOf(fn, url) !== undefined);
@@ -136,10 +139,10 @@ export class FunctionCapturer {
     return urlOf(this.#run, fn);
   }
 
-  /** Names of the private fields that a class gives its instances; undefined for what is no class with anything private. */
+  /** Returns the names of a class's private instance fields, or undefined if it is not a class with private members. */
   privateFieldsOf(constructor: Function): readonly string[] | undefined {
     const text = toText.call(constructor);
-    // Comments are full of #: a look at the text costs less than parsing a class of thousands of lines.
+    // Comments often contain `#`, and scanning the source is cheaper than parsing a class with thousands of lines.
     if (!text.startsWith("class") || ownPrivateMemberOf(constructor) === undefined) return undefined;
     if (globalRoot(constructor) !== undefined) return undefined;
     const analysis = analyzeFunction(text);
@@ -148,7 +151,7 @@ export class FunctionCapturer {
     return outline.stamps ? outline.privateFields : undefined;
   }
 
-  /** Own properties, prototype, and for classes what belongs to them. */
+  /** Captures the function's own properties, its prototype and, for a class, its members. */
   #expandParts(node: GraphNode, capture: FunctionCapture): void {
     const { fn, analysis, text } = capture;
     const { graph } = this.#run;
@@ -179,7 +182,10 @@ export class FunctionCapturer {
     });
   }
 
-  /** A function's `prototype`: nothing where it is as the language made it. Else it is named even if it is the function's own, for what was put into it. */
+  /**
+   * Describes a function's `prototype` property, unless it is unmodified. A modified prototype is listed even if it is
+   * the original object, so that its added properties are restored.
+   */
   #prototypeProperty(
     node: GraphNode,
     { fn, ...capture }: FunctionCapture,
@@ -192,7 +198,7 @@ export class FunctionCapturer {
     const keys = Reflect.ownKeys(prototype);
     const named = { key: "prototype", attributes: descriptor?.writable === true ? 1 : 0, value: prototype };
     if (capture.isClass) {
-      // Its `constructor` may have been made an accessor: then only the class says whose it is.
+      // If `constructor` was redefined as an accessor, only the class can identify its prototype.
       if (!isOwn && !this.#run.graph.has(prototype))
         this.expandPrototype(this.#run.graph.add(prototype, node, { kind: "silent" }), prototype, fn);
       this.#run.graph.reach(prototype, node, { kind: "silent" });
@@ -227,7 +233,7 @@ export class FunctionCapturer {
     return { outline, members, staticPrivates, nested: [] };
   }
 
-  /** The `prototype` of a function that travels (or is referred to). */
+  /** Expands the `prototype` of a function that is captured by value or by reference. */
   expandPrototype(node: GraphNode, prototype: object, constructor: Function): void {
     const { graph } = this.#run;
     graph.reach(constructor, node, { kind: "silent" });
@@ -274,8 +280,8 @@ export class FunctionCapturer {
   }
 
   /**
-   * An instance of a class of Node's, or of one that a package keeps to itself, below one that it exports: the class would be copied, and the package's
-   * functions, which are there by reference, know only their own by `instanceof`.
+   * Rejects instances of Node's classes, and of a package's internal subclass of an exported class. The subclass would
+   * be copied, so `instanceof` checks in the package's functions, which are loaded by reference, would fail.
    */
   refuseInnerInstance(node: GraphNode, prototype: object): void {
     this.#refuseBuiltinInstance(node, prototype);
@@ -299,7 +305,7 @@ export class FunctionCapturer {
     });
   }
 
-  /** The executor's class knows its own symbols only. */
+  /** Serializes the class's symbols by reference, because the executor's copy of the class only recognizes its own. */
   #referToSymbols(node: GraphNode, constructor: Function): void {
     const url = this.urlOf(constructor);
     const ref = isPackageFile(url) && this.isByReference(constructor) ? exportOf(constructor, url) : undefined;
@@ -318,7 +324,7 @@ export class FunctionCapturer {
     return !this.isByReference(constructor) && this.isByReference(above) ? constructor.name || "a class" : undefined;
   }
 
-  /** Sockets, timers, streams: their class is Node's, their state is not ours to copy. */
+  /** Rejects instances of Node classes such as sockets, timers and streams, whose state cannot be copied. */
   #refuseBuiltinInstance(node: GraphNode, prototype: object): void {
     for (let at: object | null = prototype; at !== null; at = Object.getPrototypeOf(at) as object | null) {
       if (this.#fitPrototypes.has(at)) return;
@@ -332,7 +338,7 @@ export class FunctionCapturer {
     this.#fitPrototypes.add(prototype);
   }
 
-  /** A method that uses `super` means the object (or class) it was written in. */
+  /** Records the home object of a method that uses `super`: the object or class in which it was defined. */
   noteHome(value: unknown, setter: unknown, home: object): void {
     for (const fn of [value, setter]) {
       if (typeof fn !== "function" || this.#homes.has(fn) || isNative(fn)) continue;
@@ -346,7 +352,7 @@ export class FunctionCapturer {
     }
   }
 
-  /** Methods find their class or home among what has been met; what `super` looks up is met with them. */
+  /** Links methods to their class or home object among the reached nodes, and captures the target of `super`. */
   findHomes(): void {
     for (const node of this.#run.graph.nodes()) {
       const capture = node.fn;
@@ -359,7 +365,7 @@ export class FunctionCapturer {
     }
   }
 
-  /** A function that uses private names of the class around it is made with that class. */
+  /** A function that uses the private names of an enclosing class is created with that class. */
   #findOwner(node: GraphNode, capture: FunctionCapture): void {
     const { privateNames } = capture.analysis.free ?? { privateNames: new Set() };
     if (privateNames.size === 0 || capture.member !== undefined || capture.nestedIn !== undefined) return;
@@ -369,7 +375,7 @@ export class FunctionCapturer {
     this.#run.graph.reach(owner, node, { kind: "silent" });
   }
 
-  /** When all is met: every function's dependencies. */
+  /** Sets the dependencies of every function, once all values have been reached. */
   finish(): void {
     for (const node of this.#run.graph.nodes()) {
       if (node.fn === undefined) continue;

@@ -1,6 +1,6 @@
 /**
- * What is remembered of functions by their text, so that a lineage of 100,000 small functions asks the inspector for a few of them.
- * Only for functions that capture nothing: they differ in nothing but their place.
+ * Caches function information by source text, so that a lineage of 100,000 small functions needs only a few inspector
+ * calls. Only used for functions that capture nothing, which can differ only in location.
  */
 
 import type { Script, TextPlace } from "./scripts.js";
@@ -9,11 +9,14 @@ export interface KnownText {
   readonly place: TextPlace;
   readonly script: Script | undefined;
   readonly strict: boolean;
-  /** How many functions of this text were found at this place, one after the other. */
+  /** The number of consecutive functions with this source that were found at this location. */
   sightings: number;
 }
 
-/** After so many at one place the next is taken to stand there too: the worst that can happen is a stack trace that names a twin. */
+/**
+ * After this many sightings, the location is assumed. At worst, a stack trace points to an identical function
+ * elsewhere.
+ */
 const SIGHTINGS_ENOUGH = 32;
 const TEXTS_MAX = 20_000;
 

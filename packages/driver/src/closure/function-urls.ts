@@ -1,16 +1,16 @@
-/** In which script each function stands. */
+/** Maps functions to the URLs of the scripts that define them. */
 
 import type { CaptureRun } from "./capture-run.js";
 import { scriptOf } from "./scripts.js";
 
-/** A function stays where it is: the inspector, which copies all variables that it sees, is asked once. */
+/** Cached because a function's script never changes, and inspecting a function copies every variable in its scopes. */
 const functionToUrl = new WeakMap<Function, string>();
 
 export function knownUrl(fn: Function): string | undefined {
   return functionToUrl.get(fn);
 }
 
-/** "node:..." for Node's own and native functions. */
+/** Returns "node:..." for Node's built-in functions and for native functions. */
 export function urlOf(run: Pick<CaptureRun, "inspector">, fn: Function): string {
   const known = functionToUrl.get(fn);
   if (known !== undefined) return known;

@@ -1,8 +1,11 @@
-/** Contexts (test runners make some) have a global object each. */
+/** Each VM context has its own global object, and test runners create additional contexts. */
 
 import { Script } from "node:vm";
 
-/** Where V8's inspector evaluates: not this code's own global object where a test runner has put it into another context. */
+/**
+ * The global object in which V8's inspector evaluates. It differs from `globalThis` if a test runner loaded this code
+ * into another context.
+ */
 let globalOfMain: object | undefined;
 
 export function mainGlobal(): object {

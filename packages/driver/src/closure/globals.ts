@@ -1,31 +1,34 @@
 /**
- * What every process has: names on globalThis, and the objects and functions below them by path. Whatever is found here travels by
- * reference. A global that the user's program has added is no such thing: its value is captured.
+ * The standard globals, and the paths of the objects and functions reachable from them. These exist in every process
+ * and are serialized by reference. Globals added by the user's program are not included, and are captured by value.
  */
 
 import { INTRINSIC_NAMES, intrinsic } from "@volley/engine/closure/global-paths.js";
 
-/** Of the language. */
+/** ECMAScript globals. */
 const LANGUAGE = `AggregateError Array ArrayBuffer Atomics BigInt BigInt64Array BigUint64Array Boolean DataView Date Error EvalError
 FinalizationRegistry Float32Array Float64Array Float16Array Function Infinity Int16Array Int32Array Int8Array Intl Iterator JSON Map Math NaN Number
 Object Promise Proxy RangeError ReferenceError Reflect RegExp Set SharedArrayBuffer String Symbol SyntaxError TypeError URIError
 Uint16Array Uint32Array Uint8Array Uint8ClampedArray WeakMap WeakRef WeakSet WebAssembly SuppressedError DisposableStack AsyncDisposableStack
 Temporal decodeURI decodeURIComponent encodeURI encodeURIComponent escape eval globalThis isFinite isNaN parseFloat parseInt undefined unescape console`;
 
-/** Of Node. */
+/** Node globals. */
 const NODE = `Buffer URL URLSearchParams TextEncoder TextDecoder AbortController AbortSignal Event EventTarget DOMException MessageChannel
 MessagePort MessageEvent BroadcastChannel Performance PerformanceEntry PerformanceMark PerformanceMeasure PerformanceObserver
 PerformanceObserverEntryList PerformanceResourceTiming clearImmediate clearInterval clearTimeout global process queueMicrotask setImmediate
 setInterval setTimeout structuredClone atob btoa performance`;
 
-/** Loaded by Node when first touched: looked at only when nothing else explains a value. */
+/** Globals that Node loads on first access. They are only searched when no other lookup finds a value. */
 const LAZY = `fetch Headers Request Response FormData WebSocket EventSource CloseEvent Blob File crypto Crypto CryptoKey SubtleCrypto navigator
 Navigator ReadableStream WritableStream TransformStream CompressionStream DecompressionStream TextDecoderStream TextEncoderStream
 ByteLengthQueuingStrategy CountQueuingStrategy ReadableByteStreamController ReadableStreamBYOBReader ReadableStreamBYOBRequest
 ReadableStreamDefaultController ReadableStreamDefaultReader TransformStreamDefaultController WritableStreamDefaultController
 WritableStreamDefaultWriter CustomEvent ErrorEvent QuotaExceededError Storage localStorage sessionStorage URLPattern`;
 
-/** Not in every Node that Volley runs on: where it lacks one, a program may have brought its own, which no executor has. */
+/**
+ * Globals that some supported Node versions lack. The program may have polyfilled them, and executors would not have
+ * the polyfill.
+ */
 const YOUNG = new Set(
   "Temporal Iterator Float16Array SuppressedError DisposableStack AsyncDisposableStack URLPattern".split(" "),
 );
@@ -40,7 +43,7 @@ function isBrought(name: string): boolean {
   return typeof fn === "function" && !isNativeText(fn);
 }
 
-/** Names so settled that nobody binds them to something else. */
+/** Names that are assumed never to be rebound. */
 const SETTLED = new Set([
   "undefined",
   "NaN",
@@ -55,7 +58,7 @@ const SETTLED = new Set([
   "console",
 ]);
 
-/** True for names that Node and the language give every process. */
+/** True for the standard ECMAScript and Node globals. */
 export function isGlobalName(name: string): boolean {
   return globalNames.has(name) && !isBrought(name);
 }
@@ -66,7 +69,9 @@ export function isSettledName(name: string): boolean {
 
 let roots: Map<object, readonly string[]> | undefined;
 
-/** The path of what a global name holds, and of `process.env`: no walk below the names, so it costs next to nothing. */
+/**
+ * Returns the path of a top-level global value, or of `process.env`. This is cheap, because members are not traversed.
+ */
 export function globalRoot(value: object): readonly string[] | undefined {
   if (roots === undefined) {
     roots = new Map();
@@ -88,7 +93,7 @@ export function globalRoot(value: object): readonly string[] | undefined {
 const DEPTH_MAX = 4;
 const tables: Map<object, readonly string[]>[] = [];
 
-/** The path of an object or function that every process has. */
+/** Returns the path of a built-in object or function. */
 export function globalPath(value: object, lookEverywhere: boolean): readonly string[] | undefined {
   if (tables.length === 0) tables.push(table([...words(LANGUAGE), ...words(NODE)], globalThis, true));
   const found = tables[0]?.get(value);
@@ -106,7 +111,10 @@ export function globalPath(value: object, lookEverywhere: boolean): readonly str
 
 const realms = new WeakMap<object, Map<object, readonly string[]>>();
 
-/** The path of another context's own object (tests often run in a `vm` context): it becomes the executor's object of that name. */
+/**
+ * Returns the path of a built-in from another context (tests often run in a `vm` context). The executor uses its own
+ * built-in at that path.
+ */
 export function foreignPath(value: object): readonly string[] | undefined {
   const maker = (value as { constructor?: { constructor?: unknown } }).constructor?.constructor;
   if (
@@ -153,7 +161,7 @@ function addBelow(
     const descriptor = step === undefined ? undefined : Object.getOwnPropertyDescriptor(value, key);
     if (step === undefined || descriptor === undefined) continue;
     if ("value" in descriptor) {
-      // `process.stdout` and its like open handles, and its listeners are the user's; its functions and tables are wanted.
+      // Only functions and static tables: `process.stdout` and similar open handles, and listeners belong to the user.
       if (
         !isProcess ||
         typeof descriptor.value === "function" ||
@@ -172,7 +180,7 @@ function addBelow(
   if (prototype !== null && !isProcess) pending.push({ value: prototype, path: [...path, "^"] });
 }
 
-/** Under --frozen-intrinsics each method stands behind a getter of Node's that only gives it. */
+/** Under --frozen-intrinsics, Node replaces each method with a getter that returns it. */
 function isStandIn(get: (() => unknown) | undefined): get is () => unknown {
   return get !== undefined && Object.hasOwn(get, "value") && !isNativeText(get);
 }

@@ -1,6 +1,6 @@
 /**
- * The graph of what a capture has met. A node is an object, a function or a symbol; it remembers from where it was first reached, so
- * that a refusal can name the path. Primitives are no nodes.
+ * The graph of values reached by a capture. A node is an object, function or symbol; primitives have no nodes. Each
+ * node records how it was first reached, so that errors can report the path.
  */
 
 import type { NodeDescription } from "@volley/engine/closure/envelope-writer.js";
@@ -9,30 +9,30 @@ import type { FunctionCapture } from "./function-capture.js";
 
 export type Referent = object | symbol;
 
-/** How a value was reached from the one before it. */
+/** How a value was reached from its parent. */
 export type Step =
   | { readonly kind: "root"; readonly index: number }
   | { readonly kind: "variable"; readonly name: string }
   | { readonly kind: "property"; readonly key: PropertyKey }
   | { readonly kind: "element"; readonly index: number }
   | { readonly kind: "entry"; readonly key: unknown }
-  /** Not worth a word: an object's class, a class's prototype. */
+  /** Omitted from error paths, for example the step from an object to its class, or from a class to its prototype. */
   | { readonly kind: "silent" };
 
 export interface GraphNode {
   readonly value: Referent;
   readonly from: GraphNode | undefined;
   readonly step: Step;
-  /** What is written; a function for what is known only when all is met. */
+  /** The description to write, or a function that computes it once the graph is complete. */
   description: NodeDescription | (() => NodeDescription) | undefined;
-  /** Must exist before this one is made. */
+  /** Dependencies that must exist before this node is created. */
   hard: readonly Referent[];
-  /** Had better exist before: else this one takes them later. */
+  /** Dependencies that should exist before this node is created. Otherwise they are bound late. */
   soft: readonly Referent[];
   fn: FunctionCapture | undefined;
-  /** Called when the value is reached once more: a module of which only members were wanted may be wanted whole. */
+  /** Called when the value is reached again, because a partially captured module may now be needed in full. */
   onReached: ((from: GraphNode | undefined, step: Step) => void) | undefined;
-  /** Place in the order in which nodes can be made. */
+  /** The node's position in creation order. */
   number: number;
   state: "new" | "open" | "numbered";
 }
@@ -48,7 +48,7 @@ export class CaptureGraph {
   readonly #pending: GraphNode[] = [];
   #nextPending = 0;
 
-  /** Notes that `value` is reached; primitives are nothing to note. */
+  /** Records that `value` is reachable. Primitives are ignored. */
   reach(value: unknown, from: GraphNode | undefined, step: Step): void {
     if (!isReferent(value)) return;
     const known = this.#nodes.get(value);
@@ -74,12 +74,14 @@ export class CaptureGraph {
     return node;
   }
 
-  /** Puts a node back among those that have not been looked at. */
+  /** Queues a node to be expanded again. */
   again(node: GraphNode): void {
     this.#pending.push(node);
   }
 
-  /** A value that stands for something without a value of its own here: a cell, a file's `require`. */
+  /**
+   * Adds a placeholder for something that has no value of its own on the driver, such as a cell or a file's `require`.
+   */
   addMade(description: NodeDescription, from: GraphNode | undefined, step: Step): object {
     const stand = Object.freeze({ madeBy: "capture" });
     this.add(stand, from, step).description = description;
@@ -100,12 +102,12 @@ export class CaptureGraph {
     return node;
   }
 
-  /** The next node that has not been looked at. */
+  /** Returns the next node to expand. */
   next(): GraphNode | undefined {
     return this.hasPending ? this.#pending[this.#nextPending++] : undefined;
   }
 
-  /** Those that come after it. */
+  /** Yields the nodes that are still queued. */
   *ahead(): Iterable<GraphNode> {
     for (let at = this.#nextPending; at < this.#pending.length; at++) yield this.#pending[at] as GraphNode;
   }
@@ -123,8 +125,9 @@ export class CaptureGraph {
   }
 
   /**
-   * Numbers the nodes so that each stands behind its hard dependencies and, where that can be, behind its soft ones. Depth first, with a
-   * stack of its own. A hard dependency on something that is still open can only be met by giving up the soft step that led here.
+   * Sorts the nodes topologically: each comes after its hard dependencies and, where possible, after its soft ones.
+   * Uses an iterative depth-first search. A hard dependency on an open node is resolved by dropping the soft edge that
+   * led to it.
    */
   inOrder(): GraphNode[] {
     const order: GraphNode[] = [];

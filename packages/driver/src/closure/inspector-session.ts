@@ -1,4 +1,4 @@
-/** A session of node:inspector in the same thread: it answers before `post` returns. */
+/** A same-thread node:inspector session, which responds synchronously, before `post` returns. */
 
 import { Session } from "node:inspector";
 import { assert } from "@volley/engine/lib/assert.js";
@@ -24,7 +24,7 @@ export function askNow<T>(session: Session, method: string, params: object = {})
   let failure: Error | undefined;
   let answer: unknown;
   let isAnswered = false;
-  // What is thrown inside the callback would be swallowed: it is carried out of it.
+  // An error thrown inside the callback would be swallowed, so it is stored and thrown afterwards.
   const post = session.post as (
     method: string,
     params: object,

@@ -1,10 +1,10 @@
 /**
- * V8's inspector as capture uses it: a session in the same thread that answers synchronously. It reads what the language hides from
- * code: a function's scopes and place, private fields, the target of a proxy.
+ * Wraps a synchronous, same-thread V8 inspector session. It reads state that JavaScript cannot access: a function's
+ * scopes and location, private fields, and proxy targets.
  *
- * A session is used by one capture at a time and kept for the next (connecting costs more than a capture), idle and with no remote
- * objects. The debugger's domain is switched on only for what needs it (an arrow's `this`, sources that a loader made), and off again
- * a moment later. No global stays behind.
+ * A session serves one capture at a time and is then pooled without its remote objects, because connecting costs more
+ * than a capture. The Debugger domain is enabled only when needed (for an arrow function's `this`, or sources generated
+ * by a loader) and disabled shortly afterwards. No global variable is left behind.
  */
 
 import { assert } from "@volley/engine/lib/assert.js";
@@ -17,9 +17,9 @@ import { GROUP, RemoteObjects, SLOT_NAME } from "./remote-objects.js";
 import { keepExactCounts } from "./script-counts.js";
 
 export interface ScopeImage {
-  /** V8's word for it: "Closure (makeCounter)", "Module", "Block", "Global". */
+  /** V8's description of the scope: "Closure (makeCounter)", "Module", "Block", "Global". */
   readonly description: string;
-  /** The variables; a copy, its values are the live ones. */
+  /** A shallow copy of the scope's variables. The values are the live objects. */
   readonly object: Readonly<Record<string, unknown>>;
 }
 
@@ -36,22 +36,23 @@ export interface ScriptNotice {
 }
 
 /**
- * What `inFrame` found. All that it is asked for stays as it is for a function's life (`this`, and functions that read a variable), and each look costs 10 ms: V8
- * hashes all scripts when the debugger's domain is switched on.
+ * Caches the results of `inFrame`. They are constant for a function's lifetime (`this`, and functions that read a
+ * variable), and each evaluation costs 10 ms, because V8 hashes all scripts when the Debugger domain is enabled.
  */
 const functionToFrame = new WeakMap<Function, Map<string, unknown[]>>();
 
-/** Scripts that V8 has told of while the debugger's domain was on: all that there were, and what came since. */
+/** The scripts that V8 has reported while the Debugger domain was enabled, including those loaded earlier. */
 export const scriptNotices = new Map<string, ScriptNotice>();
 
 /**
- * How long the debugger's domain stays on for the next capture of a loop of short jobs. While it is, each `await` of the process takes a microsecond more. Where
- * megabytes of compilers are loaded (ts-node, vite-node), switching it on takes half a second: then it stays for as many times as long.
+ * How long the Debugger domain stays enabled, so that a loop of short jobs can reuse it. While it is enabled, every
+ * `await` takes an extra microsecond. With large compilers loaded (ts-node, vite-node), enabling it takes half a
+ * second, so it stays enabled for DEBUGGING_TIMES the time that enabling took.
  */
 const DEBUGGING_MS = 50;
 const DEBUGGING_TIMES = 10;
 
-/** A capture within a capture (a class's definition) uses another session. */
+/** A nested capture (of a class definition) uses a second session. */
 const IDLE_MAX = 2;
 const idle: Inspector[] = [];
 
@@ -60,7 +61,7 @@ export class Inspector {
   readonly #objects = new RemoteObjects((method, params) => this.#post(method, params));
   #debugging = false;
   #switchedOnInMs = 0;
-  /** Set while the debugger's domain is on and nobody uses it. */
+  /** Set while the Debugger domain is enabled but idle. */
   #rest: NodeJS.Timeout | undefined;
   readonly #breakpoints = new Breakpoints({
     post: (method, params) => this.#post(method, params),
@@ -78,7 +79,9 @@ export class Inspector {
     return idle.pop() ?? new Inspector();
   }
 
-  /** Gives the session back, without remote objects; the debugger's domain goes off a moment later. */
+  /**
+   * Releases remote objects and returns the session to the pool. The Debugger domain is disabled shortly afterwards.
+   */
   close(): void {
     this.#objects.release();
     const isKept = idle.length < IDLE_MAX;
@@ -90,7 +93,7 @@ export class Inspector {
     else this.#session.disconnect();
   }
 
-  /** Switches the debugger's domain off now, not a moment after the capture. */
+  /** Disables the Debugger domain immediately instead of after the idle delay. */
   stopDebugging(): void {
     clearTimeout(this.#rest);
     this.#rest = undefined;
@@ -107,7 +110,7 @@ export class Inspector {
     return imageIn(this.#objects.properties(fn).internal, (scopes) => this.#objects.live([scopes])[0]);
   }
 
-  /** The same of many functions, in less than half the time. */
+  /** A batch version of `functionImage` that takes less than half the time. */
   functionImages(fns: readonly Function[]): FunctionImage[] {
     const found = this.#objects.propertiesOfEach(fns).map(({ internal }) => internal);
     const lists = this.#objects.live(found.map((internal) => scopesIn(internal) ?? { value: null }));
@@ -122,7 +125,7 @@ export class Inspector {
     );
   }
 
-  /** Private fields (not methods and accessors), in the order in which they were made. */
+  /** Returns private fields (not methods or accessors) in creation order. */
   privateFields(value: object): { readonly name: string; readonly value: unknown }[] {
     const fields = this.#objects.properties(value).privates.filter((property) => property.value !== undefined);
     if (fields.length === 0) return [];
@@ -130,7 +133,7 @@ export class Inspector {
     return fields.map(({ name }, index) => ({ name, value: values[index] }));
   }
 
-  /** The keys of an array other than its indices, for an array that is too long to list. */
+  /** Returns the non-index keys of an array that is too long to enumerate. */
   namedProperties(value: object): OwnKey[] {
     // The protocol reports a symbol by its description.
     const names = this.#objects.properties(value).own.map(({ name }) => name);
@@ -146,7 +149,7 @@ export class Inspector {
     this.#switchedOnInMs = performance.now() - startedAt;
   }
 
-  /** Makes V8 tell of all scripts: `scriptNotices`. */
+  /** Makes V8 report all scripts, which fills `scriptNotices`. */
   listScripts(): void {
     this.#debug();
   }
@@ -157,8 +160,9 @@ export class Inspector {
   }
 
   /**
-   * Evaluates an expression in the frame of a call of `fn` that ends before any of its code has run: its arguments' default values
-   * included. Undefined for classes, whose call does not enter their code. `place`: where the function is, if that is known.
+   * Calls `fn`, evaluates an expression in its frame, and terminates the call before any of its code runs, including
+   * default parameter values. Returns undefined for classes, because calling one does not enter its code. `place` is
+   * the function's location, if known.
    */
   inFrame(fn: Function, expression: string, place?: ScriptPlace): unknown[] | undefined {
     const known = functionToFrame.get(fn) ?? new Map<string, unknown[]>();
@@ -187,15 +191,15 @@ export class Inspector {
   }
 
   /**
-   * What a breakpoint's condition calls to end the call that it stands in. Not a pause: that would describe all frames of the stack first, with every
-   * variable that they see.
+   * Returns the function that a breakpoint condition calls to terminate the current call. Pausing is avoided because V8
+   * would first describe every stack frame and all the variables in its scopes.
    */
   #ending<T>(take: (value: T) => unknown): (value: T) => boolean {
     return (value) => {
       try {
         take(value);
       } finally {
-        // Whatever happens: else the call would go on.
+        // Always terminate, or the user's function would keep running.
         this.#session.post("Runtime.terminateExecution");
       }
       return false;
@@ -237,7 +241,7 @@ function placeIn(internal: readonly PropertyNotice[]): ScriptPlace | undefined {
   return place && { scriptId: place.scriptId, line: place.lineNumber, column: place.columnNumber };
 }
 
-/** An inspector for a few questions: it is given back when they are answered. */
+/** Borrows an inspector for the duration of `use`. */
 export function withInspector<T>(use: (inspector: Inspector) => T): T {
   const inspector = Inspector.open();
   try {

@@ -1,4 +1,6 @@
-/** Private fields of instances: read through the inspector, dealt out to the classes of the instance's chain. */
+/**
+ * Reads the private fields of an instance through the inspector and assigns them to the classes in its prototype chain.
+ */
 
 import { types } from "node:util";
 import type { CaptureRun } from "./capture-run.js";
@@ -20,7 +22,10 @@ export class InstancePrivates {
     this.#functions = functions;
   }
 
-  /** For each class of the chain that stamps its instances, parents first: values of its private fields, in the class's order. */
+  /**
+   * For each class in the chain that has private instance members, base class first, returns its private field values
+   * in declaration order.
+   */
   of(node: GraphNode, value: object): OwnedPrivates[] {
     const owners = this.#stampingClasses(value);
     if (owners.length === 0) return [];

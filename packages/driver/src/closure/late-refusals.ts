@@ -1,6 +1,7 @@
 /**
- * What cannot travel and may never be asked for: the context in a class whose `load` starts jobs and whose instances are rows. Tried when a capture was refused.
- * What stands for it on executors refuses there, once something uses it.
+ * Defers errors for unserializable values that may never be used, such as the context in a class whose `load` method
+ * starts jobs and whose instances are rows. This is tried after a capture has failed. Executors receive a placeholder
+ * that throws on first use.
  */
 
 import { NODE } from "@volley/engine/closure/envelope-format.js";
@@ -9,7 +10,10 @@ import type { CaptureRun } from "./capture-run.js";
 import type { GraphNode, Step } from "./graph.js";
 import { isPackageFile } from "./module-refs.js";
 
-/** Puts a stand-in for a node that was refused. False where a function is there to use it: that is told at once. */
+/**
+ * Replaces an unserializable node with a placeholder. Returns false if a function may use the value, in which case the
+ * error must be thrown now.
+ */
 export function refuseLater(run: CaptureRun, node: GraphNode, refusal: VolleyError): boolean {
   if (!run.inParts || !mayGoUnused(run, node.from, node.step)) return false;
   node.fn = undefined;
@@ -30,7 +34,10 @@ function mayGoUnused(run: CaptureRun, from: GraphNode | undefined, last: Step): 
   return false;
 }
 
-/** Taken along with a class of the user's, which may have methods for the driver. Compilers for older targets make functions of classes, with methods as properties. */
+/**
+ * Whether the value was reached through a user class, which may have driver-only methods. When compiling for older
+ * targets, classes become functions with their methods as properties.
+ */
 function isOfMethod({ graph }: CaptureRun, { fn, value }: GraphNode, { kind }: Step): boolean {
   if (fn !== undefined) return (fn.isClass || kind === "property") && !isPackageFile(fn.place.file);
   if (kind !== "property" || typeof value !== "object") return false;
@@ -39,7 +46,7 @@ function isOfMethod({ graph }: CaptureRun, { fn, value }: GraphNode, { kind }: S
   return maker !== undefined && maker.fn.prototype === value && !isPackageFile(maker.place.file);
 }
 
-/** A property of an object of which functions are known to read others. */
+/** Whether the step is a property that no function accesses, on an object whose accessed members are all known. */
 function isUntouched(run: CaptureRun, { value }: GraphNode, step: Step): boolean {
   const touched = run.touched.get(value);
   return step.kind === "property" && touched !== undefined && !touched.has(String(step.key));

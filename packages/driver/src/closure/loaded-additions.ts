@@ -1,16 +1,19 @@
-/** Methods that the files of a package add to a class of another of its files as they are loaded: an executor that enters the package by the same file has them too. */
+/**
+ * Detects methods that one file of a package adds, at load time, to a class from another file. An executor that loads
+ * the package through the same entry point has them too.
+ */
 
 import type { Inspector } from "./inspector.js";
 import { entriesOf, packageRoot } from "./module-refs.js";
 import { scriptOf, scriptPath } from "./scripts.js";
 
-/** Larger sources are bundles: they take long to parse, and have their classes in the same file. */
+/** Larger sources are bundles, which are slow to parse and define their classes in the same file. */
 const SOURCE_MAX = 1 << 20;
 
-/** `url`: of the file that has the class. */
+/** `url` is the file that defines the class. */
 export function isAddedByLoading(fn: Function, url: string, inspector: Inspector): boolean {
   const root = packageRoot(scriptPath(url));
-  // Of several entries (`chroma-js`, `chroma-js/src/ops/darken.js`) executors take one.
+  // With several entry points (`chroma-js`, `chroma-js/src/ops/darken.js`), executors would load only one.
   if (entriesOf(root).length !== 1) return false;
   const { location } = inspector.functionImage(fn);
   if (location === undefined) return false;

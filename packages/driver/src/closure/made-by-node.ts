@@ -1,4 +1,4 @@
-/** Objects of Node's modules that are made again from what they tell of themselves. */
+/** Objects from Node modules that are rebuilt on executors from their observable state. */
 
 import { AsyncLocalStorage } from "node:async_hooks";
 import type { KeyObject } from "node:crypto";
@@ -13,7 +13,10 @@ import type { GraphNode } from "./graph.js";
 import { isReferent } from "./graph.js";
 import { builtinRef, isPackageFile } from "./module-refs.js";
 
-/** An AsyncLocalStorage only where it holds nothing: the store of a request is the process's own. False for all others. */
+/**
+ * Returns false if the value is not such an object. An AsyncLocalStorage qualifies only while it is empty, because a
+ * request's store is local to the process.
+ */
 export function isMadeAgain(run: CaptureRun, node: GraphNode, value: object): boolean {
   const description = descriptionOf(run, node, value);
   if (description === undefined) return false;
@@ -27,7 +30,7 @@ function descriptionOf(run: CaptureRun, node: GraphNode, value: object): NodeDes
   const name = value.constructor?.name;
   const stream = standardStream(value);
   if (stream !== undefined) return { kind: NODE.global, texts: ["process", stream] };
-  // Nobody can read its callback, which is never sure to be called anywhere.
+  // The callback cannot be read, and it is never guaranteed to be called anyway.
   if (value instanceof FinalizationRegistry)
     return { kind: NODE.construct, texts: ["FinalizationRegistry"], numbers: [1], slots: [Boolean] };
   if (name === "Timeout" && isOfPackage(run, node.from) && urlOf(run, value.constructor).startsWith("node:"))
@@ -38,13 +41,16 @@ function descriptionOf(run: CaptureRun, node: GraphNode, value: object): NodeDes
     return decoderNode(value as unknown as Decoder);
   if (value.constructor !== AsyncLocalStorage || (value as AsyncLocalStorage<unknown>).getStore() !== undefined)
     return undefined;
-  // Newer Nodes export the class through a getter, where no look at the module's exports finds it.
+  // Newer Node versions export the class through a getter, so scanning the module's exports does not find it.
   const ref = { specifier: "node:async_hooks", file: "", path: ["AsyncLocalStorage"] };
   run.refer(AsyncLocalStorage, ref, node, { kind: "silent" });
   return { kind: NODE.construct, texts: ["Reflect", "construct"], numbers: [2], slots: [AsyncLocalStorage, []] };
 }
 
-/** `process.stdout` and `process.stderr`: an executor writes to its own. Node opens them when they are asked for, so only streams are compared with them. */
+/**
+ * Detects `process.stdout` and `process.stderr`, which map to the executor's own. Node opens them on first access, so
+ * only streams are compared with them.
+ */
 function standardStream(value: object): string | undefined {
   if (!(value instanceof Stream)) return undefined;
   const { fd, constructor } = value as Stream & { readonly fd?: unknown };
@@ -52,20 +58,23 @@ function standardStream(value: object): string | undefined {
   return mayBe ? ["stdout", "stderr"].find((name) => Reflect.get(process, name) === value) : undefined;
 }
 
-/** A timer of a package's (a cache that cleans up after itself) is one that has run out there; the user's own is refused. */
+/**
+ * A timer held by a package (such as a self-cleaning cache) becomes an expired timer on executors. The user's own
+ * timers are rejected.
+ */
 function isOfPackage(run: CaptureRun, holder: GraphNode | undefined): boolean {
   if (holder === undefined) return false;
   const maker: unknown = typeof holder.value === "object" ? holder.value.constructor : holder.value;
   return typeof maker === "function" && isPackageFile(urlOf(run, maker));
 }
 
-/** What Node's types leave out. */
+/** Properties that are missing from Node's type definitions. */
 interface Decoder {
   readonly encoding: string;
   readonly lastNeed: number;
 }
 
-/** Not one that waits for the rest of a character. */
+/** Returns undefined if the decoder holds an incomplete character. */
 function decoderNode({ encoding, lastNeed }: Decoder): NodeDescription | undefined {
   if (lastNeed > 0) return undefined;
   return { kind: NODE.called, texts: ["node:string_decoder", "StringDecoder"], slots: [encoding] };

@@ -4,7 +4,7 @@ import { type GraphNode, isReferent } from "./graph.js";
 import type { Inspector } from "./inspector.js";
 import { builtinPromisedBy } from "./module-refs.js";
 
-/** False for other functions. */
+/** Returns false if the function was not created by `node:util`. */
 export function expandMadeByUtil(run: CaptureRun, node: GraphNode, fn: Function, url: string): boolean {
   const made = madeByUtil(fn, url, run.inspector);
   if (made === undefined) return false;
@@ -14,7 +14,7 @@ export function expandMadeByUtil(run: CaptureRun, node: GraphNode, fn: Function,
   return true;
 }
 
-/** A function of Node's that one of `node:util` made: what an executor calls, and with what, to have it too. */
+/** A function created by `node:util`, described by the call that recreates it on an executor. */
 interface MadeByUtil {
   readonly maker: "promisify" | "deprecate" | "debuglog";
   readonly args: readonly unknown[];

@@ -1,4 +1,4 @@
-/** Modules as captured variables: only what is used of them travels. */
+/** Captures variables that hold modules. Only the members in use are serialized. */
 
 import { createRequire } from "node:module";
 import { NODE } from "@volley/engine/closure/envelope-format.js";
@@ -13,14 +13,14 @@ import { scriptPath } from "./scripts.js";
 
 const ownRequire = createRequire(import.meta.url);
 
-/** Members that were taken of a module so far. */
+/** The members of each module that have been captured so far. */
 const partial = new WeakMap<GraphNode, Map<string, unknown>>();
-/** Those among them of which only a part was taken. */
+/** Those members that have been captured only partially. */
 const partialMembers = new WeakMap<GraphNode, Set<string>>();
 
 /**
- * A variable that holds a module: an object with the members that `uses` touch. `ref`: the module is Node's or a package's, its
- * members travel by reference.
+ * Captures a module variable as an object with only the members that `uses` access. `ref` is set for a Node or package
+ * module, whose members are serialized by reference.
  */
 export function captureModule(
   run: CaptureRun,
@@ -48,7 +48,10 @@ export function captureModule(
 
 const NOTHING: ReadonlySet<string> = new Set();
 
-/** Members that are modules themselves (`export * as dates from "./dates.js"`): of these, too, only what is used travels. */
+/**
+ * Finds members that are modules themselves (`export * as dates from "./dates.js"`), and captures only their used
+ * members too.
+ */
 function innerModules(run: CaptureRun, node: GraphNode, uses: readonly NameUse[]): ReadonlySet<string> {
   const members = partial.get(node);
   const inner = new Set<string>();
@@ -82,7 +85,7 @@ function moduleNode(
   return node;
 }
 
-/** A module that was reached in other ways than by a variable: all of it. */
+/** Captures all of a module that was reached other than through a variable. */
 export function describeWholeModule(run: CaptureRun, node: GraphNode, names: readonly string[]): void {
   makePartial(run, node, undefined);
   takeMembers(run, node, names, undefined);
@@ -100,7 +103,8 @@ function takeMembers(run: CaptureRun, node: GraphNode, names: readonly string[],
   const members = partial.get(node);
   if (members === undefined) return; // the object is captured whole as data
   for (const name of names) {
-    // Another function takes the whole of what one took a part of: `new Codec(module.exports)` behind `module.exports.getCodec()`.
+    // A partially captured member may now be needed in full: `new Codec(module.exports)` after
+    // `module.exports.getCodec()`.
     if (members.has(name) && partialMembers.get(node)?.delete(name) !== true) continue;
     const { value } = readMember(node.value as object, name);
     const step = { kind: "property", key: name } as const;
@@ -111,7 +115,9 @@ function takeMembers(run: CaptureRun, node: GraphNode, names: readonly string[],
   }
 }
 
-/** `default` of a CommonJS module may be the module itself, or an export of that name: it depends on who imports it. */
+/**
+ * Depending on the importer, `default` of a CommonJS module is either the module itself or an export with that name.
+ */
 function memberPath(ref: ModuleRef, name: string, value: unknown): readonly string[] {
   const path = [...ref.path, name];
   if (name !== "default" || ref.path.length > 0 || ref.specifier.startsWith("node:")) return path;

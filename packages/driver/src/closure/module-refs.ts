@@ -1,6 +1,7 @@
 /**
- * Values that come from Node's own modules and from packages: they travel as specifier + export and are required where they are needed.
- * The import table of the script that uses a name is asked first (`capture`), the identity of what modules export second (here).
+ * Finds references to values from Node modules and packages. They are serialized as a specifier and an export path, and
+ * required on the executor. Capture first consults the import table of the script that uses a name, and then this
+ * module, which searches loaded exports by identity.
  */
 
 import { existsSync, readFileSync, realpathSync } from "node:fs";
@@ -14,7 +15,7 @@ import { typeScriptLoader } from "./typescript-loader.js";
 
 export interface ModuleRef {
   readonly specifier: string;
-  /** Of the file from which the specifier is resolved. */
+  /** The file from which the specifier is resolved. */
   readonly file: string;
   readonly path: readonly string[];
   /** The exported function or class of which the value is a member. */
@@ -23,15 +24,15 @@ export interface ModuleRef {
 
 const ownRequire = createRequire(import.meta.url);
 
-/** Builtins whose loading warns, or that only repeat others. */
-/** `process` and `module` lead to the user's own modules. */
+/** Built-in modules that warn when loaded, or that only re-export others. */
+/** `process` and `module` hold references to the user's own modules. */
 const SKIPPED = /^(_|process$|punycode$|sys$|wasi$|internal\/|domain$|trace_events$|test$)/;
 
 const DEPTH_MAX = 3;
 const builtinRefs = new Map<object, ModuleRef>();
 const scanned = new Set<string>();
 
-/** An object or function of one of Node's modules. Only modules that the process has loaded are looked at. */
+/** Finds an object or function among the exports of Node's modules. Only loaded modules are searched. */
 export function builtinRef(value: object): ModuleRef | undefined {
   const known = builtinRefs.get(value);
   if (known !== undefined) return known;
@@ -47,7 +48,7 @@ const scanBuiltins = onceACapture(() => {
   }
 });
 
-/** The function of a builtin module of which `util.promisify` gives this one, which no module exports. */
+/** Finds the built-in function for which `util.promisify` returns `promised`, which no module exports. */
 export function builtinPromisedBy(promised: Function): Function | undefined {
   builtinRef(promised);
   for (const value of builtinRefs.keys()) {
@@ -65,7 +66,7 @@ function loadedBuiltins(): string[] {
   return loaded.filter((id) => !SKIPPED.test(id) && isBuiltin(`node:${id}`));
 }
 
-/** `import * as path from "node:path"` gives an object of its own around the exports. */
+/** `import * as path from "node:path"` creates a separate namespace object around the exports. */
 function namespaceRef(value: object): ModuleRef | undefined {
   const isNamespace = (value as { [Symbol.toStringTag]?: unknown })[Symbol.toStringTag] === "Module";
   const inner: unknown = isNamespace ? (value as { default?: unknown }).default : undefined;
@@ -91,7 +92,8 @@ function addExports(refs: Map<object, ModuleRef>, exported: unknown, base: Modul
     for (const key of Object.getOwnPropertyNames(value)) {
       if (key.startsWith("_") && base.file === "") continue; // Node's internals, and the cache of the user's modules
       const descriptor = Object.getOwnPropertyDescriptor(value, key);
-      // Getters of CommonJS exports are how compilers write live bindings; they only read a variable.
+      // Compilers implement live bindings as getters on CommonJS exports. These only read a variable, so they are safe
+      // to call.
       const isExportGetter = path.length === base.path.length && descriptor?.get !== undefined && base.file !== "";
       const isPromises = base.file === "" && path.length === 0 && key === "promises";
       const member: unknown = isExportGetter || isPromises ? readQuietly(value, key) : descriptor?.value;
@@ -100,7 +102,7 @@ function addExports(refs: Map<object, ModuleRef>, exported: unknown, base: Modul
   }
 }
 
-/** Of a package only exports and their members: what lies deeper may be state that another process does not have. */
+/** For packages, only exports and their members are indexed. Deeper values may be state that another process lacks. */
 function depthMax(base: ModuleRef, path: readonly string[]): number {
   return base.file === "" || path.at(-1) === "prototype" ? DEPTH_MAX : 2;
 }
@@ -109,7 +111,7 @@ function readQuietly(object: object, key: string): unknown {
   try {
     return (object as Record<string, unknown>)[key];
   } catch {
-    return undefined; // an export that is not ready yet is none that could have been captured
+    return undefined; // an export that is not initialized yet cannot have been captured
   }
 }
 
@@ -119,7 +121,7 @@ export function isPackageFile(url: string): boolean {
 
 const packageRefs = new Map<string, Map<object, ModuleRef>>();
 
-/** A value that a package's CommonJS module exports, found by the file that defines it or, failing that, in the whole package. */
+/** Finds a value among a package's exports, searching the file that defines it first and then the whole package. */
 export function packageRef(value: object, url: string): ModuleRef | undefined {
   const file = scriptPath(url);
   if (file === "") return undefined;
@@ -130,7 +132,7 @@ export function packageRef(value: object, url: string): ModuleRef | undefined {
 
 const presentRefs = onceACapture(() => new Map<string, ReadonlyMap<object, ModuleRef>>());
 
-/** What the files of a package export that were required. */
+/** Returns the exports of all files of a package that have been required. */
 function requiredRefs(root: string): ReadonlyMap<object, ModuleRef> {
   const known = presentRefs().get(root);
   if (known !== undefined) return known;
@@ -143,7 +145,7 @@ function requiredRefs(root: string): ReadonlyMap<object, ModuleRef> {
   return found;
 }
 
-/** What one file exports. */
+/** Returns the exports of one file. */
 export function exportsOfFile(url: string): ReadonlyMap<object, ModuleRef> | undefined {
   const file = scriptPath(url);
   return refsOfFile(file) ?? refsOfEsm(file);
@@ -161,14 +163,14 @@ function refsOfFile(file: string): Map<object, ModuleRef> | undefined {
 }
 
 /**
- * The file by which a package was entered when this module was loaded: modules that need each other are only whole when they are loaded in that order. One that the
- * user does not import was loaded by another package, which may have set it up.
+ * Returns the entry file through which this module was loaded, because circular modules only initialize correctly in
+ * that order. A package that the user does not import was loaded by another package, which may have configured it.
  */
 function entryOf(loaded: NodeJS.Module): string {
   const root = packageRoot(loaded.filename);
   const within = [...entries].some((file) => file.startsWith(root)) ? root : "";
   let entry = loaded;
-  // `parent` is deprecated, and still the only word about who came first.
+  // `parent` is deprecated, but it is the only record of which module loaded this one.
   for (let at = loaded.parent; at?.filename?.startsWith(within) === true && at !== entry; at = at.parent) {
     if (!isPackageFile(at.filename)) break;
     entry = at;
@@ -176,7 +178,7 @@ function entryOf(loaded: NodeJS.Module): string {
   return entry.filename;
 }
 
-/** An ES module that is loaded already is required without running again; what it exports is what `import` gave. */
+/** Requiring an ES module that is already loaded does not run it again, and returns the same exports as `import`. */
 function refsOfEsm(file: string): Map<object, ModuleRef> | undefined {
   if (ownRequire.cache[file] !== undefined || !isEsm(file)) return undefined;
   let refs = packageRefs.get(file);
@@ -190,7 +192,10 @@ function refsOfEsm(file: string): Map<object, ModuleRef> | undefined {
 /** Files of packages that the user's scripts import. */
 const entries = new Set<string>();
 
-/** Notes the file that a specifier means at the top of a user's file, which has been loaded with it. `isImported`: by `import`, not by `require`. */
+/**
+ * Records the loaded file that a top-level specifier in a user file resolves to. `isImported` is true for `import` and
+ * false for `require`.
+ */
 export function noteEntry(specifier: string, from: string, isImported: boolean): void {
   const name = isBuiltin(specifier) ? undefined : resolvePackage(specifier, from);
   if (name === undefined) return;
@@ -202,12 +207,15 @@ export function noteEntry(specifier: string, from: string, isImported: boolean):
   }
 }
 
-/** The files by which the user's scripts enter a package. */
+/** Returns the entry files of a package that the user's scripts import. */
 export function entriesOf(root: string): string[] {
   return [...entries].filter((file) => file.startsWith(root));
 }
 
-/** An export of a package that the user imports, whoever made it: the typed functions of mathjs stand in the file of another package. */
+/**
+ * Finds a value among the exports of the packages that the user imports, wherever it is defined. For example, the typed
+ * functions of mathjs are defined in another package.
+ */
 export function entryRef(value: object): ModuleRef | undefined {
   for (const file of entries) {
     const found = (refsOfFile(file) ?? refsOfEsm(file))?.get(value);
@@ -216,7 +224,10 @@ export function entryRef(value: object): ModuleRef | undefined {
   return undefined;
 }
 
-/** What the module exports that a specifier means in a user's file; undefined for one that is not loaded or cannot be looked at. */
+/**
+ * Returns the exports of the module that a specifier in a user file resolves to, or undefined if it is not loaded or
+ * cannot be inspected.
+ */
 export function loadedExports(specifier: string, from: string): object | undefined {
   const name = resolvePackage(specifier, from);
   if (name === undefined) return undefined;
@@ -225,7 +236,7 @@ export function loadedExports(specifier: string, from: string): object | undefin
   return (typeof exported === "object" || typeof exported === "function") && exported !== null ? exported : undefined;
 }
 
-/** All that the loaded files of a package export. */
+/** Returns the exports of all loaded files of a package. */
 export function exportsOf(folder: string): Map<object, ModuleRef> {
   const found = new Map<object, ModuleRef>();
   const files = [...Object.keys(ownRequire.cache), ...entries, ...packageRefs.keys()];
@@ -238,7 +249,7 @@ export function exportsOf(folder: string): Map<object, ModuleRef> {
 function esmExports(file: string): Map<object, ModuleRef> {
   const refs = new Map<object, ModuleRef>();
   const namespace = namespaceOf(file) ?? {};
-  // Its entry may have finished what the file exports.
+  // The package's entry point may finish initializing the file's exports.
   const entry = [...entries].find((one) => one.startsWith(packageRoot(file))) ?? file;
   for (const [name, member] of Object.entries(namespace)) {
     if (typeof member !== "object" && typeof member !== "function") continue;
@@ -258,8 +269,9 @@ function namespaceOf(file: string): object | undefined {
 }
 
 /**
- * `require` gives the ES module that `import` has loaded; under tsx it makes another one, whose classes and functions are not those that the program has. Behind its
- * hooks stands Node's own way from a file to its module, which looks among the loaded ones first.
+ * `require` normally returns the ES module that `import` loaded, but under tsx it creates a second instance with
+ * different classes and functions. Calling `_compile` bypasses tsx's hooks and uses Node's own loader, which checks the
+ * loaded modules first.
  */
 function loadedNamespace(file: string): unknown {
   if (typeScriptLoader() === "") return ownRequire(file);
@@ -276,7 +288,7 @@ function isEsm(file: string): boolean {
 
 const roots = new Map<string, string>();
 
-/** `<...>/node_modules/<name>/` of a file inside it. */
+/** Returns the `<...>/node_modules/<name>/` folder that contains a file. */
 export function packageRoot(file: string): string {
   const known = roots.get(file);
   if (known !== undefined) return known;
@@ -293,7 +305,7 @@ function findRoot(file: string): string {
 
 const packages = new Map<string, Record<string, unknown> | undefined>();
 
-/** The package.json that rules a file. */
+/** Returns the nearest package.json above a file. */
 export function nearestPackage(file: string): Record<string, unknown> | undefined {
   const start = dirname(file);
   if (!packages.has(start)) packages.set(start, findPackage(start));
@@ -311,8 +323,8 @@ function findPackage(start: string): Record<string, unknown> | undefined {
 const resolved = new Map<string, string | undefined>();
 
 /**
- * What a specifier that a user's file imports is to be required as, or undefined when it names a module of the user's own (which travels
- * by value). A package that only `import` may load is named by its file.
+ * Returns the specifier that executors should require for an import in a user file, or undefined for the user's own
+ * modules, which are serialized by value. An import-only package is identified by its file path.
  */
 export function requirableSpecifier(specifier: string, fromUrl: string): string | undefined {
   if (isBuiltin(specifier)) return specifier.startsWith("node:") ? specifier : `node:${specifier}`;
@@ -323,7 +335,7 @@ export function requirableSpecifier(specifier: string, fromUrl: string): string 
   return resolved.get(key);
 }
 
-/** The folder of the package whose module a reference names. */
+/** Returns the folder of the package that a module reference points into. */
 export function folderOf(specifier: string, from: string): string | undefined {
   return isAbsolute(specifier) ? packageRoot(specifier) : packageFolder(specifier, from);
 }
@@ -351,7 +363,7 @@ function resolvePackage(specifier: string, from: string): string | undefined {
   try {
     const required = createRequire(from).resolve(specifier);
     if (!isPackageFile(required)) return undefined;
-    // Many packages have two builds, whose classes are not each other's. The one that is not loaded is not meant.
+    // Many packages ship CommonJS and ESM builds with distinct classes. Use the build that is loaded.
     const imported = ownRequire.cache[required] === undefined ? importOnly(specifier, from) : undefined;
     return imported !== undefined && existsSync(imported) && isEsm(imported) ? realpathSync(imported) : specifier;
   } catch (error) {
@@ -360,7 +372,7 @@ function resolvePackage(specifier: string, from: string): string | undefined {
   }
 }
 
-/** The file that `import` takes for a package that does not let itself be required. */
+/** Resolves the file that `import` loads for a package that cannot be required. */
 function importOnly(specifier: string, from: string): string | undefined {
   const parts = specifier.split("/");
   const name = parts.slice(0, specifier.startsWith("@") ? 2 : 1).join("/");

@@ -1,4 +1,7 @@
-/** Module objects, in the shapes that loaders and compilers give them, and what of them a function uses. */
+/**
+ * Recognizes module objects in the shapes that loaders and compilers produce, and finds the members that a function
+ * uses.
+ */
 
 import { createRequire, Module } from "node:module";
 import { types } from "node:util";
@@ -13,10 +16,13 @@ const allExports = onceACapture(
   () => new Set(Object.values(ownRequire.cache).map((module) => module?.exports as unknown)),
 );
 
-/** A variable that holds a module, not data that merely looks like one. `script`: the one at whose top the variable stands. */
+/**
+ * Whether a variable holds a module rather than data that looks like one. `script` is the script that declares the
+ * variable at its top level.
+ */
 export function isModuleValue(name: string, value: object, script: Script | undefined): boolean {
   if (types.isModuleNamespaceObject(value)) return true;
-  // The second is vitest's, in files that mock modules.
+  // Vitest generates the second form in files that mock modules.
   if (/^__(vite_ssr_(import_\d+|exports)|vi_import_\d+)__$/.test(name)) return true;
   if (name === "exports" || (name === "module" && value instanceof Module)) return true;
   if (types.isProxy(value) || isInstance(value)) return false;
@@ -24,11 +30,11 @@ export function isModuleValue(name: string, value: object, script: Script | unde
   return isMarkedModule(value) || allExports().has(value);
 }
 
-/** `module.exports = new Store()`: data with a class, as anywhere else. */
+/** Detects exports such as `module.exports = new Store()`, which are captured like any other class instance. */
 export function isInstance(value: object): boolean {
   if (types.isProxy(value)) return false;
   const prototype: unknown = Object.getPrototypeOf(value);
-  // What compilers put around a module has the prototype of its exports, which may be a function.
+  // A compiler's interop wrapper has the prototype of the module's exports, which may be a function.
   return prototype !== null && prototype !== Object.prototype && !isMarkedModule(value);
 }
 
@@ -36,11 +42,14 @@ function isMarkedModule(value: object): boolean {
   return Object.getOwnPropertyDescriptor(value, "__esModule")?.value === true || isInteropNamespace(value);
 }
 
-/** The object that bundlers put around a module's exports: tagged as a module, or getters that nobody can change and a default. */
+/**
+ * Detects a bundler's wrapper around a module's exports: either tagged "Module", or only non-configurable getters plus
+ * `default`.
+ */
 function isInteropNamespace(value: object): boolean {
   const tag: unknown = Object.getOwnPropertyDescriptor(value, Symbol.toStringTag)?.value;
   if (tag === "Module") return true;
-  // Asked first: other objects may have millions of properties.
+  // Checked first, because other objects may have millions of properties.
   if (Object.getOwnPropertyDescriptor(value, "default")?.configurable !== false) return false;
   const descriptors = Object.entries(Object.getOwnPropertyDescriptors(value));
   return (
@@ -53,8 +62,8 @@ function isInteropNamespace(value: object): boolean {
 }
 
 /**
- * The members of a module variable that a function's text touches, or undefined when the module escapes whole or a member needs the
- * module as its `this`.
+ * Returns the members of a module variable that a function accesses, or undefined if the module escapes or a member
+ * needs the whole module as its `this`.
  */
 export function usedMembers(uses: readonly NameUse[], value: object): string[] | undefined {
   const members = new Set<string>();
@@ -69,7 +78,10 @@ export function usedMembers(uses: readonly NameUse[], value: object): string[] |
   return [...members];
 }
 
-/** What a function that is called on the module touches of it, itself and through what it calls on `this`. */
+/**
+ * Returns the members that a method of the module accesses through `this`, including those of the methods that it
+ * calls.
+ */
 function membersOfThis(start: unknown, module: object): ReadonlySet<string> | undefined {
   const members = new Set<string>();
   const pending: unknown[] = [start];
@@ -87,7 +99,7 @@ function membersOfThis(start: unknown, module: object): ReadonlySet<string> | un
   return members;
 }
 
-/** An export, through its getter if it has one; exports that are not ready yet count as undefined. */
+/** Reads an export, calling its getter if it has one. Uninitialized exports read as undefined. */
 export function readMember(value: object, member: string): { readonly value: unknown } {
   try {
     return { value: (value as Record<string, unknown>)[member] };
@@ -97,7 +109,7 @@ export function readMember(value: object, member: string): { readonly value: unk
   }
 }
 
-/** By these a CommonJS file's own `module` leads to every other file of the process. */
+/** These properties of a CommonJS `module` object lead to every other module in the process. */
 const TO_OTHER_MODULES = new Set(["children", "parent"]);
 
 /** All exports of a module object. */

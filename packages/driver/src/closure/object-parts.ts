@@ -1,8 +1,11 @@
 /**
- * Objects that cannot travel whole, taken in part: `rows.map((x) => x * this.factor)` in a class that also holds a socket or the context. Tried when a capture was
- * refused. A part has the members that functions touch by name, and what these touch of `this`; once something asks for the object itself, it travels whole.
+ * Partial capture of objects that cannot be serialized in full, such as `this` in `rows.map((x) => x * this.factor)`
+ * when the class also holds a socket or the context. This is tried after a capture has failed. A partial object has the
+ * members that functions access by name, and the members that those access through `this`. If anything uses the object
+ * itself, it is captured in full.
  *
- * Functions that serve as a namespace (lodash's `_` in a bundle) are always taken so: `_.sum` needs a few of a thousand functions.
+ * Functions that act as namespaces (lodash's `_` in a bundle) are always captured this way, because `_.sum` needs only
+ * a few of a thousand functions.
  */
 
 import { types } from "node:util";
@@ -19,7 +22,10 @@ import { isNative } from "./unfit.js";
 
 const nodeToMembers = new WeakMap<GraphNode, Map<string, unknown>>();
 
-/** False where the object must travel whole. `names`: the members that a function touches; undefined when it does anything else with the object. */
+/**
+ * Returns false if the object must be captured in full. `names` lists the members that a function accesses, and is
+ * undefined if it uses the object in any other way.
+ */
 export function takePart(
   run: CaptureRun,
   from: GraphNode,
@@ -35,7 +41,7 @@ export function takePart(
   if (typeof value === "function" ? types.isProxy(value) || !isNamespace(value, names) : !run.inParts) return false;
   const known = run.graph.get(value);
   if (known !== undefined && !nodeToMembers.has(known)) return false;
-  // An accumulator's copy would count for nobody.
+  // Updates to a partial copy of an accumulator would be lost.
   if (run.options.known(value) !== undefined || isHandle(run, value)) return false;
   const found = membersOf(run, value, names);
   if (found === undefined || found.needsClass) {
@@ -56,12 +62,15 @@ function isHandle(run: CaptureRun, value: object): boolean {
   try {
     return run.options.handle(value) !== undefined;
   } catch (error) {
-    if (VolleyError.is(error)) return true; // refused where the value itself is looked at
+    if (VolleyError.is(error)) return true; // the error is reported when the value itself is expanded
     throw error;
   }
 }
 
-/** The object travels whole, and what cannot may stay behind where no function asks for it: see late-refusals.ts. */
+/**
+ * Records the accessed members of a fully captured object, so that unused unserializable members can be left out. See
+ * late-refusals.ts.
+ */
 function noteTouched(run: CaptureRun, from: GraphNode, value: object, members: Members | undefined): void {
   const before = run.touched.get(value);
   const isWhole = members === undefined || (before === undefined && run.touched.has(value));
@@ -71,7 +80,7 @@ function noteTouched(run: CaptureRun, from: GraphNode, value: object, members: M
 
 type Members = ReadonlyMap<string, unknown>;
 
-/** No class, and with functions that are not asked for. */
+/** Whether `fn` is not a class and has function members that are not used. */
 function isNamespace(fn: Function, names: readonly (string | undefined)[]): boolean {
   return (
     Object.keys(fn).some(
@@ -94,7 +103,10 @@ function addPart(run: CaptureRun, from: GraphNode, step: Step, value: object): G
   return node;
 }
 
-/** `needsClass`: some work in an instance only, as accessors and private members. Undefined where it is unknown what else is touched. */
+/**
+ * Returns the transitively accessed members, or undefined if they cannot be determined. `needsClass` is true if some
+ * only work on a real instance, as accessors and private members do.
+ */
 function membersOf(
   run: CaptureRun,
   value: object,
@@ -137,10 +149,16 @@ function membersOf(
   return { members, needsClass };
 }
 
-/** Classes of Node's whose instances are data that came from elsewhere. The state of others goes on: a signal must be given to the action. */
+/**
+ * Node classes whose instances are received data. Other classes have live state: a signal, for example, must be passed
+ * to the action.
+ */
 const MESSAGES = new Set(["IncomingMessage", "Http2ServerRequest"]);
 
-/** A request, which no executor can have. What its accessors give is data of now, as if it had been put in a variable. */
+/**
+ * Whether the value is an HTTP request, which cannot be serialized. Its accessors are read at capture time, as if their
+ * values had been stored in variables.
+ */
 function isMessage(run: CaptureRun, value: object): boolean {
   for (let at = value as object | null; at !== null; at = Object.getPrototypeOf(at) as object | null) {
     const maker: unknown = Object.getOwnPropertyDescriptor(at, "constructor")?.value;
@@ -153,7 +171,7 @@ function readNow(value: object, name: string): { readonly value: unknown } | und
   try {
     return { value: Reflect.get(value, name) };
   } catch {
-    return undefined; // then the object is refused, which names it
+    return undefined; // the object is then rejected, and the error names it
   }
 }
 
@@ -162,7 +180,10 @@ function touchedOfThis(text: string): readonly (string | undefined)[] {
   return usesSuper ? [undefined] : usesThis ? (thisMembers ?? [undefined]) : [];
 }
 
-/** Private methods and accessors of a name: only the text of the class has them. */
+/**
+ * Returns the source of the private methods and accessors with this name, which is only available from the class's
+ * source.
+ */
 function privateTexts(value: object, name: string): string[] {
   const texts: string[] = [];
   for (let at = value as object | null; at !== null; at = Object.getPrototypeOf(at) as object | null) {
@@ -179,7 +200,7 @@ function textOf(fn: unknown): string {
   return Function.prototype.toString.call(fn);
 }
 
-/** A proxy may make up what it gives for a member; what it wraps around an object or binds is the same member still. */
+/** A proxy may return anything for a member. A wrapped object or bound function still counts as the same member. */
 function isLike(read: unknown, member: unknown): boolean {
   return Object.is(read, member) || (isReferent(read) && typeof read === typeof member && member !== null);
 }

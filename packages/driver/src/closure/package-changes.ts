@@ -1,7 +1,7 @@
 /**
- * Whether the program has changed what a package keeps: it calls an export that writes to variables around it, or to the object that it is a method of
- * (`pluralize.addIrregularRule`, `Handlebars.registerHelper`), or one that hands them to its caller's function (`dayjs.extend(plugin)`). Found in the functions
- * themselves: no list of packages says it.
+ * Detects whether the program has changed a package's state, by calling an export that writes to outer variables or to
+ * `this` (`pluralize.addIrregularRule`, `Handlebars.registerHelper`), or that passes such variables to a callback
+ * (`dayjs.extend(plugin)`). It analyzes the functions themselves rather than using a list of known packages.
  */
 
 import { analyzeFunction, type FunctionAnalysis, isMutation } from "@volley/engine/closure/facts.js";
@@ -24,11 +24,11 @@ import { readMember } from "./module-values.js";
 import { isScratch } from "./scratch-variables.js";
 import { scriptPath } from "./scripts.js";
 
-/** What a user's source does with a package. */
+/** One use of a package in a user's source file. */
 interface Use {
   readonly specifier: string;
   readonly path: string;
-  /** None where it hands the package on: anybody may call any member of it. */
+  /** Undefined if the package object escapes, in which case any of its members may be called. */
   readonly touch?: PackageTouch;
 }
 
@@ -50,13 +50,15 @@ export function noteTouches(source: string, path: string): void {
 }
 
 export interface PackageChange {
-  /** Packages that are not as they were loaded: setting up moment-timezone changes moment. */
+  /** The packages whose state has changed since loading. For example, configuring moment-timezone changes moment. */
   readonly roots: ReadonlySet<string>;
-  /** It was done for that, not by the way: many functions count how often they are called, or write to buffers of their package. */
+  /**
+   * Whether the change looks deliberate. Many functions incidentally count their calls or write to internal buffers.
+   */
   readonly isMeant: boolean;
 }
 
-/** What the program changes by what it does with a package. */
+/** Finds the changes that the program makes through its use of a package. */
 export function changedThrough(root: string, inspector: Inspector): PackageChange {
   const changes = new Changes(inspector);
   let [isChanged, isMeant] = [false, false];
@@ -73,7 +75,10 @@ export function changedThrough(root: string, inspector: Inspector): PackageChang
   return { roots: isChanged ? changes.roots.add(root) : new Set(), isMeant };
 }
 
-/** A module's exports and those below them, of which a user's file may have any by any name. */
+/**
+ * Returns a module's exports object and the objects that it exports. A user file may have bound any of them to any
+ * name.
+ */
 function holdersIn(specifier: string, path: string): readonly object[] | undefined {
   const exported = loadedExports(specifier, path);
   if (exported === undefined) return undefined;
@@ -87,16 +92,16 @@ function sourcesWords(): readonly SourceWords[] {
   return words;
 }
 
-/** Functions that a call may lead through: `enableMapSet()` only calls what writes. */
+/** The maximum call depth to follow. For example, `enableMapSet()` only calls another function that writes. */
 const DEPTH_MAX = 3;
-/** Longer ones are whole libraries. */
+/** Longer functions are entire libraries. */
 const LENGTH_MAX = 20_000;
 
 class Changes {
   readonly #inspector: Inspector;
-  /** Of the functions that write, and of those that are written to. */
+  /** The package roots of the functions that write or are written to. */
   readonly roots = new Set<string>();
-  /** How deep a function was looked into in vain. */
+  /** The depth to which each function has already been searched. */
   readonly #seen = new Map<Function, number>();
 
   constructor(inspector: Inspector) {
@@ -104,7 +109,7 @@ class Changes {
   }
 
   byTouch(exported: readonly object[] | undefined, { path, isWritten, isStatement, takesOwn }: PackageTouch): boolean {
-    // What cannot be looked at may do anything.
+    // A module that cannot be inspected may do anything.
     if (exported === undefined) return isStatement;
     let holders = exported;
     for (const name of path.slice(0, -1)) {
@@ -123,7 +128,7 @@ class Changes {
     return members.some(({ value, holder }) => this.#writes(value, isStatement ? DEPTH_MAX : 1, holder));
   }
 
-  /** The object was handed on: whoever has it calls its members by their names. */
+  /** The object escapes, so this checks every member whose name appears in the user's sources. */
   byAnyOf(holder: object, sources: readonly SourceWords[]): boolean {
     for (
       let at: object | null = holder;
@@ -140,7 +145,7 @@ class Changes {
     return false;
   }
 
-  /** `self`: what it is called on. */
+  /** `self` is the receiver of the call. */
   #writes(called: unknown, depth: number, self?: object): boolean {
     if (typeof called !== "function" || depth === 0) return false;
     const isBound = called.name.startsWith("bound ");
@@ -193,7 +198,7 @@ class Changes {
     return uses.some(([name, found]) => {
       const value = variableIn(scopes, name);
       return found.some((use) => {
-        // A constructor writes to what it makes.
+        // A constructor only writes to the new instance.
         if (use.called === true) return !/\bnew\s+$/.test(text.slice(0, use.start)) && this.#writes(value, depth);
         return this.#writesBelow(value, callOf(use) ?? [], depth);
       });
@@ -201,7 +206,9 @@ class Changes {
   }
 }
 
-/** Members that lead to the called one: compiled code has `storage_1.storage.add(x)` for `storage.add(x)`. */
+/**
+ * Returns the member path to the called function. Compiled code has `storage_1.storage.add(x)` for `storage.add(x)`.
+ */
 function callOf(use: NameUse): readonly string[] | undefined {
   const path: string[] = [];
   for (let at: NameUse | undefined = use; at?.member !== undefined; at = at.below) {
@@ -211,7 +218,7 @@ function callOf(use: NameUse): readonly string[] | undefined {
   return undefined;
 }
 
-/** `this.classes.register(x)`: the members. */
+/** Returns the member path of a call such as `this.classes.register(x)`. */
 function calledOnThis(call: AnyNode): string[][] {
   const path: string[] = [];
   let at = call.type === "CallExpression" ? (call["callee"] as AnyNode) : undefined;
@@ -232,7 +239,7 @@ function isHolder(value: unknown): value is object {
   return (typeof value === "object" && value !== null) || typeof value === "function";
 }
 
-/** Its own or an inherited one; not what every object and function has. */
+/** Finds an own or inherited member, ignoring `Object.prototype` and `Function.prototype`. */
 function memberOf(holder: object, name: string): { readonly value?: unknown } | undefined {
   for (
     let at: object | null = holder;
@@ -247,7 +254,7 @@ function memberOf(holder: object, name: string): { readonly value?: unknown } | 
   return undefined;
 }
 
-/** How compilers write what a module exports of another: `get: function () { return type_1.Type; }`. */
+/** Matches the getters that compilers generate for re-exports: `get: function () { return type_1.Type; }`. */
 const ONLY_READS = /^(?:(?:function|get)\b[^{]*\{\s*return|\(\) =>)\s*(?!this\b)[\w$.[\]]+;?\s*\}?$/;
 
 function isOfLanguage(value: object): boolean {
@@ -263,7 +270,7 @@ function writesToParameter(fn: unknown): boolean {
 const MEMBER_WRITTEN = String.raw`(?:\.[\w$]+|\[[^\]]+\])+\s*(?:[-+*/|&?]{0,2}=(?![=>])|\.(?:push|unshift|splice|set|add)\()`;
 const WRITES_TO_THIS = new RegExp(`\\bthis${MEMBER_WRITTEN}`);
 
-/** It assigns to a variable around it or into what one holds, or gives one to a function that it was given. */
+/** Whether a function assigns to or mutates an outer variable, or passes one to a callback parameter. */
 function writesOutside(text: string, analysis: FunctionAnalysis): boolean {
   const { free, parsed, facts } = analysis;
   if (free === undefined || parsed === undefined) return false;

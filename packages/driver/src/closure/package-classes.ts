@@ -1,6 +1,7 @@
 /**
- * Classes of packages: rows may be instances of any, and values that packages make often are of classes that no file exports. Those have a name all the same: an
- * exported function, and the variable that it sees.
+ * Finds references to the classes of packages. Rows may be instances of any of them, and packages often create
+ * instances of classes that no file exports. Such a class is identified by an exported function and the name of a
+ * variable in that function's scope.
  */
 
 import { VARIABLE_STEP } from "@volley/engine/closure/envelope-format.js";
@@ -11,21 +12,21 @@ import { entryRef, exportsOf, exportsOfFile } from "./module-refs.js";
 import { scriptByUrl } from "./scripts.js";
 import { isNative } from "./unfit.js";
 
-/** Each looks at one exported function; packages of many small files have more than are worth it. */
+/** The maximum number of exported functions to inspect. Packages with many small files have too many to be worth it. */
 const LOOKS_MAX = 200;
-/** Of one file, for one class. */
+/** The maximum number of functions from one file to inspect when searching for a class. */
 const NEIGHBOURS_MAX = 8;
 
 const innerRefs = new WeakMap<object, ModuleRef>();
 const unnamed = new WeakSet<object>();
 const folderToClasses = new Map<string, readonly Function[]>();
 
-/** A function that is there to make instances: one written as a class, or one with methods. */
+/** Whether a function is meant to create instances: it is written as a class, or its prototype has methods. */
 export function isClass(value: unknown): value is Function {
   if (typeof value !== "function" || isNative(value)) return false;
   const prototype: unknown = Object.getOwnPropertyDescriptor(value, "prototype")?.value;
   if (typeof prototype !== "object" || prototype === null) return false;
-  // A constructor that does nothing is told by its name.
+  // A constructor without methods is recognized by its capitalized name.
   if (/^(class\b|function [A-Z])/.test(Function.prototype.toString.call(value))) return true;
   const isOwn = Object.getOwnPropertyDescriptor(prototype, "constructor")?.value === value;
   return Reflect.ownKeys(prototype).length > (isOwn ? 1 : 0) || (isOwn && !isPlain(prototype));
@@ -35,7 +36,7 @@ function isPlain(prototype: object): boolean {
   return Object.getPrototypeOf(prototype) === Object.prototype;
 }
 
-/** All classes of a package, as far as it is loaded. */
+/** Returns all classes in the loaded files of a package. */
 export function classesOf(folder: string): readonly Function[] {
   let classes = folderToClasses.get(folder);
   if (classes === undefined) {
@@ -45,7 +46,10 @@ export function classesOf(folder: string): readonly Function[] {
   return classes;
 }
 
-/** What names a class that its package keeps to itself; undefined where no exported function of the same file sees it. */
+/**
+ * Returns a reference to an unexported class, or undefined if it is not in the scope of any exported function from the
+ * same file.
+ */
 export function innerClassRef(value: Function, url: string): ModuleRef | undefined {
   if (!innerRefs.has(value) && !unnamed.has(value) && isClass(value)) {
     withInspector((inspector) => nameNeighbours(value, url, inspector));
@@ -54,7 +58,10 @@ export function innerClassRef(value: Function, url: string): ModuleRef | undefin
   return innerRefs.get(value);
 }
 
-/** Symbols under which a package keeps properties of its instances: each with what names it, where the class sees it. `ref`: the class itself. */
+/**
+ * Returns references to the symbols that a package uses as property keys of an instance, if they are in the class's
+ * scope. `ref` refers to the class itself.
+ */
 export function symbolRefs(instance: object, constructor: Function, ref: ModuleRef): (readonly [symbol, ModuleRef])[] {
   const symbols = Object.getOwnPropertySymbols(instance).filter((symbol) => Symbol.keyFor(symbol) === undefined);
   if (symbols.length === 0) return [];
@@ -69,7 +76,7 @@ export function symbolRefs(instance: object, constructor: Function, ref: ModuleR
   });
 }
 
-/** What a class sees, the exported functions of its file see too. */
+/** Exported functions from the same file share the class's scope. */
 function nameNeighbours(value: Function, url: string, inspector: Inspector): void {
   let looks = 0;
   for (const [fn, ref] of neighbours(value, url, inspector)) {
@@ -87,13 +94,15 @@ function* neighbours(value: Function, url: string, inspector: Inspector): Iterab
       if (ref !== undefined) yield [fn as Function, ref];
     }
   }
-  // Functions that no variable of the file holds: `exports.parse = (text) => ...`.
+  // Functions that are not stored in any variable of the file: `exports.parse = (text) => ...`.
   const source = scriptByUrl(url)?.source ?? "";
   for (const [fn, ref] of exported ?? [])
     if (typeof fn === "function" && source.includes(Function.prototype.toString.call(fn))) yield [fn, ref];
 }
 
-/** Names all classes that an exported function sees; `seen` gets all that it sees. */
+/**
+ * Records references to all classes in an exported function's scopes, and adds every value in those scopes to `seen`.
+ */
 function nameInner(fn: Function, ref: ModuleRef, inspector: Inspector, seen?: Set<unknown>): Function[] {
   const found: Function[] = [];
   const names = new Set<string>();
@@ -102,7 +111,7 @@ function nameInner(fn: Function, ref: ModuleRef, inspector: Inspector, seen?: Se
     for (const name of Object.keys(object)) {
       const value = valueOf(object, name);
       seen?.add(value);
-      // Declared under this name: it is there whenever the package is.
+      // A class declared under this name exists whenever the package is loaded.
       if (!names.has(name) && isClass(value) && value.name === name) {
         if (!innerRefs.has(value)) innerRefs.set(value, { ...ref, path: [...ref.path, VARIABLE_STEP + name] });
         found.push(value);
@@ -124,7 +133,7 @@ function findClasses(folder: string): readonly Function[] {
   let looks = 0;
   withInspector((inspector) => {
     for (const [fn, ref] of refs) {
-      // What one function sees, its neighbours see too.
+      // A function found in a scope that was already inspected shares that scope.
       if (typeof fn !== "function" || isNative(fn) || seen.has(fn) || looks++ >= LOOKS_MAX) continue;
       for (const found of nameInner(fn, ref, inspector, seen)) classes.add(found);
     }

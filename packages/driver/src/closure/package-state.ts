@@ -1,7 +1,8 @@
 /**
- * Packages travel by name, and another process makes them anew. Where that would give others than the ones here, they travel by value, as the
- * user's own modules do: a package that the program has set up (`dayjs.extend(utc)`), whose instances have private fields, or that finishes its
- * classes when they are first used.
+ * Packages are normally serialized by name and loaded again on executors. If a fresh copy would differ from the
+ * driver's, the package is serialized by value instead, like the user's own modules. This applies if the program has
+ * configured the package (`dayjs.extend(utc)`), if its instances have private fields, or if it completes its classes on
+ * first use.
  */
 
 import { readFileSync } from "node:fs";
@@ -32,10 +33,10 @@ import { innerClassRef } from "./package-classes.js";
 import { scriptByUrl, scriptNames, scriptPath, userScriptCount } from "./scripts.js";
 import { isNative } from "./unfit.js";
 
-/** A package by its folder, or one of its classes. */
+/** A package, identified by its folder, or one of its classes. */
 type Whole = string | Function;
 
-/** Thrown out of a capture that has to begin again, with a package by value. */
+/** Thrown to restart a capture with a package or class serialized by value. */
 export class ByValue extends Error {
   readonly what: Whole;
 
@@ -45,27 +46,32 @@ export class ByValue extends Error {
   }
 }
 
-/** `tried` until a capture with the package by value has come to its end, `never` where it cannot. */
+/** The state is `tried` until a by-value capture finishes, then `works` if it succeeded or `never` if it failed. */
 const states = new Map<Whole, "tried" | "works" | "never">();
-/** Those that the present capture takes by value. */
+/** The packages and classes that the current capture serializes by value. */
 const used = new Set<Whole>();
 const looked = new Set<string>();
-/** Packages of which is known what the sources do with them. */
+/** Packages whose use in the user's sources has been analyzed. */
 const settled = new Set<string>();
-/** Packages that the program has changed, and meant to; `left`: those that the present capture has to take by name all the same. */
+/**
+ * Packages that the program has deliberately changed. `left` holds those that the current capture must still serialize
+ * by name.
+ */
 const changed = new Set<string>();
 const left = new Set<string>();
 let countAtLook = -1;
 const ownFolder = dirname(scriptPath(import.meta.url));
 
-/** Whether a function of this file travels by name: it is a package's, and nothing speaks against that. */
+/**
+ * Whether a function is serialized by name: it belongs to a package, and neither it nor the package needs to be copied.
+ */
 export function travelsByName(fn: Function, url: string, inspector: Inspector): boolean {
   if (!isPackageFile(url)) return false;
   lookForSetUps(inspector);
   return !isPackageByValue(packageRoot(scriptPath(url)), inspector) && !isByValue(fn);
 }
 
-/** The same for a package as a whole, when a function of it is met: the program may have changed what it keeps. */
+/** Whether a whole package is serialized by value. On first use, checks whether the program has changed its state. */
 function isPackageByValue(root: string, inspector: Inspector): boolean {
   if (!settled.has(root)) {
     settled.add(root);
@@ -89,7 +95,7 @@ function isByValue(what: Whole): boolean {
   return true;
 }
 
-/** What a specifier of a user's file is to be required as; undefined for modules that travel by value. */
+/** Returns the specifier to require for an import in a user file, or undefined if the module is serialized by value. */
 export function nameOfModule(specifier: string, fromUrl: string, inspector: Inspector): string | undefined {
   const name = requirableSpecifier(specifier, fromUrl);
   if (name === undefined || isBuiltin(name)) return name;
@@ -98,13 +104,16 @@ export function nameOfModule(specifier: string, fromUrl: string, inspector: Insp
   return root !== undefined && isPackageByValue(root, inspector) ? undefined : name;
 }
 
-/** Ends the capture so that it begins again with the package of this file by value; nothing happens where that has failed. */
+/** Restarts the capture with this file's package serialized by value. Does nothing if that has already been tried. */
 export function askForPackage(url: string): void {
   const root = packageRoot(scriptPath(url));
   if (states.get(root) === undefined) throw new ByValue(root);
 }
 
-/** Asks for a class by value that keeps the state of its instances in a WeakMap, and for those that extend it: the executor's has none of this one. */
+/**
+ * Serializes by value a class that keeps instance state in a WeakMap, along with its subclasses, because the executor's
+ * WeakMap would have no entry for this instance.
+ */
 export function askForHiddenState(instance: unknown, constructor: Function): void {
   const chain: Function[] = [];
   for (let one: unknown = constructor; typeof one === "function" && !isNative(one); one = Object.getPrototypeOf(one))
@@ -115,12 +124,13 @@ export function askForHiddenState(instance: unknown, constructor: Function): voi
   if (asked !== undefined) throw new ByValue(asked);
 }
 
-/** Prototypes of packages' classes that are as their file makes them, by how many members they had then. */
+/** The member counts of package prototypes that have been verified as unmodified. */
 const prototypeToCount = new WeakMap<object, number>();
 
 /**
- * Asks the same for a class that was finished in another file, when it was first used or extended: a fresh process has another one, unless loading the package does it. `isOpen`: the capture has not
- * met the class yet, and need not begin again.
+ * Serializes by value a class to which another file added methods when it was first used or extended. A fresh process
+ * would lack those methods, unless loading the package adds them. `isOpen` means that the class has not been expanded
+ * yet, so the capture need not restart.
  */
 export function lookForAdditions(
   prototype: object,
@@ -147,7 +157,7 @@ export function lookForAdditions(
   prototypeToCount.set(prototype, descriptors.length);
 }
 
-/** What names a class of a package that is as a fresh process has it, but for what its first use adds. */
+/** Returns a reference to a package class that matches a freshly loaded one, except for additions made on first use. */
 export function namedClass(fn: Function, url: string, inspector: Inspector): ModuleRef | undefined {
   if (!isPackageFile(url)) return undefined;
   lookForSetUps(inspector);
@@ -155,14 +165,14 @@ export function namedClass(fn: Function, url: string, inspector: Inspector): Mod
   return ref === undefined || isPackageByValue(packageRoot(ref.file), inspector) ? undefined : ref;
 }
 
-/** A package's function as an export; not one of a class that travels by value. */
+/** Returns a reference to a package's function, unless its package or class is serialized by value. */
 export function exportOf(fn: Function, url: string): ModuleRef | undefined {
   const ref = packageRef(fn, url) ?? entryRef(fn) ?? innerClassRef(fn, url);
   if (ref !== undefined && isByValue(packageRoot(ref.file))) return undefined;
   return ref?.owner !== undefined && isByValue(ref.owner) ? undefined : ref;
 }
 
-/** Captures; again where a package turns out to need another way. */
+/** Runs a capture, and retries it whenever a package turns out to need a different strategy. */
 export function withPackages<T>(capture: () => T): T {
   for (;;) {
     used.clear();
@@ -179,7 +189,7 @@ export function withPackages<T>(capture: () => T): T {
   }
 }
 
-/** Functions that use a package as executors load it, though the program has changed it. */
+/** Warns about functions that will use a freshly loaded package on executors, although the program has changed it. */
 export function stateWarnings(options: CaptureOptions): CaptureWarning[] {
   return [...left].map((root) => {
     const { operator, ...place } = options.describe(0);
@@ -189,14 +199,14 @@ export function stateWarnings(options: CaptureOptions): CaptureWarning[] {
   });
 }
 
-/** What a package holds may not travel: then it goes by name after all, as good as that is. */
+/** A package's state may be unserializable. In that case, falls back to serializing the package by name. */
 function withoutTried<T>(capture: () => T, refusal: VolleyError): T {
   const tried = settle("never");
   if (tried.length === 0) throw refusal;
   try {
     return withPackages(capture);
   } catch (error) {
-    for (const what of tried) states.set(what, "tried"); // it was not their fault
+    for (const what of tried) states.set(what, "tried"); // the packages did not cause the failure
     throw error;
   }
 }
@@ -207,7 +217,9 @@ function settle(state: "works" | "never"): Whole[] {
   return tried;
 }
 
-/** Reads what the user's own scripts do at their top; again when captures have met others. */
+/**
+ * Scans the top level of the user's scripts for package configuration. Runs again once captures have found new scripts.
+ */
 function lookForSetUps(inspector: Inspector): void {
   if (countAtLook === userScriptCount()) return;
   countAtLook = userScriptCount();
@@ -227,7 +239,10 @@ function lookForSetUps(inspector: Inspector): void {
   }
 }
 
-/** `import "moment-timezone"` is there for what it does to moment; decorators of inversify tell packages three steps away. */
+/**
+ * Includes transitive dependencies: `import "moment-timezone"` modifies moment, and inversify's decorators modify
+ * packages three levels down.
+ */
 function foldersOfDependencies(root: string): ReadonlySet<string> {
   const found = new Set([root]);
   for (const folder of found) {
@@ -240,7 +255,7 @@ function foldersOfDependencies(root: string): ReadonlySet<string> {
   return found;
 }
 
-/** Large sources are bundles, which have their packages inside. */
+/** Larger sources are bundles, which already contain their packages. */
 const PARSED_MAX = 1 << 20;
 
 function noteImports(source: string, path: string): void {

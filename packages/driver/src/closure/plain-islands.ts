@@ -1,7 +1,8 @@
 /**
- * Islands: containers below which there is nothing but data. An island is encoded in one piece, as rows are. What is inside is no node until
- * something outside refers to it too: then it becomes one more *root* of its island, and so does a container that shares something with
- * an island that is there. Each root is a node that takes its value out of the piece, so identity holds.
+ * An island is a subgraph that contains only plain data. It is encoded in one piece, like rows. Its objects get no
+ * graph nodes unless something outside also refers to one, which then becomes an additional root of the island. A
+ * container that shares an object with an existing island also becomes a root. Each root is a node that extracts its
+ * value from the encoded piece, which preserves object identity.
  */
 
 import { NODE } from "@volley/engine/closure/envelope-format.js";
@@ -12,14 +13,14 @@ import { globalRoot } from "./globals.js";
 import type { GraphNode } from "./graph.js";
 import { type NamedProperties, scanPlain } from "./plain-scan.js";
 
-/** Of fewer values an island is not worth while. */
+/** The minimum number of values for which an island is worthwhile. */
 const VALUES_MIN = 256;
-/** Objects that may be looked at in vain before no more islands are looked for. */
+/** The search for islands stops after this many objects have been scanned without success. */
 const WASTED_MAX = 4_000_000;
-/** Islands that may be given up before no more are made. */
+/** No more islands are created after this many have been abandoned. */
 const GIVEN_UP_MAX = 16;
 
-/** An object whose parts are being looked at. */
+/** An object whose children are being scanned. */
 interface Frame {
   readonly value: object;
   readonly parts: readonly object[];
@@ -29,16 +30,16 @@ interface Frame {
 interface Found {
   readonly members: Set<object>;
   readonly isTree: boolean;
-  /** Islands that the value shares something with. */
+  /** Existing islands that share objects with the value. */
   readonly met: Set<Island>;
 }
 
 interface Island {
-  /** Stands for the piece in the graph. */
+  /** The placeholder for the encoded piece in the graph. */
   readonly stand: object;
   readonly roots: GraphNode[];
   readonly members: Set<object>;
-  /** No object stands in two places. */
+  /** No object is referenced twice. */
   isTree: boolean;
 }
 
@@ -47,7 +48,7 @@ export class PlainIslands {
   readonly #named: NamedProperties;
   readonly #memberToIsland = new Map<object, Island>();
   readonly #islands = new Set<Island>();
-  /** Known to be below none, or too small to be worth it. */
+  /** Objects that are known not to form an island, or to be too small for one. */
   readonly #settled = new Set<object>();
   #wasted = 0;
   #givenUp = 0;
@@ -58,13 +59,13 @@ export class PlainIslands {
     this.#named = (value) => run.inspector.namedProperties(value);
   }
 
-  /** Makes a node's value a root of an island where that can be. */
+  /** Makes a node's value the root of an island, if possible. */
   take(node: GraphNode): boolean {
     const value = node.value as object;
     const home = this.#memberToIsland.get(value);
     if (home !== undefined) {
       if (!(value instanceof ArrayBuffer)) return this.#addRoot(home, node);
-      // A view's encoding makes a buffer of its own: one that something else refers to needs nodes.
+      // Decoding a view allocates a new buffer, so a buffer that is also referenced elsewhere needs regular nodes.
       this.#giveUp(home);
       return false;
     }
@@ -79,7 +80,7 @@ export class PlainIslands {
     return this.#addRoot(island, node);
   }
 
-  /** Gives up all islands and makes no more: something asks which objects are captured. */
+  /** Abandons all islands and disables new ones, for when the capture must know exactly which objects it includes. */
   switchOff(): void {
     this.#isOff = true;
     for (const island of [...this.#islands]) this.#giveUp(island);
@@ -137,13 +138,13 @@ export class PlainIslands {
     }
   }
 
-  /** Its stand stays behind as an empty object that nothing refers to. */
+  /** The island's placeholder remains in the graph as an unreferenced empty object. */
   #drop(island: Island): void {
     this.#islands.delete(island);
     this.#run.graph.node(island.stand).description = { kind: NODE.object };
   }
 
-  /** Depth first, with a stack of its own: what stands on it when something is not plain is below no island either. */
+  /** Iterative depth-first search. If a value is not plain, no object on the stack can be part of an island either. */
   #explore(root: object): Found | undefined {
     const members = new Set<object>([root]);
     const met = new Set<Island>();
@@ -162,7 +163,7 @@ export class PlainIslands {
         continue;
       }
       const isKnown = members.has(part);
-      // Objects that stand in two places are told apart by the encoder; buffers below views are not.
+      // The encoder preserves shared objects, but not buffers that are shared between views.
       if (isKnown && !(part instanceof ArrayBuffer)) {
         isTree = false;
         continue;
@@ -210,7 +211,7 @@ export class PlainIslands {
   }
 }
 
-/** An array of numbers alone has a node of its own kind. */
+/** An array that contains only numbers has its own node kind. */
 function isNumbers(value: object): boolean {
   if (!Array.isArray(value)) return false;
   for (let index = 0; index < value.length; index++) if (typeof value[index] !== "number") return false;

@@ -1,6 +1,7 @@
 /**
- * Is a value plain data, and what objects stand right below it? Plain: data properties made by assignment on arrays, Maps, KeyMaps, Sets, Dates,
- * small typed arrays and objects of `Object.prototype` or of none; all open to changes. No code of the user's runs here.
+ * Checks whether a value is plain data and lists its direct children, without running user code. Plain data consists of
+ * arrays, Maps, KeyMaps, Sets, Dates, small typed arrays and objects whose prototype is `Object.prototype` or null. All
+ * must be extensible and have only ordinary data properties.
  */
 
 import { types } from "node:util";
@@ -9,7 +10,7 @@ import { KeyMap } from "@volley/engine/lib/key-map.js";
 import { isBareArray, keysBesideElements } from "@volley/engine/lib/own-properties.js";
 import { isSparse } from "./data-nodes.js";
 
-/** Typed arrays of more bytes travel as nodes of their own, as they lie. */
+/** Larger typed arrays get their own nodes and are serialized as raw bytes. */
 const VIEW_BYTES_MAX = 1 << 16;
 /** Listing all keys of a longer array costs more than asking the inspector. */
 const LISTED_KEYS_MAX = 4096;
@@ -18,9 +19,12 @@ const viewPrototypes = new Set<object>([...VIEW_CLASSES.map((one) => one.prototy
 
 export type NamedProperties = (value: object) => readonly (string | symbol)[];
 
-/** Undefined: not plain. Otherwise how many elements or properties there are; the objects right below were added to `parts`, Map keys too. */
+/**
+ * Returns the number of elements or properties, or undefined if the value is not plain. Child objects, including Map
+ * keys, are appended to `parts`.
+ */
 export function scanPlain(value: object, parts: object[], named: NamedProperties): number | undefined {
-  // Each of these kinds can have any prototype; a proxy of one would run the user's traps.
+  // Any of these types can have any prototype, and inspecting a proxy would run the user's traps.
   if (types.isProxy(value)) return undefined;
   const prototype = Object.getPrototypeOf(value) as object | null;
   if (prototype === Object.prototype) return scanObject(value, parts);
@@ -55,7 +59,7 @@ function take(value: unknown, parts: object[]): boolean {
   }
 }
 
-/** Nothing of its own besides what its kind holds, and open to changes. */
+/** Whether the object is extensible and has no own properties. */
 function isBare(value: object): boolean {
   return Reflect.ownKeys(value).length === 0 && Object.isExtensible(value);
 }
@@ -101,19 +105,21 @@ function scanSet(set: ReadonlySet<unknown>, parts: object[]): boolean {
   return isPlain;
 }
 
-/** A view that is all of its buffer; the buffer counts as a part, so that two views on one are seen to share it. */
+/**
+ * Accepts a view that covers its whole buffer. The buffer counts as a child, so that sharing between views is detected.
+ */
 function scanView(view: ArrayBufferView, prototype: object, parts: object[]): boolean {
   const { buffer, byteLength } = view;
   if (byteLength > VIEW_BYTES_MAX) return false;
   if (keysBesideElements(view).length > 0) return false;
-  // A small Buffer is a slice of Node's pool: it travels as a copy anyway.
+  // A small Buffer is a slice of Node's pool, and is copied anyway.
   if (prototype === Buffer.prototype && buffer.byteLength > byteLength) return true;
   if (buffer.byteLength !== byteLength) return false;
   parts.push(buffer);
   return true;
 }
 
-/** A buffer that is its bytes and no more. */
+/** Whether this is a small, fixed-length ArrayBuffer without extra properties. */
 function isOwnBuffer(buffer: object): boolean {
   return (
     types.isArrayBuffer(buffer) &&
@@ -123,7 +129,7 @@ function isOwnBuffer(buffer: object): boolean {
   );
 }
 
-/** More than its properties, whatever its prototype. */
+/** Whether the object has internal slots, regardless of its prototype. */
 function hasSlots(value: object): boolean {
   return (
     Array.isArray(value) ||

@@ -1,8 +1,8 @@
-/** What stays true while a capture runs, since none of the user's code does: found out once for each. */
+/** Memoizes values for the duration of one capture. They cannot change, because no user code runs during it. */
 
 let findings: Map<Function, unknown> | undefined;
 
-/** Runs a capture, which may begin again: what was found out stays. */
+/** Runs a capture. Memoized values are kept across its retries. */
 export function asOneCapture<T>(capture: () => T): T {
   const outer = findings;
   findings = new Map();
@@ -13,7 +13,7 @@ export function asOneCapture<T>(capture: () => T): T {
   }
 }
 
-/** `find`, called once a capture; outside of captures each time. */
+/** Memoizes `find` per capture. Outside a capture, it is called every time. */
 export function onceACapture<A extends readonly unknown[], T>(find: (...args: A) => T): (...args: A) => T {
   return (...args) => {
     if (findings === undefined) return find(...args);

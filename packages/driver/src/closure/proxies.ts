@@ -1,4 +1,7 @@
-/** Proxies are made anew from what V8 knows of them. Nothing here may touch one: that would call its traps. */
+/**
+ * Serializes a proxy as its target and handler, read through the inspector. Accessing the proxy itself would run its
+ * traps.
+ */
 
 import { NODE } from "@volley/engine/closure/envelope-format.js";
 import type { CaptureRun } from "./capture-run.js";

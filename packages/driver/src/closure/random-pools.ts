@@ -1,6 +1,6 @@
 /**
- * Libraries that make ids keep a pool of random bytes and count through it. A copy of pool and count would give every task the same ids: the pools of
- * functions that travel by value are filled anew whenever they are made again.
+ * ID generators often keep a pool of random bytes and an offset into it. Copying both would make every task generate
+ * the same IDs, so the pools of functions serialized by value are refilled on each deserialization.
  */
 
 import { randomBytes, randomFillSync, webcrypto } from "node:crypto";
@@ -12,7 +12,7 @@ import type { CaptureGraph } from "./graph.js";
 
 const FILLERS: readonly unknown[] = ["randomFillSync", "getRandomValues", randomFillSync, webcrypto.getRandomValues];
 
-/** Asked before variables become cells. */
+/** Must be called before variables are converted to cells. */
 export function randomPools(graph: CaptureGraph): Set<Uint8Array> {
   const pools = new Set<Uint8Array>();
   for (const { fn } of graph.nodes()) {
@@ -25,7 +25,7 @@ export function randomPools(graph: CaptureGraph): Set<Uint8Array> {
   return pools;
 }
 
-/** What is filled once, a key, say, has no place in it that moves on. */
+/** Whether the function advances a captured counter. A buffer that is filled only once, such as a key, has none. */
 function counts({ bindings, analysis }: FunctionCapture): boolean {
   return bindings.some(
     ({ name, value }) =>
@@ -51,7 +51,7 @@ function filledNames(fn: FunctionCapture, graph: CaptureGraph): unknown[] {
   return names;
 }
 
-/** The member that is called, by name, or what the called variable holds. */
+/** Returns the name of the called member, or the value of the called variable. */
 function calledBy(fn: FunctionCapture, call: AnyNode): unknown {
   let callee = call["callee"] as AnyNode | undefined;
   if (callee?.type === "SequenceExpression") callee = (callee["expressions"] as AnyNode[]).at(-1);
@@ -59,7 +59,7 @@ function calledBy(fn: FunctionCapture, call: AnyNode): unknown {
   return callee && valueOf(fn, callee["name"]);
 }
 
-/** Node's own, or a function around it. */
+/** Whether `called` is Node's `randomBytes` or a wrapper around it. */
 function givesRandomBytes(called: unknown, graph: CaptureGraph): boolean {
   if (called === "randomBytes" || called === randomBytes) return true;
   if (typeof called !== "function") return false;
@@ -67,7 +67,9 @@ function givesRandomBytes(called: unknown, graph: CaptureGraph): boolean {
   return isAround === true || /\brandomBytes\b/.test(Function.prototype.toString.call(called));
 }
 
-/** Once all is met: whatever the pool is part of, it is made by filling bytes. */
+/**
+ * Once the graph is complete, replaces each pool's description with a call that fills a new buffer with random bytes.
+ */
 export function fillAnew(pools: Iterable<Uint8Array>, graph: CaptureGraph): void {
   for (const pool of pools) {
     const node = graph.node(pool);

@@ -1,4 +1,4 @@
-/** Why something cannot travel, said so that the user finds it: variable, path, line, cure. */
+/** Builds the error for an unserializable value, with the variable, path, source line and a hint on how to fix it. */
 
 import { STAND_IN } from "@volley/engine/closure/factory-text.js";
 import type { CaptureOptions } from "@volley/engine/closure/types.js";
@@ -14,12 +14,12 @@ export interface Refused {
   readonly code?: ErrorCode;
   /** What it is: "a promise", "a Socket (node:net)". */
   readonly what: string;
-  /** One sentence. */
+  /** A one-sentence hint. */
   readonly cure: string;
   readonly cause?: unknown;
 }
 
-/** The error for a node that cannot travel. */
+/** Returns the error for a node that cannot be serialized. */
 export function refusal(node: GraphNode, refused: Refused, options: CaptureOptions): VolleyError {
   const trail = trailOf(node);
   const site = options.describe(trail.root);
@@ -56,11 +56,11 @@ interface Trail {
   readonly owner: GraphNode | undefined;
   readonly ownerName: string | undefined;
   readonly isRootFunction: boolean;
-  /** Where in a package's function the value lies, when the user's variable holds such a function. */
+  /** The value's path inside a package's function, if the user's variable holds such a function. */
   readonly within: string | undefined;
 }
 
-/** From the user's function that captures the variable to the value. */
+/** Traces the path from the user function that captures the variable to the value. */
 function trailOf(node: GraphNode): Trail {
   let path = "";
   let variable: string | undefined;
@@ -92,12 +92,12 @@ function trailOf(node: GraphNode): Trail {
   };
 }
 
-/** What helps where a function that only reads `this.rate` takes all of `this` along, and with it the node. */
+/** Returns a hint for a function that only reads `this.rate` but captures all of `this`, including the failing node. */
 export function cureOf(node: GraphNode): string | undefined {
   return cureByMember(trailOf(node));
 }
 
-/** A function that only reads `req.id` takes all of `req` along, unless what it reads stands in a variable of its own. */
+/** A function that only reads `req.id` captures all of `req`, unless the member is first copied to a variable. */
 function cureByMember({ owner, variable, path, within }: Trail): string | undefined {
   if (variable === undefined || within !== undefined || path.length === variable.length) return undefined;
   const { free, facts } = owner?.fn?.analysis ?? {};
@@ -111,7 +111,7 @@ function cureByMember({ owner, variable, path, within }: Trail): string | undefi
   const [first = ""] = read;
   const name = variable === "this" ? STAND_IN.this : variable;
   const object = owner?.fn?.bindings.find((binding) => binding.name === name)?.value;
-  // A method may be what uses it.
+  // A method may be using the unserializable member.
   if (isReferent(object) && typeof descriptorOf(object as object, String(first))?.value === "function")
     return undefined;
   const shown = typeof first === "number" ? `${variable}[${first}]` : `${variable}.${first}`;

@@ -1,4 +1,4 @@
-/** Values of this process under the ids that V8's inspector gives them, and back. */
+/** Converts between values in this process and the inspector's remote object ids. */
 
 import { assert } from "@volley/engine/lib/assert.js";
 import { globalOf, mainGlobal } from "./global-objects.js";
@@ -20,16 +20,16 @@ interface Properties {
   readonly own: readonly PropertyNotice[];
 }
 
-/** Through it values come to the inspector and back. */
+/** Passes values to and from the inspector. */
 interface Slot {
   subject: unknown;
   result: unknown;
 }
 
-/** The name under which V8 finds the slot; on globalThis only while a call needs it. */
+/** The global name through which V8 finds the slot. It is only defined while a call needs it. */
 export const SLOT_NAME = "__volleyCaptureSlot";
 
-/** Remote objects of one capture; the slot itself is kept. */
+/** The object group of one capture. The slot itself outlives it. */
 export const GROUP = "volley-capture";
 
 export type Post = <T>(method: string, params?: object) => T;
@@ -38,7 +38,9 @@ export class RemoteObjects {
   readonly slot: Slot = { subject: undefined, result: undefined };
   readonly #post: Post;
   #slotId: string | undefined;
-  /** The slot as one of the present capture's objects: what is found through it goes with them. */
+  /**
+   * The slot's id in the current capture's object group, so that objects found through it are released with the group.
+   */
   #presentSlotId: string | undefined;
 
   constructor(post: Post) {
@@ -50,7 +52,9 @@ export class RemoteObjects {
     this.#presentSlotId = undefined;
   }
 
-  /** `inside`: a function whose code looks for the slot too; test runners give theirs a global object of its own. */
+  /**
+   * `inside` is a function whose code also needs the slot. Under a test runner, it may have a different global object.
+   */
   withGlobalSlot<T>(run: () => T, inside?: Function): T {
     const globals = new Set([mainGlobal(), inside === undefined ? mainGlobal() : globalOf(inside)]);
     for (const global of globals)
@@ -62,7 +66,10 @@ export class RemoteObjects {
     }
   }
 
-  /** Asked as a property: a call would have V8 compile its text, and tell of a new script while the debugger's domain is on. */
+  /**
+   * Reads the id as a property, because a call would make V8 compile a new script and report it while the Debugger
+   * domain is enabled.
+   */
   idOf(value: unknown): string {
     this.slot.subject = value;
     const subject = this.#propertiesOf(this.#presentSlot()).own.find(({ name }) => name === "subject");
@@ -71,7 +78,7 @@ export class RemoteObjects {
     return subject.value.objectId;
   }
 
-  /** The live values behind remote objects. */
+  /** Resolves remote objects to their live values. */
   live(objects: readonly RemoteObject[]): unknown[] {
     this.#post("Runtime.callFunctionOn", {
       objectId: this.#presentSlot(),
@@ -90,7 +97,7 @@ export class RemoteObjects {
     return this.#propertiesOf(this.idOf(value));
   }
 
-  /** The same of many values, with one question less for each. */
+  /** A batch version of `properties` that saves one request per value. */
   propertiesOfEach(values: readonly object[]): Properties[] {
     const ids = this.#post<{ result: PropertyNotice[] }>("Runtime.getProperties", {
       objectId: this.idOf(values),

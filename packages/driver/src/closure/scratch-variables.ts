@@ -1,4 +1,7 @@
-/** Variables that a function assigns to for its own use only. Compilers for older targets declare many outside of the function; that the driver does not see them change is no loss. */
+/**
+ * Detects outer variables that a function uses only as scratch space. Compilers for older targets generate many of
+ * them, and it does not matter that the driver never sees them change.
+ */
 
 import type { FunctionAnalysis } from "@volley/engine/closure/facts.js";
 import type { AnyNode } from "@volley/engine/closure/syntax.js";
@@ -8,13 +11,16 @@ export function isScratch(analysis: FunctionAnalysis, name: string): boolean {
   return isTemporary(analysis, name) || isOnlyFilled(analysis, name);
 }
 
-/** `(_Math = Math).max.apply(_Math, list)`: read only after it was written, under a name that compilers give. */
+/** A compiler-named temporary that is written before it is read: `(_Math = Math).max.apply(_Math, list)`. */
 function isTemporary({ free }: FunctionAnalysis, name: string): boolean {
   const uses = [...(free?.names.get(name) ?? [])].sort((a, b) => a.start - b.start);
   return name.startsWith("_") && uses[0]?.access === "write" && uses.some(({ access }) => access === "read");
 }
 
-/** `template || (template = make())`, `cache ??= make()`: another process fills it itself. */
+/**
+ * A lazily initialized variable, which each process fills itself: `template || (template = make())`, `cache ??=
+ * make()`.
+ */
 function isOnlyFilled({ parsed }: FunctionAnalysis, name: string): boolean {
   if (parsed === undefined) return false;
   const fills = new Set<AnyNode>();

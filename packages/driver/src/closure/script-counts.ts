@@ -1,7 +1,8 @@
 /**
- * What V8 counts of the process's code: it tells the names of scripts, and is what coverage is made of. Whoever measures coverage has V8 count exactly. Those
- * counts are lost, and lines that never ran taken for covered, as soon as any session gives up its profiler's domain, or the last one its debugger's.
- * So one session keeps the first for the process's life, and the second where code is counted exactly.
+ * Lists script names using V8's coverage counters. Coverage tools switch V8 to precise counting. Those counts are lost,
+ * and unexecuted lines are reported as covered, as soon as any session disables the Profiler domain or the last one
+ * disables the Debugger domain. One session therefore keeps the Profiler domain enabled for the life of the process,
+ * and also the Debugger domain if counting is precise.
  */
 
 import type { Session } from "node:inspector";
@@ -23,7 +24,7 @@ let keeper: Session | undefined;
 let isExact: boolean | undefined;
 let isKept = false;
 
-/** A script may be missing. */
+/** The list may be incomplete. */
 export function countedScripts(): readonly CountedScript[] {
   if (keeper === undefined) {
     keeper = connectedSession();
@@ -38,7 +39,7 @@ export function countedScripts(): readonly CountedScript[] {
   return result;
 }
 
-/** Called before the debugger's domain is switched on, and with it off again. */
+/** Protects precise counts. Must be called before another session enables, and later disables, the Debugger domain. */
 export function keepExactCounts(): void {
   if (isKept) return;
   isKept = true;
@@ -49,8 +50,9 @@ export function keepExactCounts(): void {
 }
 
 /**
- * Tells whether V8 counts exactly: then a call counts when it begins. Otherwise V8 infers calls from how much code has run to its end, and one that is
- * begun and never ended is none; of a function that is shorter than this one V8 cannot tell.
+ * A probe for precise counting, in which a call is counted when it starts. Otherwise V8 infers calls from the amount of
+ * code that has run to completion, so an unfinished call is not counted. The test does not work with a shorter
+ * function.
  */
 function* begunForever(): Generator<number, number[]> {
   const n = yield 0;

@@ -1,4 +1,7 @@
-/** Scripts of this process as V8 numbers them: name, source, where the source maps lie, what they import. Kept for the process's life. */
+/**
+ * The scripts of this process by V8 script id, with their name, source, source map URL and imports. Cached for the life
+ * of the process.
+ */
 
 import { existsSync, readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
@@ -12,7 +15,7 @@ import { onceACapture } from "./present-capture.js";
 import { countedScripts } from "./script-counts.js";
 
 export interface TextPlace {
-  /** As V8 names the script. */
+  /** V8's name for the script. */
   readonly file: string;
   /** 0-based. */
   readonly line: number;
@@ -37,7 +40,7 @@ export class Script {
     this.source = source;
   }
 
-  /** The file's path, without scheme and query; "" for code that is in no file. */
+  /** The file's path, without scheme and query, or "" for code that has no file. */
   get path(): string {
     return scriptPath(this.url);
   }
@@ -48,7 +51,7 @@ export class Script {
     return table;
   }
 
-  /** Whether `imports` may have a name: costs next to nothing, where that takes a second of a large bundle. */
+  /** A cheap test of whether `imports` may contain a name. Computing `imports` takes a second for a large bundle. */
   mayImport(name: string): boolean {
     this.#importedNames ??= importedNames(this.source);
     return this.#importedNames.has(name);
@@ -65,13 +68,19 @@ export class Script {
     return this.#namedFunctions;
   }
 
-  /** Whether a function stands in no other one, so that it is made when the script is loaded. `end`: of its text. */
+  /**
+   * Whether a function is not nested in another, and so is created when the script loads. `end` is the end offset of
+   * its source.
+   */
   isOutermost(end: number): boolean {
     this.#outermostEnds ??= new Set(outermostFunctions(this.source).map((node) => node.end));
     return this.#outermostEnds.has(end);
   }
 
-  /** Where the text of a function begins, of which V8 gives a place inside; undefined when the text is not there. */
+  /**
+   * Finds the start of a function's source, given V8's position inside it. Returns undefined if the text is not at that
+   * position.
+   */
   startOf(text: string, line: number, column: number): { offset: number; line: number; column: number } | undefined {
     const starts = this.#starts();
     const inside = (starts[line] ?? 0) + column;
@@ -91,11 +100,11 @@ export class Script {
     return this.#lineStarts;
   }
 
-  /** Strict from its first line on. */
+  /** Whether the script starts with a "use strict" directive. */
   get isStrict(): boolean {
     // The script of `new Function` is one function.
     const source = this.url === "" ? this.source.replace(/^\(function anonymous\([\w$, ]*\n\) \{/, "") : this.source;
-    // A comment can be read in one way only: bundles begin with dozens, and each second way would double the work.
+    // Comments must match unambiguously: bundles start with dozens, and backtracking would be exponential.
     return /^(?:#![^\n]*\n)?(?:\s|\/\*[^*]*\*+(?:[^/*][^*]*\*+)*\/|\/\/[^\n]*\n)*(["'])use strict\1/.test(source);
   }
 }
@@ -110,12 +119,12 @@ const scripts = new Map<string, Script>();
 const urlToScript = new Map<string, Script>();
 let userScripts = 0;
 
-/** How many scripts of the user's own captures have met. */
+/** Returns the number of user scripts that captures have seen. */
 export function userScriptCount(): number {
   return userScripts;
 }
 
-/** A function's text and where V8 says that it is. */
+/** A function's source text and its location as reported by V8. */
 export interface Sighting {
   readonly scriptId: string;
   readonly line: number;
@@ -124,8 +133,8 @@ export interface Sighting {
 }
 
 /**
- * Names of scripts, from what V8 counts anyway: tens of times faster than the debugger's domain, which hashes every source first. Takes long enough all the
- * same: V8 lists their functions as well.
+ * Lists script names from V8's coverage counters. This is tens of times faster than the Debugger domain, which hashes
+ * every source first. It is still memoized, because V8 also lists every function.
  */
 export const scriptNames = onceACapture(countedScripts);
 
@@ -145,10 +154,13 @@ function isOfPackage(url: string): boolean {
   return /[\\/]node_modules[\\/]/.test(url);
 }
 
-/** A file that runs as it lies on the disk: no loader has changed it, or the function would stand in another place. */
+/**
+ * Reads a script from disk if no loader has transformed it, which is verified by finding the function at the expected
+ * position.
+ */
 function plainFile({ scriptId, line, column, text }: Sighting): Script | undefined {
   const notice = scriptNotices.get(scriptId);
-  // Loaders change the user's files, and not always where this function stands.
+  // Loaders transform user files, and may leave this function's position unchanged.
   if (notice !== undefined && !isOfPackage(notice.url)) return undefined;
   if (notice === undefined && !urls.has(scriptId))
     for (const script of scriptNames()) urls.set(script.scriptId, script.url);
@@ -162,7 +174,10 @@ function plainFile({ scriptId, line, column, text }: Sighting): Script | undefin
   return script.startOf(text, line, column) === undefined ? undefined : script;
 }
 
-/** The same for a file that V8 counts nothing of. Its name is all that is wanted: looks at functions take twice as long while the debugger's domain is on. */
+/**
+ * Like `plainFile`, for a file without coverage counters. The Debugger domain is enabled only to get the name, because
+ * it doubles the cost of inspecting functions.
+ */
 function listedFile(sighting: Sighting, inspector: Inspector): Script | undefined {
   if (scriptNotices.has(sighting.scriptId)) return undefined;
   inspector.listScripts();
@@ -175,7 +190,7 @@ function sourceOnDisk(path: string): string | undefined {
   return existsSync(path) ? readFileSync(path, "utf8").replace(/^\uFEFF/, "") : undefined;
 }
 
-/** What a source's last `sourceMappingURL` says; "" without one. */
+/** Returns a source's last `sourceMappingURL`, or "" if it has none. */
 export function sourceMapLink(source: string): string {
   const at = source.lastIndexOf("//# sourceMappingURL=");
   return at < 0 ? "" : (/^\S+/.exec(source.slice(at + "//# sourceMappingURL=".length))?.[0] ?? "");
@@ -188,7 +203,7 @@ function debuggedScript(scriptId: string, inspector: Inspector): Script | undefi
   return new Script(notice, notice.url.startsWith("node:") ? "" : inspector.scriptSource(scriptId));
 }
 
-/** A script that a capture has met, by V8's name for it. */
+/** Looks up a script that a capture has seen, by V8's name for it. */
 export function scriptByUrl(url: string): Script | undefined {
   return urlToScript.get(url);
 }

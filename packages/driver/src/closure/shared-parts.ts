@@ -1,10 +1,13 @@
-/** Objects that show a part of another one: buffers over the same memory, the `searchParams` of a URL. They do so on executors too. */
+/**
+ * Preserves aliasing on executors for objects that are views of another: Buffers over the same memory, and the
+ * `searchParams` of a URL.
+ */
 
 import { NODE } from "@volley/engine/closure/envelope-format.js";
 import type { NodeDescription } from "@volley/engine/closure/envelope-writer.js";
 import type { CaptureGraph, GraphNode } from "./graph.js";
 
-/** Ties together what was described apart. New nodes may have to be looked at afterwards. */
+/** Links nodes that were described separately. May add nodes that still need to be expanded. */
 export function tieParts(graph: CaptureGraph): void {
   const slices = new Map<ArrayBufferLike, GraphNode[]>();
   const urls: GraphNode[] = [];
@@ -35,7 +38,10 @@ export function tieParts(graph: CaptureGraph): void {
 
 const NOTHING: Partial<NodeDescription> = {};
 
-/** Each has a copy of its own. Where bytes are in several, these get one copy together; where all the memory travels, that. */
+/**
+ * Each slice normally gets its own copy. Overlapping slices share one copy, and all slices use the underlying buffer if
+ * it is captured too.
+ */
 function tieSlices(graph: CaptureGraph, buffer: ArrayBufferLike, nodes: GraphNode[]): void {
   if (graph.has(buffer)) {
     for (const node of nodes) setMemory(graph, node, buffer, 0);

@@ -1,6 +1,6 @@
 /**
- * Places in code as it runs become places in the user's own files: through the source map of the script (inline, as tsx and vitest
- * write it, or a file beside it). A place without a map is itself.
+ * Maps runtime positions to positions in the user's original files through the script's source map, which is either
+ * inline (tsx, Vitest) or a separate file. Positions without a map are returned unchanged.
  */
 
 import { readFileSync } from "node:fs";
@@ -44,8 +44,8 @@ export function mapPosition(file: string, line: number, column: number): SourceP
 }
 
 /**
- * Whether this process's own stacks name the user's places already, so that mapping one again would lead anywhere: Node's source maps are on (tsx turns
- * them on), or someone else writes the stacks (test runners do).
+ * Whether this process's stack traces are already source-mapped, so that mapping them again would be wrong. This is the
+ * case if Node's source maps are enabled (as tsx does) or `Error.prepareStackTrace` is set (as test runners do).
  */
 export function stacksAreMapped(): boolean {
   return process.sourceMapsEnabled === true || Error.prepareStackTrace !== undefined;

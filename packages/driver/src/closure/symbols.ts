@@ -1,4 +1,4 @@
-/** Symbols as nodes. */
+/** Serializes symbols. */
 
 import { createRequire } from "node:module";
 import { NODE } from "@volley/engine/closure/envelope-format.js";
@@ -12,7 +12,10 @@ import { onceACapture } from "./present-capture.js";
 
 const { cache } = createRequire(import.meta.url);
 
-/** Those that files of packages share: functions of theirs that travel by name would not find what stands under another one. */
+/**
+ * Symbols exported by package files. They are serialized by reference, because functions loaded by name would not find
+ * properties keyed by a copy.
+ */
 const symbolToRef = onceACapture(() => {
   const found = new Map<symbol, ModuleRef>();
   for (const [file, module] of Object.entries(cache)) {

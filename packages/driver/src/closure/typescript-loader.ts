@@ -1,10 +1,13 @@
-/** What makes Node run the program's TypeScript: executors need it too, for files that a function loads itself (`import("./rates.ts")`). */
+/**
+ * Detects the driver's TypeScript loader. Executors need it too, for files that a function loads itself
+ * (`import("./rates.ts")`).
+ */
 
 import { createRequire } from "node:module";
 import { join } from "node:path";
 import { scriptPath } from "./scripts.js";
 
-/** A file of the tsx that this process runs under, or "". Others are not known by what they leave behind. */
+/** Returns a file of the tsx installation that this process runs under, or "". Other loaders are not detected. */
 export function typeScriptLoader(
   args: readonly string[] = [...process.execArgv, ...(process.env["NODE_OPTIONS"] ?? "").split(/\s+/)],
 ): string {

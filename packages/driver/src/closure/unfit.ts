@@ -1,4 +1,4 @@
-/** Objects that belong to this process and cannot be copied, by kind; each with what to do instead. */
+/** Recognizes process-local objects that cannot be serialized, and suggests an alternative for each kind. */
 
 import { types } from "node:util";
 import { resolveGlobalPath } from "@volley/engine/closure/global-paths.js";
@@ -12,7 +12,7 @@ const COLLECT = "Collect it into an array first, and capture that.";
 /** Classes of Node's modules whose instances are plain data. */
 const PLAIN_BUILTINS = new Set(["EventEmitter", "Stream", "AssertionError", "Console"]);
 
-/** What is unfit to travel about an object, or undefined. `isHandled`: capture has a way to copy its kind. */
+/** Returns the reason why an object cannot be serialized, or undefined if there is none. */
 export function unfit(value: object): Refused | undefined {
   if (types.isPromise(value)) return { what: "a promise", cure: "Await it first, and capture what it resolves to." };
   if (types.isGeneratorObject(value)) return { what: "a running generator", cure: COLLECT };
@@ -26,27 +26,27 @@ export function unfit(value: object): Refused | undefined {
   return unfitClass(value);
 }
 
-/** Classes of which each process has one instance, and where. */
+/** Classes with one instance per process, and the global path of that instance. */
 const SINGLE: Readonly<Record<string, readonly string[]>> = {
   Crypto: ["crypto"],
   SubtleCrypto: ["crypto", "subtle"],
   Navigator: ["navigator"],
 };
 
-/** The path of such an instance. */
+/** Returns the global path of a per-process singleton. */
 export function pathOfSingle(value: object): readonly string[] | undefined {
   const name = value.constructor?.name;
   const path = Object.hasOwn(SINGLE, name) ? SINGLE[name] : undefined;
   return path !== undefined && resolveGlobalPath(path) === value ? path : undefined;
 }
 
-/** The language's own iterators hold a place that nobody can read; an object of the user's with a `next` of its own does not. */
+/** The position of a built-in iterator cannot be read. A user object with its own `next` method can be copied. */
 function isBuiltinIterator(prototype: object): boolean {
   const next: unknown = Object.getOwnPropertyDescriptor(prototype, "next")?.value;
   return typeof next === "function" && isNative(next);
 }
 
-/** Kinds that capture copies itself. */
+/** Types that capture knows how to copy. */
 const COPIED = new Set(
   `Object Array Function Error Map Set WeakMap WeakSet WeakRef Date RegExp ArrayBuffer SharedArrayBuffer DataView Buffer Number String Boolean
   BigInt Symbol AggregateError EvalError RangeError ReferenceError SyntaxError TypeError URIError SuppressedError %TypedArray% URL URLSearchParams
@@ -75,7 +75,7 @@ function unfitClass(value: object): Refused | undefined {
 const BYTES = "Capture its bytes: await its `arrayBuffer()` first.";
 const SIGNAL = "Give the signal to the action instead.";
 const FED = "Make it inside the function, and give it there what it was given here: Node does not tell what it holds.";
-/** Where opening another one would not help. */
+/** Hints for types where opening a new one on the executor would not help. */
 const CURES = new Map([
   ["AbortSignal", SIGNAL],
   ["AbortController", SIGNAL],
@@ -93,14 +93,17 @@ function instanceOf(name: string, from = ""): Refused {
   return { what, cure: CURES.get(name) ?? OPEN_THERE };
 }
 
-/** An instance of a class that Node itself defines (sockets, streams, timers, ...), or undefined where such instances are plain data. */
+/**
+ * Returns the reason for rejecting an instance of a Node class (sockets, streams, timers, ...), or undefined if its
+ * instances are plain data.
+ */
 export function unfitInstance(constructor: Function): Refused | undefined {
   if (PLAIN_BUILTINS.has(constructor.name)) return undefined;
   const ref = builtinRef(constructor);
   return instanceOf(constructor.name || "object", ref === undefined ? " of Node" : ` (of ${ref.specifier})`);
 }
 
-/** What is unfit about a function, whatever its text says. */
+/** Returns the reason why a function cannot be serialized, regardless of its source. */
 export function unfitFunction(fn: Function): Refused | undefined {
   const { getMockImplementation, mock } = fn as { getMockImplementation?: unknown; mock?: unknown };
   if (typeof getMockImplementation !== "function" || typeof mock !== "object") return undefined;

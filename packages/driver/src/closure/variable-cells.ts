@@ -1,10 +1,11 @@
 /**
- * Which captured variables are one and the same. It only matters for those that a function assigns to: they become a cell that all
- * functions share which capture the variable.
+ * Determines which captured variables are the same variable. This only matters for variables that a function assigns
+ * to, which become a cell shared by all functions that capture them.
  *
- * V8 gives each function's scopes as copies, so identity must be found: variables of one name in scopes of one place in the source, with
- * equal values in all variables, are candidates. A module has its scope once, and scopes that hold one and the same function which is declared
- * in them are one; for others a mark is written through each function and looked for through the next.
+ * V8 returns copies of each function's scopes, so identity must be inferred. Candidates are variables with the same
+ * name, in scopes from the same source location whose variables all have equal values. A module scope exists only once,
+ * and scopes that hold the same locally declared function are identical. For other scopes, a marker is written through
+ * each function and read back through the next.
  */
 
 import { classOutline } from "@volley/engine/closure/class-text.js";
@@ -22,7 +23,7 @@ interface Use {
   readonly binding: Binding;
 }
 
-/** Makes cells of variables that are assigned to and have more than one function. */
+/** Creates a cell for each variable that is assigned to and captured by more than one function. */
 export function shareVariables(graph: CaptureGraph, inspector: () => Inspector): void {
   const contexts = new Contexts(graph, inspector);
   for (const uses of candidates(graph)) {
@@ -32,7 +33,7 @@ export function shareVariables(graph: CaptureGraph, inspector: () => Inspector):
   }
 }
 
-/** Uses of variables that some function assigns to, by all that can be known of the variable without a mark. */
+/** Groups the uses of assigned variables by everything that can be compared without writing a marker. */
 function candidates(graph: CaptureGraph): Iterable<Use[]> {
   const places = new Set<string>();
   const groups = new Map<string, Use[]>();
@@ -84,7 +85,7 @@ function isOneOfItsKind({ description }: ScopeImage): boolean {
   return description === "Module" || description === "Script";
 }
 
-/** Scopes that are found to be one and the same: asked once for all variables that a set of functions shares. */
+/** Determines scope identity, once for all the variables that a set of functions shares. */
 class Contexts {
   readonly #graph: CaptureGraph;
   readonly #inspector: () => Inspector;
@@ -96,7 +97,7 @@ class Contexts {
     this.#inspector = inspector;
   }
 
-  /** `uses`: of variables that look the same. */
+  /** Splits `uses` of indistinguishable variables into one group per actual variable. */
   sameVariable(uses: readonly Use[]): Iterable<Use[]> {
     const [first] = uses;
     if (first === undefined || uses.length === 1 || isOneOfItsKind(imageOf(first))) return [[...uses]];
@@ -116,14 +117,17 @@ class Contexts {
   #mark(uses: readonly Use[]): void {
     const round = ++this.#round;
     const contexts = marked(uses.map((use) => accessTo(use, this.#inspector())));
-    // Where a function cannot be looked from, equal values must do.
+    // If a variable cannot be accessed through a function, equal values are taken as sufficient.
     const other = contexts.find((context) => context !== undefined) ?? {};
     for (const [index, use] of uses.entries())
       this.#found.set(imageOf(use), { round, context: contexts[index] ?? other });
   }
 }
 
-/** Whether a scope holds a function that is declared in it: each run of the code around makes a new one. V8 reads a script again for each mark, which takes long in a bundle. */
+/**
+ * Whether a scope holds a function declared in it, which identifies the scope because each run creates a new one. This
+ * avoids markers: V8 reparses the script for each, which is slow for a bundle.
+ */
 function declaresFunction({ image, height, scriptId }: VariableScope, graph: CaptureGraph): boolean {
   return Object.getOwnPropertyNames(image.object).some((name) => {
     const value = readVariable(image.object, name);
@@ -144,9 +148,12 @@ function imageOf({ binding }: Use): ScopeImage {
 
 type Access = readonly [read: () => unknown, write: (value: unknown) => void];
 
-/** Undefined where nothing sees the variable: classes without methods, and functions whose body has another of that name (free in a default value). */
+/**
+ * Returns undefined if the variable is unreachable: in a class without methods, or a function whose body shadows a
+ * variable used in a default value.
+ */
 function accessTo({ node, binding: { name, value } }: Use, inspector: Inspector): Access | undefined {
-  // A constant that looks like the variable takes no mark: it is another one.
+  // Writing to a constant fails silently, which correctly identifies it as a different variable.
   const text = `[() => { try { return ${name}; } catch {} }, ($volleyMark) => { try { ${name} = $volleyMark; } catch {} }]`;
   for (const fn of lookouts(node)) {
     const place = fn === node.value ? node.fn?.image?.location : undefined;
@@ -156,14 +163,14 @@ function accessTo({ node, binding: { name, value } }: Use, inspector: Inspector)
   return undefined;
 }
 
-/** A call of a class does not enter its code; its methods see what it sees. */
+/** Calling a class does not enter its code, so its methods, which share its scope, are used instead. */
 function lookouts({ fn }: GraphNode): readonly Function[] {
   assert(fn !== undefined, "a function captures variables");
   if (!fn.isClass) return [fn.fn];
   return sourceMembers(fn.fn, classOutline(fn.analysis, fn.text)).map((member) => member.fn);
 }
 
-/** The same object for accesses to one variable. */
+/** Returns one marker per access. Accesses to the same variable get the same marker. */
 function marked(accesses: readonly (Access | undefined)[]): (object | undefined)[] {
   const marks = new Set<unknown>();
   const undo: (() => void)[] = [];

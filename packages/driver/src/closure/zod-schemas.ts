@@ -1,6 +1,6 @@
 /**
- * Schemas of zod 4. Each holds dozens of functions that its class gave it, and the class hundreds. It also keeps the class and the definition that it was made from,
- * and that is what travels: zod's own copy on the executor makes it again, as its `clone` does.
+ * Serializes zod 4 schemas. A schema holds dozens of functions, and its class hundreds. Only its class reference and
+ * definition are serialized, and the executor's copy of zod rebuilds the schema from them, as `clone` does.
  */
 
 import { NODE } from "@volley/engine/closure/envelope-format.js";
@@ -15,7 +15,10 @@ interface Internals {
   readonly def: object;
 }
 
-/** False for what is no schema, and where zod itself travels by value: in bundles, and where the program has set it up. */
+/**
+ * Returns false if the value is not a schema, or if zod itself is serialized by value (it is bundled, or the program
+ * has configured it).
+ */
 export function takeSchema(run: CaptureRun, node: GraphNode, value: object): boolean {
   const internals = internalsOf(value);
   if (internals === undefined) return false;
@@ -34,12 +37,12 @@ export function takeSchema(run: CaptureRun, node: GraphNode, value: object): boo
 function internalsOf(value: object): Internals | undefined {
   const { constr, def } = (Object.getOwnPropertyDescriptor(value, "_zod")?.value ?? {}) as Partial<Internals>;
   if (typeof constr !== "function" || typeof def !== "object") return undefined;
-  // A subclass of the user's; and checks that got their function after they were made.
+  // Excludes user subclasses, and checks whose function was attached after construction.
   if (Object.getPrototypeOf(value) !== constr.prototype || constr.name === "$ZodCheck") return undefined;
   return { constr, def };
 }
 
-/** They must be whole before what is made of them, but for those that contain themselves. */
+/** Finds the nested schemas, which must be complete before this one is built, unless they are recursive. */
 function schemasIn(def: object): object[] {
   const found: object[] = [];
   const seen = new Set<unknown>([def]);

@@ -1,4 +1,4 @@
-/** One try at one task. Lives from its launch until its executor has said how it ended, or is gone. */
+/** One attempt of a task. It exists from launch until its executor reports the outcome or is lost. */
 
 import type { TaskOrder } from "./events.js";
 import type { Executor } from "./executors.js";
@@ -8,26 +8,26 @@ import type { AttemptState } from "./transitions.js";
 
 export interface Attempt {
   readonly order: TaskOrder;
-  /** Place of its partition in the stage's partitions. */
+  /** Index of the partition in the stage's partition list. */
   readonly index: number;
   readonly stage: Stage;
   readonly executor: Executor;
-  /** In whose name it was launched. */
+  /** The job that the attempt was launched for. */
   readonly job: Job;
-  /** The stage's run that launched it. */
+  /** The stage run that launched the attempt. */
   readonly run: number;
-  /** The core's step that launched it: what changed later was unknown to it. */
+  /** The scheduler step that launched the attempt. The attempt does not know about later changes. */
   readonly launchedStep: number;
   readonly launchedAt: number;
-  /** When a slot took it, as far as the driver can tell; -1 while it waits behind others. */
+  /** The driver's estimate of when the attempt got a slot, or -1 while it is queued on the executor. */
   startedAt: number;
-  /** Last time that its executor was known to have it. */
+  /** The last time the executor was known to have this attempt. */
   seenAt: number;
-  /** When it was last told to stop. */
+  /** When the last kill request was sent. */
   toldAt: number;
   state: AttemptState;
-  /** Nothing else runs in its executor. */
+  /** Whether the attempt runs in isolation, with no other task on its executor. */
   readonly alone: boolean;
-  /** The other copy of the same partition while both run. */
+  /** During speculation, the other running attempt of the same partition. */
   twin: Attempt | undefined;
 }

@@ -1,4 +1,4 @@
-/** The life of attempts: launched, told to stop, ended. Whoever changes a partition's state does so through here. */
+/** The lifecycle of task attempts: launch, kill and end. Changes to a partition's state go through this module. */
 
 import type { Failure } from "@volley/engine/wire/errors.js";
 import type { Attempt } from "./attempt.js";
@@ -12,7 +12,10 @@ import type { AttemptState } from "./transitions.js";
 
 type Outcome = (CoreNote & { kind: "taskEnded" })["outcome"];
 
-/** Starts a try of one partition on that executor; `original`: the slow attempt that it is to overtake; `alone`: nothing else runs there. */
+/**
+ * Launches an attempt of one partition on `executor`. For a speculative attempt, `original` is the slow attempt that it
+ * duplicates. `alone` means that no other task runs on the executor.
+ */
 export function launch(
   state: CoreState,
   stage: Stage,
@@ -58,14 +61,17 @@ export function launch(
   state.note({ kind: "taskStarted", task: attempt.order, executorId: executor.executorId });
 }
 
-/** The attempt no longer runs for its stage. Returns its twin if it had one; otherwise the partition's state is the caller's to change. */
+/**
+ * Detaches the attempt from its stage and returns the partition's other running attempt, if any. If there is none, the
+ * caller must update the partition's state.
+ */
 export function detach(state: CoreState, attempt: Attempt): Attempt | undefined {
   attempt.job.runningCount--;
   state.pools.countLaunched(attempt.job.pool, -1);
   return tasksOf(attempt.stage).end(attempt);
 }
 
-/** Its executor has no more to do with it. */
+/** Ends the attempt and removes it from its executor. */
 export function close(state: CoreState, attempt: Attempt, to: AttemptState, outcome: Outcome, failure?: Failure): void {
   move(state, attempt, to);
   state.attempts.delete(attempt.order.taskId);
@@ -74,7 +80,10 @@ export function close(state: CoreState, attempt: Attempt, to: AttemptState, outc
   state.note({ kind: "taskEnded", task: attempt.order, executorId: attempt.executor.executorId, outcome, failure });
 }
 
-/** Tells a launched attempt to stop: from now on nothing it says counts. The partition's state is the caller's to change. */
+/**
+ * Asks the executor to kill a launched attempt, whose later reports are ignored. The caller must update the partition's
+ * state.
+ */
 export function kill(state: CoreState, attempt: Attempt, reason: string): Attempt | undefined {
   const twin = detach(state, attempt);
   move(state, attempt, "killing");
@@ -84,12 +93,15 @@ export function kill(state: CoreState, attempt: Attempt, reason: string): Attemp
   return twin;
 }
 
-/** Stops all that runs of a stage. The partitions' states are the caller's to change: the set is dropped or restarted. */
+/**
+ * Kills all running attempts of a stage. The caller must update partition states by dropping or restarting the task
+ * set.
+ */
 export function killAll(state: CoreState, stage: Stage, reason: string): void {
   for (const attempt of tasksOf(stage).running) kill(state, attempt, reason);
 }
 
-/** A partition is pending again through no fault of its own. */
+/** Marks a partition as pending again without counting a failure. */
 export function requeue(state: CoreState, stage: Stage, index: number): void {
   const tasks = tasksOf(stage);
   tasks.reopen(index);
@@ -97,14 +109,14 @@ export function requeue(state: CoreState, stage: Stage, index: number): void {
   queueStage(state, stage);
 }
 
-/** Has something to launch: into the pools' order, if it may. */
+/** Adds the stage to the scheduling queue if it is running and has tasks to launch. */
 export function queueStage(state: CoreState, stage: Stage): void {
   if (stage.state !== "running" || stage.tasks?.hasWork !== true) return;
   state.pools.add(stage);
   state.mustLookEverywhere = true;
 }
 
-/** All partitions from the beginning; nothing of what ran or succeeded counts. */
+/** Restarts all partitions of the stage, discarding running and successful attempts. */
 export function restart(state: CoreState, stage: Stage, reason: string): void {
   killAll(state, stage, reason);
   const tasks = tasksOf(stage);
@@ -114,7 +126,7 @@ export function restart(state: CoreState, stage: Stage, reason: string): void {
   queueStage(state, stage);
 }
 
-/** The attempt's result does not count: whoever keeps it may drop it. */
+/** Discards the attempt's result, so that its holder can free it. */
 export function discard(state: CoreState, attempt: Attempt): void {
   const { taskId, partition } = attempt.order;
   const shuffleId = attempt.stage.shuffle?.shuffleId;
@@ -123,13 +135,16 @@ export function discard(state: CoreState, attempt: Attempt): void {
   state.emit({ type: "discard", taskId, executorId: attempt.executor.executorId, shuffle });
 }
 
-/** A partition that had been accepted no longer counts, or a new start: `accept` is said once a run. */
+/**
+ * Begins a new stage run, when the stage starts or an accepted partition is invalidated. `accept` is emitted once per
+ * partition and run.
+ */
 export function raiseRun(stage: Stage): void {
   stage.run++;
   if (stage.shuffle !== undefined) stage.shuffle.run = stage.run;
 }
 
-/** Where the stage's partitions would best run; undefined when nothing is known that could matter. */
+/** Returns the preferred locations of the stage's partitions, or undefined if there is no locality information. */
 export function preferences(state: CoreState, stage: Stage): ((index: number) => Preference) | undefined {
   const { shape } = ownerOf(stage);
   if (state.blocks.isEmpty && shape.hosts === undefined) return undefined;

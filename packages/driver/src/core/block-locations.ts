@@ -5,17 +5,17 @@ import { parseBlockName } from "@volley/engine/task/block-id.js";
 import type { Executor } from "./executors.js";
 
 export class BlockLocations {
-  /** By the block's name, for that is what is asked for, once for each task of a stage. */
+  /** Keyed by block name, which is looked up once for each task of a stage. */
   readonly #nameToHolders = new Map<string, Executor[]>();
   readonly #rddIdToNames = new Map<number, Set<string>>();
-  /** By executor index: its loss touches no others. */
+  /** Keyed by executor index, so that losing an executor only visits its own blocks. */
   readonly #holderToNames = new Map<number, Set<string>>();
 
   get isEmpty(): boolean {
     return this.#nameToHolders.size === 0;
   }
 
-  /** Other blocks than cached partitions have no holders here. */
+  /** Only cached partitions are tracked. Other kinds of block have no holders. */
   holdersOf(block: string): readonly Executor[] {
     return this.#nameToHolders.get(block) ?? NOBODY;
   }

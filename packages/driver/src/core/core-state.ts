@@ -1,4 +1,4 @@
-/** What all parts of the core share: the registries, the clock as it was told, and the instructions of the present step. */
+/** State shared by all parts of the scheduler core: the registries, the clock and the current step's instructions. */
 
 import type { Failure } from "@volley/engine/wire/errors.js";
 import type { Attempt } from "./attempt.js";
@@ -15,7 +15,7 @@ import { type TransitionProbe, Transitions } from "./transitions.js";
 
 export interface JobEnding {
   readonly job: Job;
-  /** Undefined: it finished. */
+  /** Undefined if the job succeeded. */
   readonly failure: Failure | undefined;
 }
 
@@ -27,21 +27,21 @@ export class CoreState {
   readonly blocks = new BlockLocations();
   readonly pools: Pools;
   readonly jobs = new Map<number, Job>();
-  /** All that executors have been given and not ended, by task id. */
+  /** All attempts that were sent to executors and have not ended, by task id. */
   readonly attempts = new Map<number, Attempt>();
-  /** Attempts told to stop, oldest first. */
+  /** Attempts with a pending kill request, oldest first. */
   readonly killings = new Queue<{ readonly attempt: Attempt; readonly deadline: number }>();
-  /** Jobs that ended in this step, to be taken apart. */
+  /** Jobs that ended in this step and still need to be cleaned up. */
   readonly endings = new Queue<JobEnding>();
-  /** Executors that got room in this step. */
+  /** Executors that gained capacity in this step. */
   readonly freed = new Set<Executor>();
-  /** Stages with tasks that must run alone; some may have none any more. */
+  /** Stages with tasks that must run in isolation. Some entries may no longer have such tasks. */
   readonly loneStages = new Set<Stage>();
-  /** The executor that takes those, and no others. */
+  /** The executor reserved for tasks that must run in isolation. */
   setApart: Executor | undefined;
-  /** Did tasks become pending, or executors join, so that all executors must be looked at? */
+  /** Whether placement must scan all executors, because tasks became pending or executors joined. */
   mustLookEverywhere = false;
-  /** Milliseconds; the greatest that any event brought. */
+  /** The latest timestamp of any event, in milliseconds. */
   now = 0;
   step = 0;
   nextTaskId = 0;
@@ -63,7 +63,7 @@ export class CoreState {
     this.#out.push({ type: "note", note });
   }
 
-  /** An RDD's cached partitions go everywhere. Returns whether there were any. */
+  /** Removes an RDD's cached partitions from all executors. Returns whether there were any. */
   dropRdd(rddId: number): boolean {
     const executorIds = this.blocks.holdersOfRdd(rddId).map((holder) => holder.executorId);
     this.blocks.removeRdd(rddId);
@@ -71,7 +71,7 @@ export class CoreState {
     return executorIds.length > 0;
   }
 
-  /** Ends the job when this step's work is done; the first ending counts. */
+  /** Fails the job once this step's work is done. If a job is ended more than once, the first outcome wins. */
   failJob(job: Job, failure: Failure): void {
     this.endings.push({ job, failure });
   }
@@ -93,7 +93,9 @@ export class CoreState {
     else taskIds.push(taskId);
   }
 
-  /** The step's instructions: kills and launches last, one for each executor (and reason). */
+  /**
+   * Returns this step's instructions. Kills and launches come last, batched per executor (and per reason for kills).
+   */
   takeInstructions(): Instruction[] {
     const out = this.#out;
     this.#out = [];

@@ -1,6 +1,7 @@
 /**
- * An executor that leaves (Spark's decommissioning). It takes no more tasks, those that run may end, and meanwhile it gives what it holds to
- * others; then it goes, and what had not been moved in time is lost like anything else. Nobody is charged for its going.
+ * Executor decommissioning, as in Spark. The executor gets no new tasks and migrates its blocks to other executors
+ * while its running tasks finish. Blocks that were not migrated in time are lost as with any executor loss. The loss
+ * does not count as a task failure.
  */
 
 import type { CoreState } from "./core-state.js";
@@ -9,7 +10,7 @@ import type { Executor } from "./executors.js";
 import { forgetPreference } from "./health.js";
 import type { StageGraph } from "./stages.js";
 
-/** It said that it will be gone after `graceMs`. Said again: nothing new. */
+/** Handles an executor's notice that it will shut down after `graceMs`. Repeated notices are ignored. */
 export function decommission(state: CoreState, graph: StageGraph, executor: Executor, graceMs: number): void {
   if (executor.state === "decommissioning") return;
   if (executor.state === "excluded") state.executors.excludedCount--;
@@ -17,12 +18,13 @@ export function decommission(state: CoreState, graph: StageGraph, executor: Exec
   executor.leavesAt = state.now + graceMs;
   state.executors.decommissioningCount++;
   forgetPreference(state, graph, executor);
-  // Whom it gives them to is known when it has told; should it not come to that, only a removal everywhere reaches the copies.
+  // The driver only learns of a migration when the executor reports it. If that report never arrives, the copies can
+  // only be cleaned up by removing the shuffle from all executors.
   for (const shuffle of state.outputs.byId.values()) if (shuffle.isHeldBy(executor.index)) shuffle.mayHaveStrays = true;
   state.note({ kind: "executorDecommissioning", executorId: executor.executorId });
 }
 
-/** A map output has arrived elsewhere. If it is no longer what counts, the copy goes. */
+/** Records that a map output was migrated. If the output is no longer the accepted one, the copy is removed. */
 export function moveOutput(
   state: CoreState,
   from: Executor,
@@ -33,7 +35,7 @@ export function moveOutput(
   if (to === undefined || to === from) return;
   const counts = shuffle?.holderOf(mapPartition) === from.index && shuffle.attemptOf(mapPartition) === attempt;
   if (shuffle === undefined || !counts) {
-    // Told twice: the first time it was moved.
+    // A duplicate report: the move has already been recorded.
     if (shuffle?.holderOf(mapPartition) === to.index && shuffle.attemptOf(mapPartition) === attempt) return;
     state.emit({
       type: "removeOutput",
@@ -42,12 +44,12 @@ export function moveOutput(
     });
     return;
   }
-  // One that leaves as well takes it along, to wherever it goes on from there.
+  // A target that is also decommissioning will migrate the output again.
   if (to.state === "decommissioning") shuffle.mayHaveStrays = true;
   shuffle.move(mapPartition, to, state.step);
 }
 
-/** Those whose time is long over and who are still there. */
+/** Returns decommissioning executors that are still registered well after their deadline. */
 export function overdue(state: CoreState): Executor[] {
   const { executors, limits, now } = state;
   if (executors.decommissioningCount === 0) return [];

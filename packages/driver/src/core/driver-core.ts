@@ -1,12 +1,13 @@
 /**
- * The driver's scheduler: a pure state machine (architecture, D4). `step(event)` changes the state and returns what is to be done; the
- * shell does it and tells what came of it. Everything may be told late, twice or never: what does not fit the present state is ignored.
+ * The driver's scheduler, a pure state machine (architecture, D4). `step(event)` updates the state and returns
+ * instructions, which the shell executes and reports back on. Events may be late, duplicated or lost. An event that
+ * does not match the current state is ignored.
  *
- * Who does what: `stages.ts` which stages are wanted and may run; `task-ends.ts` what follows from a task's end; `placement.ts` which
- * executor gets which task; `executor-loss.ts`, `roll-back.ts`, `health.ts`, `replacements.ts`, `liveness.ts` as they are called.
- * `transitions.ts` has the tables that every change of a state is checked against.
+ * `stages.ts` decides which stages are needed and runnable, `task-ends.ts` handles task outcomes, and `placement.ts`
+ * assigns tasks to executors. Fault handling is in `executor-loss.ts`, `roll-back.ts`, `health.ts`, `replacements.ts`
+ * and `liveness.ts`. Every state change is checked against the tables in `transitions.ts`.
  *
- * When changing anything here, run the simulator (test/sim): it breaks the network and the machines in every way it can think of.
+ * After any change here, run the simulator (test/sim), which injects network and machine faults.
  */
 
 import { assert, unreachable } from "@volley/engine/lib/assert.js";
@@ -29,7 +30,7 @@ import { validate } from "./validate.js";
 
 type EventOf<T extends CoreEvent["type"]> = Extract<CoreEvent, { type: T }>;
 
-/** An accepted map output: which attempt's block, on which executor, and where in it each segment lies. */
+/** The location of an accepted map output: its attempt, its executor and the offset of each segment in the block. */
 export interface MapOutputLocation extends Segments {
   readonly mapPartition: number;
   readonly attempt: number;
@@ -46,7 +47,7 @@ export interface ExecutorView {
   readonly isDecommissioning: boolean;
 }
 
-/** How many of each thing the core remembers: all 0 but `executors` when nothing is left to do or to read. */
+/** Counts of the objects that the core tracks. All but `executors` are 0 when no jobs or shuffles remain. */
 export interface CoreSnapshot {
   readonly jobs: number;
   readonly stages: number;
@@ -67,7 +68,7 @@ export class DriverCore {
   readonly #replacements: Replacements;
   #nextSlowCheck = Number.NEGATIVE_INFINITY;
 
-  /** `limits`: what differs from DEFAULT_LIMITS. `probe` is told of every transition. */
+  /** `limits` overrides DEFAULT_LIMITS. `probe` is called on every state transition. */
   constructor(limits: Partial<CoreLimits> = {}, probe?: TransitionProbe) {
     this.#state = new CoreState({ ...DEFAULT_LIMITS, ...limits }, probe);
     this.#graph = new StageGraph(this.#state);
@@ -87,7 +88,7 @@ export class DriverCore {
     return this.#state.pools.queuedCount > 0;
   }
 
-  /** Accepted outputs of a shuffle that are where they were written, by map partition. Empty for a shuffle that is not known. */
+  /** Returns the shuffle's available map outputs in map partition order, or an empty array for an unknown shuffle. */
   mapOutputs(shuffleId: number): MapOutputLocation[] {
     const shuffle = this.#state.outputs.byId.get(shuffleId);
     const outputs: MapOutputLocation[] = [];
@@ -113,22 +114,28 @@ export class DriverCore {
     return this.#state.outputs.byId.get(shuffleId)?.isWhole === true;
   }
 
-  /** Was the shuffle whole at one time, and not released since? What is lost of it is then computed again as it was first. */
+  /**
+   * Whether the shuffle was complete at some point and has not been released. If so, lost outputs are recomputed the
+   * same way as the first time.
+   */
   wasShuffleWhole(shuffleId: number): boolean {
     return this.#state.outputs.byId.get(shuffleId)?.wasWhole === true;
   }
 
-  /** Raised whenever an output of the shuffle is lost: locations cached under a lower version may be stale and must not be used for tasks launched since. */
+  /**
+   * Incremented whenever an output of the shuffle is lost. Locations cached under a lower version may be stale and must
+   * not be used for tasks launched since.
+   */
   shuffleVersion(shuffleId: number): number {
     return this.#state.outputs.byId.get(shuffleId)?.version ?? 0;
   }
 
-  /** Raised whenever rows of the shuffle came out otherwise when they were computed again. */
+  /** Incremented whenever recomputing part of the shuffle produces different rows. */
   rowsVersion(shuffleId: number): number {
     return this.#state.outputs.byId.get(shuffleId)?.rowsVersion ?? 0;
   }
 
-  /** Executors that hold the cached partition of that block name. */
+  /** Returns the executors that hold the cached partition with this block name. */
   blockLocations(block: string): string[] {
     return this.#state.blocks.holdersOf(block).map((holder) => holder.executorId);
   }
@@ -151,7 +158,7 @@ export class DriverCore {
     return [...this.#state.jobs.keys()];
   }
 
-  /** Is this incarnation fenced off? What it says is answered 410. */
+  /** Whether this executor incarnation is fenced. Its requests are answered with HTTP 410. */
   isFenced(executorId: string, incarnation: string): boolean {
     return this.#state.executors.isFenced(executorId, incarnation);
   }
@@ -172,7 +179,7 @@ export class DriverCore {
     };
   }
 
-  /** Checks everything against everything; for tests, after each step. Throws for what does not fit. */
+  /** Checks all invariants and throws if one is violated. Tests call this after each step. */
   validate(): void {
     validate(this.#state, this.#graph);
   }
@@ -279,7 +286,7 @@ export class DriverCore {
     if (executor === undefined) return;
     this.#liveness.heard(executor);
     decommission(this.#state, this.#graph, executor, graceMs);
-    // At once: what it holds must go somewhere.
+    // Request a replacement immediately, because the executor's blocks need a migration target.
     this.#replacements.orderMissing();
   }
 
@@ -292,7 +299,7 @@ export class DriverCore {
     loseExecutor(this.#state, this.#graph, this.#ends, executor, { cause: reason, detail, lastWords });
   }
 
-  /** Given up by the driver while its process may live. */
+  /** Declares an executor lost although its process may still be alive. */
   #giveUp(executor: Executor, reason: LossReason, detail: string): void {
     const { executorId, incarnation } = executor;
     this.#lose(executor, reason, detail);
@@ -306,13 +313,13 @@ export class DriverCore {
     this.#liveness.heard(executor);
     const missing = this.#liveness.heartbeat(executor, event.runningTaskIds);
     for (const attempt of missing) {
-      // One that vanished with its barrier stage takes the others along.
+      // Losing one task of a barrier stage also kills the others, so the state may have changed during this loop.
       if (attempt.state === "launched" || attempt.state === "killing") this.#ends.vanished(attempt);
     }
     if (missing.length > 0) this.#launchCameToNothing(executor, "its tasks never arrived, or their ends were lost");
   }
 
-  /** Nobody is charged, so it must not go on for ever. */
+  /** Failed launches do not count as task failures, so they need their own limit. */
   #launchCameToNothing(executor: Executor, why: string | undefined): void {
     executor.launchFailuresInRow++;
     if (executor.launchFailuresInRow < this.#state.limits.launchFailuresMax) return;
@@ -367,7 +374,7 @@ export class DriverCore {
       this.#nextSlowCheck = now + limits.speculation.intervalMs;
       findSlowTasks(this.#state, this.#graph.stages);
     }
-    // Waits (for locality, for another executor, after an undelivered launch) end by the clock alone.
+    // Waits for locality, for another executor or for a launch backoff expire by time alone, without any other event.
     this.#state.mustLookEverywhere = true;
   }
 

@@ -1,27 +1,35 @@
 /**
- * What the driver's core is told and what it orders. The core is a pure state machine (architecture, D4): `core.step(event)` returns
- * instructions; the shell (`driver.ts`) carries them out and feeds back what happened. No clock, no randomness, no IO in here: time
- * comes in with `tick`, monotonic milliseconds.
+ * The input events and output instructions of the scheduler core. The core is a pure state machine (architecture, D4):
+ * `core.step(event)` returns instructions, and the shell (`driver.ts`) executes them and feeds the results back. The
+ * core uses no clock, randomness or I/O. Time is passed in with `tick`, in monotonic milliseconds.
  */
 
 import type { Failure } from "@volley/engine/wire/errors.js";
 import type { LastWords } from "@volley/engine/wire/last-words.js";
 import type { MapOutputData } from "./map-outputs.js";
 
-/** A stage as the core sees it: numbers and edges. The shell knows the programs and inputs behind `stageKey`. */
+/** The core's view of a stage: ids and dependencies. The shell holds the stage's programs and inputs. */
 export interface StageShape {
-  /** Unique in the application. Two plans may give the stage of one shuffle two ids; while both jobs live the core runs it once, under the id of the older job. */
+  /**
+   * Unique within the application. Two plans may assign different ids to the stage of one shuffle. While both jobs are
+   * active, the core runs the stage once, under the older job's id.
+   */
   readonly stageId: number;
-  /** Set on map stages. One shuffle is written by one stage, which jobs may share; outputs that exist are not computed again. */
+  /**
+   * Set on map stages. Each shuffle is written by one stage, which jobs may share. Existing outputs are not recomputed.
+   */
   readonly shuffleId?: number;
   /** Shuffles this stage reads. */
   readonly parentShuffleIds: readonly number[];
-  /** The partitions to compute: a result stage may want some only (take), a map stage wants all. */
+  /** The partitions to compute. A result stage may need only some (as in `take`); a map stage needs all of them. */
   readonly partitions: readonly number[];
-  /** For each of `partitions`: executors that hold its cached blocks come from `cachedBlocks` (names of rdd blocks, most downstream first), and file hosts from `hosts`. Map stages: partitions 0 to n - 1. */
+  /**
+   * Locality information for each of `partitions` (0 to n - 1 for map stages). `cachedBlocks` returns the names of RDD
+   * blocks, most downstream first, and `hosts` returns the hosts that store the input file.
+   */
   readonly cachedBlocks: (partition: number) => readonly string[];
   readonly hosts?: (partition: number) => readonly string[];
-  /** Persisted RDDs whose partitions its tasks make of what they read from shuffles. */
+  /** Persisted RDDs whose partitions this stage's tasks compute from shuffle input. */
   readonly keptRddIds?: () => readonly number[];
   /** Barrier stages start all tasks at once or none. */
   readonly barrier?: boolean;
@@ -29,17 +37,23 @@ export interface StageShape {
 
 export interface JobShape {
   readonly jobId: number;
-  /** Parents first; every shuffle that is read is written by one of them, even if it is written already. The last one is the result stage, or a map stage whose output alone is wanted. */
+  /**
+   * In topological order, parents first. Includes the map stage of every shuffle that is read, even if the shuffle is
+   * already written. The last stage is the result stage, or a map stage if only its output is needed.
+   */
   readonly stages: readonly StageShape[];
   readonly pool: string;
   readonly group?: string | undefined;
   readonly tags: readonly string[];
   readonly description?: string | undefined;
-  /** What its results have done cannot be undone (foreach, answers that were shown early): they are handed out once, whatever befalls the rows they were made of. */
+  /**
+   * Whether the job's results have irreversible effects (foreach, results shown early). They are delivered only once,
+   * even if the rows they were computed from change.
+   */
   readonly isFinal?: boolean | undefined;
 }
 
-/** Why an executor is gone: a closed set. `charged` says whether its running tasks count the loss as a failed attempt. */
+/** The reasons why an executor can be lost. `charged` is whether the loss counts as a failure of its running tasks. */
 export const LOSS_REASONS = {
   exited: { charged: true, doc: "its process ended by itself (user code, out of memory, a signal)" },
   outOfMemory: { charged: true, doc: "its process ran out of memory" },
@@ -68,11 +82,14 @@ export type CoreEvent =
       readonly incarnation: string;
       readonly reason: LossReason;
       readonly detail: string;
-      /** What it left behind that says what held its memory. */
+      /** The executor's crash report, which describes its memory usage. */
       readonly lastWords?: LastWords | undefined;
       readonly now: number;
     }
-  /** It takes no more tasks, gives away what it holds, and is gone after `graceMs`. Its end is told as any other's. */
+  /**
+   * The executor takes no new tasks, migrates its blocks and shuts down after `graceMs`. Its exit is reported as a
+   * normal `executorLost`.
+   */
   | {
       readonly type: "executorDecommissioning";
       readonly executorId: string;
@@ -80,7 +97,7 @@ export type CoreEvent =
       readonly graceMs: number;
       readonly now: number;
     }
-  /** One that leaves has given an output of its own to another, who has it now. */
+  /** A decommissioning executor has finished migrating a map output to another executor. */
   | {
       readonly type: "mapOutputMoved";
       readonly executorId: string;
@@ -90,7 +107,10 @@ export type CoreEvent =
       readonly attempt: number;
       readonly toExecutorId: string;
     }
-  /** `runningTaskIds`: all that it was given and has not reported the end of, waiting ones included. Ends that the same report brings are told first. */
+  /**
+   * `runningTaskIds` lists all tasks that the executor received and has not reported as ended, including queued ones.
+   * Task ends from the same report must be delivered first.
+   */
   | {
       readonly type: "heartbeat";
       readonly executorId: string;
@@ -98,13 +118,16 @@ export type CoreEvent =
       readonly runningTaskIds: readonly number[];
       readonly now: number;
     }
-  /** To be told once the result is at hand: an accepted result that can then not be fetched would be lost. If it cannot be fetched, tell `taskFailed` with BLOCK_LOST. */
+  /**
+   * Send this only once the result has been fetched, because an accepted result that cannot be fetched would be lost.
+   * If the fetch fails, send `taskFailed` with BLOCK_LOST.
+   */
   | {
       readonly type: "taskSucceeded";
       readonly executorId: string;
       readonly incarnation: string;
       readonly taskId: number;
-      /** Of map stages. */
+      /** Set for map tasks. */
       readonly mapOutput?: MapOutputData | undefined;
       readonly runMs: number;
       readonly now: number;
@@ -132,25 +155,30 @@ export type CoreEvent =
       readonly where: "memory" | "disk" | "gone";
       readonly bytes: number;
     }
-  /** Nobody refers to it any more, or unpersist: forget and remove everywhere. */
+  /**
+   * The shuffle or RDD is no longer referenced, or was unpersisted. It is removed from the driver and all executors.
+   */
   | { readonly type: "shuffleReleased"; readonly shuffleId: number }
   | { readonly type: "rddReleased"; readonly rddId: number }
-  /** Its cached partitions are all there is of it from now on (a local checkpoint). */
+  /** The RDD's lineage was truncated by a local checkpoint, so its cached partitions are the only copy. */
   | { readonly type: "rddCut"; readonly rddId: number }
-  /** The shell could not deliver a launch: its tasks did not start. */
+  /** The shell could not deliver a launch request, so its tasks did not start. */
   | {
       readonly type: "launchFailed";
       readonly executorId: string;
       readonly incarnation: string;
       readonly taskIds: readonly number[];
-      /** Why, where that is known. */
+      /** The cause, if known. */
       readonly detail?: string | undefined;
       readonly now: number;
     }
   | { readonly type: "executorStartFailed"; readonly detail: string; readonly now: number }
-  /** Local masters: from now on there are to be so many executors more, or fewer. */
+  /** Local masters only: changes the target number of executors by `change`, which may be negative. */
   | { readonly type: "executorsRequested"; readonly change: number; readonly now: number }
-  /** Many at once (a report): tasks are handed out when all have been told, so that an executor gets one launch. */
+  /**
+   * Several events from one report. Tasks are assigned after all of them are applied, so each executor gets a single
+   * launch request.
+   */
   | { readonly type: "batch"; readonly events: readonly CoreEvent[] }
   | { readonly type: "tick"; readonly now: number };
 
@@ -159,10 +187,14 @@ export interface TaskOrder {
   readonly jobId: number;
   readonly stageId: number;
   readonly partition: number;
-  /** 0 for the first try of this partition of this stage. Map stages: of this partition of the shuffle, whatever job runs it. */
+  /**
+   * 0 for the partition's first attempt in this stage. For map stages, attempts are numbered per shuffle, across jobs.
+   */
   readonly attempt: number;
   readonly speculative: boolean;
-  /** Of a map partition that had an output: where its tables spilled then. It is to come out the same. */
+  /**
+   * For a recomputed map partition, the spill points of the previous output. Repeating them reproduces the same output.
+   */
   readonly spills?: readonly number[] | undefined;
 }
 
@@ -181,9 +213,11 @@ export type Instruction =
       readonly reason: string;
     }
   /**
-   * This attempt counts: its result is handed to the job, its accumulators are added, its output file may be committed. Said once for each
-   * (stage, partition, run); `run` is raised when what was accepted no longer counts. `stageId` is that of the attempt's order. Most
-   * accepts come at once; those of a barrier stage come when its last task has succeeded, so results are kept until accept or discard.
+   * Accepts an attempt: its result is delivered to the job, its accumulator updates are applied, and its output file
+   * may be committed. Emitted once per (stage, partition, run); `run` is incremented when accepted results are
+   * invalidated. `stageId` is the id in the attempt's task description. Attempts are usually accepted immediately, but
+   * those of a barrier stage are accepted when its last task succeeds, so the shell must hold results until `accept` or
+   * `discard`.
    */
   | {
       readonly type: "accept";
@@ -194,7 +228,10 @@ export type Instruction =
       readonly executorId: string;
       readonly run?: number | undefined;
     }
-  /** This attempt does not count: drop its result and its map output. Said of accepted map outputs too, once they no longer count (rolled back, or unreadable). */
+  /**
+   * Drops the attempt's result and map output. Also emitted for accepted map outputs that were rolled back or are
+   * unreadable.
+   */
   | {
       readonly type: "discard";
       readonly taskId: number;
@@ -203,29 +240,34 @@ export type Instruction =
         | { readonly shuffleId: number; readonly mapPartition: number; readonly attempt: number }
         | undefined;
     }
-  /** A copy that an executor which leaves gave to this one does not count. */
+  /** Removes an obsolete copy that a decommissioning executor migrated to this executor. */
   | {
       readonly type: "removeOutput";
       readonly executorId: string;
       readonly shuffle: { readonly shuffleId: number; readonly mapPartition: number; readonly attempt: number };
     }
-  /** The results that this job has been handed were made of rows that came out otherwise since: all of them come again. Not said of jobs that are `isFinal`. */
+  /**
+   * Invalidates the results delivered to this job, because their input rows changed on recomputation. All results will
+   * be delivered again. Never emitted for `isFinal` jobs.
+   */
   | { readonly type: "takeBack"; readonly jobId: number }
   | { readonly type: "jobFinished"; readonly jobId: number }
   | { readonly type: "jobFailed"; readonly jobId: number; readonly failure: Failure }
   | { readonly type: "stageFinished"; readonly stageId: number; readonly jobIds: readonly number[] }
   | { readonly type: "removeShuffle"; readonly shuffleId: number; readonly executorIds: readonly string[] }
   | { readonly type: "removeRdd"; readonly rddId: number; readonly executorIds: readonly string[] }
-  /** Fence: whatever this incarnation says from now on is answered 410. */
+  /** Fences the incarnation: its further requests are answered with HTTP 410. */
   | { readonly type: "fence"; readonly executorId: string; readonly incarnation: string }
-  /** Local masters: end this executor's process (it hangs, or was lost but may live). */
+  /**
+   * Local masters only: terminates this executor's process, which hangs or was declared lost but may still be alive.
+   */
   | { readonly type: "endExecutor"; readonly executorId: string; readonly incarnation: string; readonly reason: string }
-  /** Local masters: start as many new executors. */
+  /** Local masters only: starts `count` new executors. */
   | { readonly type: "startExecutors"; readonly count: number }
-  /** For the event log: what changed, as data. */
+  /** Describes a state change for the event log. */
   | { readonly type: "note"; readonly note: CoreNote };
 
-/** State changes worth telling (event log, progress, listeners). */
+/** State changes reported to the event log, the progress display and listeners. */
 export type CoreNote =
   | { readonly kind: "jobStarted" | "jobEnded"; readonly jobId: number; readonly failure?: Failure | undefined }
   | {

@@ -1,4 +1,4 @@
-/** An executor is gone: its tasks run again elsewhere, what it held is lost, and its incarnation is fenced off. */
+/** Handles executor loss: reruns its tasks elsewhere, marks its blocks as lost and fences its incarnation. */
 
 import type { LastWords } from "@volley/engine/wire/last-words.js";
 import { restart } from "./attempts.js";
@@ -25,7 +25,7 @@ export function loseExecutor(
   executor: Executor,
   { cause, detail, lastWords }: Loss,
 ): void {
-  // However it went: it had said that it would.
+  // An executor that announced its shutdown counts as decommissioned, however it actually ended.
   const reason = executor.state === "decommissioning" && cause !== "replaced" ? "decommissioned" : cause;
   const { executorId, incarnation } = executor;
   if (executor.state === "excluded") state.executors.excludedCount--;
@@ -40,7 +40,7 @@ export function loseExecutor(
   forgetPreference(state, graph, executor);
   const suspected = reason === "outOfMemory" ? suspects([...started], lastWords) : [];
   for (const attempt of attempts) {
-    // A barrier stage that was restarted for one of them has told the others to stop; they go the way of the stopped.
+    // If an earlier attempt in this loop restarted a barrier stage, its other attempts are now handled as killed.
     const hadStarted = started.has(attempt);
     const isSuspect = suspected.includes(attempt);
     const failure = isSuspect
@@ -57,7 +57,7 @@ export function loseExecutor(
   state.freed.delete(executor);
 }
 
-/** Results of barrier tasks that wait for the others. */
+/** Restarts barrier stages whose held results, still waiting for the other tasks, were on this executor. */
 function loseHeld(state: CoreState, graph: StageGraph, executor: Executor): void {
   for (const stage of graph.stages) {
     if (!stage.isBarrier || stage.tasks === undefined) continue;

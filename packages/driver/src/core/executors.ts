@@ -1,8 +1,8 @@
 /**
- * The executors the driver knows: who is alive, what each was given, and which incarnations are fenced off.
+ * The executor registry: live executors, the attempts assigned to each, and fenced incarnations.
  *
- * An executor runs what it is given in order of arrival, `slots` at a time; so the driver knows which of its tasks have started without
- * being told: the first `slots` ones, and the next whenever one ends.
+ * An executor runs tasks in arrival order, `slots` at a time. The driver can therefore infer which tasks have started:
+ * the first `slots` tasks, then one more whenever a task ends.
  */
 
 import { assert } from "@volley/engine/lib/assert.js";
@@ -12,7 +12,7 @@ import { Queue } from "./queue.js";
 import type { ExecutorState } from "./transitions.js";
 
 export interface Executor {
-  /** Unique among all incarnations ever; never used again. */
+  /** Unique across all incarnations and never reused. */
   readonly index: number;
   readonly executorId: string;
   readonly incarnation: string;
@@ -20,38 +20,38 @@ export interface Executor {
   readonly host: string;
   state: ExecutorState;
   lastHeardAt: number;
-  /** All it was given and has not ended, in order of launch, by task id. */
+  /** Assigned attempts that have not ended, by task id, in launch order. */
   readonly attempts: Map<number, Attempt>;
-  /** Of these: how many hold a slot. */
+  /** The number of `attempts` that hold a slot. */
   startedCount: number;
-  /** Of these: those that wait for a slot (some may have ended). */
+  /** The attempts that are waiting for a slot. Some entries may already have ended. */
   readonly queued: Queue<Attempt>;
-  /** About how long its last tasks ran, in milliseconds; 0 before the first one ended. */
+  /** Approximate run time of recent tasks in milliseconds, or 0 until the first task ends. */
   recentMs: number;
-  /** No launches before this time (an undelivered one is behind it). */
+  /** No tasks are launched before this time. Set after a launch request could not be delivered. */
   backoffUntil: number;
   launchFailuresInRow: number;
-  /** Partitions that failed here and then succeeded elsewhere, less what succeeded here since. */
+  /** The number of partitions that failed here and then succeeded elsewhere, minus later successes here. */
   blames: number;
-  /** Fetch failures at either end: the other end and when. */
+  /** Fetch failures in which this executor was the reader or the source, with the other executor and the time. */
   readonly strikes: { readonly against: Executor; readonly at: number }[];
-  /** State `excluded` ends then. */
+  /** When the `excluded` state expires. */
   excludedUntil: number;
-  /** State `decommissioning`: when it said that it will be gone. */
+  /** In the `decommissioning` state, the announced shutdown time. */
   leavesAt: number;
 }
 
 export class Executors {
   readonly #byId = new Map<string, Executor>();
-  /** For passes over all of them; order of registration but for removals. */
+  /** Used to iterate over all executors. In registration order, except where removals have reordered it. */
   readonly #all: Executor[] = [];
   readonly #placeOf = new Map<number, number>();
   readonly #fenced = new Set<string>();
   readonly #hosts = new Map<string, number>();
   #nextIndex = 0;
-  /** Excluded ones. */
+  /** The number of excluded executors. */
   excludedCount = 0;
-  /** Those that leave. */
+  /** The number of decommissioning executors. */
   decommissioningCount = 0;
 
   get all(): readonly Executor[] {
@@ -62,7 +62,7 @@ export class Executors {
     return this.#all.length;
   }
 
-  /** Those that stay. */
+  /** The number of executors that are not decommissioning. */
   get stayingCount(): number {
     return this.#all.length - this.decommissioningCount;
   }
@@ -71,13 +71,13 @@ export class Executors {
     return this.#byId.get(executorId);
   }
 
-  /** By `index`: undefined once it is lost. */
+  /** Looks up an executor by `index`. Returns undefined once it is lost. */
   at(index: number): Executor | undefined {
     const place = this.#placeOf.get(index);
     return place === undefined ? undefined : this.#all[place];
   }
 
-  /** The living executor of that incarnation: messages from any other are foreign. */
+  /** Returns the live executor if the incarnation matches. Messages from other incarnations are stale. */
   current(executorId: string, incarnation: string): Executor | undefined {
     const executor = this.#byId.get(executorId);
     return executor?.incarnation === incarnation ? executor : undefined;
@@ -120,7 +120,7 @@ export class Executors {
     return executor;
   }
 
-  /** Takes it out and fences its incarnation. */
+  /** Removes the executor and fences its incarnation. */
   remove(executor: Executor): void {
     assert(this.#byId.get(executor.executorId) === executor, "an executor is removed once");
     this.#byId.delete(executor.executorId);
@@ -138,7 +138,7 @@ export class Executors {
     if (this.#fenced.size > FENCED_MAX) this.#fenced.delete(this.#fenced.values().next().value as string);
   }
 
-  /** Gives it an attempt: into a slot, or behind those that wait for one. */
+  /** Assigns an attempt to a free slot, or to the executor's queue if there is none. */
   give(executor: Executor, attempt: Attempt, now: number): void {
     executor.attempts.set(attempt.order.taskId, attempt);
     if (executor.startedCount < executor.slots) {
@@ -147,7 +147,7 @@ export class Executors {
     } else executor.queued.push(attempt);
   }
 
-  /** An attempt has ended there: the next one has its slot. */
+  /** Removes an ended attempt and passes its slot to the next queued one. */
   takeBack(executor: Executor, attempt: Attempt, now: number): void {
     assert(executor.attempts.delete(attempt.order.taskId), "an attempt ends once");
     if (attempt.startedAt < 0) return;

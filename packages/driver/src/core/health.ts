@@ -1,8 +1,9 @@
 /**
- * Which executors are not to be trusted with tasks for a while.
+ * Temporarily excludes unhealthy executors from scheduling.
  *
- * Evidence is what distinguishes an executor from others: a partition that failed here and then succeeded elsewhere, or fetches that fail
- * with it at one end. A user's bug fails everywhere and blames nobody.
+ * Only evidence that singles out an executor counts: a partition that failed on it and then succeeded elsewhere, or
+ * fetch failures in which it was the reader or the source. A bug in user code fails everywhere, so it excludes no
+ * executor.
  */
 
 import type { CoreState } from "./core-state.js";
@@ -16,19 +17,19 @@ export function blame(state: CoreState, graph: StageGraph, executor: Executor): 
   if (executor.blames >= state.limits.blamesToExclude) exclude(state, graph, executor);
 }
 
-/** A success pays for one failure. */
+/** Each success cancels out one earlier failure. */
 export function praise(executor: Executor): void {
   if (executor.blames > 0) executor.blames--;
 }
 
-/** `reader` could not fetch from `holder`: either may be at fault. */
+/** Records that `reader` could not fetch from `holder`. Either one may be at fault. */
 export function strike(state: CoreState, graph: StageGraph, reader: Executor, holder: Executor): void {
   for (const [executor, against] of [
     [reader, holder],
     [holder, reader],
   ] as const) {
     executor.strikes.push({ against, at: state.now });
-    // An end that died since explains its strikes.
+    // If the other executor has died since, that explains the failure, so the strike is dropped.
     const valid = executor.strikes.filter(
       ({ against: other, at }) => other.state !== "lost" && state.now - at < state.limits.excludeMs,
     );
@@ -37,7 +38,7 @@ export function strike(state: CoreState, graph: StageGraph, reader: Executor, ho
   }
 }
 
-/** Excluded ones whose time is over get tasks again. */
+/** Readmits executors whose exclusion has expired. */
 export function readmit(state: CoreState): void {
   const { executors } = state;
   if (executors.excludedCount === 0) return;
@@ -52,7 +53,7 @@ export function readmit(state: CoreState): void {
   }
 }
 
-/** No more than a part of all: beyond it the fault is not the executors'. */
+/** Only a fraction of the executors can be excluded. If more are failing, the cause is probably elsewhere. */
 function exclude(state: CoreState, graph: StageGraph, executor: Executor): void {
   const { executors, limits } = state;
   if (executor.state !== "alive") return;
@@ -64,7 +65,7 @@ function exclude(state: CoreState, graph: StageGraph, executor: Executor): void 
   state.note({ kind: "executorExcluded", executorId: executor.executorId });
 }
 
-/** What was to run there because of its blocks may run anywhere. */
+/** Clears locality preferences for the executor, so that the affected tasks can run anywhere. */
 export function forgetPreference(state: CoreState, graph: StageGraph, executor: Executor): void {
   const isHostLeft = executor.state !== "lost" || state.executors.hasHost(executor.host);
   for (const stage of graph.stages) stage.tasks?.pending.evict(executor, isHostLeft);

@@ -1,4 +1,4 @@
-/** One job, as data. */
+/** The scheduler's state for one job. */
 
 import type { Stage } from "./stage.js";
 import type { JobState } from "./transitions.js";
@@ -6,14 +6,14 @@ import type { JobState } from "./transitions.js";
 export interface Job {
   readonly jobId: number;
   readonly pool: string;
-  /** Are results that it has been handed there to stay? */
+  /** Whether results are irrevocable once they have been delivered. */
   readonly isFinal: boolean;
   state: JobState;
   /** Parents first. */
   stages: readonly Stage[];
-  /** The job is finished when this one is done. */
+  /** The job finishes when this stage is done. */
   final: Stage | undefined;
   readonly submittedAt: number;
-  /** Attempts launched in its name that have not been told to stop. */
+  /** The number of this job's running attempts, excluding those being killed. */
   runningCount: number;
 }

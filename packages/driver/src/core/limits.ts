@@ -1,7 +1,10 @@
-/** Every bound of the scheduler with its reason (architecture, D12). Times in milliseconds of the monotonic clock that `tick` brings. */
+/**
+ * The scheduler's limits and their rationale (architecture, D12). Times are milliseconds on the monotonic clock passed
+ * in with `tick`.
+ */
 
 export interface PoolLimits {
-  /** How jobs of one pool share it. */
+  /** How jobs within the pool share its slots. */
   readonly mode: "FIFO" | "FAIR";
   /** Share relative to other pools; 1 or more. */
   readonly weight: number;
@@ -10,75 +13,116 @@ export interface PoolLimits {
 }
 
 export interface CoreLimits {
-  /** Tries of one partition before its job fails. Spark's task.maxFailures: a flaky machine costs one or two, a bug costs all four soon. */
+  /**
+   * Failed attempts of one partition before its job fails (Spark's task.maxFailures). A flaky machine costs one or two
+   * attempts, while a bug quickly uses all four.
+   */
   readonly taskFailuresMax: number;
   /**
-   * Executors that may be lost under one partition without a charge. Volley ends few, and a machine that goes takes one: what is lost so
-   * often ends them itself, and hides behind a supervisor that starts them again at once.
+   * Executor losses per partition that do not count as task failures. Such losses are rare, so a partition that reaches
+   * this limit is probably killing executors itself, hidden by a supervisor that restarts them immediately.
    */
   readonly unchargedLossesMax: number;
-  /** Stage runs in a row that may end in fetch failures. Spark's stage.maxConsecutiveAttempts: a shuffle nobody can read must not be computed for ever. */
+  /**
+   * Consecutive stage runs that may end in fetch failures (Spark's stage.maxConsecutiveAttempts). Prevents an
+   * unreadable shuffle from being recomputed forever.
+   */
   readonly stageFetchFailuresMax: number;
-  /** Silence after which an executor counts as lost: five missed heartbeats of 3 s; longer than any garbage collection seen. */
+  /**
+   * Time without a heartbeat before an executor is declared lost. The default is five missed 3 s heartbeats, longer
+   * than any observed GC pause.
+   */
   readonly heartbeatTimeoutMs: number;
-  /** Tasks an executor may hold for each slot: 2 means that while one runs the next one is there already, so a slot never idles for a round trip. */
+  /**
+   * Tasks assigned per slot. With 2, the next task is already queued while one runs, so the slot does not idle for a
+   * round trip.
+   */
   readonly prefetchFactor: number;
   /**
-   * Work that may wait at an executor when tasks are short, in milliseconds for each slot, judged by the tasks that ended last: then many
-   * tasks go in one request. 0: `prefetchFactor` alone decides. About what a few round trips take.
+   * Target amount of queued work per slot in milliseconds, estimated from recent run times, so that many short tasks
+   * are sent in one request. Should be about a few round trips. With 0, only `prefetchFactor` applies.
    */
   readonly queueTargetMs: number;
-  /** Tasks a slot that may wait however short they are: those behind a slow one wait for it. */
+  /** Maximum queued tasks per slot, however short they are, because one slow task delays all tasks queued after it. */
   readonly queuePerSlotMax: number;
-  /** How long a stage waits for the executors that hold its blocks while others idle: about what moving a block of some MiB costs. */
+  /**
+   * How long a stage waits for the executors that hold its blocks while others are idle. Roughly the time to transfer a
+   * block of a few MiB.
+   */
   readonly localityWaitMs: number;
-  /** A failed partition goes to another executor than the one it failed on, unless none was free for so long. */
+  /** A failed partition is retried on a different executor, unless none becomes free within this time. */
   readonly retryElsewhereMs: number;
   readonly speculation: SpeculationLimits;
-  /** With no executor for so long, jobs fail instead of waiting for ever. */
+  /** Jobs fail after this long without any executor, instead of waiting forever. */
   readonly noExecutorsMs: number;
-  /** Local masters: executors to keep alive until others are requested; the shell starts the first ones itself. 0: executors are somebody else's. */
+  /**
+   * Local masters only: the initial target number of executors. The shell starts the first ones. 0 means that executors
+   * are managed externally.
+   */
   readonly localExecutors: number;
-  /** Replacements in a row without one task succeeding. Beyond it something kills executors as fast as they start. */
+  /**
+   * Maximum consecutive executor replacements without a successful task. Beyond this, something is killing executors as
+   * fast as they start.
+   */
   readonly replacementsMax: number;
-  /** An ordered executor that has not registered after so long is counted as failed to start. */
+  /** A requested executor that has not registered within this time counts as a failed start. */
   readonly startTimeoutMs: number;
-  /** After a failed start: pause before the next order, so that a broken machine is not forked to death. */
+  /** Delay before the next request after a failed start, to avoid a fork loop on a broken machine. */
   readonly startBackoffMs: number;
-  /** Partitions that failed on one executor and then succeeded on another before the first is excluded. Fewer is bad luck. */
+  /**
+   * An executor is excluded after this many partitions fail on it and then succeed elsewhere. Fewer could be chance.
+   */
   readonly blamesToExclude: number;
-  /** Fetch failures with an executor at either end before it is excluded. Each one costs a stage run and four abort the job, so two must do. */
+  /**
+   * An executor is excluded after this many fetch failures as reader or source. Each costs a stage run and four abort
+   * the job, so the default is two.
+   */
   readonly fetchStrikesToExclude: number;
-  /** How long an excluded executor gets no tasks: long enough for a full disk to be noticed, short enough that a good one is not wasted. */
+  /**
+   * How long an exclusion lasts: long enough for a full disk to be noticed, but short enough not to waste a healthy
+   * executor.
+   */
   readonly excludeMs: number;
-  /** At most this part of the executors is excluded at one time: beyond it the fault is not theirs. */
+  /** Maximum fraction of executors excluded at once. If more are failing, the cause is probably elsewhere. */
   readonly excludedShareMax: number;
-  /** How long after the time that it named an executor that leaves may still be there: a slow request, and the process's end. */
+  /**
+   * Extra time after a decommissioning executor's deadline, which allows for a slow request and for the process to
+   * exit.
+   */
   readonly leaveSlackMs: number;
-  /** After an undelivered launch: pause before the next one to that executor. */
+  /** Delay before the next launch on an executor after a launch request could not be delivered. */
   readonly launchBackoffMs: number;
-  /** Launches in a row that were not delivered, or came to nothing, after which the driver gives an executor up though its heartbeats come. */
+  /**
+   * Consecutive undelivered or lost launches after which an executor is declared lost, even if it still sends
+   * heartbeats.
+   */
   readonly launchFailuresMax: number;
-  /** A task that heartbeats do not mention for so long after its launch never arrived, or its end was lost: it runs again. Three heartbeats and a slow request. */
+  /**
+   * A task that heartbeats do not list for this long is rerun, because its launch or its completion report was lost.
+   * Allows for three heartbeats and a slow request.
+   */
   readonly missingTaskMs: number;
-  /** A task that was told to stop and still runs after so long: its executor is ended (flag, terminate, SIGKILL: D8 promises 5 s and 1 s). */
+  /**
+   * If a killed task is still running after this time, its executor is terminated. Cancellation escalates from a flag
+   * to terminate to SIGKILL, for which D8 allows 5 s and 1 s.
+   */
   readonly killGraceMs: number;
-  /** A task that was told to stop and still runs is told again after so long: the first order may have been lost. */
+  /** The kill request is resent after this time if the task is still running, in case the first request was lost. */
   readonly killRepeatMs: number;
   readonly schedulingMode: "FIFO" | "FAIR";
-  /** FAIR: pools by name; others have `DEFAULT_POOL`. */
+  /** Pool settings by name, for FAIR mode. Unlisted pools use `DEFAULT_POOL`. */
   readonly pools: Readonly<Record<string, PoolLimits>>;
 }
 
 export interface SpeculationLimits {
   readonly enabled: boolean;
-  /** Part of a stage's tasks that must have succeeded before others count as slow. */
+  /** Fraction of a stage's tasks that must succeed before speculation starts. */
   readonly quantile: number;
-  /** Times the median run time. */
+  /** A task is slow once it has run this many times longer than the median. */
   readonly multiplier: number;
-  /** Nothing shorter is worth a second attempt. */
+  /** Tasks that have run for less than this are never speculated. */
   readonly minMs: number;
-  /** How often running tasks are looked at: a second attempt more than this late does not matter beside `minMs`. */
+  /** How often to check for slow tasks. This delay is negligible compared with `minMs`. */
   readonly intervalMs: number;
 }
 
@@ -114,11 +158,14 @@ export const DEFAULT_LIMITS: CoreLimits = Object.freeze({
   pools: Object.freeze({}),
 });
 
-/** Transitions remembered for the story of an assertion: enough to see how a thing came to where it is. */
+/** The number of recent transitions kept for assertion messages, enough to show how an object reached its state. */
 export const HISTORY_SIZE = 4096;
 
-/** Fenced incarnations remembered, so that a late registration of one is refused. Far more executors than die in an application. */
+/**
+ * The number of fenced incarnations remembered in order to reject late registrations. Far more than an application
+ * normally loses.
+ */
 export const FENCED_MAX = 10_000;
 
-/** Retries looked at for one that did not fail on the executor at hand; beyond it any will do. */
+/** The maximum number of queued retries scanned for one that did not fail on the current executor. */
 export const RETRY_SCAN_MAX = 16;

@@ -1,4 +1,4 @@
-/** What heartbeats and the clock tell about executors and their tasks. */
+/** Detects unresponsive executors and missing tasks from heartbeats and timeouts. */
 
 import type { Attempt } from "./attempt.js";
 import type { CoreState } from "./core-state.js";
@@ -6,7 +6,7 @@ import type { Executor } from "./executors.js";
 
 export class Liveness {
   readonly #state: CoreState;
-  /** No executor can have been silent for too long before this time. */
+  /** No executor can time out before this time. */
   #nextSilentCheck = Number.NEGATIVE_INFINITY;
 
   constructor(state: CoreState) {
@@ -19,8 +19,9 @@ export class Liveness {
   }
 
   /**
-   * Compares what an executor has with what it was given. Returns attempts that it has not mentioned for so long that their launch or
-   * their end must have been lost. What it has and should not have, it is told to stop (again).
+   * Reconciles the tasks that an executor reports with the tasks assigned to it. Returns the attempts that have gone
+   * unreported for so long that their launch or completion message must have been lost. Sends (or resends) kill
+   * requests for tasks that should not be running.
    */
   heartbeat(executor: Executor, runningTaskIds: readonly number[]): Attempt[] {
     const { now, limits } = this.#state;
@@ -38,7 +39,10 @@ export class Liveness {
     return missing;
   }
 
-  /** The order may have been lost. Not with every heartbeat: it may also be on its way. */
+  /**
+   * Resends a kill request that may have been lost. This is throttled, because the first request may still be in
+   * flight.
+   */
   #stopAgain(attempt: Attempt): void {
     const { now, limits } = this.#state;
     if (now - attempt.toldAt < limits.killRepeatMs) return;
@@ -46,7 +50,7 @@ export class Liveness {
     this.#state.orderKill(attempt.executor, attempt.order.taskId, "it was told to stop");
   }
 
-  /** Executors not heard of for too long. */
+  /** Returns the executors whose heartbeats have timed out. */
   silent(): Executor[] {
     const { now, limits, executors } = this.#state;
     if (now < this.#nextSilentCheck) return [];
@@ -60,7 +64,7 @@ export class Liveness {
     return silent;
   }
 
-  /** Executors with a task that does not stop. */
+  /** Returns the executors with a task that did not stop within the kill grace period. */
   deaf(): Executor[] {
     const { killings, now } = this.#state;
     const deaf = new Set<Executor>();

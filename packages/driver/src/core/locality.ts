@@ -1,9 +1,10 @@
 /**
- * Which pending partition of a stage an executor gets: one whose cached block it holds, then one whose file is on its host, then one
- * that is at home nowhere, and only after a short wait one that would be at home elsewhere (delay scheduling, Zaharia et al. 2010).
+ * Chooses a pending partition for an executor with delay scheduling (Zaharia et al. 2010). The order of preference is:
+ * a partition cached on the executor, a partition whose file is on its host, a partition with no preferred location,
+ * and, after a short wait, a partition that prefers another location.
  *
- * Lists are cleaned lazily, as in Spark's TaskSetManager: a partition may stand in several of them, and whoever takes it looks at its
- * state first. A stage without any preference, the common case, keeps no list at all, just a cursor.
+ * Lists are cleaned up lazily, as in Spark's TaskSetManager: a partition may be in several lists, so its state is
+ * checked when it is dequeued. In the common case of a stage without preferences, a cursor replaces the lists.
  */
 
 import type { Executor } from "./executors.js";
@@ -12,7 +13,7 @@ import { Queue } from "./queue.js";
 
 export const PENDING = 0;
 
-/** Where a partition would best run; only executors and hosts that live. */
+/** A partition's preferred locations. Contains only live executors and hosts. */
 export interface Preference {
   readonly executors: readonly Executor[];
   readonly hosts: readonly string[];
@@ -25,7 +26,10 @@ interface Retry {
   readonly since: number;
 }
 
-/** How far `take` may go: "any" goes beyond what is local once the wait is over, "all" at once. */
+/**
+ * The locality level allowed in `take`. "any" allows non-local partitions once the wait has expired; "all" allows them
+ * immediately.
+ */
 export type Reach = "local" | "any" | "all";
 
 export interface LocalityLimits {
@@ -37,25 +41,25 @@ export class PendingTasks {
   readonly #states: Uint8Array;
   readonly #limits: LocalityLimits;
   #preferenceOf: ((index: number) => Preference) | undefined;
-  /** Partitions from here on have not been looked at. */
+  /** Partitions from this index on have not been visited yet. */
   #cursor = 0;
   readonly #requeued = new Queue<number>();
   readonly #retries = new Queue<Retry>();
   readonly #byExecutor = new Map<number, Queue<number>>();
   readonly #byHost = new Map<string, Queue<number>>();
-  /** At home nowhere. */
+  /** Partitions with no preferred location. */
   readonly #homeless = new Queue<number>();
-  /** When an executor first went without for locality's sake; -1: none has. */
+  /** When an executor was first left idle because of locality, or -1 if none has been. */
   #waitingSince = -1;
 
-  /** `states`: PENDING or not, by partition index; shared with the task set. */
+  /** `states` holds each partition's state (PENDING or other) by index, and is shared with the task set. */
   constructor(states: Uint8Array, limits: LocalityLimits, preferenceOf?: (index: number) => Preference) {
     this.#states = states;
     this.#limits = limits;
     this.restart(preferenceOf);
   }
 
-  /** Everything that is pending, from the beginning. */
+  /** Rebuilds the lists from all pending partitions. */
   restart(preferenceOf?: (index: number) => Preference): void {
     this.#preferenceOf = preferenceOf;
     this.#cursor = 0;
@@ -72,25 +76,26 @@ export class PendingTasks {
     }
   }
 
-  /** A partition is pending again through no fault of its own. */
+  /** Queues a partition again after an interruption that does not count as a failure. */
   requeue(index: number): void {
     this.#requeued.push(index);
     if (this.#preferenceOf !== undefined) this.#file(index, this.#preferenceOf(index));
   }
 
-  /** A partition failed and is to be tried again, rather elsewhere. */
+  /** Queues a failed partition for retry, preferably on another executor. */
   retry(index: number, failedOn: Executor, now: number): void {
     this.#retries.push({ index, failedOn: failedOn.index, since: now });
   }
 
-  /** The executor gets no more tasks: what was at home there is at home nowhere. */
+  /** Called when the executor gets no more tasks. Partitions that preferred it can then run anywhere. */
   evict(executor: Executor, isHostLeft: boolean): void {
     this.#unfile(this.#byExecutor, executor.index);
     if (!isHostLeft) this.#unfile(this.#byHost, executor.host);
   }
 
   /**
-   * A pending partition for that executor, or -1. `isOnly`: there is no other executor, so that a retry cannot wait for one.
+   * Returns a pending partition for the executor, or -1. `isOnly` means that there is no other executor for a retry to
+   * wait for.
    */
   take(executor: Executor, now: number, reach: Reach, isOnly: boolean): number {
     if (this.#preferenceOf !== undefined) {
@@ -150,7 +155,10 @@ export class PendingTasks {
     return -1;
   }
 
-  /** Partitions that wait for another executor: the cursor, should it stand before them, must not hand them out. */
+  /**
+   * Returns the partitions waiting to be retried on another executor. The cursor must skip them if it has not passed
+   * them yet.
+   */
   #retryingNow(): Set<number> {
     const all = new Set<number>();
     for (let offset = 0; offset < this.#retries.size; offset++) all.add((this.#retries.at(offset) as Retry).index);

@@ -1,6 +1,6 @@
 /**
- * Tasks that must run alone: in an executor that runs nothing else meanwhile. One executor at a time is set apart for them; it gets no other tasks,
- * and when its last one has ended it runs them one after the other.
+ * Schedules tasks that must run in isolation, with no other task on their executor. One executor at a time is reserved
+ * for them. It gets no regular tasks and, once it has drained, runs the isolated tasks one at a time.
  */
 
 import { launch } from "./attempts.js";
@@ -8,7 +8,7 @@ import type { CoreState } from "./core-state.js";
 import type { Executor } from "./executors.js";
 import type { Stage } from "./stage.js";
 
-/** May it be given tasks? */
+/** Whether the executor can be assigned tasks. */
 export function mayTake(state: CoreState, executor: Executor): boolean {
   return executor.state === "alive" && state.now >= executor.backoffUntil;
 }
@@ -25,7 +25,7 @@ export function placeLoneTasks(state: CoreState): void {
   launch(state, stage, stage.tasks?.takeAlone() ?? -1, executor, undefined, true);
 }
 
-/** A running stage with a partition that waits to run alone. */
+/** Returns a running stage that has a partition waiting to run in isolation. */
 function nextStage(state: CoreState): Stage | undefined {
   for (const stage of state.loneStages) {
     if (stage.tasks === undefined || stage.tasks.aloneCount === 0) state.loneStages.delete(stage);
@@ -48,7 +48,7 @@ function runsLone(executor: Executor): boolean {
   return false;
 }
 
-/** It takes part again. */
+/** Returns the reserved executor to regular scheduling. */
 function release(state: CoreState): void {
   state.setApart = undefined;
   state.mustLookEverywhere = true;

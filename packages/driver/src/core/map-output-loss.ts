@@ -1,11 +1,14 @@
-/** Map outputs that no longer count: their executor is gone, cannot be read from, they were rolled back, or their job failed. */
+/**
+ * Invalidates map outputs that were lost with their executor, are unreadable, were rolled back, or belong to a failed
+ * job.
+ */
 
 import type { CoreState } from "./core-state.js";
 import type { Executor } from "./executors.js";
 import type { Shuffle } from "./map-outputs.js";
 import type { StageGraph } from "./stages.js";
 
-/** Forgets outputs and has their blocks dropped where they are. */
+/** Unregisters map outputs and tells their executors to drop the blocks. */
 export function dropOutputs(
   state: CoreState,
   graph: StageGraph,
@@ -17,8 +20,8 @@ export function dropOutputs(
 }
 
 /**
- * No job writes the shuffle any more, and it never was whole: what is there goes. It would take room until the RDD is let go of, and the
- * next job reads anew what functions refer to: outputs of two jobs must not be mixed.
+ * Drops the outputs of a shuffle that never completed and that no job is writing. They would take up space until the
+ * RDD is released. Also, the next job captures closure variables again, so outputs from two jobs must not be mixed.
  */
 export function dropUnfinished(state: CoreState, shuffle: Shuffle): void {
   if (shuffle.stage !== undefined || shuffle.wasWhole) return;
@@ -28,7 +31,7 @@ export function dropUnfinished(state: CoreState, shuffle: Shuffle): void {
     shuffle.drop(mapPartition, state.step);
   }
   shuffle.forgetDigests();
-  // Should a removal not arrive, the one at the shuffle's end goes everywhere.
+  // A removal message may be lost, so the final cleanup of this shuffle must go to all executors.
   shuffle.mayHaveStrays = true;
 }
 
@@ -44,7 +47,7 @@ function discardOutput(state: CoreState, shuffle: Shuffle, mapPartition: number)
   });
 }
 
-/** All that one executor holds of a shuffle. */
+/** Returns the shuffle's map partitions whose output is on the executor. */
 export function outputsOn(shuffle: Shuffle, executor: Executor): number[] {
   return shuffle.heldBy(executor.index).sort((a, b) => a - b);
 }

@@ -1,8 +1,10 @@
 /**
- * Where the accepted map outputs of every shuffle are. Outlives jobs: a shuffle stays until it is released.
+ * Tracks the locations of every shuffle's accepted map outputs. A shuffle outlives its jobs and stays until it is
+ * released.
  *
- * Columns, not objects, for a shuffle may have a million map partitions: an output costs some 40 bytes and its segments. The outputs on
- * one executor are chained through `previous` and `next`, so that its loss touches no others.
+ * A shuffle may have a million map partitions, so the data is stored in columns instead of objects, at about 40 bytes
+ * per output plus its segments. The outputs on each executor form a linked list (`previous` and `next`), so losing an
+ * executor only visits its own outputs.
  */
 
 import { assert } from "@volley/engine/lib/assert.js";
@@ -14,14 +16,17 @@ const NOBODY = -1;
 const NONE = -1;
 const NO_SPILLS: readonly number[] = [];
 
-/** Which reduce partitions have a segment (undefined: all), where each begins and ends, and its checksum: see MapOutput of the engine. */
+/**
+ * The reduce partitions that have a segment (undefined means all), with each segment's offsets and checksum. See the
+ * engine's MapOutput.
+ */
 export interface MapOutputData {
   readonly partitions?: readonly number[] | undefined;
   readonly offsets: readonly number[];
   readonly checksums: readonly number[];
-  /** Of one whose rows are keys: a digest of them in any order. */
+  /** For keyed output, an order-independent digest of the keys. */
   readonly keys?: number | undefined;
-  /** Where its task's tables spilled, if they did. */
+  /** The points at which the task's tables spilled, if they did. */
   readonly spills?: readonly number[] | undefined;
 }
 
@@ -31,33 +36,36 @@ const NO_SEGMENTS: Segments = { offsets: [] };
 
 export class Shuffle {
   readonly shuffleId: number;
-  /** Map partitions. */
+  /** The number of map partitions. */
   readonly size: number;
-  /** Shuffles, released ones aside, whose rows its map outputs are made of. */
+  /** The unreleased upstream shuffles that this shuffle was computed from. */
   readonly madeOf: Set<Shuffle>;
-  /** Shuffles made of this one's rows, in whatever job. */
+  /** Downstream shuffles computed from this one, in any job. */
   readonly readers = new Set<Shuffle>();
   /** The stage that writes it, while a job refers to it. */
   stage: Stage | undefined;
-  /** Stages of living jobs that read it. */
+  /** Stages of active jobs that read this shuffle. */
   readonly consumers = new Set<Stage>();
-  /** Accepted outputs that are where they were written. */
+  /** The number of accepted outputs that are still available. */
   availableCount = 0;
-  /** What the stages were last told about being whole. */
+  /** The value of `isWhole` that was last propagated to the stages. */
   isWholeKnown = false;
-  /** Raised whenever an output is lost or moves: locations that were asked for under an older version may be stale. */
+  /** Incremented whenever an output is lost or migrated. Locations fetched under an older version may be stale. */
   version = 0;
-  /** Raised whenever its rows came out otherwise when they were computed again. */
+  /** Incremented whenever recomputation produces different rows. */
   rowsVersion = 0;
-  /** RDDs whose cached partitions may be made of its rows. */
+  /** RDDs whose cached partitions may have been computed from this shuffle. */
   readonly keptRddIds = new Set<number>();
-  /** Raised whenever an accepted output stops counting; the stage's runs go on from here in later jobs. */
+  /**
+   * Incremented whenever an accepted output is invalidated. Later jobs continue the stage's run numbers from this
+   * value.
+   */
   run = 0;
-  /** Was every output there at one time? Until then what was written is of no use to anybody but the jobs that write it. */
+  /** Whether the shuffle was ever complete. Until then, its outputs are only useful to the jobs that are writing it. */
   wasWhole: boolean;
-  /** Released while a job reads it: goes with the job. */
+  /** Set when the shuffle is released. If a job is still reading it, it is removed when that job ends. */
   isReleased = false;
-  /** May executors hold copies of outputs that nobody was told of? */
+  /** Whether executors may hold copies of outputs that the driver does not know about. */
   mayHaveStrays = false;
 
   /** Index of the executor that holds the accepted output. */
@@ -66,23 +74,26 @@ export class Shuffle {
   readonly #nextAttempt: Uint32Array;
   /** Task ids of the accepted attempts. */
   readonly #taskId: Float64Array;
-  /** Digest of the checksums of the last accepted attempt: stays when the output is lost, for the next one must equal it. */
+  /**
+   * Digest of the last accepted attempt's checksums. It is kept when the output is lost, because the recomputed output
+   * must match it.
+   */
   readonly #digestHigh: Uint32Array;
   readonly #digestLow: Uint32Array;
   readonly #hasDigest: Uint8Array;
-  /** Of the same attempts, where there is anything to say: their keys and spills. */
+  /** The key digests and spill points of the same attempts, where present. */
   readonly #keys: (number | undefined)[] = [];
   readonly #spills: (readonly number[] | undefined)[] = [];
   digestCount = 0;
-  /** The core's step at which the output came or went. */
+  /** The scheduler step at which each output last changed. */
   readonly #changedStep: Float64Array;
   readonly #previous: Int32Array;
   readonly #next: Int32Array;
   readonly #segments: (Segments | undefined)[];
-  /** First of the chain of each executor's outputs. */
+  /** The head of each executor's linked list of outputs. */
   readonly #firstByHolder = new Map<number, number>();
 
-  /** `before`: the same shuffle when it had another size. Attempts, runs and versions go on from its own. */
+  /** `before` is the same shuffle with a different size. Attempt numbers, runs and versions continue from it. */
   constructor(shuffleId: number, size: number, madeOf: Iterable<Shuffle>, before?: Shuffle) {
     if (before !== undefined) {
       this.version = before.version + 1;
@@ -136,14 +147,14 @@ export class Shuffle {
     return this.#changedStep[mapPartition] as number;
   }
 
-  /** Attempts of one map partition never share a number, in whatever job: their blocks would share a name. */
+  /** Attempt numbers of a map partition are unique across jobs, because they are part of the block name. */
   takeAttemptNumber(mapPartition: number): number {
     const attempt = this.#nextAttempt[mapPartition] as number;
     this.#nextAttempt[mapPartition] = attempt + 1;
     return attempt;
   }
 
-  /** Records an accepted output. Returns whether its rows may differ from those that an earlier accepted attempt gave. */
+  /** Records an accepted output. Returns whether its rows may differ from those of a previously accepted attempt. */
   put(
     { partition: mapPartition, attempt, taskId }: TaskOrder,
     holder: Executor,
@@ -173,18 +184,23 @@ export class Shuffle {
     return { differs };
   }
 
-  /** With less memory than before a task may have to spill elsewhere: then the order of what it writes says nothing, and the keys tell whether rows came or went. */
+  /**
+   * A rerun with less memory may spill at different points, which changes the output order. In that case, the key
+   * digest shows whether rows were added or removed.
+   */
   #hasSameKeys(mapPartition: number, { keys, spills }: MapOutputData): boolean {
     const hasSpilled = spills !== undefined || this.#spills[mapPartition] !== undefined;
     return hasSpilled && keys !== undefined && keys === this.#keys[mapPartition];
   }
 
-  /** What the next attempt has to repeat; undefined: none was accepted that counts. */
+  /**
+   * Returns the spill points that the next attempt must repeat, or undefined if there is no earlier output to match.
+   */
   spillsBefore(mapPartition: number): readonly number[] | undefined {
     return this.#hasDigest[mapPartition] === 1 ? (this.#spills[mapPartition] ?? NO_SPILLS) : undefined;
   }
 
-  /** The same attempt's output is on another executor now. */
+  /** Records that the output was migrated to another executor. */
   move(mapPartition: number, to: Executor, step: number): void {
     assert(this.has(mapPartition), "an output that moves was there");
     this.#unchain(mapPartition);
@@ -205,7 +221,7 @@ export class Shuffle {
     this.version++;
   }
 
-  /** After a roll back: what comes next may differ from what was. */
+  /** Called after a rollback, when new outputs are allowed to differ from earlier ones. */
   forgetDigests(): void {
     this.#hasDigest.fill(0);
     this.digestCount = 0;
@@ -215,7 +231,7 @@ export class Shuffle {
     return this.#firstByHolder.has(executorIndex);
   }
 
-  /** Map partitions whose output that executor holds, in no order. */
+  /** Returns the map partitions whose output is on the executor, in no particular order. */
   heldBy(executorIndex: number): number[] {
     const held: number[] = [];
     for (let at = this.#firstByHolder.get(executorIndex) ?? NONE; at !== NONE; at = this.#next[at] as number)
@@ -289,8 +305,8 @@ export class MapOutputs {
   }
 
   /**
-   * The shuffle that a map stage of `size` tasks writes. One that no job has finished may come back with another size: an RDD was persisted since, and
-   * its partitions are no longer shared between tasks.
+   * Returns the shuffle written by a map stage of `size` tasks. A shuffle that never completed may be resubmitted with
+   * a different size, if an RDD has been persisted since and its partitions are no longer split across tasks.
    */
   sized(shuffleId: number, size: number, madeOf: Iterable<Shuffle>): Shuffle {
     const known = this.byId.get(shuffleId);
@@ -301,7 +317,7 @@ export class MapOutputs {
     return this.add(shuffleId, size, madeOf, known);
   }
 
-  /** Forgets a shuffle. What was made of it is from now on made of what it was made of. */
+  /** Removes a shuffle and links its downstream shuffles directly to its upstream ones. */
   remove(shuffle: Shuffle): void {
     assert(shuffle.stage === undefined && shuffle.consumers.size === 0, "a shuffle in use is not removed");
     this.byId.delete(shuffle.shuffleId);
@@ -320,7 +336,7 @@ export class MapOutputs {
   }
 }
 
-/** 64 bits out of a list of numbers; two lists that differ anywhere differ here but for one case in 2^64. */
+/** Hashes a list of numbers to 64 bits. Different lists collide with a probability of about 1 in 2^64. */
 function digest(values: readonly number[]): readonly [number, number] {
   let high = 0x9e3779b9 ^ values.length;
   let low = 0x85ebca6b;

@@ -1,9 +1,9 @@
 /**
- * An executor's process ran out of memory: which of its tasks may have caused that.
+ * Determines which tasks may have caused an executor process to run out of memory.
  *
- * Worker threads share the fate of their process, so a task that takes all memory ends others with it. Only one that is known to have caused it is
- * charged. Where several may have, none is: each of them runs again alone, in an executor that runs nothing else, and one that runs out of
- * memory there has nobody else to blame.
+ * Worker threads die with their process, so a task that exhausts memory also kills other tasks. A failure is only
+ * counted against a task that is known to be the cause. If there are several suspects, each is rerun in isolation on an
+ * otherwise idle executor, where running out of memory can only be its own fault.
  */
 
 import type { Failure } from "@volley/engine/wire/errors.js";
@@ -12,26 +12,32 @@ import { memoryStory, siteThatHeld } from "@volley/engine/wire/memory-story.js";
 import type { Attempt } from "./attempt.js";
 import { placed } from "./retry-policy.js";
 
-/** Of a heap's limit: a task whose heap is below can still have asked for too much at once. */
+/**
+ * The fraction of the heap limit at which a heap counts as full. A task below it may still have made one huge
+ * allocation.
+ */
 const FULL_SHARE = 0.5;
-/** A slot passes by ten times a second: one that has not for so long is deep in one call of a function. */
+/** A slot reports ten times a second. One that has been silent for this long is stuck in a single function call. */
 const DEEP_MS = 500;
 
 type Slot = LastWords["slots"][number];
 
-/** Of the attempts that had started, those that may have used the memory up: one when the last words name it, else all of them. */
+/**
+ * Returns the started attempts that may have exhausted memory: one if the crash report identifies it, otherwise all of
+ * them.
+ */
 export function suspects(started: readonly Attempt[], words: LastWords | undefined): readonly Attempt[] {
   if (words === undefined || started.length < 2) return started;
   const sizeOf = ({ heapUsedBytes, externalBytes }: Slot) => heapUsedBytes + externalBytes;
   const full = words.slots.filter((slot) => sizeOf(slot) >= FULL_SHARE * words.heapLimitBytes);
-  // Heaps say more than silence: a slot that waits for others is silent too.
+  // Heap size is better evidence than silence, because a slot that is waiting for others is also silent.
   const named = full.length > 0 ? full : words.slots.filter(({ ageMs }) => ageMs >= DEEP_MS);
   if (named.length !== 1) return started;
   const found = started.filter(({ order }) => order.taskId === named[0]?.taskId);
   return found.length === 1 ? found : started;
 }
 
-/** What the task's failure is called. */
+/** Builds the task's OUT_OF_MEMORY failure. */
 export function outOfMemory(attempt: Attempt, detail: string, words: LastWords | undefined): Failure {
   const { executorId } = attempt.executor;
   const slot = words?.slots.find(({ taskId }) => taskId === attempt.order.taskId);

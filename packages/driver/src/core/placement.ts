@@ -1,9 +1,10 @@
 /**
- * Hands tasks to executors.
+ * Assigns tasks to executors.
  *
- * First into idle slots, the emptiest executor first; then, so that a slot need not wait for a round trip when a task ends, behind the
- * running ones: up to `prefetchFactor` tasks a slot, but no more than an equal share of what is pending, lest the last tasks queue up
- * behind slow ones while other executors idle. Usually one executor got one slot free, and only it is looked at.
+ * Idle slots are filled first, starting with the least loaded executor. Further tasks are then queued on executors, so
+ * that a slot does not wait for a round trip when a task ends. Each slot gets up to `prefetchFactor` tasks, but no
+ * executor gets more than an equal share of the pending tasks. Otherwise the last tasks could be stuck after slow ones
+ * while other executors are idle. In the common case, one slot has become free and only that executor is checked.
  */
 
 import type { Attempt } from "./attempt.js";
@@ -28,12 +29,12 @@ export function placeTasks(state: CoreState): void {
   if (state.freed.size > 0) state.freed.clear();
 }
 
-/** May it be given any that come? */
+/** Whether the executor can be assigned regular tasks. */
 function isUsable(state: CoreState, executor: Executor): boolean {
   return mayTake(state, executor) && executor !== state.setApart;
 }
 
-/** Marks slow tasks of running stages, to be tried elsewhere as well. */
+/** Marks slow tasks of running stages for speculative execution. */
 export function findSlowTasks(state: CoreState, stages: Iterable<Stage>): void {
   for (const stage of stages) {
     const { tasks } = stage;
@@ -57,7 +58,7 @@ export function findSlowTasks(state: CoreState, stages: Iterable<Stage>): void {
 
 function fillAll(state: CoreState, held: Stage | undefined): void {
   const usable = state.executors.all.filter((executor) => isUsable(state, executor));
-  // Everybody first gets what is local, so that nobody takes what another would have read from its own memory.
+  // Assign local tasks first, so that no executor takes a task that another could read from its own memory.
   for (const reach of ["local", "any"] as const) {
     spread(state, usable, held, reach, (executor) => executor.slots);
   }
@@ -75,7 +76,7 @@ function fillOne(state: CoreState, executor: Executor, held: Stage | undefined):
   while (executor.attempts.size < limit && give(state, executor, held, "local"));
 }
 
-/** Level by level: nobody gets a second task before all others that could have a first one. */
+/** Assigns tasks round-robin: no executor gets a second task until every eligible executor has a first one. */
 function spread(
   state: CoreState,
   usable: readonly Executor[],
@@ -96,7 +97,7 @@ function spread(
   }
 }
 
-/** Gives the executor one task; false when there is none for it. */
+/** Assigns one task to the executor. Returns false if there is no suitable task. */
 function give(state: CoreState, executor: Executor, held: Stage | undefined, reach: Reach): boolean {
   const dry: Stage[] = [];
   let found = false;
@@ -127,7 +128,7 @@ function giveOf(state: CoreState, stage: Stage, executor: Executor, reach: Reach
   return true;
 }
 
-/** The first slow attempt that still runs alone, and not here. */
+/** Dequeues the first slow attempt that is still running, has no speculative copy and is on another executor. */
 function takeSlow(
   slow: { readonly size: number; shift(): Attempt | undefined; push(attempt: Attempt): void },
   executor: Executor,
@@ -141,9 +142,12 @@ function takeSlow(
   return undefined;
 }
 
-/** How many tasks each executor may have waiting: an equal share of what is pending, rounded down, and no more than `most`. */
+/**
+ * Returns how many tasks each executor may have queued: an equal share of the pending tasks, rounded down and capped at
+ * `most`.
+ */
 function prefetchShare(state: CoreState, most: number): number {
-  // An executor has room, so one at least stays.
+  // Some executor has capacity, so the count is at least 1.
   const count = state.executors.stayingCount;
   let pending = 0;
   for (const stage of state.pools.ordered()) {
@@ -153,7 +157,7 @@ function prefetchShare(state: CoreState, most: number): number {
   return Math.floor(pending / count);
 }
 
-/** How many tasks may wait there at the very most. */
+/** Returns the maximum number of tasks that may be queued on the executor. */
 function queueMax(state: CoreState, executor: Executor): number {
   const { prefetchFactor, queueTargetMs, queuePerSlotMax } = state.limits;
   const short = executor.recentMs > 0 ? Math.min(queuePerSlotMax, Math.floor(queueTargetMs / executor.recentMs)) : 0;
@@ -161,13 +165,13 @@ function queueMax(state: CoreState, executor: Executor): number {
 }
 
 /**
- * Barrier stages start when there are idle slots for all their tasks. Returns the first one that must wait though there are slots enough
- * in all: nothing that comes after it is started, so that slots run empty.
+ * Starts barrier stages that have enough idle slots for all their tasks. Returns the first barrier stage that fits in
+ * the cluster but must wait. No later stage is scheduled, so that slots drain for it.
  */
 function placeBarriers(state: CoreState): Stage | undefined {
   for (const stage of [...state.pools.barriers].sort(compareStages)) {
     const tasks = tasksOf(stage);
-    // After a restart its own stopped tasks still hold slots.
+    // After a restart, the stage's own killed tasks may still hold slots.
     const usable = state.executors.all.filter((executor) => isUsable(state, executor));
     const needed = tasks.pendingCount;
     if (slotsInAll(state.executors.all.filter((executor) => mayTake(state, executor))) < needed) {

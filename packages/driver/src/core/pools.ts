@@ -1,6 +1,7 @@
 /**
- * In which order stages get slots. FIFO: by job, then stage. FAIR: pools share by weight after their minimum; inside a pool jobs queue
- * up (FIFO) or share evenly (FAIR). Spark's FairSchedulingAlgorithm.
+ * Determines the order in which stages get slots. FIFO mode orders by job, then by stage. In FAIR mode, each pool gets
+ * its minimum share and the rest is divided by weight; within a pool, jobs either queue (FIFO) or share evenly (FAIR).
+ * This is Spark's FairSchedulingAlgorithm.
  */
 
 import { assert } from "@volley/engine/lib/assert.js";
@@ -11,7 +12,7 @@ import { ownerOf, type Stage } from "./stage.js";
 interface Pool {
   readonly name: string;
   readonly limits: PoolLimits;
-  /** With something to launch, in FIFO order. */
+  /** Stages with tasks to launch, in FIFO order. */
   readonly stages: Stage[];
   runningCount: number;
 }
@@ -20,9 +21,9 @@ export class Pools {
   readonly #isFair: boolean;
   readonly #limits: Readonly<Record<string, PoolLimits>>;
   readonly #pools = new Map<string, Pool>();
-  /** Mode FIFO: all stages, whatever their pool. */
+  /** In FIFO mode, all queued stages regardless of pool. */
   readonly #stages: Stage[] = [];
-  /** Barrier stages among the queued. */
+  /** The queued stages that are barrier stages. */
   readonly barriers = new Set<Stage>();
 
   constructor(limits: Pick<CoreLimits, "schedulingMode" | "pools">) {
@@ -37,7 +38,7 @@ export class Pools {
     return count;
   }
 
-  /** FAIR: running tasks of all pools. */
+  /** In FAIR mode, the number of running tasks across all pools. */
   get runningCount(): number {
     let count = 0;
     for (const pool of this.#pools.values()) count += pool.runningCount;
@@ -56,13 +57,13 @@ export class Pools {
     stage.isQueued = false;
     this.barriers.delete(stage);
     const list = this.#listOf(stage);
-    // The first in order is the first to run dry, so this is found at once.
+    // The first stage usually runs out of tasks first, so this search is short.
     const place = list.indexOf(stage);
     assert(place >= 0, "a queued stage is in its list");
     list.splice(place, 1);
   }
 
-  /** Runs a change of a stage's owner, which its place in the order hangs on. */
+  /** Applies a change of the stage's owning job, which determines its position in the queue. */
   reorder(stage: Stage, change: () => void): void {
     const wasQueued = stage.isQueued;
     this.remove(stage);
@@ -77,13 +78,13 @@ export class Pools {
     assert(counted.runningCount >= 0, "a pool's running tasks are counted");
   }
 
-  /** Stages with something to launch, the one that should get the next slot first. Valid until the next launch. */
+  /** Returns the stages with tasks to launch, highest priority first. The result is valid until the next launch. */
   ordered(): readonly Stage[] {
     if (!this.#isFair) return this.#stages;
     const pools = [...this.#pools.values()].filter((pool) => pool.stages.length > 0);
     const first = pools[0];
     if (first === undefined) return [];
-    // Asked for each task: mostly there is nothing to put in order.
+    // This runs for every task, and usually there is nothing to sort.
     if (pools.length === 1 && (first.limits.mode === "FIFO" || first.stages.length === 1)) return first.stages;
     pools.sort(comparePools);
     return pools.flatMap((pool) => (pool.limits.mode === "FIFO" ? pool.stages : [...pool.stages].sort(compareJobs)));
@@ -125,7 +126,10 @@ function compareJobs(a: Stage, b: Stage): number {
   return ownerOf(a).job.runningCount - ownerOf(b).job.runningCount || compareStages(a, b);
 }
 
-/** Pools below their minimum first, the neediest of them first; then by running tasks for each unit of weight; then by name. */
+/**
+ * Orders pools below their minimum share first, starting with the furthest below; then by running tasks per unit of
+ * weight; then by name.
+ */
 function comparePools(a: Pool, b: Pool): number {
   const aNeeds = a.runningCount < a.limits.minShare;
   const bNeeds = b.runningCount < b.limits.minShare;

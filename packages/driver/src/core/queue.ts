@@ -1,4 +1,7 @@
-/** First in, first out, O(1) each. `unshift` and `shift` on arrays copy; this moves a head and trims now and then. */
+/**
+ * A FIFO queue with O(1) operations. Array `shift` and `unshift` copy elements, so this advances a head index and
+ * compacts occasionally.
+ */
 export class Queue<T> {
   #items: T[] = [];
   #head = 0;
@@ -27,12 +30,12 @@ export class Queue<T> {
     return item;
   }
 
-  /** The item `offset` places behind the first. */
+  /** Returns the item at `offset` from the head. */
   at(offset: number): T | undefined {
     return this.#items[this.#head + offset];
   }
 
-  /** Takes the item `offset` places behind the first; O(offset). */
+  /** Removes and returns the item at `offset` from the head, in O(offset). */
   take(offset: number): T | undefined {
     const item = this.at(offset);
     if (item === undefined) return undefined;

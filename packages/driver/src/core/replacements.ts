@@ -1,4 +1,7 @@
-/** Local masters: keeps as many executors as were asked for, within a budget; and says when there are none and none will come. */
+/**
+ * Maintains the requested number of executors for local masters, within a replacement budget. Also fails jobs when
+ * there are no executors and none are expected.
+ */
 
 import type { CoreState } from "./core-state.js";
 
@@ -6,12 +9,12 @@ export class Replacements {
   readonly #state: CoreState;
   /** Executors to keep alive. */
   #wanted: number;
-  /** Ordered and neither registered nor failed. */
+  /** Executors that were requested and have neither registered nor failed. */
   #starting: number;
   #startDeadline = Number.POSITIVE_INFINITY;
-  /** Ordered in a row without a success of any task. */
+  /** Executors requested since the last successful task. */
   #ordersInRow = 0;
-  /** No order before this time. */
+  /** No executor is requested before this time. */
   #notBefore = Number.NEGATIVE_INFINITY;
   #noneSince: number | undefined;
   #lastDetail = "";
@@ -23,7 +26,7 @@ export class Replacements {
     this.#starting = this.#wanted;
   }
 
-  /** So many more are wanted, or fewer: those that go then are not replaced. */
+  /** Changes the target number of executors. After a decrease, executors that exit are not replaced. */
   request(change: number): void {
     this.#wanted = Math.max(0, this.#wanted + change);
     this.orderMissing();
@@ -46,12 +49,12 @@ export class Replacements {
     this.orderMissing();
   }
 
-  /** A task has succeeded: executors that can do that are worth replacing. */
+  /** Resets the replacement budget after a task succeeds, which shows that executors work. */
   progressed(): void {
     this.#ordersInRow = 0;
   }
 
-  /** Orders what is missing, as far as the budget goes. */
+  /** Requests missing executors, as far as the budget allows. */
   orderMissing(): void {
     const { limits, executors, now } = this.#state;
     if (now < this.#notBefore) return;

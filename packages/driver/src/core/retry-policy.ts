@@ -1,42 +1,49 @@
-/** What follows from a task's failure: a table look-up and two exceptions. */
+/** Decides how to handle a task failure, using the error table and two special cases. */
 
 import { ERRORS, type Failure } from "@volley/engine/wire/errors.js";
 import type { TaskOrder } from "./events.js";
 import { LOSS_REASONS, type LossReason } from "./events.js";
 
 export type Verdict =
-  /** It could not read what another task wrote: that is lost, this one is not to blame. */
+  /**
+   * The task could not read a map output. The output is treated as lost, and the failure does not count against the
+   * task.
+   */
   | "fetchFailed"
-  /** Counts against the partition; it is tried again until it has failed too often. */
+  /** The failure counts against the partition, which is retried until it reaches the failure limit. */
   | "retry"
-  /** Trying again would end the same way. */
+  /** A retry would fail in the same way. */
   | "failJob";
 
 export function judge(failure: Failure): Verdict {
   if (failure.fetch !== undefined) return "fetchFailed";
-  // Not by our order, or it would not be asked here: an executor that shuts down. It counts, lest it go on for ever.
+  // Kills requested by the driver never get here, so the executor is shutting down. Count the failure to avoid endless
+  // retries.
   if (failure.code === "CANCELLED") return "retry";
   return ERRORS[failure.code].retry ? "retry" : "failJob";
 }
 
-/** Does losing its executor count against a task? Not against one that had not started, and not when Volley ended the executor. */
+/**
+ * Whether an executor loss counts as a task failure. It does not if the task had not started or if Volley stopped the
+ * executor.
+ */
 export function isCharged(reason: LossReason, hadStarted: boolean): boolean {
   return LOSS_REASONS[reason].charged && hadStarted;
 }
 
-/** The failure with the place of the task, where the executor has not filled it in. */
+/** Adds the task's stage, partition, attempt and executor to the failure, unless the executor already set them. */
 export function placed(failure: Failure, task: TaskOrder, executorId: string): Failure {
   const { stageId, partition, attempt } = task;
   return { ...failure, details: { stageId, partition, attempt, executorId, ...withoutUndefined(failure.details) } };
 }
 
-/** What a task's failure is called when its executor was lost. */
+/** Builds the failure for a task whose executor was lost. */
 export function lossFailure(task: TaskOrder, executorId: string, reason: LossReason, detail: string): Failure {
   const text = `executor ${executorId} was lost (${LOSS_REASONS[reason].doc})${detail === "" ? "" : `: ${detail}`}`;
   return placed({ code: "EXECUTOR_LOST", message: text, details: {} }, task, executorId);
 }
 
-/** The failure of a job one of whose partitions failed too often. */
+/** Builds the job failure for a partition that reached the failure limit. */
 export function exhausted(failure: Failure, failures: number): Failure {
   if (failure.code !== "EXECUTOR_LOST") return failure;
   const { partition, stageId } = failure.details;

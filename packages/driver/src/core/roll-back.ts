@@ -1,7 +1,8 @@
 /**
- * A map output was computed again and its rows are not those of the attempt that others have read (architecture, D6). What was made of
- * the old rows must not be mixed with what will be made of the new ones: all of it, however indirect, is dropped and computed again, results
- * that a job has been handed too. Where they cannot be taken back, or cached partitions may hold the old rows, the job fails.
+ * Handles a recomputed map output whose rows differ from those that downstream tasks already read (architecture, D6).
+ * Data derived from the old and new rows must not be mixed, so everything derived from the old rows is dropped and
+ * recomputed, transitively, including results already delivered to a job. The job fails if those results are
+ * irrevocable or if cached partitions may hold the old rows.
  */
 
 import type { Failure } from "@volley/engine/wire/errors.js";
@@ -32,10 +33,10 @@ export function rollBackReaders(
   for (const shuffle of reached) {
     shuffle.rowsVersion++;
     for (const stage of shuffle.consumers) rollBackStage(state, graph, stage, failure);
-    // Of RDDs that no running job reads.
+    // This covers RDDs that no running job reads.
     for (const rddId of shuffle.keptRddIds) state.dropRdd(rddId);
     for (const reader of shuffle.readers) {
-      // Without a digest nothing was ever made of the old rows here.
+      // Without a digest, this shuffle has no output computed from the old rows.
       if (reached.has(reader) || reader.digestCount === 0) continue;
       reached.add(reader);
       dropOutputs(
@@ -49,7 +50,7 @@ export function rollBackReaders(
   }
 }
 
-/** A stage that reads the shuffle: what runs of it is void; what a map stage wrote is dropped by its shuffle. */
+/** Rolls back a stage that reads the shuffle: kills its running attempts and, for a map stage, drops its outputs. */
 function rollBackStage(state: CoreState, graph: StageGraph, stage: Stage, failure: Failure): void {
   if (dropKept(state, stage)) graph.failStage(stage, failure);
   if (stage.tasks === undefined || stage.state === "done") return;
@@ -73,7 +74,10 @@ function rollBackStage(state: CoreState, graph: StageGraph, stage: Stage, failur
   restart(state, stage, REASON);
 }
 
-/** Cached partitions made of the old rows would be read beside those made of the new ones. Returns whether there were any. */
+/**
+ * Drops cached partitions computed from the old rows, which would otherwise be mixed with new ones. Returns whether
+ * there were any.
+ */
 function dropKept(state: CoreState, stage: Stage): boolean {
   let wereThere = false;
   for (const rddId of ownerOf(stage).shape.keptRddIds?.() ?? []) wereThere = state.dropRdd(rddId) || wereThere;

@@ -1,21 +1,22 @@
 /**
- * Second attempts for slow tasks: once a quantile of a stage's tasks has succeeded, what runs a multiple of their median runs again
- * elsewhere; the first to end counts. Spark's `spark.speculation`.
+ * Speculative execution, like Spark's `spark.speculation`. Once a quantile of a stage's tasks has succeeded, any task
+ * running longer than a multiple of their median gets a second attempt on another executor. The first attempt to finish
+ * wins.
  */
 
 import type { Attempt } from "./attempt.js";
 import type { SpeculationLimits } from "./limits.js";
 
-/** Steps of the histogram in one doubling of the run time: a median is right within 9 %. */
+/** Histogram buckets per doubling of the run time. The median is accurate to within 9%. */
 const STEPS = 8;
-/** 2^24 ms is four and a half hours; what is longer counts as that. */
+/** Run times are capped at 2^24 ms, about four and a half hours. */
 const BUCKETS = 24 * STEPS + 1;
 
-/** Run times of succeeded tasks in constant memory. */
+/** A constant-size histogram of the run times of successful tasks. */
 export class Runtimes {
   readonly #counts = new Uint32Array(BUCKETS);
   count = 0;
-  /** Undefined after `add`: it is asked for far more often than tasks end. */
+  /** Cached because it is read far more often than tasks end. `add` resets it to undefined. */
   #medianMs: number | undefined = 0;
 
   add(runMs: number): void {
@@ -25,7 +26,7 @@ export class Runtimes {
     this.#medianMs = undefined;
   }
 
-  /** The upper end of the bucket that holds the median; 0 without any. */
+  /** Returns the upper bound of the median's bucket, or 0 if the histogram is empty. */
   medianMs(): number {
     this.#medianMs ??= this.#findMedian();
     return this.#medianMs;
@@ -41,7 +42,7 @@ export class Runtimes {
   }
 }
 
-/** Run time beyond which a task counts as slow; undefined while too few have succeeded to say. */
+/** Returns the run time above which a task is slow, or undefined if too few tasks have succeeded. */
 export function slowAfterMs(
   limits: SpeculationLimits,
   taskCount: number,
@@ -54,8 +55,8 @@ export function slowAfterMs(
 }
 
 /**
- * The same for tasks that were given out and wait for a slot, once no others are left. How many have succeeded does not matter: all that wait behind an endless task
- * would wait for ever, and the quantile would never be reached.
+ * Like `slowAfterMs`, but for tasks queued on an executor once no tasks are pending. The quantile is ignored, because
+ * it might never be reached if many tasks are queued after one that never ends.
  */
 export function waitsAfterMs(limits: SpeculationLimits, pendingCount: number, runtimes: Runtimes): number | undefined {
   return limits.enabled && pendingCount === 0 ? slowest(limits, runtimes) : undefined;
@@ -66,15 +67,17 @@ function slowest({ minMs, multiplier }: SpeculationLimits, runtimes: Runtimes): 
 }
 
 /**
- * Will the time of an executor that leaves be over before this task, going by the others of its stage, has ended? Then another try may begin while
- * this one still has a chance. Spark's `spark.executor.decommission.killInterval`.
+ * Whether the task's executor will be decommissioned before the task finishes, based on the stage's median run time. If
+ * so, a speculative attempt can start while this one continues. See Spark's `spark.executor.decommission.killInterval`.
  */
 export function willBeCutShort({ executor, startedAt }: Attempt, medianMs: number): boolean {
   if (executor.state !== "decommissioning" || startedAt < 0 || medianMs === 0) return false;
   return startedAt + medianMs > executor.leavesAt;
 }
 
-/** A task that waits for a slot is given the time of one more task: it may stand behind a slow one for ever. */
+/**
+ * A queued task can be slow too, because it may be stuck after a slow task. It is allowed one extra median run time.
+ */
 export function isSlow(attempt: Attempt, now: number, slowMs: number, medianMs: number): boolean {
   if (attempt.startedAt >= 0) return now - attempt.startedAt >= slowMs;
   return now - attempt.launchedAt >= slowMs + medianMs;

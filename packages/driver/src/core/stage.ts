@@ -1,4 +1,4 @@
-/** One stage of living jobs, as data. Two jobs that write the same shuffle share one. */
+/** The scheduler's state for one stage of the active jobs. Jobs that write the same shuffle share a stage. */
 
 import type { StageShape } from "./events.js";
 import type { Job } from "./job.js";
@@ -12,44 +12,47 @@ export interface StageMember {
 }
 
 export interface Stage {
-  /** The id under which the first job brought it: its name in stories and its place in the order of scheduling. */
+  /** The id assigned by the first job that submitted the stage. Used in diagnostics and for the scheduling order. */
   readonly stageId: number;
-  /** What each job calls it, oldest job first. Each plan numbers its stages anew, even when they write a shuffle that another plan writes. */
+  /**
+   * Each job's view of the stage, oldest job first. Every plan assigns its own stage ids, even for a shuffle that
+   * another plan also writes.
+   */
   readonly members: Map<number, StageMember>;
   /** The shuffle it writes; undefined for result stages. */
   readonly shuffle: Shuffle | undefined;
-  /** Shuffles it reads, each once. */
+  /** The distinct shuffles that the stage reads. */
   readonly parents: readonly Shuffle[];
   readonly size: number;
   readonly isBarrier: boolean;
   state: StageState;
-  /** Is its output wanted and not whole? Then its parents' outputs are wanted too. */
+  /** Whether the stage's output is needed and incomplete. If so, its parents' outputs are needed too. */
   isActive: boolean;
-  /** Active stages that read its output, and jobs whose last stage it is. */
+  /** The number of active stages that read its output, plus the number of jobs whose final stage it is. */
   demand: number;
-  /** Parents whose output is not whole. */
+  /** The number of parents whose output is incomplete. */
   missingParents: number;
-  /** While it is active; a result stage's stays until its job ends. */
+  /** Set while the stage is active. A result stage keeps its task set until its job ends. */
   tasks: TaskSet | undefined;
-  /** Result stages: the next attempt's number by partition. Map stages: see Shuffle. */
+  /** For result stages, the next attempt number of each partition. Map stages track this in Shuffle. */
   nextAttempt: Uint32Array | undefined;
-  /** Raised at each start and whenever a partition that had been accepted no longer counts. */
+  /** Incremented on each start and whenever an accepted partition is invalidated. */
   run: number;
-  /** Did its present run begin (note stageStarted) and not end? */
+  /** Whether the current run has started (`stageStarted` was emitted) and not yet ended. */
   isStarted: boolean;
-  /** Runs in a row that ended in fetch failures, and the story of each. */
+  /** A description of each consecutive run that ended in a fetch failure. */
   readonly fetchFailures: string[];
-  /** Attempts of runs up to this one belong to fetch failures that are counted. */
+  /** Fetch failures from runs up to this one have already been counted. */
   fetchFailedUpTo: number;
-  /** Is it in the pools' order? */
+  /** Whether the stage is in the scheduling queue. */
   isQueued: boolean;
-  /** Is it in the graph's list of stages to look at? */
+  /** Whether the stage is in the graph's worklist. */
   isTouched: boolean;
-  /** Barrier: since when there are fewer slots than it needs; -1: there are enough. */
+  /** For barrier stages, the time since which the cluster has had too few slots, or -1 if it has enough. */
   starvedSince: number;
 }
 
-/** The job in whose name it runs. */
+/** Returns the job that owns the stage, which is its oldest member. */
 export function ownerOf(stage: Stage): StageMember {
   return stage.members.values().next().value as StageMember;
 }

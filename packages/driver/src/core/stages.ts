@@ -1,10 +1,11 @@
 /**
- * The graph of stages of all living jobs: which are wanted, which may run, which are done.
+ * The stage graph of all active jobs. It tracks which stages are needed, runnable and done.
  *
- * A stage is *active* when its output is wanted and not whole. Wanted by: a job whose last stage it is, or an active stage that reads
- * it. So activity flows from the last stage of a job up to what is missing, stops at shuffles that are written, and comes back when map
- * outputs get lost, however long ago their stage finished. `demand` counts who wants; `missingParents` counts what is not there; a change
- * touches the neighbours; `settle` looks at touched stages until none is left. No recursion: graphs may be deep.
+ * A stage is *active* when its output is needed and incomplete. The output is needed if the stage is a job's final
+ * stage or an active stage reads it. Activity therefore propagates upstream from the final stage, stops at complete
+ * shuffles, and resumes when map outputs are lost, however long ago their stage finished. `demand` counts the
+ * dependents and `missingParents` counts the incomplete inputs. A change adds the neighboring stages to a worklist,
+ * which `settle` drains. There is no recursion, because graphs may be deep.
  */
 
 import { assert } from "@volley/engine/lib/assert.js";
@@ -22,14 +23,14 @@ import type { StageState } from "./transitions.js";
 export class StageGraph {
   readonly #state: CoreState;
   readonly #touched: Stage[] = [];
-  /** All stages of living jobs. */
+  /** All stages of active jobs. */
   readonly stages = new Set<Stage>();
 
   constructor(state: CoreState) {
     this.#state = state;
   }
 
-  /** Takes a job in. Throws for shapes that make no job: the planner's mistake. */
+  /** Adds a job. Throws if the job's shape is invalid, which indicates a planner bug. */
   submit(shape: JobShape): void {
     const state = this.#state;
     assert(!state.jobs.has(shape.jobId), "a job is submitted once");
@@ -63,7 +64,7 @@ export class StageGraph {
     this.#touched.push(stage);
   }
 
-  /** To be called when outputs of a shuffle came or went. */
+  /** Must be called after outputs of a shuffle are added or lost. */
   noteShuffle(shuffle: Shuffle): void {
     if (shuffle.isWhole === shuffle.isWholeKnown) return;
     shuffle.isWholeKnown = shuffle.isWhole;
@@ -71,11 +72,11 @@ export class StageGraph {
       consumer.missingParents += shuffle.isWhole ? -1 : 1;
       this.touch(consumer);
     }
-    // Looked at first: one stage finishes before others start.
+    // Pushed last so that it is processed first: a stage finishes before its consumers start.
     if (shuffle.stage !== undefined) this.touch(shuffle.stage);
   }
 
-  /** Map outputs are not where they were. Partitions that are wanted are pending again. */
+  /** Marks map outputs as lost. Partitions that are still needed become pending again. */
   loseOutputs(shuffle: Shuffle, mapPartitions: readonly number[]): void {
     if (mapPartitions.length === 0) return;
     const { stage } = shuffle;
@@ -94,12 +95,12 @@ export class StageGraph {
     this.noteShuffle(shuffle);
   }
 
-  /** Fails the jobs that want the stage's output now; others that share it go on. */
+  /** Fails the jobs that currently need the stage's output. Other jobs that share the stage continue. */
   failStage(stage: Stage, failure: Failure): void {
     for (const job of this.jobsThatWant(stage)) this.#state.failJob(job, failure);
   }
 
-  /** Jobs whose last stage is reached from here through active stages. */
+  /** Returns the jobs whose final stage is reachable from this stage through active stages. */
   jobsThatWant(stage: Stage): Job[] {
     const reached = new Set<Stage>([stage]);
     for (const at of reached)
@@ -114,7 +115,7 @@ export class StageGraph {
     this.#removeIfReleased(shuffle);
   }
 
-  /** Looks at touched stages and takes ended jobs apart until nothing is left to do. */
+  /** Processes the worklist and cleans up ended jobs until both are empty. */
   settle(): void {
     for (;;) {
       const stage = this.#touched.pop();
@@ -189,7 +190,7 @@ export class StageGraph {
 
   #look(stage: Stage): void {
     const whole = isWhole(stage);
-    // A stage of no job may still be wanted by one that is about to be looked at.
+    // A stage without a job may still have demand from a stage that is waiting in the worklist.
     const isActive = !whole && stage.demand > 0 && stage.members.size > 0;
     if (isActive !== stage.isActive) {
       stage.isActive = isActive;
@@ -233,7 +234,7 @@ export class StageGraph {
 
   #makeTasks(stage: Stage): void {
     const { shuffle } = stage;
-    // A barrier stage runs whole or not at all, so what is left of an earlier run does not help.
+    // A barrier stage runs all of its tasks or none, so outputs left from an earlier run are useless.
     if (stage.isBarrier && shuffle !== undefined) {
       this.loseOutputs(
         shuffle,
@@ -268,7 +269,7 @@ export class StageGraph {
       if (job.final === stage) this.#state.endings.push({ job, failure: undefined });
   }
 
-  /** Nobody wants it any more: what runs of it is stopped. */
+  /** Kills the running tasks of a stage that is no longer needed. */
   #calm(stage: Stage): void {
     this.#endRun(stage);
     if (stage.tasks === undefined) return;
@@ -323,7 +324,7 @@ export class StageGraph {
     for (const stage of job.stages) {
       if (stage.members.size > 1) state.pools.reorder(stage, () => stage.members.delete(job.jobId));
       else {
-        // Its order among the queued hangs on its owner, so it leaves the queue first.
+        // The stage's queue position depends on its owner, so dequeue it before removing the owner.
         state.pools.remove(stage);
         if (stage.isStarted) this.#endRun(stage, failure);
         stage.members.delete(job.jobId);
@@ -354,7 +355,7 @@ export class StageGraph {
   }
 }
 
-/** A stage's ids, each with the jobs that call it so. */
+/** Returns the stage's ids, each mapped to the jobs that use that id. */
 function names(stage: Stage): Map<number, number[]> {
   const byId = new Map<number, number[]>();
   for (const { job, shape } of stage.members.values()) {

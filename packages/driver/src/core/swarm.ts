@@ -1,37 +1,42 @@
 /**
- * Who fetches which piece of a broadcast from whom (Spark's TorrentBroadcast): each piece leaves the driver about once, for whoever asks first,
- * and goes on from executor to executor.
+ * Coordinates peer-to-peer distribution of broadcast pieces, like Spark's TorrentBroadcast. The driver sends each piece
+ * about once, to the first executor that asks, and executors then fetch it from each other.
  *
- * Each request of an executor says all there is to know of it (which pieces it has, which it is fetching and from whom), so that what was lost or
- * told twice, and a copy that was dropped meanwhile, mend themselves with the next one.
+ * Every request carries the executor's full state: the pieces it has, and the pieces it is fetching and from where.
+ * Lost or duplicated messages and evicted copies are therefore corrected by the next request.
  */
 
 import { assert } from "@volley/engine/lib/assert.js";
 
-/** What one executor says with each request. */
+/** The state that an executor sends with each request. */
 export interface SwarmMember {
   readonly executorId: string;
   readonly has: readonly number[];
-  /** `from` undefined: from the driver. */
+  /** `from` is undefined for a fetch from the driver. */
   readonly fetching: readonly { readonly piece: number; readonly from?: string | undefined }[];
-  /** Executors from which it could not fetch. */
+  /** Executors that this executor failed to fetch from. */
   readonly distrusts: readonly string[];
 }
 
 export type Assignment =
   | { readonly kind: "piece"; readonly piece: number; readonly from: string | undefined }
-  /** All that it lacks is on its way to somebody: soon there is more to choose from. */
+  /** All missing pieces are in transit to other executors, so more sources will be available soon. */
   | { readonly kind: "wait" }
-  /** It has all, or fetches the rest. */
+  /** The executor has all pieces or is already fetching the rest. */
   | { readonly kind: "done" };
 
-/** Pieces on their way from one executor: its tasks have the network too. */
+/** Maximum concurrent uploads per executor, which leaves bandwidth for its tasks. */
 const UPLOADS_MAX = 3;
-/** From the driver, which shares its thread with the script. */
+/** Maximum concurrent uploads from the driver, which shares its thread with the user's script. */
 const DRIVER_UPLOADS_MAX = 6;
-/** A piece that was given to one executor and has not arrived there after so long is given to another too: the first may hang. */
+/**
+ * If a piece sent by the driver has not arrived after this long, it is also sent to another executor, because the first
+ * may hang.
+ */
 const SEED_PATIENCE_MS = 3_000;
-/** An executor that has not asked for so long has all, or is gone; what it has is still offered. */
+/**
+ * An executor that has made no request for this long is assumed to be finished or gone. Its pieces are still offered.
+ */
 const FETCHING_FORGOTTEN_MS = 10_000;
 
 interface Fetch {
@@ -48,7 +53,7 @@ interface Member {
 export class Swarm {
   readonly #pieces: number;
   readonly #members = new Map<string, Member>();
-  /** Who comes later begins elsewhere, so that few want the same. */
+  /** Each new executor starts at a different piece, so that few request the same one. */
   #arrivals = 0;
   readonly #firstPiece = new Map<string, number>();
 
@@ -57,7 +62,7 @@ export class Swarm {
     this.#pieces = pieces;
   }
 
-  /** What that executor is to fetch next. `now`: monotonic milliseconds. */
+  /** Returns the piece that the executor should fetch next. `now` is in monotonic milliseconds. */
   next(told: SwarmMember, now: number): Assignment {
     const member = this.#hear(told, now);
     const distrusts = new Set(told.distrusts);
@@ -79,7 +84,7 @@ export class Swarm {
     return { kind: best !== undefined || isOnItsWay ? "wait" : "done" };
   }
 
-  /** It has nothing to offer any more. */
+  /** Removes the executor as a source of pieces. */
   forget(executorId: string): void {
     this.#members.delete(executorId);
   }
@@ -100,7 +105,7 @@ export class Swarm {
   #firstOf(executorId: string): number {
     let first = this.#firstPiece.get(executorId);
     if (first === undefined) {
-      // The golden ratio's multiples spread evenly, however many come.
+      // Multiples of the golden ratio are evenly spread for any number of executors.
       first = Math.floor(((this.#arrivals++ * 0.618034) % 1) * this.#pieces);
       this.#firstPiece.set(executorId, first);
     }
@@ -130,7 +135,7 @@ export class Swarm {
     return false;
   }
 
-  /** Pieces on their way from each; `undefined`: from the driver. */
+  /** Returns the number of uploads in progress per source. The key `undefined` is the driver. */
   #loads(now: number): Map<string | undefined, number> {
     const loads = new Map<string | undefined, number>();
     for (const { fetching, seenAt } of this.#members.values()) {

@@ -1,4 +1,4 @@
-/** What executors say about their tasks: succeeded, failed, stopped, never started. */
+/** Handles task outcomes: succeeded, failed, killed or never started. */
 
 import { assert } from "@volley/engine/lib/assert.js";
 import type { Failure } from "@volley/engine/wire/errors.js";
@@ -17,14 +17,14 @@ import type { StageGraph } from "./stages.js";
 type EventOf<T extends CoreEvent["type"]> = Extract<CoreEvent, { type: T }>;
 type Fetch = NonNullable<Failure["fetch"]>;
 
-/** What is known of a task whose executor is gone. */
+/** Information about a task whose executor was lost. */
 interface LostTask {
   readonly isCharged: boolean;
-  /** It may have to do with the loss. */
+  /** The task had started, so it may have caused the loss. */
   readonly hadStarted: boolean;
-  /** It may have taken all the memory. */
+  /** The task may have exhausted the executor's memory. */
   readonly isSuspect: boolean;
-  /** Other tasks had started there too. */
+  /** Other tasks had also started on the executor. */
   readonly hadCompany: boolean;
 }
 
@@ -37,7 +37,7 @@ export class TaskEnds {
     this.#graph = graph;
   }
 
-  /** Returns whether a task's success counted. */
+  /** Handles a task success and returns whether it was counted. */
   succeeded(event: EventOf<"taskSucceeded">): boolean {
     const attempt = this.#find(event);
     if (attempt === undefined) return false;
@@ -79,12 +79,12 @@ export class TaskEnds {
     const attempt = this.#find(event);
     if (attempt === undefined) return;
     if (attempt.state === "killing") close(this.#state, attempt, "killed", "killed");
-    // One that leaves gives back what it has not begun.
+    // A decommissioning executor returns the tasks that it has not started.
     else if (attempt.executor.state === "decommissioning") this.vanished(attempt);
     else this.#fail(attempt, { code: "CANCELLED", message: "the executor stopped the task by itself", details: {} });
   }
 
-  /** The attempt never started, or nobody knows what became of it: again, and nobody is charged. */
+  /** Reruns an attempt that never started or whose outcome is unknown, without counting a failure. */
   vanished(attempt: Attempt): void {
     if (attempt.state === "killing") close(this.#state, attempt, "killed", "killed");
     else {
@@ -95,8 +95,8 @@ export class TaskEnds {
   }
 
   /**
-   * A launched attempt was lost with its executor. Detached and closed before the executor's outputs are, so that nothing is counted on
-   * an executor that is gone.
+   * Handles an attempt lost with its executor. The attempt is detached and closed before the executor's outputs are
+   * dropped, so that nothing is still counted on the lost executor.
    */
   lost(attempt: Attempt, failure: Failure, { isCharged, hadStarted, isSuspect, hadCompany }: LostTask): void {
     if (attempt.state === "killing") {
@@ -106,7 +106,8 @@ export class TaskEnds {
     const twin = detach(this.#state, attempt);
     close(this.#state, attempt, "lost", "lost", failure);
     const tasks = tasksOf(attempt.stage);
-    // Again: by itself or by what ran beside it. Alone it will show, before one that is innocent has failed too often.
+    // A repeated loss may be caused by this task or by another on the same executor. Running it in isolation shows
+    // which, before an innocent task reaches the failure limit.
     const isInDoubt = isCharged && hadCompany && tasks.failureCount(attempt.index) > 0;
     if (isSuspect || isInDoubt) tasks.suspects.add(attempt.index);
     this.again(attempt, twin, isCharged ? failure : undefined);
@@ -118,7 +119,10 @@ export class TaskEnds {
     }
   }
 
-  /** The partition of an attempt that has ended runs again, unless its twin still does; `charge`: it counts as a failure. */
+  /**
+   * Reruns the partition of an ended attempt, unless another attempt is still running. If `charge` is set, it counts as
+   * a failure.
+   */
   again(attempt: Attempt, twin: Attempt | undefined, charge: Failure | undefined): void {
     const { stage, index, executor } = attempt;
     const tasks = tasksOf(stage);
@@ -172,7 +176,7 @@ export class TaskEnds {
     }
     assert(mapOutput !== undefined, "a map task that counts has an output");
     const { differs } = shuffle.put(order, executor, mapOutput, this.#state.step);
-    // It may be given to another before it is known to be.
+    // The output may be migrated to another executor before the driver learns of it.
     if (executor.state === "decommissioning") shuffle.mayHaveStrays = true;
     if (differs) rollBackReaders(this.#state, this.#graph, shuffle, stageId, partition);
     this.#graph.noteShuffle(shuffle);
@@ -190,7 +194,7 @@ export class TaskEnds {
       case "retry":
         if (failure.code === "OUT_OF_MEMORY") tasksOf(attempt.stage).suspects.add(attempt.index);
         this.again(attempt, twin, told);
-        // It had the executor to itself: more memory it cannot have.
+        // The task had the whole executor, so a retry cannot get more memory.
         if (failure.code === "OUT_OF_MEMORY" && attempt.alone) this.#graph.failStage(attempt.stage, told);
         return;
       case "fetchFailed":
@@ -210,22 +214,22 @@ export class TaskEnds {
       return;
     }
     this.again(attempt, twin, undefined);
-    // What was lost or came since its launch explains the failure.
+    // The output changed after the task was launched, which explains the failure.
     if (attempt.launchedStep < shuffle.changedStepOf(fetch.mapPartition)) return;
     this.#countFetchFailure(attempt, failure, fetch);
     const holder = state.executors.at(shuffle.holderOf(fetch.mapPartition));
     if (holder === undefined || holder.executorId !== fetch.executorId) return;
     if (holder !== attempt.executor) strike(state, this.#graph, attempt.executor, holder);
-    // One failure a run is all that may be had, so all that this stage would read from there is given up at once.
+    // Each fetch failure costs a stage run, so drop all outputs that this stage would read from that executor at once.
     for (const parent of stage.parents) dropOutputs(state, this.#graph, parent, outputsOn(parent, holder));
   }
 
-  /** Once for each run of the stage; too many in a row abort it. */
+  /** Counts at most one fetch failure per stage run, and aborts the stage after too many consecutive ones. */
   #countFetchFailure(attempt: Attempt, failure: Failure, fetch: Fetch): void {
     const { stage } = attempt;
     if (attempt.run <= stage.fetchFailedUpTo) return;
     stage.fetchFailedUpTo = stage.run;
-    // What is launched from now on belongs to a later run, even if no parent has to run again.
+    // Tasks launched from now on belong to a new run, even if no parent has to be rerun.
     stage.run++;
     if (stage.shuffle !== undefined) stage.shuffle.run = stage.run;
     stage.fetchFailures.push(
@@ -243,7 +247,7 @@ export class TaskEnds {
     });
   }
 
-  /** The partition has succeeded: where it failed before, the place was at fault. */
+  /** The partition succeeded here, so its earlier failures are attributed to the other executors on which it failed. */
   #blameOthers(attempt: Attempt): void {
     const { failedOn } = tasksOf(attempt.stage);
     const places: readonly Executor[] | undefined = failedOn.get(attempt.index);
@@ -253,11 +257,14 @@ export class TaskEnds {
   }
 }
 
-/** A slow task counts at once, a short one by half: what waits behind a slow one is what hurts. */
+/**
+ * The estimate rises immediately after a slow task but falls only halfway after a short one, because queuing tasks
+ * after a slow one is the costlier mistake.
+ */
 function recentMs(before: number, runMs: number): number {
   const now = Math.max(runMs, SHORTEST_MS);
   return before === 0 || now > before ? now : (before + now) / 2;
 }
 
-/** Shorter run times are not told apart. */
+/** Shorter run times are rounded up to this value. */
 const SHORTEST_MS = 0.1;

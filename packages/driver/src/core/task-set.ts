@@ -1,4 +1,7 @@
-/** The tasks of a stage while it is wanted: which partitions are pending, running, done, and how often each failed. A few bytes a task. */
+/**
+ * The tasks of an active stage: which partitions are pending, running or done, and how often each has failed. Uses a
+ * few bytes per task.
+ */
 
 import { assert } from "@volley/engine/lib/assert.js";
 import type { Attempt } from "./attempt.js";
@@ -9,13 +12,16 @@ import { Queue } from "./queue.js";
 import { Runtimes } from "./speculation.js";
 
 const RUNNING = 1;
-/** Barrier stages: succeeded, and accepted once all others have. */
+/** Barrier stages only: the task succeeded and will be accepted once all the others have. */
 const HELD = 2;
 const DONE = 3;
-/** Pending, but not for everybody: it must run alone. */
+/** Pending, but must run in isolation. */
 const ALONE = 4;
 
-/** Which state may follow which, as bits of [from]; the fourth state machine beside those of `transitions.ts`, in bytes for a million tasks. */
+/**
+ * Allowed transitions, as a bitmask of target states per source state. This state machine is separate from those in
+ * `transitions.ts` because it uses one byte per task, to scale to a million tasks.
+ */
 const MAY_FOLLOW: readonly number[] = [
   /* PENDING */ 1 << RUNNING,
   /* RUNNING */ (1 << PENDING) | (1 << HELD) | (1 << DONE) | (1 << ALONE),
@@ -36,17 +42,17 @@ export class TaskSet {
   readonly pending: PendingTasks;
   pendingCount: number;
   doneCount: number;
-  /** Launched and not told to stop. */
+  /** Attempts that were launched and are not being killed. */
   readonly running = new Set<Attempt>();
-  /** Slow ones that are to get a twin; some may have ended meanwhile. */
+  /** Slow attempts waiting for a speculative copy. Some may already have ended. */
   readonly slow = new Queue<Attempt>();
   readonly runtimes = new Runtimes();
-  /** Partitions that may have ended an executor, or used up its memory: they run alone from then on. */
+  /** Partitions that may have crashed an executor or exhausted its memory. Their later attempts run in isolation. */
   readonly suspects = new Set<number>();
   readonly #alone = new Queue<number>();
-  /** Of partitions that failed: where. */
+  /** The executors on which each failed partition has failed. */
   readonly failedOn = new Map<number, Executor[]>();
-  /** Of partitions whose executor was lost without a charge: how often. */
+  /** The number of executor losses per partition that did not count as failures. */
   readonly #losses = new Map<number, number>();
   readonly held = new Map<number, HeldResult>();
 
@@ -69,7 +75,7 @@ export class TaskSet {
     this.pending = new PendingTasks(this.#states, limits, preferenceOf);
   }
 
-  /** Partitions that wait to run alone. */
+  /** The number of partitions waiting to run in isolation. */
   get aloneCount(): number {
     return this.#alone.size;
   }
@@ -90,7 +96,7 @@ export class TaskSet {
     return this.#failures[index] as number;
   }
 
-  /** Counts one more failure of the partition and returns how many there are. */
+  /** Records a failure of the partition and returns its failure count. */
   countFailure(index: number, on: Executor): number {
     const count = Math.min(255, (this.#failures[index] as number) + 1);
     this.#failures[index] = count;
@@ -100,7 +106,7 @@ export class TaskSet {
     return count;
   }
 
-  /** Counts one more executor lost under the partition without a charge and returns how many there are. */
+  /** Records an executor loss that does not count as a failure, and returns the partition's number of such losses. */
   countLoss(index: number): number {
     const count = (this.#losses.get(index) ?? 0) + 1;
     this.#losses.set(index, count);
@@ -112,7 +118,7 @@ export class TaskSet {
     this.running.add(attempt);
   }
 
-  /** The attempt no longer runs for this set. Returns its twin, which stands alone from now on. */
+  /** Removes the attempt from the running set. Unlinks and returns the partition's other running attempt, if any. */
   end(attempt: Attempt): Attempt | undefined {
     assert(this.running.delete(attempt), "an attempt ends once");
     const twin = attempt.twin;
@@ -131,25 +137,25 @@ export class TaskSet {
     this.#move(index, DONE);
   }
 
-  /** RUNNING, HELD or DONE to PENDING; the caller puts it into the pending lists. */
+  /** Moves a partition from RUNNING, HELD or DONE to PENDING. The caller must add it to the pending lists. */
   reopen(index: number): void {
     this.#move(index, PENDING);
   }
 
-  /** A partition whose attempt has ended is pending, to run alone. */
+  /** Queues a partition whose attempt has ended to run in isolation. */
   setAlone(index: number): void {
     this.#move(index, ALONE);
     this.#alone.push(index);
   }
 
-  /** A partition that waits to run alone. */
+  /** Dequeues a partition that is waiting to run in isolation. */
   takeAlone(): number {
     const index = this.#alone.shift();
     assert(index !== undefined, "a partition waits to run alone");
     return index;
   }
 
-  /** Every partition is pending again, from the beginning. All attempts have been ended. */
+  /** Resets every partition to pending. All attempts must have ended. */
   restart(preferenceOf?: (index: number) => Preference): void {
     assert(this.running.size === 0, "a set is restarted when nothing of it runs");
     this.#states.fill(PENDING);

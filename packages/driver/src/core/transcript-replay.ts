@@ -1,6 +1,6 @@
 /**
- * Stories of the core as text, in the style of etcd's datadriven tests: a block is a command, a line of dashes, and what the core answered.
- * `replay` runs the commands of such a text through a fresh core and returns the text with the answers that came.
+ * Scheduler test scenarios as text, in the style of etcd's datadriven tests. Each block has a command, a line of dashes
+ * and the core's output. `replay` runs the commands through a new core and returns the text with the actual output.
  *
  *   # A comment, kept as it is.
  *   executor a slots=2
@@ -99,7 +99,7 @@ class Teller {
     }
   }
 
-  /** What an executor does, or what becomes of it. */
+  /** Builds the event for an executor command. */
   #executorEvent({ name, words, options }: Command): CoreEvent {
     const [executorId = "", second = "", third = ""] = words;
     if (name === "executor") this.#incarnations.set(executorId, options["incarnation"] ?? "1");
@@ -139,7 +139,7 @@ class Teller {
     }
   }
 
-  /** How a task ended. */
+  /** Builds the event for a task outcome. */
   #taskEvent(
     name: string,
     told: { executorId: string; incarnation: string; taskId: number; now: number },
@@ -169,7 +169,10 @@ class Teller {
     }
   }
 
-  /** A task's id, and who says so: the executor it was launched on, or whoever the options name. */
+  /**
+   * Returns the task id and the reporting executor, which is the one the task was launched on unless the options
+   * override it.
+   */
   #task(word: string, options: Readonly<Record<string, string>>) {
     const taskId = Number(word);
     const launched = this.#launched.get(taskId);
@@ -217,7 +220,7 @@ function showOrder({ taskId, stageId, partition, attempt, speculative }: TaskOrd
   return `${taskId} (stage ${stageId} partition ${partition} attempt ${attempt}${speculative ? ", speculative" : ""})`;
 }
 
-/** Notes that say no more than the instruction beside them are left out. */
+/** Omits notes that only repeat an accompanying instruction. */
 function showNote(note: CoreNote): string[] {
   switch (note.kind) {
     case "stageStarted":
@@ -282,7 +285,7 @@ function valueOf(text: string): unknown {
   return text.startsWith("{") || /^[0-9.]+$/.test(text) ? JSON.parse(text) : text;
 }
 
-/** What an executor leaves behind whose memory that task used up. */
+/** Builds the crash report of an executor whose memory was exhausted by the given task. */
 function wordsOf(taskId: number): LastWords {
   const [budgetBytes, heapLimitBytes] = [1 << 30, 1 << 30];
   const slot = { taskId, heapUsedBytes: 1000 << 20, heapBytes: 1 << 30, externalBytes: 0, ageMs: 0 };

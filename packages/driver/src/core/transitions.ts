@@ -1,17 +1,18 @@
 /**
- * The transition tables of the core's state machines, and the memory of what was done. Every change of a state goes through `move`;
- * one that stands in no table is a defect and throws with the story of the thing.
+ * Transition tables for the core's state machines, and a history of recent transitions. Every state change goes through
+ * `move`. A transition that is not in a table is a bug, and throws an error with the object's history.
  */
 
 import { HISTORY_SIZE } from "./limits.js";
 
-/** From each state: where it may go. */
+/** The allowed target states for each state. */
 const TABLES = {
-  /** A job lives from its submission to one end. */
+  /** A job is active from submission until it finishes or fails. */
   job: { new: ["active"], active: ["finished", "failed"], finished: [], failed: [] },
   /**
-   * A stage, as often as its output is wanted: `dormant` nobody wants it, `waiting` for parents' outputs, `running` tasks may start,
-   * `done` its output is whole. Outputs get lost, so `done` is no end; `gone` is: no job refers to it.
+   * A stage is `dormant` when its output is not needed, `waiting` when parent outputs are missing, `running` when tasks
+   * can start, and `done` when its output is complete. `done` is not terminal, because outputs can be lost. `gone` is
+   * terminal: no job refers to the stage.
    */
   stage: {
     dormant: ["waiting", "running", "done", "gone"],
@@ -20,7 +21,7 @@ const TABLES = {
     done: ["waiting", "running", "dormant", "gone"],
     gone: [],
   },
-  /** One try. `killing`: told to stop, and whatever it says no longer counts. */
+  /** A task attempt. In `killing`, a kill was requested and the attempt's result is ignored. */
   attempt: {
     new: ["launched"],
     launched: ["succeeded", "failed", "lost", "killing"],
@@ -48,7 +49,7 @@ export type StageState = StateOf<"stage">;
 export type AttemptState = StateOf<"attempt">;
 export type ExecutorState = StateOf<"executor">;
 
-/** Told of every transition; the simulator counts them. */
+/** Called on every transition. The simulator uses it to count them. */
 export type TransitionProbe = (machine: Machine, from: string, to: string) => void;
 
 /** All transitions of the tables as `machine: from -> to`. */
@@ -69,7 +70,10 @@ interface Entry {
   to: string;
 }
 
-/** Checks transitions and remembers the last ones of all things in one ring: constant memory, however many tasks there are. */
+/**
+ * Validates transitions and records the most recent ones in a single ring buffer, so memory use does not grow with the
+ * number of tasks.
+ */
 export class Transitions {
   readonly #ring: Entry[] = [];
   #next = 0;
@@ -79,7 +83,7 @@ export class Transitions {
     this.#probe = probe;
   }
 
-  /** Returns `to`; throws with the thing's story when the table does not allow it. */
+  /** Returns `to`. Throws an error with the object's history if the table does not allow the transition. */
   move<M extends Machine, T extends StateOf<M>>(
     machine: M,
     id: number | string,
@@ -107,7 +111,7 @@ export class Transitions {
     return to;
   }
 
-  /** What is remembered of one thing, oldest first, a line each. */
+  /** Returns the recorded transitions of one object, oldest first, one per line. */
   story(machine: Machine, id: number | string): string {
     const lines: string[] = [];
     for (let offset = 0; offset < this.#ring.length; offset++) {

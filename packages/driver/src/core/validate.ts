@@ -1,4 +1,4 @@
-/** Checks the whole state against itself. Linear in everything; the simulator calls it after each step. */
+/** Checks all invariants of the scheduler state, in linear time. The simulator calls this after each step. */
 
 import { assert } from "@volley/engine/lib/assert.js";
 import type { CoreState } from "./core-state.js";

@@ -1,9 +1,9 @@
-/** Files looked at together: enough to keep the thread pool busy, few enough for any limit on open files. */
+/** The limit on concurrent file lookups: enough to keep the thread pool busy, and below any limit on open files. */
 export const LOOKUPS_MAX = 32;
 
 /**
- * Applies `f` to all items, at most `limit` at a time; results in the order of the items. After a rejection no further item is begun; of several
- * the one of the first item counts.
+ * Applies `f` to all items, at most `limit` at a time, and returns the results in order. No new item starts after a
+ * rejection. If several items reject, the error of the earliest item in the list is thrown.
  */
 export async function mapBounded<T, R>(items: readonly T[], limit: number, f: (item: T) => Promise<R>): Promise<R[]> {
   const results = new Array<R>(items.length);

@@ -1,4 +1,4 @@
-/** Refuses a folder of saved output that is not whole: a short answer without an error would be the worst of all. */
+/** Rejects incomplete saved output, which would otherwise silently produce a truncated result. */
 
 import { basename, join } from "node:path";
 import { VolleyError } from "@volley/engine/wire/errors.js";
@@ -9,7 +9,7 @@ import type { InputFile } from "./splits.js";
 
 const NAMED_MAX = 3;
 
-/** `names` are all names in the folder, `files` those that will be read. Rejects with INPUT_INCOMPLETE. */
+/** `names` lists every entry in the folder, and `files` those that will be read. Rejects with INPUT_INCOMPLETE. */
 export async function checkWhole(
   folder: string,
   names: readonly string[],
@@ -24,12 +24,12 @@ export async function checkWhole(
   }
 }
 
-/** Undefined when the file is not ours. */
+/** Returns undefined if the file is not a Volley manifest. */
 async function readManifest(path: string, store: FileStore): Promise<Manifest | undefined> {
   try {
     return decodeManifest(await store.read(path, MANIFEST_BYTES_MAX), path);
   } catch (error) {
-    // A folder of that name, or a file too large to be a manifest of ours.
+    // The path is a folder, or the file is too large to be a Volley manifest.
     if (errorCode(error) === "EISDIR" || errorCode(error) === "EFBIG") return undefined;
     throw error;
   }

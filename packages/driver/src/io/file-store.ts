@@ -1,43 +1,45 @@
 /**
- * The few operations that listing input and committing output need of a file system: enough for a local disk, and small enough that a
- * test can put a faulty one in its place.
+ * The file system operations needed to list input and commit output. The interface is kept small so that tests can
+ * substitute an implementation that injects faults.
  *
- * Every operation rejects with an error that carries Node's `code` (ENOENT, EEXIST, EACCES, ENOTEMPTY, ...); callers compare codes.
- * Nothing is durable before `syncFile` or `syncFolder` resolved. Paths are absolute.
+ * Operations reject with errors that carry Node's `code` (ENOENT, EEXIST, EACCES, ENOTEMPTY, ...), which callers
+ * compare. Nothing is durable until `syncFile` or `syncFolder` has resolved. Paths are absolute.
  */
 
 export interface FileStat {
   readonly kind: "file" | "folder" | "other";
-  /** Bytes; 0 for what is no file. */
+  /** The size in bytes, or 0 if this is not a regular file. */
   readonly size: number;
-  /** Everybody may read it: there is nothing left to check. */
+  /** Whether the file is readable by everyone, in which case no access check is needed. */
   readonly isPublic?: boolean;
 }
 
-/** A name that stands in a folder, and what it names: undefined for a link to nothing. */
+/** A directory entry and its metadata. `stat` is undefined for a broken link. */
 export interface FoundPath {
   readonly path: string;
   readonly stat: FileStat | undefined;
 }
 
 export interface FileStore {
-  /** What stands at a path, links followed; undefined when nothing does (a link to nothing counts as nothing). */
+  /** Returns a path's metadata, following links. Returns undefined for a missing path or a broken link. */
   stat(path: string): Promise<FileStat | undefined>;
-  /** True when the path names anything, a link to nothing too. */
+  /** Returns whether the path exists, counting broken links. */
   occupied(path: string): Promise<boolean>;
   /** The path with all links resolved. */
   realPath(path: string): Promise<string>;
   /** Rejects (EACCES, EPERM) when the file or folder may not be read. */
   checkReadable(path: string): Promise<void>;
-  /** The names in a folder, in no order. */
+  /** Returns the names in a folder, in no particular order. */
   list(folder: string): Promise<readonly string[]>;
-  /** The whole of a small file; rejects with EFBIG when it is larger than `bytesMax`. */
+  /** Reads a small file in full. Rejects with EFBIG if it is larger than `bytesMax`. */
   read(path: string, bytesMax: number): Promise<Uint8Array>;
-  /** A new file with these bytes; rejects with EEXIST when the name is taken. Not yet durable. */
+  /** Creates a file with these bytes, without syncing it. Rejects with EEXIST if the path exists. */
   createExclusive(path: string, bytes: Uint8Array): Promise<void>;
-  /** A new folder; rejects with EEXIST when the name is taken, with ENOENT when its parent is missing. */
+  /** Creates a folder. Rejects with EEXIST if the path exists, or ENOENT if its parent is missing. */
   mkdir(path: string): Promise<void>;
-  /** Atomic. A file replaces a file; a folder replaces an empty folder at most (else ENOTEMPTY or EEXIST). */
+  /**
+   * Renames atomically. A file can replace a file, and a folder only an empty folder (otherwise ENOTEMPTY or EEXIST).
+   */
   rename(from: string, to: string): Promise<void>;
   removeFile(path: string): Promise<void>;
   /** Removes an empty folder; ENOTEMPTY otherwise. */
@@ -54,7 +56,7 @@ export function errorCode(error: unknown): string | undefined {
   return typeof code === "string" ? code : undefined;
 }
 
-/** An error with a code, as Node's own file errors have it. */
+/** Creates an error with a `code`, like Node's own file system errors. */
 export function fileError(code: string, operation: string, path: string): Error {
   return Object.assign(new Error(`${code}: ${operation} '${path}'`), { code, path });
 }

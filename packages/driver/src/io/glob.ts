@@ -1,15 +1,15 @@
 /**
- * Hadoop's globs: `*` any characters, `?` one, `[ab]` `[a-z]` `[!a]` `[^a]` one of (not of) a set, `{a,b}` alternatives (nested ones
- * and ones with slashes too), `\` takes the next character as it is. These wildcards match within one name;
- * glob-walk.ts adds `**`.
+ * Hadoop's glob syntax: `*` matches any characters, `?` one character, `[ab]` and `[a-z]` a character in a set, `[!a]`
+ * and `[^a]` one not in the set, and `{a,b}` alternatives, which may be nested or contain slashes. `\` escapes the next
+ * character. These wildcards match within one path segment; glob-walk.ts adds `**`.
  *
- * Names are matched by a walk with one point of return, not by a regular expression: a pattern such as `*a*a*a*b` costs length times
- * length at most.
+ * Matching uses a single backtracking point instead of a regular expression, so even a pattern such as `*a*a*a*b` takes
+ * at most O(pattern length * name length).
  */
 
 import { VolleyError } from "@volley/engine/wire/errors.js";
 
-/** `{a,b}{a,b}...` doubles with each group: a pattern past this is a mistake or an attack. */
+/** `{a,b}{a,b}...` doubles with each group. A pattern that exceeds this limit is a mistake or an attack. */
 const ALTERNATIVES_MAX = 10_000;
 
 interface CharacterSet {
@@ -20,10 +20,10 @@ interface CharacterSet {
 
 type Token = number | "*" | "?" | CharacterSet;
 
-/** One name of a pattern: `text` when it has no wildcard. */
+/** One path segment of a pattern. `text` is set if the segment has no wildcards. */
 export interface NamePattern {
   readonly text: string | undefined;
-  /** True when the pattern's own first character is `_` or `.`: it asks for hidden names. */
+  /** True if the pattern starts with a literal `_` or `.`, and so explicitly asks for hidden names. */
   readonly asksHidden: boolean;
   matches(name: string): boolean;
 }
@@ -33,7 +33,7 @@ export function isGlob(path: string): boolean {
   return /[*?[\]{}\\]/.test(path);
 }
 
-/** The patterns without braces that one with braces stands for, in the order written. */
+/** Expands braces into a list of brace-free patterns, in the order written. */
 export function expandBraces(pattern: string): string[] {
   let budget = ALTERNATIVES_MAX;
   const expand = (text: string): string[] => {
@@ -75,7 +75,7 @@ function firstGroup(text: string, pattern: string): Group | undefined {
   return undefined;
 }
 
-/** Where the `]` of the set that begins at `start` stands. A `]` in the first place belongs to the set. */
+/** Returns the index of the `]` that closes the set at `start`. A leading `]` is a member of the set. */
 function setEnd(text: string, start: number): number | undefined {
   let index = start + 1;
   if (text[index] === "!" || text[index] === "^") index++;
@@ -86,7 +86,7 @@ function setEnd(text: string, start: number): number | undefined {
   return undefined;
 }
 
-/** A pattern for one name of a path; braces must have been expanded. */
+/** Compiles the pattern for one path segment. Braces must already be expanded. */
 export function namePattern(pattern: string): NamePattern {
   const tokens = tokenize(pattern);
   const asksHidden = tokens[0] === 0x5f || tokens[0] === 0x2e;
@@ -151,7 +151,7 @@ function characterSet(inside: string, pattern: string): CharacterSet {
 
 function matchTokens(tokens: readonly Token[], name: readonly number[]): boolean {
   let [at, place] = [0, 0];
-  // After the last star met: the token that follows it, and where in the name the star's run ends for now.
+  // The backtracking point: the token after the last star, and where that star's match currently ends in the name.
   let [afterStar, runEnd] = [-1, 0];
   while (place < name.length) {
     const token = tokens[at];

@@ -1,9 +1,9 @@
-/** What a user may write for input: paths, file URLs, and several of them separated by commas. */
+/** Parses input locations: paths, file URLs, and comma-separated lists of them. */
 
 import { resolve } from "node:path";
 import { VolleyError } from "@volley/engine/wire/errors.js";
 
-/** A path or pattern as the file system has it: a `file:` URL becomes a path. Relative ones are left as they are. */
+/** Converts a `file:` URL to a file system path or pattern. Paths, including relative ones, are returned unchanged. */
 export function plainPath(path: string): string {
   const scheme = /^([A-Za-z][A-Za-z0-9+.-]+):/.exec(path)?.[1]?.toLowerCase();
   if (scheme === undefined || (scheme !== "file" && !path.startsWith("//", scheme.length + 1))) return path;
@@ -13,7 +13,7 @@ export function plainPath(path: string): string {
       `${path}: files at ${scheme}: cannot be read; name a local path or file:// URL`,
     );
   }
-  // Not by `new URL`: in a pattern, `?` begins no query.
+  // `new URL` is not used, because `?` in a pattern is a wildcard and not the start of a query.
   const [, host, rest] = /^file:(?:\/\/([^/]*))?(\/.*)$/is.exec(path) ?? [];
   if (rest === undefined || (host !== undefined && host !== "" && host !== "localhost")) {
     throw new VolleyError(
@@ -24,7 +24,7 @@ export function plainPath(path: string): string {
   return decodePercent(rest, path);
 }
 
-/** The same, from the root on. */
+/** Like `plainPath`, but resolves the result to an absolute path. */
 export function absolutePath(path: string): string {
   const plain = plainPath(path);
   try {
@@ -46,7 +46,7 @@ function decodePercent(text: string, url: string): string {
   }
 }
 
-/** Cuts at commas outside braces, as Hadoop does. */
+/** Splits at commas outside braces, as Hadoop does. */
 export function cutAtCommas(paths: string): string[] {
   const pieces: string[] = [];
   let depth = 0;

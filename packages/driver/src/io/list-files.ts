@@ -1,7 +1,7 @@
 /**
- * Input paths to splits, as Spark's textFile and wholeTextFiles take them: files, folders (their files, one level deep), globs, file URLs,
- * lists, and several in one text separated by commas. The order of what was written holds; what a folder or glob stands for comes in the
- * order of names, by UTF-16 code units of the whole path.
+ * Resolves input paths to splits, as Spark's textFile and wholeTextFiles do. Accepts files, folders (one level deep),
+ * globs, file URLs, lists and comma-separated strings. Inputs keep the order in which they were written. The files of a
+ * folder or glob are sorted by the UTF-16 code units of their full path.
  *
  * Differences from Hadoop: the part of a path that exists is taken literally, even if it contains commas or glob
  * characters, and a hidden file (`_x`, `.x`) is read when it is named explicitly.
@@ -23,8 +23,9 @@ import { fileNotFound } from "./not-found.js";
 import { combineFiles, cutFiles, type InputFile } from "./splits.js";
 
 /**
- * Splits grouped by partition. Rejects with FILE_NOT_FOUND, FILE_UNREADABLE (no permission, not a file, a folder inside a folder),
- * FILE_UNSUPPORTED (a compression format), INPUT_INCOMPLETE (a saved folder that is not whole) or INVALID_ARGUMENT (no path, a bad pattern, a URL of something else).
+ * Returns the splits grouped by partition. Rejects with FILE_NOT_FOUND, FILE_UNREADABLE (no permission, not a file, or
+ * a nested folder), FILE_UNSUPPORTED (an unsupported compression format), INPUT_INCOMPLETE (incomplete saved output) or
+ * INVALID_ARGUMENT (no path, an invalid pattern, or a non-file URL).
  */
 export async function listFiles(
   paths: readonly string[],
@@ -40,7 +41,7 @@ export async function listFiles(
   return cutFiles(taken, options.minPartitions);
 }
 
-/** The paths and patterns in one text that a user wrote. */
+/** Splits one user-supplied string into its paths and patterns. */
 async function piecesOf(written: string, store: FileStore): Promise<readonly string[]> {
   const isOne =
     !written.includes(",") ||
@@ -105,7 +106,7 @@ function ambiguous(path: string): VolleyError {
   );
 }
 
-/** Undefined when nothing has this name. */
+/** Returns undefined if the path does not exist. */
 async function lookAt(path: string, store: FileStore): Promise<FoundPath | undefined> {
   const stat = await unreadable(path, store.stat(path));
   return stat !== undefined || (await unreadable(path, store.occupied(path))) ? { path, stat } : undefined;
@@ -121,7 +122,7 @@ async function filesAt({ path, stat }: FoundPath, options: ListOptions, store: F
   return files;
 }
 
-/** Undefined for what is left out: a folder (wholeTextFiles), or a file that went away since the folder was listed. */
+/** Returns undefined for skipped entries: subfolders (for wholeTextFiles) and files deleted since the listing. */
 async function fileInFolder(path: string, options: ListOptions, store: FileStore): Promise<InputFile | undefined> {
   const found = await lookAt(path, store);
   if (found === undefined) return undefined;
@@ -144,7 +145,7 @@ async function inputFile(path: string, stat: FileStat | undefined, store: FileSt
   return { path, size: stat.size };
 }
 
-/** A failed look at the input as the user's error. */
+/** Converts a file system error from `step` to FILE_UNREADABLE. */
 async function unreadable<T>(path: string, step: Promise<T>): Promise<T> {
   try {
     return await step;

@@ -1,4 +1,4 @@
-/** The file store of this machine. */
+/** The `FileStore` for the local file system. */
 
 import {
   access,
@@ -56,7 +56,7 @@ export const localFileStore: FileStore = {
   removeFolder: (path) => rmdir(path),
   syncFile: (path) => sync(path, "r+"),
   async syncFolder(path) {
-    // Windows has no handle on a folder that could be flushed; its file system journals renames by itself.
+    // Windows cannot flush a directory handle, but its file system journals renames.
     if (process.platform !== "win32") await sync(path, "r");
   },
 };
@@ -70,7 +70,10 @@ async function sync(path: string, flags: string): Promise<void> {
   }
 }
 
-/** Codes that say that nothing can stand at a path: something on the way is no folder; longer than any name (a list of files separated by commas). */
+/**
+ * Error codes that mean that a path does not exist. ENOTDIR occurs when an ancestor is not a folder, and ENAMETOOLONG
+ * when the path is really a long comma-separated list.
+ */
 const MISSING_CODES: readonly (string | undefined)[] = ["ENOENT", "ENOTDIR", "ENAMETOOLONG"];
 
 async function unlessMissing<T>(found: Promise<T>): Promise<T | undefined> {

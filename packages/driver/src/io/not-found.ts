@@ -1,4 +1,4 @@
-/** The error for input that is not there: names the path, the nearest folder that is there, and names in it that look alike. */
+/** Builds the error for missing input, which names the path, the nearest existing folder and similar names in it. */
 
 import { basename, dirname, join } from "node:path";
 import { VolleyError } from "@volley/engine/wire/errors.js";
@@ -8,7 +8,7 @@ import { expandBraces, isGlob, namePattern } from "./glob.js";
 import { isHidden } from "./glob-walk.js";
 
 const SUGGESTIONS_MAX = 3;
-/** More names than this are not looked through for similar ones. */
+/** Folders with more entries than this are not searched for similar names. */
 const NAMES_MAX = 5_000;
 
 /** `path` is absolute. */
@@ -24,7 +24,7 @@ export async function fileNotFound(path: string, written: string, store: FileSto
   return new VolleyError("FILE_NOT_FOUND", what + from + nearest + hint + passedOver + home, { details: { path } });
 }
 
-/** The deepest existing folder over a path, and the first name that is missing in it. */
+/** Returns the deepest existing ancestor of a path, and the first path segment that is missing from it. */
 async function nearestFolder(path: string, store: FileStore): Promise<readonly [string, string]> {
   let [folder, missing] = [dirname(path), basename(path)];
   while (folder !== dirname(folder) && (isGlob(folder) || (await store.stat(folder))?.kind !== "folder")) {
@@ -38,12 +38,12 @@ async function namesIn(folder: string, store: FileStore): Promise<readonly strin
     const names = await store.list(folder);
     return names.length > NAMES_MAX ? [] : names;
   } catch {
-    // The folder may not be listed: the error is about the missing path, and does without the hint.
+    // If the folder cannot be listed, the missing path is reported without a hint.
     return [];
   }
 }
 
-/** A pattern that only hidden names match finds nothing, and its author sees the files there. */
+/** Explains why a pattern that matches only hidden names found nothing, since the user can see that the files exist. */
 async function hiddenText(folder: string, pattern: string, store: FileStore): Promise<string> {
   if (!isGlob(pattern)) return "";
   const patterns = expandBraces(pattern).map(namePattern);

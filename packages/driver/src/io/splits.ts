@@ -1,6 +1,7 @@
 /**
- * Files to partitions, with the counts that Apache Spark shows. The rules are Hadoop's: FileInputFormat.getSplits for what may be cut
- * (Spark's textFile), CombineFileInputFormat for whole files that share partitions (Spark's wholeTextFiles and binaryFiles).
+ * Assigns files to partitions, producing the same partition counts as Apache Spark. It follows Hadoop's
+ * FileInputFormat.getSplits for splittable files (Spark's textFile), and CombineFileInputFormat for whole files that
+ * share partitions (Spark's wholeTextFiles and binaryFiles).
  */
 
 import type { FileSplit } from "@volley/engine/task/task-io.js";
@@ -10,24 +11,27 @@ export interface InputFile {
   readonly path: string;
   /** Bytes. */
   readonly size: number;
-  /** How its bytes are to be unpacked; such a file cannot be cut. */
+  /** The compression codec. Compressed files cannot be split. */
   readonly codec?: FileSplit["codec"];
 }
 
-/** Hadoop's block size on a local disk (fs.local.block.size), in bytes: no partition is larger, however few are asked for. */
+/**
+ * Hadoop's local block size (fs.local.block.size), in bytes. It caps the split size, however few partitions are
+ * requested.
+ */
 const BLOCK_BYTES = 32 * 1024 * 1024;
-/** The last split of a file may be larger by this factor, so that no file ends in a crumb. */
+/** The last split of a file may be larger by this factor, to avoid a tiny final split. */
 const SPLIT_SLOP = 1.1;
 /** Spark's spark.files.maxPartitionBytes. */
 const STREAM_PARTITION_BYTES_MAX = 128 * 1024 * 1024;
 
-/** One split a partition; an empty file is one empty split. */
+/** Returns one split per partition. An empty file is skipped, or is one empty split if `minPartitions` is 0. */
 export function cutFiles(files: readonly InputFile[], minPartitions: number): FileSplit[][] {
   const total = files.reduce((sum, file) => sum + file.size, 0);
   const goalSize = Math.floor(total / Math.max(1, minPartitions));
   const splitSize = Math.max(1, Math.min(goalSize, BLOCK_BYTES));
   return files.flatMap((file) => {
-    // Spark leaves out the splits of nothing (spark.hadoopRDD.ignoreEmptySplits).
+    // Spark omits empty splits (spark.hadoopRDD.ignoreEmptySplits).
     if (minPartitions > 0 && file.size === 0) return [];
     const cuttable = minPartitions > 0 && file.codec === undefined;
     return (cuttable ? cutFile(file, splitSize) : [wholeFile(file)]).map((split) => [split]);
@@ -50,8 +54,9 @@ function wholeFile({ path, size, codec }: InputFile): FileSplit {
 }
 
 /**
- * Whole files, several to a partition: a partition is closed once it holds at least the limit. The limit is total / minPartitions
- * (wholeTextFiles), or with `openCostBytes` the one of binaryFiles, in which each file counts for that much more.
+ * Packs whole files into partitions, closing each partition once it reaches a size limit. The limit is total /
+ * minPartitions (wholeTextFiles). With `openCostBytes` it follows binaryFiles, which adds that cost to each file's size
+ * when computing the limit.
  */
 export function combineFiles(
   files: readonly InputFile[],
@@ -82,8 +87,9 @@ function partitionLimit(files: readonly InputFile[], minPartitions: number, open
 }
 
 /**
- * Hadoop puts empty files (which lie on no host) into a partition of their own when no rest of others is left to join. Ours stay in the
- * order of names; the count is made the same by parting the file that closed a group from the empty ones before it.
+ * Hadoop puts empty files, which have no host, in their own partition when there are no leftover files to join. We keep
+ * files in name order, and match Hadoop's partition count by separating the file that closed a group from the empty
+ * files before it.
  */
 function withEmptyFilesCounted(groups: InputFile[][], hasRest: boolean): InputFile[][] {
   const isEmpty = (file: InputFile): boolean => file.size === 0;

@@ -1,9 +1,10 @@
-/** Results from this size on are decoded while others are still to come. */
+/** Results of at least this size are decoded while other results are still outstanding. */
 const EARLY_BYTES_MIN = 64 << 10;
 
 /**
- * The rows of results that arrive while a job runs. Large ones are decoded one by one, each after what the event loop had to do already, such as sending
- * the next tasks out: so the driver has work while executors have, and not all of a large answer lies here as blocks and as rows.
+ * Collects result rows while a job runs. Large results are decoded one at a time, each after pending event loop work
+ * such as launching the next tasks. Decoding therefore overlaps with execution, and a large result is not held in
+ * memory entirely as both blocks and rows.
  */
 export class ArrivingRows {
   readonly #decode: (block: Uint8Array) => readonly unknown[];
@@ -15,14 +16,14 @@ export class ArrivingRows {
     this.#decode = decode;
   }
 
-  /** A partition's result; of one that comes again the last counts. */
+  /** Adds a partition's result, replacing any earlier result for that partition. */
   add(partition: number, block: Uint8Array): void {
     this.#rows.delete(partition);
     this.#blocks.set(partition, block);
     if (block.byteLength >= EARLY_BYTES_MIN && this.#early.push(partition) === 1) setImmediate(() => this.#next());
   }
 
-  /** The rows of a partition, once. Throws what decoding throws. */
+  /** Removes and returns a partition's rows. Throws if decoding fails. */
   take(partition: number): readonly unknown[] {
     const rows = this.#rows.get(partition) ?? this.#decode(this.#blocks.get(partition) as Uint8Array);
     this.#rows.delete(partition);
@@ -37,7 +38,7 @@ export class ArrivingRows {
       if (block !== undefined) this.#rows.set(partition, this.#decode(block));
       this.#blocks.delete(partition);
     } catch {
-      // It is decoded once more for who asks for the rows, and thrown there.
+      // `take` decodes the block again and throws the error to its caller.
     }
     this.#early.shift();
     if (this.#early.length > 0) setImmediate(() => this.#next());

@@ -1,6 +1,7 @@
 /**
- * Checkpoints: after the first action on an RDD that asked for one, its rows are written down and its lineage ends there (Spark's
- * doCheckpoint). Reliable ones are folders committed like any saved output; local ones are the cached partitions themselves.
+ * After the first action on an RDD marked for checkpointing, saves its rows and truncates its lineage (Spark's
+ * doCheckpoint). A reliable checkpoint is a directory committed like any saved output. A local checkpoint consists of
+ * the cached partitions themselves.
  */
 
 import { dirname, join } from "node:path";
@@ -23,16 +24,16 @@ export interface CheckpointHost {
   numPartitions(node: RddNode): Promise<number>;
   run(request: JobRequest): Promise<unknown>;
   save(request: SaveRequest): Promise<void>;
-  /** Nothing stands behind its cached partitions any more. */
+  /** Tells the scheduler that the node's cached partitions no longer have a lineage to be recomputed from. */
   cut(node: RddNode): void;
   readonly truncator: LineageTruncator;
-  /** Removes what applications that died left in the folder that all share. */
+  /** Removes files that crashed applications left in the shared checkpoint directory. */
   sweep(root: string): Promise<void>;
 }
 
 export class Checkpoints {
   readonly #host: CheckpointHost;
-  /** Nodes that asked: while there are none, no job looks for them. */
+  /** Nodes marked for checkpointing. While this is empty, jobs skip the lineage search. */
   readonly #wanted = new Set<WeakRef<RddNode>>();
   readonly #underWay = new WeakMap<RddNode, Promise<void>>();
   /** For local checkpoints: resolves when executors no longer drop the partitions that were already cached. */
@@ -49,20 +50,20 @@ export class Checkpoints {
     if (secured !== undefined) this.#secured.set(node, secured);
   }
 
-  /** After a job over `root`: writes what was asked for in its lineage. */
+  /** Writes the requested checkpoints in the lineage of `root`, after a job on `root` has finished. */
   async afterJob(root: RddNode): Promise<void> {
     this.#host.truncator.truncatePending();
     if (this.#wanted.size === 0) return;
     for (const reference of this.#wanted) if (reference.deref() === undefined) this.#wanted.delete(reference);
     const settings = (node: RddNode) => this.#host.settingsOf(node);
-    // What lies above a checkpoint is cut off by it.
+    // Stop at checkpoints, because they cut off their ancestors.
     const isEnd = (node: RddNode) =>
       settings(node).checkpointed !== undefined || settings(node).checkpointWanted !== "no";
     const nodes = parentsFirst([root], (node) => (isEnd(node) ? [] : node.inputs));
     for (const node of nodes) {
       if (settings(node).checkpointed !== undefined || settings(node).checkpointWanted === "no") continue;
       let writing = this.#underWay.get(node);
-      // A job that belongs to the writing itself must not wait for it.
+      // The job that writes the checkpoint also gets here, and must not wait for itself.
       if (writing !== undefined) continue;
       writing = this.#write(node).finally(() => this.#underWay.delete(node));
       this.#underWay.set(node, writing);
@@ -80,7 +81,7 @@ export class Checkpoints {
         ? await this.#local(node, site, partitions)
         : await this.#reliable(node, site);
     assert((await numPartitions(stand)) === partitions, "a checkpoint has the partitions of its RDD");
-    // Unpersisted meanwhile: nothing is kept that could stand for it.
+    // If the RDD was unpersisted in the meantime, there is no stored data to replace it with.
     if (settings.checkpointWanted !== "no") settings.checkpointed = { node: stand, path };
     settings.checkpointWanted = "no";
     for (const reference of this.#wanted) if (reference.deref() === node) this.#wanted.delete(reference);
@@ -98,7 +99,7 @@ export class Checkpoints {
     return { stand: checkpointFile(this.#host.makeAt(site), path), path };
   }
 
-  /** What others left is no reason for this application to fail. */
+  /** Failing to clean up after other applications only causes a warning. */
   #sweepOnce(root: string): Promise<void> {
     let swept = this.#swept.get(root);
     if (swept === undefined) {
@@ -111,7 +112,7 @@ export class Checkpoints {
     return swept;
   }
 
-  /** Computes the partitions that the action left out, so that all are cached. */
+  /** Computes the partitions that the action skipped, so that all partitions are cached. */
   async #local(node: RddNode, site: CallSite, partitions: number): Promise<{ stand: RddNode; path: undefined }> {
     await this.#secured.get(node);
     await this.#host.run({ node, sink: count(), site });

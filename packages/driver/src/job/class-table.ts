@@ -1,12 +1,16 @@
-/** The user's classes whose instances are rows: numbered when first met; their definitions are blocks that executors ask for. */
+/**
+ * Registry of user classes whose instances appear in rows. Classes get an id on first use, and executors fetch their
+ * definitions as blocks.
+ */
 
 import type { ClassRegistry } from "@volley/engine/columnar/types.js";
 import { VolleyError } from "@volley/engine/wire/errors.js";
 import { classesOf } from "../closure/package-classes.js";
 
 /**
- * Puts a definition where executors find it that meet an instance first: a class, or all classes of a package. It throws for a class that cannot travel; of one
- * that can (`isLate`) the definition is made when it is asked for: packages have hundreds of classes that no row is of.
+ * Publishes the definition of a class, or of all classes in a package, for executors to fetch when they first see an
+ * instance. Throws if the class cannot be serialized. If it is known to be serializable (`isLate`), the definition is
+ * built on demand, because packages have hundreds of classes that never appear in rows.
  */
 type Publish = (classId: number, define: () => unknown, isLate: boolean) => void;
 
@@ -20,12 +24,15 @@ export class ClassTable implements ClassRegistry {
     this.#publish = publish;
   }
 
-  /** Of a class whose instances the driver sends. */
+  /** Returns the id of a class whose instances the driver sends. */
   idOf(constructor: Function): number {
     return this.#numbered(constructor, false);
   }
 
-  /** Of a class that a capture has met: it can travel, and is defined where it is used. */
+  /**
+   * Returns the id of a class found during closure capture. It is known to be serializable, so its definition is built
+   * on demand.
+   */
   idOfCaptured(constructor: Function): number {
     return this.#numbered(constructor, true);
   }
@@ -40,7 +47,7 @@ export class ClassTable implements ClassRegistry {
     return id;
   }
 
-  /** Under which the classes of a package can be asked for. */
+  /** Returns the id under which executors can request the classes of a package. */
   idOfPackage(folder: string): number {
     let id = this.#folderToId.get(folder);
     if (id === undefined) {

@@ -1,6 +1,6 @@
 /**
- * Frees what executors hold for RDDs that the script no longer refers to: shuffle outputs, cached and source blocks (Spark's
- * ContextCleaner). A node is collected by JavaScript's own garbage collection; this only follows it.
+ * Frees the shuffle outputs, cached blocks and source blocks of RDDs that the script no longer references, like Spark's
+ * ContextCleaner. Cleanup is triggered when JavaScript's garbage collector collects the RDD node.
  */
 
 import type { RddNode } from "@volley/engine/rdd/node.js";
@@ -15,7 +15,7 @@ export class Cleaner {
   readonly #registry: FinalizationRegistry<Held>;
   readonly #idToExchange = new Map<number, WeakRef<RddNode>>();
 
-  /** `free` is called some time after a node is gone. */
+  /** `free` is called some time after a node has been garbage collected. */
   constructor(free: (held: Held) => void) {
     this.#registry = new FinalizationRegistry((held) => {
       this.#idToExchange.delete(held.rddId);

@@ -1,4 +1,7 @@
-/** What has been found out about nodes: splits, ranges, numbers of partitions. Kept as long as the node lives, found once. */
+/**
+ * Caches the planning metadata of RDD nodes: splits, ranges and partition counts. Each value is computed once and lives
+ * as long as its node.
+ */
 
 import { assert } from "@volley/engine/lib/assert.js";
 import { operatorOf } from "@volley/engine/operators/define-operator.js";
@@ -18,7 +21,7 @@ interface Known {
 
 export class FactStore implements Facts {
   readonly #known = new WeakMap<RddNode, Known>();
-  /** Apart from the counts: `partitions` asks for what was prepared. */
+  /** Stored separately from the counts, because `partitions` reads the prepared value to compute a count. */
   readonly #prepared = new WeakMap<RddNode, unknown>();
   readonly #underWay = new WeakMap<RddNode, Promise<unknown>>();
   readonly #settingsOf: (node: RddNode) => RddSettings;
@@ -50,12 +53,12 @@ export class FactStore implements Facts {
     return this.#known.has(node);
   }
 
-  /** The number of partitions if no file, row or sample has to be looked at for it. */
+  /** Returns the number of partitions if it can be determined without reading files, rows or samples. */
   knownPartitions(root: RddNode): number | undefined {
     return knownPartitions(root, (node) => this.#known.get(node)?.numPartitions);
   }
 
-  /** Finds out all that planning a job over `root` needs, parents first. What failed is tried again next time. */
+  /** Computes the metadata needed to plan a job on `root`, parents first. Failed steps are retried on the next call. */
   async prepareAll(root: RddNode, tools: PrepareTools): Promise<void> {
     const parentsOf = (node: RddNode) => {
       if (this.#known.has(node)) return [];
@@ -83,7 +86,7 @@ export class FactStore implements Facts {
     this.#known.set(node, { numPartitions });
   }
 
-  /** Two jobs that start at once share what one of them finds; if that one is cancelled, the other looks for itself. */
+  /** Concurrent jobs share one preparation. If the job running it is cancelled, another job runs it again. */
   async #prepareOnce(node: RddNode, tools: PrepareTools): Promise<unknown> {
     for (let others = this.#underWay.get(node); others !== undefined; others = this.#underWay.get(node)) {
       try {

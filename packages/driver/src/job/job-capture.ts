@@ -1,6 +1,6 @@
 /**
- * All that the functions of a job capture, read at the moment when the action is called (Spark's rule: later changes do not count). One
- * envelope for the whole job, so that two functions that share a variable share it on the executors too.
+ * A snapshot of the values that a job's functions capture, taken when the action is called. As in Spark, later changes
+ * have no effect. The whole job uses one envelope, so functions that share a variable also share it on the executors.
  */
 
 import type { ValueInfo } from "@volley/engine/analysis/function-info.js";
@@ -13,7 +13,7 @@ import { currentEnvironment } from "./job-environment.js";
 
 type Owner = RddNode | Sink;
 
-/** Makes an envelope of values; `siteOf` says for each root whose it is. */
+/** Serializes values into an envelope. `siteOf` returns the call site that each root value belongs to. */
 export type CaptureValues = (
   roots: readonly unknown[],
   siteOf: (root: number) => CallSite,
@@ -22,13 +22,16 @@ export type CaptureValues = (
 export class JobCapture {
   readonly #capture: CaptureValues;
   readonly #actionSite: CallSite;
-  /** Envelope and first root of each owner's bindings. */
+  /** The envelope id and first root index of each owner's bindings. */
   readonly #places = new WeakMap<Owner, readonly [number, number]>();
   readonly #rootInfos = new Map<number, readonly ValueInfo[]>();
   readonly envelopeIds = new Set<number>();
   readonly environment = currentEnvironment();
 
-  /** `goesUp` says whether the parents of a node are to be captured too: not where their shuffle is written already. */
+  /**
+   * `goesUp` returns the parents of a node that must also be captured. It returns none if the node's shuffle is already
+   * written.
+   */
   constructor(
     root: RddNode,
     sink: Sink,
@@ -41,7 +44,10 @@ export class JobCapture {
     this.#take([...parentsFirst([root], goesUp), sink]);
   }
 
-  /** [envelope, root] of a binding. What was not captured with the job (a sampling sink's own) is captured now. */
+  /**
+   * Returns the [envelope, root] location of a binding. Bindings not captured with the job, such as those of a sampling
+   * sink, are captured now.
+   */
   place(owner: Owner, index: number): readonly [number, number] {
     let place = this.#places.get(owner);
     if (place === undefined) {
@@ -57,7 +63,7 @@ export class JobCapture {
     return this.#rootInfos.get(envelopeId)?.[root] as ValueInfo;
   }
 
-  /** Values found since the action was called: plain data. */
+  /** Captures plain data that was computed after the action was called. */
   captureLate(values: readonly unknown[]): readonly (readonly [number, number])[] {
     const id = this.#envelope(values, () => this.#actionSite);
     return values.map((_, root) => [id, root] as const);

@@ -1,6 +1,6 @@
 /**
- * An action from its call to its answer: capture at once, then prepare, plan, run, decode. The way of a job through the driver, in
- * the order of the methods.
+ * Runs an action from call to result: capture closures synchronously, then prepare, plan, run and decode. The methods
+ * appear in that order.
  */
 
 import { count } from "@volley/engine/actions/count.js";
@@ -54,14 +54,14 @@ export class JobRunner {
   readonly #sources = new WeakSet<RddNode>();
   readonly #sliceEncoder: SliceEncoder;
   readonly #rowsRead: RowsRead;
-  /** Captures of actions that run more than one job. */
+  /** Closure captures of actions that run more than one job. */
   readonly #actions = new WeakMap<object, JobCapture>();
   readonly #endedActions = new FinalizationRegistry<ReadonlySet<number>>((envelopeIds) => this.#letGoOf(envelopeIds));
-  /** Labels of actions between their call and the end of their job; a reason once they are to end. */
+  /** The labels of each action in progress, mapped to a cancellation reason once it has been cancelled. */
   readonly #underWay = new Map<JobLabels, string | undefined>();
   #stageIds = 0;
   #stageKeys = 0;
-  /** An action, or a question that looks at data, has been asked for. */
+  /** Whether an action, or an introspection call that reads data, has been requested. */
   wasAsked = false;
 
   constructor(parts: JobRunnerParts) {
@@ -77,8 +77,8 @@ export class JobRunner {
   }
 
   /**
-   * Runs a job; `onResult` gets the block of each partition as it comes. Captures before it returns its promise, which gives the partitions
-   * in the order asked for.
+   * Runs a job and calls `onResult` with each partition's block as it arrives. Closures are captured synchronously. The
+   * promise resolves to the partition indices in the requested order.
    */
   run(request: JobRequest, onResult: OnResult): Promise<readonly number[]> {
     this.wasAsked = true;
@@ -102,12 +102,12 @@ export class JobRunner {
       });
   }
 
-  /** Cancels actions whose job the driver does not know yet: they are still looking at files or sampling keys. */
+  /** Cancels actions that have not submitted their job yet because they are still listing files or sampling keys. */
   cancelUnderWay(matches: (labels: JobLabels) => boolean, reason: string): void {
     for (const labels of this.#underWay.keys()) if (matches(labels)) this.#underWay.set(labels, reason);
   }
 
-  /** Envelopes of an action that may run further jobs go with the action's object. */
+  /** If the action may run more jobs, its envelopes are only released when the action object is garbage collected. */
   #letGo(capture: JobCapture, request: JobRequest): void {
     if (request.action === undefined) this.#letGoOf(capture.envelopeIds);
   }
@@ -116,7 +116,7 @@ export class JobRunner {
     for (const id of envelopeIds) this.stages.letGo(id);
   }
 
-  /** The plan of what an action over a node would run. */
+  /** Returns the plan that an action on the node would run. */
   async explain(request: JobRequest): Promise<PlannedJob> {
     this.wasAsked = true;
     const capture = this.#captureJob(request);
@@ -128,7 +128,7 @@ export class JobRunner {
     }
   }
 
-  /** Finds out a node's number of partitions. */
+  /** Determines a node's number of partitions. */
   async numPartitions(request: Omit<JobRequest, "sink">): Promise<number> {
     const { facts } = this.#parts;
     if (!facts.isKnown(request.node)) {
@@ -279,7 +279,7 @@ export class JobRunner {
     };
   }
 
-  /** Slices given to parallelize become blocks of the driver, encoded when an executor asks. */
+  /** Registers the slices passed to parallelize as driver blocks, which are encoded when an executor requests them. */
   #registerSources(root: RddNode): void {
     const { driver } = this.#parts;
     const parentsOf = (node: RddNode) => (isExchange(node) && driver.isShuffleComplete(node.id) ? [] : node.inputs);

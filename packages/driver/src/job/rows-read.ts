@@ -1,6 +1,7 @@
 /**
- * Actions of several jobs (the rounds of `take`, the partitions of an iterator) read each row once only if their jobs read the same rows. Where functions do
- * not depend on their rows alone, what is computed again after a loss may come in other places: then the action must not go on from where it was.
+ * An action that runs several jobs (the rounds of `take`, the partitions of an iterator) returns each row exactly once
+ * only if all its jobs see the same shuffle data. With nondeterministic functions, recomputed rows may land in
+ * different positions, so the action must fail instead of continuing.
  */
 
 import type { PlannedStage } from "@volley/engine/plan/planned-job.js";
@@ -15,7 +16,10 @@ export class RowsRead {
     this.#versionOf = versionOf;
   }
 
-  /** After a job of that action, before anybody sees its rows. Throws NONDETERMINISTIC_OUTPUT. */
+  /**
+   * Called after each job of the action, before its rows are returned. Throws NONDETERMINISTIC_OUTPUT if the shuffle
+   * data has changed.
+   */
   check(action: object, { stageId, parentShuffleIds }: PlannedStage): void {
     const read = this.#read.get(action) ?? new Map<number, number>();
     this.#read.set(action, read);

@@ -1,24 +1,25 @@
 /**
- * Rows given to parallelize as blocks. The driver's heap is full of the user's rows then, and what lies beside it brings V8 to look through all of it sooner: so the
- * batches of a block wait in memory that is used again, and their own is gone with the next small collection.
+ * Encodes rows passed to parallelize as blocks. The driver's heap is full of the user's rows at this point, and extra
+ * allocations trigger a full garbage collection sooner. Batches are therefore copied into reusable slabs, so that their
+ * original buffers are freed by the next minor collection.
  */
 
 import { BlockWriter } from "@volley/engine/columnar/block-writer.js";
 import type { ClassRegistry } from "@volley/engine/columnar/types.js";
 
-/** Some batches fit into a slab; a larger one stays where it is. */
+/** A slab holds several batches. A batch larger than a slab is not copied. */
 const SLAB_BYTES = 4 << 20;
 
 export class SliceEncoder {
   readonly #classes: ClassRegistry;
-  /** Slabs of earlier blocks, until V8 wants their memory. */
+  /** Slabs from earlier blocks, held weakly so that V8 can reclaim them. */
   #slabs = new WeakRef<Uint8Array[]>([]);
 
   constructor(classes: ClassRegistry) {
     this.#classes = classes;
   }
 
-  /** The same bytes as `encodeRows` gives. Throws what the writer throws. */
+  /** Returns the same bytes as `encodeRows`. Errors from the writer propagate. */
   encode(rows: readonly unknown[]): Uint8Array {
     const waiting = new WaitingBatches(this.#takeSlabs());
     const writer: BlockWriter = new BlockWriter(this.#classes, {
@@ -51,7 +52,7 @@ class WaitingBatches {
     this.#slabs = slabs;
   }
 
-  /** Returns its number. */
+  /** Stores a batch and returns its index. */
   put(body: Uint8Array): number {
     return this.#bodies.push(body.byteLength > SLAB_BYTES ? body : this.#copy(body)) - 1;
   }

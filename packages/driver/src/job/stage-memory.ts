@@ -1,7 +1,7 @@
 /**
- * The map stages that were planned for shuffles. A shuffle that was written, or is being written, keeps the stage (with what its functions
- * captured) that writes it: jobs share it, and outputs that are lost, whenever that is, are computed again from the same envelope. One that
- * no job has finished keeps nothing, as executors keep nothing of it: the next job captures anew.
+ * Retains the planned map stage of each shuffle that is written or being written, along with its captured closure
+ * values. Jobs share the stage, and lost outputs are always recomputed from the same envelope. Nothing is retained for
+ * a shuffle that no job finished, either here or on executors, so the next job captures again.
  */
 
 import { assert } from "@volley/engine/lib/assert.js";
@@ -40,7 +40,7 @@ export class StageMemory {
     this.#releaseEnvelope = releaseEnvelope;
   }
 
-  /** The stage that writes this shuffle, if its output was there at one time or is on its way. */
+  /** Returns the stage that writes this shuffle, if the shuffle is being written or was complete at some point. */
   get(exchange: RddNode): PlannedStage | undefined {
     return this.#exchangeToPlan.get(exchange)?.stage;
   }
@@ -59,7 +59,7 @@ export class StageMemory {
     return [...this.#runningJobs].flat();
   }
 
-  /** An envelope is kept until as many `letGo` as `hold` have been said of it. */
+  /** Increments the envelope's reference count. Each `hold` must be matched by a `letGo`. */
   hold(envelopeId: number): void {
     this.#addUser(envelopeId);
   }
@@ -68,7 +68,7 @@ export class StageMemory {
     this.#removeUser(envelopeId);
   }
 
-  /** A job begins to use these stages. Returns what ends that. */
+  /** Marks the stages as used by a job. Returns a function that releases them. */
   use(stages: readonly PlannedStage[], capture: JobCapture): () => void {
     this.#runningJobs.add(stages);
     const used: (readonly [number, Remembered])[] = [];

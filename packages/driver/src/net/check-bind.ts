@@ -3,7 +3,7 @@ import { isLoopback } from "@volley/engine/wire/loopback.js";
 
 let hasWarned = false;
 
-/** An address that others can reach needs TLS, or somebody who says that it need not: throws INVALID_OPTION. */
+/** Throws INVALID_OPTION for a non-loopback address without TLS, unless `insecure` is set. */
 export function checkBind(host: string, hasTls: boolean, insecure: boolean): void {
   if (isLoopback(host) || hasTls) return;
   if (!insecure) {

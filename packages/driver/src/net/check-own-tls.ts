@@ -2,12 +2,12 @@ import { VolleyError } from "@volley/engine/wire/errors.js";
 import { CLOSED_HINT, clientTls, type Tls, tlsRefusal } from "@volley/engine/wire/tls.js";
 import { Pool } from "undici";
 
-/** A handshake and an answer that is none: on one machine there is nothing to wait for. */
+/** The check is just a handshake and a trivial response on the same machine, so a short timeout is enough. */
 const LIMIT_MS = 5_000;
 
 /**
- * Dials the driver's own server as an executor will, so that a certificate that nobody can accept (another authority's, another name's, not for clients)
- * is an error where the user can see it. Throws TLS_REFUSED.
+ * Connects to the driver's own server as an executor would, so that an unusable certificate (wrong CA, wrong name, not
+ * valid for clients) is reported directly to the user. Throws TLS_REFUSED.
  */
 export async function checkOwnTls(url: string, tls: Tls): Promise<void> {
   const pool = new Pool(url, { connect: { ...clientTls(tls), timeout: LIMIT_MS }, headersTimeout: LIMIT_MS });

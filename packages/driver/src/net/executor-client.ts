@@ -1,6 +1,7 @@
 /**
- * The driver's calls to one executor. Every call is safe to repeat ((epoch, seq) tells a repetition), so that one whose socket was reset is tried
- * once more on a fresh one. An executor answers at once: a call that has no answer after HEADERS_TIMEOUT_MS has failed.
+ * The driver's HTTP client for one executor. All calls are idempotent (duplicates are detected by epoch and seq), so a
+ * call whose socket was reset is retried once on a new socket. Executors respond immediately, so a call without a
+ * response after HEADERS_TIMEOUT_MS has failed.
  */
 import { crc32 } from "node:zlib";
 import { VolleyError } from "@volley/engine/wire/errors.js";
@@ -19,12 +20,12 @@ import { CLOSED_HINT, clientTls, type Tls, tlsRefusal } from "@volley/engine/wir
 import { type Dispatcher, Pool } from "undici";
 
 const HEADERS_TIMEOUT_MS = 15_000;
-/** Between two pieces of a body, not for the whole. */
+/** Applies between two chunks of a body, not to the whole body. */
 const BODY_TIMEOUT_MS = 15_000;
 const CONNECT_TIMEOUT_MS = 5_000;
 /** Below the server's 72 s, so that no request goes out on a socket that the server is closing. */
 const KEEP_ALIVE_MS = 30_000;
-/** One for control messages, which go one after the other, the rest for results. */
+/** One connection for control messages, which are sent sequentially, and the rest for fetching results. */
 const CONNECTIONS_MAX = 5;
 
 export interface ExecutorAddress {
@@ -55,7 +56,10 @@ export class ExecutorClient {
     });
   }
 
-  /** Resolves once the executor has the tasks, not when they are done; with its report, if they were within a moment. */
+  /**
+   * Resolves once the executor has received the tasks, without waiting for them to finish. The reply includes a report
+   * if they finished almost immediately.
+   */
   async launch(
     request: LaunchRequest,
     frames: readonly Uint8Array[],
@@ -65,7 +69,7 @@ export class ExecutorClient {
     const { json, frames: answered } = decodeFrames(answer);
     const reply = LaunchReplySchema.safeParse(parseBoundedJson(json));
     if (!reply.success) throw this.#error("PROTOCOL", "answered a launch with something else");
-    // A port can be anybody's after its owner died.
+    // Another process may have taken over the port after the executor died.
     if (reply.data.executorId !== this.address.executorId)
       throw this.#error("EXECUTOR_LOST", `is another executor now (${reply.data.executorId})`);
     return { reply: reply.data, frames: answered };
@@ -83,7 +87,7 @@ export class ExecutorClient {
     await this.#post("/v1/stop", JSON.stringify(request), "application/json");
   }
 
-  /** A block's bytes, checked. Throws BLOCK_LOST, BLOCK_CORRUPT or EXECUTOR_LOST. */
+  /** Fetches a block and verifies its checksum. Throws BLOCK_LOST, BLOCK_CORRUPT or EXECUTOR_LOST. */
   async fetchBlock(name: string, bytesMax: number): Promise<Uint8Array> {
     const response = await this.#request({
       method: "GET",
@@ -104,7 +108,7 @@ export class ExecutorClient {
     return received.bytes;
   }
 
-  /** Drops every connection; calls under way fail. */
+  /** Closes all connections. Calls in flight fail. */
   async close(): Promise<void> {
     await this.#pool.destroy();
   }
@@ -172,14 +176,20 @@ export class ExecutorClient {
   }
 }
 
-/** A call was cut off, and then nobody listened any more: what it asked for may have begun, and been the end of the process. */
+/**
+ * The connection was reset during a call and the retry was refused. The requested work may have started and crashed the
+ * process.
+ */
 export class EndedMidCall extends VolleyError {
   constructor({ executorId }: ExecutorAddress, cause: unknown) {
     super("EXECUTOR_LOST", `executor ${executorId} has ended before it answered`, { cause, details: { executorId } });
   }
 }
 
-/** A body of `length` bytes, put into its place as it comes: gathered first it would lie in memory twice. Undefined when it has another length. */
+/**
+ * Streams a body of `length` bytes into one preallocated buffer, because concatenating chunks would double the memory
+ * use. Returns undefined if the length does not match.
+ */
 async function receive(
   body: AsyncIterable<Uint8Array>,
   length: number,
@@ -195,7 +205,9 @@ async function receive(
   return at === length ? { bytes, checksum } : undefined;
 }
 
-/** A socket that was closed while a request was on its way: nothing is known of what the server did. */
+/**
+ * Whether the socket was closed with a request in flight, in which case the server may or may not have processed it.
+ */
 function isReset(error: unknown): boolean {
   const code = (error as { code?: string }).code;
   return code === "UND_ERR_SOCKET" || code === "ECONNRESET" || code === "EPIPE";

@@ -1,4 +1,7 @@
-/** What the driver's servers have in common: time-outs, bounds, whom they take themselves to be, and sockets that keep no script alive. */
+/**
+ * Shared setup for the driver's HTTP servers: timeouts, limits, accepted host names, and sockets that do not keep the
+ * process alive.
+ */
 
 import type { Socket } from "node:net";
 import { VolleyError } from "@volley/engine/wire/errors.js";
@@ -8,29 +11,33 @@ import { type FastifyInstance, type FastifyRequest, fastify } from "fastify";
 
 export interface HttpServer {
   readonly app: FastifyInstance;
-  /** Each method and path that it serves, as the router knows them: tests try every one. */
+  /** Every method and path registered with the router, so that tests can cover them all. */
   readonly routes: readonly { readonly method: string; readonly url: string }[];
 }
 
-/** A server without routes yet. `tls`: options of `https.createServer`. */
+/** Creates a server without routes. `tls` holds the options for `https.createServer`. */
 export function makeHttpServer(tls: object | undefined, connectionsMax: number): HttpServer {
   const app =
     tls === undefined
       ? fastify({ ...APP_OPTIONS, http: SERVER_OPTIONS })
-      : // The same to all that follows: requests and answers do not differ.
+      : // The cast is safe because requests and replies are used in the same way over HTTPS.
         (fastify({ ...APP_OPTIONS, https: { ...tls, ...SERVER_OPTIONS } }) as unknown as FastifyInstance);
   const routes: { method: string; url: string }[] = [];
   app.addHook("onRoute", ({ method, url }) => {
     for (const one of [method].flat()) routes.push({ method: one, url });
   });
   app.server.maxConnections = connectionsMax;
-  // A connection, open or idle, is no reason for a finished script to go on living: the driver holds its own reference while an action runs.
+  // Connections must not keep a finished script alive. The driver holds its own event loop reference while an action
+  // runs.
   app.server.on("connection", (socket: Socket) => socket.unref());
   return { app, routes };
 }
 
 export interface Listening {
-  /** `http://127.0.0.1:40123`, or `https:`; of a server on every address, the loopback one. */
+  /**
+   * For example `http://127.0.0.1:40123`, or `https:` with TLS. Uses the loopback address if the server is bound to all
+   * interfaces.
+   */
   readonly url: string;
   readonly port: number;
 }
@@ -56,7 +63,10 @@ function urlHost(host: string): string {
   return host.includes(":") ? `[${host}]` : host;
 }
 
-/** The `Host` headers that mean this server: a page in a browser must not reach it under a name of the page's own. */
+/**
+ * Returns the `Host` headers that this server accepts. Rejecting other names prevents DNS rebinding attacks from web
+ * pages.
+ */
 export function ownHosts(host: string, port: number): ReadonlySet<string> {
   return new Set([
     host.includes(":") ? `[${host}]:${port}` : `${host}:${port}`,
@@ -66,7 +76,10 @@ export function ownHosts(host: string, port: number): ReadonlySet<string> {
   ]);
 }
 
-/** Node keeps the first of two Authorization headers and drops the other in silence. */
+/**
+ * Whether a header occurs more than once. Node keeps the first of two Authorization headers and silently drops the
+ * other.
+ */
 export function hasTwo(request: FastifyRequest, name: string): boolean {
   let count = 0;
   const raw = request.raw.rawHeaders;

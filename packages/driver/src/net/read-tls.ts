@@ -1,11 +1,16 @@
-/** What the option `tls` names as PEM texts: checked here, where the user can be told what is wrong, and not in a handshake. */
+/**
+ * Loads the `tls` option as PEM strings and validates it up front, which allows clearer errors than a failed handshake.
+ */
 
 import { createPrivateKey, X509Certificate } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { VolleyError } from "@volley/engine/wire/errors.js";
 import type { Tls } from "@volley/engine/wire/tls.js";
 
-/** Each is a PEM text or the path of a file with one. Throws INVALID_OPTION; no message has anything of the key. */
+/**
+ * Each field is a PEM string or the path of a PEM file. Throws INVALID_OPTION. Error messages never include key
+ * material.
+ */
 export function readTls(given: Tls, now = Date.now()): Tls {
   const tls = { key: pemOf("key", given.key), cert: pemOf("cert", given.cert), ca: pemOf("ca", given.ca) };
   const cert = certificateOf("cert", tls.cert);

@@ -1,6 +1,6 @@
 import type { ErrorCode } from "@volley/engine/wire/errors.js";
 
-/** A request that is answered with a status other than 200: thrown by what serves a route. */
+/** Thrown by a route handler to respond with a status other than 200. */
 export class RefusedRequest extends Error {
   readonly status: 400 | 404 | 409 | 410 | 413 | 416 | 422;
   readonly code: ErrorCode;

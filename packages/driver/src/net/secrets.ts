@@ -1,12 +1,12 @@
 /**
- * Who may do what (architecture, D7): three secrets an application. They travel in the Authorization header and are compared as
- * SHA-256 digests in constant time, so that neither their length nor their beginning can be guessed from the time an answer takes.
+ * Authorization (architecture, D7). Each application has three secrets, sent in the Authorization header. They are
+ * compared as SHA-256 digests in constant time, so response timing reveals neither their length nor a prefix.
  */
 import { createHash, randomBytes, timingSafeEqual } from "node:crypto";
 
 const SECRET_BYTES = 32;
 
-/** `executor` runs code and reports; `submit` starts work; `view` looks on. */
+/** `executor` may run code and send reports, `submit` may start work, and `view` is read-only. */
 export type Scope = "executor" | "submit" | "view";
 
 export interface ApplicationSecrets {
@@ -15,10 +15,10 @@ export interface ApplicationSecrets {
   readonly view: string;
 }
 
-/** 32 random bytes as text that may stand in headers and addresses. */
+/** Returns 32 random bytes as a string that is safe to use in headers and URLs. */
 export const freshSecret = (): string => randomBytes(SECRET_BYTES).toString("base64url");
 
-/** Fresh secrets; `executor` may be given when executors that somebody else started must know it. */
+/** Generates new secrets. Pass `executor` when externally started executors need to know that secret. */
 export function makeSecrets(executor?: string): ApplicationSecrets {
   return Object.freeze({ executor: executor ?? freshSecret(), submit: freshSecret(), view: freshSecret() });
 }
@@ -27,7 +27,9 @@ export const digest = (text: string): Uint8Array => createHash("sha256").update(
 
 export class SecretCheck {
   readonly #digests: readonly (readonly [Scope, Uint8Array])[];
-  /** The last header that was right: callers keep to one, and comparing its text costs less than a hash. Compared in constant time too. */
+  /**
+   * The last valid header. Callers reuse one header, and comparing it (also in constant time) is cheaper than hashing.
+   */
   #lastHeader: Buffer | undefined;
   #lastScope: Scope | undefined;
 
@@ -35,7 +37,10 @@ export class SecretCheck {
     this.#digests = (Object.entries(secrets) as [Scope, string][]).map(([scope, secret]) => [scope, digest(secret)]);
   }
 
-  /** Whose secret an Authorization header carries; undefined for none of them. All are compared, whichever matches. */
+  /**
+   * Returns the scope of the secret in an Authorization header, or undefined if none matches. The comparison does not
+   * stop at the first match.
+   */
   scopeOf(authorization: string | undefined): Scope | undefined {
     if (authorization === undefined) return undefined;
     const header = Buffer.from(authorization, "utf8");

@@ -1,9 +1,9 @@
 /**
- * The driver's HTTP server: what executors call. Routes and messages: `engine/wire/messages.ts`.
+ * The driver's HTTP server, called by executors. Routes and messages are defined in `engine/wire/messages.ts`.
  *
- * Every request passes one gate before its body is read: the Host (a page in a browser must not reach a loopback port under its own
- * name), the Origin, the secret, the method, and the exact content type. Reviewer: a new route goes into ROUTES; nothing is served
- * from elsewhere. A service function answers at once: no request waits for work.
+ * Before its body is read, every request is checked for its Host (against DNS rebinding), Origin, secret, method and
+ * exact content type. Add new routes only in `addRoutes`. Service functions respond immediately, so no request waits
+ * for work.
  */
 import { crc32 } from "node:zlib";
 import { type BlockId, parseBlockName } from "@volley/engine/task/block-id.js";
@@ -41,36 +41,39 @@ import { type ApplicationSecrets, type Scope, SecretCheck } from "./secrets.js";
 /** Executors keep a handful of sockets each. */
 const CONNECTIONS_MAX = 4_096;
 
-/** What the routes call. Each answers at once or throws RefusedRequest. */
+/** The handlers behind the routes. Each returns immediately or throws RefusedRequest. */
 export interface DriverServices {
   register(request: RegisterRequest): RegisterReply;
   report(request: ReportRequest, frames: readonly Uint8Array[]): ReportReply;
   locations(request: LocationsRequest): LocationsReply;
   lock(request: LockRequest): LockReply;
-  /** The bytes of a block whose home is the driver. */
+  /** Returns the bytes of a block stored on the driver. */
   block(id: BlockId): Uint8Array | undefined;
-  /** Is this one to be fetched in pieces? */
+  /** Whether the block must be fetched in pieces (torrent broadcast). */
   isSpread(id: BlockId, bytes: Uint8Array): boolean;
   pieces(request: PiecesRequest): PiecesReply;
 }
 
 export interface ServerOptions {
   readonly host: string;
-  /** 0 for any free one. */
+  /** Use 0 for any free port. */
   readonly port: number;
   readonly secrets: ApplicationSecrets;
   readonly tls?: Tls | undefined;
-  /** Without TLS, on an address that others can reach. */
+  /** Allows binding to a non-loopback address without TLS. */
   readonly insecure?: boolean | undefined;
   readonly applicationId: string;
-  /** Told of every error that is answered with 500. */
+  /** Called for every error that results in HTTP 500. */
   readonly onDefect: (error: unknown) => void;
 }
 
 export interface DriverServer {
-  /** Each method and path that it serves, as the router knows them: tests try every one. */
+  /** Every method and path registered with the router, so that tests can cover them all. */
   readonly routes: readonly { readonly method: string; readonly url: string }[];
-  /** `http://127.0.0.1:40123`, or `https:`; of a server on every address, the loopback one. */
+  /**
+   * For example `http://127.0.0.1:40123`, or `https:` with TLS. Uses the loopback address if the server is bound to all
+   * interfaces.
+   */
   readonly url: string;
   readonly host: string;
   readonly port: number;
@@ -94,7 +97,7 @@ export async function startServer(services: DriverServices, options: ServerOptio
   return { routes, url, host: options.host, port, close: () => app.close() };
 }
 
-/** Bodies arrive raw: what they may be is decided by each route's schema, after the gate. */
+/** Bodies are passed through unparsed. Each route validates its own body, after the request has been authorized. */
 function addParsers(app: FastifyInstance): void {
   app.removeAllContentTypeParsers();
   app.addContentTypeParser("application/json", { parseAs: "string" }, (_request, body, done) => done(null, body));
@@ -109,7 +112,7 @@ function addGate(app: FastifyInstance, options: ServerOptions): void {
     const refusal = refusalOf(request, hosts, check);
     reply.header("x-volley-application", options.applicationId);
     if (refusal === undefined) return done();
-    // The body is not read: the connection cannot be used again.
+    // The body is left unread, so the connection cannot be reused.
     void reply.code(refusal).header("connection", "close").send();
   });
   app.setNotFoundHandler((request, reply) => {
@@ -125,7 +128,7 @@ function addGate(app: FastifyInstance, options: ServerOptions): void {
   app.setErrorHandler((error, request, reply) => sendError(error, request, reply, options.onDefect));
 }
 
-/** The status with which the gate turns a request away, or undefined. */
+/** Returns the HTTP status with which to reject the request, or undefined to accept it. */
 function refusalOf(request: FastifyRequest, hosts: ReadonlySet<string>, check: SecretCheck): number | undefined {
   const { headers } = request;
   if (headers.host === undefined || !hosts.has(headers.host)) return 421;
@@ -163,7 +166,8 @@ function addRoutes(app: FastifyInstance, services: DriverServices): void {
     (request, reply) => {
       const { json: text, frames } = decodeFrames(request.body as Uint8Array);
       const answer = services.report(parse(ReportRequestSchema, text), frames);
-      // When those who wait for a job's end have gone on: the executor is in no hurry, and they may have its next tasks.
+      // Reply after code awaiting the job's end has resumed. The reply is not urgent, and that code may launch the
+      // executor's next tasks.
       setImmediate(() => sendJson(reply, answer));
     },
   );
@@ -182,7 +186,7 @@ function addRoutes(app: FastifyInstance, services: DriverServices): void {
   });
 }
 
-/** `from-until`, in bytes. */
+/** Returns the slice for a `from-until` byte range. */
 function partOf(bytes: Uint8Array, range: unknown): Uint8Array {
   const [, from, until] = (typeof range === "string" ? /^(\d{1,15})-(\d{1,15})$/.exec(range) : null) ?? [];
   const [start, end] = [Number(from ?? Number.NaN), Number(until ?? Number.NaN)];
@@ -191,7 +195,10 @@ function partOf(bytes: Uint8Array, range: unknown): Uint8Array {
   return bytes.subarray(start, end);
 }
 
-/** Before the rest is looked at: what another version says may be malformed here, and that is not what is wrong. */
+/**
+ * Checked before full validation, because a message from another version may look malformed, which would hide the real
+ * problem.
+ */
 function refuseOtherVersion(spoken: number): void {
   if (spoken === WIRE_VERSION) return;
   throw new RefusedRequest(
@@ -212,7 +219,7 @@ function sendJson(reply: FastifyReply, body: unknown): void {
   void reply.header("content-type", "application/json").send(JSON.stringify(body));
 }
 
-/** What a caller with the right secret may know: a code and a sentence; of a defect the request's number only. */
+/** Sends an error code and message to an authenticated caller. For internal errors, only the request id is revealed. */
 function sendError(
   error: unknown,
   request: FastifyRequest,

@@ -1,4 +1,4 @@
-/** The event log as a JSON Lines file: one event a line, in order, under a name made of the application's id. */
+/** Writes the event log as a JSON Lines file, one event per line, named after the application id. */
 
 import { createWriteStream, mkdirSync, type WriteStream } from "node:fs";
 import { join } from "node:path";
@@ -6,9 +6,12 @@ import { finished } from "node:stream/promises";
 import { VolleyError } from "@volley/engine/wire/errors.js";
 import type { VolleyEvent } from "./events.js";
 
-/** Characters that may wait for the disk. Beyond it lines are left out and counted: a full or slow disk stops no job. */
+/**
+ * Maximum number of buffered characters. Further events are dropped and counted, so a full or slow disk never blocks a
+ * job.
+ */
 const WAITING_CHARS_MAX = 64 << 20;
-/** Lines are put together up to this size before they go to the stream. */
+/** Lines are batched up to this size before they are written to the stream. */
 const BATCH_CHARS = 64 << 10;
 
 export class EventLogFile {
@@ -20,7 +23,7 @@ export class EventLogFile {
   #waitingChars = 0;
   #failed = false;
   #timer: NodeJS.Timeout | undefined;
-  /** Events that are not in the file. */
+  /** The number of events that were not written. */
   dropped = 0;
 
   constructor(folder: string, applicationId: string, onDefect: (error: unknown) => void) {
@@ -40,7 +43,7 @@ export class EventLogFile {
     });
   }
 
-  /** The log's subscriber. Never waits. */
+  /** The event log subscriber. Never blocks. */
   add(event: VolleyEvent): void {
     if (this.#failed || this.#waitingChars > WAITING_CHARS_MAX) {
       this.dropped++;
@@ -57,7 +60,7 @@ export class EventLogFile {
     }
   }
 
-  /** Writes what waits and closes the file. */
+  /** Flushes buffered events and closes the file. */
   async close(): Promise<void> {
     this.#flush();
     if (this.#failed) return;

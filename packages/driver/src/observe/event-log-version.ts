@@ -1,2 +1,2 @@
-/** Of the events' meaning: `events.ts` says when to raise it. */
+/** The version of the event schema. See `events.ts` for when to increment it. */
 export const EVENT_LOG_VERSION = 1;

@@ -1,12 +1,15 @@
 import { assert } from "@volley/engine/lib/assert.js";
 import type { EventBody, VolleyEvent } from "./events.js";
 
-/** Events kept for late readers: at about 300 bytes each, some tens of MB. Subscribers have seen what is dropped. */
+/**
+ * The number of events retained for late readers: tens of MB at about 300 bytes each. Subscribers have already seen
+ * evicted events.
+ */
 export const EVENTS_KEPT_MAX = 1 << 17;
 
 /**
- * What happened, in order. Appending costs microseconds and never waits: a subscriber that must (a file) keeps a queue of its own. One that
- * throws is reported once and taken off, it does not reach the job.
+ * An ordered, in-memory log of events. Appending takes microseconds and never blocks, so a slow subscriber such as a
+ * file must keep its own queue. A subscriber that throws is reported once and unsubscribed, without affecting the job.
  */
 export class EventLog {
   readonly #ring: VolleyEvent[] = [];
@@ -16,7 +19,7 @@ export class EventLog {
   readonly #onDefect: (error: unknown) => void;
   #nextSeq = 0;
 
-  /** `clock` gives wall-clock milliseconds. `onDefect` hears what a subscriber threw. */
+  /** `clock` returns wall-clock milliseconds. `onDefect` receives errors thrown by subscribers. */
   constructor(clock: () => number, onDefect: (error: unknown) => void, keptMax: number = EVENTS_KEPT_MAX) {
     assert(keptMax > 0, "an event log keeps something");
     this.#clock = clock;
@@ -39,7 +42,7 @@ export class EventLog {
     }
   }
 
-  /** Calls for every event from now on. Returns what ends that. */
+  /** Calls `subscriber` for every future event. Returns a function that unsubscribes it. */
   subscribe(subscriber: (event: VolleyEvent) => void): () => void {
     this.#subscribers.add(subscriber);
     return () => {
@@ -47,7 +50,7 @@ export class EventLog {
     };
   }
 
-  /** Events from `fromSeq` on that are still kept, oldest first. */
+  /** Yields the retained events starting at `fromSeq`, oldest first. */
   *since(fromSeq: number): Iterable<VolleyEvent> {
     const end = this.#nextSeq;
     for (let seq = Math.max(fromSeq, end - this.#keptMax, 0); seq < end; seq++) {
@@ -56,7 +59,7 @@ export class EventLog {
     }
   }
 
-  /** The number that the next event will have. */
+  /** The sequence number of the next event. */
   get nextSeq(): number {
     return this.#nextSeq;
   }

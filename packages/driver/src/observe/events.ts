@@ -1,8 +1,9 @@
 /**
- * The event log's schema (architecture, D14). Everything that watches a run (progress, UI, history, metrics, status) reads these and
- * nothing else. An event is data: a reader skips kinds that it does not know, and nothing in one is ever turned into code.
+ * The event log schema (architecture, D14). All monitoring (progress, UI, history, metrics, status) reads only these
+ * events. Events are plain data: readers skip unknown kinds and never evaluate any content as code.
  *
- * Raise EVENT_LOG_VERSION (its own file, for zod to stay out of those who only write) when a field changes its meaning; adding optional fields or kinds needs no new version.
+ * Increment EVENT_LOG_VERSION when a field changes its meaning. Adding optional fields or new kinds needs no new
+ * version. The constant has its own file so that writers do not have to load zod.
  */
 import { z } from "zod";
 
@@ -94,7 +95,7 @@ export const EventSchema = z.discriminatedUnion("kind", [
   }),
   z.object({ ...base, kind: z.literal("executorRemoved"), executorId: text, reason: text, detail: text }),
   z.object({ ...base, kind: z.literal("executorExcluded"), executorId: text }),
-  /** It takes no more tasks and gives away what it holds; `executorRemoved` follows. */
+  /** The executor takes no new tasks and is migrating its blocks. `executorRemoved` follows. */
   z.object({ ...base, kind: z.literal("executorDecommissioning"), executorId: text }),
   z.object({
     ...base,
@@ -112,7 +113,10 @@ export const EventSchema = z.discriminatedUnion("kind", [
     where: z.enum(["memory", "disk", "gone"]),
     bytes: count,
   }),
-  /** `site`: what made the RDD, `map at words.ts:12`. Its blocks are `rdd_<rddId>_<partition>`. */
+  /**
+   * `site` is the call that created the RDD, such as `map at words.ts:12`. Its blocks are named
+   * `rdd_<rddId>_<partition>`.
+   */
   z.object({ ...base, kind: z.literal("rddPersisted"), rddId: count, site: text }),
   z.object({ ...base, kind: z.literal("mapOutputLost"), shuffleId: count, mapPartitions: z.array(count) }),
   z.object({ ...base, kind: z.literal("log"), level: z.enum(["debug", "info", "warn", "error"]), message: text }),
@@ -120,6 +124,6 @@ export const EventSchema = z.discriminatedUnion("kind", [
 
 export type VolleyEvent = z.infer<typeof EventSchema>;
 type WithoutBase<E> = E extends unknown ? Omit<E, "seq" | "timeMs"> : never;
-/** An event as it is handed to the log, which numbers and dates it. */
+/** An event as passed to the log, which adds the sequence number and timestamp. */
 export type EventBody = WithoutBase<VolleyEvent>;
 export type EventOf<K extends VolleyEvent["kind"]> = Extract<VolleyEvent, { kind: K }>;

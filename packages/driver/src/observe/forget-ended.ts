@@ -1,7 +1,7 @@
-/** Ended jobs, stages and the like that can still be asked for; Spark keeps as many. */
+/** How many finished jobs, stages and similar entries are retained. Spark uses the same limit. */
 const ENDED_KEPT_MAX = 1_000;
 
-/** Forgets the oldest of those that have ended, beyond the limit: a map keeps its order of insertion. */
+/** Evicts the oldest finished entries beyond the limit, relying on the map's insertion order. */
 export function forgetEnded<K, V>(all: Map<K, V>, hasEnded: (each: V) => boolean): void {
   let excess = all.size - ENDED_KEPT_MAX;
   for (const [id, each] of all) {

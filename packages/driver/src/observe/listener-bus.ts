@@ -1,13 +1,19 @@
 import type { EventOf, VolleyEvent } from "./events.js";
 
-/** Events that may wait for a user's listeners; beyond it the newest are dropped and counted, as Spark's listener bus does. */
+/**
+ * Maximum number of events queued for user listeners. Further events are dropped and counted, as in Spark's listener
+ * bus.
+ */
 const WAITING_MAX = 10_000;
 
-/** What `vc.addListener` takes: any of these methods. Called after the fact and outside of the scheduler; what one throws, or rejects with, is reported and goes nowhere else. */
+/**
+ * A listener for `vc.addListener`. All methods are optional and are called asynchronously, outside the scheduler. If a
+ * method throws or rejects, the error is reported and has no other effect.
+ */
 export interface VolleyListener {
-  /** Every event, after the method of its own. */
+  /** Called for every event, after the event's specific method. */
   onEvent?(event: VolleyEvent): void;
-  /** The driver has begun. */
+  /** The driver has started. */
   onApplicationStart?(event: EventOf<"applicationStart">): void;
   /** The context was stopped. */
   onApplicationEnd?(event: EventOf<"applicationEnd">): void;
@@ -15,29 +21,32 @@ export interface VolleyListener {
   onJobStart?(event: EventOf<"jobStart">): void;
   /** A job has succeeded, failed or been cancelled. */
   onJobEnd?(event: EventOf<"jobEnd">): void;
-  /** A stage has begun. */
+  /** A stage has started. */
   onStageSubmitted?(event: EventOf<"stageSubmitted">): void;
   /** A stage has ended. */
   onStageCompleted?(event: EventOf<"stageCompleted">): void;
   /** A task was launched on an executor. */
   onTaskStart?(event: EventOf<"taskStart">): void;
-  /** An attempt of a task has ended. */
+  /** A task attempt has ended. */
   onTaskEnd?(event: EventOf<"taskEnd">): void;
   /** An executor has registered. */
   onExecutorAdded?(event: EventOf<"executorAdded">): void;
-  /** An executor is lost or was stopped. */
+  /** An executor was lost or stopped. */
   onExecutorRemoved?(event: EventOf<"executorRemoved">): void;
   /** A block was cached, moved or dropped. */
   onBlockUpdated?(event: EventOf<"blockUpdated">): void;
 }
 
-/** Hands events of the log to a user's listeners, in order, from a microtask: user code never runs inside a step of the scheduler. */
+/**
+ * Delivers events to user listeners in order. Delivery happens in a microtask, so user code never runs inside a
+ * scheduler step.
+ */
 export class ListenerBus {
   readonly #listeners = new Set<VolleyListener>();
   readonly #onDefect: (error: unknown) => void;
   #waiting: VolleyEvent[] = [];
   #scheduled = false;
-  /** Events that no listener saw, because they came faster than listeners took them. */
+  /** The number of events dropped because they arrived faster than they could be delivered. */
   dropped = 0;
 
   constructor(onDefect: (error: unknown) => void) {
@@ -52,7 +61,7 @@ export class ListenerBus {
     this.#listeners.delete(listener);
   }
 
-  /** The log's subscriber. */
+  /** The event log subscriber. */
   add(event: VolleyEvent): void {
     if (this.#listeners.size === 0) return;
     if (this.#waiting.length >= WAITING_MAX) {
@@ -84,7 +93,7 @@ export class ListenerBus {
         listener,
         event,
       );
-      // Nobody waits for what an async method does, but if it fails that is told too.
+      // Async methods are not awaited, but their rejections are reported.
       if (returned instanceof Promise) returned.catch(this.#onDefect);
     } catch (error) {
       this.#onDefect(error);

@@ -5,22 +5,22 @@ import { say } from "./own-words.js";
 import { type RunSummary, SummaryBuilder } from "./run-summary.js";
 import { StatusTracker } from "./status-tracker.js";
 
-/** Each says all that those before it say. */
+/** In order of increasing verbosity. Each level includes the ones before it. */
 export const LOG_LEVELS = ["silent", "error", "warn", "info", "debug"] as const;
 export type LogLevel = (typeof LOG_LEVELS)[number];
 
 export interface ObserverOptions {
   readonly applicationId: string;
-  /** Folder of the event log's file; none by default. */
+  /** The directory for the event log file. No file is written by default. */
   readonly eventLogDir?: string | undefined;
-  /** A progress line on stderr. */
+  /** Whether to show a progress line on stderr. */
   readonly progress: boolean;
-  /** What is said on stderr about what Volley does itself. */
+  /** The level of Volley's own log messages on stderr. */
   readonly logLevel: LogLevel;
   readonly onDefect: (error: unknown) => void;
 }
 
-/** The event log of an application with all that follows it. */
+/** An application's event log and its subscribers. */
 export class Observers {
   readonly log: EventLog;
   readonly status = new StatusTracker();
@@ -49,7 +49,7 @@ export class Observers {
     if (options.progress) void this.#startProgress();
   }
 
-  /** Jobs, stages, tasks, seconds and bytes since the application began. */
+  /** Returns job, stage, task, time and byte totals since the application started. */
   summary(): RunSummary {
     return this.#summary.summary();
   }
@@ -59,13 +59,13 @@ export class Observers {
     return this.#file?.path;
   }
 
-  /** After the last event: writes what waits. */
+  /** Flushes buffered output. Call this after the last event. */
   async close(): Promise<void> {
     this.#progress?.close();
     await this.#file?.close();
   }
 
-  /** Loaded when it is needed: few runs have a terminal. */
+  /** Loaded lazily, because most runs have no terminal. */
   async #startProgress(): Promise<void> {
     const { ProgressLine } = await import("./progress-line.js");
     const line = new ProgressLine({

@@ -1,11 +1,14 @@
-/** What Volley says by itself on stderr. Whoever read it may be gone (a closed terminal, a pipe to `head`): that must not end the user's script. */
+/**
+ * Writes Volley's own output to stderr. Write errors (a closed terminal, a pipe to `head`) must not crash the user's
+ * script.
+ */
 export function say(text: string, stream: NodeJS.WritableStream = process.stderr): void {
   stream.write(text, (error) => {
-    // Called before the stream tells of the error; a script that listens hears it all the same.
+    // This callback runs before the stream emits the error. A script with its own listener still receives it.
     if (error instanceof Error && stream.listenerCount("error") === 0) stream.once("error", ignore);
   });
 }
 
 function ignore(): void {
-  // Nobody is left to be told.
+  // The stream is closed, so there is nowhere to report the error.
 }

@@ -1,12 +1,12 @@
 /**
- * One line on a terminal that says how far the running stages are, in the form of Spark's console:
- * `[Stage 3: collect at words.ts:12 =====>      (12 + 4) / 40]`. Shown for stages that take long enough to be waited for, cleared
- * when nothing runs.
+ * A terminal progress line for running stages, in the style of Spark's console progress bar: `[Stage 3: collect at
+ * words.ts:12 =====>      (12 + 4) / 40]`. It only shows stages that run for a noticeable time, and is cleared when
+ * nothing is running.
  */
 
 import type { VolleyEvent } from "./events.js";
 
-/** Nothing is shown of a stage that ends sooner. */
+/** Stages that finish sooner are never shown. */
 const SHOW_AFTER_MS = 500;
 const REDRAW_MS = 100;
 const STAGES_SHOWN_MAX = 2;
@@ -15,7 +15,7 @@ const CLEAR = "\r\x1b[K";
 
 export interface ProgressTerminal {
   write(text: string): unknown;
-  /** Undefined or 0 when it does not say. */
+  /** Undefined or 0 if the terminal does not report its width. */
   readonly columns?: number;
 }
 
@@ -40,7 +40,7 @@ export class ProgressLine {
     this.#now = now;
   }
 
-  /** The log's subscriber: counts only; drawing has a rhythm of its own. */
+  /** The event log subscriber. It only updates counts; drawing runs on a timer. */
   add(event: VolleyEvent): void {
     if (event.kind === "stageSubmitted") {
       this.#stages.set(event.stageId, {
@@ -89,7 +89,7 @@ export class ProgressLine {
 
 function stageText({ stageId, name, tasks, active, done }: StageProgress, width: number): string {
   const tail = `(${done} + ${Math.max(0, active)}) / ${tasks}]`;
-  // Names come from user code: no control character reaches the terminal.
+  // Names come from user code, so replace control characters before writing to the terminal.
   const head = `[Stage ${stageId}: ${name.replaceAll(/\p{Cc}/gu, "?").slice(0, Math.max(0, width - tail.length - 24))} `;
   const bar = Math.max(0, width - head.length - tail.length - 1);
   const filled = tasks === 0 ? bar : Math.floor((bar * done) / tasks);

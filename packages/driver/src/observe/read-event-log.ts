@@ -1,17 +1,20 @@
 import { createReadStream } from "node:fs";
 import { EventSchema, type VolleyEvent } from "./events.js";
 
-/** A longer line is no event; nor is it ever held in memory. */
+/** Longer lines are skipped without being held in memory. */
 const LINE_BYTES_MAX = 1 << 20;
 const NEWLINE = 0x0a;
 
 export interface ReadLog {
   readonly events: readonly VolleyEvent[];
-  /** Lines that are no event of this version: unknown kinds, damaged or cut lines. */
+  /** The number of lines that are not valid events in this version: unknown kinds, and corrupt or truncated lines. */
   readonly skipped: number;
 }
 
-/** Reads a file that EventLogFile wrote. What it does not understand it skips and counts; a log is data from elsewhere and nothing in it is trusted. */
+/**
+ * Reads a file written by EventLogFile. The file is treated as untrusted input, and invalid lines are skipped and
+ * counted.
+ */
 export async function readEventLog(path: string): Promise<ReadLog> {
   const events: VolleyEvent[] = [];
   let skipped = 0;
@@ -23,7 +26,7 @@ export async function readEventLog(path: string): Promise<ReadLog> {
   return { events, skipped };
 }
 
-/** Undefined for one that is too long. */
+/** Yields each line, or undefined for a line that is too long. */
 async function* linesOf(chunks: AsyncIterable<Buffer>): AsyncGenerator<string | undefined> {
   let pieces: Buffer[] = [];
   let bytes = 0;
@@ -47,7 +50,7 @@ async function* linesOf(chunks: AsyncIterable<Buffer>): AsyncGenerator<string | 
     }
     take(chunk.subarray(start));
   }
-  // Every line ends with a newline; what comes after the last is one that was cut.
+  // Every line ends with a newline, so any remaining bytes are a truncated line.
   if (bytes > 0) yield line();
 }
 

@@ -1,7 +1,10 @@
 import type { VolleyEvent } from "./events.js";
 import { bytesText } from "./units.js";
 
-/** Counts over a run or a part of it. Bytes and rows count accepted attempts only; tasks count all. */
+/**
+ * Totals for a run or part of one. Byte and row counts include only accepted attempts; task counts include all
+ * attempts.
+ */
 export class RunSummary {
   /** Jobs submitted. */
   jobs = 0;
@@ -9,46 +12,46 @@ export class RunSummary {
   jobsFailed = 0;
   /** Stage runs that were computed. */
   stages = 0;
-  /** Stages whose output was there already. */
+  /** Stages skipped because their output already existed. */
   stagesSkipped = 0;
-  /** Attempts of tasks. */
+  /** Task attempts. */
   tasks = 0;
   /** Attempts that failed. */
   tasksFailed = 0;
-  /** Second attempts beside slow ones. */
+  /** Speculative attempts of slow tasks. */
   tasksSpeculative = 0;
-  /** Sum over tasks, in seconds. */
+  /** Total task run time, in seconds. */
   taskSeconds = 0;
-  /** From the first event to the last, in seconds. */
+  /** Time from the first event to the last, in seconds. */
   wallSeconds = 0;
-  /** Rows that stages began with. */
+  /** Input rows read by stages. */
   rowsRead = 0;
-  /** From files and from blocks of the driver. */
+  /** Bytes read from files and from driver blocks. */
   bytesRead = 0;
-  /** Bytes of segments that tasks read. */
+  /** Shuffle bytes read by tasks. */
   shuffleBytesRead = 0;
-  /** Bytes of segments that tasks wrote. */
+  /** Shuffle bytes written by tasks. */
   shuffleBytesWritten = 0;
-  /** Rows in these. */
+  /** Shuffle rows written by tasks. */
   shuffleRowsWritten = 0;
-  /** Bytes that tasks wrote to disk for want of memory. */
+  /** Bytes that tasks spilled to disk. */
   spilledBytes = 0;
-  /** Cached partitions that were there. */
+  /** Partitions found in the cache. */
   cacheHits = 0;
-  /** Cached partitions that had to be computed. */
+  /** Persisted partitions that were not in the cache and had to be computed. */
   cacheMisses = 0;
-  /** Bytes of results that went to the driver. */
+  /** Result bytes sent to the driver. */
   resultBytes = 0;
-  /** In caches at the end. */
+  /** Bytes cached at the end of the run. */
   cachedBytes = 0;
-  /** Blocks in caches at the end. */
+  /** Blocks cached at the end of the run. */
   cachedBlocks = 0;
   /** Executors that registered. */
   executors = 0;
-  /** Executors that died or were given up. */
+  /** Executors that died or were declared lost. */
   executorsLost = 0;
 
-  /** A few lines for people. */
+  /** Formats the summary as a few human-readable lines. */
   toString(): string {
     const lines = [
       `${this.jobs} jobs, ${this.stages} stages (${this.stagesSkipped} skipped), ${this.tasks} tasks in ${this.wallSeconds.toFixed(1)} s (${this.taskSeconds.toFixed(1)} s of task time)`,
@@ -60,7 +63,7 @@ export class RunSummary {
   }
 }
 
-/** Metrics of a task's end that are summed under the same name. */
+/** Task metrics that are summed into the summary field of the same name. */
 const SUMMED = [
   "rowsRead",
   "bytesRead",
@@ -73,7 +76,7 @@ const SUMMED = [
   "resultBytes",
 ] as const;
 
-/** Follows a log and keeps its summary: exact however long the run, for it needs no event twice. */
+/** Builds a summary incrementally from events. It never rereads an event, so it stays exact however long the run is. */
 export class SummaryBuilder {
   readonly #summary = new RunSummary();
   /** Bytes of each cached block by executor and name. */
@@ -114,7 +117,7 @@ export class SummaryBuilder {
     }
   }
 
-  /** As things stand now: a copy. */
+  /** Returns a copy of the current summary. */
   summary(): RunSummary {
     const copy = Object.assign(new RunSummary(), this.#summary);
     for (const blocks of this.#cached.values()) {

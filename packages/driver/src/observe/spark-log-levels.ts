@@ -1,6 +1,6 @@
 import type { LogLevel } from "./observers.js";
 
-/** Spark's names for the levels of the log, which has fewer. */
+/** Maps Spark's log level names to Volley's smaller set of levels. */
 export const SPARK_LOG_LEVELS = {
   OFF: "silent",
   FATAL: "error",

@@ -11,7 +11,7 @@ export interface JobInfo {
 
 export interface StageInfo {
   readonly stageId: number;
-  /** Counts from 0: how often the stage was run before. */
+  /** The number of earlier runs of the stage, so 0 for the first run. */
   readonly currentAttemptId: number;
   readonly name: string;
   readonly numTasks: number;
@@ -41,15 +41,15 @@ interface MutableJob {
 type Mutable<T> = { -readonly [K in keyof T]: T[K] };
 
 /**
- * What runs now: a function of the event log, as Spark's SparkStatusTracker
- * (https://spark.apache.org/docs/latest/api/scala/org/apache/spark/SparkStatusTracker.html). Answers are copies.
+ * Reports the status of jobs, stages and executors, derived from the event log. Modeled on Spark's SparkStatusTracker
+ * (https://spark.apache.org/docs/latest/api/scala/org/apache/spark/SparkStatusTracker.html). All methods return copies.
  */
 export class StatusTracker {
   readonly #jobs = new Map<number, MutableJob>();
   readonly #stages = new Map<number, Mutable<StageInfo> & { active: boolean }>();
   readonly #executors = new Map<string, Mutable<ExecutorInfo>>();
 
-  /** @internal The log's subscriber. */
+  /** @internal The event log subscriber. */
   add(event: VolleyEvent): void {
     switch (event.kind) {
       case "jobStart":
@@ -98,22 +98,24 @@ export class StatusTracker {
     }
   }
 
-  /** Jobs of a group, running and ended; without a group those that belong to none. */
+  /**
+   * Returns the ids of a group's running and finished jobs. If `group` is omitted, returns the jobs that have no group.
+   */
   getJobIdsForGroup(group?: string): number[] {
     return Array.from(this.#jobs.values()).flatMap((job) => (job.group === group ? job.jobId : []));
   }
 
-  /** Numbers of the jobs that run now. */
+  /** Returns the ids of the running jobs. */
   getActiveJobIds(): number[] {
     return Array.from(this.#jobs.values()).flatMap((job) => (job.status === "running" ? job.jobId : []));
   }
 
-  /** Numbers of the stages that run now. */
+  /** Returns the ids of the running stages. */
   getActiveStageIds(): number[] {
     return Array.from(this.#stages.values()).flatMap((stage) => (stage.active ? stage.stageId : []));
   }
 
-  /** Undefined for a job that never was or has been forgotten. */
+  /** Returns information about a job, or undefined if the job is unknown or no longer retained. */
   getJobInfo(jobId: number): JobInfo | undefined {
     const job = this.#jobs.get(jobId);
     return job === undefined
@@ -121,7 +123,7 @@ export class StatusTracker {
       : { jobId, stageIds: [...job.stageIds], status: job.status, description: job.description };
   }
 
-  /** What is known about a stage; undefined when it is unknown or long ended. */
+  /** Returns information about a stage, or undefined if the stage is unknown or no longer retained. */
   getStageInfo(stageId: number): StageInfo | undefined {
     const stage = this.#stages.get(stageId);
     if (stage === undefined) return undefined;
@@ -129,7 +131,7 @@ export class StatusTracker {
     return info;
   }
 
-  /** The executors there are, and what they do. */
+  /** Returns the current executors and their load. */
   getExecutorInfos(): ExecutorInfo[] {
     return Array.from(this.#executors.values(), (executor) => ({ ...executor }));
   }

@@ -1,8 +1,8 @@
-/** Figures as people read them. */
+/** Human-readable formatting of sizes, durations, counts and times. */
 
 const BYTE_UNITS = ["B", "KiB", "MiB", "GiB", "TiB"];
 
-/** `1.5 MiB`, with one decimal in every unit as Spark's texts have. */
+/** Formats a size such as `1.5 MiB`, with one decimal in every unit, as Spark does. */
 export function bytesText(bytes: number): string {
   let size = bytes;
   let unit = 0;
@@ -25,5 +25,5 @@ export function durationText(ms: number): string {
 /** `1,234,567` */
 export const countText = (count: number): string => count.toLocaleString("en");
 
-/** `14:03:59`, of the machine that the driver runs on. */
+/** Formats a time such as `14:03:59`, in the driver's time zone. */
 export const timeText = (ms: number): string => new Date(ms).toLocaleTimeString("en-GB");

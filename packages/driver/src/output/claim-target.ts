@@ -1,12 +1,15 @@
 /**
- * How a job gets its target folder for itself. Two ways, each decided by one atomic rename, so that of two writers one wins:
+ * Gives a job exclusive ownership of its target folder. Each of the two cases is decided by one atomic rename, so
+ * exactly one of two concurrent writers wins.
  *
- * - nothing is there: the folder is made beside it, with the owner's folder in it, and renamed into place. So a target is never seen
- *   without its owner.
- * - a save that died is there: its owner's folder is renamed to the new owner's. The one who does it cleans up.
+ * If the target does not exist, it is created under a sibling name, with the owner's folder inside, and renamed into
+ * place. A target is therefore never visible without its owner.
  *
- * When changing this: think of a stop after each operation. Whatever then stands there must be told apart from a user's data by its
- * owner's name, and be taken over by the next job.
+ * If the target was left by a save that crashed, the old owner's folder is renamed to the new owner's, and the new
+ * owner cleans up.
+ *
+ * When changing this, consider a crash after each operation. Whatever remains must be distinguishable from user data by
+ * its owner name, and the next job must be able to take it over.
  */
 
 import { dirname, join } from "node:path";
@@ -22,7 +25,10 @@ export interface ClaimTools {
   readonly isAlive: (owner: Owner) => boolean;
 }
 
-/** Resolves with the folders over the target that had to be made, outermost first. Rejects with OUTPUT_EXISTS; having rejected, it leaves nothing. */
+/**
+ * Resolves with the ancestor folders that it created, outermost first. Rejects with OUTPUT_EXISTS, and leaves nothing
+ * behind on failure.
+ */
 export async function claimTarget(target: string, owner: OwnerName, tools: ClaimTools): Promise<readonly string[]> {
   const { store } = tools;
   const made: string[] = [];
@@ -40,7 +46,7 @@ export async function claimTarget(target: string, owner: OwnerName, tools: Claim
   }
 }
 
-/** Removes the target, if it is still this owner's, with all that is in it, and the folders that were made for it. */
+/** Recursively removes the target if it still belongs to this owner, and the ancestor folders created for it. */
 export async function releaseTarget(
   target: string,
   owner: OwnerName,
@@ -49,7 +55,7 @@ export async function releaseTarget(
 ): Promise<void> {
   const hidden = hiddenSibling(target, owner);
   if (await store.occupied(jobFolder(target, owner))) {
-    // In one step: half a removal would leave something that no longer tells whose it is.
+    // Rename first, because a partial removal could leave a folder with no identifiable owner.
     await store.rename(target, hidden);
     await store.syncFolder(dirname(target));
   }
@@ -57,7 +63,7 @@ export async function releaseTarget(
   await removeFolders(made, store);
 }
 
-/** What a job that died left beside the target. */
+/** Removes the hidden siblings that crashed jobs left next to the target. */
 async function removeDeadSiblings(target: string, { store, isAlive }: ClaimTools): Promise<void> {
   const parent = dirname(target);
   if ((await store.stat(parent))?.kind !== "folder") return;
@@ -75,7 +81,7 @@ async function makeParents(target: string, made: string[], store: FileStore): Pr
       await store.mkdir(folder);
       made.push(folder);
     } catch (error) {
-      // Another job made it meanwhile: not ours to remove.
+      // Another job created the folder concurrently, so this job must not remove it.
       if (errorCode(error) !== "EEXIST") throw error;
     }
     await store.syncFolder(dirname(folder));
@@ -104,7 +110,7 @@ async function takeOver(target: string, owner: OwnerName, tools: ClaimTools): Pr
   const names = await store.list(target);
   const dead = names.includes(TEMPORARY_NAME) ? await deadOwner(target, tools) : undefined;
   if (names.includes(SUCCESS_NAME)) {
-    // A save that died just after it was done: its answer stands, its leftovers go.
+    // The save crashed just after committing. Keep its output and remove its temporary files.
     if (dead !== undefined) await removeTree(join(target, TEMPORARY_NAME), store);
     throw exists(target);
   }
@@ -120,7 +126,10 @@ async function takeOver(target: string, owner: OwnerName, tools: ClaimTools): Pr
   for (const name of names) if (name !== TEMPORARY_NAME) await removeTree(join(target, name), store);
 }
 
-/** The one dead owner in `_temporary`, "none" when it is empty, undefined when it is not ours. Rejects when an owner lives. */
+/**
+ * Returns the single dead owner in `_temporary`, "none" if the folder is empty, or undefined if Volley did not create
+ * it. Rejects if an owner is still alive.
+ */
 async function deadOwner(target: string, { store, isAlive }: ClaimTools): Promise<OwnerName | "none" | undefined> {
   const temporary = join(target, TEMPORARY_NAME);
   if ((await store.stat(temporary))?.kind !== "folder") return undefined;
@@ -132,7 +141,7 @@ async function deadOwner(target: string, { store, isAlive }: ClaimTools): Promis
   return names.length === 1 && owners[0] !== undefined ? names[0] : undefined;
 }
 
-/** Removes folders that were made, innermost first, as far as they are empty. */
+/** Removes the created folders, innermost first, stopping at the first one that is not empty. */
 async function removeFolders(made: readonly string[], store: FileStore): Promise<void> {
   for (const folder of made.toReversed()) {
     try {

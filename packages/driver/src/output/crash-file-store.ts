@@ -1,9 +1,10 @@
 /**
- * A file store in memory that loses power: for tests of what must survive a crash. Each operation is a record in a journal; a record
- * becomes durable when the folder (entries) or file (bytes) it touched is synced. `crash` gives the store as it stands after the machine
- * came back.
+ * An in-memory file store that simulates power loss, for crash-safety tests. Each operation is journaled, and becomes
+ * durable when the folder (for entries) or file (for bytes) that it touched is synced. `crash` returns the state of the
+ * store after a reboot.
  *
- * Harsher than real file systems, which keep the order of renames: entries that were not synced survive or are lost one by one.
+ * This is stricter than real file systems, which preserve the order of renames: here each unsynced entry survives or is
+ * lost independently.
  */
 
 import { basename, dirname, sep } from "node:path";
@@ -12,7 +13,7 @@ import { type FileStat, type FileStore, fileError } from "../io/file-store.js";
 
 interface FileNode {
   bytes: Uint8Array;
-  /** What a crash cannot take. */
+  /** The contents that survive a crash. */
   durable: Uint8Array;
 }
 
@@ -24,19 +25,18 @@ interface FolderNode {
 
 type Node = FileNode | FolderNode;
 
-/** One change of entries, all of it or nothing: a rename takes a name away in one folder and gives it in another. */
+/** An atomic change to directory entries. A rename removes a name from one folder and adds it to another. */
 interface Change {
   readonly edits: readonly { readonly folder: FolderNode; readonly name: string; readonly node: Node | undefined }[];
 }
 
 /**
- * - kept: all that was done survives (the process was killed, the machine went on)
- * - lost: only what was synced survives
- * - torn: of the rest, each change survives or not, and a file's unsynced bytes survive in part
+ * With "kept", everything survives (the process was killed but the machine kept running). With "lost", only synced
+ * changes survive. With "torn", each unsynced change may also survive, as may a prefix of a file's unsynced bytes.
  */
 export type CrashModel = "kept" | "lost" | "torn";
 
-/** The world has stopped: thrown by the operation at which it does, and by each after it. */
+/** Thrown by the operation at which the simulated crash occurs, and by every later one. */
 export class Stopped extends Error {}
 
 const isFolder = (node: Node): node is FolderNode => "entries" in node;
@@ -45,9 +45,9 @@ export class CrashFileStore implements FileStore {
   readonly #root: FolderNode;
   /** Changes of entries not synced yet, oldest first. */
   #journal: Change[] = [];
-  /** Operations that change something, done so far. */
+  /** The number of mutating operations performed so far. */
   operations = 0;
-  /** Stops the world before the operation of this number (from 0). */
+  /** Simulates a crash before the operation with this zero-based index. */
   stopAt = Number.POSITIVE_INFINITY;
   /** Rejects the operation of this number with this code, once. */
   failAt: { readonly operation: number; readonly code: string } | undefined;
@@ -56,7 +56,7 @@ export class CrashFileStore implements FileStore {
     this.#root = root;
   }
 
-  /** What is there after the crash, as a new store. `random` gives numbers in [0, 1). */
+  /** Returns a new store with the state after the crash. `random` returns numbers in [0, 1). */
   crash(model: CrashModel, random: () => number): CrashFileStore {
     if (model === "kept")
       return new CrashFileStore(
@@ -181,7 +181,7 @@ export class CrashFileStore implements FileStore {
     for (const change of this.#journal)
       (change.edits.some((edit) => edit.folder === folder) ? synced : rest).push(change);
     this.#journal = rest;
-    // Both ends of a rename become durable with either.
+    // Syncing either folder of a rename makes both sides durable.
     for (const { edits } of synced) for (const edit of edits) applyDurable(edit.folder, edit.name, edit.node);
   };
 
@@ -239,7 +239,10 @@ function applyDurable(folder: FolderNode, name: string, node: Node | undefined):
   folder.durable = durable;
 }
 
-/** A deep copy in which all that is there is durable. A node that two entries name (half a rename cannot be) would be copied twice. */
+/**
+ * Returns a deep copy in which everything is durable. A node with two entries would be copied twice, but atomic renames
+ * rule that out.
+ */
 function copyFolder(
   folder: FolderNode,
   bytesOf: (file: FileNode) => Uint8Array,

@@ -1,6 +1,6 @@
 /**
- * What a `_SUCCESS` file of ours says: the files of a saved folder. It is written last, so a folder that has one is whole; readers check
- * the folder against it. Spark's own `_SUCCESS` is empty and says nothing.
+ * The manifest in Volley's `_SUCCESS` file, which lists the files of a saved folder. It is written last, so its
+ * presence means that the save completed, and readers validate the folder against it. Spark's `_SUCCESS` file is empty.
  */
 
 import { VolleyError } from "@volley/engine/wire/errors.js";
@@ -34,7 +34,9 @@ export function encodeManifest(files: readonly ManifestFile[]): Uint8Array {
   return Buffer.from(text, "utf8");
 }
 
-/** Undefined for a `_SUCCESS` that is not ours; INPUT_INCOMPLETE for one that is ours and damaged. */
+/**
+ * Returns undefined if Volley did not write the `_SUCCESS` file. Throws INPUT_INCOMPLETE if the manifest is corrupt.
+ */
 export function decodeManifest(bytes: Uint8Array, path: string): Manifest | undefined {
   const text = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString("utf8");
   if (!text.includes('"format": "volley-output/')) return undefined;

@@ -4,7 +4,7 @@ import type { ClaimTools } from "./claim-target.js";
 import { OutputJob } from "./output-job.js";
 import { isOwnerAlive, newOwnerName } from "./owner.js";
 
-/** A save into a folder of this machine (a path or file URL), not yet begun. Throws INVALID_ARGUMENT for a URL of something else. */
+/** Creates an output job for a local path or file URL, without starting it. Throws INVALID_ARGUMENT for other URLs. */
 export function openOutput(
   path: string,
   tools: ClaimTools = { store: localFileStore, isAlive: isOwnerAlive },

@@ -1,9 +1,10 @@
 /**
- * One save into one target folder (Hadoop's OutputCommitter): begun, then committed or aborted, once. Tasks write files into `folder` under names that no two
- * attempts share; which of them count is decided by the driver, which names them to `commit`.
+ * One save to one target folder, like Hadoop's OutputCommitter: it is begun, then either committed or aborted, once.
+ * Tasks write files into `folder` under names unique to each attempt, and the driver passes those of the accepted
+ * attempts to `commit`.
  *
- * The order in `commit` is what makes a crash harmless (trust: durability). Parts first, then the folder's entries to the disk, then
- * `_SUCCESS` whole and last. Before that the owner's folder in `_temporary` tells that the target is not done.
+ * Crash safety depends on the order in `commit`: move the parts, sync the folder's entries, and finally publish
+ * `_SUCCESS` atomically. Until then, the owner's folder in `_temporary` marks the target as incomplete.
  */
 
 import { join } from "node:path";
@@ -17,7 +18,7 @@ import { isPartName, jobFolder } from "./output-names.js";
 import type { OwnerName } from "./owner.js";
 import { removeTree } from "./remove-tree.js";
 
-/** What an accepted attempt wrote. */
+/** A file written by an accepted task attempt. */
 export interface PartFile {
   /** Its name in the job's folder. */
   readonly file: string;
@@ -28,7 +29,7 @@ export interface PartFile {
   readonly rows: number;
 }
 
-/** Operations under way at once. */
+/** The limit on concurrent file operations. */
 const OPERATIONS_MAX = 16;
 
 export interface OutputJobParts extends ClaimTools {
@@ -41,22 +42,22 @@ type State = "new" | "beginning" | "open" | "committing" | "committed" | "aborte
 
 export class OutputJob {
   readonly #parts: OutputJobParts;
-  /** Where tasks write; absolute. Known before `begin`, there after it. */
+  /** The absolute path that tasks write to. It is known before `begin`, and exists after it. */
   readonly folder: string;
   #state: State = "new";
-  /** Folders over the target that were made for it, outermost first. */
+  /** The ancestor folders created for the target, outermost first. */
   #madeParents: readonly string[] = [];
 
-  /** Does nothing yet. */
+  /** Does not touch the file system. */
   constructor(parts: OutputJobParts) {
     this.#parts = parts;
     this.folder = jobFolder(parts.target, parts.owner);
   }
 
   /**
-   * Makes the target and claims it. Rejects with OUTPUT_EXISTS when anything is there, an empty folder too (as Spark does), unless it is
-   * what a save left whose process died: that is cleaned up first. Rejects with OUTPUT_FAILED when it cannot be made. Having rejected, it
-   * leaves nothing.
+   * Creates and claims the target. Rejects with OUTPUT_EXISTS if the path exists, even as an empty folder (as Spark
+   * does), unless it was left by a save whose process died, in which case it is cleaned up first. Rejects with
+   * OUTPUT_FAILED if the target cannot be created. Leaves nothing behind on failure.
    */
   async begin(): Promise<void> {
     assert(this.#state === "new", `an output is begun once (it is ${this.#state})`);
@@ -68,8 +69,9 @@ export class OutputJob {
   }
 
   /**
-   * Makes the parts the target's content, whole or not at all. Rejects with OUTPUT_FAILED; then call `abort`.
-   * Resolves with the failure of removing what is no longer needed, if there was one: the output is whole all the same.
+   * Atomically commits the parts as the target's contents. Rejects with OUTPUT_FAILED, after which the caller must call
+   * `abort`. If only the removal of temporary files fails, the output is complete and the error is returned as
+   * `leftover`.
    */
   async commit(files: readonly PartFile[]): Promise<{ readonly leftover: unknown }> {
     assert(this.#state === "open", `an output is committed once (it is ${this.#state})`);
@@ -89,7 +91,9 @@ export class OutputJob {
     }
   }
 
-  /** Removes all that the job made; nothing when it never began. Safe to call again. Rejects with OUTPUT_FAILED when something cannot be removed. */
+  /**
+   * Removes everything that the job created, if it was begun. Idempotent. Rejects with OUTPUT_FAILED if removal fails.
+   */
   async abort(): Promise<void> {
     assert(this.#state !== "committed", "a committed output is not aborted");
     const isThere = this.#state === "open" || this.#state === "committing";
@@ -128,7 +132,7 @@ export class OutputJob {
     );
   }
 
-  /** What somebody else put there meanwhile would be read as ours. */
+  /** Fails if something else has added files to the target, because they would be read as part of the output. */
   async #refuseStrangers(files: readonly PartFile[]): Promise<void> {
     const { store, target } = this.#parts;
     const own = new Set([TEMPORARY_NAME, ...files.map((file) => file.name)]);
@@ -137,7 +141,7 @@ export class OutputJob {
     throw new VolleyError("OUTPUT_FAILED", `${join(target, stranger)} appeared while the folder was being written`);
   }
 
-  /** A failed operation as the user's error. */
+  /** Converts a file system error from `step` to OUTPUT_FAILED. */
   async #step(step: () => Promise<void>): Promise<void> {
     try {
       await step();

@@ -4,12 +4,12 @@ import { basename, dirname, join } from "node:path";
 import { SUCCESS_NAME, TEMPORARY_NAME } from "./manifest.js";
 import { type Owner, type OwnerName, parseOwnerName } from "./owner.js";
 
-/** What tasks write to: `<target>/_temporary/<owner>`. */
+/** Returns the folder that tasks write to: `<target>/_temporary/<owner>`. */
 export function jobFolder(target: string, owner: OwnerName): string {
   return join(target, TEMPORARY_NAME, owner);
 }
 
-/** Where a target is made before it appears, and where it goes before it is removed: both happen in one rename. */
+/** Returns the staging path from which a new target is atomically renamed, and to which it is moved before removal. */
 export function hiddenSibling(target: string, owner: OwnerName): string {
   return join(dirname(target), `${siblingPrefix(target)}${owner}`);
 }
@@ -24,7 +24,7 @@ function siblingPrefix(target: string): string {
   return `.${basename(target)}.volley-`;
 }
 
-/** True for what a save puts into its target. */
+/** Returns whether a save could have created this name in its target. */
 export function isOutputName(name: string): boolean {
   return name === SUCCESS_NAME || name === TEMPORARY_NAME || isPartName(name);
 }

@@ -1,6 +1,7 @@
 /**
- * Who makes an output: a process, named so that another one can tell whether it still lives. The name is that of the job's own folder in
- * `_temporary`, not the content of a file in it: a name is there whole or not at all.
+ * Identifies the process that is writing an output, so that other processes can check whether it is still alive. The
+ * identity is stored as the name of the job's folder in `_temporary` rather than in a file, because names are created
+ * atomically.
  */
 
 import { createHash, randomBytes } from "node:crypto";
@@ -14,12 +15,14 @@ const OWNER_NAME = /^(\d+)-([0-9a-f]+)-([0-9a-f]{8})-([0-9a-f]{12})$/;
 
 export interface Owner {
   readonly pid: number;
-  /** When that process began, with the machine's boot: a process id is used again, this pair is not. "0" where the system does not tell. */
+  /**
+   * The boot id and process start time, which disambiguate reused process ids. "0" if the system does not report them.
+   */
   readonly start: string;
   readonly host: string;
 }
 
-/** A name for one output job of this process. */
+/** Returns a unique name for an output job of this process. */
 export function newOwnerName(): OwnerName {
   return `${process.pid}-${processStart(process.pid)}-${hostKey()}-${randomBytes(6).toString("hex")}`;
 }
@@ -30,7 +33,7 @@ export function parseOwnerName(name: string): Owner | undefined {
   return { pid: Number(found[1]), start: found[2] as string, host: found[3] as string };
 }
 
-/** False only when it is certain that the process is gone: one of another host counts as alive. */
+/** Returns false only if the process has certainly exited. A process on another host is assumed to be alive. */
 export function isOwnerAlive({ pid, start, host }: Owner): boolean {
   if (host !== hostKey()) return true;
   return isProcessAlive(pid, start);

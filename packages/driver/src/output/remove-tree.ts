@@ -1,18 +1,20 @@
 import { join } from "node:path";
 import { errorCode, type FileStore } from "../io/file-store.js";
 
-/** How often a folder that fills again while it is emptied (a task that was told to stop) is emptied anew. */
+/**
+ * The maximum number of attempts to empty a folder that keeps refilling, for example from a task that is being killed.
+ */
 const PASSES_MAX = 5;
 
-/** Removes a file or folder with all that is in it. Nothing there: nothing to do. A link is removed, not followed. */
+/** Recursively removes a file or folder, if it exists. Links are removed, not followed. */
 export async function removeTree(path: string, store: FileStore): Promise<void> {
-  // By trying, not by looking: what a link points at must not decide.
+  // Try to unlink instead of calling stat first, because stat would follow links.
   try {
     return await store.removeFile(path);
   } catch (error) {
     const code = errorCode(error);
     if (code === "ENOENT" || code === "ENOTDIR") return;
-    // Linux says EISDIR of a folder, others EPERM.
+    // For a folder, Linux reports EISDIR and other systems report EPERM.
     if (code !== "EISDIR" && code !== "EPERM") throw error;
   }
   for (let pass = 1; ; pass++) {

@@ -1,4 +1,4 @@
-/** An action that writes a folder: tasks write files, the driver commits those of the accepted attempts. */
+/** Runs a save action: tasks write files, and the driver commits those of the accepted attempts. */
 
 import { assert } from "@volley/engine/lib/assert.js";
 import type { JobRequest, SaveRequest } from "@volley/engine/rdd/rdd-context.js";
@@ -6,12 +6,12 @@ import { acceptedOutputName } from "@volley/engine/task/output-name.js";
 import { openOutput } from "./open-output.js";
 import type { OutputJob, PartFile } from "./output-job.js";
 
-/** Runs a job; one array of rows a partition. */
+/** Runs a job and returns one array of rows per partition. */
 export type RunJob = (request: JobRequest) => Promise<readonly (readonly unknown[])[]>;
 
 /**
- * Resolves when the folder is whole and on the disk. Rejects with OUTPUT_EXISTS before any task runs, OUTPUT_FAILED, or the job's error; then
- * nothing is left of it.
+ * Resolves when the output is complete and durable. Rejects with OUTPUT_EXISTS (before any task runs), OUTPUT_FAILED or
+ * the job's error, and then leaves nothing behind.
  */
 export async function saveOutput(
   { node, path, sink, site, options }: SaveRequest,
@@ -20,7 +20,7 @@ export async function saveOutput(
 ): Promise<void> {
   const begun = output.begin();
   try {
-    // The job is submitted in this very turn, so that captured variables are read now; it waits for the folder itself.
+    // Submit the job synchronously, so that captured variables are read now. `after` makes it wait for the folder.
     const results = await runJob({ node, sink: sink(output.folder), site, options, after: begun });
     await begun;
     const { leftover } = await output.commit(results.map(partFile));
@@ -32,7 +32,7 @@ export async function saveOutput(
   }
 }
 
-/** The caller has an error to report already: one more while cleaning up becomes a warning. */
+/** Aborts the output. The caller already has an error to report, so a cleanup failure becomes a warning. */
 async function undo(output: OutputJob, begun: Promise<void>): Promise<void> {
   const [start] = await Promise.allSettled([begun]);
   if (start.status === "rejected") return;

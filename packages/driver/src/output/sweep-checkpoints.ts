@@ -1,6 +1,7 @@
 /**
- * What applications that died while they wrote a checkpoint left in a checkpoint folder. Each application writes to a folder of its own, so nobody comes to the same target again, as it
- * is with a save: the next one to write there clears it away. Checkpoints that are whole stay, as in Spark.
+ * Removes partial checkpoints left by crashed applications. Each application writes to its own folder, so unlike with a
+ * save, no later job reuses the target and cleans it up. Instead, the next application to use the checkpoint directory
+ * does so. Complete checkpoints are kept, as in Spark.
  */
 
 import { dirname, join } from "node:path";
@@ -16,7 +17,7 @@ import { removeTree } from "./remove-tree.js";
 const APPLICATION = /^app-[a-z0-9-]+$/;
 const TARGET = /^rdd-\d+$/;
 
-/** `root`: absolute. */
+/** `root` must be an absolute path. */
 export async function sweepCheckpoints(
   root: string,
   tools: ClaimTools = { store: localFileStore, isAlive: isOwnerAlive },
@@ -35,7 +36,10 @@ export async function sweepCheckpoints(
   }
 }
 
-/** Takes over what a dead application left at this target, as a new save there would, and gives it up again. False when it is whole or being written. */
+/**
+ * Removes a dead application's target by claiming it, as a new save would, and then aborting. Returns false if the
+ * target is complete or still being written.
+ */
 async function clearTarget(target: string, tools: ClaimTools): Promise<boolean> {
   const job = new OutputJob({ ...tools, target, owner: newOwnerName() });
   try {
@@ -48,7 +52,7 @@ async function clearTarget(target: string, tools: ClaimTools): Promise<boolean> 
   return true;
 }
 
-/** A target that had not appeared yet, or was being removed. */
+/** Removes a dead owner's hidden sibling: a target that had not been renamed into place yet, or was being removed. */
 async function clearSibling(folder: string, name: string, { store, isAlive }: ClaimTools): Promise<boolean> {
   const target = /^\.(rdd-\d+)\.volley-/.exec(name)?.[1];
   const owner = target === undefined ? undefined : ownerOfSibling(target, name);

@@ -1,16 +1,16 @@
 /**
- * Who may see the pages. A browser begins with a link that works once and has a cookie from then on; scripts send the `view` or `submit` secret in the
- * Authorization header, as to any other server of Volley's.
+ * Access control for the web UI. A browser signs in with a one-time link and then uses a session cookie. Scripts send
+ * the `view` or `submit` secret in the Authorization header, as with Volley's other servers.
  */
 
 import type { FastifyRequest } from "fastify";
 import { hasTwo } from "../net/http-server.js";
 import { type ApplicationSecrets, digest, freshSecret, type Scope, SecretCheck } from "../net/secrets.js";
 
-/** Links that nobody followed, and browsers: older ones are forgotten. */
+/** Maximum number of unused links, and of browser sessions. The oldest are evicted. */
 const KEPT_MAX = 100;
 
-/** Tokens known by their digests: looking one up tells nothing about others, however long it takes. */
+/** Tokens are stored as digests, so lookup timing reveals nothing about valid tokens. */
 class Tokens {
   readonly #digests = new Set<string>();
 
@@ -26,7 +26,7 @@ class Tokens {
     return this.#digests.has(digestOf(token));
   }
 
-  /** Was it known? It is not any more. */
+  /** Removes the token and returns whether it was valid. */
   take(token: string): boolean {
     return this.#digests.delete(digestOf(token));
   }
@@ -48,19 +48,22 @@ export class UiAccess {
     this.#isSecure = isSecure;
   }
 
-  /** For a link that works once. */
+  /** Creates the code for a one-time link. */
   makeCode(): string {
     return this.#codes.make();
   }
 
-  /** The `Set-Cookie` that a code is exchanged for; undefined when it is not known, or was used. */
+  /** Exchanges a code for a `Set-Cookie` header value. Returns undefined if the code is unknown or already used. */
   cookieFor(code: string): string | undefined {
     if (!this.#codes.take(code)) return undefined;
     const secure = this.#isSecure ? "; Secure" : "";
     return `${this.#cookieName}=${this.#sessions.make()}; Path=/; HttpOnly; SameSite=Strict${secure}`;
   }
 
-  /** What a request may do; undefined for one that shows nothing. Whoever came by the link may also cancel: the application printed it for its owner. */
+  /**
+   * Returns the request's scope, or undefined if it has no valid credentials. Sessions opened with a link may also
+   * cancel jobs, because the application printed the link for its owner.
+   */
   scopeOf(request: FastifyRequest): Scope | undefined {
     const { authorization, cookie } = request.headers;
     if (authorization !== undefined)

@@ -1,13 +1,13 @@
 /**
- * What the pages show: a function of the event log and of nothing else, so that a finished run's file shows the same as a running application. Bounded however long the
- * application runs.
+ * The data model of the web UI. It is derived only from the event log, so a finished run's log file yields the same
+ * view as the live application. Its size is bounded however long the application runs.
  */
 
 import type { EventOf, VolleyEvent } from "../observe/events.js";
 import { forgetEnded } from "../observe/forget-ended.js";
 import { StageTasks } from "./stage-tasks.js";
 
-/** Stages, the newest, whose single tasks are kept. */
+/** Per-task details are kept for this many of the most recent stages. */
 const DETAILED_STAGES_MAX = 100;
 const MESSAGES_MAX = 200;
 
@@ -29,15 +29,15 @@ export interface StageView {
   readonly startMs: number;
   endMs?: number | undefined;
   state: "running" | "succeeded" | "failed" | "skipped";
-  /** How often it was run. */
+  /** The number of times the stage was run. */
   runs: number;
   message?: string | undefined;
   running: number;
   succeeded: number;
   failed: number;
-  /** Sums over the tasks that succeeded, by the metric's name. */
+  /** Metric totals over the successful tasks, by metric name. */
   readonly totals: Map<string, number>;
-  /** Undefined for a stage of long ago. */
+  /** Undefined once an old stage's task details have been evicted. */
   tasks: StageTasks | undefined;
 }
 
@@ -58,7 +58,7 @@ export interface ExecutorView {
 
 export interface CachedRddView {
   readonly rddId: number;
-  /** What made it. */
+  /** The call site that created the RDD. */
   site: string | undefined;
   /** By executor and partition. */
   readonly blocks: Map<string, { readonly where: "memory" | "disk"; readonly bytes: number }>;
@@ -77,7 +77,7 @@ export class ApplicationView {
   readonly stages = new Map<number, StageView>();
   readonly executors = new Map<string, ExecutorView>();
   readonly cachedRdds = new Map<number, CachedRddView>();
-  /** Latest last. */
+  /** Oldest first. */
   readonly messages: Message[] = [];
   readonly #detailed: StageView[] = [];
 

@@ -1,4 +1,4 @@
-/** What pages load: as constants, so that the bundle is all there is to install. */
+/** The UI's static assets, stored as constants so that the bundle needs no extra files. */
 
 export const STYLE = `
 :root { color-scheme: light dark; --line: #8884; --good: #2a7d46; --bad: #c03a2b; --busy: #2d6cc0; font: 14px/1.5 system-ui, sans-serif; }
@@ -25,10 +25,10 @@ svg { width: 100%; max-height: 20rem; border-bottom: 1px solid var(--line); }
 footer { margin-top: 2rem; }
 `;
 
-/** Rows that come together. */
+/** The favicon, which shows rows merging. */
 export const ICON = `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 16 16" fill="none" stroke="#2d6cc0" stroke-width="2"><path d="M1 3h5l4 5h5M1 13h5l4-5M1 8h9"/></svg>`;
 
-/** Without it the pages are as good, but stand still and cannot cancel. */
+/** The client script. Without it the pages still render, but do not refresh and cannot cancel jobs. */
 export const SCRIPT = `
 const gone = document.getElementById("gone");
 let isLoading = false;

@@ -2,7 +2,7 @@ import type { FastifyInstance, FastifyRequest } from "fastify";
 import { ownHosts } from "../net/http-server.js";
 import type { UiAccess } from "./access.js";
 
-/** Nothing from elsewhere is loaded or run, and nobody shows these pages inside others. */
+/** Security headers that block external resources and prevent the pages from being framed. */
 const HEADERS = {
   "content-security-policy": "default-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'",
   "x-frame-options": "DENY",
@@ -11,17 +11,17 @@ const HEADERS = {
   "cache-control": "no-store",
 } as const;
 
-/** Told to everybody: it says nothing about what is here. */
+/** Sent to unauthenticated clients, so it reveals nothing about the application. */
 const HOW_TO_ENTER = "Open the link that the application printed, or a new one from vc.uiWebUrl: each works once.\n";
 
-/** As in `net/server.ts`, but that a browser is welcome: with the cookie of its link, and only from these pages themselves. */
+/** Checks requests as in `net/server.ts`, but also accepts same-origin browser requests that have a session cookie. */
 export function addGate(app: FastifyInstance, access: UiAccess, host: string, isSecure: boolean): void {
   app.addHook("onRequest", (request, reply, done) => {
     const hosts = ownHosts(host, request.socket.localPort as number);
     const refusal = refusalOf(request, hosts, access, isSecure);
     reply.headers(HEADERS);
     if (refusal === undefined) return done();
-    // The body is not read: the connection cannot be used again.
+    // The body is left unread, so the connection cannot be reused.
     void reply
       .code(refusal)
       .header("connection", "close")
@@ -30,7 +30,7 @@ export function addGate(app: FastifyInstance, access: UiAccess, host: string, is
   });
 }
 
-/** The status with which a request is turned away, or undefined. */
+/** Returns the HTTP status with which to reject the request, or undefined to accept it. */
 function refusalOf(
   request: FastifyRequest,
   hosts: ReadonlySet<string>,
@@ -47,7 +47,7 @@ function refusalOf(
   if (upgrade !== undefined) return 400;
   if (request.method !== "POST") return undefined;
   if (scope !== "submit") return 403;
-  // Browsers say where a request comes from when it changes something.
+  // Browsers always send Origin with a POST, so cookie-authenticated requests must have it.
   if (authorization === undefined && origin === undefined) return 403;
   return request.headers["content-type"] === "application/json" ? undefined : 415;
 }

@@ -1,6 +1,9 @@
-/** Pages are made of text that is escaped unless it is `Html` already: names, errors and rows come from users' programs and data. */
+/**
+ * HTML templating that escapes every value that is not already `Html`, because names, errors and rows come from user
+ * code and data.
+ */
 
-/** Text that may stand in a page as it is. Only `html` makes it. */
+/** Markup that is safe to insert into a page unescaped. Only `html` creates it. */
 export class Html {
   readonly text: string;
 
@@ -19,7 +22,10 @@ const ESCAPES: Readonly<Record<string, string>> = {
   "'": "&#39;",
 };
 
-/** Values are escaped for element content and for quoted attributes; `undefined` is nothing, lists are written one after the other. */
+/**
+ * Escapes values for element content and quoted attributes. `undefined` renders as nothing, and arrays are
+ * concatenated.
+ */
 export function html(parts: TemplateStringsArray, ...values: readonly HtmlValue[]): Html {
   let text = parts[0] as string;
   for (const [index, value] of values.entries()) text += textOf(value) + parts[index + 1];

@@ -8,7 +8,7 @@ import { documentOf, type Page } from "./pages/layout.js";
 import { executorsPage, messagesPage, storagePage } from "./pages/resources.js";
 import { stagePage } from "./pages/stage.js";
 
-/** Pages that are open hear of changes at most so often. */
+/** Minimum interval between change notifications to open pages. */
 const CHANGES_MS = 500;
 
 export interface Shown {
@@ -52,7 +52,7 @@ export function addRoutes(app: FastifyInstance, { view, access, events, cancelJo
     const cookie = typeof code === "string" ? access.cookieFor(code) : undefined;
     if (cookie === undefined)
       return reply.code(401).type("text/plain").send("This link has been used: vc.uiWebUrl gives another.\n");
-    // Not a redirect: a browser that followed the link from another site would go on without the cookie.
+    // Avoid an HTTP redirect: a browser that followed the link from another site would not send the cookie.
     return reply
       .header("set-cookie", cookie)
       .type("text/html; charset=utf-8")
@@ -67,13 +67,13 @@ export function addRoutes(app: FastifyInstance, { view, access, events, cancelJo
   });
 }
 
-/** Of a job or stage. */
+/** Parses the job or stage id in the URL. */
 function idOf(request: FastifyRequest): number | undefined {
   const { id } = request.params as { id: string };
   return /^\d{1,9}$/.test(id) ? Number(id) : undefined;
 }
 
-/** Server-sent events: the number of the last event, when there are new ones. */
+/** Streams server-sent events, sending the log's next sequence number whenever there are new events. */
 function sendChanges(reply: FastifyReply, events: EventLog): void {
   const headers = reply.getHeaders() as Record<string, string>;
   reply.hijack();

@@ -1,4 +1,7 @@
-/** The web UI's server: pages about one application, made of its event log when somebody asks. Whom it answers: gate.ts. */
+/**
+ * The web UI server. It renders pages about one application on demand from its event log. Requests are authorized in
+ * gate.ts.
+ */
 
 import { VolleyError } from "@volley/engine/wire/errors.js";
 import type { Tls } from "@volley/engine/wire/tls.js";
@@ -12,12 +15,12 @@ import { addGate } from "./gate.js";
 import { addRoutes } from "./routes.js";
 
 const CONNECTIONS_MAX = 64;
-/** A port that is taken is often that of another application of the same user: the next ones are tried, as Spark does. */
+/** The port is often taken by another application of the same user, so the following ports are tried, as in Spark. */
 const PORTS_TRIED = 16;
 
 export interface UiOptions {
   readonly host: string;
-  /** 0 for any free one. */
+  /** Use 0 for any free port. */
   readonly port: number;
   readonly secrets: ApplicationSecrets;
   readonly tls?: Tls | undefined;
@@ -28,16 +31,19 @@ export interface UiOptions {
 }
 
 export interface UiServer {
-  /** Each method and path that it serves, as the router knows them: tests try every one. */
+  /** Every method and path registered with the router, so that tests can cover them all. */
   readonly routes: HttpServer["routes"];
   readonly port: number;
-  /** A link for a browser, which works once: each call makes another. */
+  /** Returns a new one-time sign-in link for a browser. */
   link(): string;
   /** Stops listening and drops every connection. */
   close(): Promise<void>;
 }
 
-/** Rejects with INVALID_OPTION when no port is free, or when others could read along. */
+/**
+ * Rejects with INVALID_OPTION if no port is free, or if the host is not a loopback address and neither `tls` nor
+ * `insecure` is set.
+ */
 export async function startUi(options: UiOptions): Promise<UiServer> {
   checkBind(options.host, options.tls !== undefined, options.insecure);
   const access = new UiAccess(options.secrets, options.applicationId, options.tls !== undefined);
@@ -90,7 +96,7 @@ async function listenNear(
 
 function serve(options: UiOptions, view: ApplicationView, access: UiAccess): HttpServer {
   const { tls, host } = options;
-  // Browsers have no certificate of their own to show: the link is what lets them in.
+  // Browsers have no client certificate, so they authenticate with the link instead.
   const server = makeHttpServer(tls === undefined ? undefined : { key: tls.key, cert: tls.cert }, CONNECTIONS_MAX);
   addGate(server.app, access, host, tls !== undefined);
   addRoutes(server.app, { view, access, events: options.events, cancelJob: options.cancelJob });

@@ -1,21 +1,21 @@
 import type { EventOf } from "../observe/events.js";
 
-/** One attempt of a task that has ended. */
+/** A finished task attempt. */
 export type EndedTask = EventOf<"taskEnd">;
 
-/** More marks than these tell nobody more, and a page of them is slow. */
+/** More samples would add little information and slow down the page. */
 const SAMPLED_MAX = 1_000;
 const FAILED_MAX = 20;
 
 /**
- * The ended tasks of a stage, however many they are: every one of the first thousand, then every second, every fourth and so on, beside the last that failed and
- * the slowest.
+ * A bounded sample of a stage's finished tasks: all of the first thousand, then every second, every fourth and so on.
+ * The most recent failures and the slowest task are also kept.
  */
 export class StageTasks {
   #sampled: EndedTask[] = [];
   #every = 1;
   #seen = 0;
-  /** Latest last. */
+  /** Oldest first. */
   readonly failed: EndedTask[] = [];
   slowest: EndedTask | undefined;
 
@@ -32,7 +32,7 @@ export class StageTasks {
     this.#every *= 2;
   }
 
-  /** In the order in which they ended: all of them, or each `every`th. */
+  /** The sampled tasks in completion order: one out of each `every` tasks. */
   get sampled(): readonly EndedTask[] {
     return this.#sampled;
   }
@@ -41,7 +41,10 @@ export class StageTasks {
     return this.#every;
   }
 
-  /** Least, quarter, median, three quarters and most of a figure over the sampled tasks that succeeded; undefined when there are none. */
+  /**
+   * Returns the minimum, lower quartile, median, upper quartile and maximum of a metric over the sampled successful
+   * tasks, or undefined if there are none.
+   */
   quartiles(figureOf: (task: EndedTask) => number): readonly number[] | undefined {
     const figures = this.#sampled.filter(({ outcome }) => outcome === "succeeded").map(figureOf);
     if (figures.length === 0) return undefined;

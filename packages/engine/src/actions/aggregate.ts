@@ -9,7 +9,8 @@ interface AggregateParams {
 const aggregateOperator: SinkOperator<AggregateParams> = {
   kind: "aggregate",
   shape: "sink",
-  // A copy, though each task revives its own: what the functions captured may be the same object as the zero.
+  // The zero value is copied even though each task deserializes its own, because a function may capture the same
+  // object.
   bindings: ({ zero, seqOp }) => [zero, seqOp],
   codeParams: ({ seqOp }) => seqOp,
   emit(e) {
@@ -18,7 +19,7 @@ const aggregateOperator: SinkOperator<AggregateParams> = {
   },
 };
 
-/** One row a partition, empty ones too: its rows folded into the zero. */
+/** Returns one row per partition, including empty ones: the result of folding its rows into the zero value. */
 export function aggregate(zero: unknown, seqOp: (total: never, row: never) => unknown): Sink<AggregateParams> {
   return { operator: aggregateOperator, params: { zero, seqOp } };
 }

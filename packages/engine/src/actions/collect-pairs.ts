@@ -8,7 +8,7 @@ const collectPairsOperator: SinkOperator<object> = {
   emit: (e) => ({ ...writeBlock(e), lower: (ir, row) => tuple(...ir.unpair(row)) }),
 };
 
-/** All rows of a partition, which must be pairs. */
+/** Returns all rows of a partition, which must be pairs. */
 export function collectPairs(): Sink<object> {
   return { operator: collectPairsOperator, params: {} };
 }

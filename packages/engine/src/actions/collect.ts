@@ -8,7 +8,7 @@ const collectOperator: SinkOperator<object> = {
   emit: writeBlock,
 };
 
-/** All rows of a partition. */
+/** Returns all rows of a partition. */
 export function collect(): Sink<object> {
   return { operator: collectOperator, params: {} };
 }

@@ -1,7 +1,7 @@
 import type { OperatorEmitter } from "../compiler/emit/operator-emitter.js";
 import type { Sink, SinkFragments, SinkOperator } from "../operators/operator.js";
 
-/** A table of counts; each row adds one to its key's. */
+/** Emits a table of counts in which each row increments the count of its key. */
 function emitCounts(e: OperatorEmitter<object>): SinkFragments {
   const [keys, counts, slot] = [e.let("keys"), e.let("counts"), e.let("slot")];
   e.w.line(`${keys} = t.keyIndex(); ${counts} = [];`);
@@ -28,12 +28,12 @@ const countByValueOperator: SinkOperator<object> = {
   emit: emitCounts,
 };
 
-/** Rows `[key, number of pairs]`, each key of a partition once. */
+/** Returns `[key, count]` for each distinct key in a partition. */
 export function countByKey(): Sink<object> {
   return { operator: countByKeyOperator, params: {} };
 }
 
-/** Rows `[row, number of such rows]`, each row of a partition once. */
+/** Returns `[row, count]` for each distinct row in a partition. */
 export function countByValue(): Sink<object> {
   return { operator: countByValueOperator, params: {} };
 }

@@ -23,7 +23,7 @@ const countDistinctOperator: SinkOperator<CountDistinctParams> = {
   },
 };
 
-/** One row a partition: HyperLogLog registers of its rows. */
+/** Returns one row per partition: the HyperLogLog registers for its rows. */
 export function countDistinct(relativeSD: number): Sink<CountDistinctParams> {
   return { operator: countDistinctOperator, params: { relativeSD } };
 }

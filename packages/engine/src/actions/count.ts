@@ -15,7 +15,7 @@ const countOperator: SinkOperator<object> = {
   },
 };
 
-/** One row a partition: its number of rows. */
+/** Returns one row per partition: its row count. */
 export function count(): Sink<object> {
   return { operator: countOperator, params: {} };
 }

@@ -3,7 +3,7 @@ import type { Compare } from "../rdd/partitioner.js";
 
 interface ExtremeParams {
   readonly compare: Compare | undefined;
-  /** 1: the largest, -1: the smallest. */
+  /** 1 for the maximum, -1 for the minimum. */
   readonly sign: 1 | -1;
 }
 
@@ -28,7 +28,7 @@ const extremeOperator: SinkOperator<ExtremeParams> = {
   },
 };
 
-/** The largest or smallest row of a partition, the first of equal ones; no row for an empty partition. */
+/** Returns the largest or smallest row of a partition (the first in a tie), or no row if the partition is empty. */
 export function extreme(compare: Compare | undefined, sign: 1 | -1): Sink<ExtremeParams> {
   return { operator: extremeOperator, params: { compare, sign } };
 }

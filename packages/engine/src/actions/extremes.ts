@@ -17,7 +17,7 @@ const extremesOperator: SinkOperator<object> = {
   },
 };
 
-/** `[smallest, largest]` number of a partition (NaN if there is one among them); no row for an empty partition. */
+/** Returns `[min, max]` for a partition (NaN if it contains NaN), or no row if the partition is empty. */
 export function extremes(): Sink<object> {
   return { operator: extremesOperator, params: {} };
 }

@@ -11,7 +11,7 @@ const foreachOperator: SinkOperator<ForeachParams> = {
   emit: () => ({ lower: (ir, row) => ir.call(0, [row]), row: () => undefined, end: () => "t.block([])" }),
 };
 
-/** Calls `f` for each row; no result. */
+/** Calls `f` for each row and returns no rows. */
 export function foreach(f: (row: never) => unknown): Sink<ForeachParams> {
   return { operator: foreachOperator, params: { f } };
 }

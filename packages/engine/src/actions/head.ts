@@ -22,7 +22,7 @@ const headOperator: SinkOperator<HeadParams> = {
   },
 };
 
-/** One row a partition: `[number of rows, the first n rows]`; without `counts` the number ends where the rows do. */
+/** Returns one row per partition: `[row count, first n rows]`. If `counts` is false, counting stops at `n`. */
 export function sliceOfHeads(n: number, counts: boolean): Sink<HeadParams> {
   return { operator: headOperator, params: { n, counts } };
 }

@@ -25,7 +25,7 @@ const histogramOperator: SinkOperator<HistogramParams> = {
   },
 };
 
-/** One row a partition: how many of its numbers lie in each bucket. `even`: the boundaries lie evenly. */
+/** Returns one row per partition: the count for each bucket. `even` means that the boundaries are evenly spaced. */
 export function histogram(boundaries: readonly number[], even: boolean): Sink<HistogramParams> {
   return { operator: histogramOperator, params: { boundaries, even } };
 }

@@ -25,7 +25,7 @@ const lookupOperator: SinkOperator<LookupParams> = {
   },
 };
 
-/** The values of one key. Throws UNSUPPORTED_KEY at once for what is no key. */
+/** Returns the values for one key. Throws UNSUPPORTED_KEY immediately if `key` is not a valid key. */
 export function lookup(key: unknown): Sink<LookupParams> {
   hashKey(key);
   return { operator: lookupOperator, params: { key } };

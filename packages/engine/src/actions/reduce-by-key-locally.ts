@@ -31,7 +31,7 @@ const reduceByKeyLocallyOperator: SinkOperator<ReduceByKeyLocallyParams> = {
   },
 };
 
-/** Rows `[key, merged value]`, each key of a partition once. */
+/** Returns `[key, merged value]` for each distinct key in a partition. */
 export function reduceByKeyLocally(f: (a: never, b: never) => unknown): Sink<ReduceByKeyLocallyParams> {
   return { operator: reduceByKeyLocallyOperator, params: { f } };
 }

@@ -15,7 +15,7 @@ const reduceOperator: SinkOperator<ReduceParams> = {
   },
 };
 
-/** No row for an empty partition, otherwise one: its rows reduced in their order. */
+/** Reduces the rows of a partition, in order, to one row. Returns no row if the partition is empty. */
 export function reduce(f: (a: never, b: never) => unknown): Sink<ReduceParams> {
   return { operator: reduceOperator, params: { f } };
 }

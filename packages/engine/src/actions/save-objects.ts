@@ -22,7 +22,10 @@ const saveObjectsOperator: SinkOperator<SaveObjectsParams> = {
   },
 };
 
-/** Writes a partition as a file of blocks; one row: `[file name, bytes, crc32, rows]`. `keepsClasses`: for checkpoints. */
+/**
+ * Writes a partition as a file of blocks and returns one row: `[file name, bytes, crc32, rows]`. Checkpoints set
+ * `keepsClasses` to allow class instances.
+ */
 export function saveObjects(folder: string, keepsClasses = false): Sink<SaveObjectsParams> {
   return { operator: saveObjectsOperator, params: { folder, keepsClasses } };
 }

@@ -23,7 +23,7 @@ const saveTextOperator: SinkOperator<SaveTextParams> = {
   },
 };
 
-/** Writes a partition as lines of text; one row: `[file name, bytes, crc32, rows]`. */
+/** Writes a partition as lines of text and returns one row: `[file name, bytes, crc32, rows]`. */
 export function saveText(folder: string, codec: "gzip" | undefined): Sink<SaveTextParams> {
   return { operator: saveTextOperator, params: { folder, codec } };
 }

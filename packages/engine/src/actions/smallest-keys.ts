@@ -27,7 +27,10 @@ const smallestKeysOperator: SinkOperator<SmallestKeysParams> = {
   },
 };
 
-/** The pairs of a partition with the `n` smallest keys (largest with `descending`), in order; of equal keys the first. Keys that cannot be ordered are the fault of `site`. */
+/**
+ * Returns the pairs of a partition with the `n` smallest keys (largest if `descending`), in order. Earlier pairs win
+ * ties. Errors for keys that cannot be ordered are attributed to `site`.
+ */
 export function smallestKeys(n: number, descending: boolean, site: CallSite): Sink<SmallestKeysParams> {
   return { operator: smallestKeysOperator, params: { n, descending }, site };
 }

@@ -26,7 +26,7 @@ const smallestOperator: SinkOperator<SmallestParams> = {
   },
 };
 
-/** The `n` smallest rows (largest with `descending`) of a partition, in order; of equal ones the first. */
+/** Returns the `n` smallest rows of a partition (largest if `descending`), in order. Earlier rows win ties. */
 export function smallest(n: number, compare: Compare | undefined, descending: boolean): Sink<SmallestParams> {
   return { operator: smallestOperator, params: { n, compare, descending } };
 }

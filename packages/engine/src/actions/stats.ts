@@ -4,7 +4,7 @@ import { StatCounter } from "../rdd/stat-counter.js";
 const statsOperator: SinkOperator<object> = {
   kind: "stats",
   shape: "sink",
-  // Volley's own class travels by name.
+  // StatCounter is one of Volley's own classes, so it is serialized by name.
   bindings: () => [StatCounter],
   emit(e) {
     const counter = e.let("counter");
@@ -21,7 +21,7 @@ const statsOperator: SinkOperator<object> = {
   },
 };
 
-/** One row a partition: the state of a StatCounter of its numbers. */
+/** Returns one row per partition: the StatCounter state for its numbers. */
 export function stats(): Sink<object> {
   return { operator: statsOperator, params: {} };
 }

@@ -17,7 +17,7 @@ const sumOperator: SinkOperator<object> = {
   },
 };
 
-/** One row a partition: the sum of its numbers. */
+/** Returns one row per partition: the sum of its numbers. */
 export function sum(): Sink<object> {
   return { operator: sumOperator, params: {} };
 }

@@ -15,7 +15,7 @@ const takeOperator: SinkOperator<TakeParams> = {
       row(row) {
         e.mark(row);
         e.w.line(`${writer}.push(${e.code(row)});`);
-        // Stopping before the next row is asked for: nothing beyond the n-th is computed.
+        // Stop before requesting the next row, so that nothing after the n-th row is computed.
         e.w.line(`if (${writer}.rowCount >= ${e.binding(0)}) ${e.stop()}`);
       },
       end: () => `${writer}.finish()`,
@@ -23,7 +23,7 @@ const takeOperator: SinkOperator<TakeParams> = {
   },
 };
 
-/** The first `n` rows (n >= 1) of a partition; later ones are not computed. */
+/** Returns the first `n` rows (n >= 1) of a partition without computing the rest. */
 export function take(n: number): Sink<TakeParams> {
   return { operator: takeOperator, params: { n } };
 }

@@ -1,8 +1,9 @@
 /**
- * Turns a class's text into a factory. A class cannot simply be evaluated again: its heritage may be a call that would make another
- * parent, its computed names and static initializers have run once and must not run again, and private fields cannot be set from
- * outside. So the heritage and computed names become parameters, statics are cut (their present values are set afterwards), and a class
- * with private fields gets a static block that hands out a setter and a getter, and a constructor that returns at once while instances are remade.
+ * Turns a class's source into a factory. A class cannot simply be evaluated again: its `extends` clause may be a call
+ * that creates a new parent, its computed names and static initializers must not run twice, and private fields cannot
+ * be set from outside. The parent and computed names therefore become parameters, and static initializers are removed
+ * (their current values are assigned afterwards). A class with private fields also gets a static block that exposes a
+ * setter and a getter, and a constructor that returns immediately while instances are being deserialized.
  */
 
 import type { FactoryRequest, FactoryText } from "./factory-text.js";
@@ -12,18 +13,18 @@ import type { AnyNode, ClassNode, FunctionNode } from "./syntax.js";
 import type { Edit } from "./text-edit.js";
 import { applyEdits, blankOf } from "./text-edit.js";
 
-/** A member as the source writes it. Offsets are relative to the class's text. */
+/** A class member as written in the source. Offsets are relative to the class's source. */
 export interface ClassMember {
   readonly kind: "method" | "get" | "set" | "constructor" | "field" | "staticBlock";
   readonly isStatic: boolean;
   readonly isPrivate: boolean;
-  /** The name of a member that is not computed (of private ones with the `#`). */
+  /** The member's name, including the `#` of a private one. Undefined if it is computed. */
   readonly name: string | undefined;
-  /** Where the computed name's expression stands. */
+  /** The span of the computed name's expression. */
   readonly computed: { readonly start: number; readonly end: number } | undefined;
   readonly start: number;
   readonly end: number;
-  /** As `toString()` of the member's function gives it. */
+  /** The result of `toString()` on the member's function. */
   readonly functionText: string;
   readonly node: AnyNode;
 }
@@ -31,10 +32,10 @@ export interface ClassMember {
 export interface ClassOutline {
   readonly hasHeritage: boolean;
   readonly members: readonly ClassMember[];
-  /** Private fields of instances, in the order in which they are made. */
+  /** Private instance fields, in initialization order. */
   readonly privateFields: readonly string[];
   readonly staticPrivateFields: readonly string[];
-  /** It has anything private that an instance must carry (fields, methods, accessors). */
+  /** Whether instances have private members (fields, methods or accessors). */
   readonly stamps: boolean;
 }
 
@@ -93,7 +94,7 @@ function memberOf(member: AnyNode, base: number, text: string): ClassMember {
   };
 }
 
-/** Past `static` and what follows it up to the member itself. */
+/** Returns the offset after `static` and any whitespace or comments that follow it. */
 function afterStatic(text: string, start: number): number {
   const found = /^static(?:\s|\/\*[\s\S]*?\*\/|\/\/[^\n]*\n)*/.exec(text.slice(start));
   return start + (found?.[0].length ?? 0);
@@ -102,9 +103,9 @@ function afterStatic(text: string, start: number): number {
 export interface ClassRequest
   extends Pick<FactoryRequest, "analysis" | "text" | "name" | "early" | "late" | "selfNames" | "cells"> {
   readonly outline: ClassOutline;
-  /** Members whose computed names are parameters; the name of each parameter. */
+  /** Maps each member with a computed name to the parameter that supplies the name. */
   readonly computedKeys: ReadonlyMap<ClassMember, string>;
-  /** Texts of factories that must stand inside the class, for its private names. */
+  /** The sources of factories that must be placed inside the class to access its private names. */
   readonly nested: readonly string[];
 }
 
@@ -130,7 +131,10 @@ export function classFactory(request: ClassRequest): FactoryText {
   return assembleClass(request, { before: open, body, after: close }, image);
 }
 
-/** What gives a class that is written without a name the one it has; a comma keeps the variable that holds it from giving it another. */
+/**
+ * Returns a wrapper that gives an anonymous class its `name`. For an empty name, the comma operator prevents name
+ * inference from the variable.
+ */
 function nameless(name: string): readonly [string, string] {
   const key = `[${JSON.stringify(name)}]`;
   return name === "" ? ["(0,", ")"] : [`({${key}:`, `})${key}`];
@@ -158,7 +162,7 @@ function heritageSpan(node: ClassNode, base: number, text: string): { start: num
   const heritage = node.superClass as AnyNode;
   let start = heritage.start - base;
   let end = heritage.end - base;
-  // The tree leaves out parentheses around the heritage; they are part of what is replaced.
+  // The AST omits parentheses around the `extends` expression, but they must be replaced too.
   const body = node.body.start - base;
   const keyword = text.lastIndexOf("extends", start);
   if (keyword >= 0 && /^[\s(]*$/.test(text.slice(keyword + 7, start)))
@@ -203,7 +207,7 @@ function memberEdits(member: ClassMember, request: ClassRequest): Edit[] {
   return edits;
 }
 
-/** `= (x)`: the tree leaves out parentheses around a value. */
+/** The AST omits parentheses around an initializer, as in `= (x)`. */
 function closingParens(after: string): number {
   return /^(?:\s*\))*/.exec(after)?.[0].length ?? 0;
 }
@@ -228,7 +232,7 @@ function constructorEdits(node: ClassNode, base: number, outline: ClassOutline):
       (param.type === "RestElement" && (param["argument"] as AnyNode).type === "Identifier"),
   );
   if (isSimple) return [{ start: open, end: open, text: quiet }];
-  // Default values and patterns would run before the first statement: they move behind it.
+  // Default values and destructuring would run before the early return, so they are moved after it.
   const first = value.params[0] as AnyNode;
   const last = value.params[value.params.length - 1] as AnyNode;
   return [
@@ -237,7 +241,7 @@ function constructorEdits(node: ClassNode, base: number, outline: ClassOutline):
   ];
 }
 
-/** What reaches the private fields from outside. */
+/** Generates the static block that exposes accessors for the private fields. */
 function setters(outline: ClassOutline): string {
   const assign = (names: readonly string[], target: string) =>
     names.map((name, index) => `${target}.${name}=$v[${index}];`).join("");

@@ -1,11 +1,13 @@
 /**
- * The envelope: a graph of values as bytes.
+ * The binary format of an envelope, which is a serialized graph of values.
  *
- * Every object, function and symbol is a *node*; primitives stand inline in *slots*. Nodes are numbered in an order in which they can be
- * made: whatever a node must have when it is made (a class its parent, an instance its prototype, a function its constants) has a
- * smaller number. Where that cannot be (functions that know each other), the function takes the value later, through a setter.
+ * Every object, function and symbol is a node, and primitives are stored inline in slots. Nodes are numbered in
+ * creation order: anything that a node needs at creation (a class's parent, an instance's prototype, a function's
+ * constants) has a smaller number. If that is impossible, as for mutually recursive functions, the function receives
+ * the value later through a setter.
  *
- * Layout: magic, strings, templates, nodes (records), offsets of the records, root slots. To change it: bump MAGIC, nothing is kept on disk.
+ * Layout: magic, strings, templates, node records, record offsets, root slots. Bump MAGIC when changing the format.
+ * Envelopes are never persisted.
  */
 
 export const MAGIC = 0x34_45_4c_56;
@@ -68,68 +70,78 @@ export const NODE = {
 
 export type NodeKind = (typeof NODE)[keyof typeof NODE];
 
-/** Kinds whose records hold bytes behind the slots: in the envelope or, where they are many, in a block of their own. */
+/**
+ * Whether records of this kind have a byte payload after their slots, stored inline or, if large, in a separate block.
+ */
 export function hasBytes(kind: NodeKind): boolean {
   return kind === NODE.buffer || kind === NODE.numbers || kind === NODE.plain;
 }
 
-/** Where a record's bytes are. */
+/** Where a record's payload is stored. */
 export const BYTES = { here: 0, block: 1 } as const;
 
-/** The type of handle by which revival asks its host for a block's bytes: data `{ id }`, answer a Uint8Array that nobody writes to. */
+/**
+ * The handle type used to request a block's bytes from the host. Its data is `{ id }`, and the result is a Uint8Array
+ * that must not be modified.
+ */
 export const BLOCK_HANDLE = "block";
 
-/** How a step of a module's path begins that is no property: a variable that the function before it sees. */
+/**
+ * Prefixes a step in a module path that is a variable in the scope of the preceding function, rather than a property.
+ */
 export const VARIABLE_STEP = "()";
 
 /** Bits of a property's attributes. */
 export const ATTRIBUTE = { writable: 1, enumerable: 2, configurable: 4, accessor: 8 } as const;
-/** A property made by assignment. */
+/** The attributes of a property created by assignment. */
 export const ATTRIBUTE_PLAIN = 7;
 
-/** Bits that say which parts follow a record's own. */
+/** Flags for the optional sections of a record. */
 export const PART = { prototype: 1, plain: 2, special: 4, privates: 8, closed: 16 } as const;
 
-/** How an object is closed to changes. */
+/** An object's integrity level. */
 export const CLOSED = { notExtensible: 1, sealed: 2, frozen: 3 } as const;
 
-/** Which function of a class's member. */
+/** Selects the value, getter or setter of a class member. */
 export const MEMBER = { value: 0, get: 1, set: 2 } as const;
 
-/** A function's or class's factory: compiled once for all functions of one text and place. */
+/** The factory of a function or class. It is compiled once for all functions with the same source and location. */
 export interface Template {
   /** An expression: `(k, helper) => (x => x * k + helper(x))`. */
   readonly text: string;
-  /** As V8 names the script: a path or a URL. */
+  /** V8's name for the script: a path or a URL. */
   readonly file: string;
-  /** 0-based place of the factory's first character, so that the function's own text has its true place; the column may be negative. */
+  /**
+   * The zero-based position of the factory's first character, chosen so that the function keeps its original position.
+   * The column may be negative.
+   */
   readonly line: number;
   readonly column: number;
-  /** Names of the values that the factory takes, then those that it takes later. */
+  /** The names of the factory's parameters, followed by those of the late-bound values. */
   readonly names: readonly string[];
-  /** How many of `names`, at the end, are taken later. */
+  /** The number of trailing `names` that are bound late. */
   readonly lateCount: number;
-  /** `class`: the factory gives a ClassImage; `function`: the function, or [function, setLate]. */
+  /** A `class` factory returns a ClassImage. A `function` factory returns the function, or [function, setLate]. */
   readonly kind: "function" | "class";
-  /** It assigns to nothing that it captures: what it remembers from call to call lies elsewhere. */
+  /** Whether the function never assigns to a captured variable. */
   readonly assignsNothing: boolean;
 }
 
-/** What a class's factory gives. */
+/** The result of a class's factory. */
 export interface ClassImage {
   readonly made: Function;
-  /** Hands in the values that did not exist when the class was made. */
+  /** Supplies the values that did not exist when the class was created. */
   readonly setLate?: (values: readonly unknown[]) => void;
-  /** Its instances carry something private: fields, methods or accessors. */
+  /** Whether instances have private fields, methods or accessors. */
   readonly stamps: boolean;
-  /** Set while instances are remade: constructors return at once, initializers are skipped. */
+  /** Enabled while instances are deserialized: constructors return immediately and initializers are skipped. */
   readonly quiet?: { on: boolean };
   /** Sets the private fields that this class declares. */
   readonly setPrivate?: (instance: object, values: readonly unknown[]) => void;
-  /** The private fields that this class declares: their names (with the `#`), and the values of an instance. */
+  /** The names (with the `#`) of the private fields that this class declares. `getPrivate` returns their values. */
   readonly privateNames: readonly string[];
   readonly getPrivate?: (instance: object) => unknown[];
-  /** Factories of functions that stand inside the class's text and use its private names. */
+  /** Factories for functions that are defined inside the class and use its private names. */
   readonly nested?: readonly ((...values: readonly unknown[]) => unknown)[];
   readonly setStaticPrivate?: (values: readonly unknown[]) => void;
 }

@@ -1,4 +1,4 @@
-/** Envelope bytes as records: parsed when first reached, then kept. */
+/** Reads the records of an envelope. Each is parsed on first access and cached. */
 
 import { ByteSource } from "../columnar/byte-source.js";
 import { assert } from "../lib/assert.js";
@@ -28,14 +28,14 @@ export interface SpecialProperty {
   readonly set: Slot;
 }
 
-/** One node. What `texts`, `numbers` and `slots` mean is said beside each kind in `EnvelopeWriter`. */
+/** One node. `NodeDescription` documents the meaning of `texts`, `numbers` and `slots` for each kind. */
 export interface NodeRecord {
   readonly kind: NodeKind;
   readonly texts: readonly string[];
   readonly numbers: readonly number[];
   readonly slots: readonly Slot[];
   readonly bytes: Uint8Array | undefined;
-  /** The number of the block that has the bytes; undefined where they are here, or none. */
+  /** The id of the block that holds the payload. Undefined if the payload is inline or absent. */
   readonly block: number | undefined;
   readonly prototype: Slot;
   readonly hasPrototype: boolean;
@@ -43,9 +43,9 @@ export interface NodeRecord {
   readonly values: readonly Slot[];
   readonly special: readonly SpecialProperty[];
   readonly privates: readonly { readonly classSlot: Slot; readonly values: readonly Slot[] }[];
-  /** One of CLOSED, 0 for an object that is open. */
+  /** One of CLOSED, or 0 for an extensible object. */
   readonly closed: number;
-  /** All nodes that this one names. */
+  /** All nodes that this one references. */
   readonly refs: readonly number[];
   /** No slot of `slots` or `values` is a node or a hole. */
   readonly isFlat: boolean;
@@ -220,8 +220,9 @@ export class EnvelopeReader {
 }
 
 /**
- * The same array, with numbers in it as numbers. `new Array(n)` remembers what its place in the code has held before: after strings it boxes each
- * number, and a function that adds to the elements of such an array allocates for each sum.
+ * Copies an array of numbers so that V8 stores them unboxed. `new Array(n)` remembers the element kinds seen at its
+ * allocation site, and boxes every number once it has held strings. Adding to the elements of such an array would
+ * allocate for each sum.
  */
 function unboxed(values: readonly unknown[]): readonly unknown[] {
   return values.every((value) => typeof value === "number") ? Array.of(...values) : values;

@@ -5,7 +5,7 @@ import { assert } from "../lib/assert.js";
 import type { NodeKind, Template } from "./envelope-format.js";
 import { ATTRIBUTE, BYTES, hasBytes, MAGIC, PART, SLOT } from "./envelope-format.js";
 
-/** The number of an object's, function's or symbol's node. */
+/** Returns the node number of an object, function or symbol. */
 export type NumberOf = (value: object | symbol) => number;
 
 export interface SpecialDescription {
@@ -16,14 +16,14 @@ export interface SpecialDescription {
 }
 
 /**
- * One node as the writer takes it; values are JavaScript values, objects among them become numbers.
+ * A node as passed to the writer. Values are JavaScript values, and objects among them are written as node numbers.
  *
  * | kind | texts | numbers | slots |
  * |---|---|---|---|
  * | object | | | |
- * | array | | | elements (HOLE where there is none) |
- * | numbers (an array of nothing else) | | | bytes: float64s |
- * | plain (data and nothing but data) | | | bytes: see `plain-data.ts` |
+ * | array | | | elements (HOLE_MARK for a hole) |
+ * | numbers (array of numbers only) | | | bytes: float64s |
+ * | plain (plain-data subgraph) | | | bytes: see `plain-data.ts` |
  * | part | | index in the plain node's array, -1 for the whole | the plain node |
  * | sparseArray | | length | index, value, ... |
  * | date | | time | |
@@ -40,20 +40,20 @@ export interface SpecialDescription {
  * | module | specifier, file, path | class id or -1, package id or -1 | |
  * | known | name | | |
  * | handle | type, keys | | values |
- * | function | | template | values by the template's names |
+ * | function | | template, class id or -1 | values by the template's names |
  * | class | | template, class id, count of private statics | values by the template's names, then private statics |
- * | nested | | index, values taken late | class, values |
+ * | nested | | index, count of late-bound values | class, values |
  * | member | | which (MEMBER), static (0 or 1) | class, key |
  * | prototypeOf | | | function |
  * | bound | | | target, this, arguments |
  * | called | specifier, path | | arguments of the module's function |
  * | weakRef | | | target |
- * | require, importer | file, a file of the TypeScript loader that the program runs under or "" | | |
+ * | require, importer | file, TypeScript loader file or "" | | |
  * | importMeta | url, filename, dirname | | |
  * | cell | | | value |
- * | schema | | | class, definition, what describes it, schemas in the definition |
+ * | schema | | | class, definition, metadata, nested schemas |
  * | refused | code, message of the error that any use throws | | |
- * | construct | path of the constructor or function, names of options | steps of the path | arguments, values of options (which are primitives) |
+ * | construct | path of the constructor or function, option names | path length | arguments, primitive option values |
  */
 export interface NodeDescription {
   readonly kind: NodeKind;
@@ -61,7 +61,7 @@ export interface NodeDescription {
   readonly numbers?: readonly number[];
   readonly slots?: readonly unknown[];
   readonly bytes?: Uint8Array;
-  /** Set where the prototype is not the kind's own; null is a prototype. */
+  /** Set if the prototype is not the default for the kind. null is a valid prototype. */
   readonly prototype?: object | null;
   readonly keys?: readonly string[];
   readonly values?: readonly unknown[];
@@ -71,10 +71,10 @@ export interface NodeDescription {
   readonly closed?: number;
 }
 
-/** Stands for an array's hole in `slots`. */
+/** Marks an array hole in `slots`. */
 export const HOLE_MARK: unique symbol = Symbol("hole");
 
-/** A text that is used again and again is written once; longer ones are rarely equal. */
+/** Strings up to this length are deduplicated. Longer ones are rarely equal. */
 const SHARED_TEXT_MAX = 48;
 
 export class EnvelopeWriter {
@@ -86,7 +86,7 @@ export class EnvelopeWriter {
   readonly #numberOf: NumberOf;
   readonly #keepApart: (bytes: Uint8Array) => number | undefined;
 
-  /** `keepApart` may take the bytes of a node for a block of its own, and gives its number. */
+  /** `keepApart` may move a node's payload to a separate block, in which case it returns the block's id. */
   constructor(numberOf: NumberOf, keepApart: (bytes: Uint8Array) => number | undefined = () => undefined) {
     this.#numberOf = numberOf;
     this.#keepApart = keepApart;
@@ -104,7 +104,7 @@ export class EnvelopeWriter {
     return index;
   }
 
-  /** The number of a template; equal ones are one. */
+  /** Returns a template's index. Equal templates share one. */
   template(template: Template): number {
     const key = `${template.file}\n${template.line}:${template.column}\n${template.lateCount}\n${template.names}\n${template.text}`;
     let index = this.#templates.get(key);
@@ -219,7 +219,7 @@ export class EnvelopeWriter {
 
   finish(roots: readonly unknown[]): Uint8Array {
     const body = this.#body;
-    // Root slots and templates may name strings that no node did: they are written first, and stand behind the table of strings.
+    // Root slots and templates may add strings, so they are encoded first and appended after the string table.
     const rootBytes = new ByteSink();
     for (const root of roots) this.#slot(root, rootBytes);
     const templates = new ByteSink();

@@ -1,11 +1,14 @@
-/** Factories of functions and classes (`factory-text.ts`), compiled once a thread. */
+/** Compiles the factories of functions and classes (`factory-text.ts`) once per thread. */
 
 import type { Template } from "./envelope-format.js";
 import type { ReviveHost } from "./types.js";
 
 export type Factory = (...values: readonly unknown[]) => unknown;
 
-/** Compiled factories by place and text: a loop that captures a new number each round compiles nothing. */
+/**
+ * Factories are cached by location and source, so a loop that captures a new number in each iteration does not
+ * recompile.
+ */
 const FACTORIES_MAX = 20_000;
 const factories = new Map<string, Factory>();
 

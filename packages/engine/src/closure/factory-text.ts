@@ -1,10 +1,10 @@
 /**
- * Turns a function's text into a factory: an expression that takes the captured values and gives the function.
+ * Turns a function's source into a factory: an expression that takes the captured values and returns the function. For
+ * example, `x => x * k + helper(x)` becomes `(k,helper)=>(x => x * k + helper(x))`.
  *
- *     x => x * k + helper(x)     becomes     (k,helper)=>(x => x * k + helper(x))
- *
- * The text keeps its place and almost all of its characters, so that stack traces stay true. Where a construct cannot work outside its
- * file or object it is replaced by a name of the same length: `this` of an arrow, `import(...)`, `import.meta`.
+ * The source keeps its position and almost all of its characters, so that stack traces stay accurate. Constructs that
+ * cannot work outside their file or object (an arrow function's `this`, `import(...)`, `import.meta`) are replaced by
+ * identifiers of the same length.
  */
 
 import type { Template } from "./envelope-format.js";
@@ -14,7 +14,9 @@ import { SPREAD_PREFIX, spreadRewriteOffset } from "./spread-rewrite.js";
 import type { Edit } from "./text-edit.js";
 import { applyEdits, blankOf } from "./text-edit.js";
 
-/** Names that stand for what is no variable. Same length as what they replace, where that is in the user's text. */
+/**
+ * Placeholder identifiers for things that are not variables. Those that replace user code have the same length as it.
+ */
 export const STAND_IN = {
   this: "$ths",
   arguments: "$argument",
@@ -32,14 +34,14 @@ export interface FactoryRequest {
   /** The function's `name`. */
   readonly name: string;
   readonly strict: boolean;
-  /** Values given at once, by name; then those given later. */
+  /** The names of the values passed to the factory. `late` lists those that are bound afterwards. */
   readonly early: readonly string[];
   readonly late: readonly string[];
-  /** Free names that mean the function itself. */
+  /** Free variables that refer to the function itself. */
   readonly selfNames: readonly string[];
-  /** Free names that lie in a cell, shared with other functions and assigned to. */
+  /** Free variables that are stored in a cell, because they are assigned to and shared with other functions. */
   readonly cells: ReadonlySet<string>;
-  /** The function's own name does not mean itself: the outer variable was given another value. */
+  /** The function's name refers to an outer variable that has been reassigned, not to the function itself. */
   readonly dropOwnName: boolean;
 }
 
@@ -58,7 +60,7 @@ export function functionFactory(request: FactoryRequest, rewritesSpread = false)
   return { ...factory, bodyStart: factory.bodyStart + spread.length * SPREAD_PREFIX.length };
 }
 
-/** Puts `(early) => ...` around an expression; shared with classes. */
+/** Wraps an expression in `(early) => ...`. Also used for classes. */
 export function assemble(
   request: Pick<FactoryRequest, "early" | "late" | "selfNames" | "strict">,
   own: { readonly before: string; readonly body: string; readonly after: string },
@@ -86,7 +88,7 @@ function wrapFunction(request: FactoryRequest, { parsed, free, facts }: Function
   if (parsed === undefined || free === undefined) return ["(", ")"];
   if (parsed.form !== "expression") return wrapMethod(parsed, free.superUses.length > 0, request.text);
   const isAnonymous = parsed.node.id === null || parsed.node.id === undefined || request.dropOwnName;
-  // A comma keeps the variable that holds the function from giving it a name.
+  // The comma operator prevents the function's name from being inferred from the variable.
   const [open, close] = !isAnonymous ? ["(", ")"] : request.name === "" ? ["(0,", ")"] : named(request.name);
   if (facts.kind === "arrow" && free.superUses.length > 0) {
     return [`({__proto__:${STAND_IN.home},$m(){return ${open}`, `${close}}}).$m.call(${STAND_IN.this})`];
@@ -94,7 +96,7 @@ function wrapFunction(request: FactoryRequest, { parsed, free, facts }: Function
   return [open, close];
 }
 
-/** An anonymous function takes its name from where it stands. */
+/** Names an anonymous function by defining it as a property with that key. */
 function named(name: string): readonly [string, string] {
   const key = `[${JSON.stringify(name)}]`;
   return [`({${key}:`, `})${key}`];
@@ -127,7 +129,7 @@ function functionEdits(request: FactoryRequest): Edit[] {
   edits.push(...free.newTargetUses.map((span) => replaced(span, STAND_IN.newTarget)));
   const { key } = parsed;
   if (key?.computed === true) edits.push(replaced(key, STAND_IN.key));
-  // Only a class may have a private method; as a value it is a function of that name.
+  // Private methods are only valid in a class, so this one becomes an ordinary method with the same name.
   if (key?.node.type === "PrivateIdentifier") edits.push(replaced(key, JSON.stringify(request.name)));
   const { id } = parsed.node;
   if (request.dropOwnName && id !== null && id !== undefined) {
@@ -137,7 +139,7 @@ function functionEdits(request: FactoryRequest): Edit[] {
   return edits;
 }
 
-/** Edits that functions and classes share: names in cells, `import`. */
+/** Returns the edits that apply to both functions and classes: cell variables and `import`. */
 export function commonEdits(analysis: FunctionAnalysis, cells: ReadonlySet<string>): Edit[] {
   const { free } = analysis;
   if (free === undefined) return [];
@@ -157,7 +159,7 @@ function cellEdit(name: string, use: NameUse): Edit {
   return replaced(use, use.called === true ? `(0,${value})` : value);
 }
 
-/** The place of the factory's first character, from the place of the function's text. */
+/** Builds the template, deriving the position of the factory's first character from that of the function. */
 export function factoryTemplate(
   made: FactoryText,
   place: { readonly file: string; readonly line: number; readonly column: number },

@@ -1,6 +1,6 @@
 /**
- * What a function's text says about it, found once for each text. Capture asks for free names, the stage compiler for whether
- * its body may be put in place of the call.
+ * Static analysis of a function's source, cached per source text. Closure capture uses it to find free variables, and
+ * the stage compiler to learn how a function behaves.
  */
 
 import { findFreeVariables } from "./free-variables.js";
@@ -12,37 +12,37 @@ import type { AnyNode, FunctionNode } from "./syntax.js";
 import { childrenOf, isClassNode } from "./syntax.js";
 
 export interface FunctionFacts {
-  /** `native`: no source (builtins, bound functions). `unknown`: the text is not JavaScript that the parser knows. */
+  /** `native` has no source (built-ins, bound functions). `unknown` means that the source could not be parsed. */
   readonly kind: "function" | "arrow" | "class" | "method" | "get" | "set" | "native" | "unknown";
   readonly isAsync: boolean;
   readonly isGenerator: boolean;
-  /** Parameters with a plain name give it; patterns, defaults and rest parameters are undefined. */
+  /** The name of each simple parameter, and undefined for patterns, defaults and rest parameters. */
   readonly params: readonly (string | undefined)[];
   /** Sorted. */
   readonly freeNames: readonly string[];
   /** Free names that are assigned to: `count += x`. */
   readonly assignedNames: readonly string[];
-  /** Free names whose object is written into: `seen[x] = 1`, `list.push(x)`, `delete cache.x`. */
+  /** Free variables whose object is mutated: `seen[x] = 1`, `list.push(x)`, `delete cache.x`. */
   readonly mutatedNames: readonly string[];
   readonly usesThis: boolean;
-  /** Members of `this` that are touched (`this.a`), where `this` is used in no other way. */
+  /** The members of `this` that are accessed (`this.a`). Undefined if `this` is used in any other way. */
   readonly thisMembers?: readonly string[] | undefined;
   readonly usesArguments: boolean;
   readonly usesNewTarget: boolean;
   readonly usesSuper: boolean;
   readonly usesEval: boolean;
-  /** Of an arrow `x => expression`: where the expression stands in the text. */
+  /** For an arrow function `x => expression`, the span of the expression in the source. */
   readonly expression?: { readonly start: number; readonly end: number } | undefined;
 }
 
-/** Facts and what capture needs to rewrite the text. */
+/** The facts, plus the data that capture needs to rewrite the source. */
 export interface FunctionAnalysis {
   readonly facts: FunctionFacts;
   readonly parsed: ParsedFunction | undefined;
   readonly free: FreeVariables | undefined;
 }
 
-/** Texts whose analysis is kept; a program has as many as it has functions, generated ones could have more. */
+/** Limits the cache, because a program that generates functions can have any number of sources. */
 const ANALYSES_MAX = 20_000;
 const analyses = new Map<string, FunctionAnalysis>();
 
@@ -63,7 +63,9 @@ const MUTATORS = new Set([
   "append",
 ]);
 
-/** The facts of a function's text (`Function.prototype.toString`). Never throws; an unreadable text has kind `unknown`. */
+/**
+ * Analyzes a function's source (`Function.prototype.toString`). Never throws: an unparsable source has kind `unknown`.
+ */
 export function functionFacts(text: string): FunctionFacts {
   return analyzeFunction(text).facts;
 }
@@ -72,7 +74,10 @@ export function analyzeFunction(text: string): FunctionAnalysis {
   return analyses.get(text) ?? keep(text, analyze(text));
 }
 
-/** The same for code that is not strict: a function in a block may be named in all of the function around. */
+/**
+ * Redoes the analysis for sloppy mode, where a function declared in a block is visible throughout the enclosing
+ * function.
+ */
 export function inSloppyCode(text: string, analysis: FunctionAnalysis): FunctionAnalysis {
   const { parsed, free } = analysis;
   if (parsed === undefined || free === undefined || free.blockFunctions.size === 0) return analysis;
@@ -140,7 +145,7 @@ function describe(parsed: ParsedFunction, free: FreeVariables): FunctionFacts {
   };
 }
 
-/** By its name: what a method does is not known here. */
+/** Method calls are judged by name only, because their implementation is not known here. */
 export function isMutation(use: NameUse): boolean {
   return use.memberWritten === true || (use.memberCalled === true && MUTATORS.has(String(use.member)));
 }
@@ -154,7 +159,7 @@ interface OwnUses {
 
 const NOTHING: OwnUses = { usesThis: false, usesArguments: false, usesNewTarget: false, thisMembers: undefined };
 
-/** `this`, `arguments` and `new.target` of the function itself: in it and in the arrows below it. */
+/** Finds uses of the function's own `this`, `arguments` and `new.target`, including those in nested arrow functions. */
 function ownUses(root: FunctionNode): OwnUses {
   const found = { usesThis: false, usesArguments: false, usesNewTarget: false };
   const members = new Set<string>();

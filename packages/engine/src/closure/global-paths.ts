@@ -1,9 +1,10 @@
 /**
- * Objects that every JavaScript process has, by name: `Math.sqrt` is `["Math", "sqrt"]`. Both ends agree on the names of roots; what has
- * no name on globalThis (the prototype of generators, the parent of typed arrays) is reached through a literal.
+ * Identifies built-in objects by path: `Math.sqrt` is `["Math", "sqrt"]`. The driver and executors agree on the root
+ * names. Intrinsics without a global name (the generator prototype, the parent of typed arrays) are obtained from
+ * literals.
  *
- * A path's first step is a root; further steps are property names. A step `@@iterator` is a well-known symbol, `get x` and `set x` take
- * an accessor's function, and `^` the object's prototype.
+ * The first step of a path is a root, and later steps are property names. `@@iterator` is a well-known symbol, `get x`
+ * and `set x` select an accessor function, and `^` selects the prototype.
  */
 
 import { assert } from "../lib/assert.js";
@@ -35,7 +36,7 @@ export function wellKnownSymbol(name: string): symbol | undefined {
   return typeof value === "symbol" ? value : undefined;
 }
 
-/** What stands at a path; throws an assertion for a path that this process does not have. */
+/** Returns the value at a path. Fails an assertion if the path does not exist in this process. */
 export function resolveGlobalPath(path: readonly string[]): unknown {
   const [root, ...steps] = path;
   assert(root !== undefined, "a global path has a root");

@@ -1,6 +1,6 @@
 /**
- * What a script's source says about where its names come from. The identity of values cannot see it for primitives (`sep` of node:path is
- * a string like any other), and the loaders of some tools make two instances of one module.
+ * Parses a script's imports to find where its names come from. Looking values up by identity is not enough: it fails
+ * for primitives (`sep` from node:path is an ordinary string), and some loaders create two instances of a module.
  */
 
 import { type Program, parse } from "acorn";
@@ -17,11 +17,11 @@ export interface ImportedName {
 
 export interface ImportTable {
   readonly names: ReadonlyMap<string, ImportedName>;
-  /** Functions around what the user sees as the top of the file: some loaders put one there. */
+  /** The number of wrapper functions that a loader has put around the file's top level. */
   readonly wrappers: number;
 }
 
-/** Names at the top of a script that an import or a `require` binds. Empty for a source that the parser cannot read. */
+/** Returns the top-level names bound by `import` or `require`. The table is empty if the source cannot be parsed. */
 export function importTable(source: string): ImportTable {
   const names = new Map<string, ImportedName>();
   addViteImports(source, names);
@@ -48,7 +48,7 @@ function calledFunction(statement: AnyNode): readonly AnyNode[] | undefined {
   return body.type === "BlockStatement" ? (body["body"] as AnyNode[]) : undefined;
 }
 
-/** vitest writes one line for each import, inside a function around the module. */
+/** Vitest generates one line per import, inside a function that wraps the module. */
 function addViteImports(source: string, found: Map<string, ImportedName>): void {
   if (!source.includes("__vite_ssr_import_")) return;
   for (const match of source.matchAll(
@@ -58,7 +58,7 @@ function addViteImports(source: string, found: Map<string, ImportedName>): void 
   }
 }
 
-/** Statements at the top of a source; none of what the parser cannot read. */
+/** Returns the top-level statements of a source, or none if it cannot be parsed. */
 export function topStatements(source: string): readonly AnyNode[] {
   return (parseProgram(source)?.body ?? []) as unknown as AnyNode[];
 }
@@ -82,7 +82,7 @@ export function parseProgram(source: string): Program | undefined {
   return undefined;
 }
 
-/** Functions of a source that stand in no other function. */
+/** Returns the functions that are not nested in another function. */
 export function outermostFunctions(source: string): AnyNode[] {
   const found: AnyNode[] = [];
   const pending = [...topStatements(source)];
@@ -131,7 +131,7 @@ function addPattern(
   }
 }
 
-/** `require("x")`, `require("x").y`, and helpers of compilers around it: `__toESM(require("x"), 1)`. */
+/** Matches `require("x")`, `require("x").y`, and compiler helpers around them, such as `__toESM(require("x"), 1)`. */
 function requiredModule(init: AnyNode): { specifier: string; path: readonly string[] } | undefined {
   const path: string[] = [];
   for (let node = init; ; ) {

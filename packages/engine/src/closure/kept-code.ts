@@ -1,28 +1,29 @@
 /**
- * Functions and classes that later tasks of the thread may have too, instead of a fresh copy. V8 learns about a class by its identity: code
- * that has met the copies of five tasks is compiled for none of them, and makes an object of such a class in 100 ns instead of 2.
+ * Reuses functions and classes across the tasks of a thread instead of creating fresh copies. V8 optimizes by class
+ * identity: code that has seen the copies from five tasks becomes megamorphic, and creates an instance in 100 ns
+ * instead of 2.
  *
- * A copy is fresh for the sake of its state. So only what has none is kept: what captures nothing but primitives and other kept code, and
- * assigns to none of it. A task can give it state all the same (a property, another method), so it is looked at before it is given out again:
- * one that is not as it was made is let go.
+ * Fresh copies exist to isolate state, so only stateless code is cached: code that captures only primitives and other
+ * cached code, and assigns to none of it. A task can still add state (a property or method), so cached code is checked
+ * before each reuse and discarded if it has changed.
  */
 
 import type { Factory } from "./factories.js";
 
-/** Longer captured texts would be held on to by what may never be asked for again. */
+/** Longer captured strings are not cached, because the entry that retains them may never be used again. */
 const TEXT_LENGTH_MAX = 1000;
 
 interface Kept {
   readonly values: readonly unknown[];
-  /** What the factory gave. */
+  /** The factory's return value. */
   readonly made: unknown;
-  /** The function or class in it. */
+  /** The function or class in `made`. */
   readonly code: Function;
   /** Undefined until `settle`. */
   looks: readonly Look[] | undefined;
 }
 
-/** All that can be seen of an object from outside. */
+/** A snapshot of an object's observable state. */
 interface Look {
   readonly object: object;
   readonly prototype: object | null;
@@ -33,12 +34,18 @@ interface Look {
 const factoryToKept = new WeakMap<Factory, Kept>();
 const keptCode = new WeakSet<object>();
 
-/** The kept code that one revival gives out: each once, since two functions of one text are two. */
+/**
+ * Tracks the cached code used by one deserialization. Each entry is returned at most once, because two functions with
+ * the same source must stay distinct.
+ */
 export class KeptCode {
   readonly #given = new Set<Kept>();
   readonly #unseen: Kept[] = [];
 
-  /** What the factory gave for the same values, unchanged; undefined when it must be called. */
+  /**
+   * Returns the factory's cached result for the same values if it is unmodified, or undefined if the factory must be
+   * called.
+   */
   find(factory: Factory, values: readonly unknown[]): unknown {
     const kept = factoryToKept.get(factory);
     if (kept?.looks === undefined || this.#given.has(kept)) return undefined;
@@ -53,9 +60,12 @@ export class KeptCode {
     return kept.made;
   }
 
-  /** Says that `code`, in what the factory gave for these values, will have no properties but those of its text and primitives. */
+  /**
+   * Caches the factory's result for these values. The caller guarantees that `code` gets only the properties from its
+   * source, plus primitive ones.
+   */
   keep(factory: Factory, values: readonly unknown[], made: unknown, code: Function): void {
-    // The one before it may be a sibling's: two functions of one text in the same task.
+    // The existing entry may belong to another function with the same source in this task.
     if (!values.every(isStateless) || this.#given.has(factoryToKept.get(factory) as Kept)) return;
     const kept: Kept = { values: [...values], made, code, looks: undefined };
     factoryToKept.set(factory, kept);
@@ -64,7 +74,7 @@ export class KeptCode {
     this.#unseen.push(kept);
   }
 
-  /** Everything has its properties now: this is how kept code must look when it is asked for again. */
+  /** Snapshots newly cached code once all properties are set. It must still match the snapshot to be reused. */
   settle(): void {
     for (const kept of this.#unseen) kept.looks = looksOf(kept.code);
     this.#unseen.length = 0;
@@ -76,7 +86,7 @@ function isStateless(value: unknown): boolean {
   return typeof value === "function" ? keptCode.has(value) : typeof value !== "object" || value === null;
 }
 
-/** The code, the prototype of its instances, and the methods of both. */
+/** Snapshots the code, its `prototype`, and the methods of both. */
 function looksOf(code: Function): Look[] {
   const looks = [lookOf(code)];
   const seen = new Set<object>([code]);

@@ -1,6 +1,7 @@
 /**
- * Volley's own classes and functions that users' functions refer to and users' values are instances of: both ends load this file, so they travel by name.
- * Asking here instead of `known.ts` is what makes sure that they have been defined.
+ * Registers the Volley classes and functions that user functions and values may refer to. The driver and executors both
+ * load this file, so they are serialized by name. Look them up here rather than in `known.ts` to ensure that they are
+ * registered.
  */
 
 import { addToRegisters, estimateDistinct, mergeRegisters, newRegisters } from "../lib/hyper-log-log.js";
@@ -48,12 +49,12 @@ for (const [name, value] of Object.entries(KNOWN)) {
 }
 for (const [name, level] of Object.entries(StorageLevel)) defineKnown(`StorageLevel.${name}`, level);
 
-/** The name by which a value of Volley's own travels; undefined for all others. */
+/** Returns the name under which one of Volley's own values is serialized, or undefined for any other value. */
 export function knownNameOf(value: object): string | undefined {
   return knownName(value);
 }
 
-/** What a name stands for here. */
+/** Returns the value registered under a name in this process. */
 export function knownValueOf(name: string): object {
   return knownValue(name);
 }

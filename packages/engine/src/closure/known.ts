@@ -1,6 +1,7 @@
 /**
- * Volley's own functions and classes that user values may refer to or be instances of (partitioners, accumulators, ...). Both ends have
- * them, so they travel by name and never as source. Filled by the files that define them, when these are loaded.
+ * A registry of Volley's own functions and classes that user values may refer to (partitioners, accumulators, ...). The
+ * driver and executors both have them, so they are serialized by name and never as source. Entries are registered when
+ * their modules load.
  */
 
 import { assert } from "../lib/assert.js";
@@ -8,7 +9,7 @@ import { assert } from "../lib/assert.js";
 const nameToValue = new Map<string, object>();
 const valueToName = new WeakMap<object, string>();
 
-/** Makes a function, class or object of Volley known under a name; returns it. */
+/** Registers a Volley function, class or object under a name, and returns it. */
 export function defineKnown<T extends object>(name: string, value: T): T {
   assert(!nameToValue.has(name), `${name} is known once`);
   nameToValue.set(name, value);

@@ -2,14 +2,14 @@
 
 import type { AnyNode } from "./syntax.js";
 
-/** The key that `object[node]` surely means. */
+/** Returns the key of `object[node]` if `node` is a string or number literal. */
 export function literalKey(node: AnyNode): string | number | undefined {
   if (node.type !== "Literal") return undefined;
   const value = node["value"];
   return typeof value === "string" || typeof value === "number" ? value : undefined;
 }
 
-/** The name behind a dot: `#name` for a private one, which is another member than `name`. */
+/** Returns the name after a dot. A private name keeps its `#`, because `#name` and `name` are different members. */
 export function memberName(property: AnyNode): string {
   const name = property["name"] as string;
   return property.type === "PrivateIdentifier" ? `#${name}` : name;

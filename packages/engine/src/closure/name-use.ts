@@ -1,4 +1,4 @@
-/** What the analysis of a function's text says of the names that it takes from outside. */
+/** Types that describe how a function uses its free variables. */
 
 /** Offsets are relative to the function's text. */
 export interface Span {
@@ -9,11 +9,11 @@ export interface Span {
 export interface NameUse extends Span {
   /** `write` is assigned without being read. */
   readonly access: "read" | "write" | "update";
-  /** Set for `name.member`, `name["member"]` and `name[0]`: which member is touched. */
+  /** The accessed member, for `name.member`, `name["member"]` and `name[0]`. */
   readonly member?: string | number;
   /** The member is called as a method of the name: `name.member(...)`. */
   readonly memberCalled?: boolean;
-  /** What is touched of the member: for `name.member.other` the use of `other`. */
+  /** The next access in the chain: for `name.member.other`, the use of `other`. */
   readonly below?: NameUse;
   /** The member (or something below it) is written: `name.member = 1`, `name[i]++`, `delete name.x`. */
   readonly memberWritten?: boolean;
@@ -40,7 +40,9 @@ export interface FreeVariables {
   readonly usesOwnName: boolean;
   readonly assignsOwnName: boolean;
   readonly usesEval: boolean;
-  /** Functions that stand in blocks: names of the whole function in sloppy code, which is read anew for that. */
+  /**
+   * Functions declared in blocks. Sloppy mode hoists them to the enclosing function, which requires a second analysis.
+   */
   readonly blockFunctions: ReadonlySet<string>;
   /** How each name that the parameters bind is used. */
   readonly parameterUses: ReadonlyMap<string, readonly NameUse[]>;

@@ -1,8 +1,8 @@
-/** Function expressions with names, found in a source without parsing it whole: bundles are large. */
+/** Finds named function expressions in a source without parsing all of it, because bundles are large. */
 
 import { parseExpressionAt } from "acorn";
 
-/** Whether a function whose text begins here is a declaration, by what stands before it. */
+/** Whether the function that starts at `offset` is a declaration, judging by the preceding text. */
 export function isDeclaredAt(source: string, offset: number): boolean {
   const before = source.slice(Math.max(0, offset - 200), offset).trimEnd();
   return (
@@ -27,7 +27,7 @@ export class NamedFunctions {
     }
   }
 
-  /** Whether a function expression of this name is around a place. */
+  /** Whether a function expression with this name encloses `offset`. */
   isAround(name: string, offset: number): boolean {
     return (this.#nameToStarts.get(name) ?? []).some((start) => start < offset && this.#endOf(start) > offset);
   }
@@ -41,7 +41,7 @@ export class NamedFunctions {
   }
 }
 
-/** The offset itself for what only looks like a function: a word in a text. */
+/** Returns `offset` itself if the match is not really a function, for example a word in a string. */
 function endOfExpression(source: string, offset: number): number {
   try {
     return parseExpressionAt(source, offset, {

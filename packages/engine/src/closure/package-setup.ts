@@ -1,6 +1,7 @@
 /**
- * Packages that a source sets up by more than calls of what they export: `import "moment/locale/de"`, and decorators, which remember what they stand at. Another
- * process that imports them does not have what that left in them.
+ * Detects packages that a source configures other than by calling their exports: through side-effect imports (`import
+ * "moment/locale/de"`) or decorators, which record their targets. Another process that imports these packages would
+ * lack that state.
  */
 
 import { importTable, topStatements } from "./import-table.js";
@@ -8,7 +9,7 @@ import { importedNames } from "./imported-names.js";
 import type { AnyNode, IdentifierNode } from "./syntax.js";
 import { childrenOf } from "./syntax.js";
 
-/** Specifiers of such packages. `isPackage` tells specifiers of packages from others. */
+/** Returns the specifiers of such packages. `isPackage` tests whether a specifier refers to a package. */
 export function packagesSetUp(source: string, isPackage: (specifier: string) => boolean): string[] {
   const found = new Set<string>();
   for (const [, bare = ""] of source.matchAll(/(?:^|[;\n])\s*(?:import|require\()\s*["']([^"'\n]+)["']/g))
@@ -18,13 +19,13 @@ export function packagesSetUp(source: string, isPackage: (specifier: string) => 
   return [...found].filter(isPackage);
 }
 
-/** What compilers call for decorators; `__decorate([IsInt()], Dto.prototype, "age")`. */
+/** Matches the helpers that compilers emit for decorators: `__decorate([IsInt()], Dto.prototype, "age")`. */
 const DECORATE = /\b_*(?:ts_)?decorate(?:Class|Element)?\(/;
 
-/** The same where the helper has a short name: `a([b()],C.prototype,"age",2)`, `C=a([b()],C)`. */
+/** Matches the same calls in minified code: `a([b()],C.prototype,"age",2)`, `C=a([b()],C)`. */
 const MINIFIED = /\)\],\s*[\w$]+\.prototype,\s*["']|([\w$]+)=[\w$]+\(\[[^;]{1,500}\)\],\1\)/;
 
-/** What a call gave is called on a class: `Type(() => Leg)(Animal.prototype, "legs")`, `Entity()(Animal)`. */
+/** Matches decorators that are applied manually: `Type(() => Leg)(Animal.prototype, "legs")`, `Entity()(Animal)`. */
 const BY_HAND = /\)\(\s*[\w$]+\s*[.,)]/;
 
 function decorating(source: string, isPackage: (specifier: string) => boolean): string[] {
@@ -42,7 +43,7 @@ function mayDecorate(source: string, name: string): boolean {
   return new RegExp(`(?:[[,(;{}=\\n]|^)\\s*(?:\\(0,\\s*)?${name.replaceAll("$", "\\$")}\\b`).test(source);
 }
 
-/** Names with which decorators begin. */
+/** Returns the root identifier of each decorator expression. */
 function rootsOfDecorators(statements: readonly AnyNode[]): string[] {
   const roots: string[] = [];
   const pending = [...statements];
@@ -66,7 +67,7 @@ function isDecorating(call: AnyNode): boolean {
   );
 }
 
-/** Statements that JavaScript without decorators has for them. */
+/** Finds decorators that are applied by plain calls instead of decorator syntax. */
 function calledByHand(expression: AnyNode): string[] {
   if (expression.type === "SequenceExpression") return (expression["expressions"] as AnyNode[]).flatMap(calledByHand);
   if (expression.type === "AssignmentExpression") return calledByHand(expression["right"] as AnyNode);
@@ -78,7 +79,10 @@ function calledByHand(expression: AnyNode): string[] {
   return isClass ? [rootName(callee)].filter((name) => name !== undefined) : [];
 }
 
-/** Those of parameters stand inside a call of their own. `decorate(injectable(), Ninja)` has a single one. */
+/**
+ * Parameter decorators are nested in an extra call. `decorate(injectable(), Ninja)` passes a single decorator instead
+ * of an array.
+ */
 function decorators(list: AnyNode | undefined): string[] {
   const elements = list?.type === "ArrayExpression" ? (list["elements"] as (AnyNode | null)[]) : [list];
   const calls = elements.filter((call) => call?.type === "CallExpression") as AnyNode[];

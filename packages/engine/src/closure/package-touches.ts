@@ -1,43 +1,52 @@
 /**
- * What a source does with names that it imports, told by a look at its text: which members of a package it calls or writes. Whether one of them sets the package up,
- * the package's own functions tell. Some that it names are none, and a source that hands the package on may call any member by its name.
+ * Uses regular expressions to find which members of imported packages a source calls or writes. Whether a call
+ * configures the package is decided later, from the package's own functions. There can be false positives, and a source
+ * that lets a package object escape may call any member by name.
  */
 
 import { importedNames } from "./imported-names.js";
 
 export interface PackageTouch {
   readonly specifier: string;
-  /** `["default", "extend"]`; the name itself where it stands alone, since it may be that of an export. */
+  /**
+   * The member path, such as `["default", "extend"]`. For a bare name it is the name itself, which may be an export.
+   */
   readonly path: readonly string[];
   /** `Settings.defaultZone = "utc"`, `Object.assign(Settings, ...)` */
   readonly isWritten: boolean;
-  /** A call whose result nobody uses: it was made for what it does. So is one that gives a decorator. */
+  /** The call's result is unused, so it was made for its side effects. Calls that may return a decorator also count. */
   readonly isStatement: boolean;
-  /** The call is given something else of the package: `yup.addMethod(yup.string, "phone", check)`. */
+  /** The call is passed another value from the same package: `yup.addMethod(yup.string, "phone", check)`. */
   readonly takesOwn: boolean;
 }
 
 export interface PackageTouches {
   readonly touches: readonly PackageTouch[];
-  /** Specifiers of what is handed on: `setup(Handlebars)`, `const p = pluralize`, `export { default } from "dayjs"`. */
+  /**
+   * The specifiers of packages that escape: `setup(Handlebars)`, `const p = pluralize`, `export { default } from
+   * "dayjs"`.
+   */
   readonly handedOn: ReadonlySet<string>;
 }
 
-/** They name packages and use none. `export ... from` hands one on. */
+/** Import statements name packages without using them. `export ... from` lets a package escape. */
 const IMPORTS = /\bimport\s*[\w$\s,*{}]+?\s*from\s*["'][^"'\n]+["']/g;
 const REEXPORTS = /\bexport\s*(?:\*|\{[^{}]*\})[\w$\s]*from\s*["']([^"'\n]+)["']/g;
-/** `import("x")`, `createRequire(file)("x")`, `require("x").set(1)`. What a plain `require` gives a name has it among the imported ones. */
+/**
+ * Matches `import("x")`, `createRequire(file)("x")` and `require("x").set(1)`. Names bound by a plain `require` are
+ * covered by `importedNames`.
+ */
 const LOADS =
   /(?:\bimport|\)|\b(?!require\b)[\w$]*[rR]equire[\w$]*|\brequire(?=[^)]*\)\s*\.))\s*\(\s*["']([^"'\n]+)["']\s*\)/g;
 const STATEMENT = /(?:^|[;{})\n])\s*(?:await\s+)?(?:\(0,\s*)?$/;
 const WRITER = /\b(?:Object|Reflect)\.(?:assign|define\w+|set)\(\s*$/;
-/** An instance is not the package. */
+/** A `new` expression uses an instance, not the package itself. */
 const MADE = /\bnew\s+$/;
-/** Names that compilers give a module, of which an import is a member: `luxon_1.Settings`, `_luxon.Settings`. */
+/** The names that compilers generate for module objects: `luxon_1.Settings`, `_luxon.Settings`. */
 const MODULE = /^(?:__vite_ssr_import_\d+__|import_[\w$]+|_[\w$]+|[\w$]+_\d+)$/;
-/** In a call made for what it does: `setup(` and its like. */
+/** Matches the text before an argument of a call statement, such as `setup(`. */
 const GIVEN = /(?:^|[;{})\n])\s*(?:await\s+)?(?:\(0,\s*)?[\w$.]+\)?\((?:[^()]|\(0,[^()]*\))*(?:\(0,\s*)?$/;
-/** `const type = Type(() => Leg); type(Animal.prototype, "legs")`: any call may have given the decorator. */
+/** With `const type = Type(() => Leg); type(Animal.prototype, "legs")`, any call may have returned the decorator. */
 const DECORATES = /(?<!\b(?:Object|Reflect)\.\w+)\(\s*[\w$]+\.prototype\s*,/;
 const LOOKED_BACK = 60;
 
@@ -82,20 +91,23 @@ export function packageTouches(source: string, isPackage: (specifier: string) =>
 
 const DECLARED = /\b(?:instanceof|typeof|function\b[^()]*\([^()]*|(?:var|let|const)\s[^;=()]*|catch\s*\()\s*$/;
 
-/** Whether a name that stands alone is read for its value: not a key, and no parameter or variable of the same name (`(_, index) => index`). */
+/**
+ * Whether a bare name is read as a value, rather than being a key or a parameter or variable with the same name (`(_,
+ * index) => index`).
+ */
 function isValue(before: string, after: string): boolean {
   if (DECLARED.test(before) || /^\s*=>/.test(after)) return false;
   if (/[{,]\s*$/.test(before) && /^\s*:/.test(after)) return false;
   return !/^[^()]{0,200}\)\s*=>/.test(after.slice(0, 220));
 }
 
-/** Tells whether the first argument of a call, with which a text begins, is a name of the same package. */
+/** Returns a test for whether a call's first argument, at the start of `text`, is a name from the same package. */
 function ownNames(names: ReadonlyMap<string, readonly string[]>): (specifier: string, text: string) => boolean {
   return (specifier, text) =>
     names.get(/^\s*([\w$]+)/.exec(text.slice(0, LOOKED_BACK))?.[1] ?? "")?.includes(specifier) === true;
 }
 
-/** Of import clauses, and no names in them. */
+/** Keywords that appear in import clauses and are not names. */
 const WORDS = new Set(["as", "default", "type", "const", "let", "var"]);
 
 function useOf(names: readonly string[]): RegExp {
@@ -112,7 +124,10 @@ const TAKEN = /(?<=[{,]\s*)([\w$]+)(?=\s*[,}:=])/g;
 const CALLED = /(?:^|[;{})\n])\s*(?:await\s+)?(?:\(0,\s*)?(?:[\w$]+\??\.)*([\w$]+)\)?\s*\(/g;
 const ASSIGNED = /\.([\w$]+)\s*=(?![=>])/g;
 
-/** Which members a source names at all, calls in a statement of its own, and assigns to: it may do so to what was handed on to it. */
+/**
+ * The member names that a source mentions, calls as a statement, or assigns to. Any of them may apply to a package
+ * object that escaped.
+ */
 export interface SourceWords {
   readonly all: ReadonlySet<string>;
   readonly called: ReadonlySet<string>;

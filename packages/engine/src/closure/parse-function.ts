@@ -1,7 +1,7 @@
 /**
- * A function's own text (`Function.prototype.toString`) as a syntax tree. Such a text stands in no place where it could be parsed as it
- * is: a method's text is no expression, a private method's text belongs in a class. So it is wrapped, and offsets are kept relative to
- * the text itself.
+ * Parses a function's source (`Function.prototype.toString`). The source cannot always be parsed on its own: a method
+ * is not an expression, and a private method is only valid in a class. It is therefore wrapped first, and offsets are
+ * kept relative to the original text.
  */
 
 import { type Options, parse } from "acorn";
@@ -11,7 +11,10 @@ export interface ParsedFunction {
   readonly text: string;
   /** Position of the text's first character in the tree's offsets. */
   readonly base: number;
-  /** `expression`: the text is an expression; `method`: it is a member of an object literal; `element`: of a class body only. */
+  /**
+   * Where the source is valid: as an `expression`, as a `method` of an object literal, or only as an `element` of a
+   * class body.
+   */
   readonly form: "expression" | "method" | "element";
   readonly kind: "function" | "arrow" | "class" | "method" | "get" | "set";
   /** The function (for a method the function inside it) or class. */
@@ -37,12 +40,12 @@ const WRAPPERS = [
   { form: "expression", before: "(", after: "\n)" },
   { form: "method", before: "({", after: "\n})" },
   { form: "element", before: "(class extends null {", after: "\n})" },
-  // `new.target` of an arrow is only read inside a function.
+  // An arrow function that uses `new.target` only parses inside a function.
   { form: "nested", before: "(function(){return (", after: "\n)})" },
   { form: "expression", before: "(", after: "\n)", options: TOP_LEVEL_AWAIT },
 ] as const;
 
-/** The tree of a function's text, or undefined when it is no JavaScript (native code, exotic dialects). */
+/** Returns the AST of a function's source, or undefined if it is not JavaScript (native code, unusual dialects). */
 export function parseFunctionText(text: string): ParsedFunction | undefined {
   for (const wrapper of WRAPPERS) {
     const options = "options" in wrapper ? wrapper.options : OPTIONS;

@@ -1,9 +1,9 @@
 /**
- * Plain data inside an envelope: arrays, maps, sets and objects of data, encoded as rows are (columns where the shape allows it), ten
- * times faster than node by node. Identity inside the data is kept: a graph that shares something goes through the value encoder, which
- * numbers objects; columns are for trees alone.
+ * Encodes plain data (arrays, maps, sets and objects) inside an envelope with the row encoder, in columns where the
+ * shape allows. This is ten times faster than encoding node by node. Object identity is preserved: columns are used
+ * only for trees, and a graph with shared objects goes through the value encoder, which numbers objects.
  *
- * The format: one byte of FORM, then what the form asks for.
+ * The format is one FORM byte, followed by that form's payload.
  */
 
 import { decodeRows } from "../columnar/block-reader.js";
@@ -17,7 +17,7 @@ import { assert } from "../lib/assert.js";
 import { KeyMap } from "../lib/key-map.js";
 
 const FORM = {
-  /** One value of the value encoder. */
+  /** A single value, written by the value encoder. */
   value: 0,
   /** A block whose rows are the elements. */
   array: 1,
@@ -32,12 +32,12 @@ const FORM = {
   keyMap: 6,
 } as const;
 
-/** Containers of fewer elements are written as one value: a block has a schema to pay for. */
+/** Smaller containers are written as a single value, because a block has the overhead of a schema. */
 export const COLUMNS_FROM = 64;
-/** The same for the properties of an object, which take two blocks. */
+/** The same threshold for an object's properties, which need two blocks. */
 const DICTIONARY_FROM = 1024;
 
-/** Plain data has no instances. */
+/** Plain data contains no class instances. */
 const NO_CLASSES: ClassRegistry = {
   idOf: () => undefined,
   byId: (classId) => {
@@ -45,14 +45,14 @@ const NO_CLASSES: ClassRegistry = {
   },
 };
 
-/** `isTree`: no object stands in two places. The caller has made sure that `value` is plain. */
+/** `isTree` means that no object is referenced twice. The caller must have checked that `value` is plain. */
 export function encodePlain(value: object, isTree: boolean): Uint8Array {
   const writer = new ByteSink();
   write(writer, value, isTree);
   return writer.take();
 }
 
-/** A fresh copy of what `encodePlain` was given. */
+/** Returns a fresh copy of the value passed to `encodePlain`. */
 export function decodePlain(bytes: Uint8Array): object {
   return read(new ByteSource(bytes)) as object;
 }
@@ -113,7 +113,7 @@ function isOrdinary(value: unknown): value is Record<string, unknown> {
   return typeof value === "object" && value !== null && Object.getPrototypeOf(value) === Object.prototype;
 }
 
-/** An object of few properties, one of which is a large container: its parts are worth columns. */
+/** Whether a small object has a large container as a property, which is worth encoding in columns. */
 function isObjectOfLarge(value: Readonly<Record<string, unknown>>, names: readonly string[]): boolean {
   return names.length < COLUMNS_FROM && !names.includes("__proto__") && names.some((name) => isLarge(value[name]));
 }
@@ -146,7 +146,7 @@ function rows(reader: ByteSource): unknown[] {
 function readMap(reader: ByteSource, map: Map<unknown, unknown>): Map<unknown, unknown> {
   const keys = rows(reader);
   const values = rows(reader);
-  // The keys are different ones: a KeyMap need not look for them.
+  // The keys are distinct, so a KeyMap's own lookup can be skipped.
   for (let index = 0; index < keys.length; index++) Map.prototype.set.call(map, keys[index], values[index]);
   return map;
 }

@@ -1,4 +1,4 @@
-/** Values of the language's own classes, empty: elements and properties are filled in later. */
+/** Creates empty instances of built-in types. Their elements and properties are filled in later. */
 
 import { assert } from "../lib/assert.js";
 import type { ErrorCode } from "../wire/errors.js";
@@ -52,7 +52,7 @@ function partOf(plain: unknown, index: number): unknown {
   return index < 0 ? plain : (plain as readonly unknown[])[index];
 }
 
-/** A real error (with its brand); message, stack and the rest are properties that are filled in. */
+/** Creates a native error. Its message, stack and other properties are filled in later. */
 function makeError(name: string): object {
   const limit = Error.stackTraceLimit;
   Error.stackTraceLimit = 0;
@@ -92,7 +92,7 @@ function wellKnownOrShared(key: string): symbol {
   return symbol;
 }
 
-/** Stands for what could not travel: nobody may notice but those who use it. */
+/** Creates the placeholder for a value that could not be serialized. It throws only when used. */
 function refusing({ texts }: NodeRecord): object {
   const refuse = (): never => {
     throw new VolleyError(texts[0] as ErrorCode, texts[1] as string);

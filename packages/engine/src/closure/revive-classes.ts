@@ -7,9 +7,9 @@ import type { ClassImage } from "./envelope-format.js";
 import { MEMBER } from "./envelope-format.js";
 
 /**
- * An object that carries the private fields of these classes (parents first), all still unset. A private field is only ever made by the
- * class's own constructor, so the constructor is run in a mode in which it returns at once: a class without a parent makes the object,
- * one with a parent gets the object from a stand-in for its parent.
+ * Creates an object with the unset private fields of these classes, base class first. Only a class's own constructor
+ * can create its private fields, so each constructor runs in a mode in which it returns immediately. A base class
+ * creates the object, and a derived class receives it from a temporary substitute for its parent.
  */
 export function makeInstance(base: object, owners: readonly ClassImage[]): object {
   let object = base;
@@ -30,7 +30,7 @@ function stamp(object: object, owner: ClassImage): object {
     if (!hasParent) return Reflect.construct(made, []) as object;
     Object.setPrototypeOf(
       made,
-      // A constructor's answer takes the place of `this`.
+      // An object returned by the parent constructor becomes `this`.
       function standIn() {
         return object;
       },
@@ -53,13 +53,16 @@ export function makeMember(owner: Function, key: PropertyKey, [which, isStatic]:
 
 const images = new WeakMap<Function, ClassImage>();
 
-/** The image of a class, known from now on to who has the class or an instance only. */
+/** Registers a class's image, so that it can be looked up from the class or an instance. */
 export function remembered(image: ClassImage): ClassImage {
   images.set(image.made, image);
   return image;
 }
 
-/** How instances of a revived class are read and made; undefined where one of its parents was not revived and has private members. */
+/**
+ * Returns functions that create, read and write instances of a deserialized class. Returns undefined if an ancestor has
+ * private members but was not deserialized.
+ */
 export function revivedPrivateFields(constructor: Function): PrivateFields | undefined {
   const owners: ClassImage[] = [];
   for (let one: unknown = constructor; typeof one === "function"; one = Object.getPrototypeOf(one)) {
@@ -86,7 +89,7 @@ function valuesOf({ made, getPrivate }: ClassImage, instance: object): unknown[]
   try {
     return getPrivate?.(instance) ?? [];
   } catch (cause) {
-    // The language's own refusal: an object with the class's prototype that no constructor has made.
+    // The brand check failed: the object has the class's prototype but was not created by its constructor.
     if (cause instanceof TypeError) throw unstamped(made);
     throw cause;
   }

@@ -1,4 +1,4 @@
-/** What modules export, and what packages keep to themselves, by name: found again in the process that revives. */
+/** Resolves references to module exports and package internals in the deserializing process. */
 
 import { VolleyError } from "../wire/errors.js";
 import { VARIABLE_STEP } from "./envelope-format.js";
@@ -8,7 +8,7 @@ import type { ReviveHost } from "./types.js";
 
 export function moduleMember(record: NodeRecord, host: ReviveHost): unknown {
   const [specifier, file, ...path] = record.texts as [string, string, ...string[]];
-  // A package's inner file comes after the one by which the package was entered; a URL names the file that imports it.
+  // Load a package's entry file before its inner files. A `file:` URL is the importing file, not an entry.
   if (specifier !== file && !file.startsWith("file:") && isPackageFile(file) && isPackageFile(specifier))
     host.requireFrom(file)(file);
   const value = memberFrom(file, [specifier, ...path], host);
@@ -21,7 +21,10 @@ export function moduleMember(record: NodeRecord, host: ReviveHost): unknown {
   return value;
 }
 
-/** A class that the program had a package make, which then keeps it among its exports: `mongoose.model("Person", schema)`. */
+/**
+ * The error for a class that a package created at run time and added to its exports: `mongoose.model("Person",
+ * schema)`.
+ */
 function notThere(specifier: string, path: readonly string[]): VolleyError {
   const name = specifier.replace(/^.*[\\/]node_modules[\\/]((?:@[^\\/]+[\\/])?[^\\/]+).*$/, "$1");
   return new VolleyError(

@@ -1,10 +1,13 @@
-/** Small steps of filling what was made. */
+/** Helpers that populate deserialized objects. */
 
 import { assert } from "../lib/assert.js";
 import { CLOSED } from "./envelope-format.js";
 import type { ReviveHost } from "./types.js";
 
-/** The language's own, whatever a subclass overrides: elements are set as they were, no user code runs. */
+/**
+ * Uses the built-in method rather than a subclass's override, so that entries are restored exactly and no user code
+ * runs.
+ */
 export function setEntry(this: Map<unknown, unknown> | WeakMap<WeakKey, unknown>, key: unknown, value: unknown): void {
   if (this instanceof WeakMap) WeakMap.prototype.set.call(this, key as WeakKey, value);
   else Map.prototype.set.call(this, key, value);
@@ -27,13 +30,13 @@ export function define(target: object, key: string, value: unknown): void {
 
 export function memberOf(value: unknown, step: string, specifier: string): unknown {
   const object = value as Record<string, unknown>;
-  // A CommonJS module seen by `import` has its exports under `default`; `require` gives them as they are.
+  // `import` exposes a CommonJS module's exports under `default`, whereas `require` returns them directly.
   if (step === "default" && (typeof object !== "object" || !("default" in object))) return object;
   assert(object !== undefined && object !== null, `${specifier} has an export ${step}`);
   return object[step];
 }
 
-/** A file's `import.meta`, made for code of that file. */
+/** Creates the `import.meta` object for code from a file. */
 export function importMeta([url = "", filename = "", dirname = ""]: readonly string[], host: ReviveHost): object {
   const resolve = host.resolveFrom(filename || url);
   return Object.assign(Object.create(null) as object, { url, filename, dirname, resolve });

@@ -1,9 +1,11 @@
 /**
- * Envelopes become values again. An envelope is opened once for a stage and revived once for each task: each time with fresh copies of
- * what was captured, so that tasks do not see each other, but with the same compiled code. Code without state is made once (`kept-code.ts`).
+ * Deserializes envelopes. An envelope is opened once per stage and revived once per task. Each task gets fresh copies
+ * of the captured values, which isolates tasks from each other, but shares the compiled code. Stateless code is created
+ * only once (`kept-code.ts`).
  *
- * Revival has two passes over the nodes that the wanted roots reach, in the order of their numbers: *make* (every object exists, empty;
- * functions and classes have their captured values) and *fill* (properties, elements, values that functions take late).
+ * There are two passes, in node order, over the nodes reachable from the requested roots. The first creates every
+ * object empty, and functions and classes with their captured values. The second fills in properties, elements and
+ * late-bound values.
  */
 
 import { assert } from "../lib/assert.js";
@@ -29,7 +31,7 @@ class Cell {
   v: unknown = undefined;
 }
 
-/** Orders of revival that are kept for an envelope: a stage asks for the same roots in each task. */
+/** The number of node orders cached per envelope. Every task of a stage requests the same roots. */
 const ORDERS_MAX = 64;
 
 /** Opens an envelope's bytes (they are not copied, and must not change). */
@@ -50,7 +52,10 @@ export class Envelope {
     return this.#reader.roots.length;
   }
 
-  /** Fresh values of these roots. What two of them share is shared in this call's answer, and with no other call's. */
+  /**
+   * Returns fresh copies of these roots. Objects shared between roots stay shared within one call, but not across
+   * calls.
+   */
   revive(rootIndexes: readonly number[], host: ReviveHost): unknown[] {
     const run = new Revival(this.#reader, host, (index) => this.#factory(index, host));
     run.revive(this.#order(rootIndexes));
@@ -121,7 +126,7 @@ class Revival {
     for (const id of order) this.#made[id] = this.#make(id, this.#reader.record(id));
     for (const id of order) this.#fill(id, this.#reader.record(id));
     for (const made of this.#schemas.keys()) finishSchema(made, this.#schemas);
-    // Last, since an object that may not be extended takes nothing more.
+    // Done last, because a non-extensible object accepts no more properties.
     for (const id of order) close(this.#made[id], this.#reader.record(id).closed);
     this.#kept.settle();
   }
@@ -202,7 +207,7 @@ class Revival {
     return made;
   }
 
-  /** A record whose bytes are a block's, with the bytes. */
+  /** Loads a record's payload if it is stored in a separate block. */
   #withBytes(record: NodeRecord): NodeRecord {
     if (record.block === undefined) return record;
     return { ...record, bytes: this.#host.handle(BLOCK_HANDLE, { id: record.block }) as Uint8Array };
@@ -243,7 +248,7 @@ class Revival {
     const isBare = assignsNothing && isAsWritten(record) && record.numbers[1] === -1;
     const kept = isBare ? this.#kept.find(factory, values) : undefined;
     if (kept !== undefined) return kept as object;
-    // The usual cases without an array.
+    // Fast paths that avoid spreading in the common cases.
     const fn =
       values.length === 1
         ? factory(values[0])
@@ -366,7 +371,7 @@ class Revival {
     for (let index = 0; index < keys.length; index++) {
       const key = keys[index] as string;
       const value = this.resolve(values[index]);
-      // An inherited setter or a read-only property of the prototype must not see what is an own property.
+      // Define own properties directly, so that inherited setters and read-only properties do not interfere.
       if (key === "__proto__" || (record.hasPrototype && key in target)) define(target, key, value);
       else target[key] = value;
     }
@@ -391,7 +396,7 @@ class Revival {
   }
 }
 
-/** Whether a function or class has nothing but what its text gives it, and properties that hold primitives and can be set anew. */
+/** Whether a function or class has only what its source defines, plus writable properties with primitive values. */
 function isAsWritten({ hasPrototype, special, privates, closed, keys }: NodeRecord): boolean {
   const isPlain = ({ key, value, attributes }: SpecialProperty) =>
     attributes === ATTRIBUTE_PLAIN && !(key instanceof NodeRef) && !(value instanceof NodeRef);

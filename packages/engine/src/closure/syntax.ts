@@ -1,4 +1,4 @@
-/** The little that is needed of ESTree: nodes are read by field, so that syntax this file does not know is still walked. */
+/** A minimal subset of ESTree. Nodes are traversed by field, so unknown syntax is still visited. */
 
 export interface AnyNode {
   readonly type: string;

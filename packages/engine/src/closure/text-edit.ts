@@ -13,14 +13,14 @@ export function applyEdits(text: string, edits: readonly Edit[]): string {
   let result = "";
   let at = 0;
   for (const edit of sorted) {
-    if (edit.start < at) continue; // lies inside a part that was cut
+    if (edit.start < at) continue; // inside a range that was already replaced
     result += text.slice(at, edit.start) + edit.text;
     at = edit.end;
   }
   return result + text.slice(at);
 }
 
-/** As much space as the text took, with its line ends: what follows keeps its place. */
+/** Replaces text with spaces but keeps its line breaks, so that the code after it keeps its position. */
 export function blankOf(text: string): string {
   return text.replace(/[^\n\r\u2028\u2029]/g, " ");
 }

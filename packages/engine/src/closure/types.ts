@@ -1,51 +1,70 @@
 /**
- * The contract between capture (driver) and revival (executors).
+ * The contract between closure capture on the driver and deserialization on executors.
  *
- * A graph of values with functions and classes in it becomes an envelope: bytes. The driver reads captured variables through V8's
- * inspector; the envelope is revived where a task runs. Identity is kept inside one envelope: two functions that share one variable
- * share it after revival, the same object is the same object. Data that looks like a function never becomes one.
+ * A graph of values, including functions and classes, is serialized to bytes called an envelope. The driver reads
+ * captured variables through V8's inspector, and the envelope is deserialized where the task runs. Identity is
+ * preserved within an envelope: shared variables and shared objects stay shared. Data that looks like a function never
+ * becomes one.
  */
 
-/** What the driver's capture needs beyond the value. */
+/** The options that capture needs from the driver. */
 export interface CaptureOptions {
-  /** What the value is for, for error messages: the operator's name and the user's call site. */
+  /** Returns the operator name and the user's call site for a root, for error messages. */
   readonly describe: (rootIndex: number) => {
     readonly operator: string;
     readonly file: string;
     readonly line: number;
     readonly column: number;
   };
-  /** Objects that both ends know (Volley's own classes, handles): travel by this name. */
+  /**
+   * Returns the name of an object that both the driver and executors have (Volley's own classes, handles), which is
+   * then serialized by name.
+   */
   readonly known: (value: object) => string | undefined;
-  /** A handle that stands in for a value (broadcast, accumulator): its data, revived by `ReviveHost.handle`. Throws a VolleyError for what must not be captured (RDDs, the context). */
+  /**
+   * Returns the handle data for a value such as a broadcast or accumulator, which `ReviveHost.handle` deserializes.
+   * Throws a VolleyError for values that must not be captured (RDDs, the context).
+   */
   readonly handle: (value: object) => { readonly type: string; readonly data: unknown } | undefined;
-  /** Takes the bytes of a large value for a block of its own and gives the block's number; undefined leaves them in the envelope. Not to be kept: the bytes may be the user's own memory. */
+  /**
+   * Moves a large value's bytes to a separate block and returns its id, or returns undefined to leave them in the
+   * envelope. Must not retain `bytes`, which may be the user's own memory.
+   */
   readonly keepApart?: (bytes: Uint8Array) => number | undefined;
   /** Whether the `spreadRewrite` optimization is applied to the source of functions. */
   readonly rewritesSpread?: boolean;
-  /** The number of a class, for instances in rows. */
+  /** Returns the id of a class, used to encode its instances in rows. */
   readonly classId: (constructor: Function) => number;
-  /** The number under which the classes of a package (by its folder) can be asked for: rows may be instances of any. */
+  /**
+   * Returns the id under which the classes of the package in `folder` can be requested, because rows may be instances
+   * of any of them.
+   */
   readonly packageId?: (folder: string) => number;
 }
 
-/** What revival needs of its host. */
+/** The services that deserialization needs from its host. */
 export interface ReviveHost {
   known(name: string): object;
-  /** The value of a handle; `block` (BLOCK_HANDLE) with `{ id }` is what `keepApart` was given. */
+  /**
+   * Returns the value of a handle. For `block` (BLOCK_HANDLE) with `{ id }`, these are the bytes passed to `keepApart`.
+   */
   handle(type: string, data: unknown): object;
-  /** `require` for a user's file: specifiers resolve from there. `loader`: a file of the TypeScript loader that the program runs under, for files of the user's own. Synchronous, for builtins, CommonJS and ES modules without top-level await. */
+  /**
+   * Returns a `require` that resolves from a user's file. It synchronously loads built-ins, CommonJS modules and ES
+   * modules without top-level await. `loader` is a file of the program's TypeScript loader, used for the user's own
+   * files.
+   */
   requireFrom(file: string, loader?: string): (specifier: string) => unknown;
   /** `import()` for a user's file. */
   importFrom(file: string, loader?: string): (specifier: string, options?: object) => Promise<unknown>;
   /** `import.meta.resolve` of a user's file. */
   resolveFrom(file: string): (specifier: string) => string;
-  /** What a variable holds that a function sees. */
+  /** Returns the value of a variable in a function's scope. */
   variableOf(fn: Function, name: string): unknown;
   /** Compiles text so that stack traces name `file` at `line` and `column` (both 0-based offsets of the text's start). */
   compile(text: string, file: string, line: number, column: number): unknown;
-  /** Called for every class that is revived, with the id that capture gave it. */
+  /** Called for every deserialized class, with the id that capture assigned to it. */
   registerClass(classId: number, constructor: Function): void;
-  /** Called with what `packageId` gave for the package of every module that is revived. */
+  /** Called for every deserialized module reference, with the `packageId` of its package. */
   registerPackage(packageId: number): void;
 }

@@ -1,4 +1,7 @@
-/** Vite names files from its root, which is one of the folders above the importing file, and others with `/@fs` before them. */
+/**
+ * Resolves a Vite path. It is either relative to Vite's root, an ancestor folder of the importing file, or absolute
+ * with a `/@fs` prefix.
+ */
 export function vitePath(path: string, from: string, exists: (path: string) => boolean): string {
   if (path.startsWith("/@fs/")) return path.slice(/^\/@fs\/[a-zA-Z]:/.test(path) ? 5 : 4);
   const folders = from.split(/[\\/]/);

@@ -1,9 +1,9 @@
-/** Schemas of zod 4 are made again by their class from their definition. */
+/** Rebuilds zod 4 schemas by running their constructor on their definition. */
 
-/** Those that are empty yet: each with its class, its definition, what describes it, and the schemas in the definition. */
+/** Maps each uninitialized schema to its class, definition, metadata and nested schemas. */
 export type UnfinishedSchemas = Map<object, () => readonly unknown[]>;
 
-/** Has the class make the schema, once its whole definition is there. */
+/** Runs the schema's constructor, once its definition is complete. */
 export function finishSchema(made: object, unfinished: UnfinishedSchemas): void {
   const partsOf = unfinished.get(made);
   if (partsOf === undefined) return;
@@ -11,7 +11,7 @@ export function finishSchema(made: object, unfinished: UnfinishedSchemas): void 
   const [maker, definition, described, ...inner] = partsOf() as [Function, unknown, unknown, ...object[]];
   for (const one of inner) finishSchema(one, unfinished);
   Reflect.apply(maker, made, [definition]);
-  // Not by its `add`, which some versions refuse a second schema of one id.
+  // Bypasses the registry's `add`, because some versions reject a second schema with the same id.
   if (described !== undefined) zodRegistry()?._map.set(made, described);
 }
 
@@ -20,7 +20,7 @@ interface ZodRegistry {
   get(schema: object): unknown;
 }
 
-/** What `describe` and `meta` have said of schemas. */
+/** Returns the registry that holds the metadata from `describe` and `meta`. */
 export function zodRegistry(): ZodRegistry | undefined {
   return (globalThis as { __zod_globalRegistry?: ZodRegistry }).__zod_globalRegistry;
 }

@@ -1,10 +1,10 @@
 /**
- * Looks at the values of a column and finds the narrowest type that gives all of them back as they were. On the way it already makes what
- * the column will be written from (typed arrays, UTF-8), since that costs little more than looking.
+ * Infers the narrowest column type that round-trips all of a column's values. The same pass builds the buffers (typed
+ * arrays, UTF-8) that the column is encoded from, since that costs little more than inspecting the values.
  *
- * When changing this: a value may only enter a typed column if nothing of it is lost, and every row must be checked.
- * -0 is not an int32. Arrays, typed arrays and Dates with properties of their own, subclasses of them, and objects with
- * non-enumerable or symbol-keyed properties go to kind any, whose encoder keeps or rejects them.
+ * A value may enter a typed column only if no information is lost, and every row must be checked. For example, -0 is
+ * not an int32. Arrays, typed arrays and Dates with extra own properties, their subclasses, and objects with
+ * non-enumerable or symbol-keyed properties fall back to kind `any`, whose encoder preserves or rejects them.
  */
 import { isBareArray, someHaveHiddenProperties } from "../lib/own-properties.js";
 import { isPlainObject } from "../lib/plain-object.js";
@@ -28,11 +28,11 @@ import {
 import { openClassIdOf } from "./row-classes.js";
 import type { ClassRegistry } from "./types.js";
 
-/** Objects of more properties are dictionaries to V8 and slow in generated code. */
+/** V8 stores objects with more properties in dictionary mode, which is slow in generated code. */
 const STRUCT_FIELDS_MAX = 500;
-/** Elements of all lists of a batch; more and the batch is halved. */
+/** Maximum total number of list elements in a batch. A batch with more is split in half. */
 const LIST_ITEMS_MAX = 1 << 24;
-/** Elements of one single list row beyond which kind any takes over: the flattened copy would not fit in an array of V8. */
+/** A single list longer than this falls back to kind `any`, because the flattened copy would not fit in a V8 array. */
 const LIST_ROW_MAX = 1 << 26;
 
 const IS_NUMBER = 1;
@@ -46,7 +46,7 @@ const IS_UNDEFINED = 128;
 const IS_MISSING = 256;
 const ANY_NULL = IS_NULL | IS_UNDEFINED | IS_MISSING;
 
-/** Analyzes the rows of a batch as one column, or what lies in them at a depth. Throws BatchTooLarge. */
+/** Analyzes a batch's rows, or their nested values at `depth`, as one column. Throws BatchTooLarge. */
 export function analyzeColumn(
   values: ArrayLike<unknown>,
   count: number,
@@ -56,7 +56,7 @@ export function analyzeColumn(
   return planTyped(values) ?? new Analyzer(classes).column(values as readonly unknown[], count, depth, false);
 }
 
-/** Analyzes rows [key, value] that were never made. Throws BatchTooLarge. */
+/** Analyzes [key, value] rows without materializing the pairs. Throws BatchTooLarge. */
 export function analyzePairs(
   keys: ArrayLike<unknown>,
   values: ArrayLike<unknown>,
@@ -66,7 +66,7 @@ export function analyzePairs(
   return analyzeKeyed(analyzeColumn(keys, count, classes, 1), values, classes);
 }
 
-/** The same where the keys have been analyzed. */
+/** Like `analyzePairs`, for keys that are already analyzed. */
 export function analyzeKeyed(keys: ColumnPlan, values: ArrayLike<unknown>, classes: ClassRegistry): ColumnPlan {
   const { count } = keys;
   const children = [keys, analyzeColumn(values, count, classes, 1)];
@@ -76,7 +76,7 @@ export function analyzeKeyed(keys: ColumnPlan, values: ArrayLike<unknown>, class
 /** A column whose values are objects or nulls. */
 interface Objects {
   readonly values: readonly unknown[];
-  /** The values with some object in place of each null. */
+  /** The values, with a placeholder object substituted for each null. */
   readonly filled: readonly unknown[];
   readonly count: number;
   readonly nulls: NullKind;
@@ -96,7 +96,7 @@ class Analyzer {
     return this.#classes.numberGathers ?? new NumberGathers();
   }
 
-  /** `inList`: lengths of lists' items are not bounded by the batch's rows, so each must take some bytes. */
+  /** `inList` marks list items. The batch's row count does not bound their number, so each must occupy some space. */
   column(values: readonly unknown[], count: number, depth: number, inList: boolean): ColumnPlan {
     const first = values[0];
     if (typeof first === "number") {
@@ -129,7 +129,7 @@ class Analyzer {
     }
   }
 
-  /** Undefined when the objects are not of one kind that has a column type. */
+  /** Returns undefined unless the objects are all of one kind that has a column type. */
   #objects(
     values: readonly unknown[],
     count: number,
@@ -175,7 +175,9 @@ class Analyzer {
     return columns.map((column) => planTyped(column) ?? this.column(column as unknown[], count, depth + 1, inList));
   }
 
-  /** The id of a class whose instances are no more than their properties; undefined leaves the matter to kind any. */
+  /**
+   * Returns the id of a class whose instances have no state beyond their properties, or undefined to use kind `any`.
+   */
   #classId(first: object, prototype: object): number | undefined {
     if (isBuiltin(first) || Object.hasOwn(first, "constructor")) return undefined;
     try {
@@ -222,7 +224,7 @@ class Analyzer {
   }
 }
 
-/** Whether all objects among the values are arrays that have nothing but their elements. */
+/** Whether every object among the values is an array without extra properties. */
 function areBareArrays(values: readonly unknown[], count: number): boolean {
   for (let i = 0; i < count; i++) {
     const value = values[i];
@@ -276,7 +278,10 @@ function gatherStructs(
 
 /** With fewer rows typed arrays cost more than they save. */
 const TYPED_ROWS_MIN = 64;
-/** Properties by their names that were numbers in the first row of a batch, and something else in another: they are not tried again. */
+/**
+ * Names of properties that were numeric in a batch's first row but not in a later one. They are not assumed to be
+ * numeric again.
+ */
 const sometimesNumbers = new Set<string>();
 const SOMETIMES_MAX = 1000;
 
@@ -284,7 +289,7 @@ function numbersIn(row: object, names: readonly string[]): boolean[] {
   return names.map((name) => typeof (row as Record<string, unknown>)[name] === "number" && !sometimesNumbers.has(name));
 }
 
-/** Takes out of `areNumbers` what is none in a row; false where there is nothing. */
+/** Clears the `areNumbers` flag of each property that is not a number in `row`. Returns false if none was cleared. */
 function notNumbers(row: unknown, names: readonly string[], areNumbers: boolean[]): boolean {
   if (typeof row !== "object" || row === null) return false;
   let found = false;
@@ -298,13 +303,13 @@ function notNumbers(row: unknown, names: readonly string[], areNumbers: boolean[
   return found;
 }
 
-/** Whether `for...in`, by which rows are compared fastest, would show what they have from their class. */
+/** Whether `for...in`, the fastest way to compare row shapes, would enumerate inherited properties. */
 function hasNames(prototype: object): boolean {
   for (const _ in prototype) return true;
   return false;
 }
 
-/** Children of a null row repeat those of the first row; its texts need not be repeated. */
+/** The children of a null row are copies of the first row's. Blanks their strings to avoid storing them again. */
 function blankTexts(columns: readonly Column[], values: readonly unknown[], nullCount: number): void {
   if (nullCount === 0) return;
   for (const column of columns) {
@@ -324,7 +329,7 @@ function kindsOf(values: readonly unknown[], count: number): number {
   let kinds = 0;
   for (let i = 0; i < count; i++) {
     const value = values[i];
-    // No switch: for that V8 makes the name of the type, and compares texts.
+    // Avoids `switch`, for which V8 materializes the type name and compares strings.
     if (typeof value === "string") kinds |= IS_STRING;
     else if (typeof value === "number") kinds |= IS_NUMBER;
     else if (typeof value === "object") kinds |= value === null ? IS_NULL : IS_OBJECT;
@@ -336,7 +341,7 @@ function kindsOf(values: readonly unknown[], count: number): number {
   return kinds;
 }
 
-/** Undefined: nulls of several kinds. */
+/** Returns undefined if the column mixes different kinds of null. */
 function nullKindOf(kinds: number): NullKind | undefined {
   switch (kinds) {
     case 0:
@@ -352,7 +357,7 @@ function nullKindOf(kinds: number): NullKind | undefined {
   }
 }
 
-/** Objects with state besides their properties: kind any has encodings for some, and refuses the others. */
+/** Detects built-ins with internal state. Kind `any` encodes some of them and rejects the others. */
 function isBuiltin(value: object): boolean {
   return (
     value instanceof Map ||

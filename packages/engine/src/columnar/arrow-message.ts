@@ -1,6 +1,7 @@
 /**
- * The frames of an Arrow IPC stream: `[ff ff ff ff][int32 length of the metadata][metadata][body]`, all 8-byte aligned, closed by a frame of
- * length 0. Record batches differ from each other in numbers only, so their metadata is laid down at fixed places instead of being built.
+ * Arrow IPC stream framing: `[ff ff ff ff][int32 metadata length][metadata][body]`, all 8-byte aligned and terminated
+ * by a frame of length 0. Record batch metadata varies only in its numbers, so it is written at fixed offsets instead
+ * of with a FlatBuffers builder.
  */
 import { corruptBlock, FlatbufferReader } from "./flatbuffer-reader.js";
 
@@ -10,12 +11,12 @@ const MESSAGE_DICTIONARY = 2;
 const MESSAGE_RECORD_BATCH = 3;
 const CONTINUATION = 0xffffffff;
 const PREFIX_BYTES = 8;
-/** What closes a stream. */
+/** The end-of-stream marker. */
 export const END_OF_STREAM = new Uint8Array([255, 255, 255, 255, 0, 0, 0, 0]);
-/** Rows of a batch: no batch of ours has more, and a damaged one must not make us allocate for more. */
+/** Maximum rows per batch. Writers never exceed it, and it caps what a corrupt batch can make a reader allocate. */
 export const BATCH_ROWS_MAX = 1 << 20;
 
-/** Puts the frame's prefix before metadata whose length is a multiple of 8. */
+/** Prepends the frame prefix to metadata whose length is a multiple of 8. */
 export function messageOf(metadata: Uint8Array): Uint8Array {
   const message = new Uint8Array(PREFIX_BYTES + metadata.length);
   const view = new DataView(message.buffer);
@@ -29,22 +30,28 @@ export function padded(length: number): number {
   return length + ((8 - (length & 7)) & 7);
 }
 
-/** One column's length and nulls: two entries a node. Buffers: lengths only, they lie one after the other, each padded to 8 bytes. */
+/**
+ * `nodes` has two entries per column: its length and null count. Buffers need only lengths, because they are stored
+ * consecutively, each padded to 8 bytes.
+ */
 export interface BatchLayout {
   readonly rowCount: number;
   readonly nodes: readonly number[];
   readonly bufferBytes: readonly number[];
   readonly bodyBytes: number;
-  /** Of a dictionary: its id. */
+  /** The dictionary id, if this is a dictionary batch. */
   readonly dictionary?: number | undefined;
 }
 
-/** Bytes of a record batch's message before its body, with the prefix. */
+/** Size in bytes of a record batch message's header, including the frame prefix. */
 export function batchHeadBytes(nodeCount: number, bufferCount: number, isDictionary = false): number {
   return PREFIX_BYTES + 80 + 16 * (nodeCount + bufferCount) + (isDictionary ? DICTIONARY_BYTES : 0);
 }
 
-/** Writes the head of a record batch message, or of a dictionary, at `at` in `target`; the body follows at `at + batchHeadBytes(...)`. */
+/**
+ * Writes the header of a record batch or dictionary message at offset `at` in `target`. The body follows at `at +
+ * batchHeadBytes(...)`.
+ */
 export function writeBatchHead(target: DataView, at: number, layout: BatchLayout): void {
   const nodeCount = layout.nodes.length / 2;
   const bufferCount = layout.bufferBytes.length;
@@ -92,15 +99,16 @@ function setLong(target: DataView, at: number, value: number): void {
 }
 
 /**
- * The first 72 bytes of a record batch's metadata as uint16s, zeros where numbers go. By position: 0 root; 4 vtable of Message (version at 16,
- * type at 18, header at 4, body length at 8); 16 Message; 38 vtable of RecordBatch (length at 8, nodes at 4, buffers at 16); 48 RecordBatch;
- * 68 count of nodes, then the nodes, 4 bytes of padding, count of buffers, buffers.
+ * The first 72 bytes of a record batch's metadata as uint16s, with zeros for the variable fields. By offset: 0 root; 4
+ * Message vtable (version at 16, type at 18, header at 4, body length at 8); 16 Message; 38 RecordBatch vtable (length
+ * at 8, nodes at 4, buffers at 16); 48 RecordBatch; 68 node count, followed by the nodes, 4 bytes of padding, the
+ * buffer count and the buffers.
  */
 const HEAD_TEMPLATE = makeHeadTemplate();
 
 /**
- * A dictionary's message has the table DictionaryBatch where a record batch's has RecordBatch, which follows so many bytes later. From byte 38 on: the vtable (id at 8, data
- * at 4), two bytes of padding, the table with its reference to the data, and its id.
+ * A dictionary message inserts a DictionaryBatch table, which shifts the RecordBatch table by this many bytes. From
+ * byte 38: the vtable (id at 8, data at 4), two bytes of padding, the table with its reference to the data, and the id.
  */
 const DICTIONARY_BYTES = 32;
 const DICTIONARY_TEMPLATE = Uint16Array.of(8, 16, 8, 4, 0, 10, 0, 28, 0, 0, 0, 0, 0, 0, 0, 0);
@@ -119,14 +127,16 @@ function makeHeadTemplate(): Uint16Array {
   return Uint16Array.from({ length: 36 }, (_, index) => bytes.getUint16(index * 2, true));
 }
 
-/** Where one message lies. */
+/** The location of one message. */
 export interface MessagePlace {
   readonly metadata: Uint8Array;
-  /** First byte of its body. */
+  /** Offset of the message body. */
   readonly bodyStart: number;
 }
 
-/** The frame at `at`, or undefined at the end of the stream. Throws BLOCK_CORRUPT when it does not fit. */
+/**
+ * Reads the frame at `at`, or returns undefined at the end of the stream. Throws BLOCK_CORRUPT if it is out of bounds.
+ */
 export function readMessage(block: Uint8Array, view: DataView, at: number): MessagePlace | undefined {
   if (at + PREFIX_BYTES > block.length) throw corruptBlock("cut short");
   if (view.getUint32(at, true) !== CONTINUATION) throw corruptBlock("no message where one should begin");
@@ -137,7 +147,7 @@ export function readMessage(block: Uint8Array, view: DataView, at: number): Mess
   return { metadata: block.subarray(at + PREFIX_BYTES, bodyStart), bodyStart };
 }
 
-/** The metadata of a record batch or a dictionary, checked against the block it lies in. */
+/** The metadata of a record batch or dictionary, bounds-checked against its block. */
 export class BatchHead {
   readonly rowCount: number;
   /** The id of a dictionary; undefined for a record batch. */
@@ -149,7 +159,7 @@ export class BatchHead {
   readonly #nodes: number;
   readonly #buffers: number;
 
-  /** `bytesLeft`: of the block, from the body's first byte on. */
+  /** `bytesLeft` is the number of bytes from the start of the body to the end of the block. */
   constructor(metadata: Uint8Array, bytesLeft: number) {
     const reader = new FlatbufferReader(metadata);
     const message = reader.root();
@@ -183,7 +193,7 @@ export class BatchHead {
     return this.#reader.longAt(this.#nodes + 4 + index * 16 + 8);
   }
 
-  /** First byte of a buffer in the body. */
+  /** Returns a buffer's offset within the body. */
   bufferStart(index: number): number {
     if (index >= this.bufferCount) throw corruptBlock("columns without bytes");
     const at = this.#buffers + 4 + index * 16;

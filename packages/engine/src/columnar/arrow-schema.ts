@@ -1,18 +1,22 @@
 /**
- * Column types as the schema message of an Arrow stream; `read-schema.ts` is the way back.
+ * Encodes column types as the schema message of an Arrow stream. `read-schema.ts` decodes them.
  *
- * Arrow's own types say nearly all; what they cannot say stands in a field's metadata: `js` (the JavaScript kind, where it is not the usual
- * one of the Arrow type) and `nulls` (what a null stands for, where it is not null). The schema's metadata `volley` says what a row is:
- *   object, tuple   a row's elements are the columns
- *   value           a row is the one column
- *   variants        rows are of several types; the one column is a dense union of these, and all rows of one batch are of one of them
+ * Field metadata holds the details that Arrow's types cannot express: `js` (the JavaScript kind, if it is not the
+ * default for the Arrow type) and `nulls` (the value that a null represents, if it is not `null`).
+ *
+ * The schema metadata `volley` describes the row shape. With `object` or `tuple`, the row's elements are the columns.
+ * With `value`, the row is the only column. With `variants`, the only column is a dense union of several row types, and
+ * all rows of a batch have the same type.
  */
 
 import { MESSAGE_SCHEMA, METADATA_V5, messageOf } from "./arrow-message.js";
 import type { ColumnType, StructField, StructType, VectorElement, VectorType } from "./column-type.js";
 import { FlatbufferWriter, type TableField } from "./flatbuffer-writer.js";
 
-/** To be raised with every change that older versions could not read: the protocol's version then goes up too. 2: columns of texts may have dictionaries. */
+/**
+ * Increment this, along with the protocol version, for any change that older versions cannot read. Version 2 added
+ * dictionary-encoded string columns.
+ */
 export const BLOCK_FORMAT = 2;
 
 /** Arrow's `Type` union (Schema.fbs). */
@@ -37,7 +41,7 @@ const DOUBLE = 2;
 const MILLISECOND = 1;
 const DENSE = 1;
 
-/** Bits, signed and, for floats, precision of the elements of a typed array. */
+/** Bit width, signedness and floating-point flag for each typed array element type. */
 export const ELEMENTS: Readonly<
   Record<VectorElement, { readonly bits: number; readonly signed: boolean; readonly float: boolean }>
 > = {
@@ -53,22 +57,22 @@ export const ELEMENTS: Readonly<
   BigUint64: { bits: 64, signed: false, float: false },
 };
 
-/** What the rows of a block are. */
+/** Describes the rows of a block. */
 export interface BlockSchema {
   /** The row types of the block; a batch holds rows of one of them. */
   readonly variants: readonly ColumnType[];
-  /** Are the rows' elements the columns of the stream (one variant, a struct that is never null)? */
+  /** Whether the rows' elements are the stream's top-level columns (a single variant that is a non-nullable struct). */
   readonly isFlat: boolean;
-  /** Of each column of texts, in their order: how many bytes a row's code in its dictionary takes; 0 where texts lie row by row. */
+  /** Dictionary index width in bytes for each string column, in order. 0 means that the column has no dictionary. */
   readonly codeBytes?: readonly number[];
 }
 
-/** Of plain objects and tuples that are never null, the elements are columns. */
+/** Non-nullable plain objects and tuples are flattened: their elements become top-level columns. */
 export function isFlatType(type: ColumnType): type is StructType {
   return type.kind === "struct" && type.form !== "instance" && type.nulls === "none";
 }
 
-/** The schema message of a block, ready to stand first in its stream. */
+/** Encodes the framed schema message that starts a block's stream. */
 export function encodeSchema(schema: BlockSchema): Uint8Array {
   const writer = new SchemaWriter(schema.codeBytes ?? []);
   const [first] = schema.variants;
@@ -107,7 +111,10 @@ class SchemaWriter extends FlatbufferWriter {
     this.#codeBytes = codeBytes;
   }
 
-  /** The DictionaryEncoding of the next column of texts, whose place among them is the dictionary's id; undefined where it has none. */
+  /**
+   * Returns the DictionaryEncoding of the next string column, or undefined if it has none. The dictionary id is the
+   * column's position among the string columns.
+   */
   nextDictionary(): TableField | undefined {
     const id = this.#texts++;
     const bytes = this.#codeBytes[id] ?? 0;

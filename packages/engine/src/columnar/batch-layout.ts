@@ -1,8 +1,8 @@
-/** Where the parts of a batch lie in its block: head, then buffers one after the other, each padded. */
+/** The layout of a batch within its block: a header followed by consecutive padded buffers. */
 
 import { batchHeadBytes, padded, writeBatchHead } from "./arrow-message.js";
 
-/** A column's bytes, or how many they are when the batch has been put away. */
+/** A column buffer, or only its length if the batch has been spilled. */
 export type BatchBuffer = ArrayBufferView | { readonly byteLength: number };
 
 export interface Columns {
@@ -10,19 +10,19 @@ export interface Columns {
   readonly buffers: readonly BatchBuffer[];
 }
 
-/** What stands in a block on its own: a record batch, or the texts that codes of the following ones mean. */
+/** One message in a block: a record batch, or a string dictionary for the batches that follow. */
 export interface Message extends Columns {
   readonly rowCount: number;
-  /** Of texts: the id of their dictionary. */
+  /** The dictionary id, if this is a dictionary. */
   readonly dictionary?: number;
 }
 
-/** A flat row has no column of its own: its elements are the columns. */
+/** Drops the root column. A flat row has none, because its elements are the top-level columns. */
 export function withoutRoot(columns: Columns): Columns {
   return { nodes: columns.nodes.slice(2), buffers: columns.buffers.slice(1) };
 }
 
-/** Buffers one after the other, each padded: a batch's body. */
+/** Concatenates and pads buffers to form a batch body. */
 export function bodyOf(buffers: readonly ArrayBufferView[]): Uint8Array {
   const body = new Uint8Array(buffers.reduce((sum, buffer) => sum + padded(buffer.byteLength), 0));
   let at = 0;
@@ -45,7 +45,7 @@ export function messageBytes(message: Message): number {
   return bytes;
 }
 
-/** Writes a message whose buffers are all there; returns where it ends. */
+/** Writes a message whose buffers are all in memory and returns its end offset. */
 export function writeMessage(block: Uint8Array, view: DataView, start: number, message: Message): number {
   let at = start + headBytes(message);
   for (const buffer of message.buffers as readonly ArrayBufferView[]) {

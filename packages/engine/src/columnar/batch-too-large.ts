@@ -1,4 +1,6 @@
-/** Thrown inside a block writer when a batch's columns would overflow their offsets: the writer halves the batch. Never leaves it. */
+/**
+ * Thrown when a batch's columns would overflow their offsets. The block writer always catches it and halves the batch.
+ */
 export class BatchTooLarge extends Error {
   constructor() {
     super("a batch is too large for its columns");

@@ -1,7 +1,9 @@
 /**
- * Texts of a block's columns as codes. In the columns of a batch that has them, the codes stand where the offsets would, and nothing where the bytes would.
+ * Dictionary encoding for a block's string columns. In an encoded batch, the indices replace the offsets buffer and the
+ * data buffer is empty.
  *
- * The block says of a whole column whether it has codes: batches that were written before it showed that few texts are different get theirs in the end.
+ * The schema declares dictionary encoding for a whole column, so batches written before the low cardinality was
+ * detected are encoded when the block is closed.
  */
 
 import type { Columns } from "./batch-layout.js";
@@ -15,13 +17,13 @@ import { type EncodedTexts, TextCoder } from "./text-coder.js";
 import type { TextDictionary } from "./text-dictionary.js";
 
 const NOTHING = new Uint8Array(0);
-/** A column of texts of one row type. */
+/** A string column of one row type. */
 export class BlockTexts {
   readonly variant: number;
-  /** Among the nodes and buffers of its batches. */
+  /** The column's node index and first buffer index within its batches. */
   readonly node: number;
   readonly buffer: number;
-  /** Batches that have codes there, and what these mean. */
+  /** The batches in which this column is dictionary-encoded, and their dictionaries. */
   readonly coded = new Map<Columns, TextDictionary>();
   readonly #coder = new TextCoder();
 
@@ -33,14 +35,14 @@ export class BlockTexts {
     return columns.nodes[this.node * 2] as number;
   }
 
-  /** How many bytes the texts of a new batch have row by row. */
+  /** Returns the byte size of a new batch's strings without dictionary encoding. */
   byteLengthIn({ buffers, coders }: EncodedColumns): number {
     const dictionary = coders?.get(this.buffer)?.dictionary;
     if (dictionary === undefined) return (buffers[this.buffer + 2] as Uint8Array).byteLength;
     return byteLengthOf(dictionary.offsets, buffers[this.buffer + 1] as Uint16Array);
   }
 
-  /** `mayHave`: there are not too many texts for codes. */
+  /** `mayHave` is false if the batch has too much string data for dictionary encoding. */
   encode(columns: EncodedColumns, mayHave: boolean): void {
     const { coder, dictionary } = columns.coders?.get(this.buffer) ?? {};
     if (dictionary !== undefined) {
@@ -65,7 +67,7 @@ export class BlockTexts {
     this.coded.delete(columns);
   }
 
-  /** All batches are there: either most have codes, or none. */
+  /** Runs after the last batch. Keeps dictionary encoding only if it covers at least half of the rows. */
   finish(batches: readonly WrittenBatch[]): void {
     if (this.coded.size === 0) return;
     const dictionary = [...this.coded.values()].at(-1) as TextDictionary;
@@ -85,10 +87,10 @@ export class BlockTexts {
 }
 
 export class BlockDictionaries {
-  /** By row type. */
+  /** Indexed by row type. */
   readonly #columns: (readonly BlockTexts[])[] = [];
 
-  /** Puts codes in the place of texts, where few are different; returns how many bytes there would be without. */
+  /** Dictionary-encodes low-cardinality string columns. Returns the batch's size in bytes without that encoding. */
   encode(type: ColumnType, variant: number, columns: EncodedColumns): number {
     this.#columns[variant] ??= textPlaces(placeColumn(type, 0, 0)).map(
       ({ node, buffer }) => new BlockTexts(variant, node, buffer),
@@ -105,7 +107,7 @@ export class BlockDictionaries {
     return bytes;
   }
 
-  /** Undefined where no column has codes. */
+  /** Returns undefined if no column is dictionary-encoded. */
   layout(types: readonly ColumnType[], isFlat: boolean, batches: readonly WrittenBatch[]): CodedLayout | undefined {
     const columns = this.#columns.flat();
     for (const texts of columns) texts.finish(batches);

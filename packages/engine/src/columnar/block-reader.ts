@@ -1,4 +1,4 @@
-/** Blocks to rows, batch by batch and column by column: what is not asked for is not decoded. */
+/** Decodes blocks into rows lazily, so only the requested batches and columns are decoded. */
 import { joinArrays } from "../lib/join-arrays.js";
 import { BatchHead, END_OF_STREAM, readMessage } from "./arrow-message.js";
 import type { BlockSchema } from "./arrow-schema.js";
@@ -12,7 +12,7 @@ import { corruptBlock } from "./flatbuffer-reader.js";
 import { decodeSchema } from "./read-schema.js";
 import type { BatchView, ClassRegistry } from "./types.js";
 
-/** A block's schema, with the places of its columns. */
+/** A block's schema, with the locations of its columns. */
 interface ReadSchema {
   readonly isUnion: boolean;
   readonly variants: readonly { readonly place: ColumnPlace; readonly shape: BatchView["shape"] }[];
@@ -20,16 +20,19 @@ interface ReadSchema {
   readonly coded: CodedBuffers | undefined;
 }
 
-/** A dictionary's one column. */
+/** The single column of a dictionary batch. */
 const TEXTS = placeColumn({ kind: "utf8", nulls: "none" }, 0, 0);
 
-/** Schemas kept by their bytes: most blocks of a job have the same one. */
+/** Size of the schema cache, which is keyed by encoded bytes. Most blocks of a job share a schema. */
 const SCHEMAS_MAX = 256;
-/** Longer ones are not kept. */
+/** Larger schemas are not cached. */
 const SCHEMA_BYTES_MAX = 1 << 14;
 const schemas = new Map<string, ReadSchema>();
 
-/** The batches of a block, or of several that lie one after the other; may be iterated any number of times. Throws BLOCK_CORRUPT while iterating, or when a batch is decoded. */
+/**
+ * Returns a reusable iterable over the batches of a block, or of several concatenated blocks. Throws BLOCK_CORRUPT
+ * during iteration or when a batch is decoded.
+ */
 export function readBatches(block: Uint8Array, classes: ClassRegistry): Iterable<BatchView> {
   return { [Symbol.iterator]: () => batchesOf(aligned(block), classes) };
 }
@@ -70,7 +73,7 @@ function schemaEnd(block: Uint8Array, view: DataView, at: number): { metadata: U
   return { metadata: message.metadata, end: message.bodyStart };
 }
 
-/** The batches and dictionaries from `at` on, to the end of their stream: which is what it returns. */
+/** Yields the batch and dictionary headers from `start` to the end of the stream, and returns the end offset. */
 function* heads(
   block: Uint8Array,
   view: DataView,
@@ -108,7 +111,7 @@ function* streamOf(
   for (; next.done !== true; next = batches.next()) {
     const { head, bodyStart } = next.value;
     if (head.dictionary !== undefined) {
-      // Batches that have been given out keep theirs.
+      // Copy on write, so that batches already yielded keep their dictionaries.
       if (areShared) dictionaries = new Map(dictionaries);
       areShared = false;
       dictionaries.set(head.dictionary, textsIn(block, bodyStart, head));
@@ -165,7 +168,7 @@ function codedBuffers(places: readonly ColumnPlace[], codeBytes: readonly number
   let next = 0;
   for (let buffer = 0; buffer < (places.at(-1) as ColumnPlace).nextBuffer; buffer++) {
     own.push(next);
-    // In place of the texts' bytes there is nothing.
+    // A dictionary-encoded column has no string data buffer.
     if (!columns.has(buffer - 1)) next++;
   }
   return { columns, places: own };

@@ -1,24 +1,27 @@
-/** The types that the rows of a block have: one, as a rule. */
+/** Tracks the row types of a block. There is usually only one. */
 
 import { type ColumnType, mergeTypes, ownType, widenNulls } from "./column-type.js";
 
-/** Row types of one block; rows of more kinds than this are written as kind any. */
+/** Maximum number of row types per block. Rows of further types are written as kind `any`. */
 const TYPES_MAX = 8;
 
 export class BlockTypes {
   readonly all: ColumnType[] = [];
 
-  /** Whether it is one of the block's row types, or may become one. */
+  /** Whether `type` is one of the block's row types or can be added as one. */
   takes(type: ColumnType): boolean {
     if (!hasEncodableNames(type)) return false;
     return this.all.length < TYPES_MAX || this.all.some((one) => one.kind !== "any" && mergeTypes(one, type) === one);
   }
 
-  /** The index of the row type to write a batch as: one that can hold it, else a wider one than a present one, else its own. */
+  /**
+   * Returns the index of the row type to write a batch as. Prefers an existing type that can hold the batch, then a
+   * widened copy of an existing type, then the batch's own type.
+   */
   indexFor(type: ColumnType): number {
     let wider: ColumnType | undefined;
     for (const [index, one] of this.all.entries()) {
-      if (one.kind === "any" && type.kind !== "any") continue; // that would be a loss of columns
+      if (one.kind === "any" && type.kind !== "any") continue; // would lose the columnar layout
       const merged = mergeTypes(one, type);
       if (merged === one) {
         widenNulls(one, type);
@@ -27,7 +30,7 @@ export class BlockTypes {
       wider ??= merged === undefined || merged.kind === "any" ? undefined : merged;
     }
     const own = ownType(wider ?? type);
-    // What a wider type has of the present one knows that one's nulls only.
+    // Parts of a widened type that come from the existing type have only that type's nullability.
     widenNulls(own, type);
     this.all.push(own);
     return this.all.length - 1;

@@ -1,8 +1,9 @@
 /**
- * Rows to a block. Rows wait until a batch is full; then its columns are inferred and encoded, and the rows are let go. The block is laid
- * down by `finish`, since only then all its row types are known. Encoded batches may meanwhile lie elsewhere (`putAway`): the block's bytes are the same.
+ * Encodes rows into a block. Rows are buffered until a batch is full; then its columns are inferred and encoded, and
+ * the rows are released. The block is assembled by `finish`, because only then are all its row types known. Until then,
+ * encoded batches can be spilled with `putAway`, which does not affect the output.
  *
- * Rows must not be changed between `push` and the end of their batch.
+ * Rows must not be mutated between `push` and the end of their batch.
  */
 import { assert } from "../lib/assert.js";
 import { estimateSize } from "../lib/size-estimate.js";
@@ -24,24 +25,24 @@ import type { ClassRegistry, RowSource } from "./types.js";
 import { WaitingValues } from "./waiting-values.js";
 
 export interface BlockWriterOptions {
-  /** Most rows of a batch. */
+  /** Maximum number of rows per batch. */
   readonly batchRows?: number | undefined;
-  /** Bytes that a batch should have, roughly; the rows of a batch follow from the size of the rows before. */
+  /** Approximate target size of a batch in bytes. The row count is derived from the size of earlier rows. */
   readonly batchBytes?: number | undefined;
-  /** Where `finish` puts the block: `length` bytes at a multiple of 8. */
+  /** Allocates the output of `finish`: `length` bytes, 8-byte aligned. */
   readonly allocate?: ((length: number) => Uint8Array) | undefined;
-  /** An object that the key and the value of a pair share may come back as two. */
+  /** Allows an object shared by a pair's key and value to be decoded as two separate objects. */
   readonly keysApart?: boolean | undefined;
-  /** Told of each batch that has been encoded: how many bytes it takes until the block is laid down. */
+  /** Called for each encoded batch with the number of bytes it occupies until the block is assembled. */
   readonly onBatch?: ((bytes: number) => void) | undefined;
-  /** Texts that repeat are there once, and rows have their numbers: for blocks that are read more than once. No batch of them can be put away. */
+  /** Dictionary-encodes repeated strings, for blocks that are read more than once. Such batches cannot be spilled. */
   readonly hasDictionaries?: boolean | undefined;
 }
 
-/** Large enough that the fixed cost of a batch is nothing, small enough that its columns stay in a core's cache. */
+/** Large enough to amortize the per-batch overhead, and small enough for the columns to stay in a core's cache. */
 export const BATCH_ROWS = 8192;
 const BATCH_BYTES = 1 << 20;
-/** Most rows of the first batch: it teaches how large rows are. */
+/** Maximum rows in the first batch, which is used to measure the row size. */
 const FIRST_BATCH_ROWS = 256;
 export class BlockWriter {
   readonly #classes: ClassRegistry;
@@ -53,23 +54,23 @@ export class BlockWriter {
   readonly #types = new BlockTypes();
   readonly #dictionaries: BlockDictionaries | undefined;
   #batches: WrittenBatch[] = [];
-  /** Batches before this one have been put away. */
+  /** Batches before this index have been spilled. */
   #awayCount = 0;
-  /** Rows that wait to become a batch, or the keys and values of pairs: there are never both. */
+  /** Buffers for the next batch. They hold either rows or the keys and values of pairs, never both. */
   readonly #rows = new WaitingValues();
   readonly #keys = new WaitingValues();
   readonly #values = new WaitingValues();
   #waitingRows = 0;
   #waitingPairs = 0;
-  /** Rows of this batch wait by their indices. */
+  /** The source batch of the rows that are buffered by index. */
   #picksOf: RowSource | undefined;
   #picks: number[] = [];
   #pickReader: ((index: number) => unknown) | undefined;
-  /** What `records` gave last. */
+  /** The last result of `records`. */
   #shaped: RecordColumns | undefined;
-  /** Rows of this batch wait by their properties. */
+  /** Rows of the current batch that are buffered field by field. */
   #records: RecordColumns | undefined;
-  /** Rows that make a batch. 1 before the first row: it is looked at to guess how large rows are. */
+  /** Rows per batch. Starts at 1 so that the first row can be sampled to estimate the row size. */
   #waitingMax = 1;
   #writtenRows = 0;
   #writtenBytes = 0;
@@ -92,7 +93,7 @@ export class BlockWriter {
     return this.#writtenRows + this.#waiting;
   }
 
-  /** No row waits: all that were pushed are written down. */
+  /** Whether the buffer is empty, meaning that all pushed rows have been encoded. */
   get isEmpty(): boolean {
     return this.#waiting === 0;
   }
@@ -101,12 +102,12 @@ export class BlockWriter {
     return this.#waitingRows + this.#waitingPairs + this.#picks.length + (this.#records?.count ?? 0);
   }
 
-  /** Bytes of the batches encoded so far, as if no text had a code; rows that wait are not counted. */
+  /** Size in bytes of the batches encoded so far, before dictionary encoding. Excludes buffered rows. */
   get encodedBytes(): number {
     return this.#writtenBytes;
   }
 
-  /** Takes a row. Throws, for a row of the batch, ROW_NOT_TRANSFERABLE or RECORD_TOO_LARGE. */
+  /** Adds a row. May throw ROW_NOT_TRANSFERABLE or RECORD_TOO_LARGE for any row of the current batch. */
   push(row: unknown): void {
     if (this.#picks.length > 0) this.#takePicks();
     if (this.#waitingPairs > 0) this.flush();
@@ -115,7 +116,7 @@ export class BlockWriter {
     if (++this.#waitingRows >= this.#waitingMax) this.#full();
   }
 
-  /** Takes the row [key, value] without making it. */
+  /** Adds the row [key, value] without allocating the pair. */
   pushPair(key: unknown, value: unknown): void {
     if (this.#waitingPairs === 0 || this.#picks.length > 0) this.flush();
     const at = this.#waitingPairs++;
@@ -124,7 +125,7 @@ export class BlockWriter {
     if (at + 1 >= this.#waitingMax) this.#full();
   }
 
-  /** Where rows can be put value by value. The same for the same object. */
+  /** Returns column buffers that accept rows field by field. They are reused for the same `shape` object. */
   records(shape: RecordShape): RecordColumns {
     if (this.#shaped?.shape !== shape) this.#shaped = this.#recordsOf(shape);
     return this.#shaped;
@@ -133,7 +134,7 @@ export class BlockWriter {
   #recordsOf(shape: RecordShape): RecordColumns {
     const full = (records: RecordColumns) => {
       if (records === this.#records) return this.#full();
-      // Rows that wait are of other properties: all become one batch.
+      // The buffered rows have a different shape, so combine them all in one batch.
       if (this.#waitingRows > 0 || this.#records !== undefined) return this.#takeRecords(records);
       this.flush();
       this.#records = records;
@@ -143,7 +144,7 @@ export class BlockWriter {
     return new RecordColumns(shape, full, this.#dictionaries !== undefined);
   }
 
-  /** Takes them as rows after all. */
+  /** Falls back to materializing the records as ordinary rows. */
   #takeRecords(records: RecordColumns): void {
     const rows = records.rows();
     records.clear();
@@ -151,7 +152,10 @@ export class BlockWriter {
     this.pushAll(rows);
   }
 
-  /** Takes a row of a batch by its index. Where it is one of many that nobody has changed, columns are copied, and it is never made. */
+  /**
+   * Adds a row of `batch` by index. If many unmodified rows are added this way, their columns are copied without
+   * materializing the rows.
+   */
   pushRow(batch: RowSource, index: number): void {
     if (batch !== this.#picksOf) {
       this.#takePicks();
@@ -160,7 +164,10 @@ export class BlockWriter {
     this.#picks.push(index);
   }
 
-  /** Takes a batch: rows [key, value], or keys alone, whose keys are a column already. Values that are numbers may be a typed array, any values a column. */
+  /**
+   * Adds a batch of [key, value] rows, or of keys alone, from an existing key column. The values may be a column plan,
+   * an array or, for numbers, a typed array.
+   */
   pushKeyed(keys: ColumnPlan, values: ArrayLike<unknown> | ColumnPlan | undefined): void {
     this.flush();
     if (values === undefined) this.#writePlan(keys);
@@ -169,7 +176,10 @@ export class BlockWriter {
     this.#written(keys.count);
   }
 
-  /** Takes a batch whose rows lie in columns of `type`; `copyAs` gives them as a type that holds it, or undefined. False where they must come as values: nothing is taken then. */
+  /**
+   * Adds a batch that is already stored in columns of `type`. `copyAs` copies them as a compatible type or returns
+   * undefined. Returns false, having added nothing, if the rows must be pushed as values instead.
+   */
   pushColumns(type: ColumnType, rowCount: number, copyAs: (type: ColumnType) => EncodedColumns | undefined): boolean {
     if (!this.#types.takes(type)) return false;
     this.flush();
@@ -181,19 +191,22 @@ export class BlockWriter {
     return true;
   }
 
-  /** Takes rows that are an array already. */
+  /** Adds an array of rows. */
   pushAll(rows: readonly unknown[]): void {
     for (let i = 0; i < rows.length; i++) this.push(rows[i]);
   }
 
-  /** The block. The writer is of no use afterwards. */
+  /** Returns the block. The writer cannot be used afterwards. */
   finish(): Uint8Array {
     const block = this.#allocate(this.close());
     this.layDown(block);
     return block;
   }
 
-  /** Ends the block without writing it down; returns its length in bytes, a multiple of 8. For who puts many blocks into one buffer. */
+  /**
+   * Closes the block without writing it and returns its length in bytes, a multiple of 8. Lets the caller pack many
+   * blocks into one buffer.
+   */
   close(): number {
     assert(this.#closed === undefined, "a block is finished once");
     this.flush();
@@ -205,8 +218,8 @@ export class BlockWriter {
   }
 
   /**
-   * Lets go of the batches encoded so far: `write` takes the body of each, which is gone afterwards, and says under which number `pieces` gets it
-   * back.
+   * Spills and releases the batches encoded so far. `write` receives each batch body and returns the handle that
+   * `pieces` uses to read it back.
    */
   putAway(write: (body: Uint8Array) => number): void {
     assert(this.#dictionaries === undefined, "codes are put into their last form when the block is closed");
@@ -218,13 +231,13 @@ export class BlockWriter {
     }
   }
 
-  /** Writes the closed block down: see ClosedBlock. */
+  /** Writes the closed block to `target`. See ClosedBlock. */
   layDown(target: Uint8Array): void {
     assert(this.#closed !== undefined, "a block is closed before it is written down");
     this.#closed.layDown(target);
   }
 
-  /** The closed block piece by piece: see ClosedBlock. */
+  /** Yields the closed block in chunks. See ClosedBlock. */
   pieces(read: (place: number) => Uint8Array): Generator<Uint8Array> {
     assert(this.#closed !== undefined, "a block is closed before it is given out");
     return this.#closed.pieces(read);
@@ -242,7 +255,7 @@ export class BlockWriter {
     return Math.min(most, this.#batchRows, Math.max(1, Math.floor(this.#batchBytes / Math.max(1, bytesPerRow))));
   }
 
-  /** The rows or the pairs that wait become batches. */
+  /** Encodes the buffered rows or pairs as batches. */
   flush(): void {
     this.#takePicks();
     const [rows, pairs] = [this.#waitingRows, this.#waitingPairs];
@@ -288,7 +301,7 @@ export class BlockWriter {
     this.#writeParts(analyze, () => Array.from(values, (value, index) => [keys.values[index], value]));
   }
 
-  /** Writes rows that were never made; `rows` makes them, where columns will not do. */
+  /** Writes rows that were never materialized. `rows` materializes them if the columns cannot be used. */
   #writeParts(analyze: () => ColumnPlan, rows: () => readonly unknown[]): void {
     try {
       const plan = analyze();
@@ -329,7 +342,7 @@ export class BlockWriter {
     this.#writeBatch(rows.slice(half));
   }
 
-  /** May a batch be written as the columns that were found, and not as kind any? */
+  /** Whether the batch can be written with its inferred columns instead of as kind `any`. */
   #fits(plan: ColumnPlan): boolean {
     return this.#types.takes(plan.type) && !hasSharing(plan, this.#keysApart);
   }
@@ -341,7 +354,7 @@ function byteLengthOf({ buffers }: EncodedColumns): number {
   return bytes;
 }
 
-/** The block of some rows. */
+/** Encodes rows as a single block. */
 export function encodeRows(
   rows: Iterable<unknown>,
   classes: ClassRegistry,

@@ -5,7 +5,7 @@ const STRING_LOOP_MAX = 24;
 const BUFFER_BYTES_MAX = 2 ** 32;
 const LATIN1_ONLY = /^[\0-\xff]*$/;
 
-/** Node's own writers of strings: no bounds are checked, so the room must be there. */
+/** Node's internal string writers. They do not check bounds, so space must be reserved first. */
 interface NodeBuffer extends Uint8Array {
   latin1Write(text: string, offset: number, length: number): number;
   ucs2Write(text: string, offset: number, length: number): number;
@@ -87,7 +87,7 @@ export class ByteSink {
     this.raw(bytes);
   }
 
-  /** Any string, including lone surrogates: a varint of twice its length, plus one if it takes two bytes a unit. */
+  /** Writes any string, including lone surrogates. The prefix is a varint of twice the length, plus one for UTF-16. */
   string(text: string): void {
     const start = this.length;
     this.varint(text.length * 2);
@@ -97,7 +97,7 @@ export class ByteSink {
     this.utf16(text);
   }
 
-  /** Writes one byte a unit. Returns false, with nothing written, if a unit is above 255. */
+  /** Writes one byte per code unit. Returns false, with nothing written, if a code unit is above 255. */
   latin1(text: string): boolean {
     if (text.length <= STRING_LOOP_MAX) return this.#shortLatin1(text);
     if (!LATIN1_ONLY.test(text)) return false;

@@ -1,11 +1,11 @@
-/** Bytes that are read from their front, counterpart of `ByteSink`: what asks for more than there is throws BLOCK_CORRUPT. */
+/** A sequential byte reader, the counterpart of `ByteSink`. Reading past the end throws BLOCK_CORRUPT. */
 
 import { corrupt } from "./value-frames.js";
 
 const SHORT_TEXT_MAX = 12;
 const SHORT_NAME_MAX = 24;
 const NAMES_KEPT = 64;
-/** Names of properties that were read last, one for each place that their length and their ends give. */
+/** Direct-mapped cache of recently read property names, hashed by length and by first and last byte. */
 const latestNames = new Array<string>(NAMES_KEPT).fill("");
 
 interface NodeBuffer {
@@ -27,13 +27,13 @@ export class ByteSource {
     this.#view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   }
 
-  /** From here on [start, end) is read. */
+  /** Restricts subsequent reads to [start, end). */
   select(start: number, end: number): void {
     this.at = start;
     this.#end = end;
   }
 
-  /** The next byte, which stays the next one. */
+  /** Returns the next byte without consuming it. */
   peek(): number {
     if (this.at >= this.#end) throw corrupt("cut short");
     return this.#bytes[this.at] as number;
@@ -63,14 +63,14 @@ export class ByteSource {
     return value;
   }
 
-  /** A count of things that take at least `bytesEach` bytes each: what cannot be there is refused at once. */
+  /** Reads a count of elements of at least `bytesEach` bytes each. Throws if the remaining input cannot hold them. */
   count(bytesEach: number): number {
     const count = this.varint();
     if (count * bytesEach > this.#end - this.at) throw corrupt("more elements than bytes");
     return count;
   }
 
-  /** Where the next `length` bytes begin; goes past them. */
+  /** Consumes `length` bytes and returns their start offset. */
   room(length: number): number {
     const start = this.at;
     if (length > this.#end - start) throw corrupt("cut short");

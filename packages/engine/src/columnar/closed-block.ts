@@ -1,4 +1,4 @@
-/** A block of which all rows are encoded: how long it is, and its bytes, at once or piece by piece. */
+/** A fully encoded block. Reports its length and writes its bytes, either all at once or in chunks. */
 
 import { assert } from "../lib/assert.js";
 import { END_OF_STREAM, padded } from "./arrow-message.js";
@@ -13,7 +13,7 @@ export interface WrittenBatch {
   readonly rowCount: number;
   readonly variant: number;
   columns: Columns;
-  /** Set once it has been put away: what it was called. */
+  /** The spill handle, set once the batch has been spilled. */
   place: number | undefined;
 }
 
@@ -22,7 +22,7 @@ const ZEROS = new Uint8Array(8);
 export class ClosedBlock {
   readonly length: number;
   readonly #schema: Uint8Array;
-  /** What each batch is: itself, behind the dictionaries that it is the first to need. */
+  /** The messages of each batch: the dictionaries that it is the first to use, followed by the batch itself. */
   #batches: readonly { readonly messages: readonly Message[]; readonly place: number | undefined }[];
 
   /** `types`: the row types of the batches. */
@@ -51,7 +51,10 @@ export class ClosedBlock {
     this.length = length;
   }
 
-  /** Writes the block, of which nothing was put away, into `target`, which is exactly as long. What lay there before does not matter. Lets go of all that it held. */
+  /**
+   * Writes the block into `target`, which must have exactly its length but need not be zeroed, and releases the
+   * batches. No batch may have been spilled.
+   */
   layDown(target: Uint8Array): void {
     assert(this.length === target.length, "a closed block goes where there is room for it");
     const view = new DataView(target.buffer, target.byteOffset, target.byteLength);
@@ -65,7 +68,7 @@ export class ClosedBlock {
     this.#batches = [];
   }
 
-  /** The block piece by piece; `read` gives back what was put away. Lets go of all that it held. */
+  /** Yields the block in chunks and releases the batches. `read` loads a spilled batch body. */
   *pieces(read: (place: number) => Uint8Array): Generator<Uint8Array> {
     yield this.#schema;
     for (const { messages, place } of this.#batches) {
@@ -78,7 +81,7 @@ export class ClosedBlock {
           if (gap > 0) yield ZEROS.subarray(0, gap);
         }
       }
-      // What stands before it in a union is encoded at the end only.
+      // The union buffers that precede the spilled body are only encoded when the block is closed.
       if (place !== undefined) yield read(place);
     }
     yield END_OF_STREAM;

@@ -1,11 +1,11 @@
 /**
- * Loops over codes of one or two bytes that take a word of four bytes at a time: what is asked of each code is asked of all lanes of the word at once. Codes begin
- * where words may.
+ * SWAR (SIMD within a register) loops over one- or two-byte dictionary indices. Each test applies to all lanes of a
+ * four-byte word at once, so the indices must be word-aligned.
  */
 
 import type { Codes } from "./types.js";
 
-/** For each lane of a word: its lowest bit, and all of its bits but the highest. */
+/** Per-lane bit masks: the lowest bit, and all bits except the highest. */
 interface Lanes {
   readonly ones: number;
   readonly low: number;
@@ -18,7 +18,7 @@ function wordsOf(codes: Codes): Int32Array {
   return new Int32Array(codes.buffer, codes.byteOffset, codes.byteLength >>> 2);
 }
 
-/** Whether all codes are below `count`. */
+/** Whether all indices are below `count`. */
 export function areBelow(codes: Codes, count: number): boolean {
   const width = codes.BYTES_PER_ELEMENT;
   let from = 0;
@@ -30,7 +30,10 @@ export function areBelow(codes: Codes, count: number): boolean {
   return true;
 }
 
-/** A lane whose highest bit is not set overflows into it where it is not below a `count` that has not that bit either; the other halves are alike. */
+/**
+ * Adds a bias so that a lane carries into its high bit when its low bits reach the limit. A lane is out of range if it
+ * carries or has its high bit set; if `count` is above half the lane's range, both must hold.
+ */
 function areWordsBelow(words: Int32Array, count: number, { ones, low }: Lanes, bits: number): boolean {
   const half = 2 ** (bits - 1);
   if (count >= 2 * half) return true;

@@ -1,6 +1,6 @@
 /**
- * The messages of a block some of whose columns of texts have codes: batches, and the dictionaries in front of them. Of such a column a batch without codes gets
- * a dictionary of its own, in which each row has a text.
+ * Lays out the messages of a block with dictionary-encoded string columns: batches, preceded by their dictionaries. A
+ * batch in which such a column was not encoded gets its own dictionary, with one entry per row.
  */
 
 import type { BatchBuffer, Columns, Message } from "./batch-layout.js";
@@ -17,9 +17,9 @@ export class CodedLayout {
   /** See BlockSchema. */
   readonly codeBytes: readonly number[];
   readonly #columns: readonly BlockTexts[];
-  /** By column: its first buffer among those of a batch of the block. */
+  /** The index of each column's first buffer within a batch. */
   readonly #buffers: readonly number[];
-  /** By column: whose texts the reader has when it comes to the next batch. */
+  /** For each column, the dictionary that the reader will have when it reaches the next batch. */
   readonly #read: (TextDictionary | Columns | undefined)[];
 
   constructor(
@@ -36,7 +36,7 @@ export class CodedLayout {
     this.codeBytes = columns.map((texts) => (texts.coded.size === 0 ? 0 : codeBytesOf(texts, batches)));
   }
 
-  /** A batch, behind the dictionaries that it needs. `columns`: as they are to lie in the block. */
+  /** Returns a batch's message, preceded by the dictionaries it needs. `columns` must be in the block's layout. */
   messages(batch: WrittenBatch, columns: Columns): Message[] {
     const messages: Message[] = [];
     const buffers: BatchBuffer[] = [];
@@ -52,7 +52,8 @@ export class CodedLayout {
         messages.push(dictionaryOf(id, own, bytes));
         this.#read[id] = batch.columns;
       } else if (this.#read[id] === undefined || (dictionary !== undefined && dictionary !== this.#read[id])) {
-        // Other implementations want every dictionary before the first batch, whether that needs it or not.
+        // Other Arrow implementations expect every dictionary before the first batch, even if that batch does not use
+        // it.
         const needed = dictionary ?? ([...texts.coded.values()][0] as TextDictionary);
         messages.push(dictionaryOf(id, needed.offsets, needed.bytes));
         this.#read[id] = needed;
@@ -67,7 +68,7 @@ export class CodedLayout {
   }
 }
 
-/** Bytes of a code that every batch of a column can do with. */
+/** Returns an index width in bytes that is sufficient for every batch of the column. */
 function codeBytesOf(texts: BlockTexts, batches: readonly WrittenBatch[]): number {
   let most = 0;
   for (const { variant, columns } of batches)

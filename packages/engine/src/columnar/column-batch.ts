@@ -1,4 +1,4 @@
-/** One record batch over its columns, wherever they lie. */
+/** A view of one record batch, independent of where its columns are stored. */
 import { VolleyError } from "../wire/errors.js";
 import type { ColumnPlace } from "./column-place.js";
 import type { ColumnType } from "./column-type.js";
@@ -26,8 +26,8 @@ export function shapeOf(type: ColumnType): BatchView["shape"] {
 }
 
 /**
- * Whether `key` of the rows, or of what lies in them, is a column: also a field that none of them has, and that objects have from nowhere else. What
- * instances have not themselves they may have from their class.
+ * Whether `key` of the rows (or of nested values) can be read as a column. This includes a field that no row has,
+ * unless it could be inherited. Class instances may inherit any field they lack.
  */
 export function isFieldOf(shape: BatchView["shape"], key: number | string): boolean {
   if (shape.kind !== "object") return false;
@@ -39,7 +39,7 @@ export function isFieldOf(shape: BatchView["shape"], key: number | string): bool
 export class ColumnBatch implements BatchView {
   readonly rowCount: number;
   readonly shape: BatchView["shape"];
-  /** Where the columns lie: for who copies them as they are. */
+  /** The location of the columns, for callers that copy them without decoding. */
   readonly place: ColumnPlace;
   readonly decoder: ColumnDecoder;
   #rows: readonly unknown[] | undefined;
@@ -101,7 +101,7 @@ export class ColumnBatch implements BatchView {
     return place === undefined ? undefined : decoded(() => this.decoder.codedTexts(place, this.rowCount, mayBeNull));
   }
 
-  /** Undefined for a field that no row has. */
+  /** Returns undefined for a field that no row has. */
   #placeOf(element: Element | undefined): ColumnPlace | undefined {
     if (element === undefined) return this.place;
     let { shape } = this;
@@ -122,7 +122,7 @@ export class ColumnBatch implements BatchView {
   }
 }
 
-/** Where an element of rows of this shape lies. */
+/** Returns the column that holds `element` for rows of this shape. */
 export function childOf(
   shape: BatchView["shape"],
   { children }: ColumnPlace,
@@ -132,7 +132,7 @@ export function childOf(
   return shape.kind === "tuple" && typeof element === "number" ? children[element] : undefined;
 }
 
-/** What goes wrong in decoding is the block's fault. */
+/** Reports any unexpected decoding error as BLOCK_CORRUPT. */
 function decoded<T>(decode: () => T): T {
   try {
     return decode();

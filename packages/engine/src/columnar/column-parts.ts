@@ -1,4 +1,7 @@
-/** The parts of a batch's columns: lengths, validity, offsets. All are checked: a damaged batch throws BLOCK_CORRUPT. */
+/**
+ * Validated access to the lengths, validity bitmaps and offsets of a batch's columns. Throws BLOCK_CORRUPT for a
+ * corrupt batch.
+ */
 
 import { areBelow } from "./code-lanes.js";
 import type { ColumnPlace } from "./column-place.js";
@@ -10,13 +13,13 @@ import type { ArrayOf } from "./plan-binary.js";
 import type { CodedTexts, Codes } from "./types.js";
 import { checkOffsets } from "./utf8-decode.js";
 
-/** The least int64, an invalid Date, has this word and a zero. */
+/** High word of the minimum int64, which encodes an invalid Date. Its low word is zero. */
 const INT64_MIN_HIGH = -0x80000000;
 
 export class ColumnParts {
   readonly source: ColumnSource;
   readonly #coded = new Map<ColumnPlace, CodedTexts>();
-  /** Texts that had codes and were put together, and how many bytes they have. */
+  /** Cache of expanded dictionary-encoded columns, and their total size in bytes. */
   readonly #rows = new Map<ColumnPlace, { bytes: Uint8Array; offsets: Int32Array }>();
   #rowBytes = 0;
 
@@ -24,7 +27,7 @@ export class ColumnParts {
     this.source = source;
   }
 
-  /** The elements of a buffer in place. */
+  /** Returns a zero-copy view of a buffer's elements. */
   array<T>(constructor: ArrayOf<T>, buffer: number, count: number): T {
     return this.source.array(constructor, buffer, count);
   }
@@ -43,7 +46,7 @@ export class ColumnParts {
     return this.hasNulls(place) ? this.array(Uint8Array, place.buffer, Math.ceil(count / 8)) : undefined;
   }
 
-  /** `count + 1` offsets, in order, none beyond `byteLength`. */
+  /** Returns `count + 1` offsets, checked to be in order and within `byteLength`. */
   offsets(buffer: number, count: number, byteLength: number): Int32Array {
     // Arrow allows a column of no rows to come without its one offset.
     if (count === 0 && this.source.bufferBytes(buffer) === 0) return new Int32Array(1);
@@ -52,7 +55,7 @@ export class ColumnParts {
     return offsets;
   }
 
-  /** A column of texts that has codes, as it lies there. */
+  /** Returns a dictionary-encoded string column without expanding it. */
   codedOf(place: ColumnPlace, count: number): CodedTexts | undefined {
     if (place.type.kind !== "utf8") return undefined;
     const known = this.#coded.get(place);
@@ -68,7 +71,7 @@ export class ColumnParts {
     return coded;
   }
 
-  /** Texts, bytes and values of kind any as they lie there; texts that have codes are put together. */
+  /** Returns the raw buffers of a string, bytes or `any` column. Dictionary-encoded strings are expanded. */
   bytesOf(place: ColumnPlace, count: number): { bytes: Uint8Array; offsets: Int32Array } {
     const coded = this.codedOf(place, count);
     if (coded !== undefined) return this.#inRows(place, coded);
@@ -87,7 +90,7 @@ export class ColumnParts {
     return rows;
   }
 
-  /** The times of Dates. */
+  /** Returns the timestamps of a Date column. */
   timesOf(place: ColumnPlace, count: number): Float64Array {
     const words = this.array(Int32Array, place.buffer + 1, count * 2);
     const times = new Float64Array(count);
@@ -95,7 +98,7 @@ export class ColumnParts {
     return times;
   }
 
-  /** Offsets of lists, and how many items there are. */
+  /** Returns a list column's offsets and total item count. */
   listOf(place: ColumnPlace, count: number): { offsets: Int32Array; total: number } {
     const child = place.children[0] as ColumnPlace;
     const total = this.source.nodeLength(child.node);
@@ -103,7 +106,10 @@ export class ColumnParts {
     return { offsets: this.offsets(place.buffer + 1, count, total), total };
   }
 
-  /** Lists' items are not bounded by the batch's rows: each must have bytes in the body, or a few bytes could ask for billions. */
+  /**
+   * The row count does not bound the number of list items. Each item must occupy space in the body, or a few corrupt
+   * bytes could request billions of them.
+   */
   #checkItems({ type, children }: ColumnPlace, total: number): void {
     if ((isUnbounded(type) && total > 0) || total > this.source.bodyBytes * 8)
       throw corruptBlock("more items than bytes");
@@ -119,7 +125,7 @@ function isUnbounded(type: ColumnType): boolean {
   );
 }
 
-/** A Date's time, which lies there as int64: NaN for an invalid one. */
+/** Reads a Date's int64 timestamp. Returns NaN for an invalid Date. */
 export function timeAt(words: Int32Array, index: number): number {
   const low = (words[index * 2] as number) >>> 0;
   const high = words[index * 2 + 1] as number;

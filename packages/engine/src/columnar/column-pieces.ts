@@ -1,4 +1,4 @@
-/** Columns of many batches that are to become one. */
+/** Helpers for combining the columns of many batches into one. */
 
 import type { ColumnParts } from "./column-parts.js";
 import type { ColumnPlace } from "./column-place.js";
@@ -11,17 +11,20 @@ export interface ColumnPiece {
   readonly count: number;
 }
 
-/** Copies rows, given by their numbers among those of all pieces, into new columns. `start`: the place of the first in the order of all rows, where there is one. */
+/**
+ * Copies rows, indexed across all pieces, into new columns. `start` is the first row's position in the overall gather
+ * order, if there is one.
+ */
 export type ColumnGather = (rows: Uint32Array, out: MadeColumns, start: number) => void;
 
-/** All rows that will be asked for, each once. */
+/** All the rows that will be requested, each exactly once. */
 export interface GatherOrder {
   readonly order: Uint32Array;
-  /** Memory that may be written over. */
+  /** Scratch memory that may be overwritten. */
   readonly spare?: Uint8Array[];
 }
 
-/** Pieces that are all null have no parts: nothing is read of them. */
+/** An all-null piece has no buffers to read. */
 export function isEmpty({ place }: ColumnPiece): boolean {
   return place.type.kind === "null";
 }
@@ -36,7 +39,7 @@ export function rowsOf(pieces: readonly ColumnPiece[]): number {
   return pieces.reduce((sum, { count }) => sum + count, 0);
 }
 
-/** Calls `each` with every piece that has parts, and the number of its first row. */
+/** Calls `each` with every piece that has buffers, and the index of its first row. */
 export function eachPiece(pieces: readonly ColumnPiece[], each: (piece: ColumnPiece, start: number) => void): void {
   let start = 0;
   for (const piece of pieces) {

@@ -1,18 +1,18 @@
-/** Where a column's parts stand among a batch's nodes and buffers. */
+/** Locates a column among a batch's nodes and buffers. */
 import type { ColumnType } from "./column-type.js";
 
 export interface ColumnPlace {
   readonly type: ColumnType;
-  /** Its node; -1 for the row itself when its elements are the columns. */
+  /** The node index, or -1 for the root of a flat row, whose elements are the top-level columns. */
   readonly node: number;
   readonly buffer: number;
   readonly children: readonly ColumnPlace[];
-  /** Where the next column's parts begin. */
+  /** The node and buffer indices at which the next column starts. */
   readonly nextNode: number;
   readonly nextBuffer: number;
 }
 
-/** Lays out a type whose parts begin at `node` and `buffer`. */
+/** Lays out a type starting at the given node and buffer indices. */
 export function placeColumn(type: ColumnType, node: number, buffer: number, isFlat = false): ColumnPlace {
   let nextNode = isFlat ? node : node + 1;
   let nextBuffer = isFlat ? buffer : buffer + ownBuffers(type);
@@ -30,7 +30,7 @@ export function placeColumn(type: ColumnType, node: number, buffer: number, isFl
   return { type, node: isFlat ? -1 : node, buffer, children, nextNode, nextBuffer };
 }
 
-/** Lays out the row types of a block: one after the other, behind the ids and offsets of their union where there are several. */
+/** Lays out a block's row types consecutively. With several types, the union's type ids and offsets come first. */
 export function placeRows(types: readonly ColumnType[], isFlat: boolean): ColumnPlace[] {
   let [node, buffer] = types.length > 1 ? [1, 2] : [0, 0];
   return types.map((type) => {
@@ -41,7 +41,7 @@ export function placeRows(types: readonly ColumnType[], isFlat: boolean): Column
   });
 }
 
-/** The columns of texts in what lies there, in their order. */
+/** Returns the string columns at or under `place`, in order. */
 export function textPlaces(place: ColumnPlace): readonly ColumnPlace[] {
   return place.type.kind === "utf8" ? [place] : place.children.flatMap(textPlaces);
 }

@@ -1,28 +1,31 @@
-/** A column that has been looked at: what type it has, and what it will be written from. */
+/** The result of analyzing a column: its type and the data to encode it from. */
 import type { ColumnType, StructField } from "./column-type.js";
 import { MISSING } from "./gather.js";
 import type { TextCoder } from "./text-coder.js";
 import type { TextDictionary } from "./text-dictionary.js";
 
-/** A column taken apart, ready to be written as its own type or as a wider one. */
+/** An analyzed column, ready to be written as its own type or a wider one. */
 export interface ColumnPlan {
   readonly type: ColumnType;
-  /** One entry a row: null, undefined or MISSING where the column has a null. */
+  /** One entry per row. A null is represented by null, undefined or MISSING. */
   readonly values: readonly unknown[];
   readonly count: number;
   readonly nullCount: number;
   /** Fields of a struct, item of a list. */
   readonly children: readonly ColumnPlan[];
-  /** Of strings, bytes, lists and vectors of several lengths: count + 1 positions. */
+  /** The `count + 1` offsets of a string, bytes, list or variable-length vector column. */
   readonly offsets: Int32Array | undefined;
   /** Fixed-width data, UTF-8 or bytes, or a vector's elements. */
   readonly data: ArrayBufferView | undefined;
-  /** Kind any: are there objects among the values? */
+  /** For kind `any`, whether the values include objects. */
   readonly hasObjects: boolean;
-  /** Of texts that a block may give codes: what it has found out about them so far, and what their codes mean, where `data` is codes already. */
+  /**
+   * For strings that may be dictionary-encoded: the encoder's state, and the dictionary if `data` already holds
+   * indices.
+   */
   readonly coder: TextCoder | undefined;
   readonly dictionary: TextDictionary | undefined;
-  /** The values would be made anew for this column: nobody else can hold one. */
+  /** The values would be freshly allocated for this column, so nothing else can reference them. */
   readonly isNew: boolean;
 }
 
@@ -48,13 +51,13 @@ export function plan(
   return { type, values, count, nullCount, children, offsets, data, coder, dictionary, hasObjects, isNew };
 }
 
-/** The same with values that are made when somebody first asks for them: where they must be written as another type. */
+/** Makes the plan's `values` lazy. They are only needed if the column must be written as another type. */
 export function withValues(column: ColumnPlan, make: () => readonly unknown[]): ColumnPlan {
   let values: readonly unknown[] | undefined;
   return Object.defineProperty(column, "values", { get: () => (values ??= make()) });
 }
 
-/** Rows that were never made, by what they would have had: objects of these names, or arrays. */
+/** Plans unmaterialized rows from their child columns: objects with the given field names, or tuples. */
 export function planParts(
   names: readonly string[] | undefined,
   children: readonly ColumnPlan[],
@@ -72,7 +75,7 @@ export function planParts(
   );
 }
 
-/** Objects of these names, or arrays, from their columns. */
+/** Builds rows from columns: objects with the given field names, or tuples. */
 export function rowsOf(
   names: readonly string[] | undefined,
   columns: readonly (readonly unknown[])[],

@@ -1,6 +1,6 @@
 /**
- * Where the nodes and buffers of a batch's columns lie: in a block, whose every length is checked before it is followed, or in memory that
- * was filled just now.
+ * The storage behind a batch's nodes and buffers: either a block, in which every length is checked before use, or
+ * columns just built in memory.
  */
 import { assert } from "../lib/assert.js";
 import type { BatchHead } from "./arrow-message.js";
@@ -14,9 +14,12 @@ export interface ColumnSource {
   nodeLength(node: number): number;
   nodeNulls(node: number): number;
   bufferBytes(buffer: number): number;
-  /** The first `count` elements of a buffer, in place. Throws BLOCK_CORRUPT when there are fewer. */
+  /** Returns a zero-copy view of a buffer's first `count` elements. Throws BLOCK_CORRUPT if there are fewer. */
   array<T>(constructor: ArrayOf<T>, buffer: number, count: number): T;
-  /** For a column of texts, by its first buffer: where it has codes, which are the next one, what they mean and how many bytes each takes. */
+  /**
+   * Returns the dictionary and index width, if any, of the string column that starts at `buffer`. The indices are in
+   * the next buffer.
+   */
   dictionary(buffer: number): Dictionary | undefined;
 }
 
@@ -25,17 +28,17 @@ export interface Dictionary {
   readonly codeBytes: number;
 }
 
-/** Which buffers of a block's batches are codes. */
+/** Describes which buffers of a block's batches hold dictionary indices. */
 export interface CodedBuffers {
-  /** By the first buffer of the column: the id of its dictionary, and how many bytes a code takes. */
+  /** Maps a column's first buffer to its dictionary id and index width in bytes. */
   readonly columns: ReadonlyMap<number, { readonly id: number; readonly codeBytes: number }>;
-  /** By buffer: which one of the batch it is. Columns with codes have two where others have three. */
+  /** Maps logical to physical buffer indices. Dictionary-encoded columns have two buffers instead of three. */
   readonly places: readonly number[];
 }
 
 const NO_DICTIONARIES: ReadonlyMap<number, DictionaryTexts> = new Map();
 
-/** A record batch of a block. The block starts at a multiple of 8 in its buffer, and so does the body in the block. */
+/** A record batch in a block. Both the block and the batch body are 8-byte aligned. */
 export class BlockSource implements ColumnSource {
   readonly #block: Uint8Array;
   readonly #bodyStart: number;
@@ -43,7 +46,7 @@ export class BlockSource implements ColumnSource {
   readonly #coded: CodedBuffers | undefined;
   readonly #dictionaries: ReadonlyMap<number, DictionaryTexts>;
 
-  /** `dictionaries`: by their ids. */
+  /** `dictionaries` is keyed by dictionary id. */
   constructor(
     block: Uint8Array,
     bodyStart: number,
@@ -72,7 +75,7 @@ export class BlockSource implements ColumnSource {
 
   bufferBytes(buffer: number): number {
     const place = this.#placeOf(buffer);
-    this.#head.bufferStart(place); // throws unless it lies in the body
+    this.#head.bufferStart(place); // throws if the buffer is outside the body
     return this.#head.bufferBytes(place);
   }
 
@@ -97,25 +100,25 @@ export class BlockSource implements ColumnSource {
   }
 }
 
-/** Columns in memory: length and null count of each, and their buffers. Each buffer starts where its elements may. */
+/** In-memory columns: the length and null count of each, and their buffers, aligned for their element types. */
 export interface MadeColumns {
   readonly nodes: number[];
   readonly buffers: ArrayBufferView[];
 }
 
-/** A column with all that is in it, and where its parts stand among those of the batch. */
+/** Builds a column and its children, and records their position among the batch's nodes and buffers. */
 export interface ColumnMaker {
   readonly node: number;
   readonly buffer: number;
   make(to: MadeColumns): void;
 }
 
-/** Columns that are made in memory, and none before somebody looks at it. */
+/** In-memory columns that are built lazily, on first access. */
 export class MadeSource implements ColumnSource {
   readonly #makers: readonly ColumnMaker[];
   readonly #made: (MadeColumns | undefined)[];
 
-  /** In the order of their places. */
+  /** `makers` must be in layout order. */
   constructor(makers: readonly ColumnMaker[]) {
     this.#makers = makers;
     this.#made = makers.map(() => undefined);
@@ -143,7 +146,7 @@ export class MadeSource implements ColumnSource {
     return new constructor(memory, byteOffset, count);
   }
 
-  /** Columns that are made have their texts row by row. */
+  /** In-memory columns are never dictionary-encoded. */
   dictionary(): undefined {
     return undefined;
   }
@@ -156,7 +159,7 @@ export class MadeSource implements ColumnSource {
   }
 
   #buffer(buffer: number): ArrayBufferView {
-    // One without buffers begins where the next does.
+    // A column without buffers has the same start index as the next column.
     const column = this.#makers.findLastIndex((maker) => maker.buffer <= buffer);
     const view = this.#column(column).buffers[buffer - (this.#makers[column] as ColumnMaker).buffer];
     assert(view !== undefined, "a column of the batch");

@@ -1,26 +1,29 @@
 /**
- * What the values of a column are, in JavaScript's terms, and when a column of one type can hold the values of another.
+ * Column types in JavaScript terms, and the rules for when one type can hold the values of another.
  *
- *   kind      Arrow type                  values
- *   null      Null                        all null, or all undefined (`nulls`)
- *   bool      Bool                        booleans
- *   int32     Int32                       numbers that are int32, no -0
- *   float64   Float64                     numbers
- *   bigint    Int64                       bigints that fit
- *   date      Timestamp(ms)               Dates; an invalid one is the least int64
- *   utf8      Utf8                        strings without lone surrogates
- *   struct    Struct                      plain objects, arrays of one small length (tuple), instances of one class
- *   list      List                        arrays
- *   vector    FixedSizeList or List       typed arrays of one class, of one length or several
- *   bytes     Binary                      Uint8Array, Buffer or ArrayBuffer
- *   any       Binary                      whatever else: value-tags.ts; null and undefined are among its values, "missing" is not
+ * | kind    | Arrow type            | values
+ * | ------- | --------------------- | ------
+ * | null    | Null                  | all null, or all undefined (`nulls`)
+ * | bool    | Bool                  | booleans
+ * | int32   | Int32                 | int32 numbers, excluding -0
+ * | float64 | Float64               | numbers
+ * | bigint  | Int64                 | bigints that fit in 64 bits
+ * | date    | Timestamp(ms)         | Dates; an invalid Date is the minimum int64
+ * | utf8    | Utf8                  | strings without lone surrogates
+ * | struct  | Struct                | plain objects, short fixed-length arrays (tuples), instances of one class
+ * | list    | List                  | arrays
+ * | vector  | FixedSizeList or List | typed arrays of one class, of fixed or variable length
+ * | bytes   | Binary                | Uint8Array, Buffer or ArrayBuffer
+ * | any     | Binary                | anything else (value-tags.ts), including null and undefined but not "missing"
  */
 
-/** What a missing entry of the validity bitmap stands for. "missing" is a hole in an array, or a property that an object has not. */
+/** The value that an unset validity bit represents. "missing" is an array hole or an absent property. */
 export type NullKind = "none" | "null" | "undefined" | "missing";
 
 interface Nullable {
-  /** "none" until the first null is seen; widened in place, since no block is written before its last row is known. */
+  /**
+   * "none" until the first null is seen. Widening in place is safe because a block is written only after its last row.
+   */
   nulls: NullKind;
 }
 
@@ -35,7 +38,7 @@ export interface StructField {
 export interface StructType extends Nullable {
   readonly kind: "struct";
   readonly form: "object" | "tuple" | "instance";
-  /** Of instances; otherwise 0. */
+  /** The class id of instances, otherwise 0. */
   readonly classId: number;
   readonly fields: readonly StructField[];
 }
@@ -67,7 +70,7 @@ export interface BytesType extends Nullable {
 }
 export type ColumnType = LeafType | StructType | ListType | VectorType | BytesType;
 
-/** Arrays of one length up to this are tuples (a column an element); longer ones are lists. */
+/** Fixed-length arrays up to this length are tuples, with one column per element. Longer ones are lists. */
 export const TUPLE_WIDTH_MAX = 8;
 
 /** Nested columns deeper than this become one column of kind any. */
@@ -80,8 +83,9 @@ function mergeNulls(a: NullKind, b: NullKind): NullKind | undefined {
 }
 
 /**
- * A type whose columns can hold the values of both, or undefined. It is `a` itself when `a` can: so `merged === a` means that a column of
- * type `a` takes the values of `b`. Neither is changed; the caller applies `widenNulls` once it has chosen.
+ * Returns a type that can hold the values of both types, or undefined. Returns `a` itself if it can already hold the
+ * values of `b`, so callers can test `merged === a`. Neither argument is modified; the caller applies `widenNulls` once
+ * it has chosen a type.
  */
 export function mergeTypes(a: ColumnType, b: ColumnType): ColumnType | undefined {
   if (a.kind === "any") return a;
@@ -130,7 +134,7 @@ function mergeVectors(a: VectorType, b: VectorType, nulls: NullKind): ColumnType
   return { ...a, nulls, width: undefined };
 }
 
-/** Lets a type that holds `other`'s values (see mergeTypes) also stand for its nulls. */
+/** Widens a type that can hold `other`'s values (see mergeTypes) to also represent its nulls. */
 export function widenNulls(type: ColumnType, other: ColumnType): void {
   if (other.nulls !== "none" && (type.kind !== "any" || other.nulls === "missing")) type.nulls = other.nulls;
   if (type.kind === "struct" && other.kind === "struct") {
@@ -141,7 +145,7 @@ export function widenNulls(type: ColumnType, other: ColumnType): void {
   }
 }
 
-/** A text that two types share exactly when their Arrow schemas are the same. */
+/** Returns a key that is equal for two types if and only if their Arrow schemas are equal. */
 export function typeKey(type: ColumnType): string {
   const nulls = type.nulls === "none" ? "null" : type.nulls;
   const head = nulls === "null" ? type.kind : `${type.kind}!${nulls}`;

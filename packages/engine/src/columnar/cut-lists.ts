@@ -1,10 +1,11 @@
-/** A column of numbers cut into an array for each row. */
+/** Splits a numeric column into one array per row. */
 
 type Numbers = Float64Array | Int32Array;
 
 /**
- * `data[offsets[i]]` to `data[offsets[i + 1]]` as the i-th array. Numbers are put into one array that is then sliced: it has the kind of elements
- * (small integers or doubles) that its copies get by moving memory, a fifth of what pushing costs.
+ * Returns the arrays `data[offsets[i]]` to `data[offsets[i + 1]]`. Each is sliced from a scratch array that already has
+ * the right V8 elements kind (small integers or doubles), so the copy is a memory move at a fifth of the cost of
+ * `push`.
  */
 export function cutNumbers(data: Numbers, offsets: Int32Array, count: number): number[][] {
   const lists = new Array<number[]>(count);
@@ -19,7 +20,7 @@ export function cutNumbers(data: Numbers, offsets: Int32Array, count: number): n
   return lists;
 }
 
-/** A typed array's numbers as an array. */
+/** Converts a typed array to a plain array. */
 export function asArray(values: ArrayLike<unknown>): unknown[] {
   if (Array.isArray(values)) return values;
   const array = new Array<unknown>(values.length);
@@ -28,7 +29,7 @@ export function asArray(values: ArrayLike<unknown>): unknown[] {
   return array;
 }
 
-/** Apart, so that this loop knows one kind of array only. */
+/** A separate function, to keep the loop monomorphic. */
 function fillDoubles(array: number[], values: Float64Array): void {
   for (let i = 0; i < values.length; i++) array[i] = values[i] as number;
 }

@@ -1,16 +1,22 @@
-/** Numbers as people write them, read from their bytes. */
+/** Parses decimal numbers directly from bytes. */
 
 const [MINUS, POINT, ZERO] = [45, 46, 48];
 
-/** Up to here a whole number and a power of ten are exact, and so their quotient is rounded once, as the language wants it. */
+/**
+ * Up to this many digits, both the integer and the power of ten are exact, so their quotient is rounded only once, as
+ * ECMAScript requires.
+ */
 const DIGITS_MAX = 15;
 const POWERS = Float64Array.from({ length: DIGITS_MAX + 1 }, (_, exponent) => 10 ** exponent);
 
-/** The value of `12`, `-3.50`; NaN for all other texts, numbers among them (`1e3`, ` 7`, `.5`, more digits than a double has). */
+/**
+ * Parses plain decimals such as `12` and `-3.50`. Returns NaN for anything else, including other valid numbers (`1e3`,
+ * ` 7`, `.5`, or more digits than a double holds).
+ */
 export function decimalIn(bytes: Uint8Array, start: number, end: number): number {
   const isNegative = bytes[start] === MINUS;
   const first = isNegative ? start + 1 : start;
-  // A point is a character too.
+  // Allow one extra character for the decimal point.
   if (end - first > DIGITS_MAX + 1 || end <= first) return Number.NaN;
   let value = 0;
   let at = first;
@@ -33,17 +39,17 @@ export function decimalIn(bytes: Uint8Array, start: number, end: number): number
   return isNegative ? -value : value;
 }
 
-/** What makes numbers of texts. */
+/** A function that converts a string to a number. */
 export type ToNumber = (text: string | undefined, radix?: number) => number;
 
-/** As they were before any user's code ran. */
+/** The built-in parsers, captured before any user code runs. */
 export const [ofWhole, ofBegin, ofInteger] = [Number, Number.parseFloat, Number.parseInt] as unknown as readonly [
   ToNumber,
   ToNumber,
   ToNumber,
 ];
 
-/** What such a function makes of a text, if that is a plain decimal; NaN where it has to be asked. */
+/** Returns the result of `toNumber` for a plain decimal, or NaN if the caller must invoke `toNumber` itself. */
 export function numberIn(bytes: Uint8Array, start: number, end: number, toNumber: ToNumber): number {
   if (toNumber === ofWhole || toNumber === ofBegin) return decimalIn(bytes, start, end);
   return toNumber === ofInteger ? Math.trunc(decimalIn(bytes, start, end)) : Number.NaN;

@@ -1,6 +1,6 @@
 /**
- * Columns of a record batch as JavaScript values. Every length and offset is checked against the bytes before it is followed: a damaged
- * batch throws BLOCK_CORRUPT, and costs no more than a sound one of its size.
+ * Decodes a record batch's columns into JavaScript values. Every length and offset is bounds-checked, so a corrupt
+ * batch throws BLOCK_CORRUPT and costs no more than a valid batch of the same size.
  */
 
 import { ColumnParts, isSet } from "./column-parts.js";
@@ -18,7 +18,7 @@ import { ValueDecoder } from "./value-decoder.js";
 
 export class ColumnDecoder {
   readonly parts: ColumnParts;
-  /** Columns that somebody has the values of, and may have changed: rows that are made later consist of the same. */
+  /** Columns already returned to a caller, which may have mutated their values. Rows built later reuse these values. */
   readonly decoded = new Map<ColumnPlace, ArrayLike<unknown>>();
   readonly #classes: ClassRegistry;
 
@@ -27,7 +27,9 @@ export class ColumnDecoder {
     this.#classes = classes;
   }
 
-  /** The values of a column that must have `count` rows. A typed array where all are numbers, otherwise an array. */
+  /**
+   * Decodes a column that must have `count` rows. Returns a typed array if all values are numbers, otherwise an array.
+   */
   decode(place: ColumnPlace, count: number): ArrayLike<unknown> {
     const known = this.decoded.get(place);
     if (known !== undefined) return known;
@@ -61,7 +63,9 @@ export class ColumnDecoder {
     }
   }
 
-  /** The values of a column as vectors that are not made yet; undefined where they have been, or are anything else, nulls among them. */
+  /**
+   * Returns a column as unmaterialized vectors, or undefined if it is already decoded, has nulls or has another type.
+   */
   vectors(place: ColumnPlace, count: number): FlatVectors | undefined {
     this.parts.checkLength(place, count);
     const { type } = place;
@@ -94,21 +98,21 @@ export class ColumnDecoder {
     return { kind: "columns", columns: children.map((child) => this.decode(child, count) as ArrayLike<number>) };
   }
 
-  /** A column of strings without nulls as it lies there; undefined for any other. */
+  /** Returns a zero-copy view of a string column without nulls, or undefined for any other column. */
   texts(place: ColumnPlace, count: number): TextColumn | undefined {
     if (place.type.kind !== "utf8" || this.parts.validity(place, count) !== undefined) return undefined;
     this.parts.checkLength(place, count);
     return { ...this.parts.bytesOf(place, count), count };
   }
 
-  /** The same where it has codes. */
+  /** Like `texts`, for a dictionary-encoded column. */
   codedTexts(place: ColumnPlace, count: number, mayBeNull: boolean): CodedTexts | undefined {
     if (place.type.kind !== "utf8" || (!mayBeNull && this.parts.hasNulls(place))) return undefined;
     this.parts.checkLength(place, count);
     return this.parts.codedOf(place, count);
   }
 
-  /** Type ids of a union's rows: all of one batch are the same. Returns it. */
+  /** Returns the union type id, which must be the same for all rows of a batch. */
   variant(count: number): number {
     if (this.parts.source.nodeLength(0) !== count) throw corruptBlock("a column of another length than its batch");
     const ids = this.parts.array(Int8Array, 0, count);
@@ -126,7 +130,7 @@ export class ColumnDecoder {
     return withNulls;
   }
 
-  /** For columns whose nulls are missing: 1 where there is a value. */
+  /** For a column whose nulls mean "missing", returns a mask with 1 for each value that is present. */
   #presence(place: ColumnPlace, count: number): Uint8Array | undefined {
     const bits = place.type.nulls === "missing" ? this.parts.validity(place, count) : undefined;
     if (bits === undefined) return undefined;
@@ -237,7 +241,7 @@ export class ColumnDecoder {
 
   #flatBytes(place: ColumnPlace, count: number) {
     const { bytes, offsets } = this.parts.bytesOf(place, count);
-    // Of the kinds of vectors only the class says which one it is.
+    // Only the constructor distinguishes the vector kinds.
     const made = Uint8Array as unknown as ArrayOf<Float64Array>;
     return { kind: "flat" as const, data: bytes as unknown as Float64Array, offsets, width: 0, made };
   }
@@ -250,7 +254,7 @@ function isNumbers(type: ColumnType): boolean {
 /** Arrays up to this length are copied by a loop; see COPY_LOOP_MAX. */
 const CUT_LOOP_MAX = 24;
 
-/** Copies: rows are the user's to change, blocks are not. */
+/** Copies the vectors, because user code may mutate rows but must not mutate the block. */
 function cutVectors(
   constructor: ArrayOf<Float64Array>,
   data: Float64Array,
@@ -276,7 +280,7 @@ function withHoles(items: readonly unknown[], present: Uint8Array, start: number
   return list;
 }
 
-/** What an entry without a value stands for. */
+/** Returns the JavaScript value for a null entry. */
 export function nullValue(nulls: NullKind): null | undefined {
   return nulls === "null" || nulls === "none" ? null : undefined;
 }

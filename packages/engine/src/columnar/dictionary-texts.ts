@@ -1,9 +1,12 @@
-/** The texts that the codes of a column mean. What is found out about them holds for every row of every batch that has this dictionary. */
+/** The string dictionary of a column. Results computed for an entry apply to every row of every batch that uses it. */
 
 import type { Codes, TextColumn } from "./types.js";
 import { decodeStrings } from "./utf8-decode.js";
 
-/** Bytes that all texts of a batch may have row by row: no codes are given to more, or some bytes could ask for any number. */
+/**
+ * Maximum expanded size in bytes of a batch's strings. Larger batches are not dictionary-encoded, so a few corrupt
+ * bytes cannot cause an unbounded allocation.
+ */
 export const ROW_BYTES_MAX = 1 << 26;
 
 export class DictionaryTexts implements TextColumn {
@@ -18,7 +21,7 @@ export class DictionaryTexts implements TextColumn {
     [this.bytes, this.offsets, this.count] = [bytes, offsets, count];
   }
 
-  /** The strings of rows: those of the same text are one string. */
+  /** Returns the string of each row. Rows with the same index share one string. */
   stringsOf(codes: Codes): string[] {
     this.#strings ??= decodeStrings(this.bytes, this.offsets, this.count);
     const strings = this.#strings;
@@ -27,7 +30,7 @@ export class DictionaryTexts implements TextColumn {
     return texts;
   }
 
-  /** The string of one row. */
+  /** Returns the string of one row. */
   at(codes: Codes, row: number): string {
     this.#strings ??= decodeStrings(this.bytes, this.offsets, this.count);
     return this.#strings[codes[row] as number] as string;
@@ -40,7 +43,7 @@ export class DictionaryTexts implements TextColumn {
   }
 }
 
-/** How many bytes the texts of rows have. */
+/** Returns the total byte length of the rows' strings. */
 export function byteLengthOf(offsets: Int32Array, codes: Codes): number {
   let total = 0;
   for (let i = 0; i < codes.length; i++) {
@@ -50,7 +53,7 @@ export function byteLengthOf(offsets: Int32Array, codes: Codes): number {
   return total;
 }
 
-/** The texts of rows one after the other, as a column without codes has them. */
+/** Expands dictionary indices into the bytes and offsets of a plain string column. */
 export function textsInRows(
   { bytes: from, offsets: places }: Pick<TextColumn, "bytes" | "offsets">,
   codes: Codes,

@@ -1,7 +1,10 @@
 import { ColumnBatch, shapeOf } from "./column-batch.js";
 import type { BatchView, RowSource } from "./types.js";
 
-/** An element of the rows of a batch as rows of their own: where it is a column without nulls, that can be copied. */
+/**
+ * Exposes one element of a batch's rows as a row source. If the element is a column without nulls, it can be copied
+ * without decoding.
+ */
 export function elementRows(batch: BatchView, element: number): RowSource {
   const place = batch instanceof ColumnBatch ? batch.place.children[element] : undefined;
   if (place !== undefined && place.type.kind !== "null") {

@@ -1,4 +1,4 @@
-/** A column plan as Arrow buffers, of its own type or of a wider one (mergeTypes says which are). */
+/** Encodes a column plan as Arrow buffers of its own type or a wider one (see mergeTypes). */
 
 import { BatchTooLarge } from "./batch-too-large.js";
 import type { ColumnPlan } from "./column-plan.js";
@@ -8,17 +8,17 @@ import { VECTOR_CLASSES } from "./plan-binary.js";
 import type { ClassRegistry } from "./types.js";
 import { ValueEncoder } from "./value-encoder.js";
 
-/** The columns of one batch in the order in which Arrow wants them: parents before children. */
+/** The columns of one batch in Arrow's order, with parents before children. */
 export interface EncodedColumns {
   /** Length and null count of each column. */
   readonly nodes: number[];
   readonly buffers: ArrayBufferView[];
-  /** Of columns of texts, by their first buffer: what is known for giving them codes. */
+  /** Dictionary-encoding state of the string columns, keyed by their first buffer. */
   coders?: Map<number, Pick<ColumnPlan, "coder" | "dictionary">>;
 }
 
 const NOTHING = new Uint8Array(0);
-/** A column's bytes stay below what int32 offsets can say. */
+/** A column's size must fit in int32 offsets. */
 const ANY_BYTES_MAX = 2 ** 31 - 1;
 
 /** Encodes a plan as `type`, which must hold its values. Throws BatchTooLarge, ROW_NOT_TRANSFERABLE, RECORD_TOO_LARGE. */
@@ -104,7 +104,7 @@ function encodeAny(plan: ColumnPlan, out: EncodedColumns, classes: ClassRegistry
   );
 }
 
-/** The validity bitmap of kind any, where null and undefined are values. */
+/** Builds the validity bitmap for kind `any`, in which null and undefined are ordinary values. */
 function presence(plan: ColumnPlan): Uint8Array {
   const bits = new Uint8Array(Math.ceil(plan.count / 8));
   for (let i = 0; i < plan.count; i++) {
@@ -113,7 +113,7 @@ function presence(plan: ColumnPlan): Uint8Array {
   return bits;
 }
 
-/** A column of any type with nothing but nulls in it. */
+/** Encodes an all-null column of any type. */
 function encodeNulls(count: number, type: ColumnType, out: EncodedColumns): void {
   out.nodes.push(count, count);
   if (type.kind === "null") return;
@@ -146,7 +146,7 @@ function encodeNulls(count: number, type: ColumnType, out: EncodedColumns): void
   }
 }
 
-/** How many nodes and buffers a column of a type has: 0 rows of a type are that many zeros. */
+/** Returns the number of nodes and buffers in a column of `type`. An empty column is encoded as that many zeros. */
 export function columnParts(type: ColumnType): { nodes: number; buffers: number } {
   switch (type.kind) {
     case "null":

@@ -1,6 +1,6 @@
-/** What the encoders of values and of columns ask about them. */
+/** Type checks and helpers shared by the value and column encoders. */
 
-/** The same built-in of another realm. */
+/** Whether `prototype` is the same built-in as `expected`, but from another realm. */
 export function isForeignBuiltin(prototype: object, expected: object): boolean {
   const constructor = prototype.constructor as Function | undefined;
   const name = (expected as { constructor: Function }).constructor.name;
@@ -18,7 +18,10 @@ export function unbox(value: object): unknown {
   return BigInt.prototype.valueOf.call(value as never);
 }
 
-/** Written in one go: neither a container, which waits on the stack, nor what may be refused, whose place the stack tells. */
+/**
+ * Whether a value can be written without the encoder's stack. Containers need the stack, and so do values that may be
+ * rejected, because it provides their path.
+ */
 export function isLeaf(value: unknown): boolean {
   const type = typeof value;
   return type === "string" || type === "number" || type === "boolean" || value === null || value === undefined;

@@ -1,7 +1,7 @@
 /**
- * Does a row of a batch hold one object in two places? Columns would make two of it, so such a batch is written as kind any, whose encoder
- * keeps identity. Columns of which no two can hold the same object are not looked at: the usual row of numbers, strings and one object
- * costs nothing here.
+ * Detects rows that reference the same object twice. Columnar encoding would duplicate the object, so such a batch is
+ * written as kind `any`, which preserves identity. Columns that cannot share an object are skipped, so a typical row of
+ * numbers, strings and one object costs nothing to check.
  */
 import { keysBesideElements } from "../lib/own-properties.js";
 import type { ColumnPlan } from "./column-plan.js";
@@ -12,7 +12,7 @@ interface Place {
   readonly inList: boolean;
 }
 
-/** `elementsApart`: an object that two elements of a row hold does not count, only what one of them holds twice. */
+/** With `elementsApart`, sharing between a row's elements is ignored and only sharing within an element counts. */
 export function hasSharing(root: ColumnPlan, elementsApart = false): boolean {
   if (root.children.length === 0) return false;
   if (elementsApart) return root.children.some((child) => hasSharing(child));
@@ -45,7 +45,9 @@ function collectPlaces(plan: ColumnPlan, inList: boolean, into: Place[]): void {
   for (const child of plan.children) collectPlaces(child, inList || plan.type.kind === "list", into);
 }
 
-/** Do the objects of a column hold no others? Most Maps and Sets do not: they can only be shared as a whole. */
+/**
+ * Whether the column's objects contain no other objects. Most Maps and Sets do not, so they can only be shared whole.
+ */
 function areFlat({ values, count }: ColumnPlan): boolean {
   for (let i = 0; i < count; i++) {
     const value = values[i];
@@ -58,7 +60,7 @@ function isObject(value: unknown): value is object {
   return typeof value === "object" && value !== null;
 }
 
-/** Each place holds one object a row: compares those that may hold things of one kind. */
+/** For columns with one object per row, compares each pair of columns that could hold the same kind of object. */
 function pairsShare(plans: readonly ColumnPlan[]): boolean {
   for (const [index, a] of plans.entries()) {
     for (const b of plans.slice(index + 1)) {
@@ -90,7 +92,7 @@ function anyRowShares(root: ColumnPlan): boolean {
   return false;
 }
 
-/** Takes a value and all below it into `seen`; true when something was there already. */
+/** Adds a value and its descendants to `seen`. Returns true if any was already there. */
 function visit(plan: ColumnPlan, index: number, seen: Set<object>): boolean {
   if (plan.isNew) return plan.children.some((child) => visit(child, index, seen));
   const value = plan.values[index];
@@ -113,7 +115,7 @@ function visit(plan: ColumnPlan, index: number, seen: Set<object>): boolean {
   return false;
 }
 
-/** Sharing inside the graph is its encoder's matter; what counts is whether it meets anything outside. */
+/** The value encoder handles sharing within the graph, so only overlap with objects outside it matters here. */
 function graphMeets(root: object, seen: Set<object>): boolean {
   const own = new Set<object>([root]);
   for (const one of own) {

@@ -1,4 +1,4 @@
-/** Reads FlatBuffers that may be damaged: every position is checked before it is used, and what is wrong throws BLOCK_CORRUPT. */
+/** Reads FlatBuffers that may be corrupt. Every offset is checked before use, and invalid data throws BLOCK_CORRUPT. */
 import { VolleyError } from "../wire/errors.js";
 
 export function corruptBlock(what: string): VolleyError {
@@ -46,7 +46,7 @@ export class FlatbufferReader {
     return at === 0 ? otherwise : this.#view.getInt32(at, true);
   }
 
-  /** A field of type long, which must be a safe integer from 0 on. */
+  /** Reads a `long` field, which must be a non-negative safe integer. */
   long(table: number, slot: number): number {
     const at = this.field(table, slot, 8);
     return at === 0 ? 0 : this.longAt(at);
@@ -57,17 +57,18 @@ export class FlatbufferReader {
     const high = this.#view.getInt32(at + 4, true);
     if (high < 0 || high >= 0x200000) throw corruptBlock("a length out of range");
     const low = this.#view.getInt32(at, true);
-    // What is computed with 2^32 is a double to V8, however small, and so would be every count and every loop that comes of it.
+    // V8 represents any result computed with 2^32 as a double, however small, which would spread to every count and
+    // loop derived from it.
     return high === 0 && low >= 0 ? low : high * 4294967296 + (low >>> 0);
   }
 
-  /** A table, string or vector that a field refers to, or 0. */
+  /** Returns the position of the table, string or vector that a field refers to, or 0. */
   reference(table: number, slot: number): number {
     const at = this.field(table, slot, 4);
     return at === 0 ? 0 : this.#refer(at);
   }
 
-  /** Number of elements of `size` bytes of the vector at `vector`; the elements begin 4 bytes on. */
+  /** Returns the length of the vector at `vector`. Its elements are `size` bytes each and start 4 bytes later. */
   vectorLength(vector: number, size: number): number {
     const length = this.#uint32(vector);
     this.#check(vector + 4, length * size);

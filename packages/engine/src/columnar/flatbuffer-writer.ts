@@ -1,13 +1,13 @@
 /**
- * Writes FlatBuffers (the framing of Arrow's metadata) front to back: a table with room for its references, then what it refers to.
- * Only what Arrow's messages need; made once a schema, never once a batch.
+ * Writes FlatBuffers (Arrow's metadata format) front to back: first a table with placeholders for its references, then
+ * the referenced objects. Supports only the features that Arrow messages need, and runs once per schema, not per batch.
  */
 
-/** A field of a table: `slot` is its number in the schema of the table. */
+/** A table field. `slot` is its index in the table's schema. */
 export type TableField =
   | { readonly slot: number; readonly size: 1 | 2 | 4; readonly value: number }
   | { readonly slot: number; readonly size: 8; readonly value: number }
-  /** Room for a reference; `write` writes the thing and returns its position. */
+  /** A reference field. `write` writes the referenced object and returns its position. */
   | { readonly slot: number; readonly write: () => number };
 
 function sizeOf(field: TableField): number {
@@ -54,7 +54,7 @@ export class FlatbufferWriter {
     else this.#view.setBigInt64(at, BigInt(value), true);
   }
 
-  /** A vector of references to what the functions write. */
+  /** Writes a vector of references to the objects that `items` write. */
   references(items: readonly (() => number)[]): number {
     const vector = this.#take(4 + items.length * 4, 4);
     this.#view.setUint32(vector, items.length, true);
@@ -85,7 +85,7 @@ export class FlatbufferWriter {
     this.#take(0, alignment);
   }
 
-  /** Room for `size` zero bytes at a multiple of `alignment`; returns its position. */
+  /** Reserves `size` zeroed bytes at a multiple of `alignment` and returns their position. */
   #take(size: number, alignment: number): number {
     const at = Math.ceil(this.#length / alignment) * alignment;
     const end = at + size;

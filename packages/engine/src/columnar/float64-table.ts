@@ -1,4 +1,4 @@
-/** From numbers to dense slot numbers, as Int32Table. NaN is one key, and so are 0 and -0. */
+/** Maps numbers to dense group ids, like Int32Table. All NaNs are one key, and 0 and -0 are the same key. */
 import { freshPlaces } from "../lib/fresh-places.js";
 import { hashDouble } from "../lib/hash.js";
 import { LOAD_MAX, placeOf } from "./int32-table.js";
@@ -6,7 +6,7 @@ import { LOAD_MAX, placeOf } from "./int32-table.js";
 const BITS_MIN = 6;
 
 export class Float64Table {
-  /** Slot + 1 (0: free) of each place. */
+  /** Group id + 1 for each bucket, or 0 if the bucket is empty. */
   #places = new Int32Array(1 << BITS_MIN);
   #placeKeys = new Float64Array(1 << BITS_MIN);
   #shift = 32 - BITS_MIN;
@@ -18,7 +18,7 @@ export class Float64Table {
     return this.#size;
   }
 
-  /** The slot of a key; a new key gets the next one. */
+  /** Returns a key's group id, assigning the next id to a new key. */
   slotOf(key: number): number {
     const places = this.#places;
     const placeKeys = this.#placeKeys;
@@ -31,7 +31,7 @@ export class Float64Table {
     return key === key ? this.#insert(at, key) : this.#slotOfNaN();
   }
 
-  /** The slot of a key, or -1. */
+  /** Returns a key's group id, or -1. */
   find(key: number): number {
     if (key !== key) return this.#nanSlot;
     const places = this.#places;
@@ -49,7 +49,7 @@ export class Float64Table {
     return this.#keys[slot] as number;
   }
 
-  /** The keys in the order of their slots; a view that later insertions do not change. */
+  /** Returns the keys in group id order, as a view that later insertions do not change. */
   keys(): Float64Array {
     return this.#keys.subarray(0, this.#size);
   }
@@ -84,7 +84,7 @@ export class Float64Table {
     const placeKeys = new Float64Array(places.length);
     const mask = places.length - 1;
     this.#shift--;
-    // Place by place, as in Int32Table.
+    // Rehash in bucket order, as Int32Table does.
     for (let from = 0; from < old.length; from++) {
       if (old[from] === 0) continue;
       const key = oldKeys[from] as number;

@@ -1,18 +1,18 @@
-/** Texts, bytes and values of kind any in another order: see gather-columns.ts. */
+/** Gathers string, bytes and `any` columns into a new row order. See gather-columns.ts. */
 
 import { type ColumnGather, type ColumnPiece, eachPiece, type GatherOrder, isEmpty, rowsOf } from "./column-pieces.js";
 import type { TextColumn } from "./types.js";
 
-/** Bytes are copied word by word, the last word whole: so much more room than there are bytes. */
+/** Bytes are copied in whole words, so buffers need this much padding at the end. */
 const WORD_BYTES = 4;
 
-/** Texts, bytes or values of kind any. `bytes` has room for a word after its end. */
+/** A string, bytes or `any` column. `bytes` has one word of padding at the end. */
 export interface JoinedBytes {
   readonly bytes: Uint8Array;
   readonly offsets: Uint32Array;
 }
 
-/** The same for texts, bytes or values of kind any. Undefined where nothing lies behind them that may be read with the last word. */
+/** Reads a single piece without copying. Returns undefined if its buffer has no padding for reading the last word. */
 export function onlyBytes([piece, ...others]: readonly ColumnPiece[]): JoinedBytes | undefined {
   if (piece === undefined || others.length > 0 || isEmpty(piece)) return undefined;
   return withRoom(piece.parts.bytesOf(piece.place, piece.count));
@@ -27,7 +27,7 @@ function withRoom({ bytes, offsets }: Pick<TextColumn, "bytes" | "offsets">): Jo
   };
 }
 
-/** Texts of one batch that have codes: those that are wanted are copied from the dictionary. */
+/** Gathers a dictionary-encoded string column of a single batch by copying the selected strings from the dictionary. */
 export function textsGather([piece, ...others]: readonly ColumnPiece[]): ColumnGather | undefined {
   if (piece === undefined || others.length > 0 || isEmpty(piece)) return undefined;
   const coded = piece.parts.codedOf(piece.place, piece.count);
@@ -42,7 +42,7 @@ export function textsGather([piece, ...others]: readonly ColumnPiece[]): ColumnG
     );
 }
 
-/** Texts, bytes or values of kind any of all pieces. */
+/** Concatenates the string, bytes or `any` values of all pieces. */
 export function joinBytes(pieces: readonly ColumnPiece[]): JoinedBytes {
   const columns: { bytes: Uint8Array; offsets: Int32Array; count: number; start: number }[] = [];
   let byteLength = 0;
@@ -56,7 +56,7 @@ export function joinBytes(pieces: readonly ColumnPiece[]): JoinedBytes {
   const ends = new Uint32Array(rowCount + 1);
   let [at, filled] = [0, 0];
   for (const { bytes, offsets, count, start } of columns) {
-    // Rows of pieces without parts lie between: they have no bytes.
+    // The rows of any all-null pieces in between have no bytes.
     ends.fill(at, filled, start + 1);
     const first = offsets[0] as number;
     all.set(bytes.subarray(first, offsets[count]), at);
@@ -81,7 +81,7 @@ export function bytesGather({ bytes, offsets: all }: JoinedBytes): ColumnGather 
     }
     const target = new DataView(new ArrayBuffer(total + WORD_BYTES));
     for (let i = 0; i < count; i++) {
-      // What is too much of the last word is overwritten by the next row.
+      // The next row overwrites any excess bytes of the last word.
       let from = all[rows[i] as number] as number;
       const end = offsets[i + 1] as number;
       for (let at = offsets[i] as number; at < end; at += WORD_BYTES, from += WORD_BYTES)
@@ -92,8 +92,8 @@ export function bytesGather({ bytes, offsets: all }: JoinedBytes): ColumnGather 
 }
 
 /**
- * All bytes are written to their places at once, row after row as they lie. To read them in the order of their places takes twice as long: the
- * processor waits for what it reads from all over memory, and not for what it writes there.
+ * Scatters all values to their output positions in one sequential pass over the input. Gathering in output order takes
+ * twice as long, because the CPU stalls on random reads but not on random writes.
  */
 export function bytesInOrder(pieces: readonly ColumnPiece[], { order, spare = [] }: GatherOrder): ColumnGather {
   const columns: { readonly bytes: Uint8Array; readonly offsets: Int32Array; readonly start: number }[] = [];
@@ -123,7 +123,7 @@ export function bytesInOrder(pieces: readonly ColumnPiece[], { order, spare = []
   };
 }
 
-/** Copies each text or value to its place. */
+/** Copies each value to its output offset. */
 function placeBytes(bytes: Uint8Array, offsets: Int32Array, places: Uint32Array, all: Uint8Array): void {
   const source = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   const target = new DataView(all.buffer);

@@ -1,8 +1,9 @@
 /**
- * Rows of many batches in another order as one new batch: bytes are moved as they lie, column by column, and no value is made. What a sort
- * reads when it knows the order.
+ * Gathers rows from many batches into a new batch in a given order. Bytes are copied column by column, without
+ * materializing values. A sort uses this to produce its output once the order is known.
  *
- * A column of many batches is joined first, but for texts of which all are wanted: then every row has one number, and is found without a look at which batch it was in.
+ * The pieces of a column are concatenated first, so a row is addressed by a single index without looking up its batch.
+ * The exception is a string column from which every row is selected.
  */
 import { isSet } from "./column-parts.js";
 import {
@@ -32,7 +33,10 @@ export function canGather(from: ColumnType, to: ColumnType): boolean {
   return from.kind === to.kind;
 }
 
-/** Copies columns of the pieces as `type`. Every piece can be gathered as that; all together have less than 4 GiB. Throws BLOCK_CORRUPT. */
+/**
+ * Returns a function that gathers the pieces as `type`. Every piece must satisfy `canGather`, and their total size must
+ * be under 4 GiB. Throws BLOCK_CORRUPT.
+ */
 export function columnGather(pieces: readonly ColumnPiece[], type: ColumnType, order?: GatherOrder): ColumnGather {
   const bits = gatherValidity(pieces);
   const body = bodyGather(pieces, type, order);
@@ -94,13 +98,13 @@ function gatherValidity(pieces: readonly ColumnPiece[]): (rows: Uint32Array) => 
   };
 }
 
-/** A column of one batch is read where it lies. */
+/** Reads a column from a single batch without copying. */
 function onlyNumbers([piece, ...others]: readonly ColumnPiece[], { kind }: ColumnType): Numbers | undefined {
   if (piece === undefined || others.length > 0 || piece.place.type.kind !== kind) return undefined;
   return piece.parts.array<Numbers>(kind === "int32" ? Int32Array : Float64Array, piece.place.buffer + 1, piece.count);
 }
 
-/** Numbers of all pieces; nulls are any number. */
+/** Concatenates the numbers of all pieces. Null entries have arbitrary values. */
 export function joinNumbers<T extends Numbers>(pieces: readonly ColumnPiece[], made: new (length: number) => T): T {
   const all = new made(rowsOf(pieces));
   eachPiece(pieces, ({ parts, place, count }, start) => {
@@ -110,7 +114,7 @@ export function joinNumbers<T extends Numbers>(pieces: readonly ColumnPiece[], m
   return all;
 }
 
-/** The times of Dates of all pieces; nulls are any number. */
+/** Concatenates the Date timestamps of all pieces. Null entries have arbitrary values. */
 export function joinTimes(pieces: readonly ColumnPiece[]): Float64Array {
   const all = new Float64Array(rowsOf(pieces));
   eachPiece(pieces, ({ parts, place, count }, start) => all.set(parts.timesOf(place, count), start));
@@ -125,7 +129,7 @@ function numbersGather(all: Numbers, made: new (length: number) => Numbers): Col
   };
 }
 
-/** Elements of eight bytes, moved as two words. */
+/** Gathers eight-byte elements as pairs of words. */
 function wordsGather(pieces: readonly ColumnPiece[]): ColumnGather {
   const all = new Int32Array(rowsOf(pieces) * 2);
   eachPiece(pieces, ({ parts, place, count }, start) => {
@@ -142,7 +146,7 @@ function wordsGather(pieces: readonly ColumnPiece[]): ColumnGather {
   };
 }
 
-/** Booleans of all pieces as 0 and 1; nulls are either. */
+/** Concatenates the booleans of all pieces as 0 and 1. Null entries have arbitrary values. */
 export function joinBooleans(pieces: readonly ColumnPiece[]): Int32Array {
   const all = new Int32Array(rowsOf(pieces));
   eachPiece(pieces, ({ parts, place, count }, start) => {
@@ -194,7 +198,7 @@ function listGather(pieces: readonly ColumnPiece[], item: ColumnType): ColumnGat
   };
 }
 
-/** Elements of vectors of all pieces: those of row i from `starts[i]` to `starts[i + 1]`. */
+/** Concatenates the vector elements of all pieces. Row `i` spans `starts[i]` to `starts[i + 1]`. */
 function joinVectors(
   pieces: readonly ColumnPiece[],
   made: ArrayOf<Float64Array>,
@@ -214,7 +218,7 @@ function joinVectors(
   return { data, starts };
 }
 
-/** The elements that belong to rows, and where a row's begin among them. */
+/** Returns a piece's vector elements and the start offset of each row among them. */
 function vectorsOf(
   { parts, place, count }: ColumnPiece,
   made: ArrayOf<Float64Array>,
@@ -243,7 +247,7 @@ function vectorGather(
     const data = new made(offsets[rows.length] as number);
     for (let i = 0; i < rows.length; i++) {
       const row = rows[i] as number;
-      // A null of a column of one width has room there, and may have had none where it was.
+      // A null occupies space in a fixed-width column, even if it had none in its source.
       data.set(all.subarray(starts[row], starts[row + 1]), offsets[i]);
     }
     if (width === undefined) out.buffers.push(offsets);

@@ -1,17 +1,17 @@
 /**
- * Takes rows apart into columns. For each width of tuples and each list of property names a loop is generated once, in which every access
- * is to a constant place; it stops at the first row of another shape.
+ * Transposes rows into columns. A loop with constant property accesses is generated once for each tuple width and each
+ * list of property names. It stops at the first row with a different shape.
  */
 
-/** Stands in gathered columns where an array has a hole or an object lacks a property. */
+/** Marks an array hole or an absent property in a gathered column. */
 export const MISSING = Symbol("missing");
 
-/** Gathers from `rows` into `columns` until a row does not fit; returns how many did. */
+/** Copies `rows` into `columns` until a row does not match the shape. Returns the number of rows copied. */
 export type Gather = (rows: readonly unknown[], count: number, prototype: object, columns: readonly Column[]) => number;
 
 export type Column = unknown[] | Float64Array;
 
-/** Gatherers kept for reuse; shapes beyond are made again. Objects with generated names would otherwise fill the memory with code. */
+/** Size of the cache of generated loops. Without a limit, objects with dynamic keys would fill memory with code. */
 const GATHERS_MAX = 500;
 const tupleGathers = new Map<number, Gather>();
 const structGathers = new Map<string, Gather>();
@@ -22,7 +22,7 @@ export function tupleGather(width: number): Gather {
   return gather;
 }
 
-/** A statement that gives `otherwise` unless `row` is an array of this length. */
+/** Emits a statement that returns `otherwise` unless `row` is an array of length `width`. */
 export function tupleCheck(width: number, otherwise: string): string {
   return `if (!isArray(row) || row.length !== ${width}) return ${otherwise};`;
 }
@@ -31,7 +31,10 @@ function indicesBelow(width: number): string[] {
   return Array.from({ length: width }, (_, index) => String(index));
 }
 
-/** For objects whose own properties are exactly `names`, in that order. `areNumbers`: which of them are numbers in every row; their columns are Float64Arrays. */
+/**
+ * Returns the loop for objects whose own properties are exactly `names`, in order. `areNumbers` flags the properties
+ * that are numeric in every row, whose columns are Float64Arrays.
+ */
 export function structGather(names: readonly string[], areNumbers: readonly boolean[] = []): Gather {
   return rememberedStruct(areNumbers.map(Number).join("") + JSON.stringify(names), () =>
     generate(
@@ -50,7 +53,7 @@ export function structGather(names: readonly string[], areNumbers: readonly bool
   );
 }
 
-/** With this question V8 learns a row's hidden class, and knows its prototype without a call of 11 ns. */
+/** This check lets V8 learn the row's hidden class, so it knows the prototype without an 11 ns call. */
 function lacksFirst([first]: readonly string[]): string {
   return first === undefined ? "" : `!(${JSON.stringify(first)} in row) || `;
 }
@@ -65,7 +68,10 @@ function rememberedStruct(key: string, make: () => Gather): Gather {
   return gather;
 }
 
-/** `read`: what a column gets of a row's property. `areNumbers`: the loop stops where one of these is none. */
+/**
+ * `read` emits the expression that reads a property. The loop stops if a property flagged in `areNumbers` is not a
+ * number.
+ */
 function generate(
   check: string,
   keys: readonly string[],
@@ -93,15 +99,18 @@ function generate(
   return make(names, Array.isArray, Object.getPrototypeOf, Object.hasOwn, MISSING);
 }
 
-/** Objects that lack properties which others have: more names than this, or more than OPTIONAL_FACTOR times a row's own, are a dictionary. */
+/**
+ * Objects with optional properties are treated as dictionaries if they have more distinct names than this, or more than
+ * OPTIONAL_FACTOR times the average per row.
+ */
 const OPTIONAL_NAMES_MAX = 200;
 const OPTIONAL_FACTOR = 4;
-/** Shapes that a row is compared with name by name, which takes a tenth of the time of making a key of the names. */
+/** Number of recent shapes that a row is compared with name by name, which is ten times faster than building a key. */
 const LATEST_SHAPES = 8;
 
 /**
- * Gathers objects of one prototype whose properties differ, with MISSING where one is lacking. Undefined when there is no order of the
- * names that agrees with every row's, or when the objects look like dictionaries.
+ * Gathers objects that share a prototype but differ in their properties, using MISSING for absent ones. Returns
+ * undefined if no ordering of the names is consistent with every row, or if the objects look like dictionaries.
  */
 export function gatherOptional(
   rows: readonly unknown[],
@@ -112,7 +121,7 @@ export function gatherOptional(
   if (names === undefined) return undefined;
   const columns = names.map(() => new Array<unknown>(count));
   optionalGather(names)(rows, count, prototype, columns);
-  // What a row lacks and has from its class would be taken for its own.
+  // An inherited property would be mistaken for an own property.
   return names.some((name) => name in prototype) ? undefined : { names, columns };
 }
 
@@ -160,7 +169,7 @@ function isSame(names: readonly string[], others: readonly string[]): boolean {
   return true;
 }
 
-/** `names` with the new ones of `own` put in, or undefined when the orders disagree. */
+/** Returns `names` with the new names from `own` inserted, or undefined if the two orders conflict. */
 function mergeNames(
   names: string[],
   positions: ReadonlyMap<string, number>,

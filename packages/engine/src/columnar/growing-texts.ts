@@ -1,14 +1,14 @@
-/** A column of texts that is made of their bytes, one text after the other: no string is made of them unless somebody asks for it. */
+/** A string column builder that appends raw bytes and creates strings only on demand. */
 
 import { type ColumnPlan, plan, withValues } from "./column-plan.js";
 import type { TextCoder } from "./text-coder.js";
 import { decodeStrings } from "./utf8-decode.js";
 
-/** Texts are copied word by word: up to this many bytes behind the last one. */
+/** Strings are copied in whole words, which can overrun the end by up to this many bytes. */
 export const WORD_BYTES = 4;
-/** Longer texts are copied by a call, which needs an object. */
+/** Longer strings are copied with `set`, which has to allocate a view. */
 const LOOP_BYTES_MAX = 128;
-/** More bytes than this should not wait. */
+/** The column should be flushed once it buffers more bytes than this. */
 const BYTES_MAX = 1 << 25;
 
 export class GrowingTexts {
@@ -17,18 +17,18 @@ export class GrowingTexts {
   #offsets = new Int32Array(0);
   #count = 0;
   #byteLength = 0;
-  /** By index, those that are no text of sound UTF-8. */
+  /** Values that were not added as valid UTF-8 bytes, by row index. */
   #others = new Map<number, unknown>();
   readonly #large: () => void;
   readonly #coder: TextCoder | undefined;
 
-  /** `large` is told when there are many bytes. `coder`: for a block that may have dictionaries. */
+  /** `large` is called when too many bytes are buffered. `coder` enables dictionary encoding. */
   constructor(large: () => void, coder?: TextCoder) {
     this.#large = large;
     this.#coder = coder;
   }
 
-  /** Makes room for so many texts. */
+  /** Reserves space for `count` strings. */
   reserve(count: number): void {
     if (this.#offsets.length > count) return;
     const offsets = new Int32Array(count + 1);
@@ -36,7 +36,7 @@ export class GrowingTexts {
     this.#offsets = offsets;
   }
 
-  /** Takes the text that lies between two places of `source`: sound UTF-8, with `WORD_BYTES` more behind it. */
+  /** Appends bytes [start, end) of `source`, which must be valid UTF-8 followed by `WORD_BYTES` readable bytes. */
   add(source: DataView, start: number, end: number): void {
     const at = this.#byteLength;
     this.#byteLength += end - start;
@@ -51,7 +51,7 @@ export class GrowingTexts {
     this.#offsets[++this.#count] = this.#byteLength;
   }
 
-  /** Takes a string, or whatever stands in the place of one. */
+  /** Appends a string, or any other value in its place. */
   addValue(value: unknown): void {
     this.#others.set(this.#count, value);
     this.#offsets[++this.#count] = this.#byteLength;
@@ -64,7 +64,7 @@ export class GrowingTexts {
     return values;
   }
 
-  /** The column, which does not change with what is added later; undefined where some are no texts that lie here. */
+  /** Returns a snapshot of the column, or undefined if any value was not added as bytes. */
   plan(): ColumnPlan | undefined {
     if (this.#others.size > 0) return undefined;
     const { type, count } = { type: { kind: "utf8", nulls: "none" } as const, count: this.#count };

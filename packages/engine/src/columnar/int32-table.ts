@@ -1,8 +1,9 @@
 /**
- * From int32 keys to dense slot numbers in the order in which keys are first seen: an open-addressing table with linear probing. Unlike a
- * Map it has no limit of 2^24 entries, and it touches one cache line a look-up.
+ * Maps int32 keys to dense group ids in first-seen order, using open addressing with linear probing. Unlike a Map, it
+ * is not limited to 2^24 entries, and it touches one cache line per lookup.
  *
- * Keys that lie close together, as ids do, are not hashed: in a window each number has a place of its own. That takes less memory, and no two keys meet.
+ * Keys in a dense range, such as ids, are not hashed. They index directly into a window, which uses less memory and has
+ * no collisions.
  */
 
 import { freshPlaces } from "../lib/fresh-places.js";
@@ -10,34 +11,34 @@ import { freshPlaces } from "../lib/fresh-places.js";
 const BITS_MIN = 6;
 const SMALL_PLACES = 1 << 17;
 
-/** Tables grow when more than this share of their places is taken. */
+/** The maximum load factor, above which a table grows. */
 export const LOAD_MAX = 0.6;
 
-/** Of so many numbers one must be a key for a window over them: then it is no larger than a hash table may be. */
+/** A window needs at least one key per this many entries, so that it is no larger than a hash table could be. */
 const SPAN_PER_KEY = 8;
-/** A window that is no wider pays however few keys there are. */
+/** A window up to this size is worthwhile however few keys there are. */
 const SPAN_MIN = 1 << 12;
-/** Of a window, how much is added on a side where keys came beyond it: more will come there. */
+/** Headroom, as a fraction of the window, added on a side where keys overflowed, since more are likely to follow. */
 const SPAN_AHEAD = 0.25;
 const NO_WINDOW = new Int32Array(0);
 
-/** Look-ups whose places are read ahead together: these stay in the processor's nearest cache. */
+/** Number of lookups prefetched together, small enough for their buckets to stay in the L1 cache. */
 const READ_AHEAD = 256;
 
 export class Int32Table {
-  /** Slot + 1 (0: none) of each number from `#windowStart` on. */
+  /** Group id + 1 (0 if absent) for each integer from `#windowStart` on. */
   #window = NO_WINDOW;
   #windowStart = 0;
-  /** Of keys outside of the window: key and slot + 1 (0: free) of each place. */
+  /** Hash buckets for keys outside the window. Each holds the key and its group id + 1 (0 if empty). */
   #places = new Int32Array(2 << BITS_MIN);
   #shift = 32 - BITS_MIN;
   #hashedCount = 0;
-  /** Of all keys that were hashed when they came. */
+  /** The range of all keys that were hashed on insertion. */
   #least = 0x7fffffff;
   #greatest = -0x80000000;
   #keys = new Int32Array(1 << BITS_MIN);
   #size = 0;
-  /** Nobody asks for it: without it V8 would leave out the reads ahead. */
+  /** Never read. It keeps V8 from eliminating the prefetch loads. */
   // biome-ignore lint/correctness/noUnusedPrivateClassMembers: it is there to be written to
   #read = 0;
 
@@ -45,13 +46,13 @@ export class Int32Table {
     return this.#size;
   }
 
-  /** The slot of a key that is an int32; a new key gets the next one. */
+  /** Returns the group id of an int32 key, assigning the next id to a new key. */
   slotOf(key: number): number {
     const slot = this.find(key);
     return slot >= 0 ? slot : this.#insert(key);
   }
 
-  /** The slots of many keys, into `slots`; new ones get the next ones, or -1 without `insert`. */
+  /** Writes the group ids of `keys` to `slots`. New keys get the next ids, or -1 if `insert` is false. */
   slotsOf(keys: Int32Array, slots: Int32Array, insert: boolean): void {
     for (let from = 0; from < keys.length; from += READ_AHEAD) {
       const until = Math.min(keys.length, from + READ_AHEAD);
@@ -63,7 +64,7 @@ export class Int32Table {
     }
   }
 
-  /** Nothing here waits for what is read, so many places come from memory at once. */
+  /** Prefetches buckets. The loads are independent, so the CPU can overlap their cache misses. */
   #readAhead(keys: Int32Array, from: number, until: number): number {
     const window = this.#window;
     const places = this.#places;
@@ -76,7 +77,7 @@ export class Int32Table {
     return read;
   }
 
-  /** The slot of a key that is an int32, or -1. */
+  /** Returns the group id of an int32 key, or -1. */
   find(key: number): number {
     const window = this.#window;
     const at = (key - this.#windowStart) | 0;
@@ -87,12 +88,12 @@ export class Int32Table {
     return this.#keys[slot] as number;
   }
 
-  /** The keys in the order of their slots; a view that later insertions do not change. */
+  /** Returns the keys in group id order, as a view that later insertions do not change. */
   keys(): Int32Array {
     return this.#keys.subarray(0, this.#size);
   }
 
-  /** Where a key is, or the free place where it would be. */
+  /** Returns the key's bucket, or the empty bucket where it would be inserted. */
   #hashedPlace(key: number): number {
     const places = this.#places;
     let at = placeOf(key, this.#shift) << 1;
@@ -125,16 +126,17 @@ export class Int32Table {
   #grow(): void {
     const old = this.#places;
     if (this.#widenWindow()) this.#shift = 32 - BITS_MIN;
-    // A small table grows faster: what it costs to fill it again and again is more than what its free places take.
+    // Small tables grow faster, because repeated rehashing costs more than the unused buckets.
     else this.#shift -= old.length < SMALL_PLACES ? 2 : 1;
     this.#places = freshPlaces(2 << (32 - this.#shift));
     this.#hashedCount = 0;
-    // Place by place and not slot by slot: the high bits of a hash are the place, so both tables are walked from one end to the other.
+    // Rehash in bucket order, not group id order. Buckets come from the high bits of the hash, so both tables are
+    // accessed sequentially.
     for (let from = 0; from < old.length; from += 2)
       if (old[from + 1] !== 0) this.#put(old[from] as number, old[from + 1] as number);
   }
 
-  /** So that it has room for all keys; false where they are too far apart. */
+  /** Widens the window to cover all keys. Returns false if they are too sparse. */
   #widenWindow(): boolean {
     const span = this.#greatest - this.#least + 1;
     if (span > Math.max(SPAN_MIN, this.#size * SPAN_PER_KEY)) return false;
@@ -158,8 +160,8 @@ function grown(keys: Int32Array): Int32Array<ArrayBuffer> {
 }
 
 /**
- * A hash's place in a table of 2^(32 - shift) places. Keys that meet here agree in `hash % numPartitions` and, after a spill, in other bits:
- * the bits are mixed once more, and the high ones taken.
+ * Returns a hash's bucket in a table of 2^(32 - shift) buckets. Keys in one table share `hash % numPartitions` and,
+ * after a spill, other bits too, so the hash is mixed again and its high bits are used.
  */
 export function placeOf(hash: number, shift: number): number {
   return Math.imul(hash ^ (hash >>> 16), 0x85ebca6b) >>> shift;

@@ -1,20 +1,22 @@
 /**
- * Texts one after the other as UTF-8, each from a multiple of four bytes on and filled up with zeros, so that they can be hashed and compared
- * by words. What key tables keep instead of strings: bytes are nothing to the garbage collector, and go to a column as they lie.
+ * An arena of UTF-8 strings, each aligned and zero-padded to four bytes so that it can be hashed and compared word by
+ * word. Key tables store these instead of JavaScript strings, because bytes add no garbage collection cost and can be
+ * copied directly into a column.
  *
- * Lone surrogates, which UTF-8 cannot say, are written as three bytes each (WTF-8): every string has bytes of its own.
+ * Lone surrogates, which UTF-8 cannot represent, are written as three bytes each (WTF-8), so every string has a unique
+ * encoding.
  */
 import { hashAscii, hashString } from "../lib/hash.js";
 import { VolleyError } from "../wire/errors.js";
 import { decodeWtf8, encodeWtf8 } from "./wtf8.js";
 
-/** Longer texts are written by Node's own code: its call costs as much as a loop over this many characters. */
+/** Longer strings use Node's native encoder, whose call overhead equals a loop over this many characters. */
 const LOOP_UNITS_MAX = 48;
-/** More bytes than this are copied by a call. */
+/** Strings with more bytes than this are copied with `set`. */
 const COPY_LOOP_MAX = 96;
-/** Most bytes of all texts: what typed arrays can index. Tables are to be spilled long before. */
+/** Maximum total size in bytes, limited by typed array indexing. Tables should spill long before reaching it. */
 const BYTES_MAX = 0xffff_fff0;
-/** Texts decoded at once: long ones stay alive together, as those of a batch do. */
+/** Number of strings decoded at once. As in a batch, long strings decoded together keep each other alive. */
 const DECODED_TEXTS = 1024;
 const DECODED_BYTES_MAX = 1 << 20;
 
@@ -28,7 +30,7 @@ function isWellFormed(text: string): boolean {
   return (text as unknown as { isWellFormed(): boolean }).isWellFormed();
 }
 
-/** What is in a text: beyond ASCII, lone surrogates. */
+/** String kinds: pure ASCII, non-ASCII, or containing lone surrogates. */
 const ASCII = 0;
 const WIDE = 1;
 const BROKEN = 2;
@@ -36,7 +38,7 @@ const BROKEN = 2;
 export class KeyBytes {
   words: Int32Array;
   #bytes: NodeBuffer;
-  /** Words taken. The text that `write` has put behind them becomes one of the texts by `keep`. */
+  /** Number of words in use. `write` stages a string after them, and `keep` commits it. */
   top = 0;
   #size = 0;
   #starts = new Int32Array(64);
@@ -44,7 +46,7 @@ export class KeyBytes {
   #kinds = new Uint8Array(64);
   #kind = ASCII;
   #brokenCount = 0;
-  /** Texts made last: those from #decodedFrom on. */
+  /** The most recently decoded strings, starting at index `#decodedFrom`. */
   #decoded: readonly string[] = [];
   #decodedFrom = 0;
 
@@ -57,7 +59,7 @@ export class KeyBytes {
     return this.#size;
   }
 
-  /** Bytes that all texts take. */
+  /** Total size of the strings in bytes. */
   get byteLength(): number {
     return this.top * 4;
   }
@@ -66,29 +68,32 @@ export class KeyBytes {
     return this.#bytes;
   }
 
-  /** Whether some text has a lone surrogate: such ones have no place in a column of UTF-8. */
+  /** Whether any string has a lone surrogate, which a UTF-8 column cannot store. */
   get hasBroken(): boolean {
     return this.#brokenCount > 0;
   }
 
-  /** First byte of a text. */
+  /** Returns a string's byte offset. */
   startOf(slot: number): number {
     return (this.#starts[slot] as number) * 4;
   }
 
-  /** Bytes of a text. */
+  /** Returns a string's length in bytes. */
   lengthOf(slot: number): number {
     return this.#lengths[slot] as number;
   }
 
-  /** The same hash as that of the string. */
+  /** Returns the same hash as `hashString` does for the decoded string. */
   hashAt(slot: number): number {
     if (this.#kinds[slot] !== ASCII) return hashString(this.#wideText(slot));
     const start = this.startOf(slot);
     return hashAscii(this.#bytes, start, start + this.lengthOf(slot));
   }
 
-  /** Copies texts one after the other to the start of `target`, which has room for a word more, without the zeros between them; `offsets` gets where each begins, and the end. */
+  /**
+   * Copies strings without their padding to the start of `target`, which needs one spare word. `offsets` receives each
+   * string's start and the final end offset.
+   */
   copyTexts(slots: Uint32Array, target: Uint8Array, offsets: Int32Array): void {
     const { words } = this;
     const view = new DataView(target.buffer, target.byteOffset, target.byteLength);
@@ -98,7 +103,7 @@ export class KeyBytes {
       const first = this.#starts[slot] as number;
       const length = this.#lengths[slot] as number;
       if (length > COPY_LOOP_MAX) target.set(this.#bytes.subarray(first * 4, first * 4 + length), at);
-      // What is too much of the last word is overwritten by the next text.
+      // The next string overwrites any excess bytes of the last word.
       else
         for (let done = 0; done < length; done += 4)
           view.setInt32(at + done, words[first + (done >> 2)] as number, true);
@@ -107,7 +112,7 @@ export class KeyBytes {
     }
   }
 
-  /** Puts a text behind the others, not to stay; returns its number of bytes. */
+  /** Stages a string at the end of the arena without committing it. Returns its length in bytes. */
   write(text: string): number {
     const units = text.length;
     this.reserve(units);
@@ -120,7 +125,7 @@ export class KeyBytes {
     return end - start;
   }
 
-  /** The same for bytes [from, until) of sound UTF-8; `view` is over all of them. */
+  /** Like `write`, for bytes [from, until) of valid UTF-8. `view` covers all of `source`. */
   writeBytes(source: Uint8Array, view: DataView, from: number, until: number): number {
     const length = until - from;
     this.reserve(length);
@@ -144,13 +149,13 @@ export class KeyBytes {
     return length;
   }
 
-  /** What was written stays; returns its number. */
+  /** Commits the staged string and returns its index. */
   keep(byteLength: number): number {
     if (this.#kind === BROKEN) this.#brokenCount++;
     return this.#add(byteLength, this.#kind);
   }
 
-  /** Keeps a text of up to 12 ASCII characters given as words. */
+  /** Adds a string of up to 12 ASCII characters packed into three words. */
   keepShort(first: number, second: number, third: number, byteLength: number): number {
     this.reserve(12);
     const { words, top } = this;
@@ -160,7 +165,7 @@ export class KeyBytes {
     return this.#add(byteLength, ASCII);
   }
 
-  /** A text; many at once are decoded when they are asked for in order. */
+  /** Returns a string. Sequential access decodes many strings at once. */
   textAt(slot: number): string {
     const at = slot - this.#decodedFrom;
     const count = this.#decoded.length;
@@ -171,7 +176,7 @@ export class KeyBytes {
     return this.#decoded[0] as string;
   }
 
-  /** Texts [from, until). */
+  /** Decodes the strings in [from, until). */
   texts(from: number, until: number): string[] {
     const texts = new Array<string>(until - from);
     if (until === from) return texts;
@@ -187,7 +192,7 @@ export class KeyBytes {
     return texts;
   }
 
-  /** Room for `byteLength` more bytes behind `top`, and for the zeros after them. */
+  /** Reserves `byteLength` more bytes after `top`, plus padding. */
   reserve(byteLength: number): void {
     const needed = this.top * 4 + byteLength + 12;
     if (needed > this.#bytes.length) this.#grow(needed);
@@ -223,7 +228,7 @@ export class KeyBytes {
     this.#kinds = kinds;
   }
 
-  /** -1 when a character is not ASCII. */
+  /** Returns the end offset, or -1 if a character is not ASCII. */
   #ascii(text: string, units: number, start: number): number {
     const bytes = this.#bytes;
     for (let i = 0; i < units; i++) {
@@ -235,7 +240,7 @@ export class KeyBytes {
   }
 
   #long(text: string, units: number, start: number): number {
-    // A character that does not fit is not begun: all were written only if each took one byte.
+    // `utf8Write` never writes a partial character, so the count matches only if every character took one byte.
     const written = this.#bytes.utf8Write(text, start, units + 4);
     return written === units ? start + written : -1;
   }

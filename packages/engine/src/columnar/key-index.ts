@@ -1,8 +1,9 @@
 /**
- * Slots for keys by value, in the order in which keys are first seen: what aggregation, distinct and joins stand on.
+ * Assigns group ids ("slots") to keys by value, in first-seen order. Aggregations, distinct and joins are built on it.
  *
- * While all keys are int32, numbers, strings, or composites of one form, a table over raw values serves; all others have a slower one. When a key
- * comes that the present table cannot take, its keys move to one that can. Slots never change.
+ * A specialized table is used while all keys are int32s, numbers, strings or composites of one shape; other keys use a
+ * slower generic table. When a key arrives that the current table cannot hold, all keys migrate to one that can. Group
+ * ids never change.
  */
 import { hashDouble, hashKey, hashTime } from "../lib/hash.js";
 import { isDate } from "../lib/plain-object.js";
@@ -24,16 +25,20 @@ const DOUBLES = 2;
 const STRINGS = 3;
 const TUPLES = 4;
 const DATES = 5;
-/** All of them small ones: they lie there as numbers. */
+/** All keys are small bigints, stored as numbers. */
 const BIGINTS = 6;
 const MIXED = 7;
 
-/** A typed array ends at 4 GiB, and tables are looked at again only after they have grown by a share. */
+/**
+ * Leaves headroom below the 4 GiB typed array limit, because a table is only rechecked after growing by some fraction.
+ */
 const TEXT_BYTES_MAX = 1.5 * 2 ** 30;
-/** Bytes that lie there for each byte of a text: their buffer is doubled when it is full, and the one it was copied from waits to be collected. */
+/** Memory used per byte of string data. A full buffer is doubled, and the old one remains until it is collected. */
 const TEXT_ROOM = 2;
 
-/** Tuples in tuples that have tables of their own. What lies deeper is rare, or a cycle, and is refused where it is hashed. */
+/**
+ * Maximum nesting depth of tuples with specialized tables. Deeper keys are rare, or are cycles that hashing rejects.
+ */
 const TUPLE_DEPTH_MAX = 3;
 
 export class KeyIndex {
@@ -44,7 +49,7 @@ export class KeyIndex {
   #tuples: TupleTable | undefined;
   #mixed: ValueTable | undefined;
   #slots = new Int32Array(0);
-  /** How deep the keys lie in others. */
+  /** The nesting depth of these keys within composite keys. */
   readonly #depth: number;
 
   constructor(depth = 0) {
@@ -69,7 +74,7 @@ export class KeyIndex {
     }
   }
 
-  /** The slot of a key; a new key gets the next one, `size`. Throws UNSUPPORTED_KEY. */
+  /** Returns a key's group id. A new key gets the next id, `size`. Throws UNSUPPORTED_KEY. */
   slotOf(key: unknown): number {
     if (typeof key === "string") {
       if (this.#mode === STRINGS) return this.#strings.slotOf(key);
@@ -88,7 +93,7 @@ export class KeyIndex {
     return this.#mode === MIXED ? (this.#mixed as ValueTable).slotOf(key) : this.slotOf(key);
   }
 
-  /** The slot of the key [first, second] or [first, second, third], which is not made where the table can do without. */
+  /** Returns the group id of [first, second] or [first, second, third], without allocating the tuple if possible. */
   slotOfItems(first: unknown, second: unknown, third: unknown = NO_ITEM): number {
     const tuples = this.#tuples;
     if (tuples !== undefined && tuples.names === undefined && tuples.width === (third === NO_ITEM ? 2 : 3)) {
@@ -98,7 +103,9 @@ export class KeyIndex {
     return this.slotOf(third === NO_ITEM ? [first, second] : [first, second, third]);
   }
 
-  /** The slot of a plain object that is known to have no symbols: to look for them takes longer than all the rest. */
+  /**
+   * Returns the group id of a plain object known to have no symbol keys. Checking for them would dominate the lookup.
+   */
   slotOfRecord(key: unknown): number {
     const tuples = this.#tuples;
     if (tuples?.names !== undefined) {
@@ -108,7 +115,7 @@ export class KeyIndex {
     return this.slotOf(key);
   }
 
-  /** The slots of many keys; the array is good until the next call. Throws UNSUPPORTED_KEY. */
+  /** Returns the group ids of many keys, in an array that is valid until the next call. Throws UNSUPPORTED_KEY. */
   slotsOf(keys: ArrayLike<unknown>): Int32Array {
     const slots = this.#slotsFor(keys.length);
     if (this.#mode === EMPTY && keys.length > 0) this.#turn(keys[0]);
@@ -117,7 +124,10 @@ export class KeyIndex {
     return slots;
   }
 
-  /** The same for a column of strings, of which none is made; undefined, with nothing done, when some key is no string. */
+  /**
+   * Like `slotsOf` for a string column, without creating strings. Does nothing and returns undefined if the table has
+   * non-string keys.
+   */
   slotsOfTexts(texts: TextColumn | CodedTexts): Int32Array | undefined {
     if (this.#mode === EMPTY && texts.count > 0) this.#mode = STRINGS;
     if (this.#mode !== STRINGS) return undefined;
@@ -126,7 +136,10 @@ export class KeyIndex {
     return slots;
   }
 
-  /** The slots of many keys, -1 for those that are not there; the array is good until the next call. Throws UNSUPPORTED_KEY. */
+  /**
+   * Returns the group ids of many keys, with -1 for absent ones. The array is valid until the next call. Throws
+   * UNSUPPORTED_KEY.
+   */
   findAll(keys: ArrayLike<unknown>): Int32Array {
     const slots = this.#slotsFor(keys.length);
     if (this.#mode === INTS && keys instanceof Int32Array) this.#ints.slotsOf(keys, slots, false);
@@ -134,7 +147,10 @@ export class KeyIndex {
     return slots;
   }
 
-  /** The same for a column of strings, of which none is made; undefined, with nothing done, when some key is no string. */
+  /**
+   * Like `findAll` for a string column, without creating strings. Does nothing and returns undefined if the table has
+   * mixed keys.
+   */
   findTexts(texts: TextColumn | CodedTexts): Int32Array | undefined {
     if (this.#mode === MIXED) return undefined;
     const slots = this.#slotsFor(texts.count);
@@ -143,7 +159,10 @@ export class KeyIndex {
     return slots;
   }
 
-  /** The slots of tuples, or objects with fields of these names, whose parts are given place by place, as `slotsOf` or `findAll`; undefined when the table does not hold them in such places. */
+  /**
+   * Like `slotsOf` or `findAll` for tuples, or objects with the given field names, passed as one column per element.
+   * Returns undefined if the table does not store its keys in that shape.
+   */
   slotsOfTuples(
     places: readonly Items[],
     names: readonly string[] | undefined,
@@ -156,7 +175,7 @@ export class KeyIndex {
     return (this.#tuples as TupleTable).slotsOf(places, slots, insert) ? slots : undefined;
   }
 
-  /** Whether the keys are tuples of so many items, or objects with fields of these names, or there are none. */
+  /** Whether the table is empty, or its keys are tuples of this width or objects with these field names. */
   holdsTuples(width: number, names: readonly string[] | undefined): boolean {
     const tuples = this.#tuples;
     if (tuples === undefined) return this.#mode === EMPTY;
@@ -172,50 +191,50 @@ export class KeyIndex {
     return this.#slots;
   }
 
-  /** To be called before `slotOfView` is asked for any of the texts. */
+  /** Must be called before `slotOfView` is used on any of these strings. */
   locate(texts: TextViews): void {
     this.#strings.locate(texts);
   }
 
-  /** The slot of a text that is no string yet, as `slotOf`. */
+  /** Like `slotOf`, for a string view that has not been materialized. */
   slotOfView(texts: TextViews, index: number): number {
     return this.#mode === STRINGS ? this.#strings.slotOfView(texts, index) : this.slotOf(texts.at(index));
   }
 
-  /** The same of a row of a column. */
+  /** Like `slotOfView`, for a row of a string column. */
   slotOfText(texts: TextRows, row: number): number {
     return this.#mode === STRINGS ? this.#strings.slotOfText(texts, row) : this.slotOf(texts.at(row));
   }
 
-  /** Strings that take so much are to be spilled, whatever memory there is: soon no array could hold them. */
+  /** Whether the string keys are near the typed array size limit, so the table must spill regardless of free memory. */
   get isFull(): boolean {
     if (this.#mode === TUPLES) return (this.#tuples as TupleTable).indices.some((index) => index?.isFull === true);
     return this.#mode === STRINGS && this.#strings.bytes.byteLength > TEXT_BYTES_MAX;
   }
 
-  /** The keys as bytes, where all of them are strings. */
+  /** The keys as bytes, if all of them are strings. */
   get texts(): KeyBytes | undefined {
     return this.#mode === STRINGS ? this.#strings.bytes : undefined;
   }
 
-  /** The keys in the order of their slots, where all of them are numbers. */
+  /** The keys in group id order, if all of them are numbers. */
   get numbers(): Int32Array | Float64Array | undefined {
     if (this.#mode === INTS) return this.#ints.keys();
     return this.#mode === DOUBLES ? this.#doubles.keys() : undefined;
   }
 
-  /** The keys as what their places hold, where all of them are tuples of one length, or objects with the same fields, of primitives. */
+  /** The tuple table, if all keys are same-length tuples or same-shape objects of primitives. */
   get tuples(): TupleTable | undefined {
     return this.#tuples;
   }
 
-  /** About how many bytes of memory a key takes. */
+  /** Estimates a key's memory use in bytes. */
   sizeAt(slot: number): number {
     if (this.#mode === TUPLES) return (this.#tuples as TupleTable).sizeAt(slot);
     return this.#mode === STRINGS ? this.#strings.bytes.lengthOf(slot) * TEXT_ROOM : estimateSize(this.keyAt(slot));
   }
 
-  /** The slot of a key, or -1. Throws UNSUPPORTED_KEY. */
+  /** Returns a key's group id, or -1. Throws UNSUPPORTED_KEY. */
   find(key: unknown): number {
     if (this.#mode === MIXED) return (this.#mixed as ValueTable).find(key);
     if (typeof key === "string") return this.#mode === STRINGS ? this.#strings.find(key) : -1;
@@ -232,12 +251,12 @@ export class KeyIndex {
       const number = smallBigint(key);
       return number === number ? this.#doubles.find(number) : -1;
     }
-    // Refuses what is no key.
+    // Throws if the value is not a valid key.
     hashKey(key);
     return this.#mode === TUPLES ? (this.#tuples as TupleTable).findOther(key) : -1;
   }
 
-  /** The key that a slot was given for, as it was first seen (-0 as 0). */
+  /** Returns the key of a group id as it was first seen, except that -0 becomes 0. */
   keyAt(slot: number): unknown {
     switch (this.#mode) {
       case INTS:
@@ -257,7 +276,7 @@ export class KeyIndex {
     }
   }
 
-  /** The `hashKey` of each key, in the order of their slots. */
+  /** Returns the `hashKey` of each key, in group id order. */
   hashes(): Uint32Array {
     if (this.#mode === TUPLES) return (this.#tuples as TupleTable).hashes();
     if (this.#mode === MIXED) return (this.#mixed as ValueTable).hashes();
@@ -270,7 +289,7 @@ export class KeyIndex {
     return hashes;
   }
 
-  /** Chooses the mode that can also take `key`; `slotOf` then finds its place. */
+  /** Switches to a mode that can also hold `key`. `slotOf` then inserts it. */
   #turn(key: unknown): void {
     const isNumber = typeof key === "number";
     if (this.#mode === EMPTY && typeof key === "string") this.#mode = STRINGS;
@@ -311,7 +330,7 @@ export class KeyIndex {
   }
 }
 
-/** A Date that another one of its time can stand for. */
+/** Whether `key` is a plain Date that can be rebuilt from its timestamp. */
 function isOwnDate(key: unknown): key is Date {
   return key instanceof Date && key.constructor === Date && Reflect.ownKeys(key).length === 0;
 }

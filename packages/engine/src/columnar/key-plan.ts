@@ -1,4 +1,7 @@
-/** Keys of a table as a column: strings as the bytes that the table holds, numbers as they lie, tuples as a column for each place. No key is made unless the column turns out to be of kind any. */
+/**
+ * Converts a key table's keys to a column directly from their stored form: strings as bytes, numbers as they are, and
+ * tuples as one column per element. Keys are materialized only if the column falls back to kind `any`.
+ */
 import { type ColumnPlan, plan, planParts, withValues } from "./column-plan.js";
 import type { KeyBytes } from "./key-bytes.js";
 import type { KeyIndex } from "./key-index.js";
@@ -6,17 +9,20 @@ import { planTyped } from "./plan-values.js";
 import { WORD_BYTES } from "./text-words.js";
 import type { TupleTable } from "./tuple-table.js";
 
-/** A number with an entry beside it takes 12 or 16 bytes. */
+/** A numeric key and its aggregate state take 12 or 16 bytes. */
 const NUMBER_BYTES = 16;
 
-/** Whether the keys are of a kind that goes to a column as it lies. */
+/** Whether the keys can be copied directly into columns. */
 export function haveColumns({ texts, numbers, tuples }: KeyIndex): boolean {
   if (texts !== undefined) return !texts.hasBroken;
   if (tuples !== undefined) return tuples.indices.every((index) => index === undefined || haveColumns(index));
   return numbers !== undefined;
 }
 
-/** Columns of the keys with these slots, of at most so many rows and about so many bytes each. The keys have columns. */
+/**
+ * Yields columns of the keys with the given group ids, each with at most `rowsMax` rows and about `bytesMax` bytes.
+ * Requires `haveColumns(keys)`.
+ */
 export function* keyPlans(
   keys: KeyIndex,
   slots: Uint32Array,
@@ -33,7 +39,7 @@ export function* keyPlans(
   }
 }
 
-/** About how many bytes a key takes in a column. */
+/** Returns a function that estimates a key's size in a column, in bytes. */
 function columnBytes({ texts, tuples }: KeyIndex): (slot: number) => number {
   if (texts !== undefined) return (slot) => texts.lengthOf(slot);
   if (tuples === undefined) return () => NUMBER_BYTES;
@@ -54,7 +60,7 @@ function planNumbers(numbers: Int32Array | Float64Array, slots: Uint32Array): Co
   return planTyped(own) as ColumnPlan;
 }
 
-/** None of the texts may have a lone surrogate. */
+/** The strings must not contain lone surrogates. */
 function planTexts(texts: KeyBytes, slots: Uint32Array): ColumnPlan {
   let byteLength = 0;
   for (let i = 0; i < slots.length; i++) byteLength += texts.lengthOf(slots[i] as number);

@@ -1,13 +1,14 @@
 /**
- * Text in UTF-8 that has no character beyond U+00FF, as that of most languages of Western Europe. V8's own decoder takes several times as long for it as for ASCII;
- * here ASCII between the letters goes four bytes at a time, and the strings have one byte a character, as those of ASCII do.
+ * Decodes UTF-8 that has no character above U+00FF, which covers most Western European text. V8's decoder is several
+ * times slower on such text than on ASCII. This one copies ASCII runs four bytes at a time and produces one-byte
+ * strings.
  */
 
 import { nodeBuffer } from "./text-views.js";
 
-/** After a text that has other characters so many are not tried: they come from the same file or column. */
+/** Number of calls to skip after finding other characters, since the next inputs come from the same file or column. */
 const PASSED_BY = 16;
-/** Longer texts are left to V8: the room for one is kept for the next. */
+/** Longer input is left to V8, because the scratch buffer is retained between calls. */
 const BYTES_MAX = 1 << 23;
 const TARGET_MIN = 1 << 16;
 
@@ -16,8 +17,8 @@ let targetView = new DataView(target.buffer);
 let passedBy = 0;
 
 /**
- * The text whose pieces end at `ends`, offsets into `bytes` from `start` on; `cuts` gets where they end in the text. Undefined where it has another character, or bytes
- * that are no UTF-8.
+ * Decodes consecutive pieces of `bytes`, starting at `start` and ending at the offsets in `ends`, into one string.
+ * `cuts` receives each piece's end position in that string. Returns undefined for other characters or invalid UTF-8.
  */
 export function latin1Text(
   bytes: Uint8Array,
@@ -48,7 +49,10 @@ export function latin1Text(
   return nodeBuffer.latin1Slice.call(target as never, 0, to);
 }
 
-/** Puts the characters of [from, end) behind the first `to`; returns how many there are then, -1 where one does not fit into a byte. */
+/**
+ * Decodes [from, end) into the scratch buffer at `to`. Returns the new length, or -1 if a character does not fit in a
+ * byte.
+ */
 function narrow(bytes: Uint8Array, view: DataView, from: number, end: number, to: number): number {
   const [characters, words] = [target, targetView];
   let [at, next] = [from, to];

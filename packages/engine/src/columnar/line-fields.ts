@@ -1,30 +1,31 @@
 /**
- * Lines in a file's bytes, many at a time, and the fields that a character cuts them into: `line.split(",")[3]` without the other fields, and
- * numbers without a string. `task/field-scanner.ts` fills them, and fills them again when all have been seen.
+ * A batch of lines in a file's bytes, split into fields by a separator character. Evaluates `line.split(",")[3]`
+ * without creating the other fields, and parses numbers without creating a string. `task/field-scanner.ts` fills the
+ * batch and refills it once it is consumed.
  */
 
 import { numberIn, ofWhole, type ToNumber } from "./decimal.js";
 import type { GrowingTexts } from "./growing-texts.js";
 import { isText, nodeBuffer } from "./text-views.js";
 
-/** Lines at a time, or up to three more. */
+/** Lines per batch. A batch may have up to three more. */
 export const LINES_MAX = 1024;
 
 export class LineFields {
-  /** With a word or more behind the last line. */
+  /** Has at least one word of padding after the last line. */
   bytes: Uint8Array = new Uint8Array(0);
   view = new DataView(this.bytes.buffer);
-  /** Where the lines in them end. */
+  /** The end offset of the lines in `bytes`. */
   end = 0;
-  /** All of the bytes, with one character for each; made when somebody first asks for a string. */
+  /** All of `bytes` decoded as Latin-1, created when the first string is requested. */
   text: string | undefined;
   isAscii = true;
-  /** Whether all of the bytes are sound UTF-8, once somebody has asked. */
+  /** Whether the bytes are valid UTF-8. Computed lazily. */
   isSound: boolean | undefined;
   count = 0;
-  /** Where fields end: at the character that cuts, or at the line's end. The one before a field's end is that of the field before it. */
+  /** The end offset of each field, at its separator or at the end of the line. The previous entry marks its start. */
   ends = new Int32Array(LINES_MAX * 8);
-  /** Which of `ends` is that of a line's first field. One more for what follows the last line. */
+  /** The index in `ends` of each line's first field, plus one entry past the last line. */
   readonly firsts = new Int32Array(LINES_MAX + 4);
 
   readonly #isUtf8: (bytes: Uint8Array) => boolean;
@@ -45,7 +46,7 @@ export class LineFields {
     return this.#textOf((this.ends[end - 1] as number) + 1, this.ends[end] as number);
   }
 
-  /** Puts a field into a column of texts. */
+  /** Appends a field to a string column. */
   copy(index: number, field: number, into: GrowingTexts): void {
     const end = (this.firsts[index] as number) + field;
     if (end < (this.firsts[index + 1] as number) && (this.isAscii || this.#isSound()))
@@ -58,7 +59,7 @@ export class LineFields {
     return (this.firsts[index + 1] as number) - (this.firsts[index] as number);
   }
 
-  /** What `Number`, `parseFloat` or `parseInt` makes of a field, without a string where that is a plain decimal. */
+  /** Applies `Number`, `parseFloat` or `parseInt` to a field, without creating a string if it is a plain decimal. */
   number(index: number, field: number, toNumber: ToNumber = ofWhole, radix?: number): number {
     const end = (this.firsts[index] as number) + field;
     if (end < (this.firsts[index + 1] as number)) {
@@ -76,7 +77,7 @@ export class LineFields {
     return isText(this.bytes, start, this.ends[end] as number, value) ?? this.at(index, field) === value;
   }
 
-  /** Whether the bytes are UTF-8 as others may read it. */
+  /** Whether the bytes are valid UTF-8. */
   #isSound(): boolean {
     this.isSound ??= this.#isUtf8(this.bytes.subarray(0, this.end));
     return this.isSound;

@@ -1,14 +1,15 @@
 /**
- * Stable merge sort of part of an index array. Runs that are in order already are not merged. Each half is sorted before the next one is begun: what the indices stand for,
- * rows that a user's function compares, stays in a core's cache for all but the last merges.
+ * Stable merge sort of a range of an index array. Runs that are already in order are not merged. The sort is
+ * depth-first, so the rows that a user's comparator reads stay in a core's cache for all but the last merges.
  */
 
-/** Runs of this length are made by insertion. */
+/** Runs up to this length use insertion sort. */
 const RUN_LENGTH = 8;
 
-/** Sorts indices[start, end) by `compare`; a result that is no positive number leaves two indices as they are. */
+/** Sorts indices[start, end) by `compare`. Any result other than a positive number keeps two indices in order. */
 export function mergeSort(indices: Uint32Array, start: number, end: number, compare: CompareIndices): void {
-  // Texts that occur a few times each make very many such parts, and even an empty typed array costs more than sorting one.
+  // Strings that each occur a few times produce many tiny ranges, and allocating even an empty typed array costs more
+  // than sorting one.
   if (end - start <= RUN_LENGTH) return insertionSort(indices, start, end, compare);
   sortPart(indices, start, end, new Uint32Array((end - start + 1) >> 1), compare);
 }

@@ -1,39 +1,40 @@
 /**
- * Loops that copy the numbers of users' arrays into typed columns.
+ * Loops that copy numbers from user arrays into typed columns.
  *
- * Where `row[j]` has once met an array that holds anything but numbers, V8 turns each array that comes there into such a one: twenty times the time, in all later
- * jobs. `row.at(j)` is safe from that, and takes five times as long. So the loops that all share say `at`, and a stage program that has written many numbers and
- * nothing else gets loops of its own.
+ * Once a `row[j]` site has seen an array with non-numeric elements, V8 converts every array that reaches it to the
+ * generic elements kind, which is twenty times slower and affects all later jobs. `row.at(j)` avoids this but takes
+ * five times as long. So the shared loops use `at`, and a stage program that has written many numbers and nothing else
+ * gets its own loops.
  */
 
 import { tupleCheck } from "./gather.js";
 
-/** False where something is no number. */
+/** Returns false if a value is not a number. */
 type Loop = (rows: readonly unknown[], count: number, columns: readonly Float64Array[]) => boolean;
 
-/** The text that reads an element of `row`. */
+/** Emits the expression that reads an element of `row`. */
 type Read = (index: string) => string;
 
-/** About as many are copied in the time that V8 takes to optimize a new loop. */
+/** Roughly how many numbers can be copied in the time that V8 takes to optimize a new loop. */
 export const SHARED_NUMBERS_MAX = 500_000;
-/** In place of a width. */
+/** Used instead of a tuple width to denote lists. */
 const LISTS = 0;
 
 const sharedLoops = new Map<number, Loop>();
 let loopCount = 0;
 
 export class NumberGathers {
-  /** By width and by what the numbers are: an array of integers is changed too, where fractions have been read. */
+  /** Keyed by width and number kind, because V8 also converts integer arrays at a site that has read doubles. */
   readonly #loops = new Map<string, Loop>();
   #sharedLeft = SHARED_NUMBERS_MAX;
 
-  /** The items of lists, `total` of them; undefined when not all are numbers. Rows that are no lists have none. */
+  /** Gathers the `total` items of list rows, skipping other rows. Returns undefined unless all items are numbers. */
   items(rows: readonly unknown[], count: number, total: number): Float64Array | undefined {
     const first = rows.find((row): row is unknown[] => Array.isArray(row) && row.length > 0);
     return first && this.#gather(rows, count, first, LISTS, total)?.[0];
   }
 
-  /** A column for each place of tuples; undefined when not all rows are `width` numbers. */
+  /** Gathers one column per tuple element. Returns undefined unless every row consists of `width` numbers. */
   tuples(rows: readonly unknown[], count: number, width: number): Float64Array[] | undefined {
     return this.#gather(rows, count, rows[0] as readonly unknown[], width, count);
   }
@@ -61,7 +62,7 @@ function sharedLoop(width: number): Loop {
   return loop;
 }
 
-/** Each has a name of its own: V8 lets functions of one text share what it has learned. */
+/** Each loop gets a unique name, because V8 shares type feedback between functions with identical source. */
 function generate(width: number, read: Read): Loop {
   const body = width === LISTS ? listsText(read) : tuplesText(width, read);
   const source = `return function gatherNumbers${loopCount++}(rows, count, columns) { ${body} return true; }`;

@@ -1,10 +1,13 @@
-/** Keys and values of batches of pairs, which mostly lie in columns of their own. What a keyed exchange wrote are pairs, whatever form its batches have. */
+/**
+ * Accesses the keys and values of a batch of pairs, which are usually stored in separate columns. The output of a keyed
+ * exchange is always pairs, whatever the shape of its batches.
+ */
 
 import type { KeyIndex } from "./key-index.js";
 import { WIDTH_MAX } from "./tuple-table.js";
 import type { BatchView } from "./types.js";
 
-/** Whether every row of a batch, or what lies in it at `path`, is an array of two elements, each in a column of its own. */
+/** Whether every row, or its nested value at `path`, is a two-element array stored as two columns. */
 export function hasPairs(batch: BatchView, path?: readonly (number | string)[]): boolean {
   const shape = path === undefined ? batch.shape : batch.shapeOf(path);
   return shape.kind === "tuple" && shape.width === 2;
@@ -18,17 +21,23 @@ export function valuesOf(batch: BatchView): ArrayLike<unknown> {
   return hasPairs(batch) ? batch.column(1) : batch.rows().map((row) => (row as readonly unknown[])[1]);
 }
 
-/** The slots of the keys, new ones among them; good until the index is asked again. Strings and tuples are not made for it. Throws UNSUPPORTED_KEY. */
+/**
+ * Returns the group ids of the batch's keys, inserting new ones, without materializing strings or tuples. The result is
+ * valid until the next call on `keys`. Throws UNSUPPORTED_KEY.
+ */
 export function slotsOf(keys: KeyIndex, batch: BatchView): Int32Array {
   return (hasPairs(batch) ? slotsOfColumn(keys, batch, [0], true) : undefined) ?? keys.slotsOf(keysOf(batch));
 }
 
-/** The same where a key that the index has not is to stay out of it: -1. */
+/** Like `slotsOf`, but returns -1 for absent keys instead of inserting them. */
 export function findSlots(keys: KeyIndex, batch: BatchView): Int32Array {
   return (hasPairs(batch) ? slotsOfColumn(keys, batch, [0], false) : undefined) ?? keys.findAll(keysOf(batch));
 }
 
-/** The slots of keys that are the rows, or lie in them at `path`; undefined where they must be had as values. */
+/**
+ * Returns the group ids of the keys at `path` in the rows (an empty path means the rows themselves), or undefined if
+ * the keys must be materialized.
+ */
 export function slotsOfColumn(
   keys: KeyIndex,
   batch: BatchView,

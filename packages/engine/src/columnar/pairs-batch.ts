@@ -1,4 +1,4 @@
-/** A batch of pairs whose keys and values are there as JavaScript values: in columns that nobody has encoded. */
+/** A batch of pairs backed by unencoded JavaScript arrays of keys and values. */
 
 import { assert } from "../lib/assert.js";
 import { VALUE_SHAPE } from "./column-batch.js";

@@ -1,4 +1,4 @@
-/** Some rows of a batch as columns, copied as they lie: no row is made for it. */
+/** Copies selected rows of a batch column by column, without materializing them. */
 
 import { ColumnBatch } from "./column-batch.js";
 import type { ColumnType } from "./column-type.js";
@@ -6,16 +6,16 @@ import type { EncodedColumns } from "./encode-column.js";
 import { canGather, columnGather } from "./gather-columns.js";
 import type { RowSource } from "./types.js";
 
-/** Of fewer rows nothing is gained: whole columns are looked at, and a batch costs as much as some rows. */
+/** Not worthwhile for fewer rows, because whole columns are scanned and each batch has a fixed cost. */
 const PICKED_MIN = 128;
 
 export interface PickedColumns {
   readonly type: ColumnType;
-  /** Undefined where `type`, which can hold the values, holds them in another way. */
+  /** Returns undefined if `type` can hold the values but uses a different representation. */
   copyAs(type: ColumnType): EncodedColumns | undefined;
 }
 
-/** Undefined where the rows must be made. */
+/** Returns undefined if the rows must be materialized. */
 export function pickedColumns(batch: RowSource, picked: readonly number[]): PickedColumns | undefined {
   if (!(batch instanceof ColumnBatch) || picked.length < PICKED_MIN || picked.length > batch.rowCount) return undefined;
   const { place, rowCount, decoder } = batch;
@@ -31,7 +31,7 @@ export function pickedColumns(batch: RowSource, picked: readonly number[]): Pick
   };
 }
 
-/** Values that a function has had are still what lies in the column. */
+/** Whether values of this type are immutable, so they still match the column after user code has seen them. */
 export function isUnchangeable({ kind }: ColumnType): boolean {
   switch (kind) {
     case "null":

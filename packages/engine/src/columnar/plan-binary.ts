@@ -24,7 +24,7 @@ export const BYTES = new Map<object, BytesForm>([
   [ArrayBuffer.prototype, "ArrayBuffer"],
 ]);
 
-/** How a typed array is made. */
+/** A typed array constructor. */
 export interface ArrayOf<T> {
   readonly BYTES_PER_ELEMENT: number;
   new (length: number): T;
@@ -32,7 +32,9 @@ export interface ArrayOf<T> {
   from(source: Iterable<number> | ArrayLike<number>): T;
 }
 type VectorArray = Float64Array;
-/** Constructors of vectors' arrays. All are treated as one class, for the types only: elements are copied, never looked at. */
+/**
+ * The constructors for vector elements. All are typed as Float64Array, since elements are only copied, never inspected.
+ */
 export const VECTOR_CLASSES = {
   Int8: Int8Array,
   Uint8Clamped: Uint8ClampedArray,
@@ -61,7 +63,7 @@ export function planVectors(
     const value = values[i];
     if (typeof value === "object" && value !== null) {
       if (!ArrayBuffer.isView(value)) return undefined;
-      // The length first: then V8 knows the prototype without a call.
+      // Reading the length first lets V8 know the prototype without a call.
       const length = (value as VectorArray).length;
       if (Object.getPrototypeOf(value) !== prototype || extraKeys(value as VectorArray).length > 0) return undefined;
       width = width === undefined || width === length ? length : -1;
@@ -86,7 +88,7 @@ export function planVectors(
 /** Arrays shorter than this are copied by a loop: `set` costs a call. */
 const COPY_LOOP_MAX = 24;
 
-/** `step`: room for each row, nulls too; 0: rows stand one after the other. */
+/** `step` is the fixed width of each row, including nulls, or 0 if rows have variable length. */
 function copyVectors(
   values: readonly unknown[],
   count: number,
@@ -106,7 +108,7 @@ function copyVectors(
 
 type Copy = (data: VectorArray, values: readonly unknown[], count: number, step: number) => void;
 
-/** Compiled for each class of arrays apart: code that has met several is ten times slower. */
+/** Compiled separately for each array class, because polymorphic code is ten times slower. */
 const copies = new Map<VectorElement, Copy>();
 const COPY = `function copy(data, values, count, step) {
   let at = 0;

@@ -5,7 +5,7 @@ import { type ColumnPlan, countNulls, plan, planAny } from "./column-plan.js";
 import type { NullKind } from "./column-type.js";
 import { encodeStrings } from "./utf8-encode.js";
 
-/** Undefined when not all are numbers. */
+/** Returns undefined unless all values are numbers. */
 export function planNumbers(values: readonly unknown[], count: number): ColumnPlan | undefined {
   const doubles = doublesOf(values, count);
   return doubles && numbersPlan(doubles);
@@ -23,7 +23,7 @@ function doublesOf(values: readonly unknown[], count: number): Float64Array | un
 
 /** The first `count` numbers; undefined unless all of them are int32. */
 export function intsOf(doubles: Float64Array, count: number): Int32Array | undefined {
-  // Most columns of fractions tell so at one of their ends.
+  // The first or last value is enough to reject most columns of doubles.
   if (count > 0 && !(isInt(doubles[0] as number) && isInt(doubles[count - 1] as number))) return undefined;
   const ints = new Int32Array(count);
   for (let i = 0; i < count; i++) {
@@ -38,14 +38,14 @@ function isInt(value: number): boolean {
   return (value | 0) === value && !Object.is(value, -0);
 }
 
-/** Numbers that lie in a typed array already; undefined for other values. */
+/** Plans numbers that are already in a typed array. Returns undefined for other values. */
 export function planTyped(values: ArrayLike<unknown>): ColumnPlan | undefined {
   if (values instanceof Int32Array)
     return plan({ kind: "int32", nulls: "none" }, asValues(values), values.length, { data: values });
   return values instanceof Float64Array ? numbersPlan(values) : undefined;
 }
 
-/** A typed array does as a list of the values that it holds. */
+/** The typed array doubles as the plan's `values`. */
 export function numbersPlan(doubles: Float64Array): ColumnPlan {
   const data = intsOf(doubles, doubles.length) ?? doubles;
   return plan({ kind: data === doubles ? "float64" : "int32", nulls: "none" }, asValues(data), data.length, { data });

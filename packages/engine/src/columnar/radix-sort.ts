@@ -1,10 +1,11 @@
 /**
- * Stable sort of indices by unsigned words, least significant digits first.
+ * Stable LSD (least significant digit) radix sort of indices by unsigned 32-bit words.
  *
- * Keys move along with their indices: to look each one up again in every pass, all over memory, takes two to five times as long.
+ * Keys move along with their indices, because looking them up by random access in every pass takes two to five times as
+ * long.
  */
 
-/** The key of each index: `high`, if there is one, decides before `low`. */
+/** The key of each index. `high`, if present, is more significant than `low`. */
 export interface RadixKeys {
   readonly low: Uint32Array;
   readonly high?: Uint32Array | undefined;
@@ -16,9 +17,9 @@ const DIGIT_COUNT = 1 << DIGIT_BITS;
 const DIGIT_MASK = DIGIT_COUNT - 1;
 const DIGITS = 3;
 
-/** Keys that are looked at to guess how many rows share a high word. */
+/** Number of keys sampled to estimate how many rows share a high word. */
 const SAMPLE = 4096;
-/** Longer runs of one high word are sorted by radix too. */
+/** Longer runs of equal high words also use radix sort. */
 const RUN_MAX = 24;
 
 /** Sorts `indices` (any selection of key positions) in place by their keys. */
@@ -31,7 +32,7 @@ export function radixSort({ low, high }: RadixKeys, indices: Uint32Array): void 
   }
 }
 
-/** Whether two rows or fewer share a high word on average: then the low words are asked for these only. */
+/** Whether at most two rows share a high word on average. If so, the low words are only used to break ties. */
 function areMostlyApart(high: Uint32Array, indices: Uint32Array): boolean {
   const count = indices.length;
   if (count < SAMPLE * 2) return false;
@@ -39,7 +40,7 @@ function areMostlyApart(high: Uint32Array, indices: Uint32Array): boolean {
   const sample = Uint32Array.from({ length: SAMPLE }, (_, i) => high[indices[i * step] as number] as number).sort();
   let pairs = 0;
   for (let i = 1; i < SAMPLE; i++) if (sample[i] === sample[i - 1]) pairs++;
-  // Of d words that are as frequent as each other, SAMPLE * SAMPLE / 2d pairs are expected in the sample.
+  // With d equally frequent words, the sample is expected to contain SAMPLE * SAMPLE / 2d equal pairs.
   return pairs * count <= SAMPLE * SAMPLE;
 }
 
@@ -63,7 +64,7 @@ function sortByWord(word: Uint32Array, indices: Uint32Array): Uint32Array {
   return keys;
 }
 
-/** Takes the keys of the indices, and counts how often each digit has each value. */
+/** Loads the keys of `indices` into `keys` and returns a histogram for each digit. */
 function countDigits(word: Uint32Array, indices: Uint32Array, keys: Uint32Array): Uint32Array {
   const sizes = new Uint32Array(DIGITS * DIGIT_COUNT);
   for (let i = 0; i < indices.length; i++) {
@@ -85,7 +86,7 @@ interface Pass {
   readonly to: Uint32Array;
 }
 
-/** One pass. `places` has how many keys have each value of the digit. */
+/** Runs one pass. `places` is the histogram of the digit. */
 function scatter({ keys, from, keysTo, to }: Pass, shift: number, places: Uint32Array): void {
   let start = 0;
   for (let value = 0; value < DIGIT_COUNT; value++) {
@@ -103,7 +104,7 @@ function scatter({ keys, from, keysTo, to }: Pass, shift: number, places: Uint32
   }
 }
 
-/** Sorts by `low` where the high words, `keys`, are the same. */
+/** Sorts each run of equal high words (`keys`) by `low`. */
 function sortRuns(keys: Uint32Array, low: Uint32Array, indices: Uint32Array): void {
   let start = 0;
   for (let i = 1; i <= keys.length; i++) {
@@ -125,7 +126,7 @@ function insertionSort(low: Uint32Array, indices: Uint32Array, start: number, en
   }
 }
 
-/** Turns the order of keys round. */
+/** Inverts the keys to reverse their sort order. */
 export function invertKeys({ low, high }: RadixKeys): void {
   for (let i = 0; i < low.length; i++) low[i] = ~(low[i] as number);
   if (high !== undefined) for (let i = 0; i < high.length; i++) high[i] = ~(high[i] as number);

@@ -1,15 +1,15 @@
-/** The schema message of a block as column types. What does not make sense, or is not ours, throws BLOCK_CORRUPT. */
+/** Decodes a block's schema message into column types. Throws BLOCK_CORRUPT for an invalid or non-Volley schema. */
 
 import { MESSAGE_SCHEMA } from "./arrow-message.js";
 import { ARROW, type BlockSchema, ELEMENTS, FIELD, KEY_VALUE, SCHEMA } from "./arrow-schema.js";
 import type { BytesForm, ColumnType, NullKind, StructField, StructType, VectorElement } from "./column-type.js";
 import { corruptBlock, FlatbufferReader } from "./flatbuffer-reader.js";
 
-/** No schema that we write comes near: a damaged one must not make us build millions of fields. */
+/** Far above any schema that Volley writes. Keeps a corrupt schema from allocating millions of fields. */
 const FIELDS_MAX = 200_000;
 const DEPTH_MAX = 64;
 
-/** The schema that a schema message's metadata (without its frame) holds. Throws BLOCK_CORRUPT. */
+/** Decodes a schema message's metadata, without its frame. Throws BLOCK_CORRUPT. */
 export function decodeSchema(metadata: Uint8Array): BlockSchema {
   return new SchemaParser(metadata).parse();
 }
@@ -124,7 +124,7 @@ class SchemaParser {
     }
   }
 
-  /** Bytes of a code; 0 without a dictionary. */
+  /** Returns the index width in bytes, or 0 if there is no dictionary. */
   #dictionary(encoding: number): number {
     if (encoding === 0) return 0;
     const bits = this.#reader.int32(this.#reader.reference(encoding, 1), 0, 0);

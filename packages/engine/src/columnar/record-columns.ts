@@ -1,6 +1,7 @@
 /**
- * Rows that wait to become a batch, each value in a column of its own: neither the objects nor the arrays that would hold them are made. Emitted code puts the
- * values of a row at `count` into `values`, or into `texts` what lies in a file's bytes, and then calls `added`.
+ * Buffers rows for a batch with one column per leaf value, without allocating the enclosing objects or arrays.
+ * Generated code stores a row's values in `values` at index `count`, or appends raw file bytes to `texts`, and then
+ * calls `added`.
  */
 
 import { analyzeColumn } from "./analyze-column.js";
@@ -9,20 +10,23 @@ import { GrowingTexts } from "./growing-texts.js";
 import { TextCoder } from "./text-coder.js";
 import type { ClassRegistry } from "./types.js";
 
-/** What rows look like: objects and arrays as they are, with "text" for a value that comes as bytes and "value" for any other. */
+/**
+ * The shape of a row: nested objects and arrays whose leaves are "text" for a string supplied as bytes, or "value" for
+ * anything else.
+ */
 export type RecordShape = "value" | "text" | readonly RecordShape[] | { readonly [name: string]: RecordShape };
 
 export class RecordColumns {
   /** Rows so far. */
   count = 0;
-  /** By place, in the order of the shape; those of texts stay empty. */
+  /** One array per leaf, in shape order. The arrays of "text" leaves stay empty. */
   readonly values: unknown[][];
   readonly texts: readonly (GrowingTexts | undefined)[];
   readonly shape: RecordShape;
   readonly #full: (columns: RecordColumns) => void;
   #room = 1;
 
-  /** `full` is told when there is no room for another row. `hasDictionaries`: see BlockWriterOptions. */
+  /** `full` is called when there is no room for another row. For `hasDictionaries`, see BlockWriterOptions. */
   constructor(shape: RecordShape, full: (columns: RecordColumns) => void, hasDictionaries = false) {
     this.shape = shape;
     const leaves = leavesOf(shape);
@@ -35,24 +39,24 @@ export class RecordColumns {
     this.#reserve();
   }
 
-  /** A row is complete. */
+  /** Marks the current row as complete. */
   added(): void {
     if (++this.count >= this.#room) this.#full(this);
   }
 
-  /** How many rows there may be before it is told again. */
+  /** Sets the row count at which `full` is next called. */
   set room(count: number) {
     this.#room = count;
     this.#reserve();
   }
 
-  /** All rows as one column. Throws BatchTooLarge. */
+  /** Analyzes all rows as one column. Throws BatchTooLarge. */
   analyze(classes: ClassRegistry): ColumnPlan {
     const leaves = this.texts.map((texts, place) => texts?.plan() ?? this.#valuesAt(place)).values();
     return planOf(this.shape, leaves, this.count, classes);
   }
 
-  /** All rows as they would have been made. */
+  /** Materializes all rows. */
   rows(): readonly unknown[] {
     const leaves = this.texts.map((_, place) => this.#valuesAt(place)).values();
     return valuesOf(this.shape, leaves, this.count);
@@ -69,7 +73,7 @@ export class RecordColumns {
     return values.length === this.count ? values : values.slice(0, this.count);
   }
 
-  /** Arrays that have their length before they are filled: V8 is slow where one grows now and then. */
+  /** Preallocates the arrays, because V8 is slow at a store site that occasionally grows its array. */
   #reserve(): void {
     for (const [place, texts] of this.texts.entries()) {
       const values = this.values[place] as unknown[];
@@ -83,7 +87,7 @@ function leavesOf(shape: RecordShape): readonly RecordShape[] {
   return typeof shape === "string" ? [shape] : Object.values(shape).flatMap(leavesOf);
 }
 
-/** Takes the columns of the shape's values one after the other. */
+/** Builds the plan for a shape, consuming its leaf columns in order. */
 function planOf(
   shape: RecordShape,
   leaves: Iterator<ColumnPlan | readonly unknown[], undefined>,
@@ -99,7 +103,7 @@ function planOf(
   return planParts(namesOf(shape), children, count);
 }
 
-/** The same as values. */
+/** Like `planOf`, but returns materialized values. */
 function valuesOf(
   shape: RecordShape,
   leaves: Iterator<readonly unknown[], undefined>,
@@ -115,7 +119,10 @@ function namesOf(shape: RecordShape & object): readonly string[] | undefined {
   return Array.isArray(shape) ? undefined : Object.keys(shape);
 }
 
-/** Made by reflection: an array of `new Array` begins as V8 has seen others of that place end, and where one has had texts all that come after it keep each fraction in an object of its own. */
+/**
+ * Uses `Reflect.construct` to bypass V8's allocation-site feedback. With `new Array`, once one array from this site has
+ * held strings, all later ones would box their doubles.
+ */
 function longer(values: readonly unknown[], count: number, length: number): unknown[] {
   const copy = Reflect.construct(Array, [length]) as unknown[];
   for (let i = 0; i < count; i++) copy[i] = values[i];

@@ -1,9 +1,9 @@
-/** Takes plain objects with fields of certain names apart, and puts them together, one at a time. */
+/** Destructures and rebuilds plain objects with a fixed list of fields, one object at a time. */
 import { type Gather, structGather } from "./gather.js";
 import { objectBuilder, type RowBuilder } from "./row-builder.js";
 
 export class RecordFields {
-  /** The values of the fields of the object taken last. */
+  /** The field values of the last object passed to `take`. */
   readonly parts: unknown[];
   readonly #object: unknown[] = [undefined];
   readonly #columns: unknown[][];
@@ -21,7 +21,9 @@ export class RecordFields {
     );
   }
 
-  /** Whether it is an object with these fields in this order and no others but symbols. */
+  /**
+   * Reads an object's fields into `parts`. Returns false unless it has exactly these fields in order, ignoring symbols.
+   */
   take(object: unknown): object is object {
     this.#object[0] = object;
     if (this.#gather(this.#object, 1, Object.prototype, this.#columns) === 0) return false;

@@ -1,29 +1,32 @@
-/** Columns of few different texts, such as countries or days: each is found once, and made a string once. */
+/**
+ * Detects low-cardinality string columns, such as countries or dates, so that each distinct string is decoded only
+ * once.
+ */
 
 import { WORD_BYTES, type Words, wordsOf } from "./text-words.js";
 
 const PLACES = 1 << 13;
-/** Of a place: the first word of a text, its last, its length, and where it begins. Free: its length is -1. */
+/** Each bucket holds a string's first word, last word, length and start offset. An empty bucket has length -1. */
 const PLACE_WORDS = 4;
 const TEXTS_MAX = PLACES / 4;
-/** Fewer texts are not worth the look. */
+/** Columns with fewer rows are not worth checking. */
 const ROWS_MIN = 64;
-/** So many may be new before one in `NEW_SHARE` has to be. */
+/** After this many distinct strings, at most one row in `NEW_SHARE` may add a new one. */
 const NEW_FIRST = 32;
 const NEW_SHARE = 8;
 
 const places = new Int32Array(PLACES * PLACE_WORDS);
 const numbers = new Uint16Array(PLACES);
 
-/** Texts of a column by number, in the order in which they come. */
+/** A column's distinct strings, numbered in first-seen order. */
 export interface RepeatedTexts {
-  /** For each row the number of its text. */
+  /** The dictionary index of each row. */
   readonly codes: Uint16Array;
-  /** The first row that has each text. */
+  /** The first row in which each distinct string occurs. */
   readonly firsts: readonly number[];
 }
 
-/** Undefined where many are different. `offsets` must have been checked. */
+/** Returns undefined if there are too many distinct strings. `offsets` must already be validated. */
 export function repeatedTexts(bytes: Uint8Array, offsets: Int32Array, count: number): RepeatedTexts | undefined {
   if (count < ROWS_MIN) return undefined;
   const words = wordsOf(bytes, offsets[count] as number);
@@ -31,7 +34,7 @@ export function repeatedTexts(bytes: Uint8Array, offsets: Int32Array, count: num
   const firsts: number[] = [];
   places.fill(-1);
   let from = 0;
-  // In steps, so that a column of other texts is left soon.
+  // Work in steps so that a high-cardinality column is abandoned early.
   for (let step = ROWS_MIN; from < count; step *= 2) {
     const to = Math.min(count, from + step);
     if (!number(words, offsets, from, to, codes, firsts)) return undefined;
@@ -83,7 +86,7 @@ function number(
   return true;
 }
 
-/** What lies between the first word and the last. */
+/** Compares the bytes between the first and last words. */
 function isSame(view: DataView, one: number, other: number, length: number): boolean {
   for (let at = WORD_BYTES; at < length - WORD_BYTES; at += WORD_BYTES)
     if (view.getInt32(one + at, true) !== view.getInt32(other + at, true)) return false;

@@ -1,25 +1,27 @@
 /**
- * Puts columns together into rows: a loop generated once a shape, so that all rows come out of one literal and have one hidden class.
- * Names of properties enter the source as JSON strings only.
+ * Assembles columns into rows. One loop is generated per shape, so all rows come from the same literal and share a
+ * hidden class. Property names enter the generated source only as JSON strings.
  */
 
-/** Makes `count` rows of the columns. `present[k]`: for a column whose values may be missing, 1 where there is one. */
+/**
+ * Builds `count` rows from the columns. For an optional column `k`, `present[k]` has 1 for each row that has a value.
+ */
 export type RowBuilder = (
   columns: readonly ArrayLike<unknown>[],
   count: number,
   present: readonly (Uint8Array | undefined)[],
 ) => unknown[];
 
-/** Makes one row of the numbers from `at` on. */
+/** Builds one row from the numbers starting at `at`. */
 export type RecordBuilder = (numbers: Float64Array, at: number) => unknown;
 
-/** Builders kept for reuse; see GATHERS_MAX. */
+/** Size of the builder caches. See GATHERS_MAX. */
 const BUILDERS_MAX = 500;
 const plainBuilders = new Map<string, RowBuilder>();
 const recordBuilders = new Map<string, RecordBuilder>();
 const classBuilders = new WeakMap<object, Map<string, RowBuilder>>();
 
-/** Columns of one kind of storage are read in code of their own, which V8 then keeps fast. */
+/** Returns a cache key for the columns' array types. Each combination gets its own code, which stays monomorphic. */
 function storage(columns: readonly ArrayLike<unknown>[]): string {
   let text = "";
   for (const column of columns) text += column instanceof Int32Array ? "i" : column instanceof Float64Array ? "d" : "a";
@@ -33,7 +35,7 @@ export function tupleBuilder(columns: readonly ArrayLike<unknown>[]): RowBuilder
   );
 }
 
-/** `isOptional[k]`: may column k be missing in a row? */
+/** `isOptional[k]` is true if a row may lack column `k`. */
 export function objectBuilder(
   names: readonly string[],
   isOptional: readonly boolean[],
@@ -50,7 +52,7 @@ export function objectBuilder(
   });
 }
 
-/** Instances of the class with this prototype; its constructor and setters do not run. */
+/** Builds instances of the class with this prototype, without running its constructor or setters. */
 export function instanceBuilder(
   prototype: object,
   names: readonly string[],
@@ -69,14 +71,16 @@ export function instanceBuilder(
   });
 }
 
-/** Of objects with these names, none of which is `__proto__`, or of arrays; part k lies at `places[k]` behind `at`. */
+/**
+ * Builds objects with the given field names (never `__proto__`), or arrays. Element `k` is read from `at + places[k]`.
+ */
 export function recordBuilder(names: readonly string[] | undefined, places: readonly number[]): RecordBuilder {
   const parts = places.map((place, k) => `${names ? `${JSON.stringify(names[k])}: ` : ""}numbers[at + ${place}]`);
   const body = names ? `return { ${parts.join(", ")} };` : `return [${parts.join(", ")}];`;
   return cached(recordBuilders, body, () => new Function("numbers", "at", body) as RecordBuilder);
 }
 
-/** A new object filled property by property, in order. */
+/** Emits code that creates an object and assigns its properties in order. */
 function assignments(
   names: readonly string[],
   isOptional: readonly boolean[],

@@ -1,28 +1,28 @@
-/** Which instances may be rows, and the refusal of the others. */
+/** Decides which class instances can be serialized as rows, and builds the errors for the others. */
 import { VolleyError } from "../wire/errors.js";
 import type { ClassRegistry, PrivateFields } from "./types.js";
 
 interface ClassLook {
-  /** Why its instances can never travel. */
+  /** Why the class's instances can never be serialized. */
   readonly refused?: { readonly why: string; readonly cure?: string };
-  /** The first of its private members. */
+  /** The class's first private member. */
   readonly privateMember?: string;
-  /** Its constructor gives the instance to a function, which may keep the state of instances elsewhere. */
+  /** The constructor passes `this` to a function, which may store the instance's state elsewhere. */
   readonly givesThisAway?: boolean;
   /** The name of a built-in class other than Object that it extends. */
   readonly builtinParent?: string | undefined;
 }
 
-/** A class of rows. `privates`: of one whose instances have private members. */
+/** A row class. `privates` is set if its instances have private members. */
 export interface RowClass {
   readonly classId: number;
   readonly privates: PrivateFields | undefined;
 }
 
-/** What a class's text says, by constructor. */
+/** Caches the result of inspecting each class's source. */
 const looks = new WeakMap<Function, ClassLook>();
 
-/** `cure`: what to do instead. */
+/** `cure` is a hint that tells the user what to do instead. */
 export function notTransferable(what: string, cure = "map it to plain data first"): VolleyError {
   return new VolleyError("ROW_NOT_TRANSFERABLE", `a row holds ${what}, which cannot leave its process; ${cure}`);
 }
@@ -32,8 +32,8 @@ export function describeFunction(value: Function): string {
 }
 
 /**
- * The class that made an object, judged by its prototype, or where that does not say by the object (in some packages several classes share a prototype); throws
- * ROW_NOT_TRANSFERABLE when there is none.
+ * Finds an object's class from its prototype or, failing that, from the object itself (in some packages several classes
+ * share a prototype). Throws ROW_NOT_TRANSFERABLE if there is none.
  */
 export function constructorOf(prototype: object, instance?: object): Function {
   for (const holder of [prototype, instance]) {
@@ -76,20 +76,23 @@ export function rowClassOf(prototype: object, classes: ClassRegistry, instance?:
   return { classId, privates };
 }
 
-/** The id of a class whose instances are no more than their properties; undefined for one with private members. Throws as `rowClassOf` does. */
+/**
+ * Returns the id of a class whose instances have no state beyond their properties, or undefined if it has private
+ * members. Throws the same errors as `rowClassOf`.
+ */
 export function openClassIdOf(prototype: object, classes: ClassRegistry, instance?: object): number | undefined {
   const { classId, privates } = rowClassOf(prototype, classes, instance);
   return privates === undefined ? classId : undefined;
 }
 
-/** For an instance of a class that extends a built-in one. */
+/** Returns the id of a class that extends a built-in class. */
 export function subclassIdOf(prototype: object, classes: ClassRegistry): number {
   const classId = openClassIdOf(prototype, classes);
   if (classId !== undefined) return classId;
   throw hiddenMember(constructorOf(prototype));
 }
 
-/** The refusal of an instance whose private members cannot be reached. */
+/** Creates the error for an instance whose private members are inaccessible. */
 export function hiddenMember(constructor: Function): VolleyError {
   return notTransferable(
     `an instance of the class ${nameOf(constructor)} with the private member ${privateMemberOf(constructor)} (only the class itself can read or create it)`,
@@ -97,7 +100,7 @@ export function hiddenMember(constructor: Function): VolleyError {
   );
 }
 
-/** The refusal of an object with a class's prototype that lacks the class's private members. */
+/** Creates the error for an object that has a class's prototype but lacks its private members. */
 export function unstamped(constructor: Function): VolleyError {
   return notTransferable(
     `an object with the prototype of the class ${nameOf(constructor)} but without its private members`,
@@ -139,8 +142,8 @@ function isBare(instance: object): boolean {
 }
 
 /**
- * Whether a constructor puts instances into a WeakMap or WeakSet, as compilers do for private members; or gives them to a function that may do so, where they have
- * nothing of their own.
+ * Whether the constructor adds instances to a WeakMap or WeakSet, as compilers do for private members. For an instance
+ * without own properties, passing `this` to any function counts.
  */
 export function keepsStateElsewhere(instance: object, constructor: Function): boolean {
   const body = constructorBody(Function.prototype.toString.call(constructor));
@@ -149,7 +152,10 @@ export function keepsStateElsewhere(instance: object, constructor: Function): bo
 
 const GIVES_AWAY = /[(,]\s*this\s*[,)]/;
 
-/** As far as brackets tell: texts with some of their own are rare there. */
+/**
+ * Extracts the constructor body by matching brackets. Brackets inside strings are not handled, since they are rare
+ * there.
+ */
 function constructorBody(source: string): string {
   const start = /\bconstructor\s*(?=\()/.exec(source);
   if (start === null) return "";
@@ -158,7 +164,7 @@ function constructorBody(source: string): string {
   return source.slice(body + 1, closing(source, body, "{}"));
 }
 
-/** Behind the bracket that closes the one at `start`. */
+/** Returns the index after the bracket that closes the one at `start`. */
 function closing(source: string, start: number, [open, close]: string): number {
   let depth = 1;
   let end = start + 1;
@@ -166,17 +172,20 @@ function closing(source: string, start: number, [open, close]: string): number {
   return end;
 }
 
-/** A private field that a class or one of its parents gives its instances; methods and accessors hold no state. Undefined when there is none. */
+/**
+ * Returns a private instance field of the class or its ancestors, if any. Ignores methods and accessors, which hold no
+ * state.
+ */
 export function privateStateOf(constructor: Function): string | undefined {
   return firstOfChain(constructor, true);
 }
 
-/** A private member that a class or one of its parents gives its instances; undefined when there is none. */
+/** Returns a private instance member of the class or its ancestors, if any. */
 export function privateMemberOf(constructor: Function): string | undefined {
   return firstOfChain(constructor, false);
 }
 
-/** The same of this class alone. What does not begin with # is kept by a compiler's helper. */
+/** Like `privateMemberOf`, but ignores ancestors. A result without a leading # describes a compiler helper. */
 export function ownPrivateMemberOf(constructor: Function): string | undefined {
   return privateMember(Function.prototype.toString.call(constructor), false);
 }
@@ -193,10 +202,10 @@ function firstOfChain(constructor: Function, fieldsOnly: boolean): string | unde
   return undefined;
 }
 
-/** Helpers of compilers that keep private members in WeakMaps. */
+/** Matches the compiler helpers that store private members in WeakMaps. */
 const COMPILED_PRIVATE = /\b_{1,2}(?:classPrivate\w+|private(?:Add|Get|Set|Method))\b/;
 
-/** The first private member that instances have, by the class's source without comments and strings. */
+/** Finds the first private instance member in a class's source, ignoring comments and strings. */
 function privateMember(source: string, fieldsOnly: boolean): string | undefined {
   const helper = COMPILED_PRIVATE.exec(source)?.[0];
   if (helper !== undefined) return `that its compiler keeps by ${helper}`;

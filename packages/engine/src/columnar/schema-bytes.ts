@@ -1,11 +1,11 @@
 import { encodeSchema } from "./arrow-schema.js";
 import { type ColumnType, typeKey } from "./column-type.js";
 
-/** Schemas kept by the types that made them: most blocks of a job have the same one. */
+/** Size of the cache of encoded schemas, which is keyed by row types. Most blocks of a job share a schema. */
 const SCHEMAS_MAX = 256;
 const schemas = new Map<string, Uint8Array>();
 
-/** The message with the schema of a block whose batches are of these row types. `codeBytes`: see BlockSchema. */
+/** Returns the schema message for a block with these row types. For `codeBytes`, see BlockSchema. */
 export function schemaBytes(
   variants: readonly ColumnType[],
   isFlat: boolean,

@@ -1,6 +1,6 @@
 /**
- * The order of pairs that lie in batches, by key, and the pairs in that order as new batches: no key and no value is made for it. Undefined where
- * the batches do not agree in their columns, or where the keys have no order that bytes and numbers tell.
+ * Sorts columnar batches of pairs by key into new batches, without materializing keys or values. Returns undefined if
+ * the batches' columns are incompatible, or if the keys cannot be ordered by their bytes or numeric values.
  */
 import { BlockWriter } from "./block-writer.js";
 import { ColumnBatch } from "./column-batch.js";
@@ -15,25 +15,25 @@ import { type SortColumn, sortColumns } from "./sort-indices.js";
 import { orderTexts } from "./sort-texts.js";
 import type { BatchView, ClassRegistry } from "./types.js";
 
-/** Keys that are longer tuples are compared as values: their first elements decide, most likely. */
+/** Longer tuple keys are compared as values, since their first elements most likely decide the order. */
 const TUPLE_WIDTH_MAX = 4;
-/** Offsets of 32 bits say no more, and are not far from what a buffer may have. */
+/** Limited by 32-bit offsets, and close to the maximum buffer size. */
 const BYTES_MAX = 2 ** 32 - 2 ** 16;
-/** About the bytes of a batch that is made: its columns stay in a core's cache. */
+/** Target size of an output batch in bytes, so that its columns stay in a core's cache. */
 const MADE_BYTES = 1 << 18;
 const MADE_ROWS_MIN = 8;
 const MADE_ROWS_MAX = 4096;
 
-/** Pairs of some batches under one type. */
+/** Batches of pairs with a common type. */
 export class PairBatches {
   readonly #batches: readonly ColumnBatch[];
   readonly #type: StructType;
   readonly #classes: ClassRegistry;
   readonly rowCount: number;
-  /** What texts of the keys were joined in to be ordered: the first column that is made lies there. */
+  /** Buffers in which the string keys were concatenated for sorting. The first output column reuses them. */
   #spare: Uint8Array[] = [];
 
-  /** Undefined unless all rows are pairs in columns of types that one type can hold. */
+  /** Returns undefined unless all rows are columnar pairs whose types can be merged into one. */
   static of(batches: readonly BatchView[], classes: ClassRegistry): PairBatches | undefined {
     const type = pairType(batches);
     if (batches.reduce((sum, batch) => sum + batch.byteLength, 0) > BYTES_MAX) return undefined;
@@ -47,7 +47,7 @@ export class PairBatches {
     this.rowCount = batches.reduce((sum, batch) => sum + batch.rowCount, 0);
   }
 
-  /** Rows in the default order of their keys; equal keys in the order of the batches. */
+  /** Returns the row indices in default key order. Equal keys keep their input order. */
   order(ascending: boolean): Uint32Array | undefined {
     const columns = sortableColumns(this.#pieces(0), this.#typeOf(0));
     if (columns === undefined) return undefined;
@@ -55,7 +55,7 @@ export class PairBatches {
     return sortColumns(columns, this.rowCount, ascending);
   }
 
-  /** Batches of the rows in an order. */
+  /** Yields batches of the rows in the given order. */
   *inOrder(order: Uint32Array): Generator<BatchView> {
     const place = placeColumn(this.#type, 0, 0, true);
     for (const { rowCount, columns } of this.#columns(place, order)) {
@@ -64,7 +64,7 @@ export class PairBatches {
     }
   }
 
-  /** The same batches, each as a block, which is written over when the next is asked for. */
+  /** Like `inOrder`, but yields each batch as a block, which is overwritten by the next one. */
   *blocksInOrder(order: Uint32Array): Generator<Uint8Array> {
     let room = new Uint8Array(0);
     const allocate = (length: number) => {
@@ -80,7 +80,7 @@ export class PairBatches {
     }
   }
 
-  /** Keys and values of one batch after the other. */
+  /** Yields the key and value columns of each output batch. */
   *#columns({ children }: ColumnPlace, order: Uint32Array): Generator<{ rowCount: number; columns: ColumnMaker[] }> {
     const gathers = children.map((_, element) => this.#gather(element, order));
     const step = this.#rowsPerBatch();
@@ -94,7 +94,7 @@ export class PairBatches {
     }
   }
 
-  /** Keys, or values, in an order: nothing is copied before the first look at them. */
+  /** Gathers the keys or the values in the given order. Nothing is copied until they are first accessed. */
   #gather(element: number, order: Uint32Array): ColumnGather {
     let gather: ColumnGather | undefined;
     return (rows, to, start) => {
@@ -120,7 +120,7 @@ export class PairBatches {
   }
 }
 
-/** The places of some fields among those of a type; undefined where its values might have one of them from elsewhere. */
+/** Returns a common pair type that all batches can be gathered as, or undefined if there is none. */
 function pairType(batches: readonly BatchView[]): StructType | undefined {
   const types: StructType[] = [];
   for (const batch of batches) {
@@ -140,7 +140,7 @@ function pairType(batches: readonly BatchView[]): StructType | undefined {
   return types.every((type) => canGather(type, merged)) ? merged : undefined;
 }
 
-/** Keys as numbers (so Dates and booleans too) and texts, each element of a tuple apart. */
+/** Converts keys to numeric (including Dates and booleans) and string sort columns, one per tuple element. */
 function sortableColumns(pieces: readonly ColumnPiece[], type: ColumnType): SortColumn[] | undefined {
   if (pieces.some(({ parts, place }) => place.type.kind === "null" || parts.hasNulls(place))) return undefined;
   switch (type.kind) {

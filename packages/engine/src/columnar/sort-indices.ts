@@ -1,8 +1,8 @@
 /**
- * The order of keys, as their indices. Stable: equal keys keep their order, whichever way the sort goes.
+ * Sorts keys and returns their indices. The sort is stable in both directions.
  *
- * Under the default order, numbers and strings are sorted by radix: of numbers the bits, of strings their bytes. All else is
- * merged by comparison. Tuples of these are sorted by their last element first.
+ * Under the default ordering, numbers are radix-sorted by their bits and strings by their bytes. Tuples of these are
+ * sorted one element at a time, starting with the last. Everything else uses merge sort.
  */
 import { compareValues } from "../lib/ordering.js";
 import { BatchTooLarge } from "./batch-too-large.js";
@@ -11,14 +11,17 @@ import { invertKeys, type RadixKeys, radixSort } from "./radix-sort.js";
 import { orderTexts, type SortTexts, sortTexts } from "./sort-texts.js";
 import { encodeStrings } from "./utf8-encode.js";
 
-/** Fewer keys are sorted by comparison: counting buckets costs more. */
+/** Fewer keys are sorted by comparison, which is cheaper than counting buckets. */
 const RADIX_MIN = 256;
-/** Keys that are longer arrays are sorted by comparison: their first elements decide, most likely. */
+/** Longer array keys are sorted by comparison, since their first elements most likely decide the order. */
 const TUPLE_WIDTH_MAX = 4;
 
 type Order = (a: unknown, b: unknown) => number;
 
-/** Indices of `keys` in ascending (or descending) order. Throws what `compare` throws; the default order throws UNSUPPORTED_KEY. */
+/**
+ * Returns the indices of `keys` in ascending or descending order. Propagates errors from `compare`; the default
+ * ordering throws UNSUPPORTED_KEY.
+ */
 export function sortIndices(keys: ArrayLike<unknown>, compare?: Order, ascending = true): Uint32Array {
   const count = keys.length;
   const indices = new Uint32Array(count);
@@ -33,10 +36,10 @@ export function sortIndices(keys: ArrayLike<unknown>, compare?: Order, ascending
   return indices;
 }
 
-/** Keys, or one element of each, in typed memory. */
+/** The keys, or one element of each key, in typed arrays. */
 export type SortColumn = Float64Array | Int32Array | SortTexts;
 
-/** The same for keys that are in columns already: the first column decides before the second. */
+/** Like `sortIndices`, for keys that are already in columns. The first column is the most significant. */
 export function sortColumns(columns: readonly SortColumn[], count: number, ascending: boolean): Uint32Array {
   const indices = new Uint32Array(count);
   for (let i = 0; i < count; i++) indices[i] = i;
@@ -48,7 +51,7 @@ export function sortColumns(columns: readonly SortColumn[], count: number, ascen
   return indices;
 }
 
-/** Keys as columns, or undefined when radix does not serve. */
+/** Converts keys to columns, or returns undefined if radix sort does not apply. */
 function columnsOf(keys: ArrayLike<unknown>): SortColumn[] | undefined {
   const single = columnOf(keys);
   if (single !== undefined) return [single];
@@ -71,7 +74,7 @@ function textsOf(keys: ArrayLike<unknown>): SortTexts | undefined {
   }
 }
 
-/** The elements of keys that are arrays of one length. */
+/** Splits keys that are arrays of equal length into one column per element. */
 function tupleColumns(keys: ArrayLike<unknown>): unknown[][] | undefined {
   const first = keys[0];
   if (!Array.isArray(first) || first.length === 0 || first.length > TUPLE_WIDTH_MAX) return undefined;
@@ -112,14 +115,17 @@ function areInt32(numbers: Float64Array): boolean {
   return true;
 }
 
-/** Unsigned words in the order of the numbers. */
+/** Maps int32s to unsigned words with the same order. */
 function intKeys(numbers: ArrayLike<number>): RadixKeys {
   const low = new Uint32Array(numbers.length);
   for (let i = 0; i < low.length; i++) low[i] = (numbers[i] as number) ^ 0x80000000;
   return { low };
 }
 
-/** Two words a number: positive ones with the sign bit set, negative ones with all bits turned. NaN comes last, -0 is 0. */
+/**
+ * Maps each double to two words with the same order, by setting the sign bit of positive numbers and inverting all bits
+ * of negative ones. NaN sorts last, and -0 equals 0.
+ */
 function doubleKeys(numbers: Float64Array): RadixKeys {
   const count = numbers.length;
   const low = new Uint32Array(count);

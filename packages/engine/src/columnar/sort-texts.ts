@@ -1,31 +1,35 @@
 /**
- * The order of texts, found from their bytes: by radix over eight bytes at a time, each run of those equal so far by the next eight. Small runs
- * are merged by comparison.
+ * Sorts strings by their bytes. Radix-sorts on eight bytes at a time, then sorts each run of equal prefixes by the next
+ * eight. Small runs use merge sort.
  */
 import { mergeSort } from "./merge-sort.js";
 import { invertKeys, type RadixKeys, radixSort } from "./radix-sort.js";
 
-/** UTF-8 whose bytes are in the order of the texts (`orderTexts`): the i-th is `bytes` from `offsets[i]` to `offsets[i + 1]`. */
+/**
+ * UTF-8 adjusted by `orderTexts` so that byte order matches string order. String `i` is `bytes` from `offsets[i]` to
+ * `offsets[i + 1]`.
+ */
 export interface SortTexts {
   readonly bytes: Uint8Array;
   readonly offsets: Uint32Array;
-  /** Whether a text has a byte 0: then zeros after its end cannot tell the order. */
+  /** Whether any string contains a zero byte, which would be indistinguishable from zero padding. */
   readonly hasZeros: boolean;
 }
 
-/** Fewer texts are sorted by comparison: counting buckets costs more. */
+/** Fewer strings are sorted by comparison, which is cheaper than counting buckets. */
 const RADIX_MIN = 256;
-/** Bytes that make one radix key. */
+/** Bytes per radix key. */
 const PREFIX_BYTES = 8;
-/** Lead bytes of characters of four bytes, of which UTF-16 makes two units from 0xD800 on. */
+/** First lead byte of four-byte characters, which UTF-16 encodes as surrogate pairs starting at 0xD800. */
 const FOUR_BYTES_FROM = 0xf0;
-/** Lead bytes of characters from U+E000 on, which UTF-16 puts behind those of four bytes. */
+/** First lead byte of characters from U+E000 on, which sort after surrogate pairs in UTF-16. */
 const LATE_FROM = 0xee;
 const LATE_SHIFT = 8;
 
 /**
- * Makes the order of the bytes that of UTF-16 code units, in place. They differ only where texts have characters of four bytes beside some from U+E000 to
- * U+FFFF: the lead bytes of the latter become larger than all others. Bytes without lone surrogates only.
+ * Adjusts UTF-8 in place so that byte order matches UTF-16 code unit order. The orders differ only when four-byte
+ * characters occur together with characters from U+E000 to U+FFFF, so the lead bytes of the latter are raised above all
+ * others. The input must not contain lone surrogates.
  */
 export function orderTexts(bytes: Uint8Array, offsets: Uint32Array): SortTexts {
   let [hasZeros, hasFour] = [false, false];
@@ -45,7 +49,7 @@ export function orderTexts(bytes: Uint8Array, offsets: Uint32Array): SortTexts {
   return { bytes, offsets, hasZeros };
 }
 
-/** Four bytes at a time. `bytes` starts at a multiple of 4. */
+/** Checks four bytes at a time. `bytes` must be 4-byte aligned. */
 function areAsciiWithoutZeros(bytes: Uint8Array): boolean {
   const words = new Int32Array(bytes.buffer, bytes.byteOffset, bytes.length >> 2);
   let bad = 0;
@@ -57,15 +61,15 @@ function areAsciiWithoutZeros(bytes: Uint8Array): boolean {
   return (bad & 0x80808080) === 0;
 }
 
-/** Sorts indices (of all texts) by them; equal ones keep their order. */
+/** Stably sorts `indices`, which must cover all the strings. */
 export function sortTexts(texts: SortTexts, indices: Uint32Array, ascending: boolean): void {
-  // Bytes in which the texts of the run at hand agree.
+  // Length of the common prefix of the current run.
   let same = 0;
   const compare = ascending
     ? (a: number, b: number): number => compareTexts(texts, a, b, same)
     : (a: number, b: number): number => compareTexts(texts, b, a, same);
   if (texts.hasZeros) return mergeSort(indices, 0, indices.length, compare);
-  // Runs wait on a list: texts may be long and alike.
+  // Use an explicit stack, because long similar strings would recurse too deeply.
   const runs: [start: number, end: number, from: number][] = [[0, indices.length, commonPrefix(texts)]];
   for (let run = runs.pop(); run !== undefined; run = runs.pop()) {
     const [start, end, from] = run;
@@ -82,7 +86,7 @@ export function sortTexts(texts: SortTexts, indices: Uint32Array, ascending: boo
   }
 }
 
-/** Sorts a part by its keys; returns the places in which they stand then. */
+/** Sorts `part` by its keys and returns the permutation that was applied. */
 function sortPart(keys: RadixKeys, part: Uint32Array): Uint32Array {
   const places = new Uint32Array(part.length);
   for (let i = 0; i < places.length; i++) places[i] = i;
@@ -93,7 +97,7 @@ function sortPart(keys: RadixKeys, part: Uint32Array): Uint32Array {
   return places;
 }
 
-/** Runs of equal prefixes that have more bytes to come. */
+/** Queues each run of equal prefixes for sorting by the following bytes. */
 function pushRuns(
   { low, high = low }: RadixKeys,
   places: Uint32Array,
@@ -111,7 +115,10 @@ function pushRuns(
   }
 }
 
-/** Eight bytes of each text from `from` on as two words, the first in the highest byte, zeros after a text's end. `hasMore`: some text is longer than `from`. */
+/**
+ * Packs eight bytes of each string, starting at `from`, into two zero-padded big-endian words. `hasMore` is true if any
+ * string is longer than `from`.
+ */
 function prefixKeys(
   { bytes, offsets }: SortTexts,
   indices: Uint32Array,
@@ -153,7 +160,7 @@ function wordAt(bytes: Uint8Array, at: number): number {
   );
 }
 
-/** Bytes with which all texts begin. */
+/** Returns the length in bytes of the prefix shared by all strings. */
 function commonPrefix({ bytes, offsets }: SortTexts): number {
   const count = offsets.length - 1;
   let length = count === 0 ? 0 : (offsets[1] as number);

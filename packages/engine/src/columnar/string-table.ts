@@ -1,9 +1,10 @@
 /**
- * From strings to dense slot numbers, as Int32Table. The strings themselves are let go: the table keeps their bytes. Those of up to 12 ASCII
- * characters lie in the places of the table, so that a look-up touches one cache line; of the others a hash and the length stand there, and the
- * bytes are compared when these agree.
+ * Maps strings to dense group ids, like Int32Table. The table stores their bytes and does not retain the strings.
+ * Strings of up to 12 ASCII characters are stored inline in the buckets, so a lookup touches one cache line. For other
+ * strings the bucket holds the hash and length, and the bytes are compared when both match.
  *
- * When changing this: a string and the same text in a column must get the same slot. Both are asked for by the same words.
+ * A JavaScript string and the same string in a column must get the same group id, so both paths must probe with the
+ * same words.
  */
 import { freshPlaces } from "../lib/fresh-places.js";
 import { KeyBytes } from "./key-bytes.js";
@@ -13,24 +14,27 @@ import { BYTES_BEHIND, TextViews } from "./text-views.js";
 import type { CodedTexts, TextColumn } from "./types.js";
 
 const BITS_MIN = 6;
-/** Words of a place: three of characters, and slot + 1 (0: free); for longer strings hash, first word and bytes, and -(slot + 1). */
+/**
+ * Words per bucket: three of characters, then group id + 1 (0 if empty). For long strings: the hash, the word offset,
+ * the byte length and -(group id + 1).
+ */
 const PLACE_WORDS = 4;
 const LOAD_MAX = 0.6;
-/** In place of a slot: the text is not a short one. */
+/** Returned instead of a group id when a string cannot be stored inline. */
 const LONG = -2;
 
-/** Places of so many words stay in the processor's caches: to read them ahead gains nothing. */
+/** A table of up to this many words stays in the CPU caches, so prefetching does not help. */
 const CACHED_WORDS = 1 << 16;
-/** Fewer texts of a column are looked up one by one. */
+/** Columns with fewer strings are looked up one at a time. */
 const LOCATED_MIN = 256;
 
 export class StringTable {
   #places = new Int32Array(PLACE_WORDS << BITS_MIN);
   #shift = 32 - BITS_MIN;
   readonly #keys = new KeyBytes();
-  /** For columns. */
+  /** Reused for column lookups. */
   #views: TextViews | undefined;
-  /** Nobody asks for it: without it V8 would leave out the reads of `locate`. */
+  /** Never read. It keeps V8 from eliminating the prefetch loads in `locate`. */
   // biome-ignore lint/correctness/noUnusedPrivateClassMembers: it is there to be written to
   #read = 0;
 
@@ -38,33 +42,36 @@ export class StringTable {
     return this.#keys.size;
   }
 
-  /** The keys in the order of their slots, as bytes. */
+  /** The keys as bytes, in group id order. */
   get bytes(): KeyBytes {
     return this.#keys;
   }
 
-  /** The key that a slot was given for. Cheap when slots are asked for in their order. */
+  /** Returns the key of a group id. Sequential access is cheap. */
   keyAt(slot: number): string {
     return this.#keys.textAt(slot);
   }
 
-  /** The slot of a key; a new key gets the next one. */
+  /** Returns a key's group id, assigning the next id to a new key. */
   slotOf(key: string): number {
     return this.#slotOf(key, true);
   }
 
-  /** The slot of a key, or -1. */
+  /** Returns a key's group id, or -1. */
   find(key: string): number {
     return this.#slotOf(key, false);
   }
 
-  /** The slots of the texts of a column, into `slots`; new ones get the next ones, or -1 without `insert`. No string is made. */
+  /**
+   * Writes the group ids of a string column to `slots`, without creating strings. New keys get the next ids, or -1 if
+   * `insert` is false.
+   */
   slotsOfColumn(column: TextColumn | CodedTexts, slots: Int32Array, insert: boolean): void {
     if ("codes" in column) return this.#slotsOfCodes(column, slots, insert);
     const { bytes, offsets, count } = column;
     const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
     let row = 0;
-    // Texts are read by words, whatever follows them: so not the last ones.
+    // Whole-word reads can overrun a string, so the last strings in the buffer are handled separately.
     let located = count;
     while (located > 0 && (offsets[located] as number) + BYTES_BEHIND > bytes.byteLength) located--;
     if (located >= LOCATED_MIN) {
@@ -84,11 +91,11 @@ export class StringTable {
     for (let i = 0; i < texts.count; i++) slots[i] = this.slotOfView(texts, i, insert);
   }
 
-  /** Each text is looked up when its first row comes: new ones have their slots in the order of the rows. */
+  /** Looks up each dictionary entry at its first row, so that new keys get their group ids in row order. */
   #slotsOfCodes({ codes, texts }: CodedTexts, slots: Int32Array, insert: boolean): void {
     const { bytes, offsets, count } = texts;
     const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
-    // What is not there now may be later.
+    // Without `insert`, results are not cached, because a missing key may be added later.
     const known = insert ? texts.slotsIn(this) : new Int32Array(count).fill(-1);
     const missing = insert ? undefined : new Uint8Array(count);
     for (let i = 0; i < codes.length; i++) {
@@ -103,7 +110,7 @@ export class StringTable {
     }
   }
 
-  /** The slot of the text of one row; a new one gets the next. */
+  /** Returns the group id of one row's string, assigning the next id to a new key. */
   slotOfText({ bytes, view, offsets }: TextRows, row: number): number {
     return this.#slotOfBytes(bytes, view, offsets[row] as number, offsets[row + 1] as number, true);
   }
@@ -112,7 +119,7 @@ export class StringTable {
     const length = end - start;
     let slot = LONG;
     if (length <= SHORT_LENGTH_MAX) {
-      // Short texts are read as three words, whatever follows them; where the bytes end, from a copy.
+      // Short strings are always read as three words, so near the end of the buffer they are read from a copy.
       slot =
         start <= bytes.byteLength - SHORT_LENGTH_MAX
           ? this.#shortSlotIn(view, start, length, insert)
@@ -122,15 +129,15 @@ export class StringTable {
   }
 
   /**
-   * Notes for each text what its look-up compares, and reads its place in the table: of a table that is larger than the processor's caches many places then
-   * come from memory at once, and not one after the other.
+   * Computes each string's probe words and prefetches its bucket. For a table larger than the CPU caches, this overlaps
+   * the cache misses.
    */
   locate(texts: TextViews): void {
     noteProbes(texts);
     if (this.#places.length > CACHED_WORDS) this.#read = this.#readPlaces(texts) | this.#readLongKeys(texts);
   }
 
-  /** A loop of its own: the shorter it is, the more reads are under way at once. */
+  /** A separate loop, because a shorter loop body keeps more loads in flight. */
   #readPlaces({ probes, count }: TextViews): number {
     const places = this.#places;
     const shift = this.#shift;
@@ -139,7 +146,9 @@ export class StringTable {
     return read;
   }
 
-  /** Of the keys at these places, those that lie elsewhere; for the others the first word of all, which spares a branch. */
+  /**
+   * Prefetches the out-of-line keys of these buckets. For inline keys it reads word 0 instead, which avoids a branch.
+   */
   #readLongKeys({ probes, count }: TextViews): number {
     const places = this.#places;
     const shift = this.#shift;
@@ -152,7 +161,10 @@ export class StringTable {
     return read;
   }
 
-  /** The slot of one of the texts that were located last; a new one gets the next, or -1 without `insert`. */
+  /**
+   * Returns the group id of a string from the last `locate` call. A new key gets the next id, or -1 if `insert` is
+   * false.
+   */
   slotOfView(texts: TextViews, index: number, insert = true): number {
     const { probes } = texts;
     const start = texts.starts[index] as number;
@@ -171,7 +183,7 @@ export class StringTable {
     );
   }
 
-  /** `LONG` for what `#slotOf` too would not take as a short string: bytes beyond ASCII, or zeros. */
+  /** Returns `LONG` for non-ASCII or zero bytes, which `#slotOf` does not treat as short strings either. */
   #shortSlotIn(view: DataView, start: number, length: number, insert: boolean): number {
     const mask = length << 2;
     const m0 = MASKS[mask] as number;
@@ -193,7 +205,7 @@ export class StringTable {
     let beyond = 0;
     for (let i = 0; i < length; i++) {
       const code = key.charCodeAt(i);
-      // Zero is what fills a shorter string up.
+      // Zero is excluded because it is the padding of shorter strings.
       beyond |= code | (code - 1);
       if (i < 4) first |= code << (i << 3);
       else if (i < 8) second |= code << ((i - 4) << 3);
@@ -221,7 +233,7 @@ export class StringTable {
     return slot;
   }
 
-  /** Of the text of so many bytes that was written behind the keys. */
+  /** Looks up the string of `length` bytes that is staged at the end of the key arena. */
   #longSlot(length: number, insert: boolean): number {
     return this.#hashedSlot(hashWords(this.#keys.words, this.#keys.top, length), length, insert);
   }
@@ -253,7 +265,7 @@ export class StringTable {
     const places = freshPlaces(old.length * 2);
     const mask = places.length - 1;
     this.#shift--;
-    // Place by place: the high bits of a hash are the place, so both tables are walked from one end to the other.
+    // Rehash in bucket order. Buckets come from the high bits of the hash, so both tables are accessed sequentially.
     for (let from = 0; from < old.length; from += PLACE_WORDS) {
       const slot = old[from + 3] as number;
       if (slot === 0) continue;

@@ -1,13 +1,16 @@
 /**
- * Finds out whether a column of texts is worth a dictionary. That shows late where many texts come before the first one comes again, as days do, so it is tried again as the block grows:
- * what that costs stays a small share of what it costs to write the block.
+ * Decides whether a string column is worth dictionary encoding. Repetition can appear late, as with dates, so the
+ * attempt is repeated as the block grows, while keeping its cost a small fraction of writing the block.
  */
 
 import { TextDictionary } from "./text-dictionary.js";
 
-/** Columns of so few rows are not worth it. */
+/** Columns with fewer rows are not worth encoding. */
 const ROWS_MIN = 64;
-/** So many texts may be new before a dictionary is left, and one more for so many rows that were written before it. */
+/**
+ * A dictionary may have `NEW_FIRST` distinct strings before it is abandoned, plus one per `TRIED_SHARE` rows already
+ * written.
+ */
 const NEW_FIRST = 32;
 const TRIED_SHARE = 64;
 
@@ -18,11 +21,11 @@ export interface EncodedTexts {
 
 export class TextCoder {
   #dictionary: TextDictionary | undefined;
-  /** How many new texts the last one was allowed that was left. */
+  /** The limit on new strings of the last abandoned dictionary. */
   #tried = 0;
   #rows = 0;
 
-  /** The texts of a batch as codes; undefined where they are left as they are. */
+  /** Dictionary-encodes a batch's strings, or returns undefined to leave them unencoded. */
   encode(bytes: Uint8Array, offsets: Int32Array): EncodedTexts | undefined {
     const newMax = NEW_FIRST + this.#rows / TRIED_SHARE;
     const count = offsets.length - 1;

@@ -1,6 +1,6 @@
 /**
- * The different texts of a column, over all batches of a block: a row has the number of its text in place of the text. It is left once too many texts are new, as those of
- * ids and comments are.
+ * Builds the dictionary of a string column across all batches of a block, so that rows can store indices instead of
+ * strings. The dictionary is abandoned if too many strings are distinct, as with ids or comments.
  */
 
 import { textsInRows } from "./dictionary-texts.js";
@@ -9,25 +9,26 @@ import { WORD_BYTES } from "./text-words.js";
 const PLACES_MIN = 1 << 8;
 const BYTES_MIN = 1 << 10;
 /**
- * Of a place: the first word of a text, its last, the second, the one before the last, its length, and its number + 1. Free: all are 0. Texts of up to four words are known by
- * these alone; of longer ones all words are in the hash, in place of the last but one.
+ * Each bucket holds a string's first, last, second and second-to-last words, its length and its index + 1. An empty
+ * bucket is all zeros. These identify a string of up to four words. For longer strings, a hash of the middle words
+ * replaces the second-to-last word.
  */
 const PLACE_WORDS = 8;
 const LENGTH = 4;
 const NUMBER = 5;
 const KNOWN_BYTES = 4 * WORD_BYTES;
 const LOAD_MAX = 0.5;
-/** Besides those that may be new anyway, one text in so many. */
+/** Beyond the initial allowance, one row in this many may add a new string. */
 const NEW_SHARE = 8;
-/** What a code can say. */
+/** The number of distinct 16-bit indices. */
 const TEXTS_MAX = 1 << 16;
 
-/** What a place would say of the text that `findCodes` did not find, and which place it is. */
+/** The bucket contents and position for the string that `findCodes` last failed to find. */
 const missed = new Int32Array(PLACE_WORDS);
 let missedAt = 0;
 
 export class TextDictionary {
-  /** So many texts may be new before most have to be known. */
+  /** The number of new strings allowed before most rows must be repeats. */
   readonly newMax: number;
   #places = new Int32Array(PLACES_MIN * PLACE_WORDS);
   #offsets = new Int32Array(PLACES_MIN + 1);
@@ -41,12 +42,12 @@ export class TextDictionary {
     this.newMax = newMax;
   }
 
-  /** How many texts there are. */
+  /** The number of distinct strings. */
   get count(): number {
     return this.#count;
   }
 
-  /** `count + 1` positions in `bytes`. */
+  /** The `count + 1` offsets into `bytes`. */
   get offsets(): Int32Array {
     return this.#offsets.subarray(0, this.#count + 1);
   }
@@ -55,7 +56,10 @@ export class TextDictionary {
     return this.#bytes.subarray(0, this.#offsets[this.#count]);
   }
 
-  /** For each text the number that it has here. Undefined where too many are new: then the dictionary is left as it was before. */
+  /**
+   * Returns the dictionary index of each string. If too many are new, rolls back this call's entries, abandons the
+   * dictionary and returns undefined.
+   */
   codesOf(bytes: Uint8Array, offsets: Int32Array): Uint16Array | undefined {
     if (this.#isLeft) return undefined;
     const before = this.#count;
@@ -75,18 +79,18 @@ export class TextDictionary {
     return codes;
   }
 
-  /** The texts of rows. */
+  /** Expands dictionary indices into strings. */
   textsOf(codes: Uint16Array): { bytes: Uint8Array; offsets: Int32Array } {
     return textsInRows(this, codes);
   }
 
-  /** Takes the text that was missed last. */
+  /** Inserts the string that was last missed. */
   #add(source: DataView, start: number, end: number): void {
     missed[NUMBER] = this.#count + 1;
     copyPlace(missed, 0, this.#places, missedAt);
     const at = this.#offsets[this.#count] as number;
     const until = at + end - start;
-    // Words of texts are read whole.
+    // Strings are accessed in whole words, so keep one word of padding.
     if (until + WORD_BYTES > this.#bytes.length) {
       const longer = new Uint8Array(Math.max(until + WORD_BYTES, this.#bytes.length * 2));
       longer.set(this.#bytes.subarray(0, at));
@@ -99,7 +103,7 @@ export class TextDictionary {
     if (this.#count * PLACE_WORDS > this.#places.length * LOAD_MAX) this.#grow();
   }
 
-  /** There are more offsets than places may be taken. */
+  /** Also grows the offsets array, which always has more entries than the load factor allows buckets to be filled. */
   #grow(): void {
     const [old, places] = [this.#places, new Int32Array(this.#places.length * 2)];
     for (let from = 0; from < old.length; from += PLACE_WORDS) {
@@ -117,7 +121,7 @@ export class TextDictionary {
 
 const NO_PLACES = new Int32Array(0);
 
-/** Where a text is looked for first, before the mask of the table. */
+/** Returns a string's initial probe position, before the table mask is applied. */
 function placeOf(first: number, last: number, second: number, third: number, length: number): number {
   let hash = Math.imul(first + Math.imul(last, 0x85ebca77), 0x9e3779b1) + length;
   if (length > 2 * WORD_BYTES)
@@ -125,7 +129,7 @@ function placeOf(first: number, last: number, second: number, third: number, len
   return (hash ^ (hash >>> 15)) << 3;
 }
 
-/** The same for what stands in a place. */
+/** Like `placeOf`, for the entry stored in a bucket. */
 function placeIn(places: Int32Array, at: number): number {
   const [first, last] = [places[at] as number, places[at + 1] as number];
   return placeOf(first, last, places[at + 2] as number, places[at + 3] as number, places[at + LENGTH] as number);
@@ -136,8 +140,8 @@ function copyPlace(from: Int32Array, at: number, to: Int32Array, place: number):
 }
 
 /**
- * Gives codes to texts from row `from` on, until one is not there: the row of that one, or how many rows there are. All that it works with is passed to it, which takes V8 half of the time that
- * fields of an object would.
+ * Assigns indices to strings from row `from` until one is not found. Returns that row, or the row count. All state is
+ * passed as arguments, which V8 runs in half the time of reading object fields.
  */
 function findCodes(
   places: Int32Array,
@@ -193,7 +197,7 @@ function findCodes(
   return codes.length;
 }
 
-/** Of the words between the second and the last. */
+/** Hashes the words between the second and the last. */
 function hashOfMiddle(source: DataView, start: number, end: number): number {
   let hash = 0;
   for (let at = start + 2 * WORD_BYTES; at < end - WORD_BYTES; at += WORD_BYTES)
@@ -201,14 +205,14 @@ function hashOfMiddle(source: DataView, start: number, end: number): number {
   return hash;
 }
 
-/** Whether a text is alike between its first word and its last. */
+/** Compares two strings between their first and last words. */
 function isSame(source: DataView, start: number, length: number, own: DataView, from: number): boolean {
   for (let at = WORD_BYTES; at < length - WORD_BYTES; at += WORD_BYTES)
     if (source.getInt32(start + at, true) !== own.getInt32(from + at, true)) return false;
   return true;
 }
 
-/** Of texts of `byteLength` bytes, with room for a word behind them. */
+/** Returns a view of `byteLength` bytes of strings, followed by one word of padding. */
 function viewOf(bytes: Uint8Array, byteLength: number): DataView {
   const { buffer, byteOffset } = bytes;
   if (byteOffset + byteLength + WORD_BYTES <= buffer.byteLength) return new DataView(buffer, byteOffset);

@@ -1,10 +1,10 @@
-/** What a table of strings compares to find a text: of a short one its three words, of any other a hash first. */
+/** Computes the probes for string table lookups: the three words of a short string, or the hash of any other. */
 
 import type { TextViews } from "./text-views.js";
 
 export const SHORT_LENGTH_MAX = 12;
 
-/** By length, for each of three words: the bytes that a short string of this length has in it. */
+/** For each length, the masks that select a short string's bytes in each of its three words. */
 export const MASKS = new Int32Array((SHORT_LENGTH_MAX + 1) * 4);
 for (let length = 0; length <= SHORT_LENGTH_MAX; length++) {
   for (let at = 0; at < length; at++) MASKS[length * 4 + (at >> 2)] = (2 ** (8 * ((at & 3) + 1)) - 1) | 0;
@@ -37,7 +37,7 @@ export function noteProbes({ view, starts, ends, count, probes, areShort }: Text
   }
 }
 
-/** Whether the words of a short text are ASCII and have no zeros but those behind it; `m0` to `m2` are its masks. */
+/** Whether a short string's words are ASCII, with no zero bytes other than padding. `m0` to `m2` are its masks. */
 export function areShortWords(
   first: number,
   second: number,
@@ -50,17 +50,17 @@ export function areShortWords(
   return (((first | second | third) & 0x80808080) | zeros) === 0;
 }
 
-/** Not zero when one of a word's bytes is. */
+/** Returns nonzero if any byte of the word is zero. */
 function zerosIn(word: number): number {
   return (word - 0x01010101) & ~word & 0x80808080;
 }
 
-/** Of use in tables only: high bits count, and all words reach them (murmur3's last steps). */
+/** A hash for table lookups only. Tables use the high bits, which murmur3's finalizer makes depend on every word. */
 export function hashOfWords(first: number, second: number, third: number): number {
   return finalize(Math.imul(first, 0x9e3779b1) ^ Math.imul(second, 0x85ebca77) ^ Math.imul(third, 0xc2b2ae3d));
 }
 
-/** Of a text of `length` bytes whose last word is filled up with zeros. */
+/** Hashes a string of `length` bytes whose last word is zero-padded. */
 export function hashWords(words: Int32Array, start: number, length: number): number {
   let hash = length;
   const end = start + ((length + 3) >>> 2);
@@ -68,7 +68,7 @@ export function hashWords(words: Int32Array, start: number, length: number): num
   return finalize(hash);
 }
 
-/** The same of one that is not empty, and that anything may follow. */
+/** Like `hashWords`, for a non-empty string that is followed by arbitrary bytes. */
 function hashBytes(view: DataView, start: number, length: number): number {
   let hash = length;
   const last = start + ((length - 1) & ~3);

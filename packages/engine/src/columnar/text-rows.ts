@@ -1,11 +1,11 @@
 import type { TextColumn } from "./types.js";
 import { textReader } from "./utf8-decode.js";
 
-/** A column's texts for who asks for them row by row: as bytes, and as strings where there is no other way. */
+/** Row-by-row access to a string column: as bytes, or as strings when necessary. */
 export class TextRows {
   readonly bytes: Uint8Array;
   readonly view: DataView;
-  /** Text `i` lies between `offsets[i]` and `offsets[i + 1]`. */
+  /** String `i` spans `offsets[i]` to `offsets[i + 1]`. */
   readonly offsets: Int32Array;
   readonly #read: (row: number) => string;
 

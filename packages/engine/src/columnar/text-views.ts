@@ -1,6 +1,6 @@
 /**
- * Texts where they lie in UTF-8, many at a time: a string is made only of one that somebody asks for. What cuts lines into words fills them, and fills
- * them again when all have been seen.
+ * A batch of zero-copy UTF-8 string views. A JavaScript string is created only on request. The code that splits lines
+ * into words fills the batch and refills it once it is consumed.
  */
 
 interface NodeBuffer {
@@ -9,17 +9,17 @@ interface NodeBuffer {
 }
 export const nodeBuffer = Buffer.prototype as unknown as NodeBuffer;
 
-/** Texts at a time: what is noted of them fits into a processor's nearest cache. */
+/** Strings per batch, chosen so that their metadata fits in the L1 cache. */
 export const TEXTS_MAX = 1024;
 
-/** Bytes that follow the last text, so that short ones can be read as words. */
+/** Padding after the last string, so that short strings can be read as whole words. */
 export const BYTES_BEHIND = 12;
 
 const NO_BYTES = new Uint8Array(BYTES_BEHIND);
 const NO_VIEW = new DataView(NO_BYTES.buffer);
 
 export class TextViews {
-  /** Sound UTF-8, with `BYTES_BEHIND` more. */
+  /** Valid UTF-8, followed by `BYTES_BEHIND` bytes of padding. */
   bytes: Uint8Array = NO_BYTES;
   view: DataView = NO_VIEW;
   /** Whether all of the bytes are ASCII. */
@@ -27,12 +27,12 @@ export class TextViews {
   readonly starts = new Int32Array(TEXTS_MAX);
   readonly ends = new Int32Array(TEXTS_MAX);
   count = 0;
-  /** What a key table has noted for its look-ups: four words a text. */
+  /** Lookup probes computed by a key table, four words per string. */
   readonly probes = new Int32Array(TEXTS_MAX * 4);
-  /** 1 where these are all that has to be compared. */
+  /** 1 for each string whose probe words are enough to compare it. */
   readonly areShort = new Uint8Array(TEXTS_MAX);
 
-  /** Takes the first texts of a column, as many as there is room for. */
+  /** Loads as many of a column's leading strings as fit. */
   show(bytes: Uint8Array, view: DataView, offsets: Int32Array): void {
     this.bytes = bytes;
     this.view = view;
@@ -42,7 +42,7 @@ export class TextViews {
     this.ends.set(offsets.subarray(1, this.count + 1));
   }
 
-  /** Lets go of the bytes, which may be part of a large block. */
+  /** Releases the bytes, which may be part of a large block. */
   clear(): void {
     this.bytes = NO_BYTES;
     this.view = NO_VIEW;
@@ -67,23 +67,26 @@ export class TextViews {
     let units = 0;
     for (let at = start; at < end; at++) {
       const byte = this.bytes[at] as number;
-      // A byte that continues a character counts nothing, the first of four is two units.
+      // Continuation bytes do not count, and a four-byte character is two code units.
       if ((byte & 0xc0) !== 0x80) units += byte < 0xf0 ? 1 : 2;
     }
     return units;
   }
 
-  /** Whether the text is `value`. */
+  /** Whether the string equals `value`. */
   equals(index: number, value: string): boolean {
     const [start, end] = [this.starts[index] as number, this.ends[index] as number];
     return isText(this.bytes, start, end, value) ?? this.at(index) === value;
   }
 }
 
-/** Whether these bytes are `value`; undefined where that has characters beyond ASCII: then the text must be had as a string. */
+/**
+ * Whether the bytes equal `value`. Returns undefined if `value` is not ASCII, in which case the caller must compare
+ * strings.
+ */
 export function isText(bytes: Uint8Array, start: number, end: number, value: string): boolean | undefined {
   const length = end - start;
-  // Each unit of a string takes one to three bytes.
+  // Each UTF-16 code unit takes one to three bytes.
   if (length < value.length || length > value.length * 3) return false;
   for (let at = 0; at < value.length; at++) {
     const unit = value.charCodeAt(at);

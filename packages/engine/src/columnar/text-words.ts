@@ -1,14 +1,17 @@
-/** Texts of a column as words of four bytes, for who compares them: the first, whose bytes behind a shorter text do not count, and the last. */
+/**
+ * Reads a column's strings as four-byte words for comparison by first and last word. For a string shorter than a word,
+ * the excess bytes of the first word are ignored.
+ */
 
 export const WORD_BYTES = 4;
 
-/** Bytes with room for a word before and behind them; the first is at `base`. */
+/** Bytes with one word of padding on each side. The data starts at `base`. */
 export interface Words {
   readonly view: DataView;
   readonly base: number;
 }
 
-/** Of bytes of which `end` are texts. */
+/** Returns a padded view of the first `end` bytes. */
 export function wordsOf(bytes: Uint8Array, end: number): Words {
   const { buffer, byteOffset } = bytes;
   if (byteOffset >= WORD_BYTES && byteOffset + end + WORD_BYTES <= buffer.byteLength)

@@ -1,4 +1,4 @@
-/** From three int32 to dense slot numbers, as Int32Table. Who has fewer leaves the others 0. */
+/** Maps triples of int32s to dense group ids, like Int32Table. Callers with fewer components pass 0 for the rest. */
 import { freshPlaces } from "../lib/fresh-places.js";
 import { LOAD_MAX } from "./int32-table.js";
 import { hashOfWords } from "./text-probes.js";
@@ -7,13 +7,13 @@ const BITS_MIN = 6;
 const SMALL_PLACES = 1 << 17;
 
 export class TripleTable {
-  /** Of memory for each key, beside its place: what `parts` are read from. */
+  /** Memory per key in addition to its bucket, for the array that `parts` reads from. */
   static readonly KEY_BYTES = 32;
 
-  /** The three of each place, and slot + 1 (0: free). */
+  /** Each bucket holds the three components and the group id + 1 (0 if empty). */
   #places = new Int32Array(4 << BITS_MIN);
   #shift = 32 - BITS_MIN;
-  /** By slot; the fourth word is free. */
+  /** Keys by group id. The fourth word is unused. */
   #keys = new Int32Array(4 << BITS_MIN);
   #size = 0;
 
@@ -21,12 +21,12 @@ export class TripleTable {
     return this.#size;
   }
 
-  /** One of the three. */
+  /** Returns one component of a key. */
   partAt(slot: number, part: number): number {
     return this.#keys[slot * 4 + part] as number;
   }
 
-  /** The slot of a key; a new one gets the next, or -1 without `insert`. */
+  /** Returns a key's group id. A new key gets the next id, or -1 if `insert` is false. */
   slotOf(first: number, second: number, third: number, insert: boolean): number {
     const places = this.#places;
     const mask = places.length - 1;
@@ -38,7 +38,7 @@ export class TripleTable {
     return insert ? this.#insert(at, first, second, third) : -1;
   }
 
-  /** The slots of many keys, into `slots`, as `slotOf`. */
+  /** Like `slotOf` for many keys, writing the group ids to `slots`. */
   slotsOf(
     firsts: Int32Array,
     seconds: Int32Array | undefined,
@@ -53,14 +53,14 @@ export class TripleTable {
     }
   }
 
-  /** One of the three of each key, in the order of their slots. */
+  /** Returns one component of every key, in group id order. */
   parts(part: number): Int32Array {
     const parts = new Int32Array(this.#size);
     for (let slot = 0; slot < parts.length; slot++) parts[slot] = this.#keys[slot * 4 + part] as number;
     return parts;
   }
 
-  /** Replaces one of the three by what `codes` has for its slot. No two keys may become the same. */
+  /** Replaces one component of each key with `codes[slot]`. The keys must remain distinct. */
   recode(part: number, codes: Int32Array): void {
     const [keys, places] = [this.#keys, this.#places];
     for (let slot = 0; slot < this.#size; slot++) keys[slot * 4 + part] = codes[slot] as number;
@@ -81,7 +81,7 @@ export class TripleTable {
     }
     put(this.#keys, slot * 4, first, second, third, 0);
     if (this.#size * 4 > this.#places.length * LOAD_MAX) {
-      // A small table grows faster, as Int32Table.
+      // Small tables grow faster, as in Int32Table.
       const bits = this.#places.length < SMALL_PLACES ? 2 : 1;
       this.#shift -= bits;
       this.#move(this.#places.length << bits);
@@ -89,7 +89,10 @@ export class TripleTable {
     return slot;
   }
 
-  /** Puts all keys into a new table of so many words. Place by place: the high bits of a hash are the place, so both tables are walked from one end to the other. */
+  /**
+   * Rehashes into a new table of `length` words, in bucket order. Buckets come from the high bits of the hash, so both
+   * tables are accessed sequentially.
+   */
   #move(length: number): void {
     const old = this.#places;
     const places = freshPlaces(length);

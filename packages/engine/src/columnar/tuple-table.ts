@@ -1,8 +1,10 @@
 /**
- * From tuples, or objects with fields of the same names, to dense slot numbers, as Int32Table. No key is kept: each place of them has codes, which are equal where the items are. An int32 is its own
- * code; once a place has seen anything else, the code of an item is its slot in an index of that place.
+ * Maps tuples, or objects with the same field names, to dense group ids, like Int32Table. Keys are not retained.
+ * Instead, each element is mapped to an int32 code, and equal elements get equal codes. An int32 is its own code; once
+ * a position has seen any other value, its codes are group ids from a KeyIndex for that position.
  *
- * The codes of the first three places are found together. Those of further ones, two at a time, with the slot of what stands before them.
+ * The codes of the first three positions are looked up together. Further positions are looked up two at a time, along
+ * with the group id of the preceding prefix.
  */
 import { hashInt32, hashRecords, hashTuples } from "../lib/hash.js";
 import { hasHiddenProperties, isBareArray } from "../lib/own-properties.js";
@@ -12,24 +14,27 @@ import { RecordFields } from "./record-fields.js";
 import { TripleTable } from "./triple-table.js";
 import type { CodedTexts, TextColumn } from "./types.js";
 
-/** In place of a slot: the table cannot hold the key. */
+/** Returned instead of a group id when the table cannot hold the key. */
 export const NOT_HELD = -2;
-/** In place of the third item of a pair. */
+/** Passed as the third element of a pair. */
 export const NO_ITEM = Symbol("no item");
-/** Longer ones are no tuples to blocks either. */
+/** Blocks do not treat longer arrays as tuples either. */
 export const WIDTH_MAX = 8;
-/** Places whose codes are found with the slot of those before. */
+/** Number of positions looked up along with the group id of the preceding prefix. */
 const PLACES_MORE = 2;
 
-/** The items of one place of many tuples. */
+/** The elements at one position of many tuples. */
 export type Items = ArrayLike<unknown> | TextColumn | CodedTexts;
 
-/** Whether a key is an array of a few items, without a class or properties of its own. Whether the items are primitives shows when they are looked up. */
+/**
+ * Whether a key is a short array with no subclass or extra properties. Its elements are checked when they are looked
+ * up.
+ */
 export function isTuple(key: unknown): key is readonly unknown[] {
   return Array.isArray(key) && key.length > 0 && key.length <= WIDTH_MAX && isBareArray(key);
 }
 
-/** The names of an object's fields, where it is a plain one with a few of them. Objects with hidden properties do not count. */
+/** Returns the field names of a small plain object without hidden properties, otherwise undefined. */
 export function namesOfRecord(key: unknown): readonly string[] | undefined {
   if (typeof key !== "object" || key === null || Object.getPrototypeOf(key) !== Object.prototype) return undefined;
   const names = Object.keys(key);
@@ -39,14 +44,14 @@ export function namesOfRecord(key: unknown): readonly string[] | undefined {
 
 export class TupleTable {
   readonly width: number;
-  /** Of objects: the names of their fields, in the order of the places. */
+  /** For object keys, the field names in position order. */
   readonly names: readonly string[] | undefined;
   readonly #fields: RecordFields | undefined;
   readonly #makeIndex: () => KeyIndex;
   readonly #first = new TripleTable();
-  /** For places behind the third. */
+  /** Tables for the positions after the third. */
   readonly #further: readonly TripleTable[];
-  /** The last of them: its slots are those of the keys. */
+  /** The last table, whose group ids are those of the complete keys. */
   readonly #last: TripleTable;
   readonly #indices: (KeyIndex | undefined)[];
 
@@ -64,12 +69,15 @@ export class TupleTable {
     return this.#last.size;
   }
 
-  /** By place, the index that knows its items; undefined where all of them are int32. */
+  /** The index of each position's elements, or undefined if they are all int32. */
   get indices(): readonly (KeyIndex | undefined)[] {
     return this.#indices;
   }
 
-  /** The slot of a key; a new key gets the next one, or -1 without `insert`. `isRecord`: it is known to have no hidden properties. Throws UNSUPPORTED_KEY. */
+  /**
+   * Returns a key's group id. A new key gets the next id, or -1 if `insert` is false. `isRecord` means that the key is
+   * known to have no hidden properties. Throws UNSUPPORTED_KEY.
+   */
   slotOf(key: unknown, insert: boolean, isRecord = false): number {
     const fields = this.#fields;
     if (fields === undefined) return isTuple(key) ? this.#slotOfParts(key, insert) : NOT_HELD;
@@ -78,8 +86,9 @@ export class TupleTable {
   }
 
   /**
-   * The slot of what `slotOf` does not take, though it may equal a key that is held: an object whose fields have another order, an array with properties of its own (what `match` gives).
-   * It is known to be a key. -1: it equals none.
+   * Looks up a valid key that `slotOf` rejects but that may still equal a stored key, such as an object with a
+   * different field order or an array with extra properties (like the result of `match`). Returns -1 if there is no
+   * equal key.
    */
   findOther(key: unknown): number {
     const { names, width } = this;
@@ -113,13 +122,16 @@ export class TupleTable {
     return slot;
   }
 
-  /** The slot of a key that is not made, in a table of pairs, or with a third item in one of triples. */
+  /** Returns the group id of a pair or triple without allocating it. The table must have the matching width. */
   slotOfItems(first: unknown, second: unknown, third: unknown): number {
     const last = third === NO_ITEM ? 0 : this.#codeOf(2, third, true);
     return this.#first.slotOf(this.#codeOf(0, first, true), this.#codeOf(1, second, true), last, true);
   }
 
-  /** The slots of many keys, whose items are given place by place, into `slots`, as `slotOf`. False where the table cannot hold them. Throws UNSUPPORTED_KEY. */
+  /**
+   * Like `slotOf` for many keys, passed as one column per position, writing the group ids to `slots`. Returns false if
+   * the table cannot hold them. Throws UNSUPPORTED_KEY.
+   */
   slotsOf(places: readonly Items[], slots: Int32Array, insert: boolean): boolean {
     const codes: Int32Array[] = [];
     for (const [place, items] of places.entries()) {
@@ -145,7 +157,9 @@ export class TupleTable {
     return this.#fields === undefined ? key : this.#fields.make(key);
   }
 
-  /** An item of a key: itself where its place has no index, otherwise its slot there. */
+  /**
+   * Returns the code of a key's element: the element itself if its position has no index, otherwise its group id there.
+   */
   codeAt(slot: number, place: number): number {
     const { at, table, part } = this.#holderOf(place);
     let before = slot;
@@ -154,7 +168,7 @@ export class TupleTable {
     return table.partAt(before, part);
   }
 
-  /** The `hashKey` of each key, in the order of their slots. */
+  /** Returns the `hashKey` of each key, in group id order. */
   hashes(): Uint32Array {
     const { size } = this;
     const places = this.#indices.map((index, place) => {
@@ -169,7 +183,7 @@ export class TupleTable {
     return this.names === undefined ? hashTuples(places, size) : hashRecords(this.names, places, size);
   }
 
-  /** About how many bytes of memory a key takes. */
+  /** Estimates a key's memory use in bytes. */
   sizeAt(slot: number): number {
     let bytes = 0;
     for (const table of [this.#first, ...this.#further]) bytes += (TripleTable.KEY_BYTES * table.size) / this.size;
@@ -178,14 +192,14 @@ export class TupleTable {
     return bytes;
   }
 
-  /** Which table has the codes of a place, and as which part; `at`: its number among the further ones. */
+  /** Returns the table and component that hold a position's codes. `at` is the table's index in `#further`. */
   #holderOf(place: number): { readonly at: number; readonly table: TripleTable; readonly part: number } {
     if (place < 3) return { at: -1, table: this.#first, part: place };
     const at = Math.floor((place - 3) / PLACES_MORE);
     return { at, table: this.#further[at] as TripleTable, part: 1 + ((place - 3) % PLACES_MORE) };
   }
 
-  /** Of an item that is not there -1, which no key has in a place with an index. */
+  /** Returns -1 for an absent element. No stored key has that code at an indexed position. */
   #codeOf(place: number, item: unknown, insert: boolean): number {
     const index = this.#indices[place];
     if (index === undefined && typeof item === "number" && (item | 0) === item) return item;
@@ -201,7 +215,7 @@ export class TupleTable {
     return insert ? index.slotsOf(items) : index.findAll(items);
   }
 
-  /** From now on the codes of a place are the slots of an index. */
+  /** Switches a position from raw int32 codes to the group ids of an index. */
   #index(place: number): KeyIndex {
     const index = this.#makeIndex();
     const { table, part } = this.#holderOf(place);

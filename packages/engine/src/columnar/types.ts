@@ -1,87 +1,107 @@
 /**
  * The contract between rows and blocks.
  *
- * A block is an Arrow IPC stream: one schema, any number of record batches. Every JavaScript value comes back as it was: `-0`, NaN,
- * undefined apart from null, holes, bigint, Date, typed arrays, Map, Set, RegExp, lone surrogates, class instances, cycles and shared
- * references within a row. What cannot leave the process (functions, symbols, promises, WeakMaps) is ROW_NOT_TRANSFERABLE.
+ * A block is an Arrow IPC stream with one schema and any number of record batches. Values round-trip exactly, including
+ * `-0`, NaN, undefined as distinct from null, array holes, bigint, Date, typed arrays, Map, Set, RegExp, lone
+ * surrogates, class instances, and cycles and shared references within a row. Values that cannot be serialized
+ * (functions, symbols, promises, WeakMaps) throw ROW_NOT_TRANSFERABLE.
  */
 
 import type { DictionaryTexts } from "./dictionary-texts.js";
 import type { FlatVectors } from "./flat-vectors.js";
 import type { NumberGathers } from "./number-gathers.js";
 
-/** How instances of one class with private members are read and made, from outside the class. */
+/** Reads and creates instances of a class with private members from outside the class. */
 export interface PrivateFields {
-  /** The values of all private fields, its parents' first, each class's in the order of its text. Throws ROW_NOT_TRANSFERABLE for an object that lacks them. */
+  /**
+   * Returns the values of all private fields in declaration order, ancestors first. Throws ROW_NOT_TRANSFERABLE if the
+   * object lacks them.
+   */
   read(instance: object): readonly unknown[];
-  /** An instance with all private members, none of which has a value yet, and no other properties. Throws ROW_NOT_TRANSFERABLE. */
+  /** Creates an instance with uninitialized private members and no other properties. Throws ROW_NOT_TRANSFERABLE. */
   make(): object;
-  /** Gives an instance the values that `read` gave of another. */
+  /** Sets an instance's private fields to the values that `read` returned for another instance. */
   write(instance: object, values: readonly unknown[]): void;
 }
 
-/** Which classes rows may be instances of. Ids are given by the driver; a slot asks the driver for a class it has not met. */
+/**
+ * The classes that rows may be instances of. The driver assigns the ids, and an executor slot asks it about unknown
+ * classes.
+ */
 export interface ClassRegistry {
-  /** The id of a class, or undefined when it is unknown here. The driver's registry makes a new id for a new class. */
+  /**
+   * Returns a class's id, or undefined if it is unknown here. The driver's registry assigns an id to each new class.
+   */
   idOf(constructor: Function): number | undefined;
-  /** The class of an id; throws when there is none. */
+  /** Returns the class with this id, or throws if there is none. */
   byId(classId: number): Function;
-  /** For a class (or one with a parent) that has private members; undefined where they cannot be reached. */
+  /** Returns accessors for a class with own or inherited private members, or undefined if they are inaccessible. */
   privateFields?(constructor: Function): PrivateFields | undefined;
-  /** For arrays of numbers, which V8 tells apart as it does classes: the same in all tasks of a stage program. */
+  /**
+   * Copy loops for numeric arrays, which V8 specializes on as it does on classes. Shared by all tasks of a stage
+   * program.
+   */
   readonly numberGathers?: NumberGathers;
 }
 
-/** One record batch, read lazily: what is not asked for is not decoded. */
+/** A lazy view of one record batch. Only the requested data is decoded. */
 export interface BatchView {
   readonly rowCount: number;
-  /** Bytes of its columns, where they lie in memory as columns. */
+  /** Size of the columns in bytes, if the batch is stored in columnar form. */
   readonly byteLength: number;
-  /** What a row is: one value, a tuple of `width` elements, or an object with some of `fields`. */
+  /** The row shape: a single value, a tuple of `width` elements, or an object with some of `fields`. */
   readonly shape:
     | { readonly kind: "value" }
     | { readonly kind: "tuple"; readonly width: number }
     | {
         readonly kind: "object";
         readonly fields: readonly string[];
-        /** Of instances of a class: the fields that some of them lack. */
+        /** For class instances, the fields that some rows lack. */
         readonly inherits?: ReadonlySet<string>;
-        /** Of plain objects: some may lack some of the fields. */
+        /** For plain objects, whether some rows may lack some fields. */
         readonly isPartial?: boolean;
       };
   /** All rows as JavaScript values. Decoded once. */
   rows(): readonly unknown[];
   /**
-   * The values of one element (tuple: its index, object: its field's name, value: undefined) as something to index: a typed array
-   * where all are numbers of one kind, otherwise an array of values. Decoded once.
+   * Returns the values of one element, selected by tuple index, by field name, or by undefined for the whole row. The
+   * result is a typed array if all values are numbers of one kind, otherwise an array. Decoded once.
    */
   column(element?: Element): ArrayLike<unknown>;
-  /** Gives rows by their index, for who wants some of them; what they consist of is that of the columns that have been asked for. */
+  /**
+   * Returns a reader for accessing individual rows by index. The rows reuse the values of any columns already decoded.
+   */
   rowReader(): (index: number) => unknown;
-  /** What the rows, or elements of them, are: of those inside others a tuple or an object only where none is null. */
+  /**
+   * Returns the shape of the rows or of a nested element. A nested element is a tuple or object only if it is never
+   * null.
+   */
   shapeOf(path: readonly (number | string)[]): BatchView["shape"];
-  /** The same as vectors of numbers that are not made yet; undefined where the values are something else, or not all vectors. */
+  /** Like `column`, as unmaterialized numeric vectors. Returns undefined unless all values are such vectors. */
   vectors(element?: Element): FlatVectors | undefined;
-  /** The same element as it lies in its block, where it is a column of strings without nulls. */
+  /** Like `column`, as a zero-copy view, if the element is a string column without nulls. */
   texts?(element?: Element): TextColumn | undefined;
-  /** The same column where it lies as codes: then `texts` has to put the bytes of each row together. `mayBeNull`: nulls have the code of a text without characters. */
+  /**
+   * Like `texts` for a dictionary-encoded column, but without expanding each row's bytes. `mayBeNull` allows nulls,
+   * which have the index of the empty string.
+   */
   codedTexts?(element?: Element, mayBeNull?: boolean): CodedTexts | undefined;
 }
 
-/** What there is to know of rows that somebody wants some of. */
+/** Random access to the rows of a batch. */
 export type RowSource = Pick<BatchView, "rowCount" | "rowReader">;
 
-/** An element of the rows, or by its path one inside others: `[1, "price"]`. */
+/** An element of the rows, or the path to a nested one, such as `[1, "price"]`. */
 export type Element = number | string | readonly (number | string)[];
 
-/** Strings as UTF-8: the i-th one is `bytes` from `offsets[i]` to `offsets[i + 1]`, which have been checked. */
+/** UTF-8 strings. String `i` is `bytes` from `offsets[i]` to `offsets[i + 1]`. The offsets are validated. */
 export interface TextColumn {
   readonly bytes: Uint8Array;
   readonly offsets: Int32Array;
   readonly count: number;
 }
 
-/** Strings of which each is there once: row `i` has the one with the number `codes[i]`, all of which have been checked. */
+/** Dictionary-encoded strings. Row `i` has dictionary entry `codes[i]`. The indices are validated. */
 export interface CodedTexts {
   readonly codes: Codes;
   readonly count: number;

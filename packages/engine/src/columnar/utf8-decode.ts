@@ -1,12 +1,12 @@
-/** A column of strings from its bytes: decoded as a whole, then cut. Cuts of 13 characters and more share the whole's memory in V8. */
+/** Decodes a string column as one string and slices it. In V8, slices of 13 or more characters share its memory. */
 import { corruptBlock } from "./flatbuffer-reader.js";
 import { latin1Text } from "./latin1-text.js";
 import { type RepeatedTexts, repeatedTexts } from "./repeated-texts.js";
 
-/** Larger columns are decoded value by value: V8's strings end at 2^29 characters. */
+/** Larger columns are decoded value by value, because V8 limits strings to 2^29 characters. */
 const WHOLE_BYTES_MAX = 1 << 28;
 
-/** Strings that are decoded by themselves before all of a column are: who keeps one row of many wants no more. */
+/** Number of strings decoded individually before the whole column is, so that a selective reader avoids that cost. */
 const SINGLE_READS = 32;
 
 interface NodeBuffer {
@@ -15,9 +15,10 @@ interface NodeBuffer {
 }
 const nodeBuffer = Buffer.prototype as unknown as NodeBuffer;
 
-/** Checks `count + 1` offsets into `byteLength` bytes: in order, from 0 on, none beyond. */
+/** Checks that `count + 1` offsets are non-negative, in order and within `byteLength`. */
 export function checkOffsets(offsets: Int32Array, count: number, byteLength: number): void {
-  // One look at the end instead of a branch each. Of numbers that are not negative the difference is none that overflows.
+  // Check the sign bits once at the end instead of branching per offset. The difference of non-negative int32s cannot
+  // overflow.
   let [last, signs] = [0, 0];
   for (let i = 0; i <= count; i++) {
     const offset = offsets[i] as number;
@@ -28,7 +29,7 @@ export function checkOffsets(offsets: Int32Array, count: number, byteLength: num
   if (last > byteLength) throw corruptBlock("offsets beyond the bytes");
 }
 
-/** The strings between `offsets`, which must have been checked. */
+/** Decodes the strings delimited by `offsets`, which must already be validated. */
 export function decodeStrings(bytes: Uint8Array, offsets: Int32Array, count: number): string[] {
   const repeated = repeatedTexts(bytes, offsets, count);
   if (repeated !== undefined) return decodeRepeated(bytes, offsets, repeated);
@@ -47,7 +48,7 @@ export function decodeStrings(bytes: Uint8Array, offsets: Int32Array, count: num
   return texts;
 }
 
-/** The same one by one, for who wants some of them. */
+/** Like `decodeStrings`, but decodes individual strings on demand. */
 export function textReader(bytes: Uint8Array, offsets: Int32Array, count: number): (index: number) => string {
   let [reads, whole]: [number, string | undefined] = [0, undefined];
   const [start, end] = [offsets[0] as number, offsets[count] as number];
@@ -79,14 +80,17 @@ function decodeRepeated(bytes: Uint8Array, offsets: Int32Array, { codes, firsts 
   return texts;
 }
 
-/** The strings of some rows. */
+/** Decodes the strings of the given rows. */
 export function textsOfRows(bytes: Uint8Array, offsets: Int32Array, rows: readonly number[]): string[] {
   return rows.map((row) =>
     nodeBuffer.utf8Slice.call(bytes as never, offsets[row] as number, offsets[row + 1] as number),
   );
 }
 
-/** Cuts by characters: a byte begins one unless it continues one, and those of four bytes are two units. */
+/**
+ * Decodes non-ASCII text. Slice positions count every byte except continuation bytes, and four-byte characters count as
+ * two code units.
+ */
 function decodeWide(bytes: Uint8Array, offsets: Int32Array, count: number, texts: string[]): string[] {
   const start = offsets[0] as number;
   const cuts = new Int32Array(count);
@@ -111,7 +115,7 @@ function decodeWide(bytes: Uint8Array, offsets: Int32Array, count: number, texts
   return texts;
 }
 
-/** Word by word of the buffer: bytes that are part of a larger column begin anywhere in it. */
+/** Checks the aligned words of the underlying buffer, since a slice of a larger column can start at any offset. */
 function isAscii(bytes: Uint8Array, start: number, end: number): boolean {
   const { buffer, byteOffset } = bytes;
   const firstWord = Math.ceil((byteOffset + start) / 4);

@@ -1,17 +1,18 @@
 /** A column of strings as UTF-8 bytes and offsets. */
 import { BatchTooLarge } from "./batch-too-large.js";
 
-/** Longer strings are written by Node's own code: its call costs as much as a loop over this many characters. */
+/** Longer strings use Node's native encoder, whose call overhead equals a loop over this many characters. */
 const LOOP_UNITS_MAX = 48;
 /**
- * Strings of ASCII are written many at a time, as one text of so many units: looking at their characters one by one takes two to four times as long where they were cut out
- * of lines or put together. Few at first: where they are not ASCII and long, the others are written one by one.
+ * ASCII strings are concatenated and written in chunks of this many code units, because reading sliced or concatenated
+ * strings character by character takes two to four times as long. Chunks start small: if the strings turn out to be
+ * long and non-ASCII, the rest are written individually.
  */
 const TOGETHER_MIN = 1 << 10;
 const TOGETHER_MAX = 1 << 15;
-/** A string's bytes are three times its units at most; more units than this and offsets could overflow an int32. */
+/** A code unit takes at most three bytes, so more units than this could overflow the int32 offsets. */
 const UNITS_MAX = Math.floor((2 ** 31 - 1) / 3);
-/** Room after the last string, so that a write that was cut short can be told from a complete one. */
+/** Spare room after the last string, so that a truncated write can be distinguished from a complete one. */
 const SLACK_BYTES = 4;
 
 interface NodeBuffer extends Uint8Array {
@@ -19,14 +20,14 @@ interface NodeBuffer extends Uint8Array {
 }
 
 export interface EncodedStrings {
-  /** count + 1 positions in `bytes`. */
+  /** The `count + 1` offsets into `bytes`. */
   readonly offsets: Int32Array;
   readonly bytes: Uint8Array;
 }
 
 /**
- * Encodes `values`; what is not a string (a null) gets no bytes. Undefined when a string holds a lone surrogate, which UTF-8 cannot say.
- * Throws BatchTooLarge when the offsets would overflow.
+ * Encodes `values`, writing no bytes for nulls. Returns undefined if a string contains a lone surrogate, which UTF-8
+ * cannot represent. Throws BatchTooLarge if the offsets would overflow.
  */
 export function encodeStrings(values: readonly unknown[], count: number): EncodedStrings | undefined {
   let units = 0;
@@ -58,7 +59,10 @@ class StringsEncoder {
     return { offsets, bytes: this.#buffer.subarray(0, offsets[count]) };
   }
 
-  /** Writes strings until those of a text are not ASCII and long; returns the first of these. -1 when one has a lone surrogate. */
+  /**
+   * Writes strings in chunks until a chunk has long non-ASCII strings. Returns the index of the first unwritten string,
+   * or -1 for a lone surrogate.
+   */
   #together(values: readonly unknown[], offsets: Int32Array): number {
     const count = offsets.length - 1;
     let units = TOGETHER_MIN;
@@ -80,7 +84,7 @@ class StringsEncoder {
         if (!this.#wideText(text, start) || !this.#findEnds(values, from, until, offsets)) return -1;
       }
       this.#unitsLeft -= text.length;
-      // Characters of several bytes have taken room that the others need.
+      // Multi-byte characters have used up space reserved for the remaining strings.
       this.#reserve(offsets[until] as number, 0);
       units = Math.min(units * 4, TOGETHER_MAX);
       from = until;
@@ -88,7 +92,7 @@ class StringsEncoder {
     return from;
   }
 
-  /** Writes a text again where there may have been no room for all of it. False when it has a lone surrogate. */
+  /** Rewrites a chunk that may have been truncated. Returns false if it has a lone surrogate. */
   #wideText(text: string, start: number): boolean {
     if (!isWellFormed(text)) return false;
     if (start + text.length * 3 <= this.#buffer.length) return true;
@@ -97,7 +101,10 @@ class StringsEncoder {
     return true;
   }
 
-  /** The offsets of strings that were written as one text. False when a pair of surrogates belongs to two of them. */
+  /**
+   * Computes the offsets of strings that were written as one chunk. Returns false if a surrogate pair spans two
+   * strings.
+   */
   #findEnds(values: readonly unknown[], from: number, until: number, offsets: Int32Array): boolean {
     const buffer = this.#buffer;
     const view = new DataView(buffer.buffer, buffer.byteOffset, buffer.byteLength);
@@ -148,7 +155,7 @@ class StringsEncoder {
     return at;
   }
 
-  /** Goes on from the first character that is not ASCII. */
+  /** Continues from the first non-ASCII character. */
   #wide(text: string, length: number, from: number, start: number): number {
     this.#reserve(start, length - from);
     const buffer = this.#buffer;
@@ -185,7 +192,7 @@ class StringsEncoder {
     return start + this.#buffer.utf8Write(text, start, this.#buffer.length - start);
   }
 
-  /** Room for `units` more characters of any width, and for the rest of the column as if it were ASCII. */
+  /** Reserves space for `units` more code units of any width, plus the rest of the column assuming that it is ASCII. */
   #reserve(start: number, units: number): void {
     const needed = start + units * 3 + this.#unitsLeft + SLACK_BYTES;
     if (needed <= this.#buffer.length) return;

@@ -1,16 +1,19 @@
-/** One value as bytes and back. Columns hold many such values in a row; see ValueEncoder and ValueDecoder. */
+/**
+ * Serializes and deserializes a single value. Columns store many such values consecutively; see ValueEncoder and
+ * ValueDecoder.
+ */
 import type { ClassRegistry } from "./types.js";
 import { ValueDecoder } from "./value-decoder.js";
 import { ValueEncoder } from "./value-encoder.js";
 
-/** The bytes of any value that can travel. Throws ROW_NOT_TRANSFERABLE. */
+/** Serializes a value. Throws ROW_NOT_TRANSFERABLE. */
 export function encodeValue(value: unknown, classes: ClassRegistry): Uint8Array {
   const encoder = new ValueEncoder(classes);
   encoder.encode(value);
   return encoder.sink.take();
 }
 
-/** The value of its bytes. Throws BLOCK_CORRUPT. */
+/** Deserializes a value. Throws BLOCK_CORRUPT. */
 export function decodeValue(bytes: Uint8Array, classes: ClassRegistry): unknown {
   const decoder = new ValueDecoder(classes);
   decoder.attach(bytes);

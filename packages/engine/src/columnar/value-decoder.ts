@@ -1,4 +1,7 @@
-/** Values from their bytes (value-tags.ts). Bytes that make no sense throw BLOCK_CORRUPT; nothing is allocated beyond what they can fill. */
+/**
+ * Deserializes values in the format of value-tags.ts. Invalid input throws BLOCK_CORRUPT, and allocations are bounded
+ * by the input size.
+ */
 import { KeyMap } from "../lib/key-map.js";
 import { VolleyError } from "../wire/errors.js";
 import { ByteSource } from "./byte-source.js";
@@ -26,9 +29,9 @@ const addToSet = Set.prototype.add;
 export class ValueDecoder {
   readonly #classes: ClassRegistry;
   #source = new ByteSource(new Uint8Array(0));
-  /** The first object of a value: most hold no other, and need no list. */
+  /** The first object in a value. Most values contain no other, so they need no list. */
   #first: object | undefined;
-  /** All others, as they are numbered. */
+  /** All other objects, in back-reference order. */
   #objects: object[] = [];
   readonly #stack: Frame[] = [];
 
@@ -36,12 +39,12 @@ export class ValueDecoder {
     this.#classes = classes;
   }
 
-  /** Chooses the bytes that `decode` reads from. */
+  /** Sets the bytes that `decode` reads from. */
   attach(bytes: Uint8Array): void {
     this.#source = new ByteSource(bytes);
   }
 
-  /** The value that fills [start, end) exactly. */
+  /** Decodes the value that occupies exactly [start, end). */
   decode(start: number, end: number): unknown {
     this.#source.select(start, end);
     try {
@@ -51,7 +54,7 @@ export class ValueDecoder {
       return value;
     } catch (error) {
       if (VolleyError.is(error)) throw error;
-      // No code of users runs here: whatever else throws does so because the bytes ask for something impossible.
+      // No user code runs here, so any other error must be caused by invalid input.
       throw new VolleyError("BLOCK_CORRUPT", "a serialized value cannot be made again", { cause: error });
     } finally {
       if (this.#stack.length > 0) this.#stack.length = 0;
@@ -100,7 +103,7 @@ export class ValueDecoder {
 
   #stepArray(frame: Frame): void {
     const target = frame.target as unknown[];
-    // Elements in a run: only a container among them has to return to the loop.
+    // Read elements in a tight loop, returning to the main loop only for a nested container.
     const depth = this.#stack.length;
     while (frame.left > 0 && this.#stack.length === depth) {
       frame.left--;
@@ -134,14 +137,14 @@ export class ValueDecoder {
     }
   }
 
-  /** The base has been read and filled: its class and the count of its properties follow. */
+  /** Called once the base value is complete. The property count follows. */
   #startExtra(frame: Frame): void {
     frame.isHalf = true;
     if (frame.target === NO_BASE) throw corrupt("an extension of nothing");
     frame.left = this.#source.count(2);
   }
 
-  /** The private fields have been read: they are written, and the count of properties follows. */
+  /** Called once the private fields are read. Assigns them and reads the property count. */
   #startStamped(frame: Frame): void {
     const { privates, values } = frame.at as StampedFields;
     privates.write(frame.target, values);
@@ -166,7 +169,7 @@ export class ValueDecoder {
     defineOwn(target, name, this.#value(), isEnumerable);
   }
 
-  /** Reads one value; a container comes back empty, with a frame that will fill it. */
+  /** Reads one value. A container is returned empty, and a frame is pushed to fill it. */
   #value(): unknown {
     const tag = this.#source.byte();
     switch (tag) {
@@ -269,7 +272,7 @@ export class ValueDecoder {
     return base;
   }
 
-  /** Objects whose encoding holds no other objects. */
+  /** Reads an object whose encoding contains no other objects. */
   #leaf(tag: number): object {
     switch (tag) {
       case TAG.INTS:
@@ -325,7 +328,7 @@ export class ValueDecoder {
   #error(): Error {
     const constructor = ERROR_CLASSES[this.#source.byte()];
     if (constructor === undefined) throw corrupt("an error class");
-    const made = new Error(); // a real one, for those who look at more than the prototype
+    const made = new Error(); // a native error, for checks that go beyond the prototype
     Object.setPrototypeOf(made, constructor.prototype as object);
     Reflect.deleteProperty(made, "stack");
     return made;

@@ -1,6 +1,6 @@
 /**
- * Test kit: where two values differ, or undefined when one is a faithful copy of the other. Stricter than deepStrictEqual: order of
- * properties, holes, -0, invalid Dates, and the same sharing (two places hold one object in both values, or in neither).
+ * Test helper that describes where two values differ, or returns undefined if one is an exact copy of the other. It is
+ * stricter than deepStrictEqual: it compares property order, holes, -0, invalid Dates and shared references.
  */
 export function valueDifference(a: unknown, b: unknown): string | undefined {
   const aToB = new Map<object, object>();
@@ -45,7 +45,7 @@ function described(value: object, names: readonly (string | symbol)[]): string {
   return JSON.stringify(names.map((name) => (isEnumerable(name) ? String(name) : { hidden: String(name) })));
 }
 
-/** What is not in properties, as text. */
+/** Describes an object's internal state, which is not visible in its properties. */
 function internals(value: object): string {
   if (Array.isArray(value)) return `array of ${value.length}`;
   if (value instanceof Date) return `date ${Date.prototype.getTime.call(value)}`;

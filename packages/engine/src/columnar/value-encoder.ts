@@ -1,6 +1,6 @@
 /**
- * Any JavaScript value as bytes (value-tags.ts). Containers wait on a stack of their own, not on the call stack, so depth has no limit
- * but memory. Identity is kept within one value: what is shared or cyclic comes back so.
+ * Serializes JavaScript values in the format of value-tags.ts. Uses an explicit stack instead of recursion, so depth is
+ * limited only by memory. Shared references and cycles within one value are preserved.
  */
 import { KeyMap } from "../lib/key-map.js";
 import { extraKeys, hasHiddenProperties, isIndex, keysBesideElements, type OwnKey } from "../lib/own-properties.js";
@@ -17,7 +17,7 @@ interface Frame {
   readonly items: Readonly<Record<string | number, unknown>>;
   readonly names: readonly string[] | undefined;
   readonly count: number;
-  /** Next element; EXTRA_PENDING: the count of properties has yet to be written, after the base. */
+  /** The next element's index, or EXTRA_PENDING if the property count must still be written after the base value. */
   at: number;
   readonly kind: FrameKind;
 }
@@ -27,15 +27,15 @@ type FrameKind = "plain" | "array" | "extra";
 
 const EXTRA_PENDING = -1;
 const SPARSE_LENGTH_MIN = 64;
-/** A record cannot be larger than the offsets of a column can say. */
+/** A record must fit in a column's int32 offsets. */
 const VALUE_BYTES_MAX = 2 ** 31 - 1;
 
 export class ValueEncoder {
   readonly sink: ByteSink;
   readonly #classes: ClassRegistry;
-  /** The first object of a value: most hold no other, and need no table. */
+  /** The first object in a value. Most values contain no other, so they need no table. */
   #first: object | undefined;
-  /** The numbers of all others. */
+  /** The back-reference numbers of all other objects. */
   readonly #numbers = new Map<object, number>();
   readonly #stack: Frame[] = [];
 
@@ -44,7 +44,10 @@ export class ValueEncoder {
     this.sink = sink;
   }
 
-  /** Appends one value to the sink. Throws ROW_NOT_TRANSFERABLE (with the path to what cannot travel) and RECORD_TOO_LARGE. */
+  /**
+   * Appends one value to the sink. Throws ROW_NOT_TRANSFERABLE, with the path to the unserializable value, or
+   * RECORD_TOO_LARGE.
+   */
   encode(value: unknown): void {
     const start = this.sink.length;
     try {
@@ -108,7 +111,7 @@ export class ValueEncoder {
     }
   }
 
-  /** The class of the instance whose property `constructor` is written, if that is what it holds. */
+  /** Writes a class reference if `value` is the own `constructor` property of one of its instances. */
   #ownClass(value: Function): boolean {
     const { items, names, at } = this.#stack.at(-1) ?? { items: {}, names: undefined, at: 0 };
     if (names?.[at - 1] !== "constructor" || value.prototype !== Object.getPrototypeOf(items)) return false;
@@ -147,7 +150,10 @@ export class ValueEncoder {
     this.sink.latin1(text);
   }
 
-  /** The number of an object that has been written; otherwise it gets one. */
+  /**
+   * Returns the back-reference number of an object that was already written. Otherwise assigns one and returns
+   * undefined.
+   */
   #numberOf(value: object): number | undefined {
     if (this.#first === undefined) this.#first = value;
     else if (this.#first === value) return 0;
@@ -176,7 +182,10 @@ export class ValueEncoder {
     else this.#stamped(value, classId, privates.read(value));
   }
 
-  /** The names that follow an object's own tag. If some are not enumerable, an EXTRA takes them all, in order. */
+  /**
+   * Returns the property names to write after the object's tag. If any is non-enumerable, an EXTRA record holds them
+   * all instead, in order.
+   */
   #namesOf(value: object): readonly string[] {
     if (!hasHiddenProperties(value)) return Object.keys(value);
     this.#startExtra(value, EXTRA_PROTOTYPE.base, Reflect.ownKeys(value));
@@ -201,7 +210,7 @@ export class ValueEncoder {
     if (at < count) this.#push(items, names, count, "plain", at);
   }
 
-  /** Private fields first, so that they lie above the properties on the stack. */
+  /** Private fields are written first, so their frame is pushed above that of the properties. */
   #stamped(value: object, classId: number, fields: readonly unknown[]): void {
     const names = this.#namesOf(value);
     this.sink.byte(TAG.STAMPED);
@@ -234,7 +243,10 @@ export class ValueEncoder {
     this.#push(value as unknown as Record<number, unknown>, undefined, length, "array");
   }
 
-  /** Apart from other arrays, so that reading makes them apart: V8 boxes numbers in arrays that are made where others hold strings. */
+  /**
+   * Numeric arrays have their own tags so that the decoder allocates them at a separate site. V8 boxes numbers in
+   * arrays from a site whose other arrays hold strings.
+   */
   #numberArray(value: readonly number[]): void {
     const { sink } = this;
     const { length } = value;
@@ -253,7 +265,7 @@ export class ValueEncoder {
     this.#push(value as unknown as Record<string, unknown>, indices, indices.length);
   }
 
-  /** Writes EXTRA before a built-in's own encoding when its class or its properties are more than the built-in's. */
+  /** Writes EXTRA before a built-in's encoding if the value has a different prototype or extra properties. */
   #extra(value: object, prototype: object | null, expected: object, keys = keysBesideElements(value)): void {
     if (prototype === null) this.#startExtra(value, EXTRA_PROTOTYPE.null, keys);
     else if (prototype !== expected && !isForeignBuiltin(prototype, expected))
@@ -269,7 +281,7 @@ export class ValueEncoder {
     this.#push(value as Record<string, unknown>, keys as readonly string[], keys.length, "extra", EXTRA_PENDING);
   }
 
-  /** Built-in classes with an encoding of their own. False: `value` is none of these. */
+  /** Writes a built-in that has a dedicated encoding. Returns false if `value` is not one. */
   #builtin(value: object, prototype: object): boolean {
     if (value instanceof Date) this.#date(value, prototype);
     else if (ArrayBuffer.isView(value)) this.#view(value, prototype);
@@ -330,7 +342,7 @@ export class ValueEncoder {
     this.#items(items);
   }
 
-  /** The elements of a list of our own making. */
+  /** Writes the elements of an array that the encoder itself built. */
   #items(items: readonly unknown[]): void {
     let at = 0;
     for (; at < items.length && isLeaf(items[at]); at++) this.#write(items[at]);
@@ -372,7 +384,7 @@ export class ValueEncoder {
     this.sink.string(value.href);
   }
 
-  /** Adds to a refusal where in the row the thing stood. */
+  /** Adds the offending value's path within the row to a ROW_NOT_TRANSFERABLE error. */
   #withPath(error: unknown): unknown {
     if (!VolleyError.is(error, "ROW_NOT_TRANSFERABLE")) return error;
     const path = this.#stack

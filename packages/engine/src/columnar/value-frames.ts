@@ -1,4 +1,4 @@
-/** Containers that are being filled from their bytes, and what goes into them. */
+/** Stack frames and helpers for the containers that the value decoder is filling. */
 import { VolleyError } from "../wire/errors.js";
 import type { PrivateFields } from "./types.js";
 
@@ -7,20 +7,26 @@ export const FRAME_OBJECT = 1;
 export const FRAME_SPARSE = 2;
 export const FRAME_MAP = 3;
 export const FRAME_SET = 4;
-/** Waits for its base, then takes properties. */
+/** Reads the base value, then the properties. */
 export const FRAME_EXTRA = 5;
-/** Waits for its private fields, then takes properties. */
+/** Reads the private fields, then the properties. */
 export const FRAME_STAMPED = 6;
 
 /** A container being filled. */
 export interface Frame {
   readonly kind: number;
   target: object;
-  /** Values still to come. */
+  /** The number of values left to read. */
   left: number;
-  /** Where the next value goes: an index, a property's name, or a Map's key. FRAME_STAMPED: the fields that it waits for. */
+  /**
+   * The destination of the next value: an index, a property name or a Map key. For FRAME_STAMPED, the pending private
+   * fields.
+   */
   at: unknown;
-  /** FRAME_MAP: has `at` been read? FRAME_EXTRA: has the base? FRAME_STAMPED: have the fields? */
+  /**
+   * Whether the first part has been read: the key for FRAME_MAP, the base for FRAME_EXTRA, or the fields for
+   * FRAME_STAMPED.
+   */
   isHalf: boolean;
 }
 
@@ -37,10 +43,10 @@ export function defineOwn(target: object, name: string, value: unknown, enumerab
   Object.defineProperty(target, name, { value, enumerable, writable: true, configurable: true });
 }
 
-/** Longer arrays are made without room for their elements. */
+/** Longer arrays are created without preallocating their elements. */
 const ARRAY_ROOM_MAX = 100_000;
 
-/** An array of holes. A large one is kept sparse, whatever V8 would like to allocate. */
+/** Creates an array of holes. A large one is forced to be sparse, so that V8 does not allocate its elements. */
 export function emptyArray(length: number): unknown[] {
   const array: unknown[] = [];
   if (length > 4294967295) throw corrupt("an array's length");

@@ -1,6 +1,6 @@
 /**
- * Values of a column one by one, for who wants some of them: after a filter the objects, Dates and strings of the other rows are never made. Rows are put
- * together by functions generated once a shape, as in row-builder.ts.
+ * Reads individual values of a column, so that after a filter the objects, Dates and strings of the other rows are
+ * never materialized. Rows are assembled by functions generated once per shape, as in row-builder.ts.
  */
 import { isSet, timeAt } from "./column-parts.js";
 import type { ColumnPlace } from "./column-place.js";
@@ -9,12 +9,12 @@ import { type ColumnDecoder, nullValue } from "./decode-column.js";
 import { textReader } from "./utf8-decode.js";
 
 type ReadValue = (index: number) => unknown;
-/** Numbers are read from their column. */
+/** Numbers are read directly from their column. */
 type Part = ArrayLike<unknown> | ReadValue;
 type IsThere = (index: number) => boolean;
 type Maker = (parts: readonly Part[], present: readonly (IsThere | undefined)[]) => ReadValue;
 
-/** Functions kept for reuse; see GATHERS_MAX. */
+/** Size of the cache of generated functions. See GATHERS_MAX. */
 const MAKERS_MAX = 500;
 const makers = new Map<string, Maker>();
 
@@ -40,7 +40,7 @@ function partOf(decoder: ColumnDecoder, place: ColumnPlace, count: number): Part
   return (index) => (isSet(bits, index) ? read(index) : none);
 }
 
-/** Without regard to nulls; undefined for kinds that are decoded as a whole once one value is asked for. */
+/** Returns a reader that ignores nulls, or undefined for kinds that are decoded in full on first access. */
 function valuesOf(decoder: ColumnDecoder, place: ColumnPlace, count: number): Part | undefined {
   const { type, children } = place;
   const { parts } = decoder;
@@ -61,7 +61,7 @@ function valuesOf(decoder: ColumnDecoder, place: ColumnPlace, count: number): Pa
     }
     case "list": {
       const [child] = children as [ColumnPlace];
-      // Numbers are cut from their column as fast as that; holes are rare.
+      // Slicing numeric lists in bulk is just as fast, and holes are rare.
       if (child.type.kind === "int32" || child.type.kind === "float64" || child.type.nulls === "missing")
         return undefined;
       const { offsets, total } = parts.listOf(place, count);
@@ -88,7 +88,7 @@ function valuesOf(decoder: ColumnDecoder, place: ColumnPlace, count: number): Pa
   }
 }
 
-/** For fields that rows may lack: whether one has it. */
+/** For an optional field, returns a function that tests whether a row has it. */
 function presenceOf({ parts }: ColumnDecoder, place: ColumnPlace, count: number): IsThere | undefined {
   const bits = place.type.nulls === "missing" ? parts.validity(place, count) : undefined;
   return bits === undefined ? undefined : (index) => isSet(bits, index);
@@ -132,7 +132,7 @@ function literal(names: readonly string[], values: readonly string[]): string {
   return `return { ${keys.map((key, at) => `${key}: ${values[at]}`).join(", ")} };`;
 }
 
-/** `mayLack`: a question mark for each field that some rows have not. */
+/** `mayLack` has a question mark for each field that some rows lack. */
 function assignments(names: readonly string[], values: readonly string[], mayLack: string): string {
   const steps = names.map(
     (name, at) => `${mayLack[at] === "?" ? `if (q${at}(i)) ` : ""}row[${JSON.stringify(name)}] = ${values[at]};`,

@@ -1,4 +1,4 @@
-/** From keys of any kind to dense slot numbers, as Int32Table, by value: composites, bigints, and keys of mixed kinds. */
+/** Maps keys of any kind to dense group ids by value, like Int32Table. Used for composites, bigints and mixed kinds. */
 import { freshPlaces } from "../lib/fresh-places.js";
 import { hashKey } from "../lib/hash.js";
 import { hashedKeysEqual } from "../lib/keys-equal.js";
@@ -7,18 +7,18 @@ import { LOAD_MAX, placeOf } from "./int32-table.js";
 const BITS_MIN = 6;
 
 export class ValueTable {
-  /** Hash and slot + 1 (0: free) of each place. */
+  /** Each bucket holds the hash and the group id + 1 (0 if empty). */
   #places = new Int32Array(2 << BITS_MIN);
   #shift = 32 - BITS_MIN;
   readonly #keys: unknown[] = [];
-  /** By slot. */
+  /** Indexed by group id. */
   #hashes = new Int32Array(1 << BITS_MIN);
 
   get size(): number {
     return this.#keys.length;
   }
 
-  /** The slot of a key; a new key gets the next one. Throws UNSUPPORTED_KEY. */
+  /** Returns a key's group id, assigning the next id to a new key. Throws UNSUPPORTED_KEY. */
   slotOf(key: unknown): number {
     const hash = hashKey(key) | 0;
     const places = this.#places;
@@ -32,7 +32,7 @@ export class ValueTable {
     return this.#insert(at, hash, key);
   }
 
-  /** The slot of a key, or -1. Throws UNSUPPORTED_KEY. */
+  /** Returns a key's group id, or -1. Throws UNSUPPORTED_KEY. */
   find(key: unknown): number {
     const hash = hashKey(key) | 0;
     const places = this.#places;
@@ -50,7 +50,7 @@ export class ValueTable {
     return this.#keys[slot];
   }
 
-  /** The `hashKey` of each key, in the order of their slots. */
+  /** Returns the `hashKey` of each key, in group id order. */
   hashes(): Uint32Array {
     return new Uint32Array(this.#hashes.buffer, 0, this.size);
   }

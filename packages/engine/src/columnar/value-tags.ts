@@ -1,9 +1,11 @@
 /**
- * The tagged encoding of single values: one byte of tag, then what the tag asks for. Lengths and counts are LEB128 varints, numbers
- * little-endian. Objects are numbered in the order in which their tags stand (EXTRA takes no number: its base does), so that a later
- * occurrence is a BACK reference; a container's tag stands before its contents, so cycles need nothing more.
+ * The tagged encoding of single values: a one-byte tag followed by its payload. Lengths and counts are LEB128 varints,
+ * and numbers are little-endian. Objects are numbered in the order of their tags (for EXTRA, only the base is
+ * numbered), and a repeated object is written as a BACK reference. A container's tag precedes its contents, so cycles
+ * need no special handling.
  *
- * The encoding lives inside blocks, which no other version of the engine reads: tags may be renumbered freely.
+ * The encoding is only used inside blocks, which no other version of the engine reads, so tags may be renumbered
+ * freely.
  */
 
 import { TYPED_ARRAYS } from "../lib/typed-arrays.js";
@@ -17,18 +19,18 @@ export const TAG = {
   /** Zigzag varint of an int32 (-0 is a DOUBLE). */
   INT: 5,
   DOUBLE: 6,
-  /** Varint length, then one byte a UTF-16 unit; all units are below 256. */
+  /** Varint length, then one byte per UTF-16 code unit. All units are below 256. */
   LATIN1: 7,
-  /** Varint length, then two bytes a unit; lone surrogates survive. */
+  /** Varint length, then two bytes per code unit. Preserves lone surrogates. */
   UTF16: 8,
-  /** Sign byte, text of the magnitude in hexadecimal as LATIN1's payload. */
+  /** Sign byte, then the magnitude in hexadecimal, encoded like LATIN1's payload. */
   BIGINT: 9,
   DATE: 10,
-  /** Varint number of an object that stands earlier. */
+  /** Varint number of an earlier object. */
   BACK: 11,
   /** Varint length, elements. */
   ARRAY: 12,
-  /** Varint length, varint count, (varint index, element)*. */
+  /** Varint length, varint count, (index as a name, element)*. */
   SPARSE_ARRAY: 13,
   /** Varint count, (name, value)*. */
   OBJECT: 14,
@@ -57,22 +59,22 @@ export const TAG = {
   EXTRA: 25,
   /** An instance with private members: varint class id, varint count, values of its private fields, then as OBJECT. */
   STAMPED: 26,
-  /** An array of int32 alone: varint length, zigzag varints. */
+  /** An array containing only int32s: varint length, zigzag varints. */
   INTS: 27,
-  /** An array of numbers alone: varint length, eight bytes each. */
+  /** An array containing only numbers: varint length, eight bytes each. */
   DOUBLES: 28,
-  /** Varint class id: the class itself, which instances of some packages have as a property. */
+  /** Varint class id. Represents the class itself, which some packages store as an instance property. */
   CLASS: 29,
   /** A KeyMap: as MAP. */
   KEY_MAP: 30,
 } as const;
 
-/** The prototype in an EXTRA: that of its base, null, or that of the class whose id is added to `firstClass`. */
+/** The prototype of an EXTRA: the base value's default, null, or a class encoded as `firstClass` + its id. */
 export const EXTRA_PROTOTYPE = { base: 0, null: 1, firstClass: 2 } as const;
 
 type ViewClass = { new (buffer: ArrayBuffer): ArrayBufferView; readonly name: string };
 
-/** Index in this list is the byte that stands for the class. Buffer is told apart from Uint8Array. */
+/** A class is encoded as its index in this list. Buffer has its own code, distinct from Uint8Array. */
 export const VIEW_CLASSES: readonly ViewClass[] = [...TYPED_ARRAYS, DataView];
 export const VIEW_BUFFER = VIEW_CLASSES.length;
 

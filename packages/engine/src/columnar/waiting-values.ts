@@ -1,20 +1,23 @@
 /**
- * Values that wait to become a column, filled anew for each batch. While all are numbers they lie in a typed array: in an array of the heap V8 would put each
- * fraction into an object of its own, as soon as the same code has seen a string in any job.
+ * Buffers the values of a column and is refilled for each batch. Values are stored in a typed array while all are
+ * numbers, because V8 would box each double in a plain array once the same code had seen a string in any job.
  */
 
 import { intsOf } from "./plan-values.js";
 
 const NO_NUMBERS = new Float64Array(0);
-/** So few lie in the heap, where they cost little: a shuffle may have thousands of segments of a row or two. */
+/**
+ * A typed array this small is allocated on the V8 heap, which is cheap. A shuffle may have thousands of segments with
+ * only a row or two.
+ */
 const FIRST_NUMBERS = 8;
 
 export class WaitingValues {
   #numbers = NO_NUMBERS;
-  /** From the first value on that is no number. */
+  /** Used once a non-numeric value is seen. */
   #values: unknown[] | undefined;
 
-  /** Puts a value behind the `at` that are there. */
+  /** Appends a value at index `at`, the current count. */
   put(at: number, value: unknown): void {
     const numbers = this.#numbers;
     if (typeof value === "number" && at < numbers.length) numbers[at] = value;
@@ -24,7 +27,7 @@ export class WaitingValues {
   #putOther(at: number, value: unknown): void {
     const values = this.#values;
     if (values === undefined) this.#makeRoom(at, value);
-    // V8 gives up on a store that now changes an array and now makes it longer: each is then a look-up.
+    // V8 falls back to a slow generic store if one site both overwrites and appends.
     else if (at === values.length) values.push(value);
     else values[at] = value;
   }
@@ -45,7 +48,10 @@ export class WaitingValues {
     return (this.#values ?? this.#numbers)[0];
   }
 
-  /** The first `count`. Numbers are a copy, which a column may keep; other values are good until the next one is put. */
+  /**
+   * Returns the first `count` values. Numbers are copied, so a column may retain them; other values are valid until the
+   * next `put`.
+   */
   take(count: number): ArrayLike<unknown> {
     const values = this.#values;
     if (values === undefined) return intsOf(this.#numbers, count) ?? this.#numbers.slice(0, count);
@@ -53,7 +59,7 @@ export class WaitingValues {
     return values;
   }
 
-  /** Lets go of all. */
+  /** Releases the buffers. */
   clear(): void {
     this.#numbers = NO_NUMBERS;
     this.#values = undefined;

@@ -1,6 +1,9 @@
-/** UTF-8 that can also say lone surrogates, three bytes each (https://simonsapin.github.io/wtf-8/). */
+/** WTF-8 extends UTF-8 to encode lone surrogates as three bytes each (https://simonsapin.github.io/wtf-8/). */
 
-/** Writes `text` from `start` on; there must be room for three bytes a unit. Returns the end, negative when there is a lone surrogate. */
+/**
+ * Writes `text` at `start`, which must be followed by room for three bytes per code unit. Returns the end offset,
+ * negated if there is a lone surrogate.
+ */
 export function encodeWtf8(text: string, bytes: Uint8Array, start: number): number {
   let at = start;
   let isBroken = false;
@@ -31,7 +34,7 @@ export function encodeWtf8(text: string, bytes: Uint8Array, start: number): numb
   return isBroken ? -at : at;
 }
 
-/** The text that `encodeWtf8` wrote into [start, end). */
+/** Decodes the string that `encodeWtf8` wrote to [start, end). */
 export function decodeWtf8(bytes: Uint8Array, start: number, end: number): string {
   let text = "";
   for (let at = start; at < end; ) {

@@ -1,4 +1,4 @@
-/** Assertions against programmers' mistakes: always on, one fact each. Operating errors are VolleyErrors instead. */
+/** Asserts one condition, to catch programming errors. Always enabled. Operational errors use VolleyError instead. */
 export function assert(fact: unknown, message: string): asserts fact {
   if (!fact) throw new Error(`assertion failed: ${message}`);
 }

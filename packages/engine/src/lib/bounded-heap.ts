@@ -1,11 +1,11 @@
-/** The `limit` items of a stream that have the smallest keys, in time n log limit and space limit. */
+/** Keeps the `limit` items with the smallest keys from a stream, in O(n log limit) time and O(limit) space. */
 
 interface Entry<T, K> {
   /** Undefined while only its index is known. */
   item: T | undefined;
   index: number | undefined;
   readonly key: K;
-  /** Position in the stream: of items with equal keys the earlier one is the smaller. */
+  /** Position in the stream. Breaks ties between equal keys in favor of the earlier item. */
   readonly order: number;
 }
 
@@ -17,35 +17,35 @@ export class BoundedHeap<T, K = T> {
   #seen = 0;
   #hasIndices = false;
 
-  /** `descending`: keep the largest instead. */
+  /** With `descending`, keeps the largest items instead. */
   constructor(limit: number, compare: (a: K, b: K) => number, descending = false) {
     this.#limit = limit;
     this.#compare = descending ? (a, b) => compare(b, a) : compare;
   }
 
-  /** Whether an item with this key would be among the smallest so far: of equal ones a later never takes the place of an earlier. */
+  /** Whether an item with this key would be kept. A later item never displaces an earlier one with an equal key. */
   takes(key: K): boolean {
     const root = this.#entries[0];
     return this.#entries.length < this.#limit || (root !== undefined && this.#compare(key, root.key) < 0);
   }
 
-  /** Adds what `takes` has said yes to. */
+  /** Adds an item whose key `takes` has accepted. */
   add(item: T, key: K): void {
     this.#add({ item, index: undefined, key, order: this.#seen++ });
   }
 
-  /** The same for an item that is only had by its index, if it is still here when `settle` is called. */
+  /** Like `add`, but records only a row index. `settle` materializes the item if it is still in the heap by then. */
   addIndex(index: number, key: K): void {
     this.#add({ item: undefined, index, key, order: this.#seen++ });
     this.#hasIndices = true;
   }
 
-  /** Whether items were added by their indices since `settle` was called. */
+  /** Whether `addIndex` has been called since the last `settle`. */
   get hasIndices(): boolean {
     return this.#hasIndices;
   }
 
-  /** Gives them their items: what `itemOf` finds in the row of the index. */
+  /** Materializes the entries added by index, as `itemOf(rowAt(index))`. */
   settle<R>(rowAt: (index: number) => R, itemOf: (row: R) => T): void {
     for (const entry of this.#entries) {
       if (entry.index !== undefined) entry.item = itemOf(rowAt(entry.index));
@@ -69,13 +69,13 @@ export class BoundedHeap<T, K = T> {
     return this.#sorted().map(({ item }) => item as T);
   }
 
-  /** The same with their keys: `[key, item]`. */
+  /** Like `sorted`, but returns `[key, item]` pairs. */
   sortedPairs(): [K, T][] {
     return this.#sorted().map(({ key, item }) => [key, item as T]);
   }
 
   #sorted(): Entry<T, K>[] {
-    // An order that gives a bigint is refused by whoever merges, with the user's line; `sort` would only throw.
+    // `sort` would throw on a bigint result. The merge rejects such a comparator later, with the user's source line.
     return [...this.#entries].sort((a, b) => Number(this.#order(a, b)));
   }
 

@@ -1,26 +1,27 @@
-/** Memory of tables that are looked into before they are written. */
+/** Allocates arrays for hash tables, whose buckets are read before they are written. */
 
-/** Smaller ones come out of the allocator's own pages, which are there. */
+/** Smaller arrays come from pages that the allocator has already mapped. */
 const LARGE_PLACES = 1 << 14;
 
 /**
- * Zeros, on pages that are there. A new large array has none: a page that is read first becomes the kernel's page of zeros, and the first write to it
- * then costs a second fault, for which all cores that run this process are interrupted. A table is read at each of its places before it is written there, so two
- * threads that fill tables would stop each other with every page (measured: a third of their time).
+ * Returns a zeroed array whose pages are already faulted in. In a new large array, a page that is read first maps to
+ * the kernel's zero page, and the first write causes a second fault that interrupts every core running this process.
+ * Hash tables read each bucket before writing it, so two threads filling tables would stall each other on every page
+ * (measured: a third of their time).
  */
 export function freshPlaces(length: number): Int32Array<ArrayBuffer> {
   const places = new Int32Array(length);
   return length < LARGE_PLACES ? places : places.fill(0);
 }
 
-/** The same numbers with as much room again. */
+/** Returns a copy with twice the capacity. */
 export function doubled(places: Int32Array): Int32Array<ArrayBuffer> {
   const larger = freshPlaces(places.length * 2);
   larger.set(places);
   return larger;
 }
 
-/** The same of doubles, which are written before they are read. */
+/** Like `doubled`, for doubles. These are written before they are read, so the pages need no prefaulting. */
 export function doubledNumbers(numbers: Float64Array): Float64Array<ArrayBuffer> {
   const larger = new Float64Array(numbers.length * 2);
   larger.set(numbers);

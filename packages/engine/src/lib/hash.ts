@@ -1,13 +1,14 @@
 /**
- * The hash of a key: a uint32 that is the same in every process and version (HASH_VERSION), by value. Placement of rows depends on it,
- * so a change of one bit here must raise HASH_VERSION.
+ * Hashes keys by value to a uint32 that is the same in every process for a given HASH_VERSION. Partitioning depends on
+ * the hash, so any change to its result must increment HASH_VERSION.
  *
- * Columns compute the same hashes without making JavaScript values: numbers are hashed by value whatever the column's type (`hashInt32`,
- * `hashDouble`), strings as their UTF-16 code units, which for an ASCII column are its bytes (`hashAscii`).
+ * Columns compute the same hashes without materializing JavaScript values. Numbers are hashed by value whatever the
+ * column type (`hashInt32`, `hashDouble`). Strings are hashed as UTF-16 code units, which for an ASCII column are its
+ * bytes (`hashAscii`).
  */
 import { compositeKind, unsupportedPrimitive } from "./key-kind.js";
 
-/** Raised whenever a key's hash changes; part of a partitioning's identity. */
+/** Incremented whenever the hash of any key changes. Part of a partitioning's identity. */
 export const HASH_VERSION = 1;
 
 const HASH_UNDEFINED = 0x1f83d9ab;
@@ -29,29 +30,29 @@ const SEED_OBJECT = 0xb5c0fbcf;
 const scratchDouble = new Float64Array(1);
 const scratchWords = new Uint32Array(scratchDouble.buffer);
 const scratchBigint = new BigInt64Array(scratchDouble.buffer);
-/** Which word of a double is the low one: hashes do not depend on the machine's byte order. */
+/** The index of a double's low word, so that hashes do not depend on the machine's byte order. */
 const LOW_WORD = new Uint8Array(new Uint16Array([1]).buffer)[0] === 1 ? 0 : 1;
 const HIGH_WORD = 1 - LOW_WORD;
 
-/** Hash of a key, an integer from 0 to 2^32 - 1. Throws UNSUPPORTED_KEY for what is no key. */
+/** Returns the hash of a key, from 0 to 2^32 - 1. Throws UNSUPPORTED_KEY if the value is not a valid key. */
 export function hashKey(value: unknown): number {
   if (typeof value === "string") return hashString(value);
   if (typeof value === "number") return (value | 0) === value ? hashInt32(value | 0) : hashDouble(value);
   return hashOther(value, 0) >>> 0;
 }
 
-/** `hashKey` of the array [first, second], which need not be there. */
+/** Computes `hashKey([first, second])` without allocating the array. */
 export function hashPair(first: unknown, second: unknown): number {
   const hash = mixWord(mixWord(SEED_ARRAY, hashNested(first, 1)), hashNested(second, 1));
   return finalize(hash ^ 2) >>> 0;
 }
 
-/** `hashKey` of a plain object that is known to have no symbols: to look for them takes longer than all the rest. */
+/** `hashKey` for a plain object known to have no symbol keys. Skips that check, which costs more than the hashing. */
 export function hashRecord(value: object): number {
   return hashObject(value as Readonly<Record<string, unknown>>, 1) >>> 0;
 }
 
-/** `hash % numPartitions`. Unless it is told that all three are whole, V8 divides them as doubles: 24 ns instead of 2. */
+/** Computes `hash % numPartitions`. Without the integer coercions, V8 divides as doubles: 24 ns instead of 2. */
 export function partitionOfHash(hash: number, numPartitions: number): number {
   return ((hash >>> 0) % (numPartitions >>> 0)) | 0;
 }
@@ -71,7 +72,7 @@ export function hashDouble(value: number): number {
   );
 }
 
-/** Hash of the Date of that time. */
+/** Hash of a Date with this timestamp. */
 export function hashTime(time: number): number {
   return finalize(mixWord(SEED_DATE, hashDouble(time))) >>> 0;
 }
@@ -88,7 +89,7 @@ export function hashString(value: string): number {
   return finalize(hash ^ length) >>> 0;
 }
 
-/** `hashString` of the ASCII text in bytes [start, end), without making the string. */
+/** `hashString` of the ASCII bytes in [start, end), without allocating the string. */
 export function hashAscii(bytes: Uint8Array, start: number, end: number): number {
   const length = end - start;
   const even = start + (length & ~1);
@@ -100,7 +101,7 @@ export function hashAscii(bytes: Uint8Array, start: number, end: number): number
   return finalize(hash ^ length) >>> 0;
 }
 
-/** `hashKey` of many arrays of one length, whose items' hashes are given place by place. */
+/** `hashKey` for a batch of equal-length arrays, given one column of element hashes per position. */
 export function hashTuples(places: readonly Uint32Array[], count: number): Uint32Array {
   const hashes = new Uint32Array(count);
   for (let i = 0; i < count; i++) {
@@ -112,7 +113,7 @@ export function hashTuples(places: readonly Uint32Array[], count: number): Uint3
   return hashes;
 }
 
-/** The same of objects with fields of these names. */
+/** Like `hashTuples`, for objects with these field names. */
 export function hashRecords(names: readonly string[], places: readonly Uint32Array[], count: number): Uint32Array {
   const nameHashes = names.map(hashString);
   const hashes = new Uint32Array(count);
@@ -149,7 +150,7 @@ function hashNested(value: unknown, depth: number): number {
 }
 
 function hashBigint(value: bigint): number {
-  // What has more than 64 bits loses them here. Shifts and comparisons of bigints take V8 many times as long.
+  // This store truncates to 64 bits. Shifting and comparing bigints is many times slower in V8.
   scratchBigint[0] = value;
   if (scratchBigint[0] !== value) return finalize(mixWord(SEED_BIGINT, hashString(value.toString(16))));
   return finalize(mixWord(mixWord(SEED_BIGINT, scratchWords[LOW_WORD] as number), scratchWords[HIGH_WORD] as number));
@@ -187,7 +188,7 @@ function hashArray(items: readonly unknown[], depth: number): number {
   return finalize(hash ^ items.length);
 }
 
-/** Entries are added up, so that their order does not matter. */
+/** Entry hashes are summed, so that property order does not matter. */
 function hashObject(entries: Readonly<Record<string, unknown>>, depth: number): number {
   const names = Object.keys(entries);
   let sum = 0;
@@ -203,13 +204,13 @@ function scramble(word: number): number {
   return Math.imul((multiplied << 15) | (multiplied >>> 17), 0x1b873593);
 }
 
-/** murmur3's step: takes one word into the hash. */
+/** murmur3's mixing step, which adds one word to the hash. */
 function mixWord(hash: number, word: number): number {
   const mixed = hash ^ scramble(word);
   return (Math.imul((mixed << 13) | (mixed >>> 19), 5) + 0xe6546b64) | 0;
 }
 
-/** murmur3's finalizer: every bit of the input reaches every bit of the result. */
+/** murmur3's finalizer, which makes every input bit affect every output bit. */
 function finalize(hash: number): number {
   let mixed = hash ^ (hash >>> 16);
   mixed = Math.imul(mixed, 0x85ebca6b);

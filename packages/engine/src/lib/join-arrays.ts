@@ -1,9 +1,9 @@
-/** V8 makes a dictionary of an array that is made this long at once: then pushing is better. */
+/** V8 uses dictionary mode for a longer array allocated in one step, so pushing is faster beyond this length. */
 const MADE_AT_ONCE_MAX = 32_000_000;
-/** Arguments of one call: well below what a stack has room for. */
+/** The maximum number of arguments in one call, well below the stack limit. */
 const PARTS_MAX = 10_000;
 
-/** The elements of several arrays one after the other. `flat` takes ten times as long, a loop over mixed elements three times. */
+/** Concatenates arrays. `flat` takes ten times as long, and a loop over mixed elements three times as long. */
 export function joinArrays<T>(parts: readonly (readonly T[])[]): T[] {
   let length = 0;
   for (const part of parts) length += part.length;

@@ -1,25 +1,28 @@
 /**
- * The kinds of value that may be keys, and the refusal of all others. Hashing and comparing of keys walk composites
- * by recursion: a bound on depth turns cycles and absurd nesting into an error instead of a stack overflow.
+ * Classifies the values that can be keys and rejects all others. Composite keys are hashed and compared recursively, so
+ * a depth limit turns cycles and extreme nesting into an error instead of a stack overflow.
  */
 import { VolleyError } from "../wire/errors.js";
 import { isBytes, isDate, isPlainObject } from "./plain-object.js";
 
-/** Deeper keys are refused: no real key nests so far, and a cyclic one nests without end. */
+/** Deeper keys are rejected. No realistic key nests this far, but a cyclic one does. */
 export const KEY_DEPTH_MAX = 200;
 
 export type CompositeKind = "date" | "bytes" | "array" | "object";
 
-/** What kind of composite key an object is. Throws UNSUPPORTED_KEY for objects that have no value of their own (instances, Maps, ...). */
+/**
+ * Returns the kind of a composite key. Throws UNSUPPORTED_KEY for objects without value semantics, such as class
+ * instances and Maps.
+ */
 export function compositeKind(value: object, depth: number): CompositeKind {
   const kind = hashedKind(value, depth);
-  // Asked last: it takes longer than all the rest.
+  // Checked last, because it is slower than all the other checks.
   if (kind === "object" && Object.getOwnPropertySymbols(value).length > 0)
     throw unsupportedKey("an object with symbol properties");
   return kind;
 }
 
-/** The same for a part of a key that has been hashed: an object with symbol properties was refused then. */
+/** Like `compositeKind`, for part of an already hashed key. Skips the symbol check, which hashing has done. */
 export function hashedKind(value: object, depth: number): CompositeKind {
   if (depth > KEY_DEPTH_MAX)
     throw new VolleyError("UNSUPPORTED_KEY", `a key nests deeper than ${KEY_DEPTH_MAX} levels, or contains itself`);
@@ -38,7 +41,7 @@ export function unsupportedKey(what: string): VolleyError {
   );
 }
 
-/** The refusal of a primitive or function that is no key. */
+/** Returns the error for a primitive or function that cannot be a key. */
 export function unsupportedPrimitive(value: unknown): VolleyError {
   return unsupportedKey(`a ${typeof value}`);
 }

@@ -1,4 +1,4 @@
-/** A Map that finds keys by value. It iterates the keys as they were first given, in that order. */
+/** A Map that compares keys by value. Iteration yields the first inserted instance of each key, in insertion order. */
 import { VolleyError } from "../wire/errors.js";
 import { hashKey } from "./hash.js";
 import { hashedKeysEqual } from "./keys-equal.js";
@@ -6,12 +6,12 @@ import { hashedKeysEqual } from "./keys-equal.js";
 /** V8's own limit on the entries of a Map or Set. */
 export const MAP_ENTRIES_MAX = 2 ** 24;
 
-/** Primitives equal by value are the same key to a Map already; only composites must be looked for. */
+/** A Map already compares primitives by value, so only composite keys need a separate lookup. */
 function isComposite(key: unknown): boolean {
   return (typeof key === "object" && key !== null) || typeof key === "function" || typeof key === "symbol";
 }
 
-/** The composite keys that stand in a map, by their hashes. */
+/** The composite keys of a map, indexed by hash. */
 class CompositeKeys<K> {
   readonly #hashToKeys = new Map<number, K[]>();
 
@@ -19,12 +19,12 @@ class CompositeKeys<K> {
     for (const key of keys) if (isComposite(key)) this.keep(key);
   }
 
-  /** The key that is equal by value. */
+  /** Returns the stored key that is equal to `key` by value. */
   find(key: K): K | undefined {
     return this.#hashToKeys.get(intHash(key))?.find((known) => hashedKeysEqual(known, key));
   }
 
-  /** The same; where there is none the key itself, which stands in the map from now on. */
+  /** Like `find`, but stores and returns `key` itself if there is no equal key. */
   keep(key: K): K {
     const hash = intHash(key);
     const keys = this.#hashToKeys.get(hash);
@@ -43,12 +43,12 @@ class CompositeKeys<K> {
   }
 }
 
-/** As an int32: V8's maps find those without a look at the heap. */
+/** Returns the hash as an int32, which a V8 Map can look up without dereferencing a heap number. */
 function intHash(key: unknown): number {
   return hashKey(key) | 0;
 }
 
-/** Beside the maps and made when first asked for: what a map shows, and what travels of it, are its entries. */
+/** Built lazily and stored outside the maps, so that only a map's entries are printed and serialized. */
 const mapToComposites = new WeakMap<object, CompositeKeys<unknown>>();
 
 function compositesOf<K>(map: KeyMap<K, unknown>): CompositeKeys<K> {
@@ -60,7 +60,10 @@ function compositesOf<K>(map: KeyMap<K, unknown>): CompositeKeys<K> {
   return composites as CompositeKeys<K>;
 }
 
-/** A Map whose `get`, `has`, `set` and `delete` find keys by value. Throws UNSUPPORTED_KEY for keys that have no value of their own. */
+/**
+ * A Map whose `get`, `has`, `set` and `delete` compare keys by value. Throws UNSUPPORTED_KEY for keys without value
+ * semantics.
+ */
 export class KeyMap<K, V> extends Map<K, V> {
   constructor(entries?: Iterable<readonly [K, V]> | null) {
     super();
@@ -101,8 +104,9 @@ function tooManyKeys(): VolleyError {
 }
 
 /**
- * The pairs of several partitions in one Map, which finds keys by value: an ordinary one where all are primitives. Values of one key are merged, which
- * takes each partition to have a key once at most; without `merge` the last one counts.
+ * Collects the pairs of several partitions into a Map that compares keys by value (a plain Map if all keys are
+ * primitives). Values with the same key are combined with `merge`, which assumes that keys are unique within each
+ * partition. Without `merge`, the last value wins.
  */
 export function mapOfPairs<K, V>(parts: readonly (readonly unknown[])[], merge?: (a: V, b: V) => V): Map<K, V> {
   const pairs = parts as readonly (readonly (readonly [K, V])[])[];

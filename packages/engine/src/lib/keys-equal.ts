@@ -2,12 +2,15 @@
 import { compositeKind, hashedKind } from "./key-kind.js";
 import { compareBytes } from "./ordering.js";
 
-/** Are two keys the same by value? NaN equals NaN, -0 equals 0, 1 and 1n differ. Throws UNSUPPORTED_KEY for what is no key. */
+/**
+ * Whether two keys are equal by value. NaN equals NaN, -0 equals 0, and 1 differs from 1n. Throws UNSUPPORTED_KEY for
+ * invalid keys.
+ */
 export function keysEqual(a: unknown, b: unknown): boolean {
   return equalAt(a, b, 0, compositeKind);
 }
 
-/** The same for keys that have been hashed, and so are known to be keys. */
+/** Like `keysEqual`, for keys that have been hashed and are therefore known to be valid. */
 export function hashedKeysEqual(a: unknown, b: unknown): boolean {
   return equalAt(a, b, 0, hashedKind);
 }

@@ -3,8 +3,9 @@ type Order = (a: unknown, b: unknown) => number;
 const made = new WeakMap<Order, Order>();
 
 /**
- * A user's order that can be asked either way round. `(a, b) => (a < b ? -1 : 0)` only says what comes first: that serves `Array.prototype.sort`, which
- * asks for no more, but merges, heaps and searches would take "later" for "equal". Where an order has not yet given both signs, its zeros are asked again the other way round.
+ * Turns a one-sided user comparator into a three-way one. `(a, b) => (a < b ? -1 : 0)` is enough for
+ * `Array.prototype.sort`, but merges, heaps and searches would mistake "greater" for "equal". Until the comparator has
+ * returned both signs, each zero result is checked again with the arguments swapped.
  */
 export function orderBothWays(order: Order): Order {
   const known = made.get(order);

@@ -1,9 +1,10 @@
 /**
- * The default order of values: total over all keys, and 0 exactly where `keysEqual` holds.
+ * The default ordering. It is total over all keys, and returns 0 exactly when `keysEqual` is true.
  *
- * Within a type: numbers by size with NaN last, strings by UTF-16 code unit, false before true, bigints by size, Dates by time with invalid
- * ones last, byte arrays and arrays element by element and then by length, plain objects by their sorted entries. Between types by a fixed rank:
- * null, boolean, number, bigint, string, Date, bytes, array, object, undefined (and a hole before undefined).
+ * Within a type: numbers by value with NaN last, strings by UTF-16 code unit, false before true, bigints by value,
+ * Dates by time with invalid ones last, byte arrays and arrays by element and then by length, and plain objects by
+ * their sorted entries. Different types are ordered by a fixed rank: null, boolean, number, bigint, string, Date,
+ * bytes, array, object, undefined. An array hole sorts before undefined.
  */
 import { compositeKind, unsupportedKey } from "./key-kind.js";
 
@@ -20,20 +21,23 @@ const RANK_UNDEFINED = 9;
 
 const COMPOSITE_RANKS = { date: RANK_DATE, bytes: RANK_BYTES, array: RANK_ARRAY, object: RANK_OBJECT } as const;
 
-/** Negative when `a` comes first, positive when `b` does, 0 when they are equal. Throws UNSUPPORTED_KEY for what has no order. */
+/**
+ * Returns a negative number if `a` sorts first, a positive number if `b` does, and 0 if they are equal. Throws
+ * UNSUPPORTED_KEY for values that cannot be ordered.
+ */
 export function compareValues(a: unknown, b: unknown): number {
   if (typeof a === "number" && typeof b === "number") return compareNumbers(a, b);
   if (typeof a === "string" && typeof b === "string") return a < b ? -1 : a > b ? 1 : 0;
   return compareAt(a, b, 0);
 }
 
-/** `compareValues(a, b) > 0`. Strings are compared once for it, and not twice. */
+/** Equivalent to `compareValues(a, b) > 0`, but compares strings once instead of twice. */
 export function isGreater(a: unknown, b: unknown): boolean {
   if (typeof a === "number" && typeof b === "number" && a === a) return a > b;
   return typeof a === "string" && typeof b === "string" ? a > b : compareAt(a, b, 0) > 0;
 }
 
-/** Numbers by size, NaN last, -0 equal to 0. */
+/** Orders numbers by value, with NaN last and -0 equal to 0. */
 export function compareNumbers(a: number, b: number): number {
   if (a < b) return -1;
   if (a > b) return 1;

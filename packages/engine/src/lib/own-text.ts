@@ -1,9 +1,10 @@
 /**
- * A copy of a string that keeps nothing else alive. V8 makes `substring` of 13 characters and more a slice of the whole, and columns of
- * strings are cut from one text: a table that keeps a key of each batch would keep the texts of all batches.
+ * Copies a string so that it does not retain a parent string. V8 represents a `substring` of 13 or more characters as a
+ * slice of its parent, and the values of a string column are slices of one string. A table that kept one key from each
+ * batch would otherwise retain the strings of all batches.
  */
 
-/** Shorter cuts are copies already. */
+/** Shorter substrings are already copies. */
 const SLICE_MIN = 13;
 const SCRATCH_BYTES = 1 << 13;
 

@@ -1,4 +1,4 @@
-/** What counts as a plain object: made by a literal, by `Object.create(null)`, or by another realm's literal. */
+/** Whether the value was created by an object literal, in any realm, or by `Object.create(null)`. */
 export function isPlainObject(value: object): value is Record<string, unknown> {
   const prototype = Object.getPrototypeOf(value) as object | null;
   if (prototype === Object.prototype || prototype === null) return true;
@@ -10,7 +10,7 @@ export function isBytes(value: object): value is Uint8Array {
   return ArrayBuffer.isView(value) && (value as Uint8Array)[Symbol.toStringTag] === "Uint8Array";
 }
 
-/** A Date of any realm. */
+/** Whether the value is a Date of any realm. */
 export function isDate(value: object): value is Date {
   if (value instanceof Date) return true;
   return Object.prototype.toString.call(value) === "[object Date]" && typeof (value as Date).getTime === "function";

@@ -1,16 +1,16 @@
 /**
- * Seeded random numbers, the same on every machine: xoshiro128** by Blackman and Vigna, seeded through splitmix32.
- * Sampling and placement depend on the sequence, so it must not change.
+ * Seeded random numbers that are the same on every machine: xoshiro128** by Blackman and Vigna, seeded through
+ * splitmix32. Sampling and partitioning depend on the sequence, so it must not change.
  */
 import { assert } from "./assert.js";
 import { hashDouble } from "./hash.js";
 
-/** Above this mean Knuth's product of uniforms takes too long; the draw is split into parts whose sum has the same distribution. */
+/** Knuth's method is too slow above this mean, so the draw is split into parts whose sum has the same distribution. */
 const POISSON_PART_MAX = 30;
 
 const { imul } = Math;
 
-/** One seed (uint32) out of any numbers: seed, partition, row number and the like. The order of the numbers matters. */
+/** Mixes numbers such as a seed, a partition and a row number into one uint32 seed. Their order matters. */
 export function mixSeed(...parts: readonly number[]): number {
   let state = 0x9e3779b9;
   for (const part of parts) state = splitmix(state ^ hashDouble(part));
@@ -28,7 +28,7 @@ export class Prng {
   readonly #state = new Int32Array(4);
   #spareGaussian: number | undefined;
 
-  /** `seed`: any number; the same seed gives the same sequence. */
+  /** `seed` can be any number. The same seed produces the same sequence. */
   constructor(seed: number) {
     const start = mixSeed(seed);
     this.#state[0] = splitmix(start);
@@ -48,7 +48,7 @@ export class Prng {
     return prng;
   }
 
-  /** A uint32. */
+  /** Returns a random uint32. */
   nextUint32(): number {
     const state = this.#state;
     const s0 = state[0] as number;
@@ -99,7 +99,7 @@ export class Prng {
     }
   }
 
-  /** A Poisson variate: how many events of `mean` expected ones happen. Takes time in proportion to `mean`. */
+  /** A Poisson variate with the given mean. Takes time proportional to `mean`. */
   nextPoisson(mean: number): number {
     assert(mean >= 0 && mean < 1e9, "the mean of a Poisson variate is from 0 to 1e9");
     let events = 0;

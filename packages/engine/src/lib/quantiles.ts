@@ -23,7 +23,7 @@ function polynomial(coefficients: readonly number[], x: number): number {
   return coefficients.reduce((sum, coefficient) => sum * x + coefficient, 0);
 }
 
-/** The x below which a standard normal variable stays with probability p. */
+/** Returns the p-quantile (inverse CDF) of the standard normal distribution. */
 export function normalQuantile(p: number): number {
   assert(p >= 0 && p <= 1, "a probability is from 0 to 1");
   if (p === 0) return Number.NEGATIVE_INFINITY;
@@ -37,7 +37,7 @@ export function normalQuantile(p: number): number {
   return (polynomial(CENTRAL.a, q * q) * q) / polynomial(CENTRAL.b, q * q);
 }
 
-/** The same of Student's t with some degrees of freedom: exact for 1 and 2, Hill's expansion (1970) from 3 on. */
+/** Returns the p-quantile of Student's t: exact for 1 and 2 degrees of freedom, and Hill's expansion (1970) above. */
 export function studentQuantile(p: number, degrees: number): number {
   assert(degrees >= 1, "Student's distribution has at least one degree of freedom");
   if (p < 0.5) return -studentQuantile(1 - p, degrees);

@@ -1,6 +1,7 @@
 /**
- * Where Spark's `repartition` begins to deal out the rows of a partition: `new XORShiftRandom(partition).nextInt(numPartitions)`. With the same start
- * each new partition gets the rows that it gets in Spark.
+ * Computes the starting partition of Spark's round-robin `repartition`: `new
+ * XORShiftRandom(partition).nextInt(numPartitions)`. Using the same start gives each output partition the same rows as
+ * in Spark.
  */
 
 const ARRAY_SEED = 0x3c074a61;
@@ -18,7 +19,7 @@ export function roundRobinStart(partition: number, numPartitions: number): numbe
   return isPowerOfTwo ? Math.floor((numPartitions * drawn) / 2 ** 31) : drawn % numPartitions;
 }
 
-/** MurmurHash3 (32 bits) of a long's eight bytes, the highest first; `value` has its lower four. */
+/** 32-bit MurmurHash3 of the eight big-endian bytes of a long whose low four bytes are `value`. */
 function hashLong(value: number, seed: number): number {
   const swapped = (value << 24) | ((value & 0xff00) << 8) | ((value >>> 8) & 0xff00) | (value >>> 24);
   let hash = mix(mix(seed, 0), swapped) ^ BYTES;

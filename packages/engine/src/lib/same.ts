@@ -1,4 +1,4 @@
-/** Its argument: for emitted code that needs a call and no effect. */
+/** The identity function, for generated code that needs a call without any effect. */
 export function same<T>(value: T): T {
   return value;
 }

@@ -1,6 +1,6 @@
 /**
- * About how many bytes of heap a value takes: what decides when a table is spilled. A sample of the value, not a walk through it, so
- * that asking costs little whatever the value's size (the idea of Spark's SizeEstimator).
+ * Estimates the heap size of a value in bytes, to decide when a table spills. Like Spark's SizeEstimator, it samples
+ * the value instead of traversing all of it, so it stays cheap for large values.
  */
 
 const ITEMS_MAX = 24;
@@ -10,7 +10,7 @@ const POINTER = 8;
 export function estimateSize(value: unknown, depth = 0): number {
   switch (typeof value) {
     case "string":
-      // Most strings hold one byte a character; a rope or slice holds more for a while.
+      // Most strings use one byte per character. A rope or slice temporarily retains more.
       return 24 + value.length;
     case "number":
       return Number.isInteger(value) && Math.abs(value) < 2 ** 30 ? POINTER : 24;
@@ -40,7 +40,7 @@ function objectSize(value: object, depth: number): number {
   return 32 + fields.length * POINTER + sampled(fields, fields.length, depth);
 }
 
-/** What `length` items refer to, beyond their pointers, from evenly chosen ones. */
+/** Estimates the bytes that `length` items reference, excluding their pointers, from an evenly spaced sample. */
 function sampled(items: readonly unknown[], length: number, depth: number): number {
   if (length === 0) return 0;
   const step = Math.max(1, Math.floor(length / ITEMS_MAX));

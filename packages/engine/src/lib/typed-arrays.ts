@@ -1,4 +1,4 @@
-/** The classes of typed arrays, in an order that blocks depend on: a class is written as its place here. */
+/** The typed array classes. The order is part of the block format, which encodes a class as its index here. */
 export const TYPED_ARRAYS = [
   Int8Array,
   Uint8Array,

@@ -4,7 +4,7 @@ import type { CutOperator } from "./operator.js";
 
 interface BarrierParams {
   readonly f: (...args: never[]) => unknown;
-  /** Whether `f` gets the partition's number first. */
+  /** Whether `f` receives the partition index as its first argument. */
   readonly withIndex: boolean;
 }
 

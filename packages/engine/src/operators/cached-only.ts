@@ -18,7 +18,10 @@ const cachedOnlyOperator = defineOperator<CachedOnlyParams>({
   emitBlock: (e) => `t.wholeBlock(${e.input()})`,
 });
 
-/** The cached partitions of an RDD whose lineage is gone (localCheckpoint): lost with their executors. */
+/**
+ * Reads the cached partitions of an RDD whose lineage was truncated by localCheckpoint. They cannot be recomputed if
+ * their executor is lost.
+ */
 export function cachedOnly(make: NodeFactory, rddId: number, numPartitions: number): RddNode {
   return make(cachedOnlyOperator.kind, [], { rddId, numPartitions });
 }

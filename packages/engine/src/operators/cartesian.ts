@@ -14,7 +14,7 @@ const cartesianOperator = defineOperator<object>({
   },
   emit(e, next) {
     const [right, rows, index, item] = [e.fresh("right"), e.fresh("rows"), e.fresh("i"), e.let("v")];
-    // The right side is read once and kept: computing it again for each left row would run the user's functions again.
+    // Buffer the right side, because recomputing it for each left row would rerun the user's functions.
     e.w.line(`const ${right} = t.keepRows(${e.syncPort(1)}, ${e.site()});`);
     e.iterate(e.syncPort(0), (row) => {
       e.w.block(`for (const ${rows} of ${right}.chunks())`, () => {
@@ -28,7 +28,7 @@ const cartesianOperator = defineOperator<object>({
   },
 });
 
-/** `[a, b]` for every row of both. */
+/** Produces `[a, b]` for every combination of a left row and a right row. */
 export function cartesian(make: NodeFactory, left: RddNode, right: RddNode): RddNode {
   return make(cartesianOperator.kind, [left, right], {});
 }

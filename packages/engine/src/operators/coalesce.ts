@@ -20,7 +20,7 @@ const coalesceOperator = defineOperator<CoalesceParams>({
   emit: (e, next) => e.scanPort(0, next),
 });
 
-/** Contiguous runs of the parent's partitions as one each; never more partitions than the parent has. */
+/** Merges contiguous ranges of the parent's partitions. Never increases the number of partitions. */
 export function coalesce(make: NodeFactory, parent: RddNode, numPartitions: number): RddNode {
   return make(coalesceOperator.kind, [parent], { numPartitions });
 }

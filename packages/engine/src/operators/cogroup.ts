@@ -1,4 +1,7 @@
-/** Rows of several RDDs by key: cogroup, the four joins, subtractByKey. Inputs are placed by one partitioner; those that are not yet are shuffled. */
+/**
+ * Operators that match the rows of several RDDs by key: cogroup, the four joins and subtractByKey. Inputs that are not
+ * already partitioned by the operator's partitioner are shuffled.
+ */
 
 import { HashAggregate } from "../compiler/emit/hash-aggregate.js";
 import type { OperatorEmitter } from "../compiler/emit/operator-emitter.js";
@@ -46,7 +49,7 @@ const cogroupOperator = defineOperator<CogroupParams>({
 });
 
 interface JoinSides {
-  /** Keep keys that the other side has not. */
+  /** Whether to keep keys that have no match on the other side. */
   readonly keepLeft: boolean;
   readonly keepRight: boolean;
 }
@@ -150,7 +153,7 @@ const commonKeysOperator = defineOperator<CogroupParams>({
     ),
 });
 
-/** The parents, each shuffled unless it is placed by the partitioner already. `keysOnly`: nobody asks for their values. */
+/** Shuffles each parent that is not already partitioned by `partitioner`. `keysOnly` drops the unused values. */
 function placed(
   make: NodeFactory,
   parents: readonly RddNode[],
@@ -169,7 +172,7 @@ export function cogroup(make: NodeFactory, parents: readonly RddNode[], partitio
   return make(cogroupOperator.kind, placed(make, parents, partitioner), { partitioner }, { partitioner });
 }
 
-/** `[key, [v, w]]` for each pair of rows of one key. */
+/** Produces `[key, [v, w]]` for each pair of rows with the same key. */
 export function join(
   make: NodeFactory,
   left: RddNode,
@@ -188,13 +191,13 @@ export function broadcastJoin(make: NodeFactory, left: RddNode, small: RddNode, 
   return make(broadcastJoinOperator.kind, [left, gathered], params, { partitioner: left.partitioner });
 }
 
-/** The rows of the left whose key the right has not. */
+/** Keeps the left rows whose key does not appear on the right. */
 export function subtractByKey(make: NodeFactory, left: RddNode, right: RddNode, partitioner: Partitioner): RddNode {
   const sides = [...placed(make, [left], partitioner), ...placed(make, [right], partitioner, true)];
   return make(subtractByKeyOperator.kind, sides, { partitioner }, { partitioner });
 }
 
-/** The keys that both have, each once. */
+/** Produces the distinct keys that appear on both sides. */
 export function commonKeys(make: NodeFactory, left: RddNode, right: RddNode, partitioner: Partitioner): RddNode {
   return make(commonKeysOperator.kind, placed(make, [left, right], partitioner), { partitioner });
 }

@@ -2,7 +2,7 @@ import { assert } from "../lib/assert.js";
 import type { NodeFactory, RddNode } from "../rdd/node.js";
 import { defineOperator } from "./define-operator.js";
 
-/** Rows that become known on the driver only when an action runs: an async iterable, which is read once and kept. */
+/** Rows from an async iterable on the driver, which is read once, when an action first runs, and then retained. */
 export interface CollectedParams {
   readonly numSlices: number;
   readonly gather: () => Promise<readonly unknown[]>;

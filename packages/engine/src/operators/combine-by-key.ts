@@ -1,6 +1,7 @@
 /**
- * Values of one key into one combiner: reduceByKey, aggregateByKey, groupByKey, distinct (Spark's combineByKeyWithClassTag). With map-side
- * combining each map task sends one combiner a key. Where the parent is already placed by the partitioner nothing is shuffled.
+ * Aggregates the values of each key into a combiner, like Spark's combineByKeyWithClassTag (reduceByKey,
+ * aggregateByKey, groupByKey, distinct). With map-side combining, each map task sends one combiner per key. There is no
+ * shuffle if the parent is already partitioned by the partitioner.
  */
 
 import { HashAggregate } from "../compiler/emit/hash-aggregate.js";
@@ -24,9 +25,9 @@ import {
 } from "./partitioning.js";
 
 export interface Aggregator {
-  /** The combiner of a key's first value; undefined: the value itself. */
+  /** Creates a combiner from a key's first value. If undefined, the value itself is the combiner. */
   readonly create: ((value: never) => unknown) | undefined;
-  /** Instead of `create`: the first value is merged into a copy of this. */
+  /** An alternative to `create`: the first value is merged into a copy of this zero value. */
   readonly zero?: { readonly value: unknown } | undefined;
   readonly mergeValue: (combiner: never, value: never) => unknown;
   readonly mergeCombiners: (a: never, b: never) => unknown;
@@ -46,7 +47,7 @@ function aggregatorBindings({ aggregator }: CombineParams): readonly unknown[] {
   return [aggregator.create, aggregator.mergeValue, aggregator.mergeCombiners, aggregator.zero?.value];
 }
 
-/** All but the zero itself, which may be large, and new each time. */
+/** Excludes the zero value itself, which may be large and may be a new object on every call. */
 function codeParams({ aggregator, partitioner, mapSideCombine }: CombineParams): unknown {
   const { create, mergeValue, mergeCombiners, zero } = aggregator;
   return [create, mergeValue, mergeCombiners, zero === undefined, partitioner, mapSideCombine];

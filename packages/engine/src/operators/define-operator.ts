@@ -1,4 +1,4 @@
-/** The table of operators by kind: filled by the operators' own files when they are loaded, complete before the first plan. */
+/** The registry of operators by kind. Operator modules register on load, before the first job is planned. */
 
 import { assert } from "../lib/assert.js";
 import type { RddNode } from "../rdd/node.js";
@@ -7,8 +7,9 @@ import type { AnyOperator, Operator, Sink } from "./operator.js";
 const operators = new Map<string, AnyOperator>();
 
 /**
- * Makes an operator known under its kind and returns it; `applyOperator` puts it into a lineage. The kind is unique in the process: begin it with the
- * name of the package. docs/stage-compiler.md has a whole operator and says what there is to write code with.
+ * Registers an operator under its kind and returns it. Use `applyOperator` to add it to a lineage. The kind must be
+ * unique in the process, so prefix it with the package name. See docs/stage-compiler.md for a complete operator and the
+ * code generation API.
  *
  * @example
  * const keysOperator = defineOperator<object>({
@@ -30,7 +31,7 @@ export function bindingsOf(owner: RddNode | Sink): readonly unknown[] {
   return ("inputs" in owner ? operatorOf(owner) : owner.operator).bindings?.(owner.params) ?? [];
 }
 
-/** What toDebugString calls a node. */
+/** Returns the node's name in toDebugString. */
 export function labelOf(node: RddNode): string {
   const { label } = operatorOf(node);
   return typeof label === "string" ? label : label(node);

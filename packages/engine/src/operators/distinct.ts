@@ -72,12 +72,12 @@ const distinctLocallyOperator = defineOperator<object>({
   },
 });
 
-/** Each row once; rows are compared by value as keys are. */
+/** Removes duplicate rows. Rows are compared by value, like keys. */
 export function distinct(make: NodeFactory, parent: RddNode, partitioner: Partitioner): RddNode {
   return make(distinctOperator.kind, [parent], { partitioner });
 }
 
-/** The same where equal rows are in one partition already. Keeps the partitioner. */
+/** Like `distinct`, for a parent whose equal rows are already in the same partition. Keeps the partitioner. */
 export function distinctLocally(make: NodeFactory, parent: RddNode): RddNode {
   return make(distinctLocallyOperator.kind, [parent], {}, { partitioner: parent.partitioner });
 }

@@ -1,4 +1,4 @@
-/** The writing half that exchanges by key share: each row goes to the segment of its key's partition. */
+/** The map side shared by keyed exchanges: writes each row to the segment of its key's partition. */
 
 import type { OperatorEmitter } from "../compiler/emit/operator-emitter.js";
 import { constant, tuple } from "../compiler/ir/expression.js";
@@ -6,10 +6,11 @@ import type { SinkFragments } from "./operator.js";
 import { emitNumPartitions, emitPartition, type KeyedParams } from "./partitioning.js";
 
 /**
- * `keysOnly`: nobody asks for the values, and none is sent.
+ * With `keysOnly`, the values are unused and are not sent.
  *
- * `keysApart`: an object that a key shares with its value comes back as two, so that both may lie in columns (`groupBy((row) => row.place)`). For what makes
- * new rows of keys and values, or drops the keys; rows that come out as they went in keep what they share.
+ * With `keysApart`, an object shared by a key and its value is deserialized as two objects, so that both can be stored
+ * in columns (`groupBy((row) => row.place)`). Use it for operators that build new rows from keys and values, or that
+ * drop the keys. Rows that pass through unchanged must keep their shared references.
  */
 export function emitKeyedWrite<P extends KeyedParams>(
   e: OperatorEmitter<P>,

@@ -1,4 +1,4 @@
-/** Sources that read files other than as UTF-8 lines. All describe what to read; hosts open it. */
+/** File sources other than UTF-8 lines. They only describe what to read; the host opens the files. */
 
 import type { OperatorEmitter } from "../compiler/emit/operator-emitter.js";
 import { variable } from "../compiler/ir/expression.js";
@@ -14,10 +14,10 @@ interface FilesParams {
   readonly minPartitions: number;
 }
 
-/** What a whole file costs beside its bytes when binaryFiles shares files out (Spark's spark.files.openCostInBytes). */
+/** The cost added to each file's size when binaryFiles packs partitions (Spark's spark.files.openCostInBytes). */
 const OPEN_COST_BYTES = 4 * 1024 * 1024;
 
-/** What all of them share: the splits are listed once, a partition is one group of them. */
+/** The members common to all file sources. Splits are listed once, and each partition is one group of splits. */
 function filesSource<P extends FilesParams>(
   list: Partial<ListOptions>,
 ): Omit<SourceOperator<P>, "kind" | "label" | "emit"> {
@@ -87,7 +87,7 @@ function objectFileOperator(kind: string, label: string, keepsClasses: boolean) 
 }
 
 const savedObjects = objectFileOperator("objectFile", "MapPartitionsRDD", false);
-/** The application that reads a checkpoint has written it: it knows the classes. */
+/** A checkpoint is read by the application that wrote it, so the classes of its rows are known. */
 const checkpointed = objectFileOperator("checkpointFile", "ReliableCheckpointRDD", true);
 
 /** The lines of text files with a custom encoding or line separator. */
@@ -105,17 +105,17 @@ export function binaryFiles(make: NodeFactory, params: FilesParams): RddNode {
   return make(binaryFilesOperator.kind, [], params);
 }
 
-/** A Uint8Array of `recordLength` bytes for each record; a file is a whole number of them. */
+/** Produces one Uint8Array of `recordLength` bytes per record. A file must contain a whole number of records. */
 export function binaryRecords(make: NodeFactory, params: BinaryRecordsParams): RddNode {
   return make(binaryRecordsOperator.kind, [], params);
 }
 
-/** The rows of files that `saveAsObjectFile` wrote, a file a partition. */
+/** Reads the files written by `saveAsObjectFile`, one partition per file. */
 export function objectFile(make: NodeFactory, paths: readonly string[]): RddNode {
   return make(savedObjects.kind, [], { paths, minPartitions: 0 });
 }
 
-/** The rows of a checkpoint's files, a file a partition. */
+/** Reads the files of a checkpoint, one partition per file. */
 export function checkpointFile(make: NodeFactory, path: string): RddNode {
   return make(checkpointed.kind, [], { paths: [path], minPartitions: 0 });
 }

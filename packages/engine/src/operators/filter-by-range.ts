@@ -54,12 +54,12 @@ const rangePartitionsOperator = defineOperator<RangePartitionsParams>({
   parent: (node, partition) => ({ input: 0, partition: window(node.params)[0] + partition }),
 });
 
-/** The pairs whose key lies between two keys, both included. */
+/** Keeps the pairs whose key is between `lower` and `upper`, inclusive. */
 export function filterByRange(make: NodeFactory, parent: RddNode, params: FilterByRangeParams): RddNode {
   return make(filterByRangeOperator.kind, [parent], params, { partitioner: parent.partitioner });
 }
 
-/** The partitions of a range-partitioned parent that may hold keys between two keys. */
+/** Prunes a range-partitioned parent to the partitions that may contain keys between `lower` and `upper`. */
 export function rangePartitions(
   make: NodeFactory,
   parent: RddNode,

@@ -17,7 +17,7 @@ const filterOperator = defineOperator<FilterParams>({
   },
 });
 
-/** The rows for which `f` gives something truthy. Keeps the parent's partitioner. */
+/** Keeps the rows for which `f` returns a truthy value. Preserves the parent's partitioner. */
 export function filter(make: NodeFactory, parent: RddNode, f: (row: never) => unknown): RddNode {
   return make(filterOperator.kind, [parent], { f }, { partitioner: parent.partitioner });
 }

@@ -16,7 +16,7 @@ const flatMapOperator = defineOperator<FlatMapParams>({
   },
 });
 
-/** All elements of what `f` gives for each row: any iterable. */
+/** Flattens the iterables that `f` returns for each row. */
 export function flatMap(make: NodeFactory, parent: RddNode, f: (row: never) => unknown): RddNode {
   return make(flatMapOperator.kind, [parent], { f });
 }

@@ -1,6 +1,7 @@
 /**
- * A round of tree aggregation: the values of several partitions are merged into one; the first round makes them of the rows. As in Spark's foldByKey each
- * value is merged into a copy of the zero before it is sent.
+ * One round of tree aggregation, which merges the values of several partitions into one. The first round also folds
+ * each partition's rows into a value. As in Spark's foldByKey, each value is merged into a copy of the zero value
+ * before it is sent.
  */
 
 import { emitFold } from "../compiler/emit/fold.js";
@@ -11,7 +12,7 @@ import type { ExchangeOperator } from "./operator.js";
 
 type Merge = (a: never, b: never) => unknown;
 
-/** A function, and what it starts from: a copy of the zero, or else the first row. */
+/** A fold function and its initial state: a copy of `zero`, or the first row if there is no zero value. */
 export interface Fold {
   readonly f: Merge;
   readonly zero: { readonly value: unknown } | undefined;
@@ -21,7 +22,7 @@ export interface FoldByPlaceParams {
   readonly numPartitions: number;
   /** How the values of partitions are merged. */
   readonly merge: Fold;
-  /** In the first round: how the rows of a partition become a value. Without a zero an empty partition has none. */
+  /** Folds a partition's rows in the first round. Without a zero value, an empty partition produces no value. */
   readonly rows: Fold | undefined;
 }
 
@@ -65,7 +66,10 @@ const foldByPlaceOperator = defineOperator<FoldByPlaceParams, ExchangeOperator<F
   },
 });
 
-/** The parent's partition p, merged with all partitions that are equal to p modulo `numPartitions`: one row, or none where all are empty. */
+/**
+ * Merges the parent partitions whose indices are equal modulo `numPartitions`. Each output partition has one row, or
+ * none if all its inputs are empty.
+ */
 export function foldByPlace(make: NodeFactory, parent: RddNode, params: FoldByPlaceParams): RddNode {
   return make(foldByPlaceOperator.kind, [parent], params);
 }

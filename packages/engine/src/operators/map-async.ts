@@ -4,7 +4,7 @@ import type { CutOperator } from "./operator.js";
 
 interface MapAsyncParams {
   readonly f: (row: never) => unknown;
-  /** Calls that may be under way at once in a partition. */
+  /** The maximum number of concurrent calls per partition. */
   readonly concurrency: number;
 }
 
@@ -25,7 +25,7 @@ const flatMapAsyncOperator = defineOperator<MapAsyncParams, CutOperator<MapAsync
   ...common,
   kind: "flatMapAsync",
   emit(e, next) {
-    // What an async generator gives is gathered within its call: those of several rows go on side by side.
+    // Drain an async generator inside its call, so that the generators of several rows run concurrently.
     const gathered = `async ($r) => { const $a = await ${e.binding(0)}($r); return $a?.[Symbol.asyncIterator] === undefined ? $a : t.gather($a); }`;
     e.iterate(`t.mapAsync(${e.port(0)}, ${gathered}, ${e.binding(1)}, ($p, $r) => $p)`, (row) =>
       e.unnest(e.materialize(row), next),
@@ -42,7 +42,7 @@ const filterAsyncOperator = defineOperator<MapAsyncParams, CutOperator<MapAsyncP
     }),
 });
 
-/** One row for each row, from an async function; rows keep their order, at most `concurrency` calls run at once. */
+/** Maps each row with an async function, preserving order. At most `concurrency` calls run at once. */
 export function mapAsync(make: NodeFactory, parent: RddNode, params: MapAsyncParams): RddNode {
   return make(mapAsyncOperator.kind, [parent], params);
 }

@@ -52,12 +52,14 @@ const onePerPartitionOperator = defineOperator<MapPartitionsParams>({
   },
 });
 
-/** One row a partition: what `f` gives for an iterator over its rows (runJob, foreachPartition). */
+/**
+ * Produces one row per partition: the result of calling `f` with an iterator of its rows (runJob, foreachPartition).
+ */
 export function onePerPartition(make: NodeFactory, parent: RddNode, f: (rows: never) => unknown): RddNode {
   return make(onePerPartitionOperator.kind, [parent], { f });
 }
 
-/** What `f` gives for the rows of each partition: an iterator over them in, any iterable out; rows are computed as they are asked for. */
+/** Calls `f` with an iterator of each partition's rows. `f` may return any iterable. Rows are computed lazily. */
 export function mapPartitions(
   make: NodeFactory,
   parent: RddNode,
@@ -86,7 +88,7 @@ export function mapPartitionsWithIndex(
   );
 }
 
-/** One row a partition: an array of its rows. */
+/** Produces one row per partition: an array of the partition's rows. */
 export function glom(make: NodeFactory, parent: RddNode): RddNode {
   return make(glomOperator.kind, [parent], {});
 }

@@ -28,12 +28,12 @@ const flatMapValuesOperator = defineOperator<MapValuesParams>({
   },
 });
 
-/** The same keys with other values; keeps the partitioner. */
+/** Applies `f` to the value of each pair. Keeps the partitioner. */
 export function mapValues(make: NodeFactory, parent: RddNode, f: (value: never) => unknown): RddNode {
   return make(mapValuesOperator.kind, [parent], { f }, { partitioner: parent.partitioner });
 }
 
-/** Each key with every element of what `f` gives for its value; keeps the partitioner. */
+/** Pairs each key with every element that `f` returns for its value. Keeps the partitioner. */
 export function flatMapValues(make: NodeFactory, parent: RddNode, f: (value: never) => unknown): RddNode {
   return make(flatMapValuesOperator.kind, [parent], { f }, { partitioner: parent.partitioner });
 }

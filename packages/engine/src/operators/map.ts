@@ -13,7 +13,7 @@ const mapOperator = defineOperator<MapParams>({
   lower: (ir, row) => ir.call(0, [row]),
 });
 
-/** One row for each row. */
+/** Applies `f` to each row. */
 export function map(make: NodeFactory, parent: RddNode, f: (row: never) => unknown): RddNode {
   return make(mapOperator.kind, [parent], { f });
 }

@@ -21,28 +21,31 @@ import type { TaskInput } from "../task/task-spec.js";
 
 interface OperatorBase<P> {
   readonly kind: string;
-  /** How toDebugString calls it: Spark's class name where there is one. */
+  /** The name shown by toDebugString. Use Spark's class name where there is one. */
   readonly label: string | ((node: RddNode<P>) => string);
   /** User functions and values that the emitted code binds, in the order of `e.binding(index)`. Captured when the action is called. */
   bindings?(params: P): readonly unknown[];
-  /** What of the parameters `emit` reads: where that is the same, the text is not written again. Default: all of them. */
+  /** Returns the parameters that `emit` depends on (all by default). Generated code is reused when they are equal. */
   codeParams?(params: P): unknown;
   /** Values known only after `prepare`, in the order of `e.late(index)`. Plain data. */
   lateBindings?(node: RddNode<P>, facts: Facts): readonly unknown[];
-  /** What must be found out before stages can be cut: splits of files, bounds of ranges. Done once a node. */
+  /** Computes the information needed to plan stages, such as file splits or range bounds. Runs once per node. */
   prepare?(node: RddNode<P>, tools: PrepareTools): Promise<unknown>;
-  /** True when `partitions` needs what `prepare` finds. */
+  /** True if `partitions` depends on the result of `prepare`. */
   readonly countsAtRunTime?: boolean;
-  /** @internal Of a source or an exchange: nobody can tell when it makes some rows before they are asked for, and a chunk of them is no burden. */
+  /**
+   * @internal For a source or an exchange: producing rows ahead of demand is unobservable, and buffering a chunk of
+   * them is cheap.
+   */
   readonly mayRunAhead?: boolean;
-  /** Number of partitions; facts of its parents are known. Default: that of the first parent. */
+  /** Returns the number of partitions (the first parent's by default). The parents' metadata is already available. */
   partitions?(node: RddNode<P>, facts: Facts): number;
 }
 
-/** Called in the order of the loop's nesting: `next` writes all that follows. */
+/** Emits all downstream code for a row. Calls nest in the same order as the generated loop. */
 export type EmitNext = (row: Expression) => void;
 
-/** The code of a row operator that writes its own. */
+/** The code emitted by a custom row operator. */
 export interface RowFragments {
   /** Writes this operator's part of the loop body. */
   row(row: Variable, next: EmitNext): void;
@@ -51,12 +54,12 @@ export interface RowFragments {
 export interface SourceOperator<P> extends OperatorBase<P> {
   readonly shape: "source";
   input(node: RddNode<P>, partition: number, facts: Facts): TaskInput;
-  /** Hosts where this partition's data lies. */
+  /** Returns the hosts that store this partition's data. */
   hosts?(node: RddNode<P>, partition: number, facts: Facts): readonly string[];
   emit(e: OperatorEmitter<P>, next: EmitNext): void;
-  /** Emits nothing but the number of rows, as an expression, where that needs no loop. */
+  /** Returns an expression for the number of rows, for sources that can count without a loop. */
   emitCount?(e: OperatorEmitter<P>): string;
-  /** The same for the block of all rows, where they lie in one. */
+  /** Returns an expression for the block of all rows, for sources that store a partition as one block. */
   emitBlock?(e: OperatorEmitter<P>): string;
 }
 
@@ -82,7 +85,10 @@ export interface ParentPartition {
 
 export interface CutOperator<P> extends OperatorBase<P> {
   readonly shape: "cut";
-  /** For each port (an iterable that the code reads by `e.port(index)`): the parents' partitions in it, one after the other. Default: one port, the same partition of the first parent. */
+  /**
+   * Returns, for each port, the parent partitions that are concatenated into it. A port is an input iterable that the
+   * generated code reads with `e.port(index)`. The default is one port with the same partition of the first parent.
+   */
   ports?(node: RddNode<P>, partition: number, facts: Facts): readonly (readonly ParentPartition[])[];
   /** True when `emit` writes `await`: the pipeline becomes asynchronous. */
   readonly async?: boolean;
@@ -93,7 +99,7 @@ export interface CutOperator<P> extends OperatorBase<P> {
 export interface AliasOperator<P> extends OperatorBase<P> {
   readonly shape: "alias";
   partitions(node: RddNode<P>, facts: Facts): number;
-  /** Where a partition comes from. Default: its parents' partitions, one parent after the other. */
+  /** Returns the parent partition that a partition maps to. By default, the parents' partitions are concatenated. */
   parent?(node: RddNode<P>, partition: number, facts: Facts): ParentPartition;
 }
 
@@ -112,10 +118,10 @@ export interface ExchangeOperator<P> extends OperatorBase<P> {
 export interface SinkOperator<P> {
   readonly kind: string;
   readonly shape: "sink";
-  /** Its result is a block of all rows, as a cache keeps them: such a block is given as it lies there. */
+  /** Whether the result is a block of all rows in the cache's format, so that a stored block can be returned as is. */
   readonly returnsRows?: boolean;
   bindings?(params: P): readonly unknown[];
-  /** What of the parameters `emit` reads. Default: all of them. */
+  /** Returns the parameters that `emit` depends on (all by default). */
   codeParams?(params: P): unknown;
   emit(e: OperatorEmitter<P>): SinkFragments;
 }
@@ -141,16 +147,17 @@ export interface SinkFragments {
 }
 
 /**
- * What `defineOperator` takes: `shape` says which members there are beside `kind`, `label` and `emit`. `source` makes rows from a task's input, `row` takes
- * one row after the other, `cut` whole partitions as iterables, `alias` passes a parent's partition on, `exchange` is a shuffle.
+ * The argument of `defineOperator`. `shape` determines the members other than `kind`, `label` and `emit`: `source`
+ * produces rows from a task input, `row` processes one row at a time, `cut` reads whole partitions as iterables,
+ * `alias` passes on a parent's partition, and `exchange` is a shuffle.
  */
 export type Operator<P> = SourceOperator<P> | RowOperator<P> | CutOperator<P> | AliasOperator<P> | ExchangeOperator<P>;
 export type AnyOperator = Operator<never>;
 
-/** An action's sink with its parameters: frozen data, as a node is. */
+/** An action's sink and its parameters. Like a node, it is immutable data. */
 export interface Sink<P = unknown> {
   readonly operator: SinkOperator<P>;
   readonly params: P;
-  /** Whose code it runs, where that is not the action's own. */
+  /** The call site of the sink's user code, if it differs from the action's. */
   readonly site?: CallSite;
 }

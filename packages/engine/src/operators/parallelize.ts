@@ -1,12 +1,18 @@
 import type { NodeFactory, RddNode } from "../rdd/node.js";
 import { defineOperator } from "./define-operator.js";
 
-/** Rows that the driver holds, cut into partitions. They travel as one source block a partition, made when a task first asks for it. */
+/**
+ * Rows held by the driver and sliced into partitions. Each partition is sent as one source block, which is created when
+ * a task first requests it.
+ */
 export interface ParallelizeParams {
   readonly numSlices: number;
-  /** The rows stay as they are now. Said when an action is called (Spark's rule: changed before the first one, the change counts): from then on the array is its owner's again. */
+  /**
+   * Snapshots the rows when an action is called, after which the caller may modify the array freely. As in Spark,
+   * changes made before the first action are visible.
+   */
   readonly fix: () => void;
-  /** The rows of one slice, read when its block is made: again for each executor that asks. */
+  /** Returns the rows of one slice. Called whenever its block is created, once for each executor that requests it. */
   readonly slice: (index: number) => readonly unknown[];
 }
 
@@ -23,7 +29,7 @@ const parallelizeOperator = defineOperator<ParallelizeParams>({
   emitBlock: (e) => `t.wholeBlock(${e.input()})`,
 });
 
-/** Spark's cut: slice i of n has the elements from i * length / n. */
+/** Slices as Spark does: slice i of n starts at element i * length / n. */
 export function sliceBounds(length: number, numSlices: number, index: number): readonly [number, number] {
   return [Math.floor((index * length) / numSlices), Math.floor(((index + 1) * length) / numSlices)];
 }
@@ -31,7 +37,7 @@ export function sliceBounds(length: number, numSlices: number, index: number): r
 /** An array, or a source that produces its rows one slice at a time. */
 export type SliceableRows = Pick<readonly unknown[], "length" | "slice">;
 
-/** `isOwn`: nobody else has the array. */
+/** `isOwn` means that no other code references the array, so it need not be copied. */
 export function parallelize(make: NodeFactory, data: SliceableRows, numSlices: number, isOwn = false): RddNode {
   let [rows, isFixed] = [data, isOwn];
   const params: ParallelizeParams = {

@@ -13,7 +13,7 @@ import {
 } from "./partitioning.js";
 
 export interface PartitionByParams extends KeyedParams {
-  /** Order of the rows of a partition by key; undefined: as they came. */
+  /** The key order within each partition. If undefined, rows stay in arrival order. */
   readonly order?: { readonly compare: Compare | undefined; readonly ascending: boolean } | undefined;
   /** See `emitKeyedWrite`. */
   readonly keysApart?: boolean;
@@ -43,7 +43,7 @@ const partitionByOperator = defineOperator<PartitionByParams, ExchangeOperator<P
   },
 });
 
-/** The pairs of the parent, each in its key's partition; in the order of the map partitions, or sorted by key. */
+/** Shuffles each pair to its key's partition. Rows are in map partition order, or sorted by key if `order` is set. */
 export function partitionBy(
   make: NodeFactory,
   parent: RddNode,
@@ -54,8 +54,8 @@ export function partitionBy(
 }
 
 /**
- * How the rows of a node are sorted, from the first partition to the last, where they are by Volley's own order; undefined where they are not, or where the ranges
- * are known: then an action has sorted them.
+ * Returns the sort direction of a node that is globally sorted by Volley's default ordering. Returns undefined for any
+ * other node, or if the range bounds are already known, which means that an action has already run the sort.
  */
 export function sortOf(node: RddNode): { readonly descending: boolean } | undefined {
   if (node.kind !== partitionByOperator.kind) return undefined;

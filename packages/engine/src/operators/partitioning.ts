@@ -1,4 +1,4 @@
-/** Code that finds the reduce partition of a key, for every operator that shuffles by key. */
+/** Generates the code that maps a key to its reduce partition. Shared by all operators that shuffle by key. */
 
 import type { OperatorEmitter } from "../compiler/emit/operator-emitter.js";
 import type { Facts } from "../plan/facts.js";
@@ -12,7 +12,7 @@ export interface KeyedParams {
   readonly partitioner: Partitioner;
 }
 
-/** Bindings that `emitPartition` needs, to be the first of the operator's. */
+/** Returns the bindings that `emitPartition` needs. They must come first in the operator's bindings. */
 export function partitioningBindings({ partitioner }: KeyedParams): readonly unknown[] {
   if (partitioner instanceof LateHashPartitioner) return [undefined, undefined];
   if (placesByHash(partitioner)) return [partitioner.numPartitions, undefined];
@@ -33,7 +33,7 @@ export function partitioningCount(node: RddNode<KeyedParams>, _facts: Facts): nu
   return node.params.partitioner.numPartitions;
 }
 
-/** Samples the keys of a range partitioner that nobody has sampled yet; finds the number of partitions that was left open. */
+/** Resolves a deferred partition count, or samples the bounds of a range partitioner that has none yet. */
 export async function preparePartitioning(node: RddNode<KeyedParams>, tools: PrepareTools): Promise<void> {
   const { partitioner } = node.params;
   if (partitioner instanceof LateHashPartitioner && !partitioner.isKnown) {
@@ -45,7 +45,7 @@ export async function preparePartitioning(node: RddNode<KeyedParams>, tools: Pre
     await sampleRangeBounds(partitioner, tools, node.site);
 }
 
-/** Expression: the partition of the key in `key` (a name). */
+/** Returns an expression for the partition of the key in the variable named `key`. */
 export function emitPartition<P extends KeyedParams>(e: OperatorEmitter<P>, key: string): string {
   const { partitioner } = e.params;
   if (partitioner instanceof LateHashPartitioner) return `t.partitionOfHash(t.hash(${key}), ${e.late(0)})`;
@@ -58,12 +58,12 @@ export function emitPartition<P extends KeyedParams>(e: OperatorEmitter<P>, key:
   return `t.checkPartition(${e.binding(1)}.getPartition(${key}), ${e.binding(0)})`;
 }
 
-/** Expression: the number of partitions among which `hash(key)` decides; undefined where something else does. */
+/** Returns an expression for the number of partitions, or undefined if keys are not partitioned by `hash(key)`. */
 export function emitHashPartitions<P extends KeyedParams>(e: OperatorEmitter<P>): string | undefined {
   return placesByHash(e.params.partitioner) ? emitNumPartitions(e) : undefined;
 }
 
-/** Expression: the number of reduce partitions. */
+/** Returns an expression for the number of reduce partitions. */
 export function emitNumPartitions<P extends KeyedParams>(e: OperatorEmitter<P>): string {
   const { partitioner } = e.params;
   if (partitioner instanceof LateHashPartitioner) return e.late(0);

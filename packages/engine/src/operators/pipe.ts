@@ -16,7 +16,7 @@ const pipeOperator = defineOperator<PipeParams>({
   },
 });
 
-/** The lines that a program writes when it is given the rows as lines. */
+/** Pipes the rows to a program as lines and produces its output lines. */
 export function pipe(make: NodeFactory, parent: RddNode, params: PipeParams): RddNode {
   return make(pipeOperator.kind, [parent], params);
 }

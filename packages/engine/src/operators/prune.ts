@@ -13,7 +13,7 @@ const pruneOperator = defineOperator<PruneParams>({
   parent: (node, partition) => ({ input: 0, partition: node.params.partitions[partition] as number }),
 });
 
-/** Some of the parent's partitions. */
+/** Selects a subset of the parent's partitions. */
 export function prune(make: NodeFactory, parent: RddNode, partitions: readonly number[]): RddNode {
   return make(pruneOperator.kind, [parent], { partitions });
 }

@@ -1,6 +1,6 @@
 /**
- * Bounds of ranges of about equal size from a sample of keys: Spark's RangePartitioner (sketch a few times more keys than needed from each
- * partition, weigh each by the rows it stands for, cut the weights evenly).
+ * Computes the bounds of roughly equal ranges from a sample of keys, as Spark's RangePartitioner does: oversample each
+ * partition, weight each key by the number of rows it represents, and divide the total weight evenly.
  */
 
 import { sampleKeys } from "../actions/sample-keys.js";
@@ -11,12 +11,12 @@ import type { RddNode } from "../rdd/node.js";
 import { orderOnDriver } from "../rdd/on-driver.js";
 import type { Compare, RangePartitioner } from "../rdd/partitioner.js";
 
-/** Sampled keys a range: enough that ranges differ by few per cent (Spark's figure). */
+/** Keys sampled per range, as in Spark. This keeps range sizes within a few percent of each other. */
 const SAMPLE_PER_RANGE = 20;
 const SAMPLE_MAX = 1_000_000;
-/** Sampled keys in all, where there are as many: few ranges are the evener for it, and it costs nothing. */
+/** The minimum total sample size, if there are enough keys. It balances a small number of ranges at negligible cost. */
 const SAMPLE_MIN = 2000;
-/** Partitions are uneven: each gives more than its even share (Spark's figure). */
+/** Partitions vary in size, so each is oversampled by this factor, as in Spark. */
 const OVERSAMPLING = 3;
 
 export async function sampleRangeBounds(
@@ -45,7 +45,7 @@ export async function sampleRangeBounds(
 
 type Sketch = [rowCount: number, keys: readonly unknown[]];
 
-/** Keys, each with the number of rows that it stands for. */
+/** Weights each sampled key by the number of rows it represents. */
 function weigh(sketches: readonly Sketch[]): { key: unknown; weight: number }[] {
   return sketches.flatMap(([seen, keys]) => {
     const weight = seen / keys.length;
@@ -53,7 +53,7 @@ function weigh(sketches: readonly Sketch[]): { key: unknown; weight: number }[] 
   });
 }
 
-/** At most `ranges - 1` distinct keys that part the weights evenly, ascending. */
+/** Returns at most `ranges - 1` distinct keys, in ascending order, that divide the total weight evenly. */
 export function cutEvenly(
   weighted: { readonly key: unknown; readonly weight: number }[],
   ranges: number,

@@ -4,12 +4,12 @@ import { defineOperator } from "./define-operator.js";
 export interface RangeParams {
   readonly start: number;
   readonly step: number;
-  /** Numbers in all. */
+  /** The total number of elements. */
   readonly count: number;
   readonly numSlices: number;
 }
 
-/** 0, 1, 2, ...: the loop's own variable, a fifth faster in short loops. */
+/** For 0, 1, 2, ... the loop variable itself is the row, which is about 20% faster in short loops. */
 const isCount = ({ start, step }: RangeParams) => start === 0 && step === 1;
 
 const rangeOperator = defineOperator<RangeParams>({

@@ -16,7 +16,8 @@ const repartitionOperator = defineOperator<RepartitionParams, ExchangeOperator<R
   emitWrite(e) {
     const [writer, at] = [e.let("writer"), e.let("at")];
     e.w.line(`${writer} = t.segmentWriter(${e.binding(0)});`);
-    // Round robin from a start of the partition's own: equal rows spread too, and a second attempt places every row alike (D6).
+    // Round-robin from a start that depends only on the partition: equal rows are spread too, and a retry sends every
+    // row to the same partition.
     e.w.line(`${at} = t.roundRobinStart(t.io.partition, ${e.binding(0)});`);
     return {
       capabilities: ["writesFields"],
@@ -31,7 +32,7 @@ const repartitionOperator = defineOperator<RepartitionParams, ExchangeOperator<R
   emitRead: (e) => e.scanBatches(`t.segments(${e.input()})`),
 });
 
-/** The rows spread evenly over another number of partitions. */
+/** Redistributes the rows evenly across `numPartitions` partitions. */
 export function repartition(make: NodeFactory, parent: RddNode, numPartitions: number): RddNode {
   return make(repartitionOperator.kind, [parent], { numPartitions });
 }

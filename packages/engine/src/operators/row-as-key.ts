@@ -9,7 +9,7 @@ const rowAsKeyOperator = defineOperator<object>({
   lower: (ir, row) => tuple(ir.materialize(row), constant(undefined)),
 });
 
-/** `[row, undefined]`: rows as keys, for what treats RDDs as sets. */
+/** Maps each row to `[row, undefined]`, for set operations. */
 export function rowAsKey(make: NodeFactory, parent: RddNode): RddNode {
   return make(rowAsKeyOperator.kind, [parent], {});
 }

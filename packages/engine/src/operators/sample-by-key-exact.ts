@@ -1,6 +1,6 @@
 /**
- * A sample of exactly ceil(fraction * n) pairs of each key (Spark's sampleByKeyExact). The rows of each key are counted by partition first; the
- * driver draws how many of them each partition gives, and the partition draws which.
+ * Samples exactly ceil(fraction * n) pairs per key, like Spark's sampleByKeyExact. The rows of each key are first
+ * counted per partition. The driver then draws a quota for each partition, and each task draws the rows to fill it.
  */
 
 import { countByKey } from "../actions/count-by-key.js";
@@ -17,7 +17,7 @@ export interface SampleByKeyExactParams {
   readonly seed: number;
 }
 
-/** Of one partition: key, its rows there, how many of them to draw. */
+/** A key, its row count in one partition, and the number of those rows to draw. */
 type Quota = readonly [key: unknown, rows: number, drawn: number];
 
 const sampleByKeyExactOperator = defineOperator<SampleByKeyExactParams>({
@@ -48,7 +48,7 @@ const sampleByKeyExactOperator = defineOperator<SampleByKeyExactParams>({
   },
 });
 
-/** How many rows of each key each partition gives. */
+/** Draws the number of rows that each partition contributes for each key. */
 export function drawQuotas(
   counts: readonly (readonly (readonly [unknown, number])[])[],
   { fractions, seed, withReplacement }: SampleByKeyExactParams,
@@ -80,7 +80,7 @@ export function drawQuotas(
   );
 }
 
-/** How many of `draws` hit something of this probability. */
+/** Returns the number of successes in `draws` trials with the given probability. */
 function binomial(draws: number, probability: number, random: Prng): number {
   if (probability >= 1) return draws;
   let hits = 0;

@@ -3,7 +3,7 @@ import { defineOperator } from "./define-operator.js";
 
 interface SampleParams {
   readonly seed: number;
-  /** Rows whose number in [0, 1) lies in [from, until) are kept. */
+  /** A row is kept if its random number, uniform in [0, 1), falls in [from, until). */
   readonly from: number;
   readonly until: number;
 }
@@ -50,7 +50,7 @@ const poissonSampleOperator = defineOperator<PoissonParams>({
 
 interface SampleByKeyParams {
   readonly seed: number;
-  /** Has `get(key)`, by value. */
+  /** `get(key)` compares keys by value. */
   readonly fractions: { get(key: never): number | undefined };
   readonly withReplacement: boolean;
 }
@@ -77,17 +77,20 @@ const sampleByKeyOperator = defineOperator<SampleByKeyParams>({
   },
 });
 
-/** Each row with the probability `until - from`, drawn anew for each `seed`; disjoint intervals of one seed give disjoint samples. */
+/**
+ * Keeps each row with probability `until - from`. Each seed yields a different sample, and disjoint intervals with the
+ * same seed yield disjoint samples.
+ */
 export function sampleInterval(make: NodeFactory, parent: RddNode, seed: number, from: number, until: number): RddNode {
   return make(sampleOperator.kind, [parent], { seed, from, until }, { partitioner: parent.partitioner });
 }
 
-/** Each row a Poisson-distributed number of times. */
+/** Repeats each row a Poisson-distributed number of times. */
 export function poissonSample(make: NodeFactory, parent: RddNode, seed: number, mean: number): RddNode {
   return make(poissonSampleOperator.kind, [parent], { seed, mean }, { partitioner: parent.partitioner });
 }
 
-/** Each pair with its key's fraction as probability, or as mean number of times. */
+/** Samples pairs using the key's fraction as the probability or, with replacement, as the mean number of copies. */
 export function sampleByKey(make: NodeFactory, parent: RddNode, params: SampleByKeyParams): RddNode {
   return make(sampleByKeyOperator.kind, [parent], params, { partitioner: parent.partitioner });
 }

@@ -7,7 +7,10 @@ export interface SlidingParams {
   readonly step: number;
 }
 
-/** A partition: the parent's, rows to pass over before its first window, and rows of following partitions that its windows reach into. */
+/**
+ * An output partition: its parent partition, the number of rows to skip before its first window, and the rows from
+ * later partitions that its windows extend into.
+ */
 interface Reach {
   readonly parent: number;
   readonly offset: number;
@@ -24,7 +27,7 @@ const slidingOperator = defineOperator<SlidingParams>({
     const parts = await tools.prepared(parent);
     if (parts <= 1) return parts === 0 ? [] : [{ parent: 0, offset: 0, tail: [] }];
     const { size, step } = node.params;
-    // Without steps it is enough to know whether a partition has a whole window.
+    // With a step of 1, it is enough to know whether a partition contains a full window.
     const heads = await tools.run(parent, sliceOfHeads(size, step > 1));
     return reaches(
       heads.map(([row]) => row as Head),
@@ -46,7 +49,7 @@ const slidingOperator = defineOperator<SlidingParams>({
 
 type Head = readonly [count: number, rows: readonly unknown[]];
 
-/** The partitions in which a window begins that is full. Counts may end at the size of a window where the step is 1. */
+/** Returns the partitions in which a full window starts. With a step of 1, counts may be capped at the window size. */
 function reaches(heads: readonly Head[], { size, step }: SlidingParams): readonly Reach[] {
   const found: Reach[] = [];
   let passed = 0;
@@ -60,7 +63,7 @@ function reaches(heads: readonly Head[], { size, step }: SlidingParams): readonl
   return found;
 }
 
-/** The first `n` rows behind a partition. */
+/** Returns the first `n` rows after a partition. */
 function rowsAfter(heads: readonly Head[], partition: number, n: number): readonly unknown[] {
   const rows: unknown[] = [];
   for (let next = partition + 1; next < heads.length && rows.length < n; next++) {
@@ -69,7 +72,7 @@ function rowsAfter(heads: readonly Head[], partition: number, n: number): readon
   return rows;
 }
 
-/** Arrays of `size` rows that follow each other, each beginning `step` rows after the one before it, across partitions. */
+/** Produces windows of `size` consecutive rows that start `step` rows apart and may cross partition boundaries. */
 export function sliding(make: NodeFactory, parent: RddNode, params: SlidingParams): RddNode {
   return make(slidingOperator.kind, [parent], params);
 }

@@ -8,7 +8,7 @@ const unionOperator = defineOperator<object>({
   partitions: (node, facts) => node.inputs.reduce((sum, parent) => sum + facts.numPartitions(parent), 0),
 });
 
-/** The partitions of all parents, one parent after the other. */
+/** Concatenates the partitions of all parents. */
 export function union(make: NodeFactory, parents: readonly RddNode[]): RddNode {
   return make(unionOperator.kind, parents, {});
 }
@@ -21,7 +21,7 @@ const partitionerAwareUnionOperator = defineOperator<object>({
   emit: (e, next) => e.scanPort(0, next),
 });
 
-/** The union of parents with one partitioner: as many partitions as each has, the rows of all parents one after the other in each. */
+/** The union of parents that share a partitioner. Partition i concatenates partition i of every parent. */
 export function partitionerAwareUnion(make: NodeFactory, parents: readonly RddNode[]): RddNode {
   return make(partitionerAwareUnionOperator.kind, parents, {}, { partitioner: parents[0]?.partitioner });
 }

@@ -8,7 +8,7 @@ interface ZipPartitionsParams {
   readonly f: (...iterators: never[]) => unknown;
 }
 
-/** The number of partitions that all parents share; UNEQUAL_PARTITIONS when they differ. */
+/** Returns the parents' common number of partitions. Throws UNEQUAL_PARTITIONS if they differ. */
 function sharedPartitions(node: RddNode, facts: Facts): number {
   const counts = node.inputs.map((input) => facts.numPartitions(input));
   if (counts.some((count) => count !== counts[0])) {
@@ -56,7 +56,7 @@ const zipOperator = defineOperator<object>({
   },
 });
 
-/** What `f` gives for iterators over the same partition of each parent. */
+/** Calls `f` with one iterator per parent, each over the same partition, and produces the rows that it returns. */
 export function zipPartitions(
   make: NodeFactory,
   parents: readonly RddNode[],
@@ -67,7 +67,7 @@ export function zipPartitions(
   return make(zipPartitionsOperator.kind, parents, { f }, { partitioner });
 }
 
-/** `[a, b]` for the rows at the same place of both parents. */
+/** Produces `[a, b]` for the rows at the same position in both parents. */
 export function zip(make: NodeFactory, left: RddNode, right: RddNode): RddNode {
   return make(zipOperator.kind, [left, right], {});
 }

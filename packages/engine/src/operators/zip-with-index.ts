@@ -7,7 +7,7 @@ const zipWithIndexOperator = defineOperator<object>({
   kind: "zipWithIndex",
   label: "ZippedWithIndexRDD",
   shape: "row",
-  /** Counts every partition but the last, so that each knows where its numbers begin. */
+  /** Counts every partition but the last to find each partition's starting index. */
   async prepare(node, tools) {
     const parent = node.inputs[0] as RddNode;
     const parts = await tools.prepared(parent);
@@ -42,7 +42,7 @@ const zipWithUniqueIdOperator = defineOperator<object>({
   },
 });
 
-/** `[row, its number]`, counted through all partitions. */
+/** Produces `[row, index]`, with indices consecutive across partitions. */
 export function zipWithIndex(make: NodeFactory, parent: RddNode): RddNode {
   return make(zipWithIndexOperator.kind, [parent], {});
 }

@@ -1,13 +1,13 @@
-/** Lineage as text, in the form of Spark's RDD.toDebugString: a line an RDD, deeper where a shuffle lies between. */
+/** Formats a lineage like Spark's RDD.toDebugString: one line per RDD, indented at each shuffle boundary. */
 
 import { labelOf } from "../operators/define-operator.js";
 import type { RddNode } from "../rdd/node.js";
 import { isExchange } from "./lineage.js";
 
-/** A diamond is printed once for each way to it: so many ways exist in nested ones that the text has an end. */
+/** A shared ancestor is printed once per path to it, and nested diamonds have exponentially many paths. */
 export const DEBUG_LINES_MAX = 5000;
 
-/** What the text tells of an RDD beside its lineage. */
+/** The details that are printed for an RDD in addition to its lineage. */
 export interface DebugFacts {
   numPartitions(node: RddNode): number;
   name(node: RddNode): string | undefined;
@@ -68,7 +68,7 @@ export function debugString(root: RddNode, facts: DebugFacts): string {
   return lines.join("\n");
 }
 
-/** Shuffles of a cogroup's sides: in Spark they are its dependencies, not RDDs. */
+/** Whether `shuffle` feeds one side of a cogroup. Spark models these shuffles as dependencies, not as RDDs. */
 function isPartOf(shuffle: RddNode, node: RddNode): boolean {
   return isExchange(shuffle) && shuffle.site === node.site && COGROUPS.has(labelOf(node));
 }
@@ -77,7 +77,7 @@ function partitionsText(node: RddNode, facts: DebugFacts): string {
   return `(${facts.numPartitions(node)})`;
 }
 
-/** The bar under a stage's number of partitions. */
+/** Returns the indentation with the vertical bar that goes under a stage's partition count. */
 function stageIndent(count: string): string {
   const left = (count.length - 1) >> 1;
   return `${" ".repeat(left)}|${" ".repeat(count.length - left)}`;

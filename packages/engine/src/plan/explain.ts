@@ -1,4 +1,4 @@
-/** A planned job as text: its stages, what each reads and writes, and the source of the functions that run. */
+/** Formats a planned job: its stages, the shuffles that each reads and writes, and the generated source code. */
 
 import type { PlannedJob, PlannedStage } from "./planned-job.js";
 

@@ -1,14 +1,14 @@
-/** What is known about nodes when stages are cut and code is emitted. Everything here is known synchronously. */
+/** The node metadata that stage planning and code generation use. All of it is available synchronously. */
 
 import type { RddNode } from "../rdd/node.js";
 import type { StorageLevel } from "../task/storage-level.js";
 
 export interface Facts {
   numPartitions(node: RddNode): number;
-  /** What the operator's `prepare` found. */
+  /** Returns the result of the operator's `prepare`. */
   prepared<T>(node: RddNode): T;
   /** StorageLevel.NONE when the RDD is not persisted. */
   storageLevel(node: RddNode): StorageLevel;
-  /** The node that stands in for a checkpointed one: it reads the files. */
+  /** Returns the node that replaces a checkpointed node and reads its checkpoint files. */
   checkpoint(node: RddNode): RddNode | undefined;
 }

@@ -1,13 +1,14 @@
 /**
- * What a stage was planned with. Its pipelines are settled when it is planned, its tasks are placed later, one by one and again after losses;
- * what the script persists, unpersists or checkpoints meanwhile must not lead them another way.
+ * A snapshot of the metadata that a stage was planned with. Pipelines are fixed at planning time, but task inputs are
+ * resolved later, one task at a time and again after failures. Calls to persist, unpersist or checkpoint in the
+ * meantime must not change the path that a task takes through the lineage.
  */
 
 import type { RddNode } from "../rdd/node.js";
 import { StorageLevel } from "../task/storage-level.js";
 import type { Facts } from "./facts.js";
 
-/** Facts in which the storage levels and checkpoints of these nodes stay as they are. `numPartitions` and what was prepared never change. */
+/** Snapshots the storage levels and checkpoints of `nodes`. `numPartitions` and `prepared` never change. */
 export function freezeFacts(facts: Facts, nodes: readonly RddNode[]): Facts {
   const levels = new Map<RddNode, StorageLevel>();
   const stands = new Map<RddNode, RddNode>();

@@ -1,4 +1,4 @@
-/** Numbers of partitions that follow from the lineage alone, without a look at files or rows. */
+/** Derives partition counts from the lineage alone, without reading files or rows. */
 
 import { assert } from "../lib/assert.js";
 import { operatorOf } from "../operators/define-operator.js";
@@ -8,7 +8,7 @@ import { type Partitioner, RangePartitioner } from "../rdd/partitioner.js";
 import type { Facts } from "./facts.js";
 import { isExchange, parentsFirst } from "./lineage.js";
 
-/** A number that was known once stays. */
+/** A partition count never changes once it is known. */
 const knownCounts = new WeakMap<RddNode, number>();
 
 const lineageFacts: Facts = {
@@ -29,7 +29,7 @@ function countOfPartitioner(partitioner: Partitioner): number | undefined {
   return partitioner.numPartitions;
 }
 
-/** The number of partitions of a node, or undefined; `found` gives what earlier jobs have found out. */
+/** Returns a node's partition count, or undefined if unknown. `found` returns the counts determined by earlier jobs. */
 export function knownPartitions(root: RddNode, found: (node: RddNode) => number | undefined): number | undefined {
   const parentsOf = (node: RddNode) =>
     knownCounts.has(node) || node.partitioner !== undefined || isExchange(node) ? [] : node.inputs;
@@ -42,7 +42,7 @@ export function knownPartitions(root: RddNode, found: (node: RddNode) => number 
 }
 
 function countOf(node: RddNode, found: (node: RddNode) => number | undefined): number | undefined {
-  // A node with a partitioner has that partitioner's partitions, whatever its parents have.
+  // The partitioner determines the count, regardless of the node's parents.
   if (node.partitioner !== undefined) return countOfPartitioner(node.partitioner);
   const operator = operatorOf(node);
   if (operator.shape === "exchange") {

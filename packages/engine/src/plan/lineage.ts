@@ -1,9 +1,9 @@
-/** Walks over lineage with explicit stacks: it may be 100,000 nodes deep. */
+/** Lineage traversals. They use explicit stacks because a lineage can be 100,000 nodes deep. */
 
 import { operatorOf } from "../operators/define-operator.js";
 import type { RddNode } from "../rdd/node.js";
 
-/** Every node reachable from `roots`, parents before children. `parentsOf` decides how far to go. */
+/** Returns every node reachable from `roots` through `parentsOf`, parents before children. */
 export function parentsFirst(roots: readonly RddNode[], parentsOf: (node: RddNode) => readonly RddNode[]): RddNode[] {
   const order: RddNode[] = [];
   const seen = new Set<RddNode>();
@@ -31,7 +31,10 @@ export function isExchange(node: RddNode): boolean {
   return operatorOf(node).shape === "exchange";
 }
 
-/** The nodes of one stage: from its last node up to (and with) the exchanges it reads. `replaced` gives what stands in for a checkpointed node. */
+/**
+ * Returns the nodes of one stage, from its last node up to and including the exchanges it reads. `replaced` returns the
+ * replacement for a checkpointed node.
+ */
 export function stageNodes(root: RddNode, replaced: (node: RddNode) => RddNode | undefined): RddNode[] {
   return parentsFirst([root], (node) => narrowParents(node, replaced));
 }

@@ -1,4 +1,7 @@
-/** Cuts a lineage into stages at its exchanges: one map stage for each shuffle (shared in diamonds), and the result stage. */
+/**
+ * Splits a lineage into stages at its exchanges: one map stage per shuffle (shared by all its consumers), plus the
+ * result stage.
+ */
 
 import type { CompilerOptions, PipelineEnd } from "../compiler/compile-pipeline.js";
 import type { BindingRef } from "../compiler/emit/function-builder.js";
@@ -20,13 +23,13 @@ export interface PlanRequest {
   readonly site: CallSite;
   readonly facts: Facts;
   readonly compiler: CompilerOptions;
-  /** The stage that an earlier job planned for a shuffle whose output is there or on its way. */
+  /** Returns the stage that an earlier job planned for a shuffle whose output is available or being computed. */
   readonly plannedStage: (exchange: RddNode) => PlannedStage | undefined;
   readonly nextStageId: () => number;
   readonly nextStageKey: () => number;
-  /** [envelope, root] of an operator's binding, captured when the action was called. */
+  /** Returns the [envelope, root] of an operator's binding, which was captured when the action was called. */
   readonly captured: (owner: RddNode | Sink, index: number) => readonly [number, number];
-  /** Puts values found since then into an envelope of their own. */
+  /** Captures values that became known after the action was called into a separate envelope. */
   readonly captureLate: (values: readonly unknown[]) => readonly (readonly [number, number])[];
 }
 
@@ -45,7 +48,10 @@ export function planJob(request: PlanRequest): PlannedJob {
   return { stages: [...mapStages, resultStage], description: site.toString() };
 }
 
-/** The exchanges that an exchange's stage reads. One that is planned already reads what it read then, whatever was checkpointed since. */
+/**
+ * Returns the exchanges that an exchange's map stage reads. A stage that is already planned keeps its original parents,
+ * even if part of its lineage has been checkpointed since.
+ */
 function parentsOf(exchange: RddNode, request: PlanRequest): RddNode[] {
   const root = exchange.inputs[0] as RddNode;
   const planned = request.plannedStage(exchange);
@@ -115,7 +121,7 @@ function isBarrier(node: RddNode): boolean {
   return operator.shape === "cut" && operator.barrier === true;
 }
 
-/** Tasks of a barrier may wait for each other: with a part of them, or with two in one, that would be forever. */
+/** Barrier tasks may wait for each other, so running only some of them, or two in one task, would deadlock. */
 function requireAllTasks(node: RddNode, tasks: number, facts: Facts): void {
   const wanted = facts.numPartitions(node);
   if (tasks === wanted || tasks === 0) return;
@@ -143,7 +149,7 @@ function resolveBindings(request: PlanRequest, refs: readonly BindingRef[]): rea
   return resolved;
 }
 
-/** Each call site that has a function of the user's, once. Only failures ask: to read a place is dear. */
+/** Returns the distinct call sites of user functions. Only called on failure: resolving a location is expensive. */
 function functionsOf(sites: readonly (CallSite | undefined)[]) {
   const known = [...new Set(sites)].filter((site) => site !== undefined);
   return known.map(({ operator, place }) => ({ operator, place }));

@@ -1,6 +1,4 @@
-/**
- * A job as the planner hands it to the driver: stages with their programs, and a function that gives each task its inputs.
- */
+/** The planner's output for the driver: stages with their programs, and a function that returns each task's inputs. */
 
 import type { Place } from "../rdd/call-site.js";
 import type { StageSpec, TaskInput } from "../task/task-spec.js";
@@ -9,7 +7,7 @@ export interface PlannedTask {
   readonly pipeline: number;
   readonly roots: readonly number[];
   readonly inputs: readonly TaskInput[];
-  /** Names of rdd blocks this task reads if they are cached, most downstream first: where it would best run. */
+  /** Names of the RDD blocks this task reads if they are cached, most downstream first. Used for task locality. */
   readonly cachedBlocks: readonly string[];
   readonly hosts: readonly string[];
 }
@@ -27,13 +25,16 @@ export interface PlannedStage {
   readonly partitions: readonly number[];
   readonly barrier: boolean;
   readonly task: (partition: number) => PlannedTask;
-  /** RDDs whose cached blocks or sources it touches. */
+  /** The RDDs whose cached blocks or sources the stage uses. */
   readonly rddIds: readonly number[];
   /** The optimizations that changed each pipeline of `spec`, for `explain`. */
   readonly passes?: readonly (readonly string[])[] | undefined;
-  /** Whose function a failing task's `details.site` was. */
+  /** Maps a failed task's `details.site` to the operator and source location of the user function. */
   readonly site: (index: number) => { readonly operator: string; readonly place: Place };
-  /** Operators of the stage that call a function of the user's, each once: what may be to blame when a task dies without a word. */
+  /**
+   * Returns the distinct operators in the stage that call a user function. These are the possible causes when a task
+   * dies without reporting an error.
+   */
   readonly functions?: (() => readonly { readonly operator: string; readonly place: Place }[]) | undefined;
 }
 

@@ -1,4 +1,4 @@
-/** What an operator's `prepare` may use: the driver's files, and jobs over its parents. */
+/** The services available to an operator's `prepare`: listing files on the driver and running jobs on its parents. */
 
 import type { Sink } from "../operators/operator.js";
 import type { RddNode } from "../rdd/node.js";
@@ -6,13 +6,16 @@ import type { FileSplit } from "../task/task-io.js";
 import type { Facts } from "./facts.js";
 
 export interface ListOptions {
-  /** Cut uncompressed files in at least about this many parts in all. 0: do not cut. */
+  /** The approximate minimum total number of splits for uncompressed files. 0 disables splitting. */
   readonly minPartitions: number;
-  /** Whole files, of which small ones may share a partition (wholeTextFiles). Folders inside a folder are left out. */
+  /** Read whole files and let small ones share a partition (wholeTextFiles). Nested directories are skipped. */
   readonly combineSmall: boolean;
-  /** With combineSmall: count partitions as Spark's binaryFiles does, each file costing this many bytes more (Spark: 4 MiB). */
+  /**
+   * With `combineSmall`, size partitions as Spark's binaryFiles does, adding this many bytes to each file's cost (4 MiB
+   * in Spark).
+   */
   readonly openCostBytes?: number | undefined;
-  /** Take the bytes as they lie: a name such as x.gz means no codec (binaryFiles, binaryRecords). */
+  /** Read raw bytes: an extension such as .gz does not select a codec (binaryFiles, binaryRecords). */
   readonly raw?: boolean | undefined;
   /** Reject compressed files with FILE_UNSUPPORTED (binaryRecords, as in Spark). */
   readonly rejectCompressed?: boolean | undefined;
@@ -20,12 +23,15 @@ export interface ListOptions {
 
 export interface PrepareTools {
   readonly facts: Facts;
-  /** Finds out all about a node (which need not be in the lineage at hand) and gives its number of partitions. */
+  /** Prepares a node, which need not be in the current lineage, and returns its number of partitions. */
   prepared(node: RddNode): Promise<number>;
-  /** Splits of the files that paths, globs and folders name, grouped by partition, in the order of names. Rejects with FILE_NOT_FOUND. */
+  /**
+   * Lists the splits of the files matched by paths, globs and directories, grouped by partition and sorted by name.
+   * Rejects with FILE_NOT_FOUND.
+   */
   listFiles(paths: readonly string[], options: ListOptions): Promise<readonly (readonly FileSplit[])[]>;
-  /** Runs a sink over some partitions (all by default) of a prepared node; the decoded rows of each partition's result. */
+  /** Runs a sink on some partitions (all by default) of a prepared node. Returns each partition's decoded result. */
   run(node: RddNode, sink: Sink, partitions?: readonly number[]): Promise<readonly (readonly unknown[])[]>;
-  /** Registers rows that the driver holds as source blocks of this node, one a partition. */
+  /** Registers rows held by the driver as the node's source blocks, one block per partition. */
   putSource(node: RddNode, slices: readonly (readonly unknown[])[]): void;
 }

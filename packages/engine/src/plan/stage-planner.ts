@@ -1,10 +1,11 @@
 /**
- * One stage: which pipelines its tasks run, and the inputs of each task.
+ * Plans one stage: the pipelines that its tasks run, and the inputs of each task.
  *
- * A task's rows come through a chain of nodes; the chain is the same for most partitions, but a union leads different partitions to
- * different parents. So a pipeline is found by walking up from its last node, and its text is kept by the way that the walk took.
+ * A task's rows flow through a chain of nodes. The chain is usually the same for all partitions, but a union maps
+ * different partitions to different parents. A pipeline is therefore found by walking upstream from its last node, and
+ * its generated code is cached by the path that the walk took.
  *
- * When changing this: nothing may recurse over nodes, and a walk must not cost more than the pipeline is long.
+ * When changing this file, do not recurse over nodes, and keep the cost of a walk linear in the pipeline's length.
  */
 
 import type { CompilerOptions, PipelineEnd, PipelineHead } from "../compiler/compile-pipeline.js";
@@ -25,10 +26,13 @@ import { narrowParents, stageNodes } from "./lineage.js";
 import type { PlannedTask } from "./planned-job.js";
 import { UnionLeaves } from "./union-leaves.js";
 
-/** Operators in one function: V8 does not optimize functions of more than 60 KB of bytecode, and its compiler inlines less the longer they are. */
+/**
+ * The maximum number of operators per generated function. V8 does not optimize functions with more than 60 KB of
+ * bytecode, and it inlines less into longer functions.
+ */
 const PIPELINE_OPERATORS_MAX = 48;
 
-/** Where a pipeline begins, seen from its last node: the walk's result. */
+/** The result of walking upstream from a pipeline's last node to its head. */
 interface Walk {
   readonly head: PipelineHead;
   readonly chain: readonly RddNode[];
@@ -41,7 +45,7 @@ interface Walk {
 interface Want {
   readonly node: RddNode;
   readonly partition: number;
-  /** "root": the stage's own end. "fill" is a block for the node's own cache, which is not asked. */
+  /** "root" is the stage's own output. "fill" computes a block for the node's cache, so it skips the cache lookup. */
   readonly end: "root" | (PipelineEnd & { readonly kind: "rows" | "fill" | "pairs" });
 }
 
@@ -57,10 +61,10 @@ export interface StagePipelines {
 
 export class StagePlanner {
   readonly #facts: Facts;
-  /** What is so now; all but the way that rows take is asked of it. */
+  /** The live metadata. Used for everything except the path through the lineage, which follows the snapshot. */
   readonly #present: Facts;
   readonly #root: RddNode;
-  /** Undefined once all is planned: a map stage must not hold on to its exchange, whose end frees the shuffle. */
+  /** Cleared after planning. A map stage must not retain its exchange, whose garbage collection frees the shuffle. */
   #end: PipelineEnd | undefined;
   #compiler: CompilerOptions | undefined;
   readonly #passes: (readonly OptimizationName[])[] = [];
@@ -90,7 +94,7 @@ export class StagePlanner {
     this.#compiler = undefined;
   }
 
-  /** What an executor needs to be sent. To be asked for once, after the planner is made. */
+  /** Returns the data to send to executors. Call it only once, after construction. */
   takeResult(): StagePipelines {
     const bindings = this.#bindings;
     this.#bindings = [];
@@ -161,7 +165,7 @@ export class StagePlanner {
         if (chain.length >= PIPELINE_OPERATORS_MAX) return finish("continued");
         chain.push(node);
         partitions.set(node, partition);
-        // Behind an alias the last node does not tell the way any more.
+        // Upstream of an alias, the last node alone no longer identifies the path.
         if (aliased) way += `|${node.id}`;
         node = node.inputs[0] as RddNode;
       } else if (operator.shape === "alias") {
@@ -171,7 +175,7 @@ export class StagePlanner {
     }
   }
 
-  /** The partition that a partition of an alias is. */
+  /** Resolves a partition of an alias to the underlying node and partition. */
   #behindAlias(operator: AliasOperator<unknown>, node: RddNode, partition: number) {
     if (operator.parent !== undefined) {
       const parent = operator.parent(node, partition, this.#facts);
@@ -255,7 +259,7 @@ export class StagePlanner {
         return add({
           kind: "cached",
           block,
-          // Unpersisted since: tasks that start from now on keep nothing.
+          // Use the live level, so that tasks that start after an unpersist cache nothing.
           level: this.#present.storageLevel(node).name,
           compute: rows(node, partition, { kind: "fill", node }),
         });
@@ -296,7 +300,9 @@ function portsOf(node: RddNode, partition: number, facts: Facts) {
   return operator.ports?.(node, partition, facts) ?? [[{ input: 0, partition }]];
 }
 
-/** Nodes whose rows come asynchronously: an async operator stands at or above them in the stage. */
+/**
+ * Returns the nodes that produce rows asynchronously: async operators and everything downstream of them in the stage.
+ */
 function asyncNodes(
   parentsFirst: readonly RddNode[],
   replaced: (node: RddNode) => RddNode | undefined,

@@ -1,6 +1,6 @@
 /**
- * Unions of unions, flattened: which node's partition a partition of the outermost one is. Without it each of n partitions of a union that was made by
- * adding one RDD after the other would be looked for through n unions.
+ * Flattens nested unions to map each partition of the outermost union to a partition of a leaf. Otherwise, in a union
+ * built by appending one RDD at a time, each of the n partitions would be resolved through n unions.
  */
 
 import { assert } from "../lib/assert.js";
@@ -11,10 +11,12 @@ import type { Facts } from "./facts.js";
 
 export class UnionLeaves {
   readonly #nodes: RddNode[] = [];
-  /** Where each node's partitions begin; the total last. */
+  /** The index of each node's first partition, followed by the total count. */
   readonly #starts: number[] = [0];
 
-  /** `root` is a union. What is kept or checkpointed is not looked into: its own partitions are read. */
+  /**
+   * `root` is a union. Persisted or checkpointed unions inside it are leaves, because their own partitions are read.
+   */
   constructor(root: RddNode, facts: Facts) {
     const isOpen = (node: RddNode) =>
       node === root || (facts.storageLevel(node) === StorageLevel.NONE && facts.checkpoint(node) === undefined);
@@ -30,7 +32,7 @@ export class UnionLeaves {
     }
   }
 
-  /** The node and its partition that a partition of the root is. */
+  /** Returns the leaf node and partition that correspond to a partition of the root. */
   of(partition: number): { readonly node: RddNode; readonly partition: number } {
     const starts = this.#starts;
     let low = 0;

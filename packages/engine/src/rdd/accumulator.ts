@@ -4,8 +4,9 @@ import { VolleyError } from "../wire/errors.js";
 import { rejectSurplusArguments } from "./argument-count.js";
 
 /**
- * The base class of accumulators. Each task adds to a copy that starts at zero; when an attempt is accepted, the driver merges that copy into the registered
- * accumulator: once a task in actions, however often it was tried; again in transformations whose partitions are computed again.
+ * The base class of accumulators. Each task adds to its own copy, which starts at zero. When a task attempt is
+ * accepted, the driver merges that copy into the registered accumulator. Updates made in actions are applied once per
+ * task, regardless of retries. Updates made in transformations are applied again if a partition is recomputed.
  *
  * A subclass keeps its state in ordinary fields, which are sent to the driver like a row; private fields (`#x`) are
  * rejected. Register it with `vc.register(accumulator, name)` before a function uses it.
@@ -28,28 +29,28 @@ export abstract class Accumulator<In, Out = In> {
   /** Set by `register`. */
   declare name?: string | undefined;
 
-  /** What has been added so far; on the driver: by accepted tasks and by the driver itself. */
+  /** The current value. On the driver, it includes the updates from accepted tasks and from the driver itself. */
   abstract get value(): Out;
   /** Whether nothing has been added. */
   abstract get isZero(): boolean;
-  /** Adds a value: what functions on executors call. */
+  /** Adds a value. This is the method that functions call on executors. */
   abstract add(value: In): void;
-  /** Takes in what another accumulator of the same class has. */
+  /** Merges another accumulator of the same class into this one. */
   abstract merge(other: Accumulator<In, Out>): void;
-  /** Back to zero. */
+  /** Resets the accumulator to its zero value. */
   abstract reset(): void;
-  /** Another accumulator with the same state. */
+  /** Returns a new accumulator with the same state. */
   abstract copy(): Accumulator<In, Out>;
 
-  /** Class, name and value, for logs: `LongAccumulator(name: bad lines, value: 3)`. */
+  /** Returns the class, name and value for logging, such as `LongAccumulator(name: bad lines, value: 3)`. */
   toString(): string {
     return `${this.constructor.name}(${this.name === undefined ? "" : `name: ${this.name}, `}value: ${String(this.value)})`;
   }
 }
 
-/** What the numeric accumulators share. */
+/** The base class of the numeric accumulators. */
 abstract class NumberAccumulator extends Accumulator<number, number> {
-  /** Sum of what was added. */
+  /** The sum of the added values. */
   sum = 0;
   /** How many numbers were added. */
   count = 0;
@@ -69,7 +70,7 @@ abstract class NumberAccumulator extends Accumulator<number, number> {
     return this.sum / this.count;
   }
 
-  /** Adds another's sum and count. */
+  /** Adds the sum and count of another numeric accumulator. */
   merge(other: Accumulator<number, number>): void {
     if (!(other instanceof NumberAccumulator))
       throw new VolleyError("INVALID_ARGUMENT", "a numeric accumulator merges with its own kind only");
@@ -77,7 +78,7 @@ abstract class NumberAccumulator extends Accumulator<number, number> {
     this.count += other.count;
   }
 
-  /** Back to zero. */
+  /** Resets the sum and count to zero. */
   reset(): void {
     this.sum = 0;
     this.count = 0;
@@ -91,15 +92,15 @@ abstract class NumberAccumulator extends Accumulator<number, number> {
 }
 
 /**
- * A sum of whole numbers.
+ * An accumulator that sums integers.
  *
  * @see Spark's LongAccumulator
  */
 export class LongAccumulator extends NumberAccumulator {
   /**
-   * Adds a whole number.
+   * Adds an integer.
    *
-   * @throws INVALID_ARGUMENT for anything else
+   * @throws INVALID_ARGUMENT if `value` is not an integer
    */
   add(value: number): void {
     if (!Number.isInteger(value))
@@ -111,14 +112,14 @@ export class LongAccumulator extends NumberAccumulator {
     this.count++;
   }
 
-  /** Another accumulator with the same sum and count. */
+  /** Returns a new accumulator with the same sum and count. */
   copy(): LongAccumulator {
     return this.copyTo(new LongAccumulator());
   }
 }
 
 /**
- * A sum of numbers.
+ * An accumulator that sums floating-point numbers.
  *
  * @see Spark's DoubleAccumulator
  */
@@ -126,7 +127,7 @@ export class DoubleAccumulator extends NumberAccumulator {
   /**
    * Adds a number.
    *
-   * @throws INVALID_ARGUMENT for anything else
+   * @throws INVALID_ARGUMENT if `value` is not a number
    */
   add(value: number): void {
     if (typeof value !== "number")
@@ -135,21 +136,21 @@ export class DoubleAccumulator extends NumberAccumulator {
     this.count++;
   }
 
-  /** Another accumulator with the same sum and count. */
+  /** Returns a new accumulator with the same sum and count. */
   copy(): DoubleAccumulator {
     return this.copyTo(new DoubleAccumulator());
   }
 }
 
 /**
- * A list of all that was added, in no order across tasks.
+ * An accumulator that collects the added values in a list. The order across tasks is unspecified.
  *
  * @see Spark's CollectionAccumulator
  */
 export class CollectionAccumulator<T> extends Accumulator<T, readonly T[]> {
   protected items: T[] = [];
 
-  /** A copy: what is added later does not show in it. */
+  /** A copy of the list, which does not reflect later additions. */
   get value(): readonly T[] {
     return [...this.items];
   }
@@ -164,7 +165,7 @@ export class CollectionAccumulator<T> extends Accumulator<T, readonly T[]> {
     this.items.push(value);
   }
 
-  /** Appends another's values. */
+  /** Appends the values of another accumulator. */
   merge(other: Accumulator<T, readonly T[]>): void {
     for (const item of other.value) this.items.push(item);
   }
@@ -174,7 +175,7 @@ export class CollectionAccumulator<T> extends Accumulator<T, readonly T[]> {
     this.items = [];
   }
 
-  /** Another accumulator with the same values. */
+  /** Returns a new accumulator with the same values. */
   copy(): CollectionAccumulator<T> {
     const same = new CollectionAccumulator<T>();
     same.items = [...this.items];

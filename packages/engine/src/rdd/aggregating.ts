@@ -1,4 +1,4 @@
-/** Actions that make one value of all rows. Partitions are merged in their order. */
+/** Actions that aggregate all rows into one value. Partition results are merged in partition order. */
 
 import { aggregate } from "../actions/aggregate.js";
 import { countByValue } from "../actions/count-by-key.js";
@@ -17,7 +17,8 @@ type Merge = (a: never, b: never) => unknown;
 
 export abstract class Aggregating<T> extends RddBase {
   /**
-   * All rows merged by `f`, which should be associative: within each partition on its executor, then the partitions in their order.
+   * Reduces the rows with `f`, which should be associative. Each partition is reduced on its executor, and the results
+   * are then merged in partition order.
    *
    * @example await numbers.reduce((a, b) => a + b)
    * @throws EMPTY_COLLECTION when there are no rows
@@ -27,7 +28,7 @@ export abstract class Aggregating<T> extends RddBase {
   reduce(this: RddBase, f: (a: T, b: T) => T, options?: ActionOptions): Promise<T>;
   async reduce(this: RddBase, f: Merge, options?: ActionOptions): Promise<never> {
     requireFunction(f, "reduce");
-    // An empty object is an initial value too: who has options has a signal.
+    // An empty object could be meant as an initial value, so only an object with `signal` counts as options.
     if (options !== undefined && (typeof options !== "object" || options === null || !("signal" in options)))
       refuse("reduce takes no value to start from; fold does, and aggregate where the result is of another type");
     requireActionOptions(options, "reduce");
@@ -39,8 +40,9 @@ export abstract class Aggregating<T> extends RddBase {
   }
 
   /**
-   * All rows merged by `op`, starting from a copy of `zero` in each partition (empty ones too) and from another one when the partitions are merged: a
-   * zero that is not neutral counts once more than there are partitions, as in Spark.
+   * Aggregates the rows with `op`, starting from a copy of `zero` in each partition (including empty ones) and from
+   * another copy when merging the partition results. As in Spark, a zero value that is not neutral is therefore applied
+   * once per partition, plus once more.
    *
    * @example await numbers.fold(0, (a, b) => a + b)
    * @see Spark's RDD.fold
@@ -59,7 +61,8 @@ export abstract class Aggregating<T> extends RddBase {
   }
 
   /**
-   * All rows folded by `seqOp` into a copy of `zero` in each partition, the partitions' totals merged by `combOp` into another copy.
+   * Folds each partition into a copy of `zero` with `seqOp`, then merges the partition results into another copy with
+   * `combOp`.
    *
    * @example await numbers.aggregate([0, 0], ([sum, n], x) => [sum + x, n + 1], (a, b) => [a[0] + b[0], a[1] + b[1]])
    * @see Spark's RDD.aggregate
@@ -77,7 +80,7 @@ export abstract class Aggregating<T> extends RddBase {
   }
 
   /**
-   * How often each row occurs, as a Map that finds rows by value.
+   * Returns the count of each distinct row, as a Map that compares keys by value.
    *
    * @example (await words.countByValue()).get("volley")
    * @see Spark's RDD.countByValue
@@ -97,7 +100,7 @@ async function aggregateRows(
   site: CallSite,
   options: ActionOptions | undefined,
 ): Promise<unknown> {
-  // Now, as every captured value: what happens to the zero later does not count.
+  // Copy the zero value now, like any captured value, so that later mutations have no effect.
   const start = checkedAt(site, () => context.cloneValue(zero));
   const totals = concat<unknown>(await context.runJob({ node, sink: aggregate(zero, seqOp), site, options }));
   return totals.reduce(onDriver(combOp, site), start);

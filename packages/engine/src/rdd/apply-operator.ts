@@ -6,20 +6,24 @@ import type { Partitioner } from "./partitioner.js";
 import type { RDD } from "./rdd.js";
 import { baseOf, derive } from "./rdd-base.js";
 
-/** How `applyOperator` makes an RDD. */
+/** Options for `applyOperator`. */
 export interface ApplyOptions {
-  /** The function that the user called, if it is not the caller itself: errors and plans name it, and the user's line is the one that called it. */
+  /**
+   * The function that the user called, if it is not `applyOperator` itself. Errors and plans show its name, and its
+   * caller is reported as the call site.
+   */
   readonly method?: Function | undefined;
-  /** How the new RDD's rows are placed by key, when that is known: the parent's partitioner where keys stay as they are. */
+  /** The partitioner of the new RDD, if known. Pass the parent's partitioner if the operator does not change keys. */
   readonly partitioner?: Partitioner | undefined;
 }
 
 /**
- * An RDD whose rows an operator makes: what a package's own transformation returns. Like every transformation it runs nothing.
+ * Creates an RDD whose rows are computed by an operator. Use it to implement a custom transformation in a package. Like
+ * every transformation, it is lazy.
  *
- * @param operator what `defineOperator` returned
- * @param parents the RDDs that it reads, in the operator's order; at least one, all of one context
- * @param params the operator's parameters: user functions, numbers, ... Not to be changed from then on
+ * @param operator an operator returned by `defineOperator`
+ * @param parents the input RDDs, in the order the operator expects; at least one, all from the same context
+ * @param params the operator's parameters, such as user functions and numbers; must not be modified afterwards
  * @example
  * function everyNth<T>(rdd: RDD<T>, n: number): RDD<T> {
  *   return applyOperator<T, { n: number }>(everyNthOperator, [rdd], { n }, { method: everyNth, partitioner: rdd.partitioner });
@@ -48,7 +52,7 @@ export function applyOperator<U, P>(
   );
 }
 
-/** `example.everyNth` is called everyNth. */
+/** Strips the namespace: `example.everyNth` becomes `everyNth`. */
 function shortName(kind: string): string {
   return kind.slice(kind.lastIndexOf(".") + 1);
 }

@@ -1,4 +1,4 @@
-/** Actions whose answers may be estimates. */
+/** Methods that return approximate results. */
 
 import { count } from "../actions/count.js";
 import { countByKey, countByValue } from "../actions/count-by-key.js";
@@ -18,7 +18,7 @@ import { baseOf, derive, RddBase } from "./rdd-base.js";
 import type { ActionOptions } from "./rdd-context.js";
 import type { KeyOf, PairsOnly } from "./row-types.js";
 
-/** Spark's bound: a smaller one would take more than 2^32 registers. */
+/** Spark's limit. A smaller value would need more than 2^32 registers. */
 const RELATIVE_SD_MIN = 0.000017;
 
 function requireRelativeSD(relativeSD: number, method: string): void {
@@ -27,7 +27,7 @@ function requireRelativeSD(relativeSD: number, method: string): void {
 
 export abstract class Approximate<T> extends RddBase {
   /**
-   * The number of rows, or an estimate of it when not all partitions are done after `timeoutMs`.
+   * Returns the number of rows, or an estimate if not all partitions have finished within `timeoutMs`.
    *
    * @example const { value } = await rows.countApprox(100, 0.9)
    * @see Spark's RDD.countApprox
@@ -52,7 +52,7 @@ export abstract class Approximate<T> extends RddBase {
   }
 
   /**
-   * How often each row occurs, or estimates when not all partitions are done after `timeoutMs`.
+   * Returns the count of each distinct row, or estimates if not all partitions have finished within `timeoutMs`.
    *
    * @example (await words.countByValueApprox(100)).value.get("volley")
    * @see Spark's RDD.countByValueApprox
@@ -66,7 +66,7 @@ export abstract class Approximate<T> extends RddBase {
   }
 
   /**
-   * The number of pairs of each key, or estimates when not all partitions are done after `timeoutMs`.
+   * Returns the number of pairs for each key, or estimates if not all partitions have finished within `timeoutMs`.
    *
    * @example (await pairs.countByKeyApprox(100)).value.get("a")
    * @see Spark's PairRDDFunctions.countByKeyApprox
@@ -81,7 +81,7 @@ export abstract class Approximate<T> extends RddBase {
   }
 
   /**
-   * About how many different rows there are, with a relative standard deviation of about `relativeSD` (HyperLogLog).
+   * Estimates the number of distinct rows with HyperLogLog, with a relative standard deviation of about `relativeSD`.
    *
    * @example await words.countApproxDistinct(0.01)
    * @throws INVALID_ARGUMENT for a `relativeSD` below 0.000017
@@ -103,7 +103,7 @@ export abstract class Approximate<T> extends RddBase {
   }
 
   /**
-   * `[key, about how many different values it has]` for each key.
+   * Estimates the number of distinct values for each key and returns `[key, estimate]` pairs.
    *
    * @example visits.countApproxDistinctByKey(0.02) // RDD<[page, about how many visitors]>
    * @see Spark's PairRDDFunctions.countApproxDistinctByKey

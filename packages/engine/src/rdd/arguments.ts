@@ -1,4 +1,4 @@
-/** Checks of arguments at the call, so that a mistake is reported at the user's line and not by a task. */
+/** Validates arguments at call time, so that mistakes are reported at the user's call site rather than by a task. */
 
 import { analyzeFunction } from "../closure/facts.js";
 import type { AnyNode, FunctionNode } from "../closure/syntax.js";
@@ -13,7 +13,7 @@ export function refuse(message: string, code: ErrorCode = "INVALID_ARGUMENT"): n
   throw new VolleyError(code, message);
 }
 
-/** Refuses what comes to light only after a job, at the line of the action. */
+/** Throws an error that is only detected after a job has run, attributing it to the action's call site. */
 export function refuseAt(site: CallSite, message: string, code: ErrorCode = "INVALID_ARGUMENT"): never {
   throw refusedAt(new VolleyError(code, message), site);
 }
@@ -28,7 +28,7 @@ function show(value: unknown): string {
   return isPlainObject(value) || typeof name !== "string" || name === "" ? "an object" : `an instance of ${name}`;
 }
 
-/** What to use instead of a method when the function is asynchronous. */
+/** The method to suggest when a synchronous method receives an asynchronous function. */
 const ASYNC_METHODS: Readonly<Record<string, string>> = {
   map: "mapAsync",
   flatMap: "flatMapAsync",
@@ -39,7 +39,7 @@ const ASYNC_METHODS: Readonly<Record<string, string>> = {
   foreachPartition: "foreachPartitionAsync",
 };
 
-/** A synchronous function. */
+/** Requires a synchronous function. */
 export function requireFunction(f: unknown, method: string, what = "a function"): void {
   if (typeof f !== "function") refuse(`${method} takes ${what}, not ${show(f)}`);
   const kind = Object.prototype.toString.call(f);
@@ -54,12 +54,12 @@ export function requireFunction(f: unknown, method: string, what = "a function")
 }
 
 /**
- * A function of one row. Further parameters are allowed if they may be optional, as in `format(price, currency?)`.
- * A callback written for arrays, `map((row, index) => ...)`, is rejected, because its index would be undefined.
+ * Requires a function of one row. Additional parameters are allowed if they may be optional, as in `format(price,
+ * currency?)`. An array-style callback, `map((row, index) => ...)`, is rejected because its index would be undefined.
  */
 export function requireRowFunction(f: unknown, method: string): void {
   requireFunction(f, method);
-  // Functions with a name may have further parameters for other callers; those that packages make pass on what they get.
+  // Named functions may have extra parameters for other callers, and wrappers from packages forward their arguments.
   if ((f as Function).name !== "") return;
   const second = secondArgument(f as Function);
   if (second === undefined || !(second.isAlwaysOperand || INDEX_NAME.test(second.written))) return;
@@ -110,7 +110,9 @@ const IS_OPERAND_BEFORE = /(?:[-+*/%[]|\$\{)\s*$/;
 const IS_ASKED_AFTER = /^\s*(?:\?\?|\|\||&&|[=!]=|\?)/;
 const IS_ASKED_BEFORE = /(?:!|[=!]==?)\s*$/;
 
-/** What gives a row's key. A comparator, as `Array.prototype.sort` has it, would put the rows into no order at all. */
+/**
+ * Requires a key function. An `Array.prototype.sort` comparator is rejected, as it would produce a meaningless order.
+ */
 export function requireKey(key: unknown, method: string): void {
   requireFunction(key, method);
   if ((key as Function).length !== 2 || secondArgument(key as Function) === undefined) return;
@@ -119,12 +121,15 @@ export function requireKey(key: unknown, method: string): void {
   );
 }
 
-/** A function that may be asynchronous. */
+/** Requires a function, which may be asynchronous. */
 export function requireAnyFunction(f: unknown, method: string): void {
   if (typeof f !== "function") refuse(`${method} takes a function, not ${show(f)}`);
 }
 
-/** A flag. Truthiness is not enough, because an options object such as `{ shuffle: false }` would count as true. */
+/**
+ * Requires a boolean. Truthiness is not enough, because an options object such as `{ shuffle: false }` would count as
+ * true.
+ */
 export function requireBoolean(value: unknown, method: string, name: string): asserts value is boolean {
   if (typeof value !== "boolean") refuse(`${method}: ${name} must be true or false, not ${show(value)}`);
 }
@@ -155,7 +160,9 @@ export function requireNumber(
   );
 }
 
-/** Most partitions a dataset may have: task tables and map outputs are indexed by 32-bit numbers, and more is a mistake. */
+/**
+ * The maximum number of partitions. Task tables and map outputs use 32-bit indices, and a larger count is a mistake.
+ */
 export const PARTITIONS_MAX = 10_000_000;
 
 export function requirePartitions(value: unknown, method: string): asserts value is number {
@@ -167,13 +174,16 @@ export function requireRdd(value: unknown, method: string): void {
   refuse(`${method} takes an RDD, not ${show(value)}; make one with parallelize`);
 }
 
-/** RDDs of one context. */
+/** Requires RDDs that belong to the same context. */
 export function requireSameContext(rdds: readonly { readonly context: unknown }[], method: string): void {
   for (const rdd of rdds) requireRdd(rdd, method);
   if (rdds.some((rdd) => rdd.context !== rdds[0]?.context)) refuse(`${method}: the RDDs belong to different contexts`);
 }
 
-/** A comparator of two. What gives a key, as PySpark's `top(n, key)` has it, would be taken for an order and give any rows. */
+/**
+ * Requires a two-argument comparator, if one is given. A key function, as in PySpark's `top(n, key)`, would be treated
+ * as a comparator and select arbitrary rows.
+ */
 export function requireCompare(compare: unknown, method: string): void {
   if (compare === undefined) return;
   requireFunction(compare, method, "a comparator (a, b) => number");
@@ -185,7 +195,7 @@ export function requireCompare(compare: unknown, method: string): void {
   );
 }
 
-/** An options object without options that the method does not know. */
+/** Requires a plain options object with no unknown options. */
 export function requireOptions(options: unknown, method: string, names: readonly string[]): void {
   if (typeof options !== "object" || options === null || !isPlainObject(options))
     refuse(`${method} takes an options object { ${names.join(", ")} }, not ${show(options)}`);
@@ -194,7 +204,7 @@ export function requireOptions(options: unknown, method: string, names: readonly
   }
 }
 
-/** The options of an action. */
+/** Validates the options of an action. */
 export function requireActionOptions(options: unknown, method: string): void {
   if (options === undefined) return;
   requireOptions(options, method, ["signal"]);
@@ -203,7 +213,7 @@ export function requireActionOptions(options: unknown, method: string): void {
     refuse(`${method}: signal must be an AbortSignal, not ${show(signal)}`);
 }
 
-/** A partitioner that has a place for the rows of `rdd`. */
+/** Requires a partitioner that can assign a partition to every row of `rdds`. */
 export function requirePartitioner(
   value: unknown,
   method: string,

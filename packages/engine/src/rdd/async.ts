@@ -1,4 +1,4 @@
-/** Methods for asynchronous functions: a bounded number of calls at once in each partition, results in the order of the rows. */
+/** Methods that take asynchronous functions. Concurrency is limited per partition, and results keep the row order. */
 
 import { count } from "../actions/count.js";
 import { filterAsync, flatMapAsync, mapAsync } from "../operators/map-async.js";
@@ -11,14 +11,14 @@ import { derive, RddBase } from "./rdd-base.js";
 import type { ActionOptions } from "./rdd-context.js";
 import type { Row } from "./row-types.js";
 
-/** Calls at once where nobody says: enough to hide the waiting for a service, few enough not to flood it from many slots. */
+/** High enough to hide a service's latency, but low enough not to overload it when many tasks run at once. */
 const CONCURRENCY_DEFAULT = 8;
-/** More pending calls hold rows in memory and gain nothing. */
+/** More pending calls would only hold more rows in memory, with no benefit. */
 const CONCURRENCY_MAX = 10_000;
 
-/** How the methods for asynchronous functions call them. */
+/** Options for the methods that take asynchronous functions. */
 export interface AsyncOptions {
-  /** Calls under way at once in a partition. Default 8. */
+  /** The maximum number of concurrent calls per partition. Defaults to 8. */
   readonly concurrency?: number | undefined;
 }
 
@@ -39,8 +39,8 @@ function checked(f: unknown, options: AsyncOptions, method: string): number {
 
 export abstract class Async<T> extends RddBase {
   /**
-   * One row for each row, from a function that may be asynchronous. At most `concurrency` calls run at once in a partition; rows keep their order. A
-   * rejection fails the task with the row. Not in Spark.
+   * Like `map`, but `f` may be asynchronous. At most `concurrency` calls run at once per partition, and the row order
+   * is preserved. A rejection fails the task with an error that identifies the row. Not in Spark.
    *
    * @example urls.mapAsync(async (url) => (await fetch(url)).status, { concurrency: 4 })
    */
@@ -50,8 +50,8 @@ export abstract class Async<T> extends RddBase {
   }
 
   /**
-   * Every element of what a function, which may be asynchronous, gives for each row. It may be an async generator: all that it yields for a row is gathered first.
-   * Not in Spark.
+   * Like `flatMap`, but `f` may be asynchronous. If it is an async generator, everything it yields for a row is
+   * buffered before being passed on. Not in Spark.
    *
    * @example urls.flatMapAsync(async (url) => (await (await fetch(url)).text()).split("\n"))
    */
@@ -64,7 +64,7 @@ export abstract class Async<T> extends RddBase {
   }
 
   /**
-   * The rows for which a function, which may be asynchronous, gives something truthy. Keeps the partitioner. Not in Spark.
+   * Like `filter`, but `f` may be asynchronous. Preserves the partitioner. Not in Spark.
    *
    * @example urls.filterAsync(async (url) => (await fetch(url)).ok, { concurrency: 4 })
    */
@@ -74,9 +74,11 @@ export abstract class Async<T> extends RddBase {
   }
 
   /**
-   * Calls a function, which may be asynchronous, for each row, on the executors; resolves when all calls have ended.
+   * Like `foreach`, but `f` may be asynchronous. It runs on the executors, and the action resolves when all calls have
+   * finished.
    *
-   * This is not Spark's foreachAsync, which is `foreach` that returns a future: every action here is one.
+   * This differs from Spark's foreachAsync, which is `foreach` returning a future. In Volley every action already
+   * returns a promise.
    *
    * @example await rows.foreachAsync((row) => store.put(row.id, row), { concurrency: 16 })
    */

@@ -1,24 +1,27 @@
-/** Estimates of counts, means and sums from some of the partitions, as Spark's evaluators (CountEvaluator, MeanEvaluator, SumEvaluator) make them. */
+/**
+ * Estimates counts, means and sums from a subset of the partitions, like Spark's CountEvaluator, MeanEvaluator and
+ * SumEvaluator.
+ */
 
 import { normalQuantile, studentQuantile } from "../lib/quantiles.js";
 import type { StatCounter } from "./stat-counter.js";
 
-/** From so many numbers on, the distribution of their mean is taken as normal (Spark's figure). */
+/** Above this sample size, the mean is assumed to be normally distributed (as in Spark). */
 const NORMAL_FROM = 100;
 
 /**
- * A number known with a confidence (0 to 1): it lies between `low` and `high`, most probably at `mean`.
+ * An estimate with a confidence interval from `low` to `high`.
  *
  * @see Spark's BoundedDouble
  */
 export interface BoundedDouble {
   /** The most probable value. */
   readonly mean: number;
-  /** It is hardly less than this. */
+  /** The lower bound of the confidence interval. */
   readonly low: number;
-  /** It is hardly more than this. */
+  /** The upper bound of the confidence interval. */
   readonly high: number;
-  /** How probable it is that it lies between `low` and `high`; 1: it is known. */
+  /** The probability (0 to 1) that the true value is between `low` and `high`. It is 1 for an exact result. */
   readonly confidence: number;
 }
 
@@ -34,8 +37,8 @@ const UNKNOWN: BoundedDouble = {
 };
 
 /**
- * The whole count, when `count` was seen in the part `done` of the partitions: what is missing has a negative binomial distribution, here by its
- * normal approximation.
+ * Estimates the total count from the `count` seen in the fraction `done` of the partitions. The remainder follows a
+ * negative binomial distribution, which is approximated by a normal distribution.
  */
 export function countBounds(count: number, done: number, confidence: number): BoundedDouble {
   if (done >= 1) return exactly(count);
@@ -64,7 +67,7 @@ export function meanBounds(counter: StatCounter, done: number, confidence: numbe
   return { mean: counter.mean, low: counter.mean - width, high: counter.mean + width, confidence };
 }
 
-/** The product of the estimated count and the estimated mean, whose variances are combined as those of independent variables. */
+/** Estimates the sum as the estimated count times the estimated mean, treating them as independent variables. */
 export function sumBounds(counter: StatCounter, done: number, confidence: number): BoundedDouble {
   if (done >= 1) return exactly(counter.sum);
   if (done === 0 || counter.count === 0) return UNKNOWN;

@@ -1,33 +1,36 @@
-/** A value sent to each executor once, in pieces, and read there by `value` (Spark's Broadcast). */
+/**
+ * Broadcast variables, which are sent to each executor once, in chunks, and read through `value` (Spark's Broadcast).
+ */
 
 import { rejectSurplusArguments } from "./argument-count.js";
 
-/** What a context does for the broadcasts it made. */
+/** The operations that a context provides to its broadcast variables. */
 export interface BroadcastControl {
   unpersist(broadcastId: number): Promise<void>;
   destroy(broadcastId: number): Promise<void>;
 }
 
 /**
- * A value that each executor gets once, however many functions and tasks read it. Made by `VolleyContext.broadcast`.
+ * A value that is sent to each executor once, regardless of how many functions and tasks read it. Created by
+ * `VolleyContext.broadcast`.
  *
  * @example const table = vc.broadcast(new Map(entries)); orders.map((o) => [o.id, table.value.get(o.user)])
  * @see Spark's Broadcast
  */
 export class Broadcast<T> {
-  /** Unique in its context. */
+  /** The broadcast's id, unique within its context. */
   readonly id: number;
   readonly #read: () => T;
   readonly #control: BroadcastControl | undefined;
 
-  /** @internal Made by `VolleyContext.broadcast`. */
+  /** @internal Created by `VolleyContext.broadcast`. */
   constructor(id: number, read: () => T, control?: BroadcastControl) {
     this.id = id;
     this.#read = read;
     this.#control = control;
   }
 
-  /** The value. In a function that runs on executors: the executor's copy, fetched when first read. Not to be written to. */
+  /** The broadcast value. On an executor, this is a local copy that is fetched on first access. Do not modify it. */
   get value(): T {
     return this.#read();
   }
@@ -37,7 +40,7 @@ export class Broadcast<T> {
     await this.#control?.unpersist(this.id);
   }
 
-  /** Removes it everywhere. Any use from then on is an error with code BROADCAST_DESTROYED. */
+  /** Removes all copies of the value. Any later use fails with BROADCAST_DESTROYED. */
   async destroy(): Promise<void> {
     await this.#control?.destroy(this.id);
   }

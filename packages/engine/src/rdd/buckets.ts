@@ -1,6 +1,6 @@
 /**
- * Counts of numbers by bucket, as Spark's DoubleRDDFunctions.histogram has it: a bucket holds what is at least its lower boundary and below its
- * upper one, the last bucket its upper boundary too. What lies outside, and NaN, is not counted.
+ * Histogram counts, as in Spark's DoubleRDDFunctions.histogram. Each bucket includes its lower boundary and excludes
+ * its upper boundary, except that the last includes both. NaN and out-of-range values are not counted.
  */
 export class Buckets {
   readonly counts: number[];
@@ -9,7 +9,7 @@ export class Buckets {
   readonly #max: number;
   readonly #even: boolean;
 
-  /** `even`: all buckets are equally wide, so that a number's bucket is computed instead of searched. */
+  /** `even` means that all buckets have the same width, so a value's bucket can be computed without a search. */
   constructor(boundaries: readonly number[], even: boolean) {
     this.#boundaries = boundaries;
     this.counts = new Array<number>(boundaries.length - 1).fill(0);

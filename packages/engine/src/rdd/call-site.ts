@@ -1,6 +1,6 @@
 /**
- * The user's line that made an RDD or called an action. Taking it costs one Error object; its text is made only when asked for, so
- * that a lineage of 100,000 nodes does not pay for formatting.
+ * The location in user code that created an RDD or called an action. Capturing it costs one Error object. The stack is
+ * formatted lazily, so that a lineage of 100,000 nodes does not pay for formatting.
  */
 
 export interface Place {
@@ -14,7 +14,10 @@ export interface Place {
 
 const UNKNOWN: Place = Object.freeze({ file: "", line: 0, column: 0 });
 
-/** The folders whose frames are Volley's own: `packages/` in a checkout; of the bundle `dist/`, and where its source map says that it comes from. */
+/**
+ * The directories whose stack frames belong to Volley: `packages/` in a checkout, or, for the bundle, `dist/` and the
+ * source directories named in its source map.
+ */
 const OWN_ROOTS = ownRoots(import.meta.url);
 
 function ownRoots(url: string): readonly string[] {
@@ -30,11 +33,11 @@ function stripScheme(file: string): string {
   return file.startsWith("file://") ? decodeURI(file.slice(7)) : file;
 }
 
-/** One line of a V8 stack as a place, or undefined for a line that names none. */
+/** Parses one line of a V8 stack trace. Returns undefined if the line has no source location. */
 export function placeOfFrame(line: string): Place | undefined {
   const found = /\(?((?:file:\/\/)?[^()\s][^()]*):(\d+):(\d+)\)?$/.exec(line.trim().replace(/^at (?:async )?/, ""));
   if (found === null) return undefined;
-  // Code made from a text: `at f (eval at g (file.js:1:2), <anonymous>:3:4)`.
+  // Frames of evaluated code look like `at f (eval at g (file.js:1:2), <anonymous>:3:4)`.
   const text = (found[1] as string).replace(/^, /, "");
   const file = stripScheme(text.includes(" (") ? text.slice(text.lastIndexOf(" (") + 2) : text);
   return { file, line: Number(found[2]), column: Number(found[3]) };
@@ -55,7 +58,7 @@ export class CallSite {
   #error: Error | undefined;
   #place: Place | undefined;
 
-  /** `method`: the function of a package that the user called; what it calls itself is not the user's line. */
+  /** `method` is the package function that the user called. Its frame and those it calls are omitted from the stack. */
   constructor(operator: string, method?: Function) {
     this.operator = operator;
     const limit = Error.stackTraceLimit;
@@ -74,7 +77,7 @@ export class CallSite {
     return this.#place;
   }
 
-  /** `reduceByKey at words.ts:12`, Spark's form. */
+  /** Formats the call site as Spark does: `reduceByKey at words.ts:12`. */
   toString(): string {
     const { file, line } = this.place;
     return file === "" ? this.operator : `${this.operator} at ${file.slice(file.lastIndexOf("/") + 1)}:${line}`;

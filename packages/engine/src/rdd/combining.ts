@@ -1,4 +1,4 @@
-/** Key-value methods that bring the values of one key together. */
+/** Key-value transformations that group or aggregate the values of each key. */
 
 import { combineByKey } from "../operators/combine-by-key.js";
 import { groupByKey } from "../operators/group-by-key.js";
@@ -13,10 +13,11 @@ type Merge = (a: never, b: never) => unknown;
 
 export abstract class Combining<T> extends RddBase {
   /**
-   * `[key, value]` for each key: its values merged by `f`, which should be associative. Values are merged within each partition first, so that
-   * a map task sends one value a key. Where the RDD is placed by the partitioner already, nothing is shuffled.
+   * Merges the values of each key with `f`, which should be associative, and returns `[key, value]` pairs. Values are
+   * combined on the map side first, so a map task sends one value per key. There is no shuffle if the RDD is already
+   * partitioned by the target partitioner.
    *
-   * @param by number of partitions, or a Partitioner; by default this RDD's own partitioner, or as many partitions as it has
+   * @param by the number of partitions, or a Partitioner; defaults to this RDD's partitioner or number of partitions
    * @example words.map((word) => [word, 1]).reduceByKey((a, b) => a + b)
    * @throws NOT_A_PAIR, UNSUPPORTED_KEY (from the task)
    * @see Spark's PairRDDFunctions.reduceByKey
@@ -41,8 +42,8 @@ export abstract class Combining<T> extends RddBase {
   }
 
   /**
-   * `[key, values]` for each key, all its values in one array. Moves every row and holds a key's values in memory: to sum them up, `reduceByKey` and
-   * `aggregateByKey` are better.
+   * Groups the values of each key into one array and returns `[key, values]` pairs. This shuffles every row and holds
+   * all values of a key in memory, so prefer `reduceByKey` or `aggregateByKey` for aggregations.
    *
    * @example vc.parallelize([["a", 1], ["b", 2], ["a", 3]]).groupByKey() // ["a", [1, 3]], ["b", [2]]
    * @see Spark's PairRDDFunctions.groupByKey
@@ -53,10 +54,11 @@ export abstract class Combining<T> extends RddBase {
   }
 
   /**
-   * `[key, combiner]` for each key: `create` makes a combiner of the key's first value in a partition, `mergeValue` adds further ones,
-   * `mergeCombiners` joins those of several partitions.
+   * Combines the values of each key and returns `[key, combiner]` pairs. `create` turns a key's first value in a
+   * partition into a combiner, `mergeValue` adds a value to a combiner, and `mergeCombiners` merges combiners from
+   * different partitions.
    *
-   * @param mapSideCombine false: every value is sent and all merging is done behind the shuffle
+   * @param mapSideCombine if false, every value is shuffled and all merging happens on the reduce side
    * @example pairs.combineByKey((v) => [v], (list, v) => [...list, v], (a, b) => [...a, ...b])
    * @see Spark's PairRDDFunctions.combineByKey
    */
@@ -78,8 +80,9 @@ export abstract class Combining<T> extends RddBase {
   }
 
   /**
-   * `[key, total]` for each key: its values folded into a copy of `zero` by `seqOp` in each partition, the partitions' totals merged by `combOp`.
-   * The zero is cloned for each key, so a mutable one is safe.
+   * Aggregates the values of each key and returns `[key, result]` pairs. `seqOp` folds values into a copy of `zero`
+   * within each partition, and `combOp` merges the partition results. `zero` is cloned for each key, so it is safe to
+   * mutate.
    *
    * @example pairs.aggregateByKey([0, 0], ([sum, n], v) => [sum + v, n + 1], (a, b) => [a[0] + b[0], a[1] + b[1]])
    * @see Spark's PairRDDFunctions.aggregateByKey
@@ -96,7 +99,8 @@ export abstract class Combining<T> extends RddBase {
   }
 
   /**
-   * `[key, total]` for each key: its values merged by `op`, starting from a copy of `zero` for each key in each partition.
+   * Merges the values of each key with `op` and returns `[key, result]` pairs. Each key starts from a copy of `zero` in
+   * each partition.
    *
    * @example pairs.foldByKey(0, (a, b) => a + b)
    * @see Spark's PairRDDFunctions.foldByKey

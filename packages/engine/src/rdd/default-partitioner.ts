@@ -1,17 +1,19 @@
-/** Which partitioner a shuffle gets when its caller names none: Spark's Partitioner.defaultPartitioner. */
+/**
+ * Chooses a shuffle's partitioner when the caller does not specify one, like Spark's Partitioner.defaultPartitioner.
+ */
 
 import { PARTITIONS_MAX, refuse, requireInteger, requirePartitioner } from "./arguments.js";
 import { LateHashPartitioner } from "./late-hash-partitioner.js";
 import { HashPartitioner, Partitioner } from "./partitioner.js";
 import type { RddBase } from "./rdd-base.js";
 
-/** What key-value methods take last: a number of partitions, or where each key goes. */
+/** The last argument of key-value methods: a number of partitions or a Partitioner. */
 export type Partitioning = number | Partitioner;
 
-/** A parent's partitioner is kept unless another parent has this many times more partitions (Spark's figure). */
+/** A parent's partitioner is reused unless another parent has at least this many times its partitions (as in Spark). */
 const ELIGIBLE_RATIO = 10;
 
-/** A hash partitioner over as many partitions as the largest of the RDDs has. */
+/** Returns a hash partitioner with as many partitions as the largest of the RDDs. */
 export function hashLike(rdds: readonly RddBase[]): HashPartitioner {
   const counts = rdds.map((rdd) => rdd.context.knownPartitions(rdd.node));
   if (counts.every((count) => count !== undefined))
@@ -22,12 +24,15 @@ export function hashLike(rdds: readonly RddBase[]): HashPartitioner {
   );
 }
 
-/** The number of partitions, or a guess while files are not listed and ranges not sampled. */
+/** Returns the number of partitions, or an estimate if files have not been listed or ranges sampled yet. */
 export function estimatedPartitions({ context, node }: RddBase): number {
   return context.knownPartitions(node) ?? node.partitioner?.numPartitions ?? context.defaultMinPartitions;
 }
 
-/** The largest partitioner among the RDDs if it is large enough for all of them, otherwise a hash partitioner of the largest size. */
+/**
+ * Returns the largest partitioner among the RDDs if it is large enough for all of them, and otherwise a hash
+ * partitioner sized for the largest RDD.
+ */
 export function defaultPartitioner(rdds: readonly RddBase[]): Partitioner {
   let best: { readonly partitioner: Partitioner; readonly count: number } | undefined;
   let most = 0;
@@ -40,12 +45,12 @@ export function defaultPartitioner(rdds: readonly RddBase[]): Partitioner {
   }
   if (best === undefined || (most / best.count >= ELIGIBLE_RATIO && most > best.count)) return hashLike(rdds);
   const { partitioner } = best;
-  // Spark leaves out partitioners without partitions; whether this one has any is not known before an action.
+  // Spark skips partitioners with no partitions, but this one's count is unknown until an action runs.
   if (partitioner instanceof LateHashPartitioner && rdds.length > 1) partitioner.takeOthers();
   return partitioner;
 }
 
-/** The partitioner that a method's last argument asks for. */
+/** Returns the partitioner for a method's optional last argument. */
 export function partitionerFor(rdds: readonly RddBase[], by: Partitioning | undefined, method: string): Partitioner {
   return by === undefined ? defaultPartitioner(rdds) : requirePartitioning(rdds, by, method);
 }

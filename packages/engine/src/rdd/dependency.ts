@@ -1,20 +1,20 @@
-/** How an RDD stands to one it is made of. */
+/** Dependencies between an RDD and its parents. */
 
 import { operatorOf } from "../operators/define-operator.js";
 import type { RDD } from "./rdd.js";
 import { derive, type RddBase } from "./rdd-base.js";
 
 /**
- * How an RDD stands to a parent.
+ * The dependency of an RDD on one of its parents.
  *
  * @see Spark's Dependency
  */
 export interface Dependency {
-  /** Narrow: a partition needs a few of the parent's. Shuffle: it may need all of them. */
+  /** In a narrow dependency, a partition reads a few parent partitions. In a shuffle, it may read all of them. */
   readonly kind: "narrow" | "shuffle";
   /** The parent. */
   readonly rdd: RDD<unknown>;
-  /** Of a shuffle. */
+  /** Set only for shuffle dependencies. */
   readonly shuffleId?: number | undefined;
 }
 

@@ -1,4 +1,6 @@
-/** Key-value methods over several RDDs: joins and cogroups. Sides that are placed by the same partitioner already are not shuffled. */
+/**
+ * Joins and cogroups of key-value RDDs. An input that is already partitioned by the target partitioner is not shuffled.
+ */
 
 import { broadcastJoin, cogroup, join, subtractByKey } from "../operators/cogroup.js";
 import { refuse, requireSameContext } from "./arguments.js";
@@ -11,15 +13,16 @@ import type { KeyOf, PairsOnly, Row, ValueOf } from "./row-types.js";
 
 type Other<T, W> = RDD<readonly [KeyOf<T>, W]>;
 
-/** At most this many other RDDs, as in Spark. */
+/** The maximum number of other RDDs in a cogroup, as in Spark. */
 const COGROUP_OTHERS_MAX = 3;
 
 export abstract class Joining<T> extends RddBase {
   /**
-   * `[key, [v, w]]` for every value of this RDD with every value of the other of the same key.
+   * Performs an inner join. Returns `[key, [v, w]]` for each combination of a value `v` in this RDD and a value `w` in
+   * `other` with the same key.
    *
-   * @param by number of partitions, or a Partitioner; by default the larger partitioner among both sides if it is large enough, else as many
-   *   partitions as the larger side has
+   * @param by the number of partitions, or a Partitioner; defaults to the larger of the inputs' partitioners if it is
+   * large enough, and otherwise to the larger input's number of partitions
    * @example users.join(orders) // RDD<[id, [User, Order]]>
    * @see Spark's PairRDDFunctions.join
    */
@@ -28,7 +31,7 @@ export abstract class Joining<T> extends RddBase {
   }
 
   /**
-   * A join that keeps every row of this RDD: `[key, [v, undefined]]` where the other has none of that key.
+   * Performs a left outer join. A row of this RDD with no matching key in `other` produces `[key, [v, undefined]]`.
    *
    * @example users.leftOuterJoin(orders).filter(([, [, order]]) => order === undefined) // users without orders
    * @see Spark's PairRDDFunctions.leftOuterJoin
@@ -70,7 +73,7 @@ export abstract class Joining<T> extends RddBase {
   }
 
   /**
-   * A join that keeps every row of the other RDD: `[key, [undefined, w]]` where this one has none of that key.
+   * Performs a right outer join. A row of `other` with no matching key in this RDD produces `[key, [undefined, w]]`.
    *
    * @example users.rightOuterJoin(orders) // every order, with its user if there is one
    * @see Spark's PairRDDFunctions.rightOuterJoin
@@ -84,7 +87,7 @@ export abstract class Joining<T> extends RddBase {
   }
 
   /**
-   * A join that keeps every row of both; `undefined` stands for the missing side.
+   * Performs a full outer join. Unmatched rows of both RDDs are kept, with `undefined` for the missing side.
    *
    * @example monday.fullOuterJoin(tuesday) // [id, [a, undefined]], [id, [a, b]], [id, [undefined, b]]
    * @see Spark's PairRDDFunctions.fullOuterJoin
@@ -98,8 +101,8 @@ export abstract class Joining<T> extends RddBase {
   }
 
   /**
-   * `[key, [values of this RDD, values of the other, ...]]` for each key of any of them; up to three others, then optionally the number of partitions
-   * or a Partitioner.
+   * Groups this RDD and up to three others by key. Returns `[key, [values in this RDD, values in other, ...]]` for each
+   * key that occurs in any of them. The optional last argument is the number of partitions or a Partitioner.
    *
    * @example users.cogroup(orders, visits) // RDD<[id, [User[], Order[], Visit[]]]>
    * @see Spark's PairRDDFunctions.cogroup
@@ -127,7 +130,7 @@ export abstract class Joining<T> extends RddBase {
   }
 
   /**
-   * The same as `cogroup`.
+   * Alias for `cogroup`.
    *
    * @example users.groupWith(orders)
    * @see Spark's PairRDDFunctions.groupWith
@@ -149,9 +152,9 @@ export abstract class Joining<T> extends RddBase {
   }
 
   /**
-   * The rows of this RDD whose key the other has not; equal rows stay.
+   * Returns the pairs whose keys do not occur in `other`. Duplicates are kept.
    *
-   * @param by by default this RDD's own partitioner, or as many partitions as it has
+   * @param by defaults to this RDD's partitioner or number of partitions
    * @example users.subtractByKey(blocked)
    * @see Spark's PairRDDFunctions.subtractByKey
    */

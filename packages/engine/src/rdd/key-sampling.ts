@@ -1,4 +1,4 @@
-/** Key-value methods that draw pairs at random, with a fraction for each key. */
+/** Stratified sampling of key-value RDDs, with a sampling fraction for each key. */
 
 import { KeyMap } from "../lib/key-map.js";
 import { sampleByKey } from "../operators/sample.js";
@@ -11,11 +11,12 @@ import type { KeyOf, PairsOnly } from "./row-types.js";
 
 export abstract class KeySampling<T> extends RddBase {
   /**
-   * A random sample with a fraction for each key: without replacement the probability of a pair (0 to 1), with it how often it comes on average.
-   * Keeps the partitioner.
+   * Returns a stratified random sample with a fraction for each key. Without replacement, the fraction is the
+   * probability of keeping a pair (0 to 1). With replacement, it is the expected number of copies. Preserves the
+   * partitioner.
    *
    * @example pairs.sampleByKey(false, new Map([["a", 0.5], ["b", 1]]))
-   * @throws INVALID_ARGUMENT for a negative fraction, and from the task for a key without one
+   * @throws INVALID_ARGUMENT if a fraction is negative, or (from the task) if a key has no fraction
    * @see Spark's PairRDDFunctions.sampleByKey
    */
   sampleByKey(
@@ -30,7 +31,8 @@ export abstract class KeySampling<T> extends RddBase {
   }
 
   /**
-   * The same with exactly ceil(fraction * n) of the n pairs of each key. An action counts the pairs first.
+   * Like `sampleByKey`, but samples exactly ceil(fraction * n) pairs for a key with n pairs. An action counts the pairs
+   * first.
    *
    * @example pairs.sampleByKeyExact(false, new Map([["a", 0.5], ["b", 1]]), 42)
    * @see Spark's PairRDDFunctions.sampleByKeyExact
@@ -51,7 +53,7 @@ export abstract class KeySampling<T> extends RddBase {
   }
 }
 
-/** The fractions as a Map that finds keys by value. */
+/** Validates the fractions and returns them as a Map that compares keys by value. */
 function checkedFractions(
   withReplacement: boolean,
   fractions: ReadonlyMap<unknown, number>,

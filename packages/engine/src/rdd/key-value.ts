@@ -1,4 +1,4 @@
-/** Key-value methods that look at pairs one by one, or bring them to the driver. */
+/** Key-value methods that process pairs individually or return them to the driver. */
 
 import { collectPairs } from "../actions/collect-pairs.js";
 import { countByKey } from "../actions/count-by-key.js";
@@ -21,7 +21,7 @@ import type { KeyOf, Loose, LooseValues, PairsOnly, Row, ValueOf } from "./row-t
 
 export abstract class KeyValue<T> extends RddBase {
   /**
-   * The keys of the pairs, equal ones too.
+   * Returns the key of each pair, including duplicates.
    *
    * @example vc.parallelize([["a", 1], ["b", 2]]).keys() // "a", "b"
    * @throws NOT_A_PAIR (from the task)
@@ -32,7 +32,7 @@ export abstract class KeyValue<T> extends RddBase {
   }
 
   /**
-   * The values of the pairs.
+   * Returns the value of each pair.
    *
    * @example vc.parallelize([["a", 1], ["b", 2]]).values() // 1, 2
    * @see Spark's PairRDDFunctions.values
@@ -42,7 +42,7 @@ export abstract class KeyValue<T> extends RddBase {
   }
 
   /**
-   * `[key, f(value)]` for each pair. Keeps the partitioner, which `map` cannot.
+   * Returns `[key, f(value)]` for each pair. Unlike `map`, this preserves the partitioner.
    *
    * @example pairs.mapValues((n) => n * 2)
    * @see Spark's PairRDDFunctions.mapValues
@@ -53,7 +53,7 @@ export abstract class KeyValue<T> extends RddBase {
   }
 
   /**
-   * Each key with every element of what `f` gives for its value: any iterable. Keeps the partitioner.
+   * Applies `f` to each value and pairs the key with every element of the returned iterable. Preserves the partitioner.
    *
    * @example vc.parallelize([["a", "x y"]]).flatMapValues((text) => text.split(" ")) // ["a", "x"], ["a", "y"]
    * @see Spark's PairRDDFunctions.flatMapValues
@@ -64,11 +64,11 @@ export abstract class KeyValue<T> extends RddBase {
   }
 
   /**
-   * The pairs, each in the partition of its key. Nothing is done where they are placed so already.
+   * Partitions the pairs by key. Returns this RDD if it already has an equal partitioner.
    *
    * @param by a Partitioner, or a number of partitions `n`, which means `new HashPartitioner(n)`
    * @example const links = pairs.partitionBy(8).cache() // joins with it shuffle only the other side
-   * @throws INVALID_PARTITIONER (from the task) when the partitioner gives no partition of its own
+   * @throws INVALID_PARTITIONER (from the task) if the partitioner returns an invalid partition index
    * @see Spark's PairRDDFunctions.partitionBy
    */
   partitionBy(this: PairsOnly<T>, by: Partitioning): RDD<T> {
@@ -80,7 +80,7 @@ export abstract class KeyValue<T> extends RddBase {
   }
 
   /**
-   * All pairs as a Map that finds keys by value; of equal keys the last one stays.
+   * Returns all pairs as a Map that compares keys by value. For duplicate keys, the last value wins.
    *
    * @example (await pairs.collectAsMap()).get("a")
    * @see Spark's PairRDDFunctions.collectAsMap
@@ -98,7 +98,7 @@ export abstract class KeyValue<T> extends RddBase {
   }
 
   /**
-   * The number of pairs of each key, as a Map that finds keys by value.
+   * Returns the number of pairs for each key, as a Map that compares keys by value.
    *
    * @example await vc.parallelize([["a", 1], ["a", 2]]).countByKey() // Map { "a" => 2 }
    * @see Spark's PairRDDFunctions.countByKey
@@ -110,7 +110,7 @@ export abstract class KeyValue<T> extends RddBase {
   }
 
   /**
-   * The values of one key, in their order. Where the partitioner is known, only that key's partition is computed.
+   * Returns the values for `key`, in order. If the RDD has a known partitioner, only the key's partition is computed.
    *
    * @example await pairs.lookup("a")
    * @see Spark's PairRDDFunctions.lookup
@@ -131,7 +131,8 @@ export abstract class KeyValue<T> extends RddBase {
   }
 
   /**
-   * The values of each key merged by `f`, as a Map on the driver that finds keys by value. Each partition is merged on its executor.
+   * Merges the values of each key with `f` and returns the result to the driver as a Map that compares keys by value.
+   * Each partition is reduced on its executor first.
    *
    * @example await counts.reduceByKeyLocally((a, b) => a + b)
    * @see Spark's PairRDDFunctions.reduceByKeyLocally
@@ -160,7 +161,7 @@ export abstract class KeyValue<T> extends RddBase {
   }
 }
 
-/** The partition of a key, asked of a partitioner on the driver. */
+/** Calls the partitioner on the driver and returns the validated partition index of a key. */
 function placeOf(key: unknown, partitioner: Partitioner, site: CallSite): number {
   const { numPartitions } = partitioner;
   const place = onDriver((of: Partitioner, what: unknown) => of.getPartition(what), site)(partitioner, key);
@@ -171,7 +172,7 @@ function placeOf(key: unknown, partitioner: Partitioner, site: CallSite): number
   );
 }
 
-/** Counts of several partitions, rows `[key, count]`, in one Map. */
+/** Sums the `[key, count]` rows of several partitions into one Map. */
 export function addCounts<K>(parts: readonly (readonly unknown[])[]): Map<K, number> {
   return mapOfPairs<K, number>(parts, (a, b) => a + b);
 }

@@ -1,14 +1,17 @@
-/** The partitioner of a shuffle whose caller gave no number, over RDDs whose number of partitions is not known yet (files not listed). */
+/**
+ * The default partitioner for a shuffle whose inputs have an unknown number of partitions, because their files have not
+ * been listed yet.
+ */
 
 import type { RddNode } from "./node.js";
 import { HashPartitioner } from "./partitioner.js";
 
-/** Apart from the partitioners: these may be captured by functions, and lineage does not travel. */
+/** Stored outside the partitioners because functions may capture a partitioner, and lineage is not serializable. */
 const sourcesOf = new WeakMap<LateHashPartitioner, readonly RddNode[]>();
 
 /**
- * As many partitions as the largest of `sources` turns out to have. Until an action or `getNumPartitions` has found that out,
- * `numPartitions` is an estimate.
+ * A hash partitioner with as many partitions as the largest of `sources`. `numPartitions` is an estimate until an
+ * action or `getNumPartitions` resolves it.
  */
 export class LateHashPartitioner extends HashPartitioner {
   private found: number | undefined = undefined;
@@ -32,7 +35,9 @@ export class LateHashPartitioner extends HashPartitioner {
     return this.found !== undefined;
   }
 
-  /** Other rows than those of the sources will be placed too, so there is to be a place for them, even if the sources have no partition. */
+  /**
+   * Ensures at least one partition even if the sources have none, because rows of other RDDs will be partitioned too.
+   */
   takeOthers(): void {
     this.fewest = 1;
   }

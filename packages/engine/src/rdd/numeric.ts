@@ -13,7 +13,7 @@ import type { ActionOptions } from "./rdd-context.js";
 import type { NumbersOnly } from "./row-types.js";
 import { StatCounter, type StatState } from "./stat-counter.js";
 
-/** More boundaries than a driver can send around are a mistake. */
+/** The maximum number of histogram buckets. More boundaries than this are impractical for the driver to distribute. */
 const BUCKETS_MAX = 10_000_000;
 
 async function statsOf(rdd: unknown, method: string, options: ActionOptions | undefined): Promise<StatCounter> {
@@ -27,7 +27,7 @@ async function statsOf(rdd: unknown, method: string, options: ActionOptions | un
 
 export abstract class Numeric<T> extends RddBase {
   /**
-   * The sum; 0 of no rows. Partitions are added in their order.
+   * Returns the sum, or 0 for an empty RDD. Partition sums are added in partition order.
    *
    * @example await vc.range(0, 5).sum() // 10
    * @throws NOT_A_NUMBER (from the task)
@@ -41,7 +41,7 @@ export abstract class Numeric<T> extends RddBase {
   }
 
   /**
-   * Count, mean, sum, smallest, largest and variances in one pass.
+   * Computes the count, mean, sum, minimum, maximum and variances in one pass.
    *
    * @example const { count, mean, stdev } = await numbers.stats()
    * @see Spark's DoubleRDDFunctions.stats
@@ -51,7 +51,7 @@ export abstract class Numeric<T> extends RddBase {
   }
 
   /**
-   * The mean; 0 of no rows.
+   * Returns the mean, or 0 for an empty RDD.
    *
    * @example await vc.range(0, 5).mean() // 2
    * @see Spark's DoubleRDDFunctions.mean
@@ -61,7 +61,7 @@ export abstract class Numeric<T> extends RddBase {
   }
 
   /**
-   * The variance with the count as divisor; NaN of no rows.
+   * Returns the population variance (dividing by N), or NaN for an empty RDD.
    *
    * @example await vc.range(0, 5).variance() // 2
    * @see Spark's DoubleRDDFunctions.variance
@@ -71,7 +71,7 @@ export abstract class Numeric<T> extends RddBase {
   }
 
   /**
-   * The square root of `variance`.
+   * Returns the population standard deviation, the square root of `variance`.
    *
    * @example await numbers.stdev()
    * @see Spark's DoubleRDDFunctions.stdev
@@ -81,7 +81,7 @@ export abstract class Numeric<T> extends RddBase {
   }
 
   /**
-   * The variance with count - 1 as divisor; NaN of fewer than two rows.
+   * Returns the sample variance (dividing by N - 1), or NaN if there are fewer than two rows.
    *
    * @example await vc.range(0, 5).sampleVariance() // 2.5
    * @see Spark's DoubleRDDFunctions.sampleVariance
@@ -91,7 +91,7 @@ export abstract class Numeric<T> extends RddBase {
   }
 
   /**
-   * The square root of `sampleVariance`.
+   * Returns the sample standard deviation, the square root of `sampleVariance`.
    *
    * @example await numbers.sampleStdev()
    * @see Spark's DoubleRDDFunctions.sampleStdev
@@ -101,7 +101,7 @@ export abstract class Numeric<T> extends RddBase {
   }
 
   /**
-   * The same as `variance`.
+   * Alias for `variance`.
    *
    * @example await numbers.popVariance()
    * @see Spark's DoubleRDDFunctions.popVariance
@@ -111,7 +111,7 @@ export abstract class Numeric<T> extends RddBase {
   }
 
   /**
-   * The same as `stdev`.
+   * Alias for `stdev`.
    *
    * @example await numbers.popStdev()
    * @see Spark's DoubleRDDFunctions.popStdev
@@ -121,12 +121,12 @@ export abstract class Numeric<T> extends RddBase {
   }
 
   /**
-   * How many numbers lie in each bucket. Given a number of buckets: `[boundaries, counts]` of that many equal ones between the smallest and the largest
-   * number. Given ascending boundaries: the counts. A bucket holds its lower boundary, the last one its upper boundary too; what lies outside is
-   * left out.
+   * Computes a histogram. Given a number of buckets, returns `[boundaries, counts]` for that many equal-width buckets
+   * between the minimum and the maximum. Given ascending boundaries, returns only the counts. Each bucket includes its
+   * lower boundary, and the last also includes its upper boundary. Values outside the boundaries are ignored.
    *
    * @example await rdd.histogram([0, 10, 20]) // counts of [0, 10) and [10, 20]
-   * @throws INVALID_ARGUMENT; EMPTY_COLLECTION for a number of buckets and no rows
+   * @throws INVALID_ARGUMENT; EMPTY_COLLECTION if a number of buckets is given and the RDD is empty
    * @see Spark's DoubleRDDFunctions.histogram
    */
   histogram(
@@ -150,7 +150,7 @@ export abstract class Numeric<T> extends RddBase {
   }
 
   /**
-   * The sum, or an estimate of it when not all partitions are done after `timeoutMs`.
+   * Returns the sum, or an estimate if not all partitions have finished within `timeoutMs`.
    *
    * @example const { value, isFinal } = await numbers.sumApprox(200) // value: { mean, low, high, confidence }
    * @see Spark's DoubleRDDFunctions.sumApprox
@@ -165,7 +165,7 @@ export abstract class Numeric<T> extends RddBase {
   }
 
   /**
-   * The mean, or an estimate of it when not all partitions are done after `timeoutMs`.
+   * Returns the mean, or an estimate if not all partitions have finished within `timeoutMs`.
    *
    * @example const sofar = await numbers.meanApprox(200); const all = await sofar.final()
    * @see Spark's DoubleRDDFunctions.meanApprox

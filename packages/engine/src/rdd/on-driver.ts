@@ -1,4 +1,4 @@
-/** User functions that are called on the driver, to merge what tasks have sent: their errors look like those from tasks. */
+/** Wraps user functions that merge task results on the driver, so that their errors look like task errors. */
 
 import { orderBothWays } from "../lib/order-both-ways.js";
 import { thrownText } from "../task/thrown-text.js";
@@ -11,7 +11,10 @@ function placeText({ place }: CallSite): string {
   return place.file === "" ? "" : `\n  at ${place.file}:${place.line}:${place.column}`;
 }
 
-/** `f`, whose errors become USER_FUNCTION_FAILED at the action's line and whose promises are refused. */
+/**
+ * Wraps `f` so that its errors become USER_FUNCTION_FAILED at the action's call site, and returning a promise throws
+ * PROMISE_IN_SYNC_FUNCTION.
+ */
 export function onDriver(f: Merge, site: CallSite): (a: unknown, b: unknown) => unknown {
   const details = () => ({ operator: site.operator, place: site.place });
   return (a, b) => {
@@ -35,7 +38,10 @@ export function onDriver(f: Merge, site: CallSite): (a: unknown, b: unknown) => 
   };
 }
 
-/** The same for a user's order: what gives no number (`a > b`, say) would sort nothing, and nobody would notice. */
+/**
+ * Like `onDriver`, for a comparator. Also rejects a non-numeric result, such as that of `a > b`, which would silently
+ * leave the rows unsorted.
+ */
 export function orderOnDriver(compare: Merge, site: CallSite): (a: unknown, b: unknown) => number {
   const order = onDriver(compare, site);
   return orderBothWays((a, b) => {

@@ -1,4 +1,4 @@
-/** Key-value methods that need an order of keys. */
+/** Key-value methods that depend on an ordering of keys. */
 
 import { filterByRange, rangePartitions } from "../operators/filter-by-range.js";
 import { partitionBy } from "../operators/partition-by.js";
@@ -12,8 +12,8 @@ import type { KeyOf, PairsOnly } from "./row-types.js";
 
 export abstract class Ordered<T> extends RddBase {
   /**
-   * The pairs sorted by key: partitions hold ascending ranges of keys, rows are in order within. Few keys may give fewer partitions than asked for.
-   * The ranges come from a sample that is taken when an action runs.
+   * Sorts the pairs by key, so that each partition holds a sorted range of keys. The ranges are determined by sampling
+   * when an action runs. If there are few keys, the result may have fewer partitions than requested.
    *
    * @example pairs.sortByKey({ ascending: false })
    * @throws INVALID_ARGUMENT; UNSUPPORTED_KEY (from the task) for keys without a default order
@@ -27,7 +27,7 @@ export abstract class Ordered<T> extends RddBase {
   }
 
   /**
-   * The pairs, each in the partition of its key and sorted by key there: cheaper than sorting after `partitionBy`.
+   * Partitions the pairs by key and sorts each partition by key. This is cheaper than sorting after `partitionBy`.
    *
    * @param by a Partitioner, or a number of hash partitions
    * @param options the order within each partition: `ascending` and `compare`, as in `sortByKey`
@@ -47,8 +47,8 @@ export abstract class Ordered<T> extends RddBase {
   }
 
   /**
-   * The pairs whose key lies between `lower` and `upper`, both included. After `sortByKey` (under a RangePartitioner) only the partitions that may
-   * hold such keys are computed.
+   * Returns the pairs whose keys are between `lower` and `upper`, inclusive. If the RDD has a RangePartitioner, as it
+   * does after `sortByKey`, only the partitions that may contain such keys are computed.
    *
    * @example sorted.filterByRange("k", "m")
    * @see Spark's OrderedRDDFunctions.filterByRange

@@ -1,4 +1,4 @@
-/** Methods that need an order of rows: sorting, the largest and smallest. */
+/** Methods that depend on an ordering of rows: sorting, top-k, minimum and maximum. */
 
 import { extreme } from "../actions/extreme.js";
 import { smallest } from "../actions/smallest.js";
@@ -26,13 +26,16 @@ import type { ActionOptions } from "./rdd-context.js";
 import { concat } from "./reading.js";
 import type { Row } from "./row-types.js";
 
-/** How to sort by keys of type K. */
+/** Options for sorting by keys of type K. */
 export interface SortOptions<K> {
-  /** False turns the order round. Default true. */
+  /** Set to false to sort in descending order. Defaults to true. */
   readonly ascending?: boolean | undefined;
-  /** At most so many partitions; default: as many as before. */
+  /** The maximum number of output partitions. Defaults to the input's number of partitions. */
   readonly numPartitions?: number | undefined;
-  /** Order of the keys: negative when `a` comes first. Default: numbers by size (NaN last), strings by code unit, arrays element by element, ... */
+  /**
+   * Compares two keys and returns a negative number if `a` comes first. The default orders numbers numerically (NaN
+   * last), strings by code unit, arrays element by element, and so on.
+   */
   readonly compare?: ((a: K, b: K) => number) | undefined;
 }
 
@@ -51,7 +54,7 @@ export function requireSortOptions(
   return { ascending, compare };
 }
 
-/** The range partitioner of a sort of the pairs of `node`, whose bounds are sampled when an action needs them. */
+/** Creates the range partitioner for sorting the pairs of `node`. Its bounds are sampled when an action needs them. */
 export function sortRanges(
   rdd: RddBase,
   node: RddNode,
@@ -65,8 +68,8 @@ export function sortRanges(
 
 export abstract class Ordering<T> extends RddBase {
   /**
-   * The rows sorted by what `key` gives for each: partitions hold ascending ranges, rows are in order within. Equal keys stay in their order.
-   * The ranges come from a sample that is taken when an action runs.
+   * Sorts the rows by the result of `key`. Each partition holds a sorted range of keys, and the sort is stable. The
+   * ranges are determined by sampling when an action runs.
    *
    * @example counts.sortBy(([, n]) => n, { ascending: false })
    * @throws INVALID_ARGUMENT; UNSUPPORTED_KEY (from the task) for keys without a default order
@@ -83,10 +86,10 @@ export abstract class Ordering<T> extends RddBase {
   }
 
   /**
-   * The `n` smallest rows, smallest first.
+   * Returns the `n` smallest rows in ascending order.
    *
    * @example await numbers.takeOrdered(3) // the three smallest
-   * @throws INVALID_ARGUMENT for a negative number or one with a fraction
+   * @throws INVALID_ARGUMENT if `n` is negative or not an integer
    * @see Spark's RDD.takeOrdered
    */
   async takeOrdered(n: number, compare?: (a: T, b: T) => number, options?: ActionOptions): Promise<T[]> {
@@ -94,7 +97,7 @@ export abstract class Ordering<T> extends RddBase {
   }
 
   /**
-   * The `n` largest rows, largest first.
+   * Returns the `n` largest rows in descending order.
    *
    * @example await counts.top(10, ([, a], [, b]) => a - b)
    * @throws INVALID_ARGUMENT
@@ -105,7 +108,7 @@ export abstract class Ordering<T> extends RddBase {
   }
 
   /**
-   * The largest row; the first of equal ones.
+   * Returns the largest row. In a tie, the first one wins.
    *
    * @example await counts.max(([, a], [, b]) => a - b)
    * @throws EMPTY_COLLECTION
@@ -116,7 +119,7 @@ export abstract class Ordering<T> extends RddBase {
   }
 
   /**
-   * The smallest row; the first of equal ones.
+   * Returns the smallest row. In a tie, the first one wins.
    *
    * @example await numbers.min()
    * @throws EMPTY_COLLECTION
@@ -129,7 +132,10 @@ export abstract class Ordering<T> extends RddBase {
 
 type CompareRows = (a: unknown, b: unknown) => number;
 
-/** The order of what executors found. A single row is held against itself: else nobody would see that the user's order gives no numbers. */
+/**
+ * Returns the comparator for merging task results on the driver. A single row is compared with itself, so that a user
+ * comparator that does not return a number is still detected.
+ */
 function driverOrder(compare: Compare | undefined, site: CallSite, found: readonly unknown[]): CompareRows {
   if (compare === undefined) return compareValues;
   const order = orderOnDriver(compare, site);
@@ -151,7 +157,7 @@ async function takeSmallest<T>(
   if (n === 0) return [];
   const rows = concat<T>(await context.runJob({ node, sink: smallest(n, compare, descending), site, options }));
   const order = driverOrder(compare, site, rows);
-  // Boxed: Array.prototype.sort asks no comparator about `undefined`, it puts it last.
+  // Rows are boxed because Array.prototype.sort puts `undefined` last without calling the comparator.
   const boxes = rows.map((row) => ({ row }));
   boxes.sort(descending ? (a, b) => order(b.row, a.row) : (a, b) => order(a.row, b.row));
   return boxes.slice(0, n).map(({ row }) => row);

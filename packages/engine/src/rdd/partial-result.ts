@@ -1,4 +1,4 @@
-/** Answers that may be asked for before all partitions are done: Spark's approximate actions. */
+/** Results that are available before all partitions have finished, for Spark's approximate actions. */
 
 import { assert } from "../lib/assert.js";
 import type { Sink } from "../operators/operator.js";
@@ -8,29 +8,29 @@ import type { CallSite } from "./call-site.js";
 import type { RddBase } from "./rdd-base.js";
 import type { ActionOptions } from "./rdd-context.js";
 
-/** Longest wait: what a timer takes, about 24 days. */
+/** The longest delay that a timer supports, about 24 days. */
 const TIMEOUT_MAX_MS = 2 ** 31 - 1;
 
 /**
- * An answer as it stood when the time was up.
+ * The result of an approximate action at the time it finished or timed out.
  *
  * @see Spark's PartialResult
  */
 export class PartialResult<R> {
-  /** The answer, an estimate unless `isFinal`. */
+  /** The result, which is an estimate unless `isFinal` is true. */
   readonly value: R;
-  /** Whether all partitions were done. */
+  /** Whether all partitions had finished. */
   readonly isFinal: boolean;
   readonly #final: Promise<R>;
 
-  /** @internal Made by the approximate actions. */
+  /** @internal Created by the approximate actions. */
   constructor(value: R, isFinal: boolean, final: Promise<R>) {
     this.value = value;
     this.isFinal = isFinal;
     this.#final = final;
   }
 
-  /** The answer once all partitions are done; rejects when the job fails. */
+  /** Resolves with the final result once all partitions have finished. Rejects if the job fails. */
   async final(): Promise<R> {
     return this.#final;
   }
@@ -52,13 +52,13 @@ interface Approximation<R> {
   readonly site: CallSite;
   readonly timeoutMs: number;
   readonly options: ActionOptions | undefined;
-  /** Takes in the rows of one partition's result. */
+  /** Merges the result rows of one partition. */
   readonly merge: (rows: readonly unknown[]) => void;
-  /** The answer when `done` of the partitions (0 to 1) have been merged. */
+  /** Estimates the result when the fraction `done` (0 to 1) of the partitions has been merged. */
   readonly estimate: (done: number) => R;
 }
 
-/** Runs a job and resolves when it is done or the time is up, whichever comes first; the job goes on. */
+/** Runs a job and resolves when it finishes or times out, whichever comes first. The job continues after a timeout. */
 export function approximate<R>({ context, node }: RddBase, approximation: Approximation<R>): Promise<PartialResult<R>> {
   const { sink, site, timeoutMs, options, merge, estimate } = approximation;
   let total = 0;
@@ -77,7 +77,7 @@ export function approximate<R>({ context, node }: RddBase, approximation: Approx
   });
   return new Promise((resolve, reject) => {
     const stop = context.after(timeoutMs, () => {
-      // The job may still fail; whoever wants to hear of it asks for `final()`.
+      // The job may still fail. Avoid an unhandled rejection; callers see the error through `final()`.
       final.catch(() => undefined);
       resolve(new PartialResult(estimate(total === 0 ? 0 : Math.min(merged / total, 1)), false, final));
     });

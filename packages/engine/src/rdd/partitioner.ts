@@ -1,5 +1,6 @@
 /**
- * Which reduce partition a key goes to (Spark's Partitioner). Two RDDs whose partitioners are equal need no shuffle to be joined.
+ * Partitioners map keys to reduce partitions (Spark's Partitioner). Two RDDs with equal partitioners can be joined
+ * without a shuffle.
  */
 
 import { hashKey, partitionOfHash } from "../lib/hash.js";
@@ -9,7 +10,8 @@ import { VolleyError } from "../wire/errors.js";
 import { rejectSurplusArguments } from "./argument-count.js";
 
 /**
- * The base class to extend. `getPartition` runs on executors: an instance travels with its class and fields like any captured value.
+ * The base class for custom partitioners. `getPartition` runs on executors, so an instance is serialized with its class
+ * and fields like any other captured value.
  *
  * @example
  * class ByFirstLetter extends Partitioner {
@@ -18,15 +20,15 @@ import { rejectSurplusArguments } from "./argument-count.js";
  * }
  */
 export abstract class Partitioner {
-  /** What the constructor was given. A subclass may leave it out and define `numPartitions` as a getter. */
+  /** The count passed to the constructor. A subclass may omit it and define a `numPartitions` getter instead. */
   protected partitionCount = 0;
 
-  /** A subclass that sets `numPartitions` itself, or defines it as a getter, gives no number. */
+  /** Omit the argument if the subclass assigns `numPartitions` itself or defines it as a getter. */
   constructor(numPartitions = 0) {
     this.partitionCount = checkedCount(numPartitions);
   }
 
-  /** How many partitions there are. Subclasses may set it: `this.numPartitions = n`. */
+  /** The number of partitions. Subclasses may assign it: `this.numPartitions = n`. */
   get numPartitions(): number {
     return this.partitionCount;
   }
@@ -35,10 +37,10 @@ export abstract class Partitioner {
     this.partitionCount = checkedCount(count);
   }
 
-  /** The partition of a key: an integer from 0 to numPartitions - 1. */
+  /** Returns the partition of a key, an integer from 0 to numPartitions - 1. */
   abstract getPartition(key: unknown): number;
 
-  /** Whether another partitioner places every key alike. A class without its own `equals` equals only itself. */
+  /** Returns whether `other` assigns every key to the same partition. By default, a partitioner equals only itself. */
   equals(other: unknown): boolean {
     return this === other;
   }
@@ -49,9 +51,9 @@ function checkedCount(count: number): number {
   throw new VolleyError("INVALID_ARGUMENT", `numPartitions must be a whole number of at least 0, not ${String(count)}`);
 }
 
-/** Places a key by its portable hash: keys that are equal by value go to one partition. */
+/** Partitions keys by their portable hash, so keys that are equal by value go to the same partition. */
 export class HashPartitioner extends Partitioner {
-  /** The key's portable hash modulo the number of partitions. Throws UNSUPPORTED_KEY. */
+  /** Returns the key's portable hash modulo the number of partitions. Throws UNSUPPORTED_KEY if it cannot be hashed. */
   getPartition(key: unknown): number {
     return partitionOfHash(hashKey(key), this.numPartitions);
   }
@@ -61,7 +63,7 @@ export class HashPartitioner extends Partitioner {
     return true;
   }
 
-  /** Another hash partitioner of as many partitions is equal. */
+  /** Returns whether `other` is a hash partitioner with the same number of partitions. */
   override equals(other: unknown): boolean {
     if (this === other) return true;
     if (!placesByHash(this) || !placesByHash(other) || !this.isKnown || !other.isKnown) return false;
@@ -69,40 +71,40 @@ export class HashPartitioner extends Partitioner {
   }
 }
 
-/** Whether a key's portable hash alone decides: a subclass may have a `getPartition` of its own. */
+/** Returns whether the partitioner uses only the key's portable hash. A subclass may override `getPartition`. */
 export function placesByHash(partitioner: unknown): partitioner is HashPartitioner {
   return partitioner instanceof HashPartitioner && partitioner.getPartition === HashPartitioner.prototype.getPartition;
 }
 
 export type Compare = (a: never, b: never) => number;
 
-/** What a range partitioner must still find out: a sample of the keys of `rdd`. */
+/** Describes the RDD whose keys a range partitioner has yet to sample. */
 export interface RangeSource {
-  /** As many ranges as the sampled RDD has partitions, instead of the number asked for. */
+  /** If true, use as many ranges as the sampled RDD has partitions, instead of the requested number. */
   readonly sameCount?: boolean;
   /** The lineage node whose rows' keys are sampled. */
   readonly node: unknown;
-  /** The key of a row; undefined: the row's first element. */
+  /** Extracts the key of a row. If undefined, the key is the row's first element. */
   readonly keyOf: ((row: never) => unknown) | undefined;
 }
 
-/** Apart from the partitioners: these may be captured by functions, and lineage does not travel. */
+/** Stored outside the partitioners because functions may capture a partitioner, and lineage is not serializable. */
 const sourceOf = new WeakMap<RangePartitioner, RangeSource>();
 
 /**
- * Places keys in ranges of about equal numbers of rows. The bounds come from a sample of the keys, which is taken when an action
- * first needs them; until then `numPartitions` is what was asked for and `getPartition` rejects. With few distinct keys there are
- * fewer ranges than asked for.
+ * Partitions keys into ranges with roughly equal numbers of rows. The bounds are determined by sampling the keys when
+ * an action first needs them. Until then, `numPartitions` is the requested number and `getPartition` throws. If there
+ * are few distinct keys, there may be fewer ranges than requested.
  */
 export class RangePartitioner extends Partitioner {
-  /** False: the first range holds the largest keys. */
+  /** If false, the first range holds the largest keys. */
   readonly ascending: boolean;
-  /** Order of the keys; undefined: Volley's total order. */
+  /** The key comparator, or undefined for Volley's default total order. */
   readonly compare: Compare | undefined;
-  /** Upper bounds of all ranges but that of the largest keys, ascending; undefined until sampled. */
+  /** The upper bounds of all ranges except the highest, in ascending order. Undefined until the keys are sampled. */
   bounds: readonly unknown[] | undefined = undefined;
 
-  /** `rdd` is an RDD of pairs (its handle); `compare` orders keys, by default Volley's total order. */
+  /** `rdd` is the RDD of pairs to sample. `compare` orders the keys and defaults to Volley's total order. */
   constructor(
     numPartitions: number,
     rdd: { readonly node: unknown } | RangeSource,
@@ -115,7 +117,7 @@ export class RangePartitioner extends Partitioner {
     sourceOf.set(this, "keyOf" in rdd ? rdd : { node: rdd.node, keyOf: undefined });
   }
 
-  /** @internal What is to be sampled; undefined where the partitioner was captured by a function. */
+  /** @internal Returns the RDD to sample, or undefined in a copy of the partitioner that a function captured. */
   source(): RangeSource | undefined {
     return sourceOf.get(this);
   }
@@ -126,12 +128,12 @@ export class RangePartitioner extends Partitioner {
     sourceOf.delete(this);
   }
 
-  /** What was asked for; once the bounds are known, the number of ranges there really are. */
+  /** The requested number of partitions, or the actual number of ranges once the bounds are known. */
   override get numPartitions(): number {
     return this.bounds === undefined ? this.partitionCount : this.bounds.length + 1;
   }
 
-  /** The range of a key. Throws INVALID_ARGUMENT while the bounds are not known. */
+  /** Returns the index of the key's range. Throws INVALID_ARGUMENT if the bounds are not known yet. */
   getPartition(key: unknown): number {
     if (this.bounds === undefined) {
       throw new VolleyError(
@@ -142,7 +144,7 @@ export class RangePartitioner extends Partitioner {
     return rangeOf(key, this.bounds, this.compare, this.ascending);
   }
 
-  /** Another range partitioner with the same bounds, direction and order is equal. */
+  /** Returns whether `other` is a range partitioner with the same bounds, direction and comparator. */
   override equals(other: unknown): boolean {
     if (this === other) return true;
     if (!(other instanceof RangePartitioner) || this.bounds === undefined || other.bounds === undefined) return false;
@@ -157,8 +159,8 @@ export class RangePartitioner extends Partitioner {
 }
 
 /**
- * The range of a key among ascending upper bounds (a key equal to a bound belongs to that bound's range), by binary search. Descending order has the same
- * ranges, the last one first.
+ * Finds the range of a key by binary search over ascending upper bounds, which are inclusive. Descending order uses the
+ * same ranges, numbered in reverse.
  */
 export function rangeOf(
   key: unknown,

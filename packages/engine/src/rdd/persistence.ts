@@ -1,4 +1,4 @@
-/** Keeping computed partitions: cache, persist, checkpoints. */
+/** Methods that store computed partitions: caching, persistence and checkpoints. */
 
 import { StorageLevel, withDisk } from "../task/storage-level.js";
 import { refuse } from "./arguments.js";
@@ -13,7 +13,8 @@ function requireLevel(level: unknown): asserts level is StorageLevel {
 
 export abstract class Persistence<T> extends RddBase {
   /**
-   * Keeps the partitions in the executors' memory once an action has computed them: `persist(StorageLevel.MEMORY_ONLY)`. Returns this RDD.
+   * Caches the partitions in executor memory once an action has computed them. Equivalent to
+   * `persist(StorageLevel.MEMORY_ONLY)`. Returns this RDD.
    *
    * @example const links = lines.map(parse).cache()
    * @see Spark's RDD.cache
@@ -23,11 +24,11 @@ export abstract class Persistence<T> extends RddBase {
   }
 
   /**
-   * Keeps the partitions at a storage level once an action has computed them. Returns this RDD. A partition has one
-   * value for as long as it is stored: concurrent tasks wait for the first computation and use its result.
+   * Stores the partitions at the given storage level once an action has computed them. Returns this RDD. A partition
+   * has one value for as long as it is stored: concurrent tasks wait for the first computation and use its result.
    *
    * @example rows.persist(StorageLevel.MEMORY_AND_DISK)
-   * @throws STORAGE_LEVEL_SET when another level is set: unpersist first
+   * @throws STORAGE_LEVEL_SET if a different level is already set; call `unpersist` first
    * @see Spark's RDD.persist
    */
   persist(level: StorageLevel = StorageLevel.MEMORY_ONLY): RDD<T> {
@@ -48,9 +49,11 @@ export abstract class Persistence<T> extends RddBase {
   }
 
   /**
-   * Forgets the storage level and removes the kept partitions everywhere; resolves with this RDD when they are gone. A local checkpoint goes with
-   * them: the RDD is computed from its parents again, unless a later local checkpoint was derived from it. In that case
-   * its parents have been released, and an action that needs its rows rejects with BLOCK_LOST.
+   * Clears the storage level and removes the cached partitions from all executors, then resolves with this RDD.
+   *
+   * This also removes a local checkpoint, so the RDD is recomputed from its parents, unless a later local checkpoint
+   * was derived from it. In that case its parents have been released, and an action that needs its rows rejects with
+   * BLOCK_LOST.
    *
    * @example await links.unpersist()
    * @see Spark's RDD.unpersist
@@ -65,7 +68,7 @@ export abstract class Persistence<T> extends RddBase {
   }
 
   /**
-   * The level set by `cache` or `persist`; StorageLevel.NONE otherwise.
+   * Returns the storage level set by `cache` or `persist`, or StorageLevel.NONE if there is none.
    *
    * @example links.getStorageLevel() === StorageLevel.MEMORY_ONLY
    * @see Spark's RDD.getStorageLevel
@@ -75,8 +78,8 @@ export abstract class Persistence<T> extends RddBase {
   }
 
   /**
-   * Asks for the rows to be written to the checkpoint folder after the next action on this RDD; from then on its lineage is cut there and it is read
-   * from the files. Persist it too, or it is computed twice.
+   * Marks this RDD for checkpointing. After the next action on it, its rows are written to the checkpoint directory,
+   * its lineage is truncated, and later jobs read the files. Persist the RDD as well, or it is computed twice.
    *
    * @example vc.setCheckpointDir("checkpoints"); ranks.cache().checkpoint(); await ranks.count()
    * @throws CHECKPOINT_DIR_UNSET
@@ -93,8 +96,9 @@ export abstract class Persistence<T> extends RddBase {
   }
 
   /**
-   * Cuts the lineage at this RDD after the next action, with the rows kept by the executors themselves: faster than `checkpoint`, lost with an
-   * executor. Returns this RDD. It is kept on disk where memory is short: a storage level of memory alone becomes one of memory and disk.
+   * Marks this RDD for local checkpointing, which truncates its lineage after the next action and stores the rows on
+   * the executors. This is faster than `checkpoint`, but the data is lost if an executor is lost. A memory-only storage
+   * level is changed to memory and disk, so partitions spill when memory is short. Returns this RDD.
    *
    * @example ranks = ranks.localCheckpoint(); await ranks.count()
    * @see Spark's RDD.localCheckpoint
@@ -125,7 +129,7 @@ export abstract class Persistence<T> extends RddBase {
   }
 
   /**
-   * The folder of the written checkpoint; undefined before, and for local ones.
+   * Returns the checkpoint's directory, or undefined if the checkpoint is local or has not been written yet.
    *
    * @example ranks.getCheckpointFile()
    * @see Spark's RDD.getCheckpointFile

@@ -1,4 +1,4 @@
-/** What an RDD says about itself. What needs no look at files or rows is a getter or a plain method; the rest are promises. */
+/** RDD introspection. Methods that may need to read files or rows return promises; the others are synchronous. */
 
 import { INSPECT } from "../lib/inspect-symbol.js";
 import { labelOf } from "../operators/define-operator.js";
@@ -11,15 +11,15 @@ import { RddBase } from "./rdd-base.js";
 import type { ActionOptions } from "./rdd-context.js";
 import { checkedAt } from "./refused-at.js";
 
-/** A part of an RDD. */
+/** A partition of an RDD. */
 export interface Partition {
-  /** From 0. */
+  /** The zero-based partition index. */
   readonly index: number;
 }
 
 export abstract class Questions<T> extends RddBase {
   /**
-   * The RDD's number, unique in its context.
+   * The RDD's id, unique within its context.
    *
    * @see Spark's RDD.id
    */
@@ -28,7 +28,7 @@ export abstract class Questions<T> extends RddBase {
   }
 
   /**
-   * The name given by `setName`; undefined when there is none.
+   * The name set by `setName`, or undefined if there is none.
    *
    * @see Spark's RDD.name
    */
@@ -37,7 +37,7 @@ export abstract class Questions<T> extends RddBase {
   }
 
   /**
-   * Gives this RDD a name for `toDebugString` and the user interface. Returns this RDD.
+   * Sets the name shown by `toDebugString` and in the UI. Returns this RDD.
    *
    * @example const links = lines.map(parse).setName("links")
    * @see Spark's RDD.setName
@@ -49,7 +49,7 @@ export abstract class Questions<T> extends RddBase {
   }
 
   /**
-   * How keys are placed, when that is known.
+   * The partitioner that assigns this RDD's keys to partitions, if known.
    *
    * @see Spark's RDD.partitioner
    */
@@ -58,7 +58,7 @@ export abstract class Questions<T> extends RddBase {
   }
 
   /**
-   * The RDDs that this one is made of, and whether it needs a shuffle of them.
+   * The narrow or shuffle dependencies of this RDD on its parents.
    *
    * @see Spark's RDD.dependencies
    */
@@ -67,7 +67,7 @@ export abstract class Questions<T> extends RddBase {
   }
 
   /**
-   * The number of partitions. May list files or sample keys.
+   * Returns the number of partitions. This may require listing files or sampling keys.
    *
    * @example await vc.range(0, 10, 1, 4).getNumPartitions() // 4
    * @see Spark's RDD.getNumPartitions
@@ -78,7 +78,7 @@ export abstract class Questions<T> extends RddBase {
   }
 
   /**
-   * The partitions: objects with their `index`.
+   * Returns the partitions as objects with an `index`.
    *
    * @example for (const { index } of await rdd.partitions()) console.log(index)
    * @see Spark's RDD.partitions
@@ -90,7 +90,8 @@ export abstract class Questions<T> extends RddBase {
   }
 
   /**
-   * Hosts or executors where a partition (its index, or an object with it) would best be computed; none when it does not matter.
+   * Returns the preferred hosts or executors for a partition, given as an index or a Partition. The list is empty if
+   * there is no preference.
    *
    * @example await cached.preferredLocations(0)
    * @see Spark's RDD.preferredLocations
@@ -104,7 +105,7 @@ export abstract class Questions<T> extends RddBase {
   }
 
   /**
-   * The lineage as text, Spark's form: `(n)` with the number of partitions, names, what is cached.
+   * Describes the lineage in Spark's format, with the number of partitions as `(n)`, RDD names and caching.
    *
    * @example console.log(await counts.toDebugString())
    * @see Spark's RDD.toDebugString
@@ -114,7 +115,7 @@ export abstract class Questions<T> extends RddBase {
   }
 
   /**
-   * The stages that `collect` would run, and the source text of their fused functions. Not in Spark.
+   * Describes the stages that `collect` would run, with the source code of their fused functions. Not in Spark.
    *
    * @example console.log(await counts.explain())
    */
@@ -123,7 +124,7 @@ export abstract class Questions<T> extends RddBase {
   }
 
   /**
-   * `mine MapPartitionsRDD[3] at map at words.ts:12`: Spark's form.
+   * Returns a one-line description in Spark's format, such as `mine MapPartitionsRDD[3] at map at words.ts:12`.
    *
    * @example String(lines.setName("lines")) // lines MapPartitionsRDD[1] at textFile at words.ts:3
    * @see Spark's RDD.toString
@@ -133,13 +134,13 @@ export abstract class Questions<T> extends RddBase {
     return `${name === undefined ? "" : `${name} `}${labelOf(this.node)}[${this.node.id}] at ${this.node.site}`;
   }
 
-  /** What `console.log` shows: the line, not the context and the lineage behind the handle. */
+  /** Makes `console.log` print the one-line description instead of the context and the lineage. */
   [INSPECT](): string {
     return this.toString();
   }
 
   /**
-   * The same line: what a forgotten `collect()` writes into JSON. Not in Spark.
+   * Returns the same string as `toString`. It appears in JSON output if you forget to call `collect()`. Not in Spark.
    *
    * @example JSON.stringify(lines) // the line, in quotes
    */

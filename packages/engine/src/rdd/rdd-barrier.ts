@@ -7,20 +7,21 @@ import { derive } from "./rdd-base.js";
 import type { Row } from "./row-types.js";
 
 /**
- * An RDD whose next step runs in a barrier stage: all its tasks start together, or none does; if one fails, all are run again.
+ * An RDD whose next transformation runs in a barrier stage. All tasks of the stage are launched together, and if one
+ * fails, all are retried.
  *
  * @see Spark's RDDBarrier
  */
 export class RDDBarrier<T> {
   readonly #rdd: RDD<T>;
 
-  /** @internal Made by `RDD.barrier`. */
+  /** @internal Created by `RDD.barrier`. */
   constructor(rdd: RDD<T>) {
     this.#rdd = rdd;
   }
 
   /**
-   * `RDD.mapPartitions` in a barrier stage.
+   * Like `RDD.mapPartitions`, but runs in a barrier stage.
    *
    * @example rdd.barrier().mapPartitions((rows) => [[...rows].length])
    * @see Spark's RDDBarrier.mapPartitions
@@ -34,7 +35,7 @@ export class RDDBarrier<T> {
   }
 
   /**
-   * `RDD.mapPartitionsWithIndex` in a barrier stage.
+   * Like `RDD.mapPartitionsWithIndex`, but runs in a barrier stage.
    *
    * @example rdd.barrier().mapPartitionsWithIndex((index, rows) => [[index, [...rows].length]])
    * @see Spark's RDDBarrier.mapPartitionsWithIndex

@@ -1,4 +1,4 @@
-/** What every group of RDD methods stands on: the lineage node, the context, and how a new handle is made. */
+/** The base of all RDD method groups: the lineage node, the context, and helpers for creating derived RDDs. */
 
 import type { CallSite } from "./call-site.js";
 import type { NodeFactory, RddNode } from "./node.js";
@@ -7,16 +7,16 @@ import type { ContextOfRdds, RddContext } from "./rdd-context.js";
 
 export abstract class RddBase {
   /**
-   * The VolleyContext that made this RDD and runs its actions.
+   * The VolleyContext that created this RDD and runs its actions.
    *
    * @example const weights = rdd.context.broadcast(new Map([["a", 2]]))
    * @see Spark's RDD.context
    */
   readonly context: ContextOfRdds;
-  /** @internal The lineage behind this handle: frozen data. */
+  /** @internal The immutable lineage node of this RDD. */
   readonly node: RddNode;
 
-  /** @internal RDDs are made by a context's sources and by transformations. */
+  /** @internal RDDs are created by a context's source methods and by transformations. */
   constructor(context: RddContext, node: RddNode) {
     this.context = context as ContextOfRdds;
     this.node = node;
@@ -26,8 +26,8 @@ export abstract class RddBase {
 type RddConstructor = new (context: RddContext, node: RddNode) => unknown;
 
 /**
- * A handle for a node made from `from`'s. The class comes from the handle at hand: the files of the method groups need not import it, and
- * so do not import each other in a circle.
+ * Creates an RDD for a node derived from `from`'s node. The constructor is taken from `from`, so the method groups do
+ * not have to import the RDD class, which would be a circular import.
  */
 export function derive<U>(
   from: unknown,
@@ -39,12 +39,15 @@ export function derive<U>(
   return new ((from as RddBase).constructor as RddConstructor)(context, make(context.makeAt(site), node)) as RDD<U>;
 }
 
-/** The handle itself where `this` is a conditional type. */
+/** Casts `this` to RddBase in methods that declare it as a conditional type. */
 export function baseOf(rdd: unknown): RddBase {
   return rdd as RddBase;
 }
 
-/** Gives a class the methods of others. The types follow from an interface of the same name. */
+/**
+ * Copies the methods of `groups` onto a class. Their types come from declaration merging with an interface of the same
+ * name.
+ */
 export function mixIn(target: { readonly prototype: object }, groups: readonly { readonly prototype: object }[]): void {
   for (const group of groups) {
     const { constructor: _, ...members } = Object.getOwnPropertyDescriptors(group.prototype) as Record<

@@ -1,4 +1,7 @@
-/** What RDD handles ask of their context. The driver's context is one; tests have small ones. Everything a handle does goes through here. */
+/**
+ * The interface through which RDDs perform all their operations. The driver's context implements it, and tests use
+ * minimal implementations.
+ */
 
 import type { Schema, Table } from "apache-arrow";
 import type { Optimizations } from "../lib/optimizations.js";
@@ -7,7 +10,7 @@ import { StorageLevel } from "../task/storage-level.js";
 import type { CallSite } from "./call-site.js";
 import type { NodeFactory, RddNode } from "./node.js";
 
-/** What every action takes last. */
+/** The options that every action accepts as its last argument. */
 export interface ActionOptions {
   /** Aborting it cancels the job on the executors; the action rejects with CANCELLED. */
   readonly signal?: AbortSignal | undefined;
@@ -16,40 +19,49 @@ export interface ActionOptions {
 export interface JobRequest {
   readonly node: RddNode;
   readonly sink: Sink;
-  /** Undefined: all. A function gets the number of partitions, which may be known only when the job starts. */
+  /**
+   * The partitions to compute; all of them if undefined. A function receives the number of partitions, which may not be
+   * known until the job starts.
+   */
   readonly partitions?: readonly number[] | ((numPartitions: number) => readonly number[]) | undefined;
   /** The action's call site. */
   readonly site: CallSite;
   readonly options?: ActionOptions | undefined;
   /**
-   * Jobs of one action (take's rounds, an iterator's partitions) name one object here: captured variables are read when the first of
-   * them is submitted, and the later ones use the same.
+   * A token shared by the jobs of one action, such as the rounds of `take` or the partitions of an iterator. Captured
+   * variables are read when the first job is submitted, and later jobs reuse those values.
    */
   readonly action?: object | undefined;
   /**
-   * What is done with the rows cannot be undone (foreach). When rows come out otherwise after a loss, results made of the first ones are made again; here
-   * the job fails.
+   * Whether the action has irreversible side effects (`foreach`). If lost data is recomputed with different rows,
+   * results based on the old rows are normally recomputed too. With this flag, the job fails instead.
    */
   readonly isFinal?: boolean | undefined;
-  /** What must be there before the job does anything (an output folder); captured variables are read at once all the same. */
+  /**
+   * The job waits for this before it starts, for example until an output directory exists. Captured variables are still
+   * read immediately.
+   */
   readonly after?: Promise<unknown> | undefined;
 }
 
-/** What a user may set on an RDD after it was made. Lives in the context, beside the frozen node. */
+/** The mutable settings of an RDD. They are stored in the context because the node is immutable. */
 export interface RddSettings {
   name: string | undefined;
   storageLevel: StorageLevel;
-  /** Asked for by checkpoint() or localCheckpoint(), not yet done. */
+  /** The checkpoint requested by checkpoint() or localCheckpoint() but not yet written. */
   checkpointWanted: "no" | "reliable" | "local";
-  /** The node that reads the checkpoint, once written, and the folder it lies in. */
+  /** Once the checkpoint is written, the node that reads it and its directory. */
   checkpointed: { readonly node: RddNode; readonly path: string | undefined } | undefined;
   /** The checkpoint has replaced the node's inputs, so the RDD can no longer be computed from its parents. */
   isLineageTruncated: boolean;
-  /** Its first rows were asked for and found without sorting the others: who asks again gets it sorted, and that is kept. */
+  /**
+   * Whether the first rows were already taken without a full sort. The next request runs the sort, whose output can be
+   * reused.
+   */
   headTaken: boolean;
 }
 
-/** Of an RDD that was just made. */
+/** Returns the default settings for a new RDD. */
 export function settingsOfNew(): RddSettings {
   return {
     name: undefined,
@@ -61,7 +73,10 @@ export function settingsOfNew(): RddSettings {
   };
 }
 
-/** What users see as an RDD's context. The package that makes contexts adds `context` with its own class: this one cannot name it. */
+/**
+ * Determines the public type of an RDD's context. This package cannot import the context class, so the package that
+ * defines it adds a `context` property through declaration merging.
+ */
 // biome-ignore lint/suspicious/noEmptyInterface: others add to it
 export interface ContextTypes {}
 
@@ -74,47 +89,56 @@ export interface RddContext {
   readonly optimizations: Optimizations;
   /** Spark's min(defaultParallelism, 2). */
   readonly defaultMinPartitions: number;
-  /** A factory whose nodes all carry this call site: a public method takes the site once, whatever it is made of. */
+  /** Returns a factory whose nodes all carry this call site, so a public method captures the site only once. */
   makeAt(site: CallSite): NodeFactory;
   settingsOf(node: RddNode): RddSettings;
-  /** The number of partitions where that is known without looking at files or rows. */
+  /** Returns the number of partitions if it is known without reading files or rows. */
   knownPartitions(node: RddNode): number | undefined;
-  /** A copy of a value as if it had travelled to an executor and back: what a zero value is cloned by. */
+  /** Copies a value as if it were sent to an executor and back. Used to clone zero values. */
   cloneValue<T>(value: T): T;
-  /** Calls back after some milliseconds; returns what cancels that. */
+  /** Schedules a callback after a delay and returns a function that cancels it. */
   after(milliseconds: number, call: () => void): () => void;
-  /** A seed for a sample whose caller gave none. */
+  /** Returns a seed for sampling when the caller does not provide one. */
   nextSeed(): number;
-  /** Runs a job; resolves with the decoded rows of each partition's result, in the order of the partitions asked for. */
+  /** Runs a job and resolves with the decoded result rows of each partition, in the requested partition order. */
   runJob(request: JobRequest): Promise<readonly (readonly unknown[])[]>;
-  /** The same, each partition handed over as soon as it is there, in order of arrival. */
+  /** Like `runJob`, but passes each partition's result to `onResult` as soon as it arrives. */
   runJobEach(request: JobRequest, onResult: (partition: number, rows: readonly unknown[]) => void): Promise<void>;
   /** Runs a job and converts the rows of its results to an Arrow Table. Without a schema, one is inferred. */
   runJobAsTable(request: JobRequest, schema: Schema | undefined): Promise<Table>;
-  /** Finds out what planning needs (files, ranges) and gives the number of partitions. */
+  /** Prepares the node for planning (lists files, samples ranges) and returns its number of partitions. */
   numPartitions(node: RddNode, options?: ActionOptions): Promise<number>;
-  /** Hosts or executors where a partition would best be computed. */
+  /** Returns the preferred hosts or executors for a partition. */
   preferredLocations(node: RddNode, partition: number): Promise<readonly string[]>;
   /** Removes cached blocks of an RDD everywhere; resolves when they are gone. */
   unpersist(node: RddNode): Promise<void>;
-  /** Called when a level is set, so that getPersistentRDDs lists it. */
+  /** Called when a storage level is set, so that getPersistentRDDs lists the RDD. */
   persisted(node: RddNode, rdd: object): void;
   toDebugString(node: RddNode): Promise<string>;
   explain(node: RddNode): Promise<string>;
-  /** Said when `checkpointWanted` was set, so that the next job over this node looks for it. `wasMemoryOnly`: partitions that are already cached must no longer be dropped. */
+  /**
+   * Called when `checkpointWanted` is set, so that the next job over this node checks for it. If `wasMemoryOnly` is
+   * true, partitions that are already cached must no longer be dropped.
+   */
   checkpointAsked(node: RddNode, wasMemoryOnly?: boolean): void;
   /** Folder for reliable checkpoints; undefined when unset. */
   readonly checkpointDir: string | undefined;
-  /** Runs `sink`-made output tasks and commits their files as `path` by the two-step protocol; rejects with OUTPUT_EXISTS before any task runs. */
+  /**
+   * Runs the output tasks for `sink` and commits their files to `path` with the two-phase commit protocol. Rejects with
+   * OUTPUT_EXISTS before any task runs if `path` exists.
+   */
   saveOutput(request: SaveRequest): Promise<void>;
-  /** Rejects or throws CONTEXT_STOPPED. */
+  /** Throws CONTEXT_STOPPED if the context has been stopped. */
   assertRunning(): void;
 }
 
 export interface SaveRequest {
   readonly node: RddNode;
   readonly path: string;
-  /** Makes the sink for the folder that tasks write to; each task's result is one row `[file name, bytes, crc32, rows]`, the file as `attemptOutputName` has it. */
+  /**
+   * Creates the sink for the directory that tasks write to. Each task returns one row, `[file name, bytes, crc32,
+   * rows]`, with the file name from `attemptOutputName`.
+   */
   readonly sink: (folder: string) => Sink;
   readonly site: CallSite;
   readonly options?: ActionOptions | undefined;

@@ -1,9 +1,10 @@
 /**
- * The fluent handle on a lineage node. A transformation makes a new node and returns a new handle; nothing runs before an action does.
+ * The fluent API over a lineage node. A transformation creates a new node and returns a new RDD; nothing runs until an
+ * action is called.
  *
- * The methods stand in files of their own, by concept: this class is their sum. At run time every method is there on every RDD; at compile
- * time key-value methods are callable on RDDs of pairs only and numeric ones on RDDs of numbers. To add a method, put it in the group it belongs
- * to; a public method takes one `CallSite`, which all the nodes that it makes carry.
+ * The methods are grouped by topic in separate files and mixed into this class. At run time every RDD has every method.
+ * The types restrict key-value methods to RDDs of pairs and numeric methods to RDDs of numbers. Add a new method to the
+ * group it belongs to. A public method captures one `CallSite`, which is shared by all the nodes it creates.
  */
 
 import { Aggregating } from "./aggregating.js";
@@ -38,7 +39,7 @@ import { Zipping } from "./zipping.js";
  * @ts-expect-error the conditional types */
 // biome-ignore lint/suspicious/noUnsafeDeclarationMerging: the interface lists the groups whose methods are mixed in below
 export class RDD<out T> extends RddBase {
-  /** The rows' type; there is no such field. */
+  /** A type-only marker for the row type. The field does not exist at run time. */
   declare protected readonly rowType: T;
 }
 

@@ -1,4 +1,4 @@
-/** Actions that bring rows to the driver or to a user's function. */
+/** Actions that return rows to the driver or pass them to a user function. */
 
 import type { Schema, Table } from "apache-arrow";
 import { collect } from "../actions/collect.js";
@@ -28,17 +28,17 @@ export interface ToArrowOptions extends ActionOptions {
   readonly schema?: Schema | undefined;
 }
 
-/** The next round of take scans at most this many times more partitions than were scanned so far (Spark's figure). */
+/** Each round of `take` scans at most this multiple of the partitions scanned so far (as in Spark). */
 const TAKE_GROWTH = 4;
-/** Rows are somewhat unevenly spread: this much more than the rows seen so far suggest (Spark's figure). */
+/** `take` overestimates the partitions it needs by this factor, because rows are unevenly distributed (as in Spark). */
 const TAKE_MARGIN = 1.5;
 
-/** Rows of several partitions one after the other. Spreading them into a call would overflow the stack. */
+/** Concatenates the rows of several partitions. Spreading them into a call would overflow the stack. */
 export function concat<T>(parts: readonly (readonly unknown[])[]): T[] {
   return joinArrays(parts) as T[];
 }
 
-/** The first n rows, partition after partition, scanning few at first. */
+/** Returns the first `n` rows in partition order, scanning only a few partitions at first. */
 export async function takeRows<T>(rdd: RddBase, n: number, site: CallSite, options?: ActionOptions): Promise<T[]> {
   const head = sortedHead(rdd, n, site, options);
   if (head !== undefined) return (await head) as T[];
@@ -48,7 +48,10 @@ export async function takeRows<T>(rdd: RddBase, n: number, site: CallSite, optio
   }
 }
 
-/** Undefined when rows were lost after the first round and came again in other places: then those of the earlier rounds are worth nothing. */
+/**
+ * Returns undefined if lost data was recomputed differently after the first round, which invalidates the rows of the
+ * earlier rounds.
+ */
 async function rowsInRounds<T>(
   { context, node }: RddBase,
   n: number,
@@ -91,7 +94,7 @@ function partitionsToTry(scanned: number, found: number, n: number): number {
 
 export abstract class Reading<T> extends RddBase {
   /**
-   * All rows, in the order of the partitions. They must fit in the driver's memory (RESULT_TOO_LARGE).
+   * Returns all rows in partition order. They must fit in the driver's memory (see RESULT_TOO_LARGE).
    *
    * @example const rows = await rdd.collect()
    * @see Spark's RDD.collect
@@ -109,7 +112,7 @@ export abstract class Reading<T> extends RddBase {
   }
 
   /**
-   * The number of rows.
+   * Returns the number of rows.
    *
    * @example await lines.filter((line) => line.includes("error")).count()
    * @see Spark's RDD.count
@@ -126,10 +129,11 @@ export abstract class Reading<T> extends RddBase {
   }
 
   /**
-   * The first `n` rows, fewer if there are no more. Scans one partition first, then up to four times more each round, and stops early.
+   * Returns the first `n` rows, or all rows if there are fewer. Scans one partition first, then up to four times as
+   * many in each round, until it has enough rows.
    *
    * @example await lines.take(10)
-   * @throws INVALID_ARGUMENT for a number with a fraction; a negative one gives no rows, as in Spark
+   * @throws INVALID_ARGUMENT if `n` is not an integer; a negative `n` returns no rows, as in Spark
    * @see Spark's RDD.take
    */
   async take(n: number, options?: ActionOptions): Promise<T[]> {
@@ -139,10 +143,10 @@ export abstract class Reading<T> extends RddBase {
   }
 
   /**
-   * The first row.
+   * Returns the first row.
    *
    * @example const header = await lines.first()
-   * @throws EMPTY_COLLECTION when there is none
+   * @throws EMPTY_COLLECTION if the RDD is empty
    * @see Spark's RDD.first
    */
   async first(options?: ActionOptions): Promise<T> {
@@ -154,7 +158,7 @@ export abstract class Reading<T> extends RddBase {
   }
 
   /**
-   * Whether there is no row at all. Scans as few partitions as `take(1)`.
+   * Returns whether the RDD has no rows. Scans only as many partitions as `take(1)`.
    *
    * @example if (await errors.isEmpty()) console.log("all is well")
    * @see Spark's RDD.isEmpty
@@ -165,7 +169,7 @@ export abstract class Reading<T> extends RddBase {
   }
 
   /**
-   * Calls `f` for each row, on the executors; use accumulators to hear of it.
+   * Calls `f` for each row on the executors. Use accumulators to report results to the driver.
    *
    * @example const seen = vc.longAccumulator(); await rows.foreach(() => seen.add(1))
    * @see Spark's RDD.foreach
@@ -197,10 +201,10 @@ export abstract class Reading<T> extends RddBase {
   }
 
   /**
-   * The rows of some partitions: an array for each index, in the order asked for.
+   * Returns the rows of the given partitions as one array per index, in the requested order.
    *
    * @example const [last] = await rdd.collectPartitions([(await rdd.getNumPartitions()) - 1])
-   * @throws INVALID_ARGUMENT for an index that is no partition
+   * @throws INVALID_ARGUMENT if an index is not a valid partition index
    * @see Spark's JavaRDD.collectPartitions
    */
   async collectPartitions(indices: readonly number[], options?: ActionOptions): Promise<T[][]> {
@@ -222,8 +226,8 @@ export abstract class Reading<T> extends RddBase {
   }
 
   /**
-   * The rows one partition at a time: a job a partition, started when its first row is asked for, so the driver holds one partition at most. `for
-   * await (const row of rdd)` is the same.
+   * Returns an async iterator over the rows. Each partition is computed by its own job when its first row is requested,
+   * so the driver holds at most one partition at a time. `for await (const row of rdd)` is equivalent.
    *
    * @example for await (const row of rdd.toLocalIterator()) console.log(row)
    * @see Spark's RDD.toLocalIterator
@@ -234,7 +238,7 @@ export abstract class Reading<T> extends RddBase {
   }
 
   /**
-   * The same as `toLocalIterator`: what `for await` asks for. Not in Spark.
+   * Makes the RDD usable with `for await`. Equivalent to `toLocalIterator`. Not in Spark.
    *
    * @example for await (const row of rdd) console.log(row)
    */
@@ -264,7 +268,7 @@ export abstract class Reading<T> extends RddBase {
   }
 }
 
-/** Rows that are there already are given without a turn of the generator, which costs five times as much as the promise. */
+/** Buffered rows are returned without resuming the generator, which costs five times as much as a resolved promise. */
 function iterate<T>(
   { context, node }: RddBase,
   site: CallSite,
@@ -272,7 +276,7 @@ function iterate<T>(
 ): AsyncGenerator<T, void, undefined> {
   let rows: readonly T[] = [];
   let at = 0;
-  /** Calls that the generator has yet to answer: later ones must come after them. */
+  /** The number of pending `next()` calls on the generator. Later calls must queue behind them to keep the order. */
   let waiting = 0;
   async function* partitionByPartition(): AsyncGenerator<T, void, undefined> {
     const action = {};

@@ -1,11 +1,12 @@
-/** Errors that know which of the user's calls they are about. */
+/** Attributes errors to the user's call site. */
 
 import { VolleyError } from "../wire/errors.js";
 import type { CallSite } from "./call-site.js";
 
 /**
- * An error with the place of a call in its message, details and stack; as it is when it names a place already, or is none of Volley's. Behind an
- * `await` the stack of an error has lost the user's line: what is refused later than at the call goes through here.
+ * Returns a copy of the error with the call site in its message, details and stack. Errors that already have a
+ * location, and errors that are not VolleyErrors, are returned unchanged. Use this for errors thrown after an `await`,
+ * whose stack no longer includes the user's frame.
  */
 export function refusedAt(error: unknown, site: CallSite): unknown {
   if (!VolleyError.is(error) || error.details.place !== undefined) return error;
@@ -20,7 +21,7 @@ export function refusedAt(error: unknown, site: CallSite): unknown {
   return placed;
 }
 
-/** Runs a check whose refusal shall name the call. */
+/** Runs a check and attributes any error it throws to the call site. */
 export function checkedAt<T>(site: CallSite, check: () => T): T {
   try {
     return check();

@@ -1,14 +1,14 @@
 /**
- * How the types of rows flow. Methods that only some RDDs have take `this` as a conditional type of the row, and the types of their
- * functions are conditional too: were `K` and `V` inferred from `this: RDD<[K, V]>`, then `(a, b) => [a[0] + b[0], a[1] + b[1]]` would
- * no longer infer a tuple.
+ * Helper types for row type inference. Methods that apply only to some RDDs declare `this` as a conditional type of the
+ * row, and their callback types are conditional too. If `K` and `V` were inferred from `this: RDD<[K, V]>`, TypeScript
+ * would not infer a tuple for `(a, b) => [a[0] + b[0], a[1] + b[1]]`.
  */
 
 import type { RddBase } from "./rdd-base.js";
 
 /**
- * Any row. As the bound of a type parameter it makes TypeScript infer tuples from array literals (`[word, 1]` is `[string, number]`, nested
- * ones too) without making literals stick.
+ * Any row. As a type parameter constraint, it makes TypeScript infer tuples from array literals, including nested ones,
+ * while still widening literal types: `[word, 1]` is `[string, number]`.
  */
 // biome-ignore lint/suspicious/noConfusingVoidType: a function without a result is a row of undefined
 export type Row = Row[] | [] | {} | null | undefined | void;
@@ -24,22 +24,23 @@ export type KeyOf<T> = IsAny<T> extends true ? any : T extends readonly [infer K
 export type ValueOf<T> = IsAny<T> extends true ? any : T extends readonly [unknown, infer V] ? V : never;
 
 /**
- * What `this` must be where the rows do not fit: no RDD is one, and the name of the missing property is the compiler's message. It is still an
- * RddBase, so that `RDD<[string, number]>` may be handed to what takes an `RDD<unknown>`.
+ * The required `this` type when the row type does not support a method. No RDD satisfies it, and the name of the
+ * missing property serves as the compiler's error message. It extends RddBase so that `RDD<[string, number]>` remains
+ * assignable to `RDD<unknown>`.
  */
 type Mismatch<Message extends string> = RddBase & { readonly [message in Message]: never };
 
-/** `this` of the key-value methods. */
+/** The `this` type of the key-value methods. */
 export type PairsOnly<T> = [T] extends [readonly [unknown, unknown]]
   ? RddBase
   : Mismatch<"the rows of this RDD are not [key, value] pairs">;
 
-/** `this` of the numeric methods. */
+/** The `this` type of the numeric methods. */
 export type NumbersOnly<T> = [T] extends [number] ? RddBase : Mismatch<"the rows of this RDD are not numbers">;
 
 /**
- * What two such values may become when they are merged: `[x]` was inferred as a tuple of one, but lists are concatenated; `0 | 1` was
- * inferred from literals, but numbers are added.
+ * Widens T to the type that merging two values may produce. For example, `[x]` is inferred as a one-element tuple, but
+ * arrays get concatenated; `0 | 1` is inferred from literals, but numbers get added.
  */
 export type Loose<T> = T extends readonly [infer X]
   ? X[]
@@ -53,11 +54,13 @@ export type Loose<T> = T extends readonly [infer X]
           ? boolean
           : T;
 
-/** What a zero value becomes while values of type V are added to it: of `[]` nothing is known but that it is a list, so it is one of V. */
+/**
+ * The widened type of a zero value that accumulates values of type V. `[]` has no element type, so it becomes `V[]`.
+ */
 export type LooseZero<U, V> = IsAny<U> extends true ? U : U extends readonly never[] ? V[] : Loose<U>;
 
 type NotLoose = Mismatch<"the rows of this RDD are what they were inferred as">;
 
-/** `this` of the overloads for rows that are looser than they were inferred; other RDDs take the overload that follows. */
+/** The `this` type of the overloads for row types that need widening. Other RDDs fall through to the next overload. */
 export type LooseRows<T> = [Loose<T>] extends [T] ? NotLoose : RddBase;
 export type LooseValues<T> = [T] extends [readonly [unknown, unknown]] ? LooseRows<ValueOf<T>> : NotLoose;

@@ -1,6 +1,9 @@
-/** Which fraction gives a sample of at least a wanted size with probability 0.9999: Spark's SamplingUtils. */
+/**
+ * Computes the sampling fraction that yields at least a given sample size with probability 0.9999, like Spark's
+ * SamplingUtils.
+ */
 
-/** Chance that a sample is too small. */
+/** The probability that a sample is too small. */
 const DELTA = 1e-4;
 const FRACTION_MIN = 1e-10;
 
@@ -11,7 +14,7 @@ export function fractionForSampleSize(size: number, total: number, withReplaceme
   return Math.min(1, Math.max(FRACTION_MIN, fraction + gamma + Math.sqrt(gamma * gamma + 2 * gamma * fraction)));
 }
 
-/** Standard deviations to add; a Poisson variable of a small mean is skewed. */
+/** Returns how many standard deviations to add. Small means need more, because the Poisson distribution is skewed. */
 function poissonDeviations(mean: number): number {
   if (mean < 6) return 12;
   return mean < 16 ? 9 : 6;

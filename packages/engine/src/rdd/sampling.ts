@@ -1,4 +1,4 @@
-/** Methods that draw rows at random. The same seed over the same rows gives the same sample, whichever executor draws it. */
+/** Random sampling. The same seed and rows produce the same sample on any executor. */
 
 import { collect } from "../actions/collect.js";
 import { count } from "../actions/count.js";
@@ -12,7 +12,7 @@ import type { ActionOptions } from "./rdd-context.js";
 import { concat } from "./reading.js";
 import { fractionForSampleSize } from "./sample-size.js";
 
-/** How often takeSample draws again when a sample was too small; each failure has a chance of about 1 in 10,000. */
+/** The maximum number of attempts in takeSample. Each has about a 1 in 10,000 chance of drawing too few rows. */
 const DRAWS_MAX = 50;
 
 function requireReplacement(value: unknown, method: string): asserts value is boolean {
@@ -21,8 +21,9 @@ function requireReplacement(value: unknown, method: string): asserts value is bo
 
 export abstract class Sampling<T> extends RddBase {
   /**
-   * A random sample. Without replacement each row is kept with the probability `fraction` (0 to 1); with it each row comes a Poisson-distributed
-   * number of times, `fraction` on average. Keeps the partitioner.
+   * Returns a random sample. Without replacement, each row is kept with probability `fraction` (0 to 1). With
+   * replacement, the number of copies of each row follows a Poisson distribution with mean `fraction`. Preserves the
+   * partitioner.
    *
    * @example rows.sample(false, 0.01, 42) // about one row in a hundred, the same ones each time
    * @throws INVALID_ARGUMENT for a negative fraction, or one above 1 without replacement
@@ -38,10 +39,10 @@ export abstract class Sampling<T> extends RddBase {
   }
 
   /**
-   * The rows split at random into as many RDDs as there are weights, in proportion to them: every row is in exactly one.
+   * Randomly splits the rows into one RDD per weight, in proportion to the weights. Each row is in exactly one split.
    *
    * @example const [train, test] = rows.randomSplit([0.8, 0.2], 42)
-   * @throws INVALID_ARGUMENT for a negative weight, or weights of sum 0
+   * @throws INVALID_ARGUMENT if a weight is negative or the weights sum to 0
    * @see Spark's RDD.randomSplit
    */
   randomSplit<const W extends readonly number[]>(
@@ -64,7 +65,8 @@ export abstract class Sampling<T> extends RddBase {
   }
 
   /**
-   * Exactly `n` rows at random in random order; without replacement at most all there are. Counts the rows first.
+   * Returns exactly `n` random rows in random order, or all rows if sampling without replacement and there are fewer
+   * than `n`. Runs a job to count the rows first.
    *
    * @example await rows.takeSample(false, 10, 42)
    * @throws INVALID_ARGUMENT for a negative number
@@ -108,7 +110,7 @@ export abstract class Sampling<T> extends RddBase {
   }
 }
 
-/** Fisher and Yates. */
+/** Shuffles the rows in place (Fisher-Yates). */
 function shuffled<T>(rows: T[], random: Prng): T[] {
   for (let last = rows.length - 1; last > 0; last--) {
     const other = random.nextInt(last + 1);

@@ -1,4 +1,4 @@
-/** Actions that write files. A folder appears whole or not at all; `_SUCCESS` is written last. */
+/** Actions that write files. The output directory is committed atomically, and `_SUCCESS` is written last. */
 
 import { saveObjects } from "../actions/save-objects.js";
 import { saveText } from "../actions/save-text.js";
@@ -7,9 +7,9 @@ import { CallSite } from "./call-site.js";
 import { RddBase } from "./rdd-base.js";
 import type { ActionOptions } from "./rdd-context.js";
 
-/** How `saveAsTextFile` writes. */
+/** Options for `saveAsTextFile`. */
 export interface SaveTextOptions extends ActionOptions {
-  /** Compress each file; it is named part-00000.gz. */
+  /** Compresses each file. Compressed files have names such as part-00000.gz. */
   readonly codec?: "gzip" | undefined;
 }
 
@@ -21,9 +21,10 @@ function folderPath(path: string | URL, method: string): string {
 
 export abstract class Saving extends RddBase {
   /**
-   * Writes each partition as a text file of the folder `path` (part-00000, ...; empty ones too), a row a line: strings as they are, numbers, booleans
-   * and bigint by `String`, Dates as ISO text, arrays and objects as JSON. Sets, Maps (as `[key, value]` pairs) and
-   * typed arrays become JSON arrays; docs/files.md lists all conversions.
+   * Writes each partition, including empty ones, as a text file in the directory `path` (part-00000, ...), with one row
+   * per line. Strings are written as is; numbers, booleans and bigints are converted with `String`; Dates become ISO
+   * strings; arrays and objects become JSON. Sets, Maps (as `[key, value]` pairs) and typed arrays become JSON arrays.
+   * See docs/files.md for all conversions.
    *
    * @example await counts.saveAsTextFile("out/texts", { codec: "gzip" })
    * @throws OUTPUT_EXISTS when the folder exists: nothing is overwritten
@@ -48,8 +49,8 @@ export abstract class Saving extends RddBase {
   }
 
   /**
-   * Writes the rows, whatever they hold, as files of the folder `path`; `vc.objectFile(path)` reads them. Instances of classes are refused
-   * (ROW_NOT_TRANSFERABLE): another application would not know them.
+   * Writes the serialized rows to files in the directory `path`, to be read with `vc.objectFile(path)`. Class instances
+   * are rejected with ROW_NOT_TRANSFERABLE, because another application would not have their classes.
    *
    * @example await rows.saveAsObjectFile("out/rows"); const again = vc.objectFile("out/rows")
    * @throws OUTPUT_EXISTS

@@ -1,4 +1,4 @@
-/** Methods that treat RDDs as sets and bags of rows. Rows are compared by value, as keys are. */
+/** Set and multiset operations on RDDs. Rows are compared by value, like keys. */
 
 import { cartesian } from "../operators/cartesian.js";
 import { commonKeys, subtractByKey } from "../operators/cogroup.js";
@@ -16,9 +16,10 @@ import { derive, RddBase } from "./rdd-base.js";
 
 export abstract class SetOperations<T> extends RddBase {
   /**
-   * Each row once.
+   * Returns the distinct rows.
    *
-   * @param numPartitions by default as many as this RDD has; then a known partitioner is kept and nothing is shuffled
+   * @param numPartitions defaults to this RDD's number of partitions, in which case a known partitioner is preserved
+   * and there is no shuffle
    * @example vc.parallelize([1, 2, 1]).distinct() // 1, 2 in some order
    * @throws UNSUPPORTED_KEY (from the task) for rows that cannot be compared by value
    * @see Spark's RDD.distinct
@@ -35,8 +36,9 @@ export abstract class SetOperations<T> extends RddBase {
   }
 
   /**
-   * All rows of this RDD, then all rows of the others; equal rows stay. The partitions are those of all of them one after the other, unless all have
-   * one partitioner: then as many as it has, and it is kept.
+   * Returns the rows of this RDD followed by the rows of the others, including duplicates. The partitions of all inputs
+   * are concatenated, unless they all have the same partitioner. In that case the result keeps that partitioner and its
+   * number of partitions.
    *
    * @example a.union(b, c)
    * @see Spark's RDD.union
@@ -49,9 +51,9 @@ export abstract class SetOperations<T> extends RddBase {
   }
 
   /**
-   * The rows that both RDDs have, each once.
+   * Returns the distinct rows that occur in both RDDs.
    *
-   * @param by by default as many partitions as the larger one has
+   * @param by defaults to the larger input's number of partitions
    * @example vc.parallelize([1, 2, 2]).intersection(vc.parallelize([2, 3])) // 2
    * @see Spark's RDD.intersection
    */
@@ -64,9 +66,9 @@ export abstract class SetOperations<T> extends RddBase {
   }
 
   /**
-   * The rows that the other RDD has not; equal rows stay.
+   * Returns the rows that do not occur in `other`. Duplicates are kept.
    *
-   * @param by by default as many partitions as this RDD has
+   * @param by defaults to this RDD's number of partitions
    * @example vc.parallelize([1, 2, 2]).subtract(vc.parallelize([1])) // 2, 2
    * @see Spark's RDD.subtract
    */
@@ -79,7 +81,8 @@ export abstract class SetOperations<T> extends RddBase {
   }
 
   /**
-   * `[a, b]` for every row of this RDD with every row of the other: n * m partitions, n * m rows.
+   * Returns the Cartesian product: `[a, b]` for every row `a` of this RDD and `b` of `other`. The result has n * m
+   * partitions, where n and m are the partition counts of the inputs; the row counts multiply in the same way.
    *
    * @example vc.parallelize([1, 2]).cartesian(vc.parallelize(["a", "b"])) // [1, "a"], [1, "b"], [2, "a"], [2, "b"]
    * @see Spark's RDD.cartesian
@@ -91,8 +94,8 @@ export abstract class SetOperations<T> extends RddBase {
 }
 
 /**
- * The union of RDDs as `SparkContext.union` makes it: those known to be without partitions are left out; co-partitioned ones are laid over each
- * other.
+ * Builds a union like `SparkContext.union`. Inputs known to have no partitions are skipped, and co-partitioned inputs
+ * are merged partition by partition.
  */
 export function unionNode(
   make: NodeFactory,

@@ -1,6 +1,7 @@
 /**
- * `sortBy(...).take(n)` without a sort: each partition gives the rows with its n smallest keys, and the driver puts them together. That spares the job that finds
- * the ranges, the shuffle and the order of all other rows, and gives what the sort would: equal keys stay in their order.
+ * The top-k optimization for `sortBy(...).take(n)`. Each partition returns the rows with its n smallest keys, and the
+ * driver merges them. This avoids the range sampling job, the shuffle and the full sort. The result is the same as with
+ * the stable sort.
  */
 
 import { smallestKeys } from "../actions/smallest-keys.js";
@@ -14,10 +15,13 @@ import type { RddNode } from "./node.js";
 import type { RddBase } from "./rdd-base.js";
 import type { ActionOptions, RddContext } from "./rdd-context.js";
 
-/** Beyond it a sort, most of which runs on the executors, is the better way: the driver gets so many rows from each partition. */
+/** The driver receives up to n rows per partition, so above this limit a distributed sort is the better choice. */
 const HEAD_ROWS_MAX = 1000;
 
-/** The first `n` rows, or undefined where they are to be read from the sorted partitions. The job begins at once: it reads what functions have captured. */
+/**
+ * Returns the first `n` rows, or undefined if they must be read from the sorted partitions. The job is submitted
+ * synchronously, because submitting it reads the functions' captured variables.
+ */
 export function sortedHead(
   { context, node }: RddBase,
   n: number,
@@ -41,7 +45,7 @@ export function sortedHead(
   });
 }
 
-/** Its partitions are to be there after the action, or are there already. */
+/** Returns whether the node is persisted or checkpointed, or is marked to be. */
 function isKept(context: RddContext, node: RddNode): boolean {
   const { storageLevel, checkpointWanted, checkpointed } = context.settingsOf(node);
   return storageLevel !== StorageLevel.NONE || checkpointWanted !== "no" || checkpointed !== undefined;

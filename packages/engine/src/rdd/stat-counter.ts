@@ -1,17 +1,18 @@
 /**
- * Count, mean, variance, smallest and largest of numbers, in one pass and mergeable: Spark's StatCounter, after Welford, and Chan et al. for
- * merging.
+ * Mergeable one-pass statistics (count, mean, variance, minimum and maximum), like Spark's StatCounter. Uses Welford's
+ * algorithm for updates and that of Chan et al. for merging.
  */
 
 import { INSPECT } from "../lib/inspect-symbol.js";
 import { VolleyError } from "../wire/errors.js";
 import { rejectSurplusArguments } from "./argument-count.js";
 
-/** State of a StatCounter: count, mean, sum of squared differences from the mean, largest, smallest. */
+/** The state of a StatCounter. `m2` is the sum of squared differences from the mean. */
 export type StatState = readonly [count: number, mean: number, m2: number, max: number, min: number];
 
 /**
- * Statistics of numbers. Of nothing: count 0, sum 0, mean 0, min Infinity, max -Infinity, variance NaN.
+ * Summary statistics of a set of numbers. An empty counter has count 0, sum 0, mean 0, min Infinity, max -Infinity and
+ * variance NaN.
  *
  * @see Spark's StatCounter
  */
@@ -22,7 +23,7 @@ export class StatCounter {
   protected maxValue = Number.NEGATIVE_INFINITY;
   protected minValue = Number.POSITIVE_INFINITY;
 
-  /** Of these numbers; of nothing when there are none. */
+  /** Creates a counter for the given values, or an empty counter by default. */
   constructor(values: Iterable<number> = []) {
     for (const value of values) this.add(value);
   }
@@ -38,7 +39,7 @@ export class StatCounter {
     return made;
   }
 
-  /** @internal What `ofState` takes. */
+  /** @internal Returns the state in the form that `ofState` accepts. */
   state(): StatState {
     return [this.n, this.mu, this.m2, this.maxValue, this.minValue];
   }
@@ -54,7 +55,7 @@ export class StatCounter {
     return this;
   }
 
-  /** Adds a number, several, or what another counter has. Returns this counter. */
+  /** Merges in a number, an iterable of numbers or another counter. Returns this counter. */
   merge(other: number | Iterable<number> | StatCounter): this {
     if (typeof other === "number") return this.add(other);
     if (!(other instanceof StatCounter)) {
@@ -74,7 +75,7 @@ export class StatCounter {
       this.n = other.n;
     } else {
       const delta = other.mu - this.mu;
-      // The mean moves from the larger side: fewer digits are lost (Spark's rule).
+      // Adjust the mean of the larger side to lose less precision, as Spark does.
       if (other.n * 10 < this.n) this.mu += (delta * other.n) / (this.n + other.n);
       else if (this.n * 10 < other.n) this.mu = other.mu - (delta * this.n) / (this.n + other.n);
       else this.mu = (this.mu * this.n + other.mu * other.n) / (this.n + other.n);
@@ -86,52 +87,52 @@ export class StatCounter {
     return this;
   }
 
-  /** Another counter with the same state. */
+  /** Returns a new counter with the same state. */
   copy(): StatCounter {
     return StatCounter.ofState(this.state());
   }
 
-  /** How many numbers there were. */
+  /** The number of values. */
   get count(): number {
     return this.n;
   }
 
-  /** Their mean; 0 of nothing. */
+  /** The mean, or 0 if the counter is empty. */
   get mean(): number {
     return this.mu;
   }
 
-  /** Their sum. */
+  /** The sum of the values. */
   get sum(): number {
     return this.n * this.mu;
   }
 
-  /** The largest; -Infinity of nothing. */
+  /** The maximum, or -Infinity if the counter is empty. */
   get max(): number {
     return this.maxValue;
   }
 
-  /** The smallest; Infinity of nothing. */
+  /** The minimum, or Infinity if the counter is empty. */
   get min(): number {
     return this.minValue;
   }
 
-  /** The same as `popVariance`. */
+  /** Alias for `popVariance`. */
   get variance(): number {
     return this.popVariance;
   }
 
-  /** Variance with the count as divisor; NaN of nothing. */
+  /** The population variance (dividing by N), or NaN if the counter is empty. */
   get popVariance(): number {
     return this.n === 0 ? Number.NaN : this.m2 / this.n;
   }
 
-  /** Variance with count - 1 as divisor; NaN of fewer than two numbers. */
+  /** The sample variance (dividing by N - 1), or NaN if there are fewer than two values. */
   get sampleVariance(): number {
     return this.n <= 1 ? Number.NaN : this.m2 / (this.n - 1);
   }
 
-  /** The same as `popStdev`. */
+  /** Alias for `popStdev`. */
   get stdev(): number {
     return this.popStdev;
   }
@@ -146,28 +147,28 @@ export class StatCounter {
     return Math.sqrt(this.sampleVariance);
   }
 
-  /** Count, mean, stdev, max and min on a line, as Spark prints them. */
+  /** Returns the count, mean, stdev, max and min on one line, in Spark's format. */
   toString(): string {
     const [mean, stdev] = [digits(this.mean), digits(this.stdev)];
     return `(count: ${this.count}, mean: ${mean}, stdev: ${stdev}, max: ${digits(this.max)}, min: ${digits(this.min)})`;
   }
 
-  /** What `JSON.stringify` takes: the figures that Spark names. */
+  /** Returns the statistics for `JSON.stringify`, under Spark's names. */
   toJSON(): Record<"count" | "mean" | "sum" | "min" | "max" | "stdev" | "variance", number> {
     const { count, mean, sum, min, max, stdev, variance } = this;
     return { count, mean, sum, min, max, stdev, variance };
   }
 
-  /** What `console.log` shows. */
+  /** Formats the counter for `console.log`. */
   [INSPECT](): string {
     return `StatCounter ${this.toString()}`;
   }
 }
 
-/** Java's `%f`. */
+/** Formats a number like Java's `%f`. */
 function digits(value: number): string {
   if (!Number.isFinite(value)) return String(value);
-  // From 1e21 on toFixed gives an exponent.
+  // toFixed uses exponential notation for 1e21 and above.
   return Math.abs(value) < 1e21 ? value.toFixed(6) : `${BigInt(value)}.000000`;
 }
 

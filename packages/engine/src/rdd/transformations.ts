@@ -1,4 +1,4 @@
-/** Methods that give one RDD from another without a shuffle by key: rows one by one, or a partition at a time. */
+/** General transformations that derive one RDD from another, row by row or partition by partition. */
 
 import { coalesce } from "../operators/coalesce.js";
 import { filter } from "../operators/filter.js";
@@ -25,13 +25,16 @@ import { RDDBarrier } from "./rdd-barrier.js";
 import { derive, RddBase } from "./rdd-base.js";
 import type { Row } from "./row-types.js";
 
-/** A window is an array on the driver (the parts that reach over partitions) and a row. */
+/**
+ * The maximum `sliding` window size. A window is a single row, and rows that span partitions are held on the driver.
+ */
 const WINDOW_MAX = 10_000_000;
 
 export abstract class Transformations<T> extends RddBase {
   /**
-   * `RDD<U>` with `f(row)` for each row. `f` gets the row alone and must be synchronous (`mapAsync` takes others). The partitioner is lost:
-   * `mapValues` keeps it. `f` may have further optional parameters, as in `format(price, currency?)`.
+   * Returns a new RDD by applying `f` to each row. `f` receives only the row and must be synchronous; use `mapAsync`
+   * for asynchronous functions. It may have additional optional parameters, as in `format(price, currency?)`. The
+   * result has no partitioner; use `mapValues` to preserve it.
    *
    * Do not mutate a row after returning it: later operators may still hold the same object. Return a new object for
    * each row.
@@ -46,8 +49,9 @@ export abstract class Transformations<T> extends RddBase {
   }
 
   /**
-   * `RDD<U>` with every element of what `f` gives for each row: an array, a Set, a string (its characters), a generator, or any other
-   * iterable; anything else is NOT_ITERABLE. Do not mutate a row after yielding it; yield a new object or a copy.
+   * Returns a new RDD by applying `f` to each row and flattening the results. `f` may return an array, a Set, a string
+   * (its characters), a generator or any other iterable; anything else fails with NOT_ITERABLE. Do not mutate a row
+   * after yielding it; yield a new object or a copy.
    *
    * @example lines.flatMap((line) => line.split(" "))
    * @see Spark's RDD.flatMap
@@ -58,7 +62,8 @@ export abstract class Transformations<T> extends RddBase {
   }
 
   /**
-   * The rows for which `f` gives something truthy. Keeps the partitioner. A type guard narrows the rows' type.
+   * Returns the rows for which `f` returns a truthy value. Preserves the partitioner. A type guard narrows the row
+   * type.
    *
    * @example numbers.filter((x) => x % 2 === 0)
    * @see Spark's RDD.filter
@@ -71,9 +76,9 @@ export abstract class Transformations<T> extends RddBase {
   }
 
   /**
-   * What `f` gives for an iterator over each partition's rows: any iterable. It is called once a partition, empty ones too; rows are computed
-   * as it asks for them, and behind a loop that it leaves it may go on with the others. `preservesPartitioning` says that the keys of pairs
-   * stay as they are, so that the partitioner still holds.
+   * Returns a new RDD by applying `f` to each partition, including empty ones. `f` receives an iterator over the rows
+   * and may return any iterable. Rows are computed on demand, and the iterator can be resumed after breaking out of a
+   * loop. Pass `preservesPartitioning` if `f` does not change the keys, so that the partitioner remains valid.
    *
    * As in Spark, do not mutate a row after yielding it. Caches, shuffles and `collect` hold references to rows before
    * they serialize them, so an object or buffer that is reused for several rows may show only its last state.
@@ -90,7 +95,7 @@ export abstract class Transformations<T> extends RddBase {
   }
 
   /**
-   * `mapPartitions` whose function gets the partition's number (from 0) first.
+   * Like `mapPartitions`, but `f` receives the zero-based partition index as its first argument.
    *
    * @example rdd.mapPartitionsWithIndex((index, rows) => [[index, [...rows].length]])
    * @see Spark's RDD.mapPartitionsWithIndex
@@ -107,7 +112,7 @@ export abstract class Transformations<T> extends RddBase {
   }
 
   /**
-   * One row a partition: an array of its rows.
+   * Returns an RDD with one row per partition: an array of that partition's rows.
    *
    * @example vc.range(0, 4, 1, 2).glom() // [0, 1], [2, 3]
    * @see Spark's RDD.glom
@@ -117,7 +122,7 @@ export abstract class Transformations<T> extends RddBase {
   }
 
   /**
-   * `[f(row), row]` for each row.
+   * Returns the pair `[f(row), row]` for each row.
    *
    * @example words.keyBy((word) => word.length) // RDD<[number, string]>
    * @see Spark's RDD.keyBy
@@ -128,10 +133,10 @@ export abstract class Transformations<T> extends RddBase {
   }
 
   /**
-   * `[key, rows]` for each key that `f` gives, with all its rows in one array. Shuffles every row: where the groups are only summed up, `keyBy` and
-   * `reduceByKey` or `aggregateByKey` move less.
+   * Groups the rows by the key that `f` returns, producing `[key, rows]` with each group in one array. This shuffles
+   * every row. To aggregate the groups, `keyBy` followed by `reduceByKey` or `aggregateByKey` moves less data.
    *
-   * @param by number of partitions, or a Partitioner; by default as many as this RDD has
+   * @param by the number of partitions, or a Partitioner; defaults to this RDD's number of partitions
    * @example words.groupBy((word) => word.length) // RDD<[number, string[]]>
    * @see Spark's RDD.groupBy
    */
@@ -144,11 +149,12 @@ export abstract class Transformations<T> extends RddBase {
   }
 
   /**
-   * At most `numPartitions` partitions, each a contiguous run of this RDD's. Without `shuffle` nothing is moved, no partition is split and the number
-   * is never raised; with it the rows are spread evenly, as by `repartition`.
+   * Returns an RDD with at most `numPartitions` partitions, each made of consecutive partitions of this RDD. Without
+   * `shuffle`, no data is moved, partitions are never split, and their number never increases. With `shuffle`, the rows
+   * are distributed evenly, as in `repartition`.
    *
    * @example vc.range(0, 100, 1, 50).filter((x) => x < 4).coalesce(2)
-   * @throws INVALID_ARGUMENT for numbers below 1 or with a fraction
+   * @throws INVALID_ARGUMENT if `numPartitions` is not a positive integer
    * @see Spark's RDD.coalesce
    */
   coalesce(numPartitions: number, shuffle = false): RDD<T> {
@@ -160,7 +166,8 @@ export abstract class Transformations<T> extends RddBase {
   }
 
   /**
-   * The same rows spread evenly over `numPartitions` partitions, equal rows too. Always shuffles; to have fewer partitions `coalesce` is cheaper.
+   * Distributes the rows evenly over `numPartitions` partitions, even if they are equal. This always shuffles;
+   * `coalesce` is a cheaper way to reduce the number of partitions.
    *
    * @example rows.repartition(16)
    * @throws INVALID_ARGUMENT
@@ -172,11 +179,11 @@ export abstract class Transformations<T> extends RddBase {
   }
 
   /**
-   * The lines that a program writes, a process a partition: it gets the rows as lines on its input. No shell is started: the command is a list of
-   * arguments, or text that is cut at white space. A status other than 0 fails the task with PROCESS_FAILED.
-   * Rows are formatted as by `saveAsTextFile`.
+   * Pipes each partition through an external process and returns its output lines. Rows are written to standard input,
+   * one per line, formatted as in `saveAsTextFile`. No shell is used: the command is an array of arguments, or a string
+   * that is split on whitespace. A nonzero exit status fails the task with PROCESS_FAILED.
    *
-   * @param env variables added to the executor's own
+   * @param env environment variables to add to those of the executor
    * @example lines.pipe(["grep", "-v", "^#"])
    * @see Spark's RDD.pipe
    */
@@ -193,8 +200,9 @@ export abstract class Transformations<T> extends RddBase {
   }
 
   /**
-   * Arrays of `size` rows that follow each other, across partitions, each beginning `step` rows after the one before it. A last window that is not full is
-   * dropped, and so are partitions in which no window begins. With more than one partition an action runs a job first that looks at their first rows.
+   * Returns sliding windows of `size` consecutive rows, starting every `step` rows. Windows can span partitions. An
+   * incomplete final window is dropped, as are partitions in which no window starts. With more than one partition, an
+   * action first runs an extra job to read the leading rows of each.
    *
    * @example vc.range(0, 4).sliding(2) // [0, 1], [1, 2], [2, 3]
    * @throws INVALID_ARGUMENT
@@ -207,8 +215,8 @@ export abstract class Transformations<T> extends RddBase {
   }
 
   /**
-   * This RDD in a barrier stage: its tasks start together or not at all. What needs only some of them, or joins two (`first`, `take`, `coalesce`, `union`), is
-   * refused.
+   * Marks the current stage as a barrier stage, whose tasks are launched together or not at all. Operations that run
+   * only some of its tasks or combine partitions (`first`, `take`, `coalesce`, `union`) are rejected.
    *
    * @example rdd.barrier().mapPartitions((rows) => train(rows))
    * @see Spark's RDD.barrier

@@ -1,4 +1,7 @@
-/** Actions that merge partitions in several rounds on the executors, so that the driver gets few values however many partitions there are. */
+/**
+ * Actions that merge partition results in several rounds on the executors, so that the driver receives only a few
+ * values regardless of the number of partitions.
+ */
 
 import { aggregate } from "../actions/aggregate.js";
 import { collect } from "../actions/collect.js";
@@ -22,7 +25,7 @@ const DEPTH_MAX = 32;
 
 export abstract class Tree<T> extends RddBase {
   /**
-   * `reduce` in a tree of `depth` levels (2 by default).
+   * Like `reduce`, but merges partition results in a tree of `depth` levels (2 by default).
    *
    * @example await vectors.treeReduce(addVectors)
    * @throws EMPTY_COLLECTION; INVALID_ARGUMENT for a depth below 1
@@ -55,7 +58,7 @@ export abstract class Tree<T> extends RddBase {
   }
 
   /**
-   * `aggregate` in a tree of `depth` levels (2 by default).
+   * Like `aggregate`, but merges partition results in a tree of `depth` levels (2 by default).
    *
    * @example await points.treeAggregate(zeros(100), (sum, point) => addTo(sum, gradient(point)), addTo)
    * @throws INVALID_ARGUMENT for a depth below 1
@@ -87,7 +90,10 @@ export abstract class Tree<T> extends RddBase {
   }
 }
 
-/** The number of partitions after each round on the executors: Spark's rule, which stops where another round would save nothing. */
+/**
+ * Returns the number of partitions after each round on the executors. As in Spark, it stops when another round would
+ * save nothing.
+ */
 export function rounds(numPartitions: number, depth: number): number[] {
   const scale = Math.max(Math.ceil(numPartitions ** (1 / depth)), 2);
   const counts: number[] = [];
@@ -100,8 +106,8 @@ export function rounds(numPartitions: number, depth: number): number[] {
 }
 
 /**
- * The RDD after all rounds on the executors: partition p of a round goes to partition p modulo the next round's number, and is merged there with the
- * others that do. Where no round would save anything it is the RDD itself.
+ * Returns the node after all merge rounds on the executors. In each round, partition p is merged into partition p
+ * modulo the next round's partition count. If no round is worthwhile, returns the RDD's own node.
  */
 function merged(
   make: NodeFactory,

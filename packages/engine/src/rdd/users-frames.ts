@@ -1,6 +1,6 @@
 import { isOwnFile, placeOfFrame } from "./call-site.js";
 
-/** The lines of a stack that are the user's: where in Volley a mistake was noticed says nothing about it. */
+/** Returns the stack frames in user code. Volley's own frames do not help the user locate a mistake. */
 export function usersFrames(stack: string): string[] {
   return stack.split("\n").filter((line) => {
     const place = /^\s+at /.test(line) ? placeOfFrame(line) : undefined;

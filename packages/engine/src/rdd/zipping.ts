@@ -1,4 +1,4 @@
-/** Methods that put rows side by side, or number them. */
+/** Methods that zip RDDs together or number their rows. */
 
 import { zip, zipPartitions } from "../operators/zip-partitions.js";
 import { zipWithIndex, zipWithUniqueId } from "../operators/zip-with-index.js";
@@ -11,7 +11,8 @@ import type { Row } from "./row-types.js";
 
 export abstract class Zipping<T> extends RddBase {
   /**
-   * `[a, b]` for the rows at the same place of both RDDs, which must have the same number of partitions and of rows in each.
+   * Returns `[a, b]` for the rows at the same position in both RDDs. The RDDs must have the same number of partitions
+   * and the same number of rows in each partition.
    *
    * @example rows.zip(rows.map(score)) // RDD<[Row, number]>
    * @throws UNEQUAL_PARTITIONS when the action runs
@@ -75,7 +76,8 @@ export abstract class Zipping<T> extends RddBase {
   }
 
   /**
-   * `[row, index]` with the rows numbered from 0 through all partitions. With more than one partition an action runs a job first that counts them.
+   * Returns `[row, index]` pairs, numbering the rows from 0 across all partitions. With more than one partition, an
+   * action first runs an extra job to count the rows.
    *
    * @example lines.zipWithIndex().filter(([, index]) => index > 0) // without the first line
    * @see Spark's RDD.zipWithIndex
@@ -85,7 +87,8 @@ export abstract class Zipping<T> extends RddBase {
   }
 
   /**
-   * `[row, id]` with ids k * n + p for row k of partition p of n: unique, with gaps, and without counting.
+   * Returns `[row, id]` pairs, where row k of partition p gets the id k * n + p and n is the number of partitions. The
+   * ids are unique but may have gaps. No job is needed to count the rows.
    *
    * @example rows.zipWithUniqueId().map(([row, id]) => ({ id, ...row }))
    * @see Spark's RDD.zipWithUniqueId

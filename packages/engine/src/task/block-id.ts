@@ -1,18 +1,18 @@
 /**
- * Names of blocks. On the wire and on disk a block is named by the text of `blockName`; `parseBlockName` takes numbers out of
- * such a text and nothing else, so no text from outside ever becomes a path.
+ * Block names. On the wire and on disk, a block is identified by the string from `blockName`. `parseBlockName` extracts
+ * only a known kind and numbers from such a string, so untrusted input never becomes a file path.
  */
 
 export type BlockId =
   /** A cached partition. */
   | { readonly kind: "rdd"; readonly rddId: number; readonly partition: number }
-  /** A slice handed to parallelize; its home is the driver. */
+  /** A slice of the data passed to parallelize. Stored on the driver. */
   | { readonly kind: "source"; readonly rddId: number; readonly partition: number }
-  /** A broadcast value; its home is the driver. */
+  /** A broadcast value. Stored on the driver. */
   | { readonly kind: "broadcast"; readonly broadcastId: number }
-  /** The definition of a class whose instances are rows; its home is the driver. */
+  /** The definition of a class whose instances are rows. Stored on the driver. */
   | { readonly kind: "class"; readonly classId: number }
-  /** All segments that one attempt of a map task wrote, one after the other. */
+  /** The concatenated segments written by one attempt of a map task. */
   | { readonly kind: "shuffle"; readonly shuffleId: number; readonly mapPartition: number; readonly attempt: number }
   /** A task's result that was too large for its report. */
   | { readonly kind: "result"; readonly taskId: number };
@@ -34,7 +34,7 @@ export function blockName(id: BlockId): string {
   return [id.kind, ...fields.map((field) => (id as unknown as Record<string, number>)[field])].join("_");
 }
 
-/** The id that `blockName` wrote, or undefined for any other text. */
+/** Parses a name returned by `blockName`. Returns undefined for any other string. */
 export function parseBlockName(text: string): BlockId | undefined {
   const parts = text.length > 64 ? null : NAME.exec(text);
   const kind = parts?.[1];

@@ -1,10 +1,11 @@
-/** Slots in the order of their partitions, and where each partition ends among them. */
+/** Sorts slots by partition. Returns the sorted slots and the end offset of each partition. */
 export function byPartition(partitions: Uint32Array, numPartitions: number): { slots: Uint32Array; ends: Uint32Array } {
   const ends = startsOf(sizesOf(partitions, numPartitions));
   return { slots: scattered(partitions, ends), ends };
 }
 
-// A loop a function: V8 compiles a long loop while it runs, and gives that code up at the first line behind it that has not run before.
+// Each loop has its own function: V8 compiles a long loop while it runs (OSR), then deoptimizes at the first line after
+// the loop that has not run before.
 
 function sizesOf(partitions: Uint32Array, numPartitions: number): Uint32Array {
   const sizes = new Uint32Array(numPartitions);
@@ -12,7 +13,7 @@ function sizesOf(partitions: Uint32Array, numPartitions: number): Uint32Array {
   return sizes;
 }
 
-/** In place of the sizes. */
+/** Converts sizes to start offsets in place. */
 function startsOf(sizes: Uint32Array): Uint32Array {
   for (let partition = 0, start = 0; partition < sizes.length; partition++) {
     const size = sizes[partition] as number;
@@ -22,7 +23,7 @@ function startsOf(sizes: Uint32Array): Uint32Array {
   return sizes;
 }
 
-/** Moves `next` from where each partition begins to where it ends. */
+/** Scatters the slots by partition, advancing `next` from each partition's start offset to its end offset. */
 function scattered(partitions: Uint32Array, next: Uint32Array): Uint32Array {
   const slots = new Uint32Array(partitions.length);
   for (let slot = 0; slot < slots.length; slot++) slots[(next[partitions[slot] as number] as number)++] = slot;

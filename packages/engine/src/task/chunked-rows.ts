@@ -1,14 +1,14 @@
 /**
- * Rows one by one that a pipeline hands over many at a time. A generator puts all its variables away at each `yield`, which costs more than most functions do
- * with a row; `next` here is small enough that V8 puts it into the loop that calls it.
+ * A row iterator over a pipeline that yields chunks of rows. A generator saves all its variables at each `yield`, which
+ * costs more than most functions spend on a row. This `next` is small enough for V8 to inline into the caller.
  */
 
-/** Enough that the hand-over costs nothing, few enough that rows of a megabyte fit. */
+/** Large enough to amortize the `yield`, and small enough that a chunk of 1 MB rows fits in memory. */
 export const CHUNK_ROWS = 128;
 
 const NO_ROWS: readonly unknown[] = Array.from({ length: CHUNK_ROWS });
 
-/** Room for the rows of a chunk, in an array of one kind whatever they are. */
+/** Allocates the array for a chunk, with the same V8 elements kind whatever the rows are. */
 export function emptyChunk(): unknown[] {
   return NO_ROWS.slice();
 }
@@ -18,14 +18,14 @@ export class ChunkedRows implements IterableIterator<unknown> {
   #rows = NO_ROWS;
   #at = CHUNK_ROWS;
 
-  /** No chunk is empty. */
+  /** `chunks` must not yield an empty chunk. */
   constructor(chunks: Generator<readonly unknown[], void>) {
     this.#chunks = chunks;
   }
 
   next(): IteratorResult<unknown> {
     const done = this.#at === this.#rows.length && !this.#takeChunk();
-    // One literal: V8 makes no object of it.
+    // A single object literal lets V8 eliminate the allocation.
     return { value: done ? undefined : this.#rows[this.#at++], done } as IteratorResult<unknown>;
   }
 
@@ -47,5 +47,5 @@ export class ChunkedRows implements IterableIterator<unknown> {
   }
 }
 
-// As a generator it has `map`, `take` and the other helpers, where Node has them.
+// Inherit the iterator helpers (`map`, `take`, ...) as a generator does, in Node versions that have them.
 Object.setPrototypeOf(ChunkedRows.prototype, Object.getPrototypeOf(Object.getPrototypeOf([].values())));

@@ -1,4 +1,4 @@
-/** Compiles a stage's pipelines once and runs its tasks: the heart of every host. */
+/** Compiles a stage's pipelines once and runs its tasks. Every host runs tasks through this module. */
 
 import { knownValueOf } from "../closure/known-classes.js";
 import { type Envelope, openEnvelope } from "../closure/revive.js";
@@ -17,7 +17,10 @@ import type { PipelineSpec, StageSpec, TaskInput, TaskSpec } from "./task-spec.j
 
 type Compiled = (t: TaskRuntime, bindings: readonly unknown[], pipeline: RunningPipeline) => unknown;
 
-/** Compiled sources by text, so that a stage of the next round of a loop compiles nothing. Bounded: texts of ended stages are the oldest. */
+/**
+ * The cache's size limit. Programs are cached by source, so later iterations of an iterative job compile nothing. The
+ * oldest entries, which belong to finished stages, are evicted first.
+ */
 const COMPILED_MAX = 2000;
 
 export class ProgramCache {
@@ -28,7 +31,7 @@ export class ProgramCache {
     return kept(this.#compiled, source, () => host.compile(source, "volley:stage", 0, 0) as Compiled);
   }
 
-  /** The same for all stages of these texts. */
+  /** Returns the instance shared by all stages that have these sources. */
   numberGathers(sources: readonly string[]): NumberGathers {
     return kept(this.#gathers, sources.join(""), () => new NumberGathers());
   }
@@ -44,7 +47,7 @@ function kept<T>(byText: Map<string, T>, text: string, make: () => T): T {
   return value;
 }
 
-/** `envelope(id)` gives an envelope's bytes. One `programs` serves all stages of a slot. */
+/** `envelope(id)` returns an envelope's bytes. All stages that run in a slot share one `programs` cache. */
 export function createStageRunner(
   spec: StageSpec,
   envelope: (envelopeId: number) => Uint8Array,
@@ -135,14 +138,14 @@ function outcomeOf(result: unknown): TaskOutcome {
   return { mapOutput: result as MapOutput };
 }
 
-/** Numbers of all pipelines that a task runs. */
+/** Returns the indices of all pipelines that a task runs. */
 function pipelinesOf(task: TaskSpec): ReadonlySet<number> {
   const used = new Set([task.pipeline]);
   for (const input of task.inputs) if (input.kind === "pipeline") used.add(input.pipeline);
   return used;
 }
 
-/** The bindings of these pipelines, fresh for this task; what two of them share stays shared. */
+/** Deserializes a fresh copy of the pipelines' bindings for this task. Values shared by pipelines stay shared. */
 function reviveBindings(
   spec: StageSpec,
   used: ReadonlySet<number>,

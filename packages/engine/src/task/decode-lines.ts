@@ -1,17 +1,17 @@
-/** Whole lines of UTF-8 bytes to strings. */
+/** Decodes complete lines of UTF-8 bytes to strings. */
 
 import { requireText } from "./file-signatures.js";
 
 /**
- * The lines of `bytes`, which begin where a line begins and end where one ends, or at the end of the file. `start` is the place in the
- * file, for the byte order mark. Bytes that are no UTF-8 become U+FFFD, as in Spark: one letter of another encoding in a log must not
- * end a job.
+ * Decodes the lines in `bytes`, which must start at the beginning of a line and end at the end of a line or of the
+ * file. `start` is the file offset, used to detect the byte order mark. As in Spark, invalid UTF-8 becomes U+FFFD, so
+ * that one character in another encoding in a log does not fail the job.
  */
 export function decodeLines(bytes: Uint8Array, path: string, start: number): string[] {
   return linesOf(decodeText(withoutMark(bytes, path, start)));
 }
 
-/** The bytes without a byte order mark, which may stand at the start of the file. */
+/** Strips the byte order mark, if there is one, from bytes at the start of a file. */
 export function withoutMark(bytes: Uint8Array, path: string, start: number): Uint8Array {
   if (start !== 0) return bytes;
   requireText(bytes, path);
@@ -24,7 +24,7 @@ export function linesOf(text: string): string[] {
   return text.includes("\r") ? withoutCarriageReturns(lines) : lines;
 }
 
-/** Faster than splitting by a regular expression: nearly all files with \r have it before each \n and nowhere else. */
+/** Faster than splitting with a regular expression: nearly all files that contain \r have it only before each \n. */
 function withoutCarriageReturns(pieces: string[]): string[] {
   if (pieces.every((piece) => piece.indexOf("\r") === piece.length - 1 && piece !== ""))
     return pieces.map((piece) => piece.slice(0, -1));
@@ -36,10 +36,10 @@ export function decodeText(bytes: Uint8Array): string {
   return buffer.toString(isAscii(bytes) ? "latin1" : "utf8");
 }
 
-/** Four bytes at a time. */
+/** Checks four bytes at a time. */
 export function isAscii(bytes: Uint8Array): boolean {
   const { buffer, byteOffset, byteLength } = bytes;
-  // Words begin at multiples of four of the buffer.
+  // A Uint32Array must start at a multiple of four bytes in its buffer.
   const head = Math.min(byteLength, -byteOffset & 3);
   const wordCount = (byteLength - head) >>> 2;
   const tail = head + wordCount * 4;

@@ -1,9 +1,9 @@
-/** Characters of a record that an error shows: enough to find it, too few to fill a screen or a log. */
+/** The maximum characters of a record shown in an error: enough to identify it without flooding a screen or a log. */
 export const RECORD_TEXT_MAX = 200;
 const DEPTH_MAX = 4;
 const ITEMS_MAX = 10;
 
-/** A record as short text in JavaScript's notation. Never throws, never runs the record's own code. */
+/** Formats a record as a short string in JavaScript notation. Never throws and never runs the record's own code. */
 export function describeRecord(value: unknown): string {
   let text: string;
   try {

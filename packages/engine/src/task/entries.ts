@@ -1,6 +1,7 @@
 /**
- * What a key table holds for its keys, in the order of their slots. While all of it is numbers it lies in a Float64Array that is longer than needed: an
- * array of the heap that grows to a million entries is copied, swept and marked again and again.
+ * The values of a key table, indexed by slot. While all values are numbers, they are stored in a Float64Array with
+ * spare capacity, because the garbage collector repeatedly copies, marks and sweeps a heap array that grows to a
+ * million entries.
  */
 
 import { doubledNumbers } from "../lib/fresh-places.js";
@@ -13,7 +14,7 @@ export function noEntries(): Entries {
   return new Float64Array(FIRST_ENTRIES);
 }
 
-/** These `size` entries where `entry` can be put behind them, or in place of one: themselves, or a copy. */
+/** Returns storage for the `size` entries in which `entry` can be appended or replace one: `entries` or a copy. */
 export function roomFor(entries: Entries, size: number, entry: unknown): Entries {
   if (!(entries instanceof Float64Array)) return entries;
   if (typeof entry !== "number") return Array.from(entries.subarray(0, size));

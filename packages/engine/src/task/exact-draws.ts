@@ -1,4 +1,4 @@
-/** Which rows of each key of a partition are drawn, when their numbers are given. */
+/** Selects which rows of each key in a partition are sampled, given the number to draw per key. */
 
 import { KeyMap } from "../lib/key-map.js";
 import { mixSeed, Prng } from "../lib/prng.js";
@@ -8,7 +8,7 @@ interface Left {
   rows: number;
   drawn: number;
   readonly random: Prng;
-  /** With replacement: how often the rows that are still to come are drawn, by their number. */
+  /** When sampling with replacement, the number of times each row is drawn, keyed by how many rows follow it. */
   readonly times: ReadonlyMap<number, number> | undefined;
 }
 
@@ -27,7 +27,7 @@ export class ExactDraws {
     }
   }
 
-  /** How often the next row of a key is drawn. */
+  /** Returns the number of times the key's next row is drawn. */
   next(key: unknown): number {
     const left = this.#left.get(key);
     if (left === undefined || left.rows === 0) {
@@ -38,7 +38,7 @@ export class ExactDraws {
     }
     left.rows--;
     if (left.times !== undefined) return left.times.get(left.rows) ?? 0;
-    // Knuth's algorithm S: of the rows left, those still wanted are equally likely to be any.
+    // Knuth's algorithm S: every remaining row is equally likely to be selected.
     if (left.random.nextDouble() * (left.rows + 1) >= left.drawn) return 0;
     left.drawn--;
     return 1;

@@ -1,6 +1,6 @@
 /**
- * Pairs in the order of their keys, however many there are: sorted in memory while they fit, otherwise as sorted runs on the disk that
- * are merged while they are read. Stable: equal keys keep the order in which they came.
+ * Sorts any number of pairs by key. They are sorted in memory if they fit; otherwise sorted runs are spilled to disk
+ * and merged on read. The sort is stable: equal keys keep their input order.
  */
 
 import { readBatches } from "../columnar/block-reader.js";
@@ -15,25 +15,28 @@ import { type IsAfter, mergeRuns } from "./merge-runs.js";
 import type { SpillFile, TaskIo } from "./task-io.js";
 
 type Order = (a: unknown, b: unknown) => number;
-/** Rows of a run that are in memory at once while it is merged. */
+/** The number of rows per run that are in memory during the merge. */
 const RUN_BATCH_ROWS = 2048;
-/** A batch that is sorted takes its bytes and those of the batches that are made of it, which lie where its keys were put together to be ordered. */
+/**
+ * Sorting needs memory for the input batches and for the output batches, which reuse the space in which the keys were
+ * gathered for ordering.
+ */
 const HELD_TIMES = 2;
 
 export interface SortOrder {
   readonly compare: Order | undefined;
   readonly ascending: boolean;
-  /** Of the operator that sorts. */
+  /** The site index of the sorting operator. */
   readonly site: number;
 }
 
-/** How keys and values are read of a batch of pairs. */
+/** Reads the keys and values of a batch of pairs. */
 export interface PairReader {
   keysOf(batch: BatchView): ArrayLike<unknown>;
   valuesOf(batch: BatchView): ArrayLike<unknown>;
 }
 
-/** Batches of pairs in the order of their keys. */
+/** Yields batches of pairs sorted by key. */
 export function* sortPairs(
   io: TaskIo,
   classes: ClassRegistry,
@@ -62,11 +65,11 @@ export function* sortPairs(
 
 interface Sorted {
   batches(): Iterable<BatchView>;
-  /** The same for the disk. A block is written over when the next is asked for. */
+  /** The same rows encoded for disk. Each block is overwritten when the next one is requested. */
   blocks(): Iterable<Uint8Array>;
 }
 
-/** Pairs of a few batches in order: copied as columns where the batches have the same, otherwise as values. */
+/** Sorts batches in memory. Copies columns directly if all batches have the same columns, and values otherwise. */
 function sorted(
   classes: ClassRegistry,
   batches: readonly BatchView[],

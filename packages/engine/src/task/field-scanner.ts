@@ -1,4 +1,4 @@
-/** Finds the fields of lines: a character cuts them, as `line.split(",")` does. */
+/** Splits lines into fields at a separator character, like `line.split(",")`. */
 
 import { WORD_BYTES } from "../columnar/growing-texts.js";
 import { LINES_MAX, LineFields } from "../columnar/line-fields.js";
@@ -8,7 +8,10 @@ import { readWholeLines } from "./text-lines.js";
 
 const [LF, CR] = [10, 13];
 
-/** The lines of text splits, in order, many at a time: the same object each time, filled anew. `separator` is one ASCII character. */
+/**
+ * Yields the lines of text splits in order, in batches. Each iteration refills and yields the same object. `separator`
+ * must be one ASCII character.
+ */
 export function* cutFields(io: TaskIo, splits: readonly FileSplit[], separator: string): Generator<LineFields> {
   const isUtf8 = (bytes: Uint8Array) => io.isUtf8(bytes);
   const fields = new LineFields(isUtf8);
@@ -32,9 +35,10 @@ class FieldScanner {
     this.#separator = separator.charCodeAt(0);
   }
 
-  /** Whole lines; the last one may have no end. */
+  /** Starts scanning complete lines. The last line may be unterminated. */
   begin(lines: Uint8Array, fields: LineFields): void {
-    // A copy, since the file's next bytes come into the same place; with room for a last line feed, and whole words, one of them behind it.
+    // Copy the lines, because the file reader reuses its buffer. Leave room for a final line feed and one extra word,
+    // rounded up to whole words.
     const room = (lines.byteLength + 1 + WORD_BYTES + 3) & ~3;
     if (fields.bytes.byteLength < room) {
       fields.bytes = new Uint8Array(room);
@@ -45,19 +49,19 @@ class FieldScanner {
     bytes.set(lines);
     this.#end = withoutCarriageReturns(bytes, lines.byteLength);
     if (this.#end > 0 && bytes[this.#end - 1] !== LF) bytes[this.#end++] = LF;
-    // What earlier lines have left there.
+    // Clear the bytes left over from earlier lines.
     bytes.fill(0, this.#end, room);
     this.#at = 0;
     fields.end = this.#end;
     [fields.text, fields.isSound] = [undefined, undefined];
   }
 
-  /** Puts the next lines into `fields`; false when there are none left. */
+  /** Fills `fields` with the next lines. Returns false if there are none left. */
   next(fields: LineFields): boolean {
     const [from, separator, words] = [this.#at, this.#separator, this.#words];
     if (from === this.#end) return false;
     const { bytes, firsts, ends } = fields;
-    // Four bytes at a time: each of them 1, its highest bit, what is looked for. V8 keeps them in registers only if they are named here.
+    // Masks for scanning four bytes at a time (SWAR). V8 keeps them in registers only if they are local constants.
     const ones = 0x01010101;
     const highest = 0x80808080 | 0;
     const lineFeeds = 0x0a0a0a0a;
@@ -68,14 +72,14 @@ class FieldScanner {
     let line = 0;
     let field = 1;
     let seen = 0;
-    // Of the first word what lies before the first line does not count.
+    // Mask out the bytes of the first word that precede the first line.
     let counts = -1 << ((from & 3) * 8);
     for (let at = from >> 2; at < wordsEnd; at++) {
       const word = words[at] as number;
       const s = word ^ separators;
       const l = word ^ lineFeeds;
       seen |= word;
-      // The highest bit of each byte that is 0 in one of both, and of some behind such a one.
+      // Sets the high bit of each byte that is zero in `s` or `l`. Bytes after a match can be false positives.
       let hits = (((s - ones) & ~s) | ((l - ones) & ~l)) & highest & counts;
       counts = -1;
       if (hits === 0) continue;
@@ -93,7 +97,7 @@ class FieldScanner {
     }
     fields.count = line;
     fields.isAscii = (seen & highest) === 0;
-    // Of a line that was begun when there was no more room, all is looked at again.
+    // A line that was incomplete when the space ran out is scanned again from its start.
     this.#at = (ends[(firsts[line] as number) - 1] as number) + 1;
     if (line > 0) return true;
     fields.ends = new Int32Array(ends.length * 2);
@@ -101,7 +105,7 @@ class FieldScanner {
   }
 }
 
-/** Ends of lines as line feeds, in place; gives the new length. */
+/** Converts all line endings to line feeds in place and returns the new length. */
 function withoutCarriageReturns(bytes: Uint8Array, length: number): number {
   let to = Buffer.from(bytes.buffer, 0, length).indexOf(CR);
   if (to < 0) return length;

@@ -1,4 +1,4 @@
-/** All values of each key of a reduce partition in one array: what groupByKey reads. Spills, by key, what memory does not hold. */
+/** The reduce side of groupByKey: collects the values of each key into an array. Spills by key if memory runs out. */
 
 import { KeyIndex } from "../columnar/key-index.js";
 import { slotsOf, valuesOf } from "../columnar/pair-columns.js";
@@ -14,10 +14,10 @@ export interface Groups {
   readonly values: readonly unknown[][];
 }
 
-/** Groups that are made at once: they die young. */
+/** Groups are materialized in small chunks so that they are collected in the young generation. */
 const CHUNK_GROUPS = 128;
 
-/** Keys come in the order in which they are first seen, unless they were spilled; the values of a key in the order of the pairs. */
+/** Yields keys in first-seen order, unless the table spilled. The values of a key are always in input order. */
 export function* groupPairs(
   io: TaskIo,
   classes: ClassRegistry,
@@ -51,7 +51,7 @@ export function* groupPairs(
   table.clear();
 }
 
-/** The groups of a bucket, of which each spill has a part. */
+/** Merges the partial groups that each spill wrote to a bucket. */
 function* merged(batches: Iterable<BatchView>): Generator<Groups> {
   const index = new KeyIndex();
   const parts: unknown[][][] = [];
@@ -65,7 +65,7 @@ function* merged(batches: Iterable<BatchView>): Generator<Groups> {
       else known.push(part);
     }
   }
-  // Joined once all are there: an array that grows is copied again and again.
+  // Concatenate the parts only at the end, because a growing array is copied repeatedly.
   yield* chunks(index, (slot) => {
     const own = parts[slot] as unknown[][];
     parts[slot] = [];
@@ -73,7 +73,7 @@ function* merged(batches: Iterable<BatchView>): Generator<Groups> {
   });
 }
 
-/** `valuesOfSlot` is asked about one slot after the other. */
+/** Calls `valuesOfSlot` for each slot in ascending order. */
 function* chunks(index: KeyIndex, valuesOfSlot: (slot: number) => unknown[]): Generator<Groups> {
   for (let start = 0; start < index.size; start += CHUNK_GROUPS) {
     const keys: unknown[] = [];

@@ -1,6 +1,7 @@
 /**
- * Values of many keys, brought together by counting: rows are noted as they come, slot and value; when all are there, each value is put where those of its
- * key lie. A value is moved twice whatever the number of keys, where an array for each key would grow by fits and starts all over the heap.
+ * Groups values by key with a counting sort. Each row's slot and value are buffered on arrival, and at the end each
+ * value is moved to its key's range. A value is moved twice regardless of the number of keys, whereas one array per key
+ * would be reallocated repeatedly all over the heap.
  */
 
 import { valuesOf } from "../columnar/pair-columns.js";
@@ -12,7 +13,7 @@ type Numbers = Int32Array | Float64Array;
 
 export class GroupedValues {
   #slots: Int32Array[] = [];
-  /** Values, or pairs that have them in a column. */
+  /** Arrays of values, or batches of pairs that hold the values in a column. */
   #values: (ArrayLike<unknown> | BatchView)[] = [];
   /** How many values each slot has. */
   #counts = new Int32Array(64);
@@ -25,7 +26,7 @@ export class GroupedValues {
     return this.#rows;
   }
 
-  /** Some value, to guess how large one is. */
+  /** Returns an arbitrary value, for estimating sizes. */
   sample(): unknown {
     const last = this.#values.at(-1);
     if (last === undefined) return undefined;
@@ -33,12 +34,15 @@ export class GroupedValues {
     return (last.rowReader()(last.rowCount >> 1) as readonly unknown[])[1];
   }
 
-  /** Whether values are numbers in typed columns so far: then they take no heap. */
+  /** Whether all values so far are numbers in typed arrays, which use no heap memory. */
   get isTyped(): boolean {
     return this.#values.every(isNumbers);
   }
 
-  /** Notes rows: `slots[i]` and `values[i]` for each value, or for each row of a batch of pairs. `size` is the number of slots there are. `values` must not change any more. */
+  /**
+   * Buffers `values` (an array, or a batch of pairs), where value i belongs to `slots[i]`. `size` is the total number
+   * of slots. The caller must not modify `values` afterwards.
+   */
   add(slots: Int32Array, values: ArrayLike<unknown> | BatchView, size: number): void {
     while (this.#counts.length < size) this.#counts = doubled(this.#counts);
     const count = isBatch(values) ? values.rowCount : values.length;
@@ -51,8 +55,9 @@ export class GroupedValues {
   }
 
   /**
-   * Gives the values of the first slot, of the second, and so on: each is made when it is asked for, and may die before the next one is. Undefined where
-   * they do not all lie in columns that can be put in this order. Nothing else is asked after this.
+   * Returns a function that returns the values of the next slot on each call. Each array is materialized on demand, so
+   * it can be collected before the next one is. Returns undefined unless all values are in columns that can be
+   * reordered. After a successful call, no other method may be called.
    */
   inOrder(size: number, classes: ClassRegistry): (() => unknown[]) | undefined {
     const batches = this.#values.filter(isBatch);
@@ -70,7 +75,7 @@ export class GroupedValues {
     return () => values.take(this.#counts[slot++] as number);
   }
 
-  /** Where the values of each slot begin when all lie side by side. */
+  /** Returns the start offset of each slot's values in the grouped order. */
   #starts(size: number): Int32Array<ArrayBuffer> {
     const starts = new Int32Array(size);
     let end = 0;
@@ -81,20 +86,20 @@ export class GroupedValues {
     return starts;
   }
 
-  /** Brings the values of each slot together. No row comes after this. */
+  /** Groups the values by slot. No rows may be added afterwards. */
   close(size: number): void {
     const next = this.#starts(size);
     this.#flat = this.#scattered(
       next,
       this.#values.map((values) => (isBatch(values) ? valuesOf(values) : values)),
     );
-    // Each slot's place has moved to its end.
+    // Scattering has advanced each slot's offset to its end.
     this.#ends = next;
     this.#slots = [];
     this.#values = [];
   }
 
-  /** Once all are there: the values of all slots, those of each together. */
+  /** All values, grouped by slot. Available after `close`. */
   get values(): ArrayLike<unknown> {
     return this.#flat as ArrayLike<unknown>;
   }
@@ -110,7 +115,7 @@ export class GroupedValues {
     return slots;
   }
 
-  /** Where the values of some slots begin and end in `values`; none for a slot of -1. */
+  /** Writes each slot's range in `values` to `from` and `until`. A slot of -1 gets an empty range. */
   ranges(slots: Int32Array, count: number, from: Int32Array, until: Int32Array): void {
     const [counts, ends] = [this.#counts, this.#ends];
     for (let i = 0; i < count; i++) {
@@ -121,7 +126,7 @@ export class GroupedValues {
     }
   }
 
-  /** The values of a slot in the order in which they came, as a new array. */
+  /** Returns a new array with a slot's values in input order. */
   at(slot: number): unknown[] {
     const flat = this.#flat as ArrayLike<unknown>;
     const count = this.#counts[slot] as number;
@@ -154,7 +159,7 @@ export class GroupedValues {
   }
 }
 
-/** The values of batches of pairs, one after the other. */
+/** Reads the value column of a sequence of pair batches. */
 class ColumnValues {
   readonly #batches: Iterator<BatchView>;
   #column: ArrayLike<unknown> = [];
@@ -164,7 +169,7 @@ class ColumnValues {
     this.#batches = batches;
   }
 
-  /** The next ones as an array of their own. */
+  /** Returns the next `count` values in a new array. */
   take(count: number): unknown[] {
     const values = new Array<unknown>(count);
     for (let i = 0; i < count; i++) {
@@ -180,7 +185,7 @@ class ColumnValues {
 
 let zeros: Int32Array = new Int32Array(0);
 
-/** The slots of rows of a table's only key: they need no memory of their own. */
+/** Returns the slots for a table with a single key. They are all zero, so they can share one buffer. */
 function firstSlots(count: number): Int32Array {
   if (zeros.length < count) zeros = new Int32Array(count);
   return zeros.subarray(0, count);
@@ -194,7 +199,7 @@ function isNumbers(values: ArrayLike<unknown> | BatchView): values is Numbers {
   return values instanceof Int32Array || values instanceof Float64Array;
 }
 
-// Three loops of one form, so that each is compiled for one kind of storage.
+// Three identical loops, so that V8 specializes each for one kind of array.
 
 function scatterInts(flat: Int32Array, next: Int32Array, slots: Int32Array, values: Int32Array): void {
   for (let i = 0; i < slots.length; i++) flat[(next[slots[i] as number] as number)++] = values[i] as number;

@@ -1,6 +1,8 @@
 /**
- * Pairs for a shuffle whose values lie in batches as columns: of each only the key and the place are noted, and the columns are copied as they lie, partition by partition. No value is
- * made of them. Where columns cannot say what the values are they are made after all: where somebody had them and may have changed them, and where batches differ in their columns.
+ * Buffers shuffle pairs whose values are stored in columnar batches. Only each pair's key and row position are
+ * recorded, and the value columns are copied to each partition without materializing the values. Values are
+ * materialized only if they were already decoded and may have been mutated, or if the batches have incompatible
+ * columns.
  */
 import { analyzeColumn } from "../columnar/analyze-column.js";
 import { BatchTooLarge } from "../columnar/batch-too-large.js";
@@ -21,27 +23,27 @@ import type { BatchView, ClassRegistry } from "../columnar/types.js";
 import { assert } from "../lib/assert.js";
 import { byPartition } from "./by-partition.js";
 
-/** Bytes of batches that wait, and the rows that do: so many that a partition's share makes a batch worth its head. */
+/** Limits on the buffered bytes and rows, high enough that each partition's batch amortizes its header. */
 const HELD_BYTES = 16 << 20;
 const HELD_ROWS = 1 << 17;
 const HELD_ROWS_PER_PARTITION = 128;
-/** With fewer for a partition making the values costs less than looking at the columns. */
+/** With fewer rows per partition, materializing the values is cheaper than processing the columns. */
 const SHARE_MIN = 8;
-/** A larger batch does not wait: columns that are put together stay far below what int32 offsets can say. */
+/** Larger batches are not buffered, which keeps concatenated columns far below the limit of int32 offsets. */
 const BATCH_BYTES_MAX = 64 << 20;
 const FIRST_ROOM = 1 << 10;
 const NOTHING = new Uint8Array(0);
 
-/** From a row of a batch to the value: an element of it, or the row itself. */
+/** The path from a batch row to the value: one element of the row, or empty for the row itself. */
 export type ValuePath = readonly [] | readonly [number | string];
 
 export interface PairSink {
   readonly numPartitions: number;
-  /** Bytes that a batch should have. */
+  /** The target size of a batch in bytes. */
   readonly batchBytes: number;
-  /** An object that a key and its value share may come back as two. */
+  /** Whether an object shared by a key and its value may be deserialized as two objects. */
   readonly keysApart: boolean;
-  /** Where the next pairs of a partition go. */
+  /** Returns the writer for a partition's next pairs. */
   writerOf(partition: number): BlockWriter;
 }
 
@@ -49,11 +51,13 @@ export class HeldPairs {
   readonly #sink: PairSink;
   readonly #classes: ClassRegistry;
   #keys: unknown[] = [];
-  /** Numbers that lie in no array of the heap: one that grows past a page is copied there, and each write to it looked at. Longer than needed. */
+  /**
+   * A typed array with spare capacity. A heap array that grows past a page is copied, and every write to it is checked.
+   */
   #partitions = new Uint32Array(FIRST_ROOM);
-  /** Places of the values among the rows of all pieces. */
+  /** The row index of each value, counted across all pieces. */
   #rows = new Uint32Array(FIRST_ROOM);
-  /** Pairs of batches that have been seen whole. */
+  /** The number of pairs whose batch has been passed to `take`. */
   #taken = 0;
   #pieces: ColumnPiece[] = [];
   #type: ColumnType | undefined;
@@ -69,7 +73,7 @@ export class HeldPairs {
     return this.#keys.length === 0;
   }
 
-  /** A pair whose value lies in row `index` of the batch for which `take` is called next. */
+  /** Buffers a pair whose value is in row `index` of the batch that is passed to `take` next. */
   hold(partition: number, key: unknown, index: number): void {
     const at = this.#keys.length;
     if (at === this.#rows.length) [this.#partitions, this.#rows] = [twice(this.#partitions), twice(this.#rows)];
@@ -78,7 +82,7 @@ export class HeldPairs {
     this.#rows[at] = this.#pieceRows + index;
   }
 
-  /** All pairs of a batch are held. */
+  /** Completes a batch, once `hold` has been called for all its pairs. */
   take(batch: BatchView, path: ValuePath): void {
     if (this.#keys.length === this.#taken) return;
     const piece = this.#isApart() ? pieceOf(batch, path) : undefined;
@@ -93,7 +97,7 @@ export class HeldPairs {
     if (this.#bytes >= HELD_BYTES || this.#taken >= rowsMax) this.send();
   }
 
-  /** Writes down what was taken. */
+  /** Writes out the buffered pairs. */
   send(): void {
     const count = this.#taken;
     assert(count === this.#keys.length, "no pair is held whose batch was not taken");
@@ -106,7 +110,7 @@ export class HeldPairs {
     [this.#taken, this.#pieceRows, this.#bytes, this.#type] = [0, 0, 0, undefined];
   }
 
-  /** Whether keys and values of the batch at hand share no object, or may come apart. */
+  /** Whether the current batch's keys and values share no objects, or are allowed to stop sharing them. */
   #isApart(): boolean {
     if (this.#sink.keysApart) return true;
     for (let at = this.#taken; at < this.#keys.length; at++) {
@@ -116,7 +120,7 @@ export class HeldPairs {
     return true;
   }
 
-  /** A type that holds all pieces, and one of this type. */
+  /** Returns a type that can hold both the buffered pieces and a piece of `type`, or undefined if there is none. */
   #typeWith(type: ColumnType): ColumnType | undefined {
     const present = this.#type;
     const merged = present === undefined ? ownType(type) : mergeTypes(present, type);
@@ -127,7 +131,7 @@ export class HeldPairs {
     return own;
   }
 
-  /** The pairs of the batch at hand, with values. */
+  /** Materializes the values of the current batch and writes its pairs. */
   #makeValues(batch: BatchView, path: ValuePath): void {
     const [from, base] = [this.#taken, this.#pieceRows];
     const [keys, partitions, rows] = [this.#keys, this.#partitions, this.#rows];
@@ -165,7 +169,7 @@ export class HeldPairs {
     }
   }
 
-  /** False where the pairs must be had as values. */
+  /** Returns false if the pairs cannot be written as columns and must be materialized. */
   #pushColumns(writer: BlockWriter, keys: readonly unknown[], values: HeldValues, from: number): boolean {
     const plan = this.#planKeys(keys);
     if (plan === undefined) return false;
@@ -198,7 +202,7 @@ function twice(numbers: Uint32Array<ArrayBuffer>): Uint32Array<ArrayBuffer> {
   return larger;
 }
 
-/** The values of all pairs, in the order of their partitions. */
+/** The values of all buffered pairs, ordered by partition. */
 class HeldValues {
   readonly type: ColumnType;
   readonly #pieces: readonly ColumnPiece[];
@@ -213,7 +217,7 @@ class HeldValues {
     this.#order = rows.length === pieceRows ? { order: rows } : undefined;
   }
 
-  /** Adds columns of `type`, which holds the values. */
+  /** Appends the values in [from, until) to `out` as columns of `type`, which must be able to hold them. */
   gather(type: ColumnType, from: number, until: number, out: MadeColumns): void {
     let known = this.#gathers.find((each) => isSame(each.type, type));
     if (known === undefined) {
@@ -229,12 +233,12 @@ class HeldValues {
   }
 }
 
-/** Whether columns of two types lie alike; which nulls they have does not matter. */
+/** Whether two types have the same column layout, ignoring nullability. */
 function isSame(a: ColumnType, b: ColumnType): boolean {
   return mergeTypes(a, b) === a && mergeTypes(b, a) === b;
 }
 
-/** Undefined where the values do not lie in a column, or may no longer be what it says. */
+/** Returns undefined if the values are not stored in a column, or may have been mutated since they were decoded. */
 function pieceOf(batch: BatchView, [element]: ValuePath): ColumnPiece | undefined {
   if (!(batch instanceof ColumnBatch) || batch.byteLength > BATCH_BYTES_MAX) return undefined;
   const { decoder, rowCount: count } = batch;
@@ -248,7 +252,7 @@ function pieceOf(batch: BatchView, [element]: ValuePath): ColumnPiece | undefine
   return { parts: decoder.parts, place, count };
 }
 
-/** Whether Dates, or nulls among them, have the times of their column still. */
+/** Whether the decoded Dates still have the times stored in their column. Nulls are skipped. */
 function areTimes(dates: ArrayLike<unknown>, words: Int32Array): boolean {
   for (let i = 0; i < dates.length; i++) {
     const date = dates[i] as Date | null | undefined;

@@ -1,6 +1,6 @@
 /**
- * One side of a join in memory, past which the batches of the other side stream: only the first is held. When it outgrows the task's memory, both sides go to
- * the disk in buckets by key, and are joined bucket by bucket.
+ * The hash table of a hash join. The build side is held in memory and the probe side streams past it in batches. If the
+ * build side outgrows the task's memory, both sides are spilled to buckets by key and joined one bucket at a time.
  */
 
 import { findSlots, keysOf, valuesOf } from "../columnar/pair-columns.js";
@@ -18,12 +18,12 @@ export class JoinTable {
   readonly #held: PairTable;
   readonly #hasValues: boolean;
   #spilled: SpilledPairs | undefined;
-  /** Of tables without values: 1 for each key that `takeKey` has given away. */
+  /** For tables without values: 1 for each key that `takeKey` has already matched. */
   #taken = new Uint8Array(0);
   #from = new Int32Array(0);
   #until = new Int32Array(0);
 
-  /** `site`: of the operator that joins. Without values: keys alone are held, each once. */
+  /** `site` is the join operator's site index. Without `hasValues`, only the distinct keys are stored. */
   constructor(io: TaskIo, classes: ClassRegistry, site: number, hasValues: boolean) {
     this.#io = io;
     this.#classes = classes;
@@ -32,28 +32,30 @@ export class JoinTable {
     this.#held = new PairTable(io, site, hasValues);
   }
 
-  /** Pairs of the side that is held. Throws UNSUPPORTED_KEY. */
+  /** Adds pairs from the build side. Throws UNSUPPORTED_KEY. */
   add(batch: BatchView): void {
     this.#held.add(batch);
     if (this.#held.mustSpill()) this.#spill();
   }
 
-  /** For each row of the batch at hand: where in `values` those of its key begin (its slot, where there are none) ... */
+  /**
+   * For each row of the current batch, the start of its matches in `values` (the key's slot if there are no values).
+   */
   get from(): Int32Array {
     return this.#from;
   }
 
-  /** ... and where they end: there, if it has none. */
+  /** For each row of the current batch, the end of its matches. Equal to `from` if there is no match. */
   get until(): Int32Array {
     return this.#until;
   }
 
-  /** The values of the side that is held. */
+  /** The values of the build side. */
   get values(): ArrayLike<unknown> {
     return this.#held.values.values;
   }
 
-  /** Whether a table without values has the key of a row of the batch at hand; true once for each key. */
+  /** For a table without values, returns true if the key of row `index` is present, but only once per key. */
   takeKey(index: number): boolean {
     const slot = this.#from[index] as number;
     if (slot === this.#until[index] || this.#taken[slot] === 1) return false;
@@ -61,7 +63,10 @@ export class JoinTable {
     return true;
   }
 
-  /** Batches of the side that streams: while one is at hand, the table holds all rows of its keys. Ends with the table empty. Throws UNSUPPORTED_KEY. */
+  /**
+   * Yields the batches of the probe side. While a batch is current, the table holds all build rows for its keys. The
+   * table is empty afterwards. Throws UNSUPPORTED_KEY.
+   */
   *probe(batches: Iterable<BatchView>): Generator<BatchView> {
     if (this.#spilled === undefined) {
       this.#close();
@@ -74,7 +79,7 @@ export class JoinTable {
     this.#held.clear();
   }
 
-  /** The same for batches that come asynchronously. */
+  /** Like `probe`, for asynchronous input. */
   async *probeAsync(batches: AsyncIterable<BatchView>): AsyncGenerator<BatchView> {
     if (this.#spilled === undefined) {
       this.#close();
@@ -102,7 +107,7 @@ export class JoinTable {
     return batch;
   }
 
-  /** All of the side that is held are there, or all of a bucket. */
+  /** Finishes building the table, for the whole build side or for one bucket. */
   #close(): void {
     this.#held.close();
     if (!this.#hasValues) this.#taken = new Uint8Array(this.#held.keys.size);
@@ -119,7 +124,7 @@ export class JoinTable {
     }
   }
 
-  /** Pair by pair, as they came: a key's values may be more than one block has room for. */
+  /** Spills individual pairs in input order, because the values of one key may not fit in a block. */
   #spill(): void {
     this.#held.close();
     const { keys, values } = this.#held;
@@ -133,7 +138,7 @@ export class JoinTable {
   }
 }
 
-/** Pairs on their way to the disk: as many at once as the task's memory allows. */
+/** Buffers as many pairs as the task's memory allows before spilling them. */
 class PairBuffer {
   readonly #watch: MemoryWatch;
   readonly #spilled: SpilledPairs;

@@ -1,6 +1,6 @@
 /**
- * Rows that are read again and again, computed once: in memory while they fit. What came first goes to the disk when they do not, and is decoded
- * anew each time it is read.
+ * Buffers rows that are computed once and read many times. If they do not fit in memory, the earliest rows are spilled
+ * to disk and decoded again on every read.
  */
 
 import { readBatches } from "../columnar/block-reader.js";
@@ -11,20 +11,20 @@ import { VolleyError } from "../wire/errors.js";
 import { MemoryWatch } from "./memory-watch.js";
 import type { SpillFile, TaskIo } from "./task-io.js";
 
-/** Rows of a block on the disk: what is in memory of them while they are read. */
+/** Rows per spilled block, which is also the number of spilled rows in memory during a read. */
 const BLOCK_ROWS = 2048;
 
 export class KeptRows {
   readonly #io: TaskIo;
   readonly #classes: ClassRegistry;
   readonly #watch: MemoryWatch;
-  /** Those that are in memory. */
+  /** The rows that are in memory. */
   #rows: unknown[] = [];
-  /** Those before them. */
+  /** The spilled rows, which precede `#rows`. */
   #file: SpillFile | undefined;
   #maySpill = true;
 
-  /** Reads all of `rows`. `site`: of the operator that keeps them. */
+  /** Consumes all of `rows`. `site` is the site index of the operator that buffers them. */
   constructor(io: TaskIo, classes: ClassRegistry, site: number, rows: Iterable<unknown>) {
     this.#io = io;
     this.#classes = classes;
@@ -37,7 +37,7 @@ export class KeptRows {
     return this.#file === undefined ? [this.#rows] : this.#withDisk(this.#file);
   }
 
-  /** They are needed no longer. */
+  /** Frees the memory and deletes the spill file. */
   release(): void {
     this.#rows = [];
     this.#file?.remove();
@@ -75,7 +75,10 @@ export class KeptRows {
     else this.#watch.wait(this.#rows.length);
   }
 
-  /** Undefined when a row holds what no block can: it need never leave this task, so it stays in memory, and all after it. */
+  /**
+   * Returns undefined if a row cannot be serialized. That is not an error, because the row need not leave this task: it
+   * stays in memory, along with all later rows.
+   */
   #encoded(rows: readonly unknown[]): Uint8Array | undefined {
     try {
       const writer = new BlockWriter(this.#classes);

@@ -1,4 +1,4 @@
-/** A table's keys as columns of batches, and what belongs to them beside each. */
+/** Writes a table's keys, with their values, as columnar batches. */
 
 import { BATCH_ROWS } from "../columnar/block-writer.js";
 import type { ColumnPlan } from "../columnar/column-plan.js";
@@ -6,8 +6,8 @@ import type { KeyIndex } from "../columnar/key-index.js";
 import { keyPlans } from "../columnar/key-plan.js";
 
 /**
- * Calls `push` for batches of about `batchBytes` of the keys with these slots, in their order. `valuesAt`: what belongs to the keys of some
- * slots. The keys have columns.
+ * Calls `push` with the keys of `slots`, in order, in batches of about `batchBytes`. `valuesAt` returns the values for
+ * a batch's slots. The keys must have a columnar representation.
  */
 export function pushKeyColumns<Values>(
   keys: KeyIndex,

@@ -1,9 +1,10 @@
 /**
- * A digest of a set of keys, whatever their order: what can be said of a map output whose table of keys has spilled. When it spills depends on the
- * memory that others leave, and so do the order of its keys and the way their values were put together; the keys do not.
+ * An order-independent digest of a set of keys, used to compare map outputs whose key table has spilled. When a table
+ * spills depends on the available memory, and that affects the order of the keys and how their values were combined,
+ * but not the set of keys.
  */
 
-/** Of the second sum, what fits into a safe integer beside the first. */
+/** The number of bits of the second sum that fit in a safe integer alongside the first. */
 const LOW_BITS = 21;
 
 export class KeyDigest {
@@ -12,9 +13,9 @@ export class KeyDigest {
   /** Keys that were added. */
   count = 0;
 
-  /** A key by its hash; each key once. */
+  /** Adds a key by its hash. Each key must be added only once. */
   add(hash: number): void {
-    // Zero must count too.
+    // The salt makes a hash of zero affect the digest.
     const salted = (hash + 0x9e3779b9) | 0;
     let mixed = Math.imul(salted ^ (salted >>> 16), 0x85ebca6b);
     mixed = Math.imul(mixed ^ (mixed >>> 13), 0xc2b2ae35);
@@ -23,7 +24,7 @@ export class KeyDigest {
     this.count++;
   }
 
-  /** A safe integer. Two sets of keys that differ have the same once in 2^53. */
+  /** The digest, as a safe integer. Two different key sets collide with probability 2^-53. */
   get value(): number {
     return (this.#first >>> 0) * 2 ** LOW_BITS + (this.#second >>> (32 - LOW_BITS));
   }

@@ -1,13 +1,14 @@
 /**
- * Iterators over rows that users' functions get. Such a function may leave a loop and go on with the rows behind it, as in Spark, so a `break` must not close its
- * iterator, as it does those of generators; and it may leave rows unread. Files, sockets and processes behind them are let go by who called it, or when the task ends.
+ * Tracks the row iterators passed to user functions. As in Spark, a function may leave a loop and then continue with
+ * the remaining rows, so `break` must not close the iterator as it would close a generator. A function may also leave
+ * rows unread. The underlying files, sockets and processes are released by the function's caller or when the task ends.
  */
 export class LentRows {
   readonly #open = new Set<Iterator<unknown>>();
 
   lend(rows: Iterable<unknown>): Iterator<unknown> {
     const iterator = rows[Symbol.iterator]();
-    // Those of arrays have nothing to let go.
+    // Array iterators have nothing to release.
     if (iterator.return !== undefined) {
       Object.assign(iterator, { return: undefined });
       this.#open.add(iterator);
@@ -15,11 +16,11 @@ export class LentRows {
     return iterator;
   }
 
-  /** Nobody reads these any more. */
+  /** Closes iterators that will not be read again. */
   letGo(...iterators: readonly Iterator<unknown>[]): void {
     for (const iterator of iterators) {
       if (!this.#open.delete(iterator)) continue;
-      // The prototype's own shows again.
+      // Removing the override exposes the prototype's `return` again.
       Reflect.deleteProperty(iterator, "return");
       iterator.return?.();
     }

@@ -29,14 +29,14 @@ export async function* mapAsyncOrdered(
     for await (const row of rows) {
       io.checkCancelled();
       const value = (async () => f(row))();
-      // Its rejection is thrown where its turn comes; until then it must not count as unhandled.
+      // A rejection is rethrown when its row's turn comes. Until then, it must not be reported as unhandled.
       value.catch(() => undefined);
       pending.push({ row, value });
       if (pending.length >= concurrency) yield await first();
     }
     while (pending.length > 0) yield await first();
   } finally {
-    // Nothing of a partition runs on after it has failed or was left.
+    // Wait for pending calls, so that none keeps running after the partition has failed or been abandoned.
     await Promise.allSettled(pending.map(({ value }) => value));
   }
 }

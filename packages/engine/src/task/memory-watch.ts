@@ -1,18 +1,20 @@
-/** Watches a table or buffer as it grows, and says when it has to be spilled because the task gets no more memory. */
+/** Tracks the size of a growing table or buffer and signals a spill when the task cannot reserve more memory. */
 
 import type { TableSpills } from "./spill-history.js";
 import type { TaskMemory } from "./task-io.js";
 
-/** Rows before the first look: fewer are not worth one. */
+/** The number of rows before the first size check. Fewer rows are not worth checking. */
 const FIRST_CHECK_ROWS = 4096;
-/** A smaller table stays whatever the budget says: spilling it would cost more than it frees. */
+/** A smaller table is not spilled even if it exceeds the budget, because the spill would cost more than it frees. */
 const SPILL_MIN_BYTES = 4 * 1024 * 1024;
-/** Of a large table's rows, how many more may come before it is looked at again: about what it may exceed its memory by. */
+/** The fraction by which a large table may grow between checks, and so roughly by which it may exceed its memory. */
 const GROWTH_SHARE = 1 / 16;
 const SAMPLES = 32;
-/** Of a key's place in the hash table beside the key itself. */
+/** The hash table's overhead per entry, excluding the key itself. */
 const ENTRY_BYTES = 40;
-/** What a heap holds for each byte of a table: arrays that were copied as they grew and are not collected yet, pages that are not full. */
+/**
+ * Heap bytes per byte of table data. Covers arrays that were outgrown but not yet collected, and partly filled pages.
+ */
 const HEAP_SHARE = 1.25;
 
 export class MemoryWatch {
@@ -23,10 +25,10 @@ export class MemoryWatch {
   readonly #spills: TableSpills | undefined;
   #reserved = 0;
   #isSpilling = false;
-  /** Rows that came before those that are there now. */
+  /** The number of rows added before the current contents. */
   #rowsBefore = 0;
 
-  /** `site`: of the operator whose table it is; `spills`: given where the order of what comes out hangs on when it spills. */
+  /** `site` is the site index of the table's operator. Pass `spills` if the output order depends on when it spills. */
   constructor(memory: TaskMemory, site: number, spills?: TableSpills) {
     this.#memory = memory;
     this.#site = site;
@@ -34,7 +36,10 @@ export class MemoryWatch {
     this.#lookAt(FIRST_CHECK_ROWS);
   }
 
-  /** `rows` were added since the last reset; entry i is of about `sizeOf(i)` bytes; `isFull`: it can take no more, whatever its size. False: go on. */
+  /**
+   * Returns whether the table must spill. `rows` is the number of rows added since the last reset, and `sizeOf(i)`
+   * estimates the bytes of entry i. `isFull` means that the table can take no more entries, regardless of its size.
+   */
   mustSpill(rows: number, entries: number, sizeOf: (index: number) => number, isFull = false): boolean {
     if (!this.#isTooLarge(rows, entries, sizeOf) && !isFull && rows < this.#dueRows()) {
       this.wait(rows);
@@ -46,7 +51,7 @@ export class MemoryWatch {
     return true;
   }
 
-  /** So many rows are no longer watched, though nothing was spilled. */
+  /** Counts `rows` rows as no longer tracked, without recording a spill. */
   passed(rows: number): void {
     this.#rowsBefore += rows;
   }
@@ -62,14 +67,14 @@ export class MemoryWatch {
     const bytes = Math.ceil(HEAP_SHARE * entries * (ENTRY_BYTES + (count === 0 ? 0 : sampled / count)));
     this.#memory.fills?.(rows, bytes, this.#site);
     if (bytes > this.#reserved) {
-      // A small table that was refused stays, uncounted.
+      // If the reservation is denied, a small table stays in memory unaccounted for.
       if (this.#memory.reserve(bytes - this.#reserved, this.#spills?.wasWhole)) this.#reserved = bytes;
       else return bytes >= SPILL_MIN_BYTES;
     }
     return false;
   }
 
-  /** Rows after which an earlier attempt spilled this table next, counted as `mustSpill` counts them. */
+  /** Returns the row count, relative to the last reset, at which an earlier attempt next spilled this table. */
   #dueRows(): number {
     const next = this.#spills?.before.find((rows) => rows > this.#rowsBefore);
     return next === undefined ? Number.POSITIVE_INFINITY : next - this.#rowsBefore;
@@ -79,21 +84,24 @@ export class MemoryWatch {
     this.next = Math.min(rows, this.#dueRows());
   }
 
-  /** Looks again when there are more of the `rows` that there are now: also for who cannot spill what should be. */
+  /** Schedules the next check for when the table has grown beyond `rows`. Also used by callers that cannot spill. */
   wait(rows: number): void {
     this.#lookAt(rows + Math.max(FIRST_CHECK_ROWS, Math.floor(rows * GROWTH_SHARE)));
   }
 
-  /** Of what was watched, `freed` bytes are garbage, and others have come in their place: a large part that goes is collected where memory is short. */
+  /**
+   * Records that `freed` bytes became garbage and `taken` bytes replaced them. When memory is short, releasing a large
+   * amount triggers a garbage collection.
+   */
   replace(freed: number, taken: number): void {
     const released = Math.min(freed, this.#reserved);
     this.#memory.release(released);
     this.#reserved -= released;
-    // What is there is counted if it can be.
+    // The new bytes are already allocated, so reserve them on a best-effort basis.
     if (this.#memory.reserve(taken)) this.#reserved += taken;
   }
 
-  /** All that was watched is gone. */
+  /** Releases the reservation after the tracked data has been dropped. */
   reset(): void {
     this.#memory.release(this.#reserved);
     this.#reserved = 0;

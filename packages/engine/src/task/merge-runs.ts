@@ -1,4 +1,4 @@
-/** Sorted runs of pairs as one. Stable: among equal keys that of the earliest run comes first. */
+/** Merges sorted runs of pairs. The merge is stable: for equal keys, the earliest run comes first. */
 
 import { keysOf, valuesOf } from "../columnar/pair-columns.js";
 import { PairsBatch } from "../columnar/pairs-batch.js";
@@ -7,10 +7,10 @@ import type { BatchView } from "../columnar/types.js";
 /** Whether a key comes after another one. */
 export type IsAfter = (a: unknown, b: unknown) => boolean;
 
-/** Pairs of a batch that is given: they are values of the heap, and should die young. */
+/** Pairs per output batch. They are heap values, so small batches let the young generation collect them. */
 const MERGED_ROWS = 1024;
 
-/** Where a run is read. */
+/** The read position in a run. */
 class RunCursor {
   readonly run: number;
   readonly #batches: Iterator<BatchView>;
@@ -28,7 +28,7 @@ class RunCursor {
     return this.#values[this.#at];
   }
 
-  /** Goes to the next pair, at first to the first; false at the end. */
+  /** Moves to the next pair (the first pair on the first call). Returns false at the end of the run. */
   advance(): boolean {
     for (this.#at++; this.#at === this.#keys.length; this.#at = 0) {
       const batch = this.#batches.next();
@@ -76,7 +76,7 @@ function sink(heap: RunCursor[], from: number, isAfter: IsAfter): void {
   heap[at] = cursor;
 }
 
-/** By one comparison, whether or not the keys are equal. */
+/** Needs only one comparison, even to break a tie by run. */
 function isBefore(a: RunCursor, b: RunCursor, isAfter: IsAfter): boolean {
   return a.run < b.run ? !isAfter(a.key, b.key) : isAfter(b.key, a.key);
 }

@@ -1,6 +1,7 @@
 /**
- * Rows in files: a magic number, then frames of a length, a checksum and a block (both uint32, little endian). Any value that can be a row
- * comes back as it was. Instances of the user's classes do so only inside one application (checkpoints): a file that outlives it may not hold them.
+ * The object file format: a magic number followed by frames. Each frame has a length and a checksum (both little-endian
+ * uint32) and a block. Any valid row round-trips unchanged. Instances of user classes are supported only within one
+ * application (checkpoints), and are not allowed in files that outlive it.
  */
 
 import { readBatches } from "../columnar/block-reader.js";
@@ -14,12 +15,12 @@ import { partName } from "./text-output.js";
 /** "VOLO", then the version of the format. */
 const MAGIC = new Uint8Array([0x56, 0x4f, 0x4c, 0x4f, 1, 0, 0, 0]);
 const FRAME_HEAD_BYTES = 8;
-/** Rows of a frame: what a reader holds at once. */
+/** Rows per frame. A reader holds one frame in memory at a time. */
 const FRAME_ROWS = 16_384;
-/** No frame that this engine writes comes near; a larger one is damage. */
+/** Far larger than any frame this engine writes, so a larger length indicates corruption. */
 const FRAME_BYTES_MAX = 2 ** 31;
 
-/** Knows no class: rows of files that outlive the application. */
+/** An empty class registry, for files that outlive the application. */
 const NO_CLASSES: ClassRegistry = {
   idOf: () => undefined,
   byId: () => {
@@ -101,7 +102,7 @@ function* frames(io: TaskIo, split: FileSplit): Generator<Uint8Array> {
   try {
     yield* framesOf(io, split, bytes);
   } finally {
-    // Not all may have been asked for.
+    // The consumer may have stopped before the end of the file.
     bytes.close();
   }
 }
@@ -124,7 +125,7 @@ function* framesOf(io: TaskIo, split: FileSplit, bytes: ByteSource): Generator<U
   }
 }
 
-/** The bytes of a file in the pieces that are asked for. */
+/** Reads a file in pieces of the requested length. */
 class ByteSource {
   readonly #chunks: Iterator<Uint8Array>;
   readonly #io: TaskIo;
@@ -137,7 +138,7 @@ class ByteSource {
     this.#chunks = io.readFile({ ...split, start: 0, length: split.fileLength })[Symbol.iterator]();
   }
 
-  /** The next `length` bytes in memory of their own; undefined at the end of the file. */
+  /** Returns a copy of the next `length` bytes, or undefined at the end of the file. */
   take(length: number): Uint8Array | undefined {
     const parts: Uint8Array[] = [];
     let missing = length;

@@ -1,4 +1,4 @@
-/** The name under which an attempt's output file lies in its folder until the driver accepts the attempt and renames it to `name`. */
+/** Returns the temporary name of an attempt's output file. The driver renames it to `name` on accepting the attempt. */
 export function attemptOutputName(name: string, taskId: number): string {
   return `${name}.task-${taskId}`;
 }

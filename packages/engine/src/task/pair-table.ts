@@ -1,4 +1,7 @@
-/** Pairs in memory, the values of each key together, or keys alone: what groupByKey and joins hold. Says when they have outgrown the task's memory. */
+/**
+ * The in-memory table for groupByKey and joins. It stores values grouped by key, or only keys, and reports when it has
+ * outgrown the task's memory.
+ */
 
 import { ColumnBatch } from "../columnar/column-batch.js";
 import type { ColumnType } from "../columnar/column-type.js";
@@ -10,13 +13,13 @@ import { GroupedValues } from "./grouped-values.js";
 import { MemoryWatch } from "./memory-watch.js";
 import type { TaskIo } from "./task-io.js";
 
-/** V8 makes an array of more elements than 2^25 a hash table. */
+/** V8 converts an array with more than 2^25 elements to a hash table. */
 const ROWS_MAX = 1 << 24;
-/** A value that is noted, or its place; and its slot beside it until all are there. */
+/** Bytes per buffered value or reference. Until the table is closed, each value also has a 4-byte slot. */
 const VALUE_BYTES = 8;
 const NOTE_BYTES = VALUE_BYTES + 4;
 
-/** Columns that are read as typed arrays, or whose values V8 has already. */
+/** Column kinds that need no heap memory: they are read as typed arrays, or their values are V8 singletons. */
 const HEAPLESS: ReadonlySet<ColumnType["kind"]> = new Set(["null", "int32", "float64", "bool"]);
 
 export class PairTable {
@@ -26,19 +29,19 @@ export class PairTable {
   #keys = new KeyIndex();
   #values = new GroupedValues();
 
-  /** `site`: of the operator whose table it is. `keepsColumns`: values are made late, for `valuesInOrder`. */
+  /** `site` is the operator's site index. `keepsColumns` defers materializing the values until `valuesInOrder`. */
   constructor(io: TaskIo, site: number, hasValues = true, keepsColumns = false) {
     this.#hasValues = hasValues;
     this.#keepsColumns = keepsColumns;
     this.#watch = new MemoryWatch(io.memory, site, io.spills.table(site));
   }
 
-  /** In the order in which they were first seen. */
+  /** The keys in first-seen order. */
   get keys(): KeyIndex {
     return this.#keys;
   }
 
-  /** By the slots of `keys`; to be read once `close` has been called. */
+  /** The values, indexed by the slots of `keys`. Read them only after `close`. */
   get values(): GroupedValues {
     return this.#values;
   }
@@ -51,7 +54,7 @@ export class PairTable {
     this.#values.add(slots, values, this.#keys.size);
   }
 
-  /** Whether what was added since the last look is too much: to be asked after each batch. */
+  /** Whether the table has outgrown its memory. Call it after each batch. */
   mustSpill(): boolean {
     const [keys, values] = [this.#keys, this.#values];
     const rows = this.#hasValues ? values.rows : keys.size;
@@ -62,14 +65,14 @@ export class PairTable {
     return this.#watch.mustSpill(rows, keys.size, (slot) => keys.sizeAt(slot) + perKey, isFull);
   }
 
-  /** No pair comes after this. */
+  /** Groups the values. No pairs may be added afterwards. */
   close(): void {
     if (!this.#hasValues) return;
     this.#values.close(this.#keys.size);
     this.#watch.replace(NOTE_BYTES * this.#values.rows, VALUE_BYTES * this.#values.rows);
   }
 
-  /** Instead of `close`: what gives the values of one key after the other, in the order of `keys`. */
+  /** An alternative to `close`. Returns a function that returns the next key's values, in the order of `keys`. */
   valuesInOrder(classes: ClassRegistry): () => unknown[] {
     const inOrder = this.#values.inOrder(this.#keys.size, classes);
     if (inOrder !== undefined) return inOrder;
@@ -84,7 +87,7 @@ export class PairTable {
   }
 }
 
-/** Whether the values of pairs take the heap once they are made. */
+/** Whether the batch's values use heap memory once they are materialized. */
 function hasObjects(batch: BatchView): boolean {
   return batch instanceof ColumnBatch && hasPairs(batch) && !HEAPLESS.has(batch.place.children[1]?.type.kind ?? "null");
 }

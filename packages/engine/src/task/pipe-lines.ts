@@ -1,9 +1,9 @@
-/** Rows as lines to a program, and its lines back. */
+/** Writes rows to an external program as lines and yields its output lines. */
 
 import { formatRow } from "./format-row.js";
 import type { TaskIo } from "./task-io.js";
 
-/** Characters handed to the program at once. */
+/** The number of characters per write to the program. */
 const CHUNK_CHARACTERS = 64 * 1024;
 
 export function* pipeLines(

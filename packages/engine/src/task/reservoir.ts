@@ -1,14 +1,17 @@
 import type { Prng } from "../lib/prng.js";
 
-/** An even sample of at most `size` items from a stream of unknown length (Li's algorithm L: what is drawn is how many items to pass over). */
+/**
+ * A uniform sample of at most `size` items from a stream of unknown length. Uses Li's algorithm L, which draws the
+ * number of items to skip.
+ */
 export class Reservoir {
   readonly items: unknown[] = [];
   seen = 0;
   readonly #size: number;
   readonly #random: Prng;
-  /** The number, from 1, of the next item that is taken. */
+  /** The 1-based position of the next item to sample. */
   #next: number;
-  /** The chance of an item to be taken. */
+  /** The probability that an item is sampled. */
   #chance = 1;
 
   constructor(size: number, random: Prng) {

@@ -1,4 +1,6 @@
-/** The part of the task runtime that refuses what rows and functions must not be. The messages say what to do. */
+/**
+ * The task runtime's validation of rows and user function results. The error messages explain how to fix the problem.
+ */
 
 import { VolleyError } from "../wire/errors.js";
 
@@ -13,7 +15,7 @@ export class RowChecks {
     throw new VolleyError("UNEQUAL_PARTITIONS", "can only zip RDDs with the same number of rows in each partition");
   }
 
-  /** A partition that a user's partitioner gave, checked. */
+  /** Validates a partition index returned by a user-defined partitioner. */
   checkPartition(partition: unknown, numPartitions: number): number {
     if (Number.isInteger(partition) && (partition as number) >= 0 && (partition as number) < numPartitions)
       return partition as number;
@@ -31,7 +33,7 @@ export class RowChecks {
     throw new VolleyError("NOT_A_NUMBER", `a numeric action needs numbers, but met ${describeKind(row)}`);
   }
 
-  /** Refuses what only an async function gives. */
+  /** Throws PROMISE_IN_SYNC_FUNCTION if a function that must be synchronous returned a promise. */
   noPromise(value: unknown): void {
     if (typeof value !== "object" || value === null || typeof (value as { then?: unknown }).then !== "function") return;
     throw new VolleyError(
@@ -40,7 +42,7 @@ export class RowChecks {
     );
   }
 
-  /** The iterable that a flatMap's or mapPartitions' function gave, checked. */
+  /** Validates the iterable returned by a flatMap or mapPartitions function. */
   iterable(value: unknown): Iterable<unknown> {
     this.noPromise(value);
     if (
@@ -56,7 +58,7 @@ export class RowChecks {
     );
   }
 
-  /** Closes an iterator of such a one behind a failure, which is what is told, whatever the iterator says. */
+  /** Closes a user's iterator after a failure. Errors from closing are ignored so that the failure is reported. */
   abandon(iterator: Iterator<unknown>): void {
     try {
       iterator.return?.();

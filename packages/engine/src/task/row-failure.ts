@@ -1,4 +1,4 @@
-/** An error on its way to the report with the row it was thrown for, where the stage's own variables do not hold that row. */
+/** Carries an error and the row that caused it, for cases where the stage's own variables do not hold that row. */
 export class RowFailure {
   readonly #brand = true;
   readonly row: unknown;
@@ -9,7 +9,7 @@ export class RowFailure {
     this.error = error;
   }
 
-  /** Unlike instanceof it touches nothing of the value: what user code throws may be a proxy whose traps throw. */
+  /** Unlike `instanceof`, a brand check triggers no traps. User code may throw a proxy whose traps throw. */
   static is(value: unknown): value is RowFailure {
     return typeof value === "object" && value !== null && #brand in value;
   }

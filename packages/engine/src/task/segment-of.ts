@@ -1,6 +1,6 @@
 /**
- * The place of a reduce partition's segment in a map output's index, whose `partitions` are those that have one (undefined: all have).
- * -1 when it has none.
+ * Returns the position of a reduce partition's segment in a map output's index, or -1 if it has no segment.
+ * `partitions` lists the partitions that have a segment, or is undefined if all of them do.
  */
 export function segmentOf(partitions: ArrayLike<number> | undefined, reducePartition: number): number {
   if (partitions === undefined) return reducePartition;

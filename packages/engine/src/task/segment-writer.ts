@@ -1,9 +1,10 @@
 /**
- * The writing half of a shuffle: rows go to the segment of their reduce partition.
+ * The shuffle writer: appends each row to the segment of its reduce partition.
  *
- * A segment is a block; one that grows large is several in a row (chunks), so that it can be read, sent and checked in bounded memory. Encoded
- * batches are counted as execution memory; when there is no more they go to a spill file, and at the end all is laid down in the file of the map
- * output, segment by segment. What does not depend on memory: where batches and chunks end, and so every byte and every checksum.
+ * A segment is one block or, if it grows large, a sequence of blocks (chunks), so that it can be read, sent and
+ * verified in bounded memory. Encoded batches count as execution memory and are spilled when that runs out. At the end,
+ * the segments are written to the map output in order. Batch and chunk boundaries do not depend on the available
+ * memory, so neither do the bytes or the checksums.
  */
 
 import { BlockWriter } from "../columnar/block-writer.js";
@@ -15,28 +16,29 @@ import { HeldPairs, type ValuePath } from "./held-pairs.js";
 import { KeyDigest } from "./key-digest.js";
 import type { MapOutput, MapOutputSink, SegmentChunks, SpillFile, TaskIo } from "./task-io.js";
 
-/** Encoded bytes after which a segment goes on in another chunk: what a reader holds of it at once. */
+/** The encoded size at which a segment starts a new chunk. A reader holds one chunk in memory at a time. */
 export const CHUNK_BYTES = 8 << 20;
-/** Bytes of the rows that wait to become batches, all segments together. With few of them batches are as large as elsewhere. */
+/** The budget for rows not yet encoded, across all segments. With few segments, batches reach their usual size. */
 const WAITING_BYTES = 16 << 20;
-/** Smaller batches would be mostly heads. */
+/** Smaller batches would consist mostly of headers. */
 const BATCH_BYTES_MIN = 8 << 10;
 const BATCH_BYTES_MAX = 1 << 20;
 /**
- * Rows that wait as values take several times their bytes in the heap, and the collector copies all that it meets there: so many bytes of them, all segments
- * together, mostly die before it comes. Below the least for one segment, more batches cost more than that.
+ * Rows buffered as values take several times their encoded size on the heap, and the garbage collector copies every
+ * live one. With this budget across all segments, most are released before a collection. Below the per-segment minimum,
+ * the extra batches cost more than the copying.
  */
 const YOUNG_BYTES = 256 << 10;
 const YOUNG_BYTES_MIN = 48 << 10;
-/** Asked of the task's memory at once: each request that cannot be met makes cached blocks move. */
+/** Memory is reserved in steps of this size, because every request that cannot be met evicts cached blocks. */
 const RESERVE_BYTES = 1 << 20;
 /** Less is not worth a spill. */
 const SPILL_BYTES_MIN = 4 << 20;
-/** Less goes to memory, wherever it may lie: a file costs more. */
+/** Smaller outputs always stay in memory, because a file would cost more. */
 const FILE_BYTES_MIN = 1 << 20;
-/** Of the partitions: with fewer that have rows, the index names those and leaves out the others. */
+/** If less than this fraction of the partitions have rows, the index is sparse and lists only those partitions. */
 const SPARSE_SHARE = 0.5;
-/** What a frame of a message can say of its length. */
+/** The largest length that a message frame can encode. */
 const CHUNK_BYTES_MAX = 2 ** 32 - 1;
 
 export class SegmentWriter {
@@ -49,13 +51,13 @@ export class SegmentWriter {
   readonly #full = new Map<number, BlockWriter[]>();
   /** Partitions that have rows. */
   readonly #started = new Set<number>();
-  /** Bytes that a batch should have. */
+  /** The target size of a batch in bytes. */
   readonly batchBytes: number;
   readonly #youngBytes: number;
-  /** The keys of the tables that were written, of which each key is a row. */
+  /** A digest of the keys written from aggregation tables, where each key is one row. */
   readonly keys = new KeyDigest();
   readonly #held: HeldPairs;
-  /** Encoded bytes in memory, and how many of them the task's memory knows of. */
+  /** The encoded bytes in memory, and the bytes reserved for them from the task's memory. */
   #heldBytes = 0;
   #reserved = 0;
   #spill: SpillFile | undefined;
@@ -77,29 +79,38 @@ export class SegmentWriter {
     (this.#writers[partition] ?? this.#start(partition)).push(row);
   }
 
-  /** A row [key, value] that was never built. */
+  /** Writes the row [key, value] without allocating the array. */
   pushPair(partition: number, key: unknown, value: unknown): void {
     if (!this.#held.isEmpty) this.#held.send();
     (this.#writers[partition] ?? this.#start(partition)).pushPair(key, value);
   }
 
-  /** Where pairs of a partition can be put value by value, until the next one has been added. The same object means the same shape. */
+  /**
+   * Returns columns into which a partition's pairs can be written field by field, valid until the next pair has been
+   * added. The same returned object implies the same shape.
+   */
   records(partition: number, shape: RecordShape): RecordColumns {
     if (!this.#held.isEmpty) this.#held.send();
     return (this.#writers[partition] ?? this.#start(partition)).records(shape);
   }
 
-  /** A pair whose value is row `index`, or an element of it, of the batch for which `takeBatch` is called next: then it need not be made. */
+  /**
+   * Buffers a pair without materializing its value, which is row `index` (or an element of that row) of the batch that
+   * is passed to `takeBatch` next.
+   */
   holdPair(partition: number, key: unknown, index: number): void {
     this.#held.hold(partition, key, index);
   }
 
-  /** All pairs of this batch are held. */
+  /** Completes a batch, once `holdPair` has been called for all its pairs. */
   takeBatch(batch: BatchView, path: ValuePath): void {
     this.#held.take(batch, path);
   }
 
-  /** A batch of pairs, or of keys alone, whose keys are a column already; of about `batchBytes`, or the next ones are larger than memory likes. */
+  /**
+   * Writes a batch of pairs, or of keys only, whose keys are already a column. It should be about `batchBytes` in size,
+   * or later batches will use too much memory.
+   */
   pushKeyed(partition: number, keys: ColumnPlan, values: ArrayLike<unknown> | ColumnPlan | undefined): void {
     (this.#writers[partition] ?? this.#start(partition)).pushKeyed(keys, values);
   }
@@ -122,7 +133,7 @@ export class SegmentWriter {
     return writer;
   }
 
-  /** Bytes were encoded: they are counted, or all that were go to the disk. */
+  /** Reserves memory for newly encoded bytes. If that fails, spills all encoded batches. */
   #hold(bytes: number): void {
     this.#io.checkCancelled();
     this.#heldBytes += bytes;
@@ -148,7 +159,7 @@ export class SegmentWriter {
     this.#reserved = 0;
   }
 
-  /** Those that have rows, in their order. */
+  /** Returns the partitions that have rows, in ascending order. */
   #partitions(): Uint32Array {
     return Uint32Array.from(this.#started).sort();
   }
@@ -158,7 +169,7 @@ export class SegmentWriter {
     return last === undefined ? full : [...full, last];
   }
 
-  /** All segments, laid down side by side: in memory, or in a file when there is none or parts are on the disk already. */
+  /** Concatenates all segments in memory, or in a file if memory is short or some batches have been spilled. */
   finish(): MapOutput {
     this.#held.send();
     for (const partition of this.#started) this.#writers[partition]?.flush();
@@ -171,7 +182,7 @@ export class SegmentWriter {
     const { noted } = this.#io.spills;
     return {
       ...output,
-      // Other rows may be there, which say more than their keys.
+      // The key digest describes the output only if every row came from a table.
       keys: rowCount > 0 && rowCount === this.keys.count ? this.keys.value : undefined,
       spills: noted.length > 0 ? noted : undefined,
     };
@@ -180,7 +191,7 @@ export class SegmentWriter {
   #isForMemory(): boolean {
     if (this.#spill !== undefined) return false;
     if (this.#io.createMapOutput === undefined || this.#heldBytes < FILE_BYTES_MIN) return true;
-    // While it is laid down it is there twice, and counted twice.
+    // The data exists twice while it is being copied, so it is reserved twice.
     if (!this.#io.memory.reserve(this.#heldBytes)) return false;
     this.#reserved += this.#heldBytes;
     return true;
@@ -225,7 +236,7 @@ export class SegmentWriter {
     });
   }
 
-  /** `write` puts the next chunk in its place. */
+  /** Builds the map output and its index. `write` appends the next chunk to `target`. */
   #layDown(
     target: Uint8Array | MapOutputSink,
     write: (chunk: BlockWriter) => { readonly byteLength: number; readonly checksum: number },

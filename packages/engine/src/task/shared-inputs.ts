@@ -1,18 +1,19 @@
 /**
- * Inputs that a task would compute again and again. `z = z.zip(z)`, thirty times over, names one pipeline a thousand million times: each use runs
- * it, as in Spark, as long as these are few; beyond that its rows are computed once and kept for the task.
+ * Avoids exponential recomputation of shared inputs. Repeating `z = z.zip(z)` thirty times references one pipeline a
+ * billion times. As in Spark, each use reruns the pipeline, but only up to a limit. Beyond that, its rows are computed
+ * once and cached for the task.
  */
 
 import type { TaskInput } from "./task-spec.js";
 
-/** Runs of one pipeline in a task that are accepted; more are a diamond in a diamond. */
+/** The maximum number of times a task reruns one pipeline. More runs indicate nested diamonds in the lineage. */
 const RUNS_MAX = 64;
 
 type Pipeline = TaskInput & { readonly kind: "pipeline" };
 /** Rows, or the block that they were written to. */
 type Open = (input: Pipeline) => Iterable<unknown> | AsyncIterable<unknown> | Uint8Array | PromiseLike<Uint8Array>;
 
-/** `open`, but for pipelines that would run too often: their rows come from an array after the first time. */
+/** Wraps `open` so that pipelines that would run too often are computed once and then served from memory. */
 export function openShared(table: readonly TaskInput[], roots: readonly number[], open: Open): Open {
   const tooOften = pipelinesRunTooOften(table, roots);
   if (tooOften.size === 0) return open;
@@ -40,7 +41,7 @@ function childrenOf(input: TaskInput): readonly number[] {
   }
 }
 
-/** Counts, from the roots down, how often each entry is reached; users before what they use. */
+/** Counts how often each entry is reached from the roots, visiting consumers before their inputs. */
 function pipelinesRunTooOften(table: readonly TaskInput[], roots: readonly number[]): ReadonlySet<TaskInput> {
   const usersLeft = new Uint32Array(table.length);
   for (const input of table) for (const child of childrenOf(input)) usersLeft[child] = (usersLeft[child] as number) + 1;
@@ -51,7 +52,7 @@ function pipelinesRunTooOften(table: readonly TaskInput[], roots: readonly numbe
   for (let index = ready.pop(); index !== undefined; index = ready.pop()) {
     const input = table[index] as TaskInput;
     if (input.kind === "pipeline" && (runs[index] as number) > RUNS_MAX) found.add(input);
-    // What is kept runs once.
+    // A cached pipeline runs only once.
     const own = found.has(input) ? 1 : (runs[index] as number);
     for (const child of childrenOf(input)) {
       runs[child] = (runs[child] as number) + own;

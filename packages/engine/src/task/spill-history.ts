@@ -1,17 +1,21 @@
 /**
- * Where the tables of a task spilled. When they do depends on the memory that others leave, and on it hang the order of what they give and the
- * rounding of their sums. So a map task whose output was lost is told where its tables spilled the first time, and does the same again: the same
- * rows in the same order, bit for bit, whatever memory there is now.
+ * Records the points at which a task's tables spilled. These depend on the available memory, and they affect the output
+ * order and the rounding of sums. A map task that recomputes a lost output therefore replays the spills of the original
+ * attempt, and produces bit-identical rows in the same order regardless of the memory available now.
  */
 
-/** Numbers of one spill in the list that travels: the operator's site, which of the tables there it was, rows that had come to that table until then. */
+/**
+ * Numbers per spill in the serialized list: the operator's site, the table's index at that site, and its rows so far.
+ */
 const NUMBERS = 3;
 
-/** Of one table; places are numbers of rows since its beginning. */
+/** The spills of one table. Positions are row counts since the table was created. */
 export interface TableSpills {
-  /** Where an earlier attempt spilled it, in order. */
+  /** The positions at which an earlier attempt spilled the table, in ascending order. */
   readonly before: readonly number[];
-  /** An earlier attempt had memory for all of it. Once a table has spilled, further spills change no order. */
+  /**
+   * Whether an earlier attempt kept the whole table in memory. After the first spill, more spills do not affect order.
+   */
   readonly wasWhole: boolean;
   note(rows: number): void;
 }
@@ -20,10 +24,10 @@ export class SpillHistory {
   readonly #isAgain: boolean;
   readonly #before = new Map<string, number[]>();
   readonly #tablesAt = new Map<number, number>();
-  /** What this attempt did, as it travels. */
+  /** The spills of this attempt, in serialized form. */
   readonly noted: number[] = [];
 
-  /** `before`: what an earlier attempt noted, if there was one. */
+  /** `before` is the `noted` list of an earlier attempt, if there was one. */
   constructor(before: readonly number[] | undefined) {
     this.#isAgain = before !== undefined;
     for (let at = 0; before !== undefined && at < before.length; at += NUMBERS) {
@@ -34,7 +38,10 @@ export class SpillHistory {
     }
   }
 
-  /** The next table of that operator: a task that reads several partitions makes several, in the same order each time. */
+  /**
+   * Registers the operator's next table. A task that reads several partitions creates several, always in the same
+   * order.
+   */
   table(site: number): TableSpills {
     const table = this.#tablesAt.get(site) ?? 0;
     this.#tablesAt.set(site, table + 1);

@@ -1,6 +1,6 @@
 /**
- * Pairs that did not fit into memory, in buckets by the hash of their key: all pairs of one key are in one bucket, in the order in which
- * they were spilled, and a bucket is small enough to be read back whole.
+ * Pairs spilled to disk in buckets by key hash. All pairs with the same key are in one bucket, in the order in which
+ * they were spilled, and a bucket is small enough to be read back into memory.
  */
 
 import { readBatches } from "../columnar/block-reader.js";
@@ -15,14 +15,14 @@ import type { SpillFile, TaskIo } from "./task-io.js";
 
 /** With b buckets and memory for m bytes, b * m bytes are aggregated in one pass. */
 const BUCKET_BITS = 6;
-/** Of a batch whose keys are a column already. */
+/** The target size of a batch whose keys are already a column. */
 const BATCH_BYTES = 1 << 20;
 
 export interface Pairs {
   readonly count: number;
   readonly keyAt: (index: number) => unknown;
   readonly valueAt: (index: number) => unknown;
-  /** The table whose keys these are, pair by slot. */
+  /** The table that holds these keys, if any. Pair i corresponds to slot i. */
   readonly table?: KeyIndex | undefined;
 }
 
@@ -30,7 +30,9 @@ export class SpilledPairs {
   readonly bucketCount = 1 << BUCKET_BITS;
   readonly #io: TaskIo;
   readonly #classes: ClassRegistry;
-  /** Numbers of each bucket's chunks. All lie in one file: a file a bucket would take as many descriptors for each table of each slot. */
+  /**
+   * The chunk indices of each bucket. Buckets share one file, or every table would need a file descriptor per bucket.
+   */
   readonly #chunks: (number[] | undefined)[] = new Array(1 << BUCKET_BITS).fill(undefined);
   #file: SpillFile | undefined;
   #chunkCount = 0;
@@ -42,7 +44,7 @@ export class SpilledPairs {
     this.#classes = classes;
   }
 
-  /** Writes pairs, a bucket after the other: what is encoded at once is one bucket's share of them. */
+  /** Writes pairs bucket by bucket, so that only one bucket's share is encoded at a time. */
   add(pairs: Pairs): void {
     const buckets = new Uint32Array(pairs.count);
     const hashes = pairs.table?.hashes();
@@ -73,7 +75,7 @@ export class SpilledPairs {
     } else chunks.push(this.#chunkCount++);
   }
 
-  /** Batches of pairs of a bucket. It can be read once. */
+  /** Yields a bucket's batches of pairs. A bucket can be read only once. */
   *read(bucket: number): Generator<BatchView> {
     const [file, chunks] = [this.#file, this.#chunks[bucket]];
     if (file === undefined || chunks === undefined) return;
@@ -86,7 +88,7 @@ export class SpilledPairs {
   }
 }
 
-/** Other bits than those that chose the partition: all keys here agree in `hash % numPartitions`. */
+/** Uses different bits than the partitioner, because all keys here have the same `hash % numPartitions`. */
 function bucketOf(hash: number): number {
   return Math.imul(hash, 0x9e3779b1) >>> (32 - BUCKET_BITS);
 }

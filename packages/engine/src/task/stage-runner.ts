@@ -3,17 +3,21 @@
 import type { MapOutput, TaskIo } from "./task-io.js";
 import type { StageSpec, TaskSpec } from "./task-spec.js";
 
-/** What running user code needs of its host beyond TaskIo. */
+/** The host services that user code needs in addition to TaskIo. */
 export interface CodeHost {
-  /** `require` for a user's file: specifiers resolve from there. `loader`: a file of the TypeScript loader that the program runs under, for files of the user's own. Synchronous: builtins, CommonJS, ES modules without top-level await. */
+  /**
+   * Returns a `require` that resolves specifiers from a user's file. `loader` is a file of the TypeScript loader that
+   * the program runs under, which is used for the user's own files. Loading is synchronous and supports built-in
+   * modules, CommonJS, and ES modules without top-level await.
+   */
   requireFrom(file: string, loader?: string): (specifier: string) => unknown;
   /** `import()` for a user's file. */
   importFrom(file: string, loader?: string): (specifier: string, options?: object) => Promise<unknown>;
   /** `import.meta.resolve` of a user's file. */
   resolveFrom(file: string): (specifier: string) => string;
-  /** What a variable holds that a function sees: classes that packages keep to themselves. */
+  /** Returns the value of a variable in a function's scope. Used to reach classes that a package does not export. */
   variableOf(fn: Function, name: string): unknown;
-  /** Compiles an expression's text so that stack traces name `file`, `line`, `column` (0-based place of the text's start). */
+  /** Compiles an expression so that stack traces show it in `file`, starting at the 0-based `line` and `column`. */
   compile(text: string, file: string, line: number, column: number): unknown;
 }
 
@@ -31,7 +35,7 @@ export interface StageRunner {
   run(task: TaskSpec, io: TaskIo): TaskOutcome | Promise<TaskOutcome>;
 }
 
-/** Compiles once what tasks of this stage share. `envelope(id)` gives an envelope's bytes. */
+/** Compiles the code shared by a stage's tasks, once. `envelope(id)` returns an envelope's bytes. */
 export type CreateStageRunner = (
   spec: StageSpec,
   envelope: (envelopeId: number) => Uint8Array,

@@ -1,12 +1,14 @@
-/** Where a cached partition may live. Names and meaning: Spark's StorageLevel; blocks are always serialized (Arrow bytes). */
+/**
+ * Where a cached partition may be stored. Follows Spark's StorageLevel, but blocks are always serialized (as Arrow).
+ */
 export interface StorageLevel {
-  /** As it is called in `StorageLevel`. */
+  /** The level's property name in `StorageLevel`. */
   readonly name: string;
-  /** Kept in shared memory. */
+  /** Whether partitions are stored in shared memory. */
   readonly useMemory: boolean;
-  /** Kept in files, or moved there when memory is short. */
+  /** Whether partitions are stored on disk, or moved there when memory is short. */
   readonly useDisk: boolean;
-  /** Copies on different executors. */
+  /** The number of replicas, each on a different executor. */
   readonly replication: number;
 }
 
@@ -23,7 +25,7 @@ export const StorageLevel = Object.freeze({
   DISK_ONLY_2: level("DISK_ONLY_2", false, true, 2),
 });
 
-/** The level for partitions that cannot be computed again: the same as `level`, but never dropped. */
+/** Returns `level` with disk storage enabled, so that partitions that cannot be recomputed are never dropped. */
 export function withDisk(level: StorageLevel): StorageLevel {
   if (level.useDisk) return level;
   return level.replication > 1 ? StorageLevel.MEMORY_AND_DISK_2 : StorageLevel.MEMORY_AND_DISK;

@@ -1,4 +1,4 @@
-/** The part of the task runtime that looks into batches, and carries keys between batches and tables. */
+/** The part of the task runtime that reads batches and moves keys between batches and tables. */
 
 import { BlockWriter } from "../columnar/block-writer.js";
 import { elementRows } from "../columnar/element-rows.js";
@@ -33,7 +33,7 @@ export class TaskBatches extends TaskFiles {
     return new VectorBuffers();
   }
 
-  /** The rows of chunks. */
+  /** Returns an iterator over the individual rows of `chunks`. */
   oneByOne(chunks: Generator<readonly unknown[], void>): ChunkedRows {
     return new ChunkedRows(chunks);
   }
@@ -43,12 +43,12 @@ export class TaskBatches extends TaskFiles {
     return batch?.rows()[index];
   }
 
-  /** The side of a join that is held in memory. */
+  /** Creates the hash table for the build side of a join. */
   joinTable(site: number, hasValues: boolean): JoinTable {
     return new JoinTable(this.io, this.classes, site, hasValues);
   }
 
-  /** For an element that goes on as a row. */
+  /** Returns a row source for one element of a batch's rows, for when that element is passed on as the row. */
   elementRows(batch: BatchView, element: number): RowSource {
     return elementRows(batch, element);
   }
@@ -67,7 +67,10 @@ export class TaskBatches extends TaskFiles {
     return batch === undefined ? undefined : keysOf(batch)[index];
   }
 
-  /** Slots of the keys of a batch of pairs, or of a batch whose rows are the keys; good until the next call. Strings and tuples are not made for it. */
+  /**
+   * Returns the slots for the keys of a batch of pairs, or of a batch whose rows are the keys. The result is valid
+   * until the next call. String and tuple keys are not materialized.
+   */
   slotsOf(keys: KeyIndex, batch: BatchView, arePairs: boolean): Int32Array {
     if (arePairs) return slotsOf(keys, batch);
     return slotsOfColumn(keys, batch, [], true) ?? keys.slotsOf(batch.column());
@@ -78,12 +81,12 @@ export class TaskBatches extends TaskFiles {
     writeTable(writer, keys, entries, numPartitions);
   }
 
-  /** The same for keys alone. */
+  /** Like `writeTable`, for a table that has only keys. */
   writeKeys(writer: SegmentWriter, keys: KeyIndex, numPartitions: number): void {
     writeTable(writer, keys, undefined, numPartitions);
   }
 
-  /** A table as a task's result: rows `[key, entry]`, which are not made. */
+  /** Encodes a table as a task result with rows `[key, entry]`, without allocating the pairs. */
   tableBlock(keys: KeyIndex, entries: readonly unknown[]): Uint8Array {
     const writer = new BlockWriter(this.classes, { allocate: (length) => this.io.allocate(length) });
     for (let slot = 0; slot < entries.length; slot++) writer.pushPair(keys.keyAt(slot), entries[slot]);

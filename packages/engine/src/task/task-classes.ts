@@ -1,13 +1,13 @@
-/** The classes that a task's rows are instances of: those its closures brought, and those it asks the driver for. */
+/** The class registry for a task's rows. Classes are either captured by its closures or fetched from the driver. */
 
 import { revivedPrivateFields } from "../closure/revive-classes.js";
 import type { NumberGathers } from "../columnar/number-gathers.js";
 import type { ClassRegistry, PrivateFields } from "../columnar/types.js";
 import { assert } from "../lib/assert.js";
 
-/** Ids of revived classes. For the whole slot: a broadcast value outlives the task that revived it. */
+/** The ids of deserialized classes. Shared by the slot, because a broadcast value outlives the task that loaded it. */
 const classToId = new WeakMap<Function, number>();
-/** Packages whose functions the slot has met, and whether their classes have been asked for. */
+/** The packages whose functions this slot has seen, and whether their classes have been requested. */
 const packages = new Map<number, boolean>();
 const classToPrivates = new WeakMap<Function, PrivateFields>();
 
@@ -16,7 +16,7 @@ export class TaskClasses implements ClassRegistry {
   readonly #idToClass = new Map<number, Function>();
   readonly #load: (classId: number) => void;
 
-  /** `load` revives the class of an id, which registers it. */
+  /** `load` deserializes the class with the given id, which also registers it. */
   constructor(load: (classId: number) => void, numberGathers: NumberGathers) {
     this.#load = load;
     this.numberGathers = numberGathers;
@@ -27,7 +27,7 @@ export class TaskClasses implements ClassRegistry {
     classToId.set(constructor, classId);
   }
 
-  /** Says that rows may be instances of a package's classes, which are asked for when one is. */
+  /** Records that rows may be instances of a package's classes. The classes are fetched when first needed. */
   registerPackage(packageId: number): void {
     if (!packages.has(packageId)) packages.set(packageId, false);
   }

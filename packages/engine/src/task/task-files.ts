@@ -1,4 +1,4 @@
-/** The part of the task runtime that reads and writes files and talks to programs. */
+/** The part of the task runtime that reads and writes files and runs external programs. */
 
 import type { LineFields } from "../columnar/line-fields.js";
 import type { TextViews } from "../columnar/text-views.js";
@@ -27,17 +27,17 @@ export class TaskFiles extends RowChecks {
     this.classes = classes;
   }
 
-  /** Lines of text splits, many at a time. */
+  /** Reads the lines of text splits in batches. */
   lines(input: TaskInput): Iterable<readonly string[]> {
     return readLines(this.io, splitsOf(input));
   }
 
-  /** The words that functions cut lines into, as bytes. */
+  /** Reads lines and splits them into words, which are returned as UTF-8 views. */
   words(input: TaskInput, split: WordSplit): Iterable<TextViews> {
     return readWords(this.io, splitsOf(input), split);
   }
 
-  /** Lines as bytes, and the fields that a character cuts them into. */
+  /** Reads lines as bytes and splits them into fields at a separator character. */
   fields(input: TaskInput, separator: string): Iterable<LineFields> {
     return cutFields(this.io, splitsOf(input), separator);
   }
@@ -66,7 +66,7 @@ export class TaskFiles extends RowChecks {
     return new ObjectOutput(this.io, folder, keepsClasses, this.classes);
   }
 
-  /** The lines that a program makes of the rows. */
+  /** Pipes the rows through an external program and returns its output lines. */
   pipe(rows: Iterable<unknown>, command: readonly string[], env: Readonly<Record<string, string>>): Iterable<string> {
     return pipeLines(this.io, rows, command, env);
   }

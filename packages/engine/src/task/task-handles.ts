@@ -1,4 +1,4 @@
-/** Broadcasts and accumulators as a task sees them: revived from their handles, accumulators handed back when it ends. */
+/** Deserializes a task's broadcast and accumulator handles, and collects its accumulator updates when it ends. */
 
 import { BLOCK_HANDLE } from "../closure/envelope-format.js";
 import { openEnvelope } from "../closure/revive.js";
@@ -9,12 +9,12 @@ import { assert } from "../lib/assert.js";
 import { Broadcast } from "../rdd/broadcast.js";
 import type { TaskIo } from "./task-io.js";
 
-/** What a task needs of an accumulator: Spark's AccumulatorV2. */
+/** The part of Spark's AccumulatorV2 interface that a task needs. */
 interface AccumulatorLike {
   readonly isZero: boolean | (() => boolean);
 }
 
-/** Revived broadcast values that a slot keeps at hand. The bytes are the executor's; this bounds the decoded copies. */
+/** The maximum number of deserialized broadcast values cached per slot. The executor holds the serialized bytes. */
 const BROADCASTS_MAX = 8;
 const broadcastValues = new Map<number, unknown>();
 
@@ -26,7 +26,7 @@ export class TaskHandles {
     this.#io = io;
   }
 
-  /** `type` and `data` as capture wrote them. */
+  /** Deserializes a handle from the `type` and `data` written by closure capture. */
   revive(type: string, data: unknown, host: ReviveHost): object {
     if (type === BLOCK_HANDLE)
       return this.#io.readBlock({ kind: "broadcast", broadcastId: (data as { id: number }).id });
@@ -51,7 +51,9 @@ export class TaskHandles {
     });
   }
 
-  /** What was added in this task: rows [accumulator id, its own fields]; undefined when nothing was. */
+  /**
+   * Encodes the task's accumulator updates as rows [accumulator id, own fields]. Returns undefined if there are none.
+   */
   updates(classes: ClassRegistry): Uint8Array | undefined {
     const rows: [number, object][] = [];
     for (const [id, accumulator] of this.#accumulators) {

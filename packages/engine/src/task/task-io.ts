@@ -1,10 +1,10 @@
 /**
- * All that a running task may touch of its host (architecture, D13). A slot thread of an executor is one host, a process that
- * reads and writes frames on stdin and stdout is another, a test with arrays a third.
+ * The interface through which a running task accesses its host, such as an executor's slot thread or an in-memory test
+ * host.
  *
- * Every call is synchronous: a slot waits for bytes with Atomics.wait, so that stage programs need no promises. Whatever cannot be
- * had throws a VolleyError (FETCH_FAILED carries `fetch` through `TaskFetchError`). Bytes that are handed out may be shared with
- * other threads: nobody writes to them.
+ * Every call is synchronous: a slot waits for data with Atomics.wait, so stage programs need no promises. A call that
+ * cannot be served throws a VolleyError (FETCH_FAILED is a `TaskFetchError`, which carries `fetch`). Returned bytes may
+ * be shared with other threads and must not be modified.
  */
 
 import type { ErrorDetails } from "../wire/errors.js";
@@ -13,41 +13,48 @@ import type { BlockId } from "./block-id.js";
 import type { SpillHistory } from "./spill-history.js";
 import type { StorageLevel } from "./storage-level.js";
 
-/** A part of a file, as the driver cut it. `codec` files are never cut. */
+/** A byte range of a file, as planned by the driver. Files with a `codec` are never split. */
 export interface FileSplit {
   readonly path: string;
-  /** First byte. */
+  /** The offset of the first byte. */
   readonly start: number;
-  /** Bytes; a text split owns the lines that begin inside it. */
+  /** The length in bytes. A text split owns the lines that begin inside it. */
   readonly length: number;
   readonly codec?: "gzip" | "deflate" | "zstd" | "bzip2" | "brotli" | undefined;
   /** The file's whole size when the driver listed it, in bytes. */
   readonly fileLength: number;
-  /** Bytes to read at once; default: what suits whoever reads on to the end. */
+  /** The number of bytes per read. The default suits reading sequentially to the end. */
   readonly chunkBytes?: number | undefined;
 }
 
-/** What a map task wrote: a segment for each reduce partition, one after the other, in memory or in a file. */
+/** The output of a map task: one segment per reduce partition, concatenated in memory or in a file. */
 export interface MapOutput {
-  /** All segments; each is an independent block (Arrow IPC stream), or several in a row. Lies on a SharedArrayBuffer in slots. */
+  /** All segments. Each is one or more independent blocks (Arrow IPC streams). Slots use a SharedArrayBuffer. */
   readonly bytes: Uint8Array | MapOutputFile;
-  /** Set when few reduce partitions have rows: which, ascending. Offsets, rows and checksums are of these only: thousands of small files read by as many partitions have millions of empty segments. */
+  /**
+   * The reduce partitions that have rows, in ascending order. Set only when there are few of them, in which case
+   * `offsets`, `rows` and `checksums` cover only these. Otherwise, thousands of small files shuffled to as many
+   * partitions would produce millions of empty segments.
+   */
   readonly partitions?: Uint32Array | undefined;
   /** Byte offsets into `bytes`, one more than there are segments; an empty segment has no bytes. */
   readonly offsets: Float64Array;
   /** Rows of each segment. */
   readonly rows: Float64Array;
-  /** Of each segment, its crc32; of one with several chunks the crc32 of their crc32s. A later attempt whose checksum differs made other rows (D6). */
+  /**
+   * The crc32 of each segment or, for a segment with several chunks, the crc32 of the chunks' checksums. If a later
+   * attempt has a different checksum, it produced different rows.
+   */
   readonly checksums: Uint32Array;
-  /** Where the blocks lie of which segments are made: set when a segment has more than one. */
+  /** The locations of the blocks that make up the segments. Set only if some segment has more than one block. */
   readonly chunks?: SegmentChunks | undefined;
-  /** Where each row is a key of its own: a digest of the keys in any order. */
+  /** An order-independent digest of the keys. Set only if every row has a distinct key. */
   readonly keys?: number | undefined;
-  /** Where the task's tables spilled, if they did: what SpillHistory noted. */
+  /** The points at which the task's tables spilled, if any, as recorded by SpillHistory. */
   readonly spills?: readonly number[] | undefined;
 }
 
-/** All blocks of a map output, whatever segment they belong to: what is read and checked at once. */
+/** The blocks of all segments of a map output. A block is the unit of reading and checksum verification. */
 export interface SegmentChunks {
   /** Byte offsets into the output, one more than there are chunks. */
   readonly offsets: Float64Array;
@@ -59,11 +66,11 @@ export interface SegmentChunks {
 export interface MapOutputFile {
   readonly path: string;
   readonly byteLength: number;
-  /** Of the whole file. */
+  /** The checksum of the whole file. */
   readonly crc32: number;
 }
 
-/** Takes a map output from its first byte to its last. What is not closed when the task ends is removed. */
+/** Writes a map output sequentially. If it has not been closed when the task ends, the file is removed. */
 export interface MapOutputSink {
   write(bytes: Uint8Array): void;
   close(): MapOutputFile;
@@ -79,19 +86,25 @@ export interface OutputFile {
 }
 
 export interface TaskMemory {
-  /** Asks for `bytes` of execution memory. False: there is not enough, the caller must go without. `isUrgent`: that would cost others more than to wait, or to have less. */
+  /**
+   * Requests `bytes` of execution memory. Returns false if there is not enough, and the caller must do without.
+   * `isUrgent` means that a denial would cost more than making other consumers wait or use less.
+   */
   reserve(bytes: number, isUrgent?: boolean): boolean;
   release(bytes: number): void;
-  /** What `release` gave back just now was written to the disk and is garbage. */
+  /** Signals that the memory just passed to `release` was spilled to disk and is now garbage. */
   spilled?(): void;
-  /** What the table that is being filled holds: told now and then, for who is asked what took the memory. `site`: its operator among the stage's sites. */
+  /**
+   * Periodically reports the size of the table being filled, for diagnosing memory use. `site` is the index of its
+   * operator among the stage's sites.
+   */
   fills?(rows: number, bytes: number, site: number): void;
 }
 
-/** A spilled run: written once, read forwards, removed by the host when the task ends however it ends. */
+/** A spill file, written once and read sequentially. The host removes it when the task ends, even on failure. */
 export interface SpillFile {
   write(bytes: Uint8Array): void;
-  /** Chunks in the order they were written, each exactly as it was given to write; all of them, or those with these numbers (from 0). */
+  /** Reads all chunks, or those with the given 0-based indices, in write order and exactly as passed to `write`. */
   read(chunks?: readonly number[]): Iterable<Uint8Array>;
   remove(): void;
 }
@@ -131,7 +144,7 @@ export interface TaskIo {
   readonly metrics: TaskMetrics;
   readonly cancellation?: TaskCancellation;
 
-  /** A block that must exist: source, broadcast, class. Waits until it is here. */
+  /** Reads a block that must exist (source, broadcast or class), waiting until it has been fetched. */
   readBlock(id: BlockId): Uint8Array;
   /**
    * A cached partition, from this executor or another. Waits while another task is computing it. Returns undefined if
@@ -145,28 +158,37 @@ export interface TaskIo {
   putCached(id: BlockId, bytes: Uint8Array, level: StorageLevel): boolean | Uint8Array;
   /** Releases the lock of a partition if the task still holds it. Hosts that run one task at a time have no locks. */
   unlockCached?(id: BlockId): void;
-  /** The non-empty segments of one reduce partition in the order of their map partitions, large ones in several blocks, fetched ahead within a bound. `mapRange` is [from, until). */
+  /**
+   * Reads the non-empty segments of a reduce partition in map partition order, with bounded prefetching. Large segments
+   * arrive as several blocks. `mapRange` is [from, until).
+   */
   readSegments(shuffleId: number, reducePartition: number, mapRange?: readonly [number, number]): Iterable<Uint8Array>;
-  /** The bytes of a file from `start` to the end of the file, decompressed if the split has a codec, in chunks of at most 1 MiB or so; the caller stops when it has enough. */
+  /**
+   * Reads a file from `start` to its end in chunks of up to about 1 MiB, decompressing if the split has a codec. The
+   * caller stops iterating when it has read enough.
+   */
   readFile(split: FileSplit): Iterable<Uint8Array>;
   /** An output file in `folder` for this attempt; `name` is made of [a-z0-9.-] by the engine. */
   createOutput(folder: string, name: string, codec?: "gzip"): OutputFile;
   createSpill(): SpillFile;
   /** A file for the task's map output. Hosts that keep all outputs in memory have none. */
   createMapOutput?(): MapOutputSink;
-  /** Runs a program without a shell, gives it `input` on stdin and returns its stdout; status other than 0 throws PROCESS_FAILED. */
+  /**
+   * Runs a program without a shell, writes `input` to its stdin and returns its stdout. Throws PROCESS_FAILED if the
+   * exit status is not 0.
+   */
   runProcess(
     command: readonly string[],
     env: Readonly<Record<string, string>>,
     input: Iterable<Uint8Array>,
   ): Iterable<Uint8Array>;
-  /** zlib's crc32; of bytes that follow others when it is given theirs. */
+  /** Computes zlib's crc32. Pass the checksum of the preceding bytes as `before` to continue it. */
   crc32(bytes: Uint8Array, before?: number): number;
-  /** Whether bytes are sound UTF-8. */
+  /** Whether the bytes are valid UTF-8. */
   isUtf8(bytes: Uint8Array): boolean;
-  /** Bytes that may be shared between threads. */
+  /** Allocates bytes that can be shared between threads. */
   allocate(length: number): Uint8Array;
-  /** Throws CANCELLED once the task has been told to stop; called at batch edges. */
+  /** Throws CANCELLED if the task has been cancelled. Called at batch boundaries. */
   checkCancelled(): void;
 }
 

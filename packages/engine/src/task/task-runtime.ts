@@ -1,6 +1,6 @@
 /**
- * What emitted code calls: `t` in a pipeline's source. One instance a task. Its methods are the engine's half of a stage program;
- * everything that touches the host goes through `io`.
+ * The runtime that generated code calls, named `t` in a pipeline's source. There is one instance per task. Its methods
+ * are the engine's half of a stage program, and all access to the host goes through `io`.
  */
 
 import { countRows, readBatches } from "../columnar/block-reader.js";
@@ -37,13 +37,13 @@ import { userFailure } from "./user-failure.js";
 import { valueCopier } from "./value-copier.js";
 import { windows } from "./windows.js";
 
-/** A pipeline of the task's stage as it runs: its own inputs, and where its sites begin. */
+/** A running pipeline of the task's stage: its inputs and the index of its first site. */
 export interface RunningPipeline {
   readonly inputs: readonly TaskInput[];
   readonly firstSite: number;
 }
 
-/** Runs a compiled pipeline: one that gives its rows one by one, or one that fills a block. */
+/** Runs a compiled pipeline, which either yields rows or fills a block. */
 export type OpenPipeline = (
   input: TaskInput & { kind: "pipeline" },
 ) => Iterable<unknown> | AsyncIterable<unknown> | Uint8Array | PromiseLike<Uint8Array>;
@@ -57,7 +57,7 @@ export class TaskRuntime extends TaskBatches {
   readonly arrayIterator = ARRAY_ITERATOR;
   readonly mapPartitionAsync = mapPartitionAsync;
   readonly lent = new LentRows();
-  /** The values of a side that a join keeps though it has none. */
+  /** The placeholder values for the missing side of an outer join. */
   readonly missing: readonly undefined[] = [undefined];
   readonly #table: readonly TaskInput[];
   readonly #openPipeline: OpenPipeline;
@@ -68,7 +68,7 @@ export class TaskRuntime extends TaskBatches {
     this.#openPipeline = openPipeline;
   }
 
-  /** The rows of an input, one after the other, computed as they are asked for. */
+  /** Returns a lazy iterable over the rows of an input. */
   open(input: TaskInput): Iterable<unknown> | AsyncIterable<unknown> {
     switch (input.kind) {
       case "pipeline":
@@ -82,7 +82,7 @@ export class TaskRuntime extends TaskBatches {
     }
   }
 
-  /** What an input consists of: pipelines, and cached partitions where these were asked for. */
+  /** Returns the components of an input: pipelines, and cached partitions if the operator requested blocks. */
   parts(input: TaskInput): readonly TaskInput[] {
     return input.kind === "list" ? input.items.map((item) => this.entry(item)) : [input];
   }
@@ -106,7 +106,7 @@ export class TaskRuntime extends TaskBatches {
     return input;
   }
 
-  /** Batches of a block that must be there. */
+  /** Reads the batches of a block that must exist. */
   blockBatches(input: TaskInput): Iterable<BatchView> {
     assert(input.kind === "block", "a block input");
     const bytes = this.io.readBlock(input.block);
@@ -114,7 +114,7 @@ export class TaskRuntime extends TaskBatches {
     return this.#counted(readBatches(bytes, this.classes));
   }
 
-  /** The same block as it lies there. */
+  /** Returns a block input as stored, without decoding it. */
   wholeBlock(input: TaskInput): Uint8Array {
     assert(input.kind === "block", "a block input");
     const block = this.io.readBlock(input.block);
@@ -149,7 +149,7 @@ export class TaskRuntime extends TaskBatches {
     }
   }
 
-  /** Batches of a persisted partition: from the cache, or computed and kept. */
+  /** Reads the batches of a persisted partition, computing and caching it on a miss. */
   cachedBatches(input: TaskInput): Iterable<BatchView> {
     return this.#counted(readBatches(this.#cachedBlock(input), this.classes));
   }
@@ -158,14 +158,14 @@ export class TaskRuntime extends TaskBatches {
     return countRows(this.#cachedBlock(input));
   }
 
-  /** A persisted partition as it lies in its block. */
+  /** Returns the block of a persisted partition without decoding it. */
   cachedBlock(input: TaskInput): Uint8Array {
     const block = this.#cachedBlock(input);
     this.io.metrics.rowsRead += countRows(block);
     return block;
   }
 
-  /** The same where the pipeline that computes the rows is asynchronous. */
+  /** Like `cachedBatches`, for a partition that is computed by an asynchronous pipeline. */
   async *cachedBatchesAsync(input: TaskInput): AsyncIterable<BatchView> {
     assert(input.kind === "cached", "a cached input");
     const block = await getOrComputeAsync(this.io, input, () => this.#compute(input));
@@ -177,7 +177,7 @@ export class TaskRuntime extends TaskBatches {
     return getOrCompute(this.io, input, () => this.#compute(input) as Uint8Array);
   }
 
-  /** Runs the pipeline that makes the block. */
+  /** Runs the pipeline that computes the block. */
   #compute(input: CachedInput): Uint8Array | PromiseLike<Uint8Array> {
     const compute = this.entry(input.compute);
     assert(compute.kind === "pipeline", "a pipeline fills the cache");
@@ -193,27 +193,27 @@ export class TaskRuntime extends TaskBatches {
     return new SegmentWriter(this.io, this.classes, numPartitions, keysApart);
   }
 
-  /** A block of few rows: a task's result. */
+  /** Encodes a few rows as a block, for a task's result. */
   block(rows: readonly unknown[]): Uint8Array {
     return encodeRows(rows, this.classes, { allocate: (length) => this.io.allocate(length) });
   }
 
-  /** Gives a copy of a zero value at each call, as fresh as if it had just arrived. */
+  /** Returns a function that returns a fresh deep copy of a zero value on each call. */
   copier(value: unknown): () => unknown {
     return valueCopier(value, this.classes);
   }
 
-  /** Slots for keys, by value. */
+  /** Creates an index that assigns a slot to each distinct key, comparing keys by value. */
   keyIndex(): KeyIndex {
     return new KeyIndex();
   }
 
-  /** Appends without spreading: an array may be longer than the stack takes arguments. */
+  /** Appends without spread syntax, which would overflow the stack for a long array. */
   append(to: unknown[], from: readonly unknown[]): void {
     for (let index = 0; index < from.length; index++) to.push(from[index]);
   }
 
-  /** Appends, side by side, the arrays of a cogroup's entry. */
+  /** Merges two cogroup entries by appending the values of each side. */
   appendSides(to: (unknown[] | undefined)[], from: readonly (unknown[] | undefined)[]): void {
     from.forEach((values, side) => {
       if (values === undefined) return;
@@ -243,7 +243,7 @@ export class TaskRuntime extends TaskBatches {
     return watch.mustSpill(rows, keys.size, sizeOf, keys.isFull);
   }
 
-  /** Writes a table to the disk, by key; the first time it makes what holds it. */
+  /** Spills a table to disk, bucketed by key. Creates the SpilledPairs on the first call. */
   spill(spilled: SpilledPairs | undefined, keys: KeyIndex, entries: Entries): SpilledPairs {
     const to = spilled ?? new SpilledPairs(this.io, this.classes);
     to.add({
@@ -260,7 +260,7 @@ export class TaskRuntime extends TaskBatches {
     return groupPairs(this.io, this.classes, this.segments(input), site);
   }
 
-  /** All pairs of a reduce partition in the order of their keys, in batches; equal keys in the order of the map partitions. */
+  /** Returns a reduce partition's pairs in batches, sorted by key. Equal keys stay in map partition order. */
   sortedByKey(
     input: TaskInput,
     compare: ((a: never, b: never) => number) | undefined,
@@ -271,7 +271,7 @@ export class TaskRuntime extends TaskBatches {
     return sortPairs(this.io, this.classes, this.segments(input), this, { compare: order, ascending, site });
   }
 
-  /** Random numbers of this partition: the same in every attempt. */
+  /** Returns a random generator for this partition that produces the same sequence in every attempt. */
   random(seed: number): Prng {
     return this.randomOf(seed, this.io.partition);
   }
@@ -284,7 +284,7 @@ export class TaskRuntime extends TaskBatches {
     return new Reservoir(size, this.random(0));
   }
 
-  /** How often each row of a key is drawn. */
+  /** Creates the sampler that decides how many times each row of a key is drawn. */
   exactDraws(
     quotas: ConstructorParameters<typeof ExactDraws>[0],
     seed: number,
@@ -303,7 +303,7 @@ export class TaskRuntime extends TaskBatches {
     return new BoundedHeap(limit, compare === compareValues ? compare : orderBothWays(compare), descending);
   }
 
-  /** Calls an async function for each row, at most `concurrency` at once, and gives the results in the order of the rows. */
+  /** Calls an async function for each row, at most `concurrency` at a time, and yields the results in row order. */
   mapAsync(
     rows: Iterable<unknown> | AsyncIterable<unknown>,
     f: (row: unknown) => unknown,

@@ -1,20 +1,24 @@
 /**
- * A task as data: which program, over which inputs. It is what the driver plans and a slot runs; it holds no rows and no code.
+ * The description of a task: which program to run on which inputs. The driver plans it and a slot runs it. It contains
+ * no rows and no code.
  */
 
 import type { BlockId } from "./block-id.js";
 import type { FileSplit } from "./task-io.js";
 
 /**
- * What a leaf of a pipeline reads for one task. A task's inputs are one flat table; entries name each other by index into it, so that
- * deeply nested pipelines are no deep JSON, and an entry that is used twice stands once.
+ * An input that a pipeline reads in one task. A task's inputs form a flat table whose entries refer to each other by
+ * index, so that deeply nested pipelines do not produce deeply nested JSON and shared entries appear only once.
  */
 export type TaskInput =
-  /** Nothing but the partition's number (range, shuffle reads, ...). */
+  /** Only the partition index (range, shuffle reads, ...). */
   | { readonly kind: "partition"; readonly partition: number }
   | { readonly kind: "block"; readonly block: BlockId }
   | { readonly kind: "splits"; readonly splits: readonly FileSplit[] }
-  /** A pipeline of the same stage run as a source of rows: what lies before a cut, a cached partition, a side of a zip. */
+  /**
+   * Another pipeline of the same stage, run as a row source: the input of a `cut` operator, the computation of a cached
+   * partition, or one side of a zip.
+   */
   | {
       readonly kind: "pipeline";
       readonly pipeline: number;
@@ -23,17 +27,17 @@ export type TaskInput =
     }
   /** A reduce partition of a shuffle. */
   | { readonly kind: "shuffle"; readonly shuffleId: number; readonly partition: number }
-  /** A persisted partition: the block if somebody has it, otherwise the pipeline of entry `compute`, whose rows are then kept at `level`. */
+  /** A persisted partition. If the block is not cached anywhere, entry `compute` is run and cached at `level`. */
   | { readonly kind: "cached"; readonly block: BlockId; readonly level: string; readonly compute: number }
-  /** Entries one after the other (coalesce). */
+  /** A concatenation of entries (coalesce). */
   | { readonly kind: "list"; readonly items: readonly number[] };
 
 export interface PipelineSpec {
-  /** Key of the source text in `StageSpec.sources`. */
+  /** The index of the source code in `StageSpec.sources`. */
   readonly source: number;
-  /** Indices into the stage's `bindings`: what the source's `b[0]`, `b[1]`, ... are. */
+  /** Indices into the stage's `bindings` for the source's `b[0]`, `b[1]`, ... */
   readonly bindings: readonly number[];
-  /** Number of this pipeline's first site among the stage's. */
+  /** The index of this pipeline's first site among the stage's sites. */
   readonly firstSite: number;
 }
 
@@ -45,8 +49,9 @@ export interface StageEnvironment {
 }
 
 /**
- * A stage as an executor needs it. Its bindings (user functions, constants) travel beside it in closure envelopes: one for all
- * functions of a job, captured when the action was called, others for values found later (range bounds).
+ * The description of a stage that is sent to executors. Its bindings (user functions and constants) are sent separately
+ * in closure envelopes: one for all functions of a job, captured when the action was called, and others for values
+ * computed later, such as range bounds.
  */
 export interface StageSpec {
   /** Unique in the application; a stage that is run again under other bindings has another key. */
@@ -67,13 +72,13 @@ export interface TaskSpec {
   readonly stageKey: number;
   readonly partition: number;
   readonly attempt: number;
-  /** The pipeline that makes the task's result. */
+  /** The pipeline that produces the task's result. */
   readonly pipeline: number;
-  /** Entries of `inputs` that are its own. */
+  /** The indices in `inputs` of that pipeline's direct inputs. */
   readonly roots: readonly number[];
   readonly inputs: readonly TaskInput[];
   /** The application's seed, from which the task derives its sequence of `Math.random`. */
   readonly seed: number;
-  /** Of a map partition whose output was lost: where its tables spilled (SpillHistory). */
+  /** When recomputing a lost map output, the points at which the original attempt spilled (see SpillHistory). */
   readonly spills?: readonly number[] | undefined;
 }

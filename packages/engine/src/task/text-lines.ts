@@ -1,12 +1,13 @@
 /**
- * Bytes of text files to lines. A split owns the lines that begin behind its first byte and at the latest at the first byte behind it (the first split of a
- * file those at its first byte too), so neighbouring splits agree without talking. That is Hadoop's rule (LineRecordReader): a split but the first passes
- * over all up to its first end of a line, so the line that begins just where two splits meet is the earlier one's. Lines end at \n, \r\n or a lone \r; a byte order mark at the start of a
- * file is dropped.
+ * Splits the bytes of text files into lines. A split owns the lines that begin at offsets in (start, start + length],
+ * and a file's first split also owns the line at offset 0, so neighbouring splits agree without coordination. This is
+ * the rule of Hadoop's LineRecordReader: every split but the first skips through its first line terminator, so a line
+ * that begins exactly on a boundary belongs to the earlier split. Lines end at \n, \r\n or a lone \r. A byte order mark
+ * at the start of a file is dropped.
  *
- * What to check when changing this: each byte is looked at a bounded number of times, however long a line is and however the chunks
- * fall; a split inside a long line stops at its own end; no character is decoded in halves (ends of lines are ASCII, so whole lines
- * never do that).
+ * Invariants to preserve: each byte is examined a bounded number of times, regardless of line length and chunk
+ * boundaries; a split that falls inside a long line stops at its own end; and no multibyte character is decoded in
+ * parts (line terminators are ASCII, so decoding whole lines guarantees this).
  */
 
 import { VolleyError } from "../wire/errors.js";
@@ -17,13 +18,13 @@ const LF = 10;
 const CR = 13;
 const NOTHING = new Uint8Array(0);
 
-/** V8's longest string, in characters: a line of more bytes is refused, before memory is asked for it. */
+/** V8's maximum string length. A line with more bytes is rejected before memory is allocated for it. */
 const LINE_BYTES_MAX = 0x1fffffe8;
 
-/** What is made of bytes that are whole lines of a file; `start` is their place in it. */
+/** Decodes bytes that contain whole lines of a file. `start` is their offset in the file. */
 export type DecodeLines<T> = (bytes: Uint8Array, path: string, start: number) => T;
 
-/** Lines of splits, one array or two for each chunk read. */
+/** Reads the lines of splits, yielding one or two arrays per chunk read. */
 export function* readLines(io: TaskIo, splits: readonly FileSplit[]): Generator<readonly string[]> {
   for (const lines of readWholeLines(io, splits, decodeLines)) {
     io.metrics.rowsRead += lines.length;
@@ -31,7 +32,7 @@ export function* readLines(io: TaskIo, splits: readonly FileSplit[]): Generator<
   }
 }
 
-/** The same as `decode` wants them. */
+/** Like `readLines`, but passes each run of whole lines to `decode` and yields its results. */
 export function* readWholeLines<T>(io: TaskIo, splits: readonly FileSplit[], decode: DecodeLines<T>): Generator<T> {
   for (const split of splits) yield* new SplitReader(io, split, decode).read();
 }
@@ -40,15 +41,15 @@ class SplitReader<T> {
   readonly #io: TaskIo;
   readonly #decodeLines: DecodeLines<T>;
   readonly #split: FileSplit;
-  /** The first byte whose line is not ours; Infinity for files that cannot be cut. */
+  /** Lines that begin at or after this offset are not part of this split. Infinity for unsplittable files. */
   readonly #end: number;
-  /** Pieces of a line that has not ended yet, and the place in the file where it begins. */
+  /** The pieces of an unfinished line, and the file offset at which it begins. */
   #pending: Uint8Array[] = [];
   #pendingBytes = 0;
   #lineStart = 0;
-  /** Not yet at the first line that is ours. */
+  /** True until the first line of this split has been found. */
   #seeking: boolean;
-  /** The bytes so far end with a \r: a \n that follows belongs to it. */
+  /** Whether the bytes so far end with \r, in which case a following \n is part of the same terminator. */
   #afterCarriageReturn = false;
 
   constructor(io: TaskIo, split: FileSplit, decode: DecodeLines<T>) {
@@ -69,14 +70,14 @@ class SplitReader<T> {
       this.#io.metrics.bytesRead += chunk.byteLength;
       yield* this.#chunk(chunk, position);
       position += chunk.byteLength;
-      // Whatever begins from here on is not ours; a line that has begun is read to its end.
+      // Lines that begin from here on belong to the next split, but an unfinished line is read to its end.
       if (position >= this.#end && this.#pendingBytes === 0) return;
     }
     this.#refuseShortFile(position);
     if (this.#pendingBytes > 0) yield this.#decode(NOTHING);
   }
 
-  /** The lines that end in a chunk; the rest of it is kept. */
+  /** Yields the lines that end in a chunk and buffers the remainder. */
   *#chunk(chunk: Uint8Array, position: number): Generator<T> {
     let at = this.#afterCarriageReturn && chunk[0] === LF ? 1 : 0;
     if (chunk.byteLength > 0) this.#afterCarriageReturn = false;
@@ -91,15 +92,17 @@ class SplitReader<T> {
       }
       this.#lineStart = position + at;
       if (cut > at) yield this.#decode(chunk.subarray(at, cut));
-      // Past the end of the split there is nothing of ours behind the cut.
+      // If the cut is past the end of the split, the remainder belongs to the next split.
       if (position + cut >= this.#end) return;
     }
     this.#keep(chunk.subarray(cut), position + cut);
   }
 
-  /** Where the first line begins behind the first byte of the split; -1 when that is not in this chunk. */
+  /**
+   * Returns the offset of the first line that begins after the split's first byte, or -1 if it is not in this chunk.
+   */
   #seek(chunk: Uint8Array, at: number): number {
-    // A \n that belongs to the \r before it ends no line of its own, and the line after the \r is the one sought.
+    // \r\n counts as one terminator, so the split's first line begins after both bytes.
     const begin = afterFirstEnd(chunk, at);
     if (begin < 0) return -1;
     this.#seeking = false;
@@ -107,7 +110,7 @@ class SplitReader<T> {
     return begin;
   }
 
-  /** Where the last line ends that ends in this chunk and is ours; `at` when none does. */
+  /** Returns the end of this split's last line that ends in the chunk, or `at` if there is none. */
   #cut(chunk: Uint8Array, at: number, position: number): number {
     const lastOwn = this.#end - 1 - position;
     if (lastOwn < chunk.byteLength) {
@@ -137,7 +140,7 @@ class SplitReader<T> {
     );
   }
 
-  /** What is kept and what ends it, as lines. */
+  /** Decodes the buffered bytes followed by `ending`. */
   #decode(ending: Uint8Array): T {
     if (this.#pendingBytes === 0) return this.#decodeLines(ending, this.#split.path, this.#lineStart);
     this.#keep(ending, 0);
@@ -147,7 +150,7 @@ class SplitReader<T> {
     return this.#decodeLines(bytes, this.#split.path, this.#lineStart);
   }
 
-  /** A file that was cut off since it was listed would give a short answer without an error. */
+  /** Without this check, a file that was truncated after it was listed would silently produce incomplete results. */
   #refuseShortFile(position: number): void {
     if (this.#split.codec !== undefined || position >= this.#end) return;
     throw new VolleyError(
@@ -158,10 +161,10 @@ class SplitReader<T> {
   }
 }
 
-/** Where the line that ends first at or after `from` has ended (after its \n, \r\n or \r); -1 when none ends in these bytes. */
+/** Returns the offset after the first line terminator (\n, \r\n or \r) at or after `from`, or -1 if there is none. */
 function afterFirstEnd(bytes: Uint8Array, from: number): number {
   const lineFeed = bytes.indexOf(LF, from);
-  // Not past the line feed: without carriage returns that would look through all the bytes once a line.
+  // Stop at the line feed. Otherwise input without carriage returns would be scanned to its end for every line.
   const until = lineFeed < 0 ? bytes.byteLength : lineFeed;
   const carriageReturn = bytes.subarray(from, until).indexOf(CR);
   if (carriageReturn < 0) return lineFeed < 0 ? -1 : lineFeed + 1;
@@ -169,7 +172,7 @@ function afterFirstEnd(bytes: Uint8Array, from: number): number {
   return bytes[end] === LF ? end + 1 : end;
 }
 
-/** Where the last line ends that ends in these bytes; 0 when none does. */
+/** Returns the offset after the last line terminator, or 0 if there is none. */
 function afterLastEnd(bytes: Uint8Array): number {
   const lineFeedEnd = bytes.lastIndexOf(LF) + 1;
   const carriageReturnEnd = bytes.subarray(lineFeedEnd).lastIndexOf(CR) + 1;

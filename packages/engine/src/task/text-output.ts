@@ -4,7 +4,7 @@ import { formatRow } from "./format-row.js";
 import { attemptOutputName } from "./output-name.js";
 import type { OutputFile, TaskIo } from "./task-io.js";
 
-/** Characters gathered before they are encoded and written at once. */
+/** The number of characters to buffer before encoding and writing them. */
 const CHUNK_CHARACTERS = 64 * 1024;
 
 export class TextOutput {
@@ -31,7 +31,7 @@ export class TextOutput {
     this.#lines = "";
   }
 
-  /** `[file name, bytes, crc32, rows]`; the name as it lies in the folder, so that the driver knows which attempt's file it is. */
+  /** Returns `[file name, bytes, crc32, rows]`. The name is the temporary one, which tells the driver the attempt. */
   finish(): [string, number, number, number] {
     this.#flush();
     const { bytes, crc32 } = this.#file.close();

@@ -1,6 +1,9 @@
 import { describeRecord } from "./describe-record.js";
 
-/** What a thrown value says: an error its message, any other object its fields, and all else itself. Never throws. */
+/**
+ * Describes a thrown value: an error by its message, another object by its fields, anything else with `String`. Never
+ * throws.
+ */
 export function thrownText(thrown: unknown): string {
   try {
     if (typeof thrown !== "object" || thrown === null) return String(thrown);
@@ -8,7 +11,7 @@ export function thrownText(thrown: unknown): string {
     if (typeof message === "string") return message;
     return thrown instanceof Error ? String(thrown) : describeRecord(thrown);
   } catch {
-    // A user's value whose getters or traps throw in their turn; that it was thrown is still worth telling.
+    // The value's getters or proxy traps threw. The original failure must still be reported.
     return "a value that cannot be shown";
   }
 }

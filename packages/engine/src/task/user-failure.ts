@@ -1,6 +1,6 @@
 /**
- * Turns what was thrown in a stage program into the failure that the driver reports: whose function (site), which partition, attempt and
- * record.
+ * Converts a value thrown in a stage program into the failure that the driver reports, with the user function (site),
+ * partition, attempt and record.
  */
 
 import { type ErrorCode, VolleyError } from "../wire/errors.js";
@@ -8,7 +8,7 @@ import { describeRecord } from "./describe-record.js";
 import type { TaskIo } from "./task-io.js";
 import { thrownText } from "./thrown-text.js";
 
-/** Codes that say all there is to say: no user function is to blame for them. */
+/** Errors with these codes are not caused by a user function, so they are reported unchanged. */
 const PASSED_THROUGH: ReadonlySet<ErrorCode> = new Set<ErrorCode>([
   "CANCELLED",
   "FETCH_FAILED",
@@ -26,7 +26,10 @@ const PASSED_THROUGH: ReadonlySet<ErrorCode> = new Set<ErrorCode>([
   "INTERNAL",
 ]);
 
-/** `site`: index of the user function among the stage's, undefined outside of any. An error that was placed already stays as it is. */
+/**
+ * `site` is the user function's index in the stage, or undefined outside user code. An error that already has task
+ * details is returned unchanged.
+ */
 export function userFailure(error: unknown, io: TaskIo, site: number | undefined, record: unknown): unknown {
   if (VolleyError.is(error)) {
     if (error.details.partition !== undefined || PASSED_THROUGH.has(error.code)) return error;

@@ -1,4 +1,4 @@
-/** Copies of a zero value: each use gets its own, so that functions may write into it (Spark serializes the zero and reads it back). */
+/** Copies a zero value for each use, so that functions may mutate it. Spark does this by serializing the value. */
 
 import { decodeRows } from "../columnar/block-reader.js";
 import { encodeRows } from "../columnar/block-writer.js";
@@ -7,13 +7,19 @@ import type { ClassRegistry } from "../columnar/types.js";
 import { extraKeys, isBareArray } from "../lib/own-properties.js";
 import { isPlainObject } from "../lib/plain-object.js";
 
-/** Parts of a value that are copied one by one; larger ones go through the row format, which also keeps shared parts shared. */
+/**
+ * The most objects in a value that is copied directly. Larger values are copied through the row format, which also
+ * preserves shared references.
+ */
 const SIMPLE_PARTS_MAX = 64;
 
 const COPIES_AT_ONCE = 128;
 const SMALL_BYTES = 8 << 10;
 
-/** A function that gives a new copy at each call. Primitives and functions are themselves; what cannot be a row is ROW_NOT_TRANSFERABLE. */
+/**
+ * Returns a function that returns a new copy on each call. Primitives and functions are returned as is. Throws
+ * ROW_NOT_TRANSFERABLE if the value is not a valid row.
+ */
 export function valueCopier(value: unknown, classes: ClassRegistry): () => unknown {
   if (typeof value !== "object" || value === null) return () => value;
   if (!isSimple(value, new Set())) return blockCopier(value, classes);
@@ -21,7 +27,7 @@ export function valueCopier(value: unknown, classes: ClassRegistry): () => unkno
   return () => ({ ...value });
 }
 
-/** To open a block costs as much as some dozen small copies in it: who asks often gets them from a block of many. */
+/** Opening a block costs as much as decoding dozens of small copies, so frequent callers get a block of many copies. */
 function blockCopier(value: object, classes: ClassRegistry): () => unknown {
   let bytes = encodeRows([value], classes);
   let [ready, opened]: [unknown[], number] = [[], 0];
@@ -35,7 +41,7 @@ function blockCopier(value: object, classes: ClassRegistry): () => unknown {
   };
 }
 
-/** A tree of few arrays, plain objects, Maps, Sets and Dates. */
+/** Whether the value is a small tree of arrays, plain objects, Maps, Sets and Dates. */
 function isSimple(value: unknown, seen: Set<object>): boolean {
   if (typeof value !== "object" || value === null) return typeof value !== "function" && typeof value !== "symbol";
   if (seen.has(value) || seen.size >= SIMPLE_PARTS_MAX) return false;
@@ -58,7 +64,7 @@ function isSimple(value: unknown, seen: Set<object>): boolean {
   );
 }
 
-/** Numbers in memory of its own kind, and of nobody else's. */
+/** Whether the value is a built-in typed array, and not an instance of a subclass such as Buffer. */
 function isTypedArray(value: object): value is Uint8Array {
   return (
     ArrayBuffer.isView(value) &&
@@ -80,7 +86,8 @@ function copySimple(value: unknown): unknown {
   if (value instanceof Map) return new Map([...value].map(([key, item]) => [copySimple(key), copySimple(item)]));
   if (value instanceof Set) return new Set([...value].map(copySimple));
   if (value instanceof Date) return new Date(value.getTime());
-  // Spread and not assigned name by name: the copy has the hidden class of the original, and a field named __proto__ stays a field.
+  // Spreading, unlike assigning each field, keeps the original's hidden class and keeps a field named __proto__ as a
+  // field.
   const copy: Record<string, unknown> = { ...value };
   for (const name of Object.keys(copy)) {
     const part = copy[name];

@@ -4,7 +4,7 @@ import { VolleyError } from "../wire/errors.js";
 import { requireText } from "./file-signatures.js";
 import type { FileSplit, TaskIo } from "./task-io.js";
 
-/** `[path, bytes]` of each file, read when its turn comes. */
+/** Yields `[path, bytes]` for each file, reading each file on demand. */
 export function* wholeFiles(io: TaskIo, splits: readonly FileSplit[]): Generator<[path: string, bytes: Uint8Array]> {
   for (const split of splits) {
     io.checkCancelled();
@@ -13,12 +13,12 @@ export function* wholeFiles(io: TaskIo, splits: readonly FileSplit[]): Generator
   }
 }
 
-/** `[path, text]` of each file: UTF-8, without a byte order mark; what is no UTF-8 becomes U+FFFD. */
+/** Yields `[path, text]` for each file, decoded as UTF-8 without a byte order mark. Invalid bytes become U+FFFD. */
 export function* wholeTexts(io: TaskIo, splits: readonly FileSplit[]): Generator<[path: string, text: string]> {
   for (const [path, bytes] of wholeFiles(io, splits)) yield [path, decode(path, bytes)];
 }
 
-/** Records of `length` bytes each; a split has those that begin inside it. */
+/** Yields records of `length` bytes. A split owns the records that begin inside it. */
 export function* fixedRecords(io: TaskIo, splits: readonly FileSplit[], length: number): Generator<Uint8Array> {
   for (const split of splits) {
     const first = Math.ceil(split.start / length);
@@ -60,7 +60,7 @@ function* records(io: TaskIo, split: FileSplit, first: number, until: number, le
   );
 }
 
-/** All bytes of a file in one piece of memory of their own. */
+/** Reads a whole file into a new buffer. */
 export function readWhole(io: TaskIo, split: FileSplit): Uint8Array {
   const chunks: Uint8Array[] = [];
   let length = 0;
@@ -68,7 +68,7 @@ export function readWhole(io: TaskIo, split: FileSplit): Uint8Array {
     io.checkCancelled();
     io.metrics.bytesRead += chunk.byteLength;
     length += chunk.byteLength;
-    // Who hands out chunks may use their memory again.
+    // Copy the chunk, because the reader may reuse its memory.
     chunks.push(chunk.slice());
   }
   const all = new Uint8Array(length);

@@ -1,4 +1,4 @@
-/** Arrays of `size` rows that follow each other. Rows of the tail complete the last windows but begin none. */
+/** Yields windows of `size` consecutive rows. Rows from `tail` complete the last windows but never start one. */
 export function* windows(
   rows: Iterable<unknown>,
   [offset, tail]: readonly [offset: number, tail: readonly unknown[]],
@@ -23,7 +23,7 @@ export function* windows(
     const full = add(row);
     if (full !== undefined) yield full;
   }
-  // The tail has one row less than a window, so a window of it alone is never full.
+  // The tail is shorter than a window, so it can never fill one by itself.
   for (const row of tail) {
     const full = add(row);
     if (full !== undefined) yield full;

@@ -1,27 +1,29 @@
-/** Finds words in bytes: whole lines of sound UTF-8 that end with a line feed. */
+/** Finds the words in whole lines of valid UTF-8 that end with a line feed. */
 
 import { TEXTS_MAX, type TextViews } from "../columnar/text-views.js";
 import type { WordSplit } from "./word-split.js";
 
-/** What a byte is: 0 in a word, and odd where one may end. */
+/** Byte classes: 0 inside a word, and odd where a word may end. */
 const BETWEEN = 1;
 const LINE_END = 3;
-/** Begins a character beyond ASCII, which has to be looked at. */
+/** The lead byte of a non-ASCII character, which must be decoded to be classified. */
 const WIDE = 5;
 
 const LF = 10;
-/** Units beyond ASCII. Halves of a pair stand for the pair: no cut tells one pair from another. */
+/**
+ * Non-ASCII code units. One surrogate represents all surrogate pairs, because no supported split distinguishes them.
+ */
 const FIRST_WIDE = 128;
 const UNITS = 0x10000;
 const ANY_HALF = 0xd83d;
 
-/** Which characters part words. */
+/** The set of characters that separate words. */
 export class Separators {
   readonly runs: boolean;
   readonly keepsEmpty: boolean;
-  /** By byte. */
+  /** The class of each byte value. */
   readonly #kinds = new Uint8Array(256);
-  /** By unit: 1 for those that part words. */
+  /** Indexed by UTF-16 code unit: 1 for separators. */
   readonly #parts: Uint8Array;
 
   constructor({ character, matchesWords = false, ignoresCase = false, runs = false }: WordSplit) {
@@ -29,7 +31,7 @@ export class Separators {
     this.keepsEmpty = !matchesWords;
     this.#parts = partsOf(character, ignoresCase, matchesWords);
     for (let code = 0; code < FIRST_WIDE; code++) if (this.#parts[code] === 1) this.#kinds[code] = BETWEEN;
-    // The first bytes of characters beyond ASCII.
+    // The lead bytes of non-ASCII characters.
     if (this.#parts.indexOf(1, FIRST_WIDE) >= 0) this.#kinds.fill(WIDE, 0xc0);
     this.#kinds[LF] = LINE_END;
   }
@@ -38,13 +40,13 @@ export class Separators {
     return this.#kinds;
   }
 
-  /** Whether a character beyond ASCII parts words. */
+  /** Whether a non-ASCII character is a separator. */
   hasWide(codePoint: number): boolean {
     return this.#parts[codePoint < UNITS ? codePoint : ANY_HALF] === 1;
   }
 }
 
-/** What `#parts` are, by the expression: asking it for all units takes a millisecond, and each task would. */
+/** Caches `#parts` by regular expression. Testing all code units would otherwise cost every task a millisecond. */
 const known = new Map<string, Uint8Array>();
 const KNOWN_MAX = 100;
 
@@ -61,7 +63,7 @@ function partsOf(character: string, ignoresCase: boolean, matchesWords: boolean)
   return parts;
 }
 
-/** Of any number of units. */
+/** Converts any number of UTF-16 code units to a string. */
 function textOf(units: Uint16Array): string {
   return Buffer.from(units.buffer as ArrayBuffer).toString("utf16le");
 }
@@ -71,7 +73,7 @@ export class WordScanner {
   readonly #end: number;
   readonly #separators: Separators;
   readonly #kinds: Uint8Array;
-  /** Bytes before it have been marked. */
+  /** The bytes before this offset have been scanned. */
   #at = 0;
   /** Where the next word begins. */
   #start = 0;
@@ -85,7 +87,7 @@ export class WordScanner {
     this.#kinds = separators.kinds;
   }
 
-  /** Puts the next words into `views`; false when there are none left. */
+  /** Fills `views` with the next words. Returns false if there are none left. */
   next(views: TextViews): boolean {
     views.count = 0;
     while (views.count === 0 && this.#at < this.#end) {
@@ -96,7 +98,7 @@ export class WordScanner {
     return views.count > 0;
   }
 
-  /** Makes the ends of words of the places that were marked; returns how many there are. */
+  /** Converts the marked offsets to word boundaries and returns the number of words. */
   #cut({ starts, ends }: TextViews, marks: number): number {
     const bytes = this.#bytes;
     const kinds = this.#kinds;
@@ -127,7 +129,7 @@ export class WordScanner {
     }
   }
 
-  /** Bytes of the character beyond ASCII at `at` if it parts words, otherwise 0. */
+  /** Returns the byte length of the non-ASCII character at `at` if it is a separator, and 0 otherwise. */
   #widthOfSeparator(at: number): number {
     const bytes = this.#bytes;
     const width = widthOf(bytes[at] as number);
@@ -137,11 +139,14 @@ export class WordScanner {
   }
 }
 
-/** Fills `marks` with the places where words may end; returns how many. Without a branch: the processor would guess wrong at the end of each word. */
+/**
+ * Fills `marks` with the offsets where words may end and returns their count. The loop body is branchless, because a
+ * branch would be mispredicted at the end of every word.
+ */
 function mark(bytes: Uint8Array, from: number, end: number, kinds: Uint8Array, marks: Int32Array): number {
   let count = 0;
   let at = from;
-  // Four bytes a round: what V8 checks in each round takes longer than a byte does.
+  // Unrolled four times, because V8's per-iteration checks cost more than processing a byte.
   for (; at + 4 <= end && count + 4 <= marks.length; at += 4) {
     marks[count] = at;
     count += (kinds[bytes[at] as number] as number) & 1;
@@ -159,7 +164,7 @@ function mark(bytes: Uint8Array, from: number, end: number, kinds: Uint8Array, m
   return count;
 }
 
-/** Bytes of a character, by its first one. */
+/** Returns the byte length of a non-ASCII character from its lead byte. */
 function widthOf(first: number): number {
   return first < 0xe0 ? 2 : first < 0xf0 ? 3 : 4;
 }

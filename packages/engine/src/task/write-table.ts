@@ -1,4 +1,7 @@
-/** A table's keys and entries to the segments of their hash partitions. Keys that have columns and entries that are numbers go as they lie. */
+/**
+ * Writes a table's keys and entries to the segments of their hash partitions. Columnar keys and numeric entries are
+ * copied without being materialized.
+ */
 
 import type { KeyIndex } from "../columnar/key-index.js";
 import { haveColumns } from "../columnar/key-plan.js";
@@ -9,7 +12,7 @@ import { pushKeyColumns } from "./key-columns.js";
 import type { KeyDigest } from "./key-digest.js";
 import type { SegmentWriter } from "./segment-writer.js";
 
-/** `entries`: undefined where the keys are the rows. Rows of a segment are in the order of their slots. */
+/** `entries` is undefined if the keys themselves are the rows. The rows of each segment are in slot order. */
 export function writeTable(
   writer: SegmentWriter,
   keys: KeyIndex,
@@ -44,7 +47,7 @@ function numbersAt(numbers: Float64Array, slots: Uint32Array): Float64Array {
   return picked;
 }
 
-/** Where the keys have no columns. */
+/** The row-by-row fallback for keys that have no columnar representation. */
 function writeKeys(writer: SegmentWriter, keys: KeyIndex, entries: Entries | undefined, partitions: Uint32Array): void {
   for (const [slot, partition] of partitions.entries()) {
     const key = keys.keyAt(slot);

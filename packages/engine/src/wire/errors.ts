@@ -1,15 +1,15 @@
 /**
- * The one table of error codes. Code compares codes, never message texts.
+ * The table of all error codes. Code must compare error codes, never messages.
  *
- * `blame` says whose fault an error is, `retry` whether the scheduler may try the task again. `docs/ERRORS.md` is generated
- * from this table. When adding a row, add the test that provokes it.
+ * `blame` identifies the source of the error, and `retry` is whether the scheduler may retry the task. `docs/ERRORS.md`
+ * is generated from this table. When adding a row, also add a test that triggers the error.
  */
 
 import { usersFrames } from "../rdd/users-frames.js";
 
 export interface ErrorRow {
   readonly blame: "user" | "data" | "engine" | "environment";
-  /** May a task that failed with this be tried again on its own merits? */
+  /** Whether a task that failed with this error may be retried. */
   readonly retry: boolean;
   readonly doc: string;
 }
@@ -171,7 +171,7 @@ export const ERRORS = {
 /** One of the codes of docs/ERRORS.md. */
 export type ErrorCode = keyof typeof ERRORS;
 
-/** Where in the user's own files something happened. */
+/** A location in the user's source files. */
 export interface UserPlace {
   readonly file: string;
   /** 1-based. */
@@ -180,65 +180,75 @@ export interface UserPlace {
   readonly column: number;
 }
 
-/** What the user can look at to find the failing row. All optional: an error before any task has none of it. */
+/**
+ * Context that helps locate the failing row. All fields are optional, because an error can occur before any task runs.
+ */
 export interface ErrorDetails {
-  /** The line of the user's own code that it is about. */
+  /** The location in the user's code that the error refers to. */
   readonly place?: UserPlace | undefined;
-  /** The method whose function failed, or that was called wrongly. */
+  /** The method whose function failed, or that was called incorrectly. */
   readonly operator?: string | undefined;
   /** Which user function of the stage failed: an index that `PlannedStage.site` resolves on the driver. */
   readonly site?: number | undefined;
   /** The stage of the failed task. */
   readonly stageId?: number | undefined;
-  /** Its partition, from 0. */
+  /** The failed task's partition, starting at 0. */
   readonly partition?: number | undefined;
-  /** Its attempt, from 0. */
+  /** The failed task's attempt number, starting at 0. */
   readonly attempt?: number | undefined;
-  /** The failing record, shortened text. */
+  /** The failing record, as a truncated string. */
   readonly record?: string | undefined;
   /** For captures: the variable and the path to the value, e.g. `cfg.db.socket`. */
   readonly variable?: string | undefined;
-  /** From the variable to the value that cannot travel. */
+  /** The path from the variable to the value that cannot be serialized. */
   readonly path?: string | undefined;
-  /** Where the failed task ran. */
+  /** The executor that ran the failed task. */
   readonly executorId?: string | undefined;
 }
 
 const BRAND = Symbol.for("volley.error");
 
-/** Every rejection of Volley's API. Compare `code`; `VolleyError.is` holds across threads, realms and copies of the package. */
+/**
+ * The error type of all Volley API failures. Check `code` to identify the error. `VolleyError.is` works across threads,
+ * realms and copies of the package.
+ */
 export class VolleyError extends Error {
-  /** What went wrong: compare this, not the message. */
+  /** Identifies the error. Compare this instead of the message. */
   readonly code: ErrorCode;
-  /** Where, in which task, on which record. The message says it too, so it is not printed again. */
+  /** The source location, task and record. Not enumerable, because the message already includes this information. */
   declare readonly details: ErrorDetails;
 
-  /** `cause`: the error behind it; `details`: what is known of where. */
+  /** `cause` is the underlying error, and `details` describes where the error occurred. */
   constructor(code: ErrorCode, message: string, options: { cause?: unknown; details?: ErrorDetails } = {}) {
     super(message, options.cause === undefined ? undefined : { cause: options.cause });
     this.name = "VolleyError";
     this.code = code;
-    // Without a prototype: user code may have put a `get` into Object.prototype, and an error that cannot be made says nothing.
+    // The descriptors have no prototype, because a `get` that user code added to Object.prototype would make this
+    // constructor throw.
     Object.defineProperty(this, "details", { __proto__: null, value: options.details ?? {} } as PropertyDescriptor);
     Object.defineProperty(this, BRAND, { __proto__: null, value: true } as PropertyDescriptor);
     if (ERRORS[code].blame !== "engine") pointAtUser(this);
   }
 
-  /** Whether a value is a VolleyError (of a code), whichever thread, realm or copy of the package made it. */
+  /**
+   * Whether a value is a VolleyError, optionally with the given code, regardless of the thread, realm or package copy
+   * that created it.
+   */
   static is(value: unknown, code?: ErrorCode): value is VolleyError {
     if (typeof value !== "object" || value === null) return false;
     try {
       return BRAND in value && (code === undefined || (value as unknown as VolleyError).code === code);
     } catch {
-      // What user code throws may be a proxy whose traps throw: no error of ours.
+      // User code may throw a proxy whose traps throw. That is not a VolleyError.
       return false;
     }
   }
 }
 
 /**
- * Of errors that are not Volley's own the stack has the user's lines only. As a text, too: above the stack of an error that nobody catches Node prints the
- * line that made it, of a bundled file a screen of code.
+ * Reduces the stack to the user's frames, for errors not caused by the engine. Assigning the stack as a string also
+ * matters for uncaught errors: Node otherwise prints the source line that created the error, which in a bundle is a
+ * screenful of code.
  */
 function pointAtUser(error: VolleyError): void {
   try {
@@ -250,7 +260,7 @@ function pointAtUser(error: VolleyError): void {
       frames.push(`    at ${operator} (${place.file}:${place.line}:${place.column})`);
     error.stack = [`VolleyError [${error.code}]: ${error.message}`, ...frames].join("\n");
   } catch {
-    // User code has changed what texts and arrays can do: the stack stays as it was.
+    // User code may have patched string or array built-ins. Keep the original stack.
   }
 }
 
@@ -263,18 +273,18 @@ function deepStack(): string {
   return error.stack ?? "";
 }
 
-/** A user's (or any) error as data: how it crosses the wire. Never revived into code. */
+/** The serialized form of any error, as sent over the wire. It is never deserialized into code. */
 export interface ErrorImage {
   readonly name: string;
   readonly message: string;
   readonly stack?: string | undefined;
   readonly code?: string | undefined;
   readonly cause?: ErrorImage | undefined;
-  /** Own fields of the user's that are texts, numbers or booleans: `status: 503`. */
+  /** The error's own string, number and boolean properties, such as `status: 503`. */
   readonly fields?: Readonly<Record<string, string | number | boolean>> | undefined;
 }
 
-/** How many fields of an error travel: more than anybody gives one. */
+/** The maximum number of error properties that are serialized, which is more than errors normally have. */
 export const ERROR_FIELDS_MAX = 16;
 
 /** A task's or job's failure as data. */
@@ -283,7 +293,7 @@ export interface Failure {
   readonly message: string;
   readonly details: ErrorDetails;
   readonly cause?: ErrorImage | undefined;
-  /** For FETCH_FAILED: which map output could not be read, and from whom. */
+  /** For FETCH_FAILED, the map output that could not be read and the executor that was asked for it. */
   readonly fetch?:
     | { readonly shuffleId: number; readonly mapPartition: number; readonly executorId: string }
     | undefined;

@@ -1,15 +1,19 @@
 /**
- * What passes over the IPC channel between a local master and an executor process that it started: secrets travel here, never in argv,
- * the environment or a file. Both ends check with these schemas.
+ * IPC messages between a local master and the executor processes that it starts. Secrets are sent over this channel,
+ * never through argv, the environment or a file. Both ends validate messages with these schemas.
  *
- *   parent -> child  { type: "config", config }   the first message; the executor starts its server when it has it
- *                    { type: "stop", reason, timeoutMs }   end cleanly, after waiting at most timeoutMs for work that tasks left pending
- *   child -> parent  { type: "failed", code, message }   it cannot start or go on; the process ends after that
- *                    { type: "draining" }         it has received `stop` and is waiting for pending work
- *                    { type: "drained", warnings }   that wait is over; the warnings describe work that was cut off
+ * Parent to child:
+ * - `{ type: "config", config }`: the first message. The executor then starts its server.
+ * - `{ type: "stop", reason, timeoutMs }`: shut down cleanly, after waiting at most `timeoutMs` for work that tasks
+ *   left pending.
  *
- * The channel closing means that the driver is gone: the executor ends at once, removes `localDir`, and then `applicationDir` if that
- * is empty.
+ * Child to parent:
+ * - `{ type: "failed", code, message }`: the executor cannot start or continue, and is about to exit.
+ * - `{ type: "draining" }`: the executor has received `stop` and is waiting for pending work.
+ * - `{ type: "drained", warnings }`: that wait is over. The warnings describe work that was cut off.
+ *
+ * If the channel closes, the driver is gone. The executor exits immediately, removing `localDir` and then
+ * `applicationDir` if it is empty.
  */
 import { z } from "zod";
 import { ERRORS, type ErrorCode } from "./errors.js";
@@ -22,16 +26,19 @@ export const ExecutorConfigSchema = z.strictObject({
   /** `http://127.0.0.1:4040` (`https:` with `tls`), no path. */
   driverUrl: text,
   applicationId: text,
-  /** The application's executor secret: asked of whoever calls this executor, and shown to the driver and to other executors. */
+  /**
+   * The application's executor secret. Callers of this executor must present it, and the executor presents it to the
+   * driver and to other executors.
+   */
   secret: z.string().min(16).max(256),
   executorId: text,
   /** Unique for each process ever started under this id. */
   incarnation: text,
-  /** Address to bind to, port 0 always. */
+  /** The address to bind to. The port is always 0 (any free port). */
   host: text,
-  /** Over TLS, on both ends. */
+  /** Enables TLS on both ends of each connection. */
   tls: TlsSchema.optional(),
-  /** Without TLS `host` must be a loopback address, unless this says otherwise. */
+  /** Allows a non-loopback `host` without TLS. */
   insecure: z.boolean().optional(),
   slots: z.number().int().min(1).max(4096),
   /** Budget for blocks and execution together, in bytes. */
@@ -39,22 +46,28 @@ export const ExecutorConfigSchema = z.strictObject({
     .number()
     .int()
     .min(1 << 20),
-  /** V8 heap of one slot in MiB, blocks not counted; left out, a share of the machine's memory. */
+  /** The V8 heap size of one slot in MiB, excluding blocks. Defaults to a share of the machine's memory. */
   slotHeapMiB: z
     .number()
     .int()
     .min(32)
     .max(1 << 20)
     .optional(),
-  /** The file that the driver's NODE_EXTRA_CA_CERTS names, where the executor was started without that variable (late-certificates.ts). */
+  /**
+   * The file named by the driver's NODE_EXTRA_CA_CERTS, if the executor was started without that variable (see
+   * late-certificates.ts).
+   */
   extraCertificates: text.optional(),
-  /** How long it takes at most to leave when it is told to (SIGTERM): tasks may end, blocks go to others. 0: it ends at once. */
+  /**
+   * The grace period after SIGTERM, during which tasks may finish and blocks are migrated. With 0, the executor exits
+   * immediately.
+   */
   decommissionMs: z
     .number()
     .int()
     .min(0)
     .max(24 * 3600 * 1000),
-  /** This executor's own folder (made by it with 0700, removed by it at its end). */
+  /** This executor's private directory, which it creates with mode 0700 and removes on exit. */
   localDir: text,
   /** The application's folder, parent of `localDir`. */
   applicationDir: text,

@@ -1,12 +1,13 @@
 /**
- * The body of a message that carries bytes beside its JSON: `[u32 n][u32 length of each of the n frames][frames]`, little-endian.
- * The first is the UTF-8 JSON; the others are raw bytes that the JSON refers to by their index in the `frames` that `encodeFrames` takes and
- * `decodeFrames` gives (the JSON not counted). Content type: FRAMES_TYPE.
+ * The body format for messages that carry binary data along with JSON: `[u32 n][u32 length of each of the n
+ * frames][frames]`, little-endian. The first frame is the UTF-8 JSON. The others are raw bytes, which the JSON
+ * references by their index in the `frames` array of `encodeFrames` and `decodeFrames` (which excludes the JSON). The
+ * content type is FRAMES_TYPE.
  */
 import { VolleyError } from "./errors.js";
 
 export const FRAMES_TYPE = "application/x-volley-frames";
-/** A message of more frames than this is refused: no real one comes near. */
+/** Messages with more frames are rejected. Real messages stay far below this limit. */
 export const FRAMES_MAX = 1 << 20;
 
 const UTF8 = new TextDecoder("utf-8", { fatal: true });
@@ -22,7 +23,7 @@ export function encodeFrames(json: string, frames: readonly Uint8Array[]): Uint8
   return [new Uint8Array(head.buffer), text, ...frames];
 }
 
-/** Splits a body without copying. Throws PROTOCOL for anything that does not add up. */
+/** Splits a body into frames without copying. Throws PROTOCOL if the body is malformed. */
 export function decodeFrames(body: Uint8Array): { json: string; frames: Uint8Array[] } {
   const refuse = (why: string): never => {
     throw new VolleyError("PROTOCOL", `malformed frames: ${why}`);

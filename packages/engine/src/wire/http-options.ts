@@ -1,10 +1,13 @@
-/** How long the servers of driver and executors wait, and what else of HTTP is the same for all of them. */
+/** Timeouts and other HTTP settings shared by the driver and executor servers. */
 
 import { CONTROL_BYTES_MAX } from "./limits.js";
 
 /** For `http.createServer`. */
 export const SERVER_OPTIONS = {
-  /** How often Node looks for requests past their time-out: with the next, slow headers end within ten seconds. */
+  /**
+   * How often Node checks for timed-out requests. Together with `headersTimeout`, this drops slow headers within ten
+   * seconds.
+   */
   connectionsCheckingInterval: 1_000,
   headersTimeout: 8_000,
 } as const;
@@ -12,7 +15,7 @@ export const SERVER_OPTIONS = {
 /** For fastify. */
 export const APP_OPTIONS = {
   logger: false,
-  /** A body that arrives more slowly than this is given up. */
+  /** A request whose body takes longer than this to arrive is aborted. */
   requestTimeout: 30_000,
   /** Longer than any client keeps an idle socket, so that the server never closes one that is about to be used. */
   keepAliveTimeout: 72_000,

@@ -8,7 +8,10 @@ const CLOSE_BRACKET = 0x5d;
 const OPEN_BRACE = 0x7b;
 const CLOSE_BRACE = 0x7d;
 
-/** Nesting of a JSON text in one pass without recursion; a text that is no JSON gives some number. */
+/**
+ * Returns the nesting depth of a JSON string, in one pass and without recursion. The result is arbitrary for invalid
+ * JSON.
+ */
 export function jsonDepth(text: string): number {
   let depth = 0;
   let deepest = 0;
@@ -37,7 +40,9 @@ function endOfString(text: string, from: number): number {
   }
 }
 
-/** JSON.parse of a message from another process: refuses with PROTOCOL what is no JSON or nests too deep for recursive code. */
+/**
+ * Parses a JSON message from another process. Throws PROTOCOL if it is invalid or nested too deeply for recursive code.
+ */
 export function parseBoundedJson(text: string): unknown {
   if (jsonDepth(text) > JSON_DEPTH_MAX)
     throw new VolleyError("PROTOCOL", `a message nests deeper than ${JSON_DEPTH_MAX}`);

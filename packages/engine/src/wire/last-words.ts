@@ -1,25 +1,28 @@
 /**
- * What an executor process leaves behind when it dies: a small file in its folder, written over about ten times a second while tasks run, and read by
- * whoever started the process. It says what held the memory, and whose it was.
+ * An executor's crash report: a small file in its directory, overwritten about ten times a second while tasks run. If
+ * the executor dies, the process that started it reads the file to find out what was using the memory, and for which
+ * task.
  */
 import { z } from "zod";
 
 export const LAST_WORDS_FILE = "last-words.json";
-/** The file has this size always: shorter text is followed by spaces. One write, so that it is never half of one and half of another. */
+/**
+ * The fixed size of the file, padded with spaces. Each update is a single write, so the file never mixes two reports.
+ */
 export const LAST_WORDS_BYTES = 16 << 10;
-/** Busy slots that are told of: the largest. */
+/** The maximum number of busy slots in a report. Those using the most memory are listed. */
 export const LAST_WORDS_SLOTS_MAX = 32;
 
 const bytes = z.number().min(0);
 const count = z.number().int().min(0);
 
 export const LastWordsSchema = z.strictObject({
-  /** Of the whole process. */
+  /** The resident set size of the whole process. */
   rssBytes: bytes,
   budgetBytes: bytes,
   /** Cached blocks and map outputs in memory. */
   storageBytes: bytes,
-  /** What running tasks have reserved. */
+  /** Memory reserved by running tasks. */
   executionBytes: bytes,
   /** V8's limit for the heap of one slot. */
   heapLimitBytes: bytes,
@@ -28,12 +31,17 @@ export const LastWordsSchema = z.strictObject({
       z.strictObject({
         taskId: count,
         heapUsedBytes: bytes,
-        /** What V8 has taken for the heap: garbage and free pages too. */
+        /** The total heap size, including garbage and free pages. */
         heapBytes: bytes,
         externalBytes: bytes,
-        /** How long ago the slot had looked at its heap: long when it is deep in one call of a user function. */
+        /**
+         * Time since the slot last sampled its heap. It is large when the slot is stuck in one call of a user function.
+         */
         ageMs: bytes,
-        /** The table that it filled: rows, about how many bytes, and the operator among the sites of its stage. */
+        /**
+         * The table that the task was filling: its row count, its approximate size, and the operator's index in the
+         * stage's call sites.
+         */
         table: z.strictObject({ rows: count, bytes, site: count }).optional(),
       }),
     )

@@ -1,20 +1,20 @@
 /** Sizes that both ends of a connection must agree on. */
 
-/** A result of more bytes than this stays on its executor as a block; a smaller one rides in the report. */
+/** Larger results stay on the executor as a block. Smaller ones are sent inline in the report. */
 export const INLINE_RESULT_BYTES_MAX = 256 << 10;
-/** A report is buffered whole: an executor with more to tell sends several. */
+/** Reports are buffered in full, so an executor with more data sends several. */
 export const REPORT_BYTES_MAX = 256 << 20;
-/** A launch carries closure envelopes: what was captured and is too small to have become a broadcast. */
+/** A launch request includes closure envelopes, which hold captured values too small to be broadcast. */
 export const LAUNCH_BYTES_MAX = 512 << 20;
-/** Control messages in plain JSON: kills, removals, registrations, questions for locations. */
+/** The limit for plain JSON control messages: kills, removals, registrations and location lookups. */
 export const CONTROL_BYTES_MAX = 1 << 20;
-/** A broadcast of more bytes than this goes out in pieces of so many: Spark's broadcast.blockSize. */
+/** Larger broadcasts are split into pieces of this size, like Spark's broadcast.blockSize. */
 export const BROADCAST_PIECE_BYTES = 4 << 20;
-/** A block that goes from one executor to another in one request. */
+/** The limit for a block sent from one executor to another in a single request. */
 export const MOVED_BLOCK_BYTES_MAX = 2 ** 32 - 1;
-/** The index of a map output: a million reduce partitions. */
+/** The limit for a map output's index, enough for a million reduce partitions. */
 export const MAP_OUTPUT_INDEX_BYTES_MAX = 32 << 20;
-/** JSON nests no deeper in any message; deeper text is refused before it is parsed. */
+/** The maximum JSON nesting depth of any message. Deeper input is rejected before it is parsed. */
 export const JSON_DEPTH_MAX = 64;
 /** zlib's crc32 of a served block, in decimal. */
 export const CRC_HEADER = "x-volley-crc32";

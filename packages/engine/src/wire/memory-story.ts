@@ -1,17 +1,17 @@
-/** What held the memory, in words for who reads an OUT_OF_MEMORY. */
+/** Describes memory usage for OUT_OF_MEMORY error messages. */
 
 import type { LastWords } from "./last-words.js";
 
 type Slot = LastWords["slots"][number];
 
-/** Of a heap: a table with less is not what filled it. */
+/** A table smaller than this fraction of the heap is not considered the cause. */
 const TABLE_SHARE = 0.3;
-/** A slot passes by ten times a second: one that has not for so long is deep in one call of a function. */
+/** A slot reports ten times a second. One that has been silent for this long is stuck in a single function call. */
 const DEEP_MS = 500;
 
 const mib = (bytes: number) => `${Math.round(bytes / 2 ** 20)} MiB`;
 
-/** One line. `slot`: that of the task in question. */
+/** Returns a one-line description. `slot` is the slot that ran the failed task. */
 export function memoryStory(words: LastWords, slot: Slot | undefined): string {
   const { rssBytes, budgetBytes, storageBytes, executionBytes, heapLimitBytes } = words;
   const parts: string[] = [];

@@ -1,30 +1,35 @@
 /**
- * Every message between driver and executors, as zod schemas; both ends check with these. Change one and wire-version.test.ts
- * makes you raise WIRE_VERSION. Control is small JSON, bytes ride as frames (frames.ts) that the JSON names by index.
+ * Zod schemas for all messages between the driver and executors, validated on both ends. If you change one,
+ * wire-version.test.ts requires you to increment WIRE_VERSION. Control data is small JSON, and binary data is sent as
+ * frames (frames.ts) that the JSON references by index.
  *
- * Routes of an executor (called by the driver with the executor secret):
- *   POST /v1/launch   LaunchRequest + frames -> LaunchReply + frames, which brings the results of tasks that take no time; others come by /v1/report
- *   POST /v1/kill     KillRequest
- *   POST /v1/remove   RemoveRequest (blocks of RDDs, shuffles, broadcasts)
- *   GET  /v1/blocks/:name[?range=from-until]   raw bytes (called by executors and the driver)
- *   PUT  /v1/blocks/:name      a cached partition, from another executor (body: bytes, header: their crc32, query: level)
- *   PUT  /v1/outputs/:name     a map output, from an executor that leaves (body: a MapOutputIndex, of query `index` bytes, then the bytes)
- *   POST /v1/segments SegmentsRequest -> SegmentsReply + frames (called by executors)
- *   POST /v1/stop     StopRequest
- * Routes of the driver (called by executors):
- *   POST /v1/register RegisterRequest -> RegisterReply
- *   POST /v1/report   ReportRequest + frames -> ReportReply   (task ends, block changes; also the heartbeat)
- *   GET  /v1/blocks/:name[?range=from-until]      source, broadcast and class blocks; 300 for a broadcast to be fetched in pieces
- *   POST /v1/pieces   PiecesRequest -> PiecesReply (which piece of a broadcast to fetch next, and from whom)
- *   POST /v1/locations LocationsRequest -> LocationsReply (where blocks and map outputs are)
- *   POST /v1/locks    LockRequest -> LockReply (whether a task may compute a cached partition; released by a report)
+ * Executor routes (called by the driver with the executor secret):
+ * - POST /v1/launch: LaunchRequest + frames -> LaunchReply + frames. The reply includes the results of tasks that
+ *   finish immediately; other results are sent to /v1/report.
+ * - POST /v1/kill: KillRequest
+ * - POST /v1/remove: RemoveRequest (blocks of RDDs, shuffles and broadcasts)
+ * - GET /v1/blocks/:name[?range=from-until]: raw bytes (called by executors and the driver)
+ * - PUT /v1/blocks/:name: a cached partition from another executor (body: bytes, header: their crc32, query: level)
+ * - PUT /v1/outputs/:name: a map output from a decommissioning executor (body: a MapOutputIndex, whose byte length is
+ *   the query parameter `index`, followed by the data)
+ * - POST /v1/segments: SegmentsRequest -> SegmentsReply + frames (called by executors)
+ * - POST /v1/stop: StopRequest
+ *
+ * Driver routes (called by executors):
+ * - POST /v1/register: RegisterRequest -> RegisterReply
+ * - POST /v1/report: ReportRequest + frames -> ReportReply (task ends and block changes; also the heartbeat)
+ * - GET /v1/blocks/:name[?range=from-until]: source, broadcast and class blocks. Responds with 300 for a broadcast that
+ *   must be fetched in pieces.
+ * - POST /v1/pieces: PiecesRequest -> PiecesReply (which broadcast piece to fetch next, and from where)
+ * - POST /v1/locations: LocationsRequest -> LocationsReply (locations of blocks and map outputs)
+ * - POST /v1/locks: LockRequest -> LockReply (whether a task may compute a cached partition; released by a report)
  */
 
 import { z } from "zod";
 import { ERROR_FIELDS_MAX, ERRORS, type ErrorCode, type ErrorImage } from "./errors.js";
 
 export const WIRE_VERSION = 18;
-/** Figures of one task: a few dozen, and the driver keeps them with its events. */
+/** The maximum number of metrics per task. Tasks have a few dozen, and the driver retains them with its events. */
 const METRICS_MAX = 256;
 
 const count = z.number().int().min(0).max(Number.MAX_SAFE_INTEGER);
@@ -89,7 +94,10 @@ export const FileSplitSchema = z.strictObject({
   codec: z.enum(["gzip", "deflate", "zstd", "bzip2", "brotli"]).optional(),
   fileLength: count,
 });
-/** A task's inputs are a flat table whose entries name each other by index: however deep pipelines nest, the JSON does not. */
+/**
+ * A task's inputs are a flat table whose entries reference each other by index, so the JSON stays shallow however
+ * deeply pipelines nest.
+ */
 export const TaskInputSchema = z.discriminatedUnion("kind", [
   z.strictObject({ kind: z.literal("partition"), partition: count }),
   z.strictObject({ kind: z.literal("block"), block: BlockIdSchema }),
@@ -124,12 +132,12 @@ export const TaskSpecSchema = z.strictObject({
   spills: z.array(count).optional(),
 });
 
-/** Where one map output lies: its attempt's block on one executor, and the byte range of each reduce partition. */
+/** The location of one map output: its attempt's block on an executor, and the byte range of each reduce partition. */
 export const MapStatusSchema = z.strictObject({
   mapPartition: count,
   attempt: count,
   executorId: shortText,
-  /** As in MapOutput. Left out with the offsets when all outputs are on the executor that asks. */
+  /** As in MapOutput. Omitted, along with the offsets, when all outputs are on the requesting executor. */
   partitions: z.array(count).optional(),
   offsets: z.array(count),
 });
@@ -145,7 +153,10 @@ export const LocationsReplySchema = z.strictObject({
     z.strictObject({
       shuffleId: count,
       outputs: z.array(MapStatusSchema),
-      /** Every map partition has an output in `outputs`. A reader that cannot know how many there are must not take a part for the whole. */
+      /**
+       * Whether `outputs` covers every map partition. Readers do not know the partition count, so they need this to
+       * detect a partial list.
+       */
       complete: z.boolean(),
     }),
   ),
@@ -157,20 +168,29 @@ export const LaunchRequestSchema = z.strictObject({
   seq: count,
   /** Closure envelopes the executor has not been sent yet. */
   envelopes: z.array(z.strictObject({ envelopeId: count, frame: frameIndex })),
-  /** Stages it has not been sent yet. */
+  /** Stages that have not been sent to this executor yet. */
   stages: z.array(StageSpecSchema),
   tasks: z.array(TaskSpecSchema),
-  /** Shuffles that these tasks read. A version is raised when an output is lost: locations learned under a lower one must not be used. */
+  /**
+   * The shuffles that these tasks read. The version is incremented when an output is lost, which invalidates locations
+   * fetched under a lower version.
+   */
   shuffles: z.array(z.strictObject({ shuffleId: count, version: count })),
-  /** Where some of these shuffles lie; its blocks are the cached partitions that these tasks read and only others have. Without it, the executor asks. */
+  /**
+   * Locations of some of these shuffles. `blocks` lists the cached partitions that these tasks read and that only other
+   * executors hold. If omitted, the executor requests the locations.
+   */
   locations: LocationsReplySchema.optional(),
-  /** Slices given to parallelize that these tasks read. What is not here is fetched. */
+  /** Slices passed to parallelize that these tasks read. Slices not included here are fetched. */
   slices: z.array(z.strictObject({ rddId: count, partition: count, frame: frameIndex })).optional(),
-  /** Other tasks wait at the driver for a slot: it wants to know at once when one is free. */
+  /** More tasks are waiting on the driver, so the executor should report a free slot immediately. */
   moreWait: z.boolean().optional(),
-  /** Reports numbered below this have arrived. With it, the next one may come with the answer to this launch. */
+  /**
+   * Acknowledges all reports with a lower sequence number. If set, the next report may be included in the reply to this
+   * launch.
+   */
   heard: count.optional(),
-  /** What is over and may be forgotten. */
+  /** Stages and envelopes that are no longer needed and can be freed. */
   forgetStages: z.array(count),
   forgetEnvelopes: z.array(count),
 });
@@ -198,7 +218,7 @@ export const RegisterRequestSchema = z.strictObject({
   memoryBytes: count,
   pid: count,
 });
-/** What is read of a registration first: another version's message may look otherwise. */
+/** The part of a registration that is parsed first, because the rest may differ in another wire version. */
 export const SpokenVersionSchema = z.looseObject({ wireVersion: count });
 export const RegisterReplySchema = z.strictObject({
   epoch: count,
@@ -208,7 +228,7 @@ export const RegisterReplySchema = z.strictObject({
 
 export const MetricsSchema = z.preprocess(
   (metrics, context) => {
-    // Counted before any is looked at: to check a million of them takes seconds.
+    // Check the count first, because validating a million entries takes seconds.
     if (typeof metrics !== "object" || metrics === null || Object.keys(metrics).length <= METRICS_MAX) return metrics;
     context.addIssue("more figures than a task has");
     return z.NEVER;
@@ -251,11 +271,11 @@ export const TaskEndSchema = z.discriminatedUnion("outcome", [
 ]);
 export const BlockChangeSchema = z.strictObject({
   block: BlockIdSchema,
-  /** "gone" or where it is now. */
+  /** The block's new location, or "gone" if it was removed. */
   where: z.enum(["memory", "disk", "gone"]),
   bytes: count,
 });
-/** A map output that this executor, which leaves, has given to another, who has it. */
+/** A map output that this decommissioning executor has finished migrating to another executor. */
 export const OutputMoveSchema = z.strictObject({
   shuffleId: count,
   mapPartition: count,
@@ -279,7 +299,10 @@ export const ReportRequestSchema = z.strictObject({
   status: z
     .strictObject({ memoryUsedBytes: count, memoryBytes: count, rssBytes: count, runningTaskIds: z.array(count) })
     .optional(),
-  /** In every report of one that leaves: it will be gone after so many milliseconds, or is about to go. */
+  /**
+   * Included in every report from a decommissioning executor: it exits after `graceMs` milliseconds, or right away if
+   * `hasLeft` is set.
+   */
   leaving: z.strictObject({ graceMs: count, hasLeft: z.boolean() }).optional(),
   moved: z.array(OutputMoveSchema).optional(),
   released: z.array(LockReleaseSchema).optional(),
@@ -313,21 +336,21 @@ export const LockReplySchema = z.strictObject({
   /** Executors that have a copy of the partition. */
   holders: z.array(ExecutorAddressSchema),
 });
-/** Which piece of a broadcast is this executor to fetch next? With all that it has, and what is on its way to it. */
+/** Asks which broadcast piece to fetch next. Lists the pieces that the executor has and those that it is fetching. */
 export const PiecesRequestSchema = z.strictObject({
   executorId: shortText,
   epoch: count,
   broadcastId: count,
   has: z.array(count),
-  /** Without `from`: from the driver. */
+  /** `from` is omitted for a fetch from the driver. */
   fetching: z.array(z.strictObject({ piece: count, from: shortText.optional() })),
-  /** Executors that could not give what they were said to have. */
+  /** Executors that failed to serve a piece that they were said to have. */
   distrusts: z.array(shortText),
 });
 export const PiecesReplySchema = z.strictObject({
-  /** Of the whole broadcast. */
+  /** The size of the whole broadcast. */
   bytes: count,
-  /** Of each piece but the last. */
+  /** The size of each piece except the last. */
   pieceBytes: count.min(1),
   assignment: z.discriminatedUnion("kind", [
     z.strictObject({ kind: z.literal("piece"), piece: count, crc32: count, from: ExecutorAddressSchema.optional() }),
@@ -336,16 +359,26 @@ export const PiecesReplySchema = z.strictObject({
   ]),
 });
 
-/** Asks an executor for one reduce partition's segment of each of these map outputs, in this order: for the chunk of it that begins at its byte `from`, the first by default. */
+/**
+ * Requests one reduce partition's segment from each of these map outputs, in order. For each segment, the executor
+ * returns the chunk that starts at byte `from`, by default the first chunk.
+ */
 export const SegmentsRequestSchema = z.strictObject({
   shuffleId: count,
   reducePartition: count,
   outputs: z.array(z.strictObject({ mapPartition: count, attempt: count, from: count.optional() })),
 });
-/** For each output asked for: the chunk's checksum, as the map task took it, or null when that output is not here. Chunk n is frame n; a missing one is an empty frame. */
+/**
+ * For each requested output, the chunk's checksum as computed by the map task, or null if the executor does not have
+ * the output. Chunk n is frame n, and a missing chunk is an empty frame.
+ */
 export const SegmentsReplySchema = z.strictObject({ checksums: z.array(count.nullable()) });
 
-/** What a map output is made of: the partitions that have a segment if not all have, byte offsets, each segment's checksum; the same of the chunks, if a segment has several. Goes before its bytes. */
+/**
+ * The index of a map output, sent before its data: the partitions that have a segment (omitted if all do), and the
+ * segments' byte offsets and checksums. If a segment has several chunks, `chunks` holds the chunks' offsets and
+ * checksums.
+ */
 export const MapOutputIndexSchema = z.strictObject({
   partitions: z.array(count).optional(),
   offsets: z.array(count),

@@ -1,6 +1,6 @@
 /**
- * TLS between driver and executors: both ends show a certificate and check the other's against one authority, and whoever dials also checks that
- * the name it dialled is the certificate's. The secrets are asked for all the same.
+ * Mutual TLS between the driver and executors. Both ends present a certificate and verify the peer's against one CA,
+ * and the client also verifies the host name. The secrets are still required.
  */
 
 import { z } from "zod";
@@ -10,13 +10,15 @@ const pem = z
   .min(1)
   .max(1 << 18);
 
-/** PEM texts: this end's private key and certificate, and the authority that signed both ends' certificates. */
+/** PEM strings: this end's private key and certificate, and the CA that signed both ends' certificates. */
 export const TlsSchema = z.strictObject({ key: pem, cert: pem, ca: pem });
 export type Tls = z.infer<typeof TlsSchema>;
 
-/** Every Node that Volley runs on has it, and it leaves nothing to choose wrongly. */
+/** All supported Node versions have TLS 1.3, and it has no weak options to misconfigure. */
 const VERSION_MIN = "TLSv1.3";
-/** A connection that says nothing during its handshake is dropped after so long, as one that is slow with its headers. */
+/**
+ * A connection that stalls during the handshake is dropped after this time, like one that is slow to send its headers.
+ */
 const HANDSHAKE_TIMEOUT_MS = 8_000;
 
 /** For `tls.connect`. */
@@ -30,15 +32,15 @@ export function serverTls({ key, cert, ca }: Tls) {
   return { key, cert, ca, minVersion: VERSION_MIN, handshakeTimeout: HANDSHAKE_TIMEOUT_MS, ...asked } as const;
 }
 
-/** Of Node's codes for certificates that do not verify: how many there are is not fixed, their beginnings are. */
+/** Matches Node's certificate verification error codes by prefix, because the set of codes is not fixed. */
 const REFUSED =
   /^(CERT_|ERR_TLS_|ERR_SSL_|UNABLE_TO_|SELF_SIGNED_CERT|DEPTH_ZERO_|INVALID_CA|PATH_LENGTH_|CRL_|HOSTNAME_MISMATCH|EPROTO$)/;
 
-/** Why the other end's certificate, or its way to speak, was refused; undefined for any other error. */
+/** Returns the reason why the peer's certificate or protocol was rejected, or undefined for any other error. */
 export function tlsRefusal(error: unknown): string | undefined {
   const { code, message } = error as { code?: unknown; message?: unknown };
   return typeof code === "string" && REFUSED.test(code) ? `${code}: ${String(message)}` : undefined;
 }
 
-/** What is known of a socket that the other end closes without a word: under TLS that is how a certificate is refused. */
+/** A hint for a socket that the peer closed without a response, which is how TLS rejects a client certificate. */
 export const CLOSED_HINT = "the connection was closed without an answer, as it is when a certificate is not accepted";

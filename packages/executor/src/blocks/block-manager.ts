@@ -1,12 +1,12 @@
 /**
- * All blocks that this executor holds, wherever they lie.
+ * Manages all blocks on this executor, in memory and on disk.
  *
- * Terms: a cached partition (`rdd_`) may be evicted, to disk when its level says so; a map output (`shuffle_`) and a large result
- * (`result_`) are kept until they are removed, on disk when memory is short; copies of the driver's blocks are dropped first, they can
- * be fetched again.
+ * A cached partition (`rdd_`) can be evicted, to disk if its storage level allows. Map outputs (`shuffle_`) and large
+ * results (`result_`) are kept until they are removed, on disk if memory is short. Copies of the driver's blocks are
+ * simply dropped on eviction, because they can be fetched again.
  *
- * When changing this: memory is counted before a block is there and given back once; a block can be read while it moves to disk; the
- * driver hears of every change of a cached partition.
+ * Invariants: memory is reserved before a block is stored and released exactly once; a block stays readable while it
+ * moves to disk; every change to a cached partition is reported to the driver.
  */
 
 import { assert } from "@volley/engine/lib/assert.js";
@@ -24,13 +24,13 @@ import type { DiskStore } from "./disk-store.js";
 import type { MemoryStore } from "./memory-store.js";
 import { allocateShared } from "./shared-memory.js";
 
-/** Which segments a map output is made of, and which chunks they are made of where one has several. */
+/** The index of a map output: its segments, and their chunks if a segment has more than one. */
 export type MapOutputIndex = Pick<MapOutput, "partitions" | "offsets" | "checksums" | "chunks">;
 
 export interface BlockListener {
-  /** A cached partition came, moved or went. */
+  /** A cached partition was added, moved or removed. */
   cachedChanged(change: BlockChange): void;
-  /** A map output moved or went: nobody should hold on to its bytes. */
+  /** A map output was moved or removed, so references to its bytes should be dropped. */
   outputsChanged(): void;
 }
 
@@ -41,7 +41,7 @@ interface Placement {
   readonly useDisk: boolean;
 }
 
-/** Rounds of eviction for one block: others may take what came free, but not for ever. */
+/** Limits the eviction rounds for one block, since other callers may take the freed memory first. */
 const EVICTION_ROUNDS_MAX = 8;
 
 const KEPT: Placement = { group: undefined, onEvict: "disk", useMemory: true, useDisk: true };
@@ -51,13 +51,13 @@ export class BlockManager {
   readonly #memory: MemoryStore;
   readonly #disk: DiskStore;
   readonly #mapOutputs = new Map<string, MapOutputIndex>();
-  /** Of the cached partitions that are here. */
+  /** Storage levels of the cached partitions on this executor. */
   readonly #levels = new Map<string, StorageLevel>();
   /** Locally checkpointed RDDs whose running tasks may still have a storage level without disk. */
   readonly #diskRddIds = new Set<number>();
   readonly #listener: BlockListener;
   readonly #cachedUnderWay = new Map<string, Promise<"memory" | "disk" | undefined>>();
-  /** Those whose write was not over at once; `removed` when the block was removed meanwhile. */
+  /** Puts that could not complete synchronously. `removed` is set if the block is removed in the meantime. */
   readonly #putsUnderWay = new Map<string, { removed: boolean }>();
 
   constructor(memory: MemoryStore, disk: DiskStore, listener: BlockListener) {
@@ -77,7 +77,7 @@ export class BlockManager {
     return file === undefined ? undefined : { at: "disk", ...file };
   }
 
-  /** The chunk of a segment that begins at its byte `from`; undefined when this attempt's output is not here. */
+  /** Returns the chunk of a segment that starts at byte `from`, or undefined if this attempt's output is not here. */
   segment(name: string, reducePartition: number, from = 0): SegmentPart | undefined {
     const output = this.mapOutput(name);
     if (output === undefined || !(segmentOf(output.partitions, reducePartition) + 1 < output.offsets.length))
@@ -85,14 +85,14 @@ export class BlockManager {
     return segmentParts(output, reducePartition).find(({ offset }) => offset === from);
   }
 
-  /** A map output with its index; undefined when this attempt's output is not here. */
+  /** Returns a map output with its index, or undefined if this attempt's output is not here. */
   mapOutput(name: string): Omit<LocalOutput, "mapPartition"> | undefined {
     const index = this.#mapOutputs.get(name);
     const place = index === undefined ? undefined : this.place(name);
     return index === undefined || place === undefined ? undefined : { ...index, place };
   }
 
-  /** Keeps a cached partition if its level and the memory allow. */
+  /** Stores a cached partition if its storage level and the available memory allow. */
   async putCached(id: BlockId & { kind: "rdd" }, bytes: Uint8Array, requested: StorageLevel): Promise<boolean> {
     const name = blockName(id);
     const level = this.#diskRddIds.has(id.rddId) ? withDisk(requested) : requested;
@@ -103,7 +103,7 @@ export class BlockManager {
     const { useMemory, useDisk } = level;
     const onEvict = useDisk ? "disk" : "drop";
     const placement: Placement = { group: `rdd_${id.rddId}`, onEvict, useMemory, useDisk };
-    // A disk that cannot be written to is a cache without room.
+    // Treat a failed disk write like a full cache.
     const put = this.#put(name, bytes, placement).catch(() => undefined);
     this.#cachedUnderWay.set(name, put);
     const where = await put;
@@ -133,7 +133,7 @@ export class BlockManager {
     if (entry !== undefined) entry.onEvict = "disk";
   }
 
-  /** Throws when there is no room on disk either. */
+  /** Throws if the output fits neither in memory nor on disk. */
   async putMapOutput(
     id: BlockId & { kind: "shuffle" },
     output: MapOutputIndex & Pick<MapOutput, "bytes">,
@@ -145,7 +145,7 @@ export class BlockManager {
     this.#mapOutputs.set(name, sharedIndex(output));
   }
 
-  /** The same of one that comes piece by piece, straight to disk. */
+  /** Like `putMapOutput`, but streams the output straight to disk. */
   async writeMapOutput(
     id: BlockId & { kind: "shuffle" },
     pieces: AsyncIterable<Uint8Array>,
@@ -157,22 +157,22 @@ export class BlockManager {
     this.#mapOutputs.set(name, sharedIndex(index));
   }
 
-  /** Of a map output that is here. */
+  /** Returns the index of a local map output. */
   outputIndex(name: string): MapOutputIndex | undefined {
     return this.#mapOutputs.get(name);
   }
 
-  /** Of a cached partition that is here. */
+  /** Returns the storage level of a local cached partition. */
   levelOf(name: string): StorageLevel | undefined {
     return this.#levels.get(name);
   }
 
-  /** Cached partitions and map outputs: what others can use when this executor leaves. */
+  /** Returns the blocks to migrate when this executor is decommissioned: cached partitions and map outputs. */
   movable(): string[] {
     return [...this.#levels.keys(), ...this.#mapOutputs.keys()];
   }
 
-  /** Are there results that the driver has not fetched? */
+  /** Whether there are task results that the driver has not fetched yet. */
   hasResults(): boolean {
     for (const { name } of this.#memory.candidates()) if (name.startsWith("result_")) return true;
     for (const name of this.#disk.names()) if (name.startsWith("result_")) return true;
@@ -183,20 +183,20 @@ export class BlockManager {
     await this.#put(blockName(id), bytes, KEPT);
   }
 
-  /** A copy of a block whose home is the driver; not keeping it is no failure. */
+  /** Caches a copy of a block that the driver owns. It is not an error if the copy does not fit. */
   async putCopy(id: BlockId, bytes: Uint8Array): Promise<void> {
     const name = blockName(id);
     if (this.place(name) === undefined) await this.#put(name, bytes, REFETCHABLE);
   }
 
-  /** For execution, which may push cached blocks back to their guaranteed share and no further (Spark's storageFraction). */
+  /** Frees memory for execution, evicting blocks only down to storage's guaranteed share (Spark's storageFraction). */
   async makeRoomForExecution(bytes: number): Promise<boolean> {
     const spare = this.#memory.storedBytes - this.#memory.budgetBytes * STORAGE_SHARE;
     if (this.#memory.shortOf(bytes) > Math.max(0, spare)) return false;
     return this.makeRoom(bytes);
   }
 
-  /** Evicts until so many bytes are free; false when that cannot be. */
+  /** Evicts blocks until `bytes` are free. Returns false if that is not possible. */
   async makeRoom(bytes: number, group?: string): Promise<boolean> {
     for (let round = 0; round < EVICTION_ROUNDS_MAX; round++) {
       const short = this.#memory.shortOf(bytes);
@@ -209,19 +209,19 @@ export class BlockManager {
   }
 
   /**
-   * For what must be kept on a disk that is full: cached partitions there go, they can be computed again. Resolves when their files are gone; false when there
-   * were none.
+   * Frees space on a full disk by deleting the cached partitions there, which can be recomputed. Resolves once their
+   * files are deleted, with false if there were none.
    */
   async makeDiskRoom(): Promise<boolean> {
     const cached = [...this.#disk.names()].filter((name) => parseBlockName(name)?.kind === "rdd");
     const removals = cached.map((name) => {
       const bytes = this.#disk.get(name)?.length ?? 0;
       const removed = this.#disk.remove(name);
-      // One that is in memory too, since it was put again, stays.
+      // A partition that was stored again and is also in memory is still available.
       if (this.#memory.peek(name) === undefined) this.#tell(name, "gone", bytes);
       return removed;
     });
-    // A file that is gone already makes room as well.
+    // A file that is already missing counts as freed space too.
     await Promise.allSettled(removals);
     return cached.length > 0;
   }
@@ -236,7 +236,7 @@ export class BlockManager {
     return inMemory || onDisk;
   }
 
-  /** A cached partition on disk cannot be read: the driver must not count on it. */
+  /** Drops a cached partition whose file cannot be read, and reports the loss to the driver. */
   lose(name: string): void {
     const file = this.#disk.get(name);
     if (file === undefined || parseBlockName(name)?.kind !== "rdd") return;
@@ -244,7 +244,7 @@ export class BlockManager {
     this.#tell(name, "gone", file.length);
   }
 
-  /** Removes all blocks whose id passes. */
+  /** Removes all blocks whose id satisfies `test`. */
   removeWhere(test: (id: BlockId) => boolean): void {
     const names = [...this.#memory.candidates()].map(({ name }) => name);
     for (const name of [...names, ...this.#disk.names(), ...this.#putsUnderWay.keys()]) {
@@ -274,7 +274,7 @@ export class BlockManager {
     }
   }
 
-  /** A cached partition does not push out others: each is as good as the next, and all may be wanted. */
+  /** Writes a block to disk. A cached partition never displaces others there, because all are equally useful. */
   async #write(name: string, bytes: Uint8Array): Promise<void> {
     const mayPush = parseBlockName(name)?.kind !== "rdd";
     for (;;) {
@@ -288,13 +288,13 @@ export class BlockManager {
   }
 
   #keep(name: string, bytes: Uint8Array, placement: Placement): "memory" {
-    // A copy of a driver's block may have been put twice while one waited for room.
+    // A copy of a driver block may have been stored by another put while this one waited for memory.
     if (this.#memory.peek(name) !== undefined) this.#memory.unreserve(bytes.byteLength);
     else this.#memory.set(name, { bytes, group: placement.group, onEvict: placement.onEvict, moving: false });
     return this.#tell(name, "memory", bytes.byteLength);
   }
 
-  /** At the moment of the change, so that what the driver hears is in the order in which it happened. */
+  /** Must be called at the moment of the change, so that the driver receives changes in order. */
   #tell<W extends BlockChange["where"]>(name: string, where: W, bytes: number): W {
     const block = parseBlockName(name);
     if (where === "gone") this.#levels.delete(name);
@@ -313,11 +313,11 @@ export class BlockManager {
         where = "disk";
       } catch {
         entry.moving = false;
-        // Nobody else has a map output or a result: it stays. A cached partition can be computed again.
+        // Keep map outputs and results, which have no other copy. A cached partition can be recomputed.
         if (parseBlockName(name)?.kind !== "rdd") return;
       }
       if (this.#memory.peek(name) !== entry) {
-        // Removed while it was written.
+        // The block was removed while it was being written.
         this.#disk.delete(name);
         return;
       }
@@ -328,7 +328,7 @@ export class BlockManager {
   }
 }
 
-/** The index of a map output where every slot can read it without a copy. */
+/** Copies a map output's index to shared memory, so that every slot can read it without copying. */
 function sharedIndex({ chunks, ...segments }: MapOutputIndex): MapOutputIndex {
   return { ...onShared(segments), chunks: chunks && onShared(chunks) };
 }

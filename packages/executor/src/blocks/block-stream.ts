@@ -3,12 +3,12 @@ import { type FileHandle, open } from "node:fs/promises";
 import { Readable } from "node:stream";
 import type { BlockPlace } from "../task/slot-messages.js";
 
-/** A planted link is not followed. */
+/** O_NOFOLLOW guards against symlink attacks. */
 const FLAGS = constants.O_RDONLY | constants.O_NOFOLLOW;
 
 type OnDisk = BlockPlace & { readonly at: "disk" };
 
-/** The bytes of a block, or of a part of one, that lies on disk; of `file`, which it closes, when that is open already. */
+/** Streams a block, or a range of one, from disk. If an open `file` is passed, it is used and then closed. */
 export function streamOf(place: OnDisk, file?: FileHandle): Readable {
   const range = { start: place.offset, end: place.offset + place.length - 1 };
   if (place.length === 0) {
@@ -16,16 +16,19 @@ export function streamOf(place: OnDisk, file?: FileHandle): Readable {
     return Readable.from([]);
   }
   if (file !== undefined) return createReadStream("", { fd: file, ...range });
-  // A number where the types know names only.
+  // Node accepts numeric flags, but its types only allow strings.
   return createReadStream(place.path, { flags: FLAGS as unknown as string, ...range });
 }
 
-/** The file of a block, for who must know that it is there before he says so; undefined when it is gone, or something else is in its place. */
+/**
+ * Opens a block's file, so that the caller can check that it exists before responding. Returns undefined if the file is
+ * missing or cannot be opened.
+ */
 export async function openBlock(place: OnDisk): Promise<FileHandle | undefined> {
   try {
     return await open(place.path, FLAGS);
   } catch {
-    // Whatever the reason is: these bytes cannot be had here.
+    // Whatever the cause, the block is not available here.
     return undefined;
   }
 }

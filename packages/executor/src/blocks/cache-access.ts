@@ -26,7 +26,7 @@ export interface CacheAccessParts {
   readonly client: BlockClient;
   readonly requestLock: (request: Omit<LockRequest, "executorId" | "epoch">) => Promise<LockReply>;
   readonly releaseLock: (release: LockRelease) => void;
-  /** Sends the further copies that the storage level asks for. */
+  /** Sends the additional replicas that the storage level requires. */
   readonly replicate: (name: string, bytes: Uint8Array, level: StorageLevel) => Promise<void>;
 }
 

@@ -1,4 +1,4 @@
-/** Blocks on this executor's disk: one file a block, named by its id, in a folder that nobody else can read. */
+/** Stores blocks on the executor's disk, one file per block, named by block id, in a private directory. */
 
 import { constants, mkdirSync, renameSync } from "node:fs";
 import { type FileHandle, open, rename, rm, unlink } from "node:fs/promises";
@@ -21,17 +21,17 @@ export class DiskStore {
     this.#folder = folder;
   }
 
-  /** No fsync: what is lost with the machine is computed again. A failed write leaves nothing. */
+  /** Does not fsync, because data lost with the machine is recomputed. A failed write leaves no file behind. */
   async write(name: string, bytes: Uint8Array): Promise<void> {
     await this.writePieces(name, [bytes]);
   }
 
-  /** The same of a block that comes piece by piece; what `pieces` throws leaves nothing either. */
+  /** Like `write`, for a block that arrives in chunks. Leaves no file behind if `pieces` throws. */
   async writePieces(name: string, pieces: Iterable<Uint8Array> | AsyncIterable<Uint8Array>): Promise<void> {
     assert(parseBlockName(name) !== undefined, "files are named by block ids only");
     this.#makeFolder();
     const path = join(this.#folder, name);
-    // Readers of a file that is replaced go on with the old one.
+    // Write and then rename, so that readers of a replaced file can keep reading the old one.
     const scratch = `${path}.${++this.#writes}`;
     const flags = constants.O_WRONLY | constants.O_CREAT | constants.O_EXCL | constants.O_NOFOLLOW;
     const file = await open(scratch, flags, 0o600);
@@ -58,7 +58,7 @@ export class DiskStore {
     mkdirSync(this.#folder, { recursive: true, mode: 0o700 });
   }
 
-  /** Takes over a file of this folder's disk that is whole already. */
+  /** Takes ownership of a complete file, which must be on the same file system as the store. */
   adopt(name: string, file: MapOutputFile): void {
     assert(parseBlockName(name) !== undefined, "files are named by block ids only");
     this.#makeFolder();
@@ -71,16 +71,16 @@ export class DiskStore {
     return this.#files.get(name);
   }
 
-  /** At once for whoever asks; the file goes meanwhile. */
+  /** Removes the block immediately and deletes its file in the background. */
   delete(name: string): boolean {
     const there = this.#files.has(name);
     this.remove(name).catch(() => {
-      // The folder goes with the executor in any case.
+      // The directory is deleted anyway when the executor stops.
     });
     return there;
   }
 
-  /** Resolves when the file is gone. Whoever has it open reads on. */
+  /** Resolves when the file is deleted. Readers that already have it open are not affected. */
   async remove(name: string): Promise<void> {
     const file = this.#files.get(name);
     if (file === undefined) return;

@@ -1,6 +1,7 @@
 /**
- * V8's collector, which only a flag lays open. The flag is set for a moment, when a thread first needs it: under other flags than those that Node was built with,
- * V8 refuses the compiled code of Node's own modules, and each thread takes twice as long to start.
+ * Access to V8's garbage collector, which requires `--expose-gc`. The flag is set only briefly, when a thread first
+ * needs the collector. While flags differ from those Node was built with, V8 rejects the code cache of Node's built-in
+ * modules, and threads take twice as long to start.
  */
 
 import { setFlagsFromString } from "node:v8";
@@ -10,19 +11,19 @@ import { keepingHiddenClasses } from "./hidden-classes.js";
 
 type Collector = (options?: { type: "minor" }) => void;
 
-/** Flags are the process's: each other thread may take this one back once, just when it is needed here. */
+/** V8 flags are process-wide, so each other thread may reset the flag once, just as this thread needs it. */
 const TRIES_MAX = 10_000;
 
 let collector: Collector | undefined;
 
-/** Of this thread's young generation: about a millisecond. */
+/** Runs a minor GC in this thread, which takes about a millisecond. */
 export function collectYoung(): void {
   keepingHiddenClasses(() => exposed()({ type: "minor" }));
 }
 
-/** Of this thread's whole heap. */
+/** Runs a full GC in this thread. */
 export function collectWhole(): void {
-  // Without options: "major" is not understood by the V8 of Node 20, which then makes a young one.
+  // Pass no options: V8 in Node 20 does not recognize "major" and would run a minor GC.
   keepingHiddenClasses(() => exposed()());
 }
 

@@ -1,4 +1,4 @@
-/** What becomes of blocks that other executors give to this one. */
+/** Stores the blocks that other executors push to this one. */
 
 import { type BlockId, blockName } from "@volley/engine/task/block-id.js";
 import type { StorageLevel } from "@volley/engine/task/storage-level.js";
@@ -7,7 +7,7 @@ import type { MapOutputIndex } from "@volley/engine/wire/messages.js";
 import type { IncomingServices, Received } from "../net/incoming-blocks.js";
 import type { BlockManager } from "./block-manager.js";
 
-/** `limits`: whether it takes any, and how many bytes. */
+/** `limits` determines whether blocks are accepted, and how many bytes. */
 export function keepReceived(
   blocks: BlockManager,
   limits: Pick<IncomingServices, "takesBlocks" | "incoming" | "cachedBytesMax">,
@@ -44,7 +44,7 @@ async function keepOutput(
     return "kept";
   } catch (error) {
     if (VolleyError.is(error)) throw error;
-    // Memory is short, and the disk does not take it.
+    // Memory is short and the disk write failed.
     return "full";
   }
 }

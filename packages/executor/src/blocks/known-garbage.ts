@@ -1,7 +1,7 @@
 /**
- * Memory that this thread knows to be garbage, and that V8 sees no reason to collect while a heap may grow: blocks that have left memory, to the disk or
- * for good (shared memory is given back when every thread that had it in its hands has collected), and tables that are no longer needed. So each
- * thread looks here at the edges of its batches, and collects when the process holds more than its budget.
+ * Tracks memory that is known to be garbage but that V8 will not collect while the heap can still grow: evicted or
+ * removed blocks, and tables that are no longer needed. Shared memory is freed only after every thread that referenced
+ * it has run a GC, so each thread checks at batch boundaries and collects if the process is over budget.
  */
 
 import { MEMORY } from "../task/slot-messages.js";
@@ -14,11 +14,11 @@ export class KnownGarbage {
   readonly #process: ProcessMemory;
   readonly #collect: () => void;
   readonly #load = Atomics.load;
-  /** What had left when this thread last collected. */
+  /** The value of `MEMORY.leftKib` at this thread's last GC. */
   #seenKib: number;
   #ownKib = 0;
 
-  /** `collect`: lets go of what this thread remembers of blocks, and collects its garbage. */
+  /** `collect` must drop this thread's cached references to blocks and then run a GC. */
   constructor(cells: Int32Array, collect: () => void) {
     this.#cells = cells;
     this.#process = new ProcessMemory(cells);
@@ -26,12 +26,12 @@ export class KnownGarbage {
     this.#seenKib = this.#load(cells, MEMORY.leftKib);
   }
 
-  /** So many bytes of this thread's own are needed no longer; something may still refer to them. */
+  /** Records that this thread no longer needs `bytes` of its own memory, which may still be referenced. */
   add(bytes: number): void {
     this.#ownKib += bytes / KIB;
   }
 
-  /** Collects when it is time. */
+  /** Runs a GC if enough garbage has accumulated. */
   pass(): void {
     const leftKib = this.#load(this.#cells, MEMORY.leftKib);
     // The cell wraps around.

@@ -1,4 +1,4 @@
-/** Blocks in shared memory, in the order of their last use, counted against the budget that execution shares. */
+/** Stores blocks in shared memory in LRU order, counted against the budget that storage shares with execution. */
 
 import { assert } from "@volley/engine/lib/assert.js";
 import type { EvictionCandidate } from "../core/eviction.js";
@@ -8,9 +8,9 @@ import { noteShared } from "./shared-memory.js";
 export interface MemoryEntry {
   readonly bytes: Uint8Array;
   readonly group: string | undefined;
-  /** What becomes of it when it must go: written to disk, or dropped because it can be had again. */
+  /** On eviction, the block is either written to disk or dropped, if it can be recomputed or fetched again. */
   onEvict: "disk" | "drop";
-  /** Being written to disk; it can still be read. */
+  /** The block is being written to disk. It can still be read. */
   moving: boolean;
 }
 
@@ -37,12 +37,12 @@ export class MemoryStore {
     return this.#load(MEMORY.budgetKib) * 1024;
   }
 
-  /** Bytes by which the budget would be overdrawn if so many more were taken. */
+  /** Returns by how many bytes the budget would be exceeded if `bytes` more were reserved. */
   shortOf(bytes: number): number {
     return this.usedBytes + kibOf(bytes) * 1024 - this.budgetBytes;
   }
 
-  /** Counts a block that is about to come, or answers false. */
+  /** Reserves memory for a block. Returns false if it does not fit. */
   reserve(bytes: number): boolean {
     if (this.shortOf(bytes) > 0) return false;
     Atomics.add(this.#cells, MEMORY.storageKib, kibOf(bytes));
@@ -53,14 +53,14 @@ export class MemoryStore {
     Atomics.sub(this.#cells, MEMORY.storageKib, kibOf(bytes));
   }
 
-  /** Its bytes must have been reserved. */
+  /** The entry's bytes must already be reserved. */
   set(name: string, entry: MemoryEntry): void {
     assert(!this.#entries.has(name), `${name} is not in memory`);
     assert(entry.bytes.buffer instanceof SharedArrayBuffer, "blocks lie on shared memory");
     this.#entries.set(name, entry);
   }
 
-  /** Counts as a use. */
+  /** Returns the entry and marks it as most recently used. */
   use(name: string): MemoryEntry | undefined {
     const entry = this.#entries.get(name);
     if (entry === undefined) return undefined;
@@ -82,7 +82,7 @@ export class MemoryStore {
     return true;
   }
 
-  /** A block has gone, or found no place here: its bytes are garbage of every thread that had it in its hands. */
+  /** Records that a block was removed or did not fit, so its bytes are garbage in every thread that referenced it. */
   left(bytes: number): void {
     Atomics.add(this.#cells, MEMORY.leftKib, kibOf(bytes));
     noteShared(bytes);

@@ -1,14 +1,20 @@
 /**
- * What the whole process holds beside its budget, as every thread sees it: the main thread looks ten times a second, which costs the others nothing. It decides
- * when garbage is worth a full collection.
+ * Shares the process's resident memory and budget with all threads, and decides when a full GC is worthwhile. The main
+ * thread samples RSS ten times per second, at no cost to the other threads.
  */
 
 import { MEMORY } from "../task/slot-messages.js";
 
-/** Of the budget, and at most: what the process may hold beyond what is counted, its own code and heaps included, before that must be garbage. */
+/**
+ * Untracked memory, including code and heaps, that the process may hold before the excess is assumed to be garbage: a
+ * fraction of the budget, up to a maximum.
+ */
 const UNCOUNTED_SHARE = 0.5;
 const UNCOUNTED_KIB_MAX = 1 << 20;
-/** Of the budget, and at most: garbage that a thread knows of before it collects; each thread may have so much. Less than a few MiB is not worth a full collection. */
+/**
+ * Known garbage that each thread may accumulate before it collects: a fraction of the budget, up to a maximum. Less
+ * than a few MiB is not worth a full GC.
+ */
 const GARBAGE_SHARE = 1 / 16;
 const GARBAGE_KIB_MAX = 32 << 10;
 const GARBAGE_KIB_MIN = 8 << 10;
@@ -26,19 +32,19 @@ export class ProcessMemory {
     Atomics.store(this.#cells, MEMORY.processKib, Math.floor(bytes / 1024));
   }
 
-  /** The main thread has looked. */
+  /** Publishes the RSS that the main thread sampled. */
   noteResident(rssBytes: number): void {
     Atomics.store(this.#cells, MEMORY.residentKib, Math.ceil(rssBytes / 1024));
   }
 
-  /** Is so much garbage worth a full collection? Not while the process is within its budget. */
+  /** Whether this much garbage justifies a full GC. Always false while the process is within its budget. */
   isWorthCollecting(garbageKib: number): boolean {
     const budgetKib = this.#at(MEMORY.processKib);
     const enoughKib = Math.max(GARBAGE_KIB_MIN, Math.min(GARBAGE_KIB_MAX, budgetKib * GARBAGE_SHARE));
     return garbageKib >= enoughKib && this.#at(MEMORY.residentKib) > budgetKib;
   }
 
-  /** Does it hold so much more than what is counted that it must be garbage? */
+  /** Whether RSS exceeds tracked memory by so much that the excess must be garbage. */
   holdsMuchGarbage(): boolean {
     const countedKib = this.#at(MEMORY.storageKib) + this.#at(MEMORY.executionKib);
     const uncountedKibMax = Math.min(this.#at(MEMORY.processKib) * UNCOUNTED_SHARE, UNCOUNTED_KIB_MAX);

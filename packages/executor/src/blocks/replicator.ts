@@ -1,4 +1,7 @@
-/** Second copies of cached partitions whose level asks for them (Spark's `_2`). A copy that fails is no failure: there is one, and lineage. */
+/**
+ * Replicates cached partitions whose storage level requires it (Spark's `_2` levels). Failures are ignored, because the
+ * local copy and the lineage remain.
+ */
 
 import { hashKey } from "@volley/engine/lib/hash.js";
 import type { StorageLevel } from "@volley/engine/task/storage-level.js";
@@ -28,7 +31,7 @@ export class Replicator {
     const { executors } = await this.#ask();
     const peers = executors.filter(({ executorId }) => executorId !== this.#executorId);
     const copies = Math.min(level.replication - 1, peers.length);
-    // Spread by the block, so that one executor's partitions do not all go to the same peer.
+    // Hash the block name, so that one executor's partitions do not all go to the same peer.
     const first = peers.length === 0 ? 0 : hashKey(name) % peers.length;
     for (let copy = 0; copy < copies; copy++) {
       const peer = peers[(first + copy) % peers.length] as (typeof peers)[number];

@@ -1,11 +1,12 @@
 /**
- * Memory that threads share. V8 does not count it: a thread that drops gigabytes of it sees no reason to collect garbage, and the
- * bytes stay (measured: 400 buffers of 10 MB, each dropped at once, came to 4 GB). So each thread counts what passes through its
- * hands and asks for a collection itself; a young one costs about a millisecond.
+ * Allocates shared memory and triggers GCs for it. V8 does not account for SharedArrayBuffers, so a thread can drop
+ * gigabytes of them without causing a GC (measured: 400 buffers of 10 MB, each dropped immediately, used 4 GB). Each
+ * thread therefore counts the shared bytes it handles and forces a GC itself. A minor GC takes about a millisecond.
  *
- * A full collection that is asked for costs more than its time: of the code that V8 has optimized, what knows the hidden classes of users' objects may go
- * (`hidden-classes.ts` keeps Volley's own). Collections that V8 begins itself, step by step, keep all. So full ones are asked for only when the process holds
- * much more than what is counted; a thread that rests makes V8 begin one.
+ * A forced full GC can also discard optimized code that depends on the hidden classes of user objects
+ * (`hidden-classes.ts` protects Volley's own), whereas incremental GCs started by V8 keep all of it. Full GCs are
+ * therefore forced only when the process holds much more than the tracked memory. An idle thread prompts V8 to start an
+ * incremental one instead.
  */
 
 import { VolleyError } from "@volley/engine/wire/errors.js";
@@ -14,16 +15,16 @@ import type { ProcessMemory } from "./process-memory.js";
 
 /** Bytes that may have become garbage between two collections. */
 const COLLECT_AFTER_BYTES = 32 << 20;
-/** Of a thread's time, the share that full collections may take: one of a large heap costs hundreds of milliseconds. */
+/** The fraction of a thread's time that full GCs may take. On a large heap, one takes hundreds of milliseconds. */
 const MAJOR_TIME_SHARE = 0.04;
-/** Bytes after which a full collection is due: only it finds what has outlived two young ones. */
+/** Bytes after which a full GC is due. Only a full GC frees objects that have survived two minor GCs. */
 const MAJOR_AFTER_BYTES = 64 << 20;
 
-/** A thread that has had nothing to do for so long rests: it has time for a full collection. */
+/** A thread that has had no work for this long is considered idle and has time for a full GC. */
 const REST_MS = 1_500;
-/** Addresses that nobody writes to: V8 counts them as memory, so much that it begins a full collection. */
+/** Size of a buffer that is never written to. V8 still counts it as memory, enough to start a full GC. */
 const PRESSURE_BYTES = 128 << 20;
-/** Its steps take some milliseconds in all. */
+/** How long to wait for an incremental GC, whose steps take a few milliseconds in total. */
 const STEPS_MS = 500;
 
 // User code in this thread may replace these.
@@ -38,12 +39,12 @@ let majorEndedAt = 0;
 let majorMs = 0;
 let majorPlanned = false;
 
-/** Where this thread sees what the process holds; before it is told, memory is taken to be short. */
+/** Gives this thread access to the process's memory usage. Until then, memory is assumed to be short. */
 export function watchSharedMemory(memory: ProcessMemory): void {
   processMemory = memory;
 }
 
-/** Throws OUT_OF_MEMORY when there is none. */
+/** Throws OUT_OF_MEMORY if the allocation fails even after a full GC. */
 export function allocateShared(length: number): Uint8Array {
   noteShared(length);
   try {
@@ -58,7 +59,7 @@ export function allocateShared(length: number): Uint8Array {
   }
 }
 
-/** These bytes on shared memory: themselves, or a copy. */
+/** Returns `bytes` if it is already in shared memory, and otherwise a copy that is. */
 export function onSharedMemory(bytes: Uint8Array): Uint8Array {
   if (bytes.buffer instanceof SharedArrayBuffer) return bytes;
   const copy = allocateShared(bytes.byteLength);
@@ -66,7 +67,7 @@ export function onSharedMemory(bytes: Uint8Array): Uint8Array {
   return copy;
 }
 
-/** Shared memory of so many bytes came into this thread's hands for a while, or was let go after it had been held. */
+/** Records that this thread temporarily used, or has just released, `bytes` of shared memory. */
 export function noteShared(bytes: number): void {
   bytesSinceCollection += bytes;
   if (bytesSinceCollection < COLLECT_AFTER_BYTES) return;
@@ -79,8 +80,9 @@ export function noteShared(bytes: number): void {
 }
 
 /**
- * So many bytes came into this thread's hands that stay where they are: the garbage of such a block counts when the block leaves (`known-garbage.ts`), and
- * collecting at each read took a tenth of a scan over cached rows. A thread that rests lets go of them.
+ * Records that this thread borrowed `bytes` from a block that stays in memory. They count as garbage only when the
+ * block is removed (`known-garbage.ts`); collecting on every read took a tenth of the time of a scan over cached rows.
+ * The references are collected when the thread is idle.
  */
 export function noteBorrowed(bytes: number): void {
   bytesSinceMajor += bytes;
@@ -88,12 +90,12 @@ export function noteBorrowed(bytes: number): void {
   planMajor();
 }
 
-/** This thread was at work until now. */
+/** Records that this thread was busy until now. */
 export function noteWork(): void {
   lastAt = now();
 }
 
-/** A thread has let go of much of its heap at once: a table went to the disk, a large task ended. What is left is little, so a full collection costs little. */
+/** Runs a full GC after a spill or a large task has released much of the heap. Little is live, so the GC is cheap. */
 export function collectFreed(): void {
   collectAll();
 }
@@ -102,7 +104,7 @@ function isShort(): boolean {
   return processMemory?.holdsMuchGarbage() ?? true;
 }
 
-/** How long until a full collection keeps to its share of the time. */
+/** Returns the time until another full GC is allowed by `MAJOR_TIME_SHARE`. */
 function majorDueInMs(): number {
   return majorEndedAt + majorMs / MAJOR_TIME_SHARE - now();
 }
@@ -115,7 +117,7 @@ function collectAll(): void {
   majorMs = majorEndedAt - startedAt;
 }
 
-/** A full collection that V8 begins itself, and does while the thread waits. */
+/** Prompts V8 to run an incremental full GC while the thread is idle. */
 function collectInSteps(): void {
   bytesSinceMajor = 0;
   const garbage = new WeakRef({});
@@ -126,11 +128,11 @@ function collectInSteps(): void {
     if (pressV8()) later(check, STEPS_MS).unref();
     else collectAll();
   };
-  // A turn of its own: what a WeakRef was made for lives until the end of the turn.
+  // Start in a later event loop turn, because a WeakRef keeps its target alive until the current turn ends.
   later(begin, 0).unref();
 }
 
-/** Makes V8 begin a full collection. False where there are no such addresses. */
+/** Makes V8 start a full GC. Returns false if the buffer cannot be allocated. */
 function pressV8(): boolean {
   let pressure: ArrayBuffer & { transfer?(byteLength: number): ArrayBuffer };
   try {
@@ -138,15 +140,15 @@ function pressV8(): boolean {
   } catch {
     return false;
   }
-  // It looks at what it has counted when a young collection ends.
+  // V8 checks its external memory count at the end of a minor GC.
   collectYoung();
   collectYoung();
-  // Node 20 cannot give it back, but its V8 does so in that very collection.
+  // Node 20 has no `transfer`, but its V8 frees the buffer during that same GC.
   pressure.transfer?.(0);
   return true;
 }
 
-/** What nothing else gives an occasion to collect goes when the thread rests. */
+/** Schedules a full GC for when the thread is idle, to free garbage that nothing else would trigger a GC for. */
 function planMajor(): void {
   if (majorPlanned) return;
   majorPlanned = true;

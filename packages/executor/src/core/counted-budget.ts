@@ -1,16 +1,20 @@
 /**
- * What blocks and tasks may hold of an executor's budget. The process takes memory beside what is counted: where the budget is large, less than what it may
- * exceed it by; where it is small, blocks and tasks leave room for it.
+ * Computes how much of an executor's memory budget blocks and tasks may use. The process also has untracked overhead.
+ * With a large budget, the overhead fits in the allowed excess; with a small one, blocks and tasks must leave room for
+ * it.
  */
 
-/** What the whole process may hold beyond the budget: a share of it, and so many bytes at least. */
+/** How far the whole process may exceed the budget: a fraction of it, but at least a fixed number of bytes. */
 const EXCESS_SHARE = 0.15;
 const EXCESS_BYTES_MIN = 76 << 20;
-/** Node with its code, measured idle with two slots: 85 to 90 MiB. */
+/** Node and its code. Measured at 85 to 90 MiB when idle with two slots. */
 const NODE_BYTES = 90 << 20;
-/** Measured: a young generation of 16 MiB, up to 32 of known garbage before it is collected, what is read and written, pages that are not full. */
+/**
+ * Measured overhead per slot: a 16 MiB young generation, up to 32 MiB of known garbage, I/O buffers, and partly filled
+ * pages.
+ */
 const SLOT_BYTES = 72 << 20;
-/** Below it tasks would do little but spill: so for two slots budgets of less than 256 MiB are exceeded by more. */
+/** With less, tasks would mostly spill. As a result, two slots exceed a budget below 256 MiB by more than usual. */
 const COUNTED_SHARE_MIN = 0.35;
 
 export function countedBudget(slots: number, budgetBytes: number): number {

@@ -1,9 +1,10 @@
 /**
- * What an executor that leaves does with the blocks it holds: which goes where, in which order, how many at once; and when there is nothing left to
- * do. Pure: leaving.ts carries it out and tells what came of it.
+ * Plans block migration for a decommissioning executor: which block goes to which peer, in what order, how many at a
+ * time, and when migration is complete. This is a pure state machine; leaving.ts performs the transfers and reports
+ * their outcomes.
  *
- * A block is `held`, then `pushing` to one peer, then `moved`; or `stuck`, when every peer has refused it: another peer that comes may take it
- * still. What is not moved when the time is over is lost with the executor, and computed again.
+ * A block goes from `held` to `pushing` (to one peer) to `moved`. It is `stuck` if every peer has rejected it, until a
+ * new peer appears. Blocks that have not moved by the deadline are lost with the executor and recomputed.
  */
 
 import { assert } from "@volley/engine/lib/assert.js";
@@ -14,10 +15,15 @@ export interface Push {
   readonly peerId: string;
 }
 
-/** `full`: that peer has no room for this block. `leaving`: it takes none at all. `failed`: it cannot be reached, or the bytes arrived damaged. `gone`: the block is here no more. */
+/**
+ * - `full`: the peer has no room for this block.
+ * - `leaving`: the peer accepts no blocks at all.
+ * - `failed`: the peer is unreachable, or the bytes arrived corrupted.
+ * - `gone`: the block is no longer on this executor.
+ */
 export type PushOutcome = "kept" | "full" | "leaving" | "failed" | "gone";
 
-/** Under way at one time: enough to keep the network busy, few enough that each peer gets one or two. */
+/** Concurrent pushes: enough to keep the network busy, and few enough that each peer gets only one or two. */
 const PUSHES_MAX = 4;
 
 type BlockState = "held" | "pushing" | "moved" | "stuck";
@@ -40,7 +46,7 @@ export class Departure {
   readonly #leaving = new Set<string>();
   #pushing = 0;
 
-  /** What is here now: new ones are to be moved, those that went are forgotten. */
+  /** Updates the set of local blocks. New blocks are queued for migration, and removed ones are forgotten. */
   holds(names: Iterable<string>): void {
     const here = new Set(names);
     for (const name of here)
@@ -49,16 +55,16 @@ export class Departure {
       if (state !== "pushing" && !here.has(name)) this.#entries.delete(name);
   }
 
-  /** Who else there is. */
+  /** Updates the list of peers. */
   knows(peerIds: readonly string[]): void {
     this.#peers = peerIds;
     for (const entry of this.#entries.values())
       if (entry.state === "stuck" && this.#choices(entry).length > 0) move(entry, "held");
   }
 
-  /** The next block to push, which is then under way; undefined when there is none for now. */
+  /** Returns the next block to push and marks it as in flight, or returns undefined if there is none right now. */
   next(): Push | undefined {
-    // With nobody who stays, blocks wait for somebody who comes.
+    // If no peer is staying, blocks wait for a new peer.
     if (this.#pushing >= PUSHES_MAX || this.#peers.every((peerId) => this.#leaving.has(peerId))) return undefined;
     for (const [name, entry] of this.#entries) {
       if (entry.state !== "held") continue;
@@ -69,7 +75,7 @@ export class Departure {
       }
       move(entry, "pushing");
       this.#pushing++;
-      // By the block's name, so that the blocks spread over the peers.
+      // Hash the block name to spread blocks across the peers.
       return { name, peerId: choices[hashKey(name) % choices.length] as string };
     }
     return undefined;
@@ -85,7 +91,7 @@ export class Departure {
     else if (outcome !== "kept") entry.refusedBy.add(peerId);
   }
 
-  /** Nothing is on its way, and all that somebody would take is elsewhere. Not as long as there is nobody to ask. */
+  /** Whether no push is in flight and every block has moved or is stuck. False while blocks are waiting for a peer. */
   get isSettled(): boolean {
     if (this.#pushing > 0) return false;
     for (const { state } of this.#entries.values()) if (state === "held") return false;

@@ -1,15 +1,21 @@
-/** Which blocks leave memory for a new one: least recently used first, as Spark's MemoryStore chooses. */
+/** Chooses the blocks to evict for a new block, least recently used first, like Spark's MemoryStore. */
 
 export interface EvictionCandidate {
   readonly name: string;
   readonly bytes: number;
-  /** Blocks of one RDD share a group: a partition never pushes out another of its own RDD, or a scan would evict all it had cached. */
+  /**
+   * Blocks of one RDD share a group and never evict each other. Otherwise a scan would evict everything it had just
+   * cached.
+   */
   readonly group: string | undefined;
   /** Being moved or otherwise in use. */
   readonly busy: boolean;
 }
 
-/** Names to evict so that `wanted` bytes come free, or undefined when even all candidates would not do (then none is evicted in vain). */
+/**
+ * Returns the blocks to evict to free `wanted` bytes, or undefined if evicting all candidates would not be enough, so
+ * that nothing is evicted needlessly.
+ */
 export function planEviction(
   leastRecentFirst: Iterable<EvictionCandidate>,
   wanted: number,

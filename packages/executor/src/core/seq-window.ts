@@ -1,11 +1,11 @@
-/** Which numbered messages have been handled: a repeated one is answered again and not carried out again. */
+/** Tracks handled sequence numbers, so that a duplicate message is acknowledged but not executed again. */
 
 export class SeqWindow {
-  /** All up to here were seen. */
+  /** All numbers up to and including this one have been seen. */
   #low = -1;
   readonly #above = new Set<number>();
 
-  /** True the first time a number comes. Numbers count from `first` without gaps, in any order. */
+  /** Returns true the first time `seq` is seen. Numbers start at 0 and have no gaps, but may arrive in any order. */
   firstSight(seq: number): boolean {
     if (this.has(seq)) return false;
     this.#above.add(seq);

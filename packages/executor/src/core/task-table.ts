@@ -1,7 +1,7 @@
 /**
- * What this executor knows of its tasks, from launch to report. Pure: who is told what stands in slot-pool.ts.
+ * Tracks the state of this executor's tasks from launch to report. Pure: slot-pool.ts sends the messages.
  *
- * A task is forgotten when it has ended; that a launch is not carried out twice is the work of SeqWindow.
+ * Tasks are forgotten once they end. Duplicate launches are filtered out by SeqWindow.
  */
 
 import { assert } from "@volley/engine/lib/assert.js";
@@ -9,15 +9,18 @@ import type { TaskSpec } from "@volley/engine/task/task-spec.js";
 
 export type TaskState =
   | { readonly kind: "queued" }
-  /** Sent to a busy slot, which begins it by itself. */
+  /** Sent ahead to a busy slot, which starts it after its current task. */
   | { readonly kind: "ahead"; readonly slotId: number; readonly run: number }
   | { readonly kind: "running"; readonly slotId: number; readonly run: number }
-  /** Told to stop, and not yet known to have. */
+  /** Cancelled, but not yet confirmed to have stopped. */
   | { readonly kind: "stopping"; readonly slotId: number; readonly run: number; readonly reason: string }
   | { readonly kind: "ended" };
 export type TaskStateKind = TaskState["kind"];
 
-/** Which state may follow which. `running -> queued`: its slot would not run it (tainted intrinsics); `ahead -> queued`: it was taken back before it began. */
+/**
+ * Allowed state transitions. `running -> queued` happens when a slot rejects the task (tainted intrinsics), and `ahead
+ * -> queued` when the task is reclaimed before it starts.
+ */
 const TRANSITIONS: Readonly<Record<TaskStateKind, readonly TaskStateKind[]>> = {
   queued: ["ahead", "running", "ended"],
   ahead: ["running", "stopping", "ended", "queued"],
@@ -34,12 +37,12 @@ interface Entry {
 
 export class TaskTable {
   readonly #tasks = new Map<number, Entry>();
-  /** Task ids in the order they came; killed ones are skipped when their turn comes. */
+  /** Task ids in arrival order. Killed tasks are skipped when dequeued. */
   #queue: number[] = [];
   #head = 0;
   #waiting = 0;
 
-  /** False when the task is here already. */
+  /** Returns false if the task is already in the table. */
   add(task: TaskSpec): boolean {
     if (this.#tasks.has(task.taskId)) return false;
     this.#tasks.set(task.taskId, { task, state: { kind: "queued" }, history: ["queued"] });
@@ -48,7 +51,7 @@ export class TaskTable {
     return true;
   }
 
-  /** The task that has waited longest, which the caller must then `move`. */
+  /** Dequeues the oldest waiting task. The caller must then `move` it. */
   takeNext(): TaskSpec | undefined {
     while (this.#head < this.#queue.length) {
       const taskId = this.#queue[this.#head++] as number;
@@ -59,7 +62,7 @@ export class TaskTable {
     return undefined;
   }
 
-  /** Puts a task that its slot gave back before all that wait. */
+  /** Puts a task that its slot returned at the front of the queue. */
   requeueFirst(taskId: number): void {
     this.move(taskId, { kind: "queued" });
     this.putBack(taskId);
@@ -90,12 +93,12 @@ export class TaskTable {
     return this.#entry(taskId).task;
   }
 
-  /** Ids of all that wait or run: what a heartbeat says. */
+  /** Returns the ids of all waiting and running tasks, for the heartbeat. */
   ids(): number[] {
     return [...this.#tasks.keys()];
   }
 
-  /** Tasks that wait for a slot. */
+  /** The number of tasks waiting for a slot. */
   get waitingCount(): number {
     return this.#waiting;
   }
@@ -104,7 +107,7 @@ export class TaskTable {
     return this.#tasks.size;
   }
 
-  /** Throws when the table contradicts itself. */
+  /** Throws if the table is inconsistent. */
   validate(): void {
     const waiting = new Set(this.#queue.slice(this.#head));
     const slots = new Set<string>();

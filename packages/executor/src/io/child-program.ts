@@ -1,17 +1,17 @@
-/** A program that a task pipes its rows through, with bounded queues on both sides. The slot's half is run-process.ts. */
+/** The child process of a `pipe` task, with bounded input and output queues. The slot's side is run-process.ts. */
 
 import { type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
 import { VolleyError } from "@volley/engine/wire/errors.js";
 import { onSharedMemory } from "../blocks/shared-memory.js";
 
-/** Output that waits for the slot; beyond it the program is made to wait. */
+/** Maximum output buffered for the slot. Beyond this, the child's stdout is paused. */
 const OUTPUT_BYTES_MAX = 4 << 20;
-/** Of its stderr, what an error message shows. */
+/** How much of the end of stderr is included in an error message. */
 const STDERR_TAIL_CHARS = 2_000;
 
 export interface ProgramStep {
   readonly chunks: readonly Uint8Array[];
-  /** The input was taken; otherwise the same chunk must be offered again. */
+  /** Whether the input was accepted. If not, the same chunk must be offered again. */
   readonly taken: boolean;
   readonly done: boolean;
 }
@@ -23,7 +23,7 @@ export class ChildProgram {
   #outputBytes = 0;
   #stderrTail = "";
   #mayWrite = true;
-  /** It reads no more: what is still offered is thrown away, as a shell's pipe would. */
+  /** The child has stopped reading. Further input is discarded, as in a shell pipeline. */
   #inputClosed = false;
   #closed = false;
   #failure: VolleyError | undefined;
@@ -89,7 +89,7 @@ export class ChildProgram {
       this.#mayWrite = true;
       this.#wake();
     });
-    // It closed its stdin, which it may (`head`), or ended: its status tells.
+    // The child either closed its stdin, which is allowed (`head`), or exited. Its exit status decides.
     stdin.on("error", () => {
       this.#inputClosed = true;
       this.#wake();

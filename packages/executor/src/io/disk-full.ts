@@ -1,4 +1,4 @@
-/** Has the disk, or the share of it that this user may have, no room? */
+/** Whether the error means that the disk is full or the user's quota is exceeded. */
 export function isDiskFull(error: unknown): boolean {
   const code = (error as NodeJS.ErrnoException | null)?.code;
   return code === "ENOSPC" || code === "EDQUOT";

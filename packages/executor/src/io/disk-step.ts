@@ -1,9 +1,12 @@
-/** One operation on a file of a task: again when the disk was full and room was made, else an error with a name. */
+/** Runs a task's file operation, retrying if the disk was full and space was freed. Otherwise throws OUTPUT_FAILED. */
 
 import { VolleyError } from "@volley/engine/wire/errors.js";
 import { isDiskFull } from "./disk-full.js";
 
-/** `makeRoom` is called when the disk is full; true when it may be tried again. `what`: what cannot be done, for the message. */
+/**
+ * `makeRoom` is called when the disk is full and returns true to retry. `what` names the operation in the error
+ * message.
+ */
 export function diskStep<T>(what: string, makeRoom: () => boolean, step: () => T): T {
   for (;;) {
     try {

@@ -1,7 +1,7 @@
 /**
- * Compressed input. Node decompresses as a stream only with an event loop, which a slot has not got while its task runs; so the main
- * thread holds the stream, its thread pool does the work beside the slot, and the slot takes chunk by chunk. What is read ahead is
- * bounded by the stream's own buffers, however well the file compresses.
+ * Decompresses input files. Node's streaming decompression needs an event loop, which is blocked in a slot while its
+ * task runs. The main thread therefore owns the stream, its thread pool decompresses in parallel with the slot, and the
+ * slot pulls chunks. Read-ahead is bounded by the stream's buffers, whatever the compression ratio.
  */
 
 import { createReadStream, type ReadStream } from "node:fs";

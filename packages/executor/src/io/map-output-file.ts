@@ -1,6 +1,6 @@
 /**
- * A map output on its way to the disk: written by the slot from its first byte to its last, under a name that only the task knows; the main thread
- * moves it among the blocks when the task has succeeded, or removes it.
+ * Writes a map output to disk. The slot writes it sequentially to a task-specific file. The main thread moves the file
+ * into the block store if the task succeeds, and deletes it otherwise.
  */
 
 import { closeSync, rmSync, writeSync } from "node:fs";
@@ -15,18 +15,18 @@ import { PIECE_BYTES_MAX } from "./piece-bytes.js";
 
 const crc32 = zlibCrc32 as (bytes: Uint8Array, before?: number) => number;
 
-/** What is written at once: the pieces of a block are small. */
+/** Writes are buffered, because the pieces of a block are small. */
 const BUFFER_BYTES = 1 << 20;
 
-/** Where the map output of a task lies until it is a block. */
+/** Returns the temporary path of a task's map output, used until it becomes a block. */
 function mapOutputPath(folder: string, taskId: number): string {
   return join(folder, `map-output-${taskId}`);
 }
 
-/** What a thread that died may have left of it goes. */
+/** Deletes any partial map output left by a thread that died. */
 export function removeMapOutput(folder: string, taskId: number): void {
   rm(mapOutputPath(folder, taskId), { force: true }).catch(() => {
-    // The folder goes with the executor in any case.
+    // The directory is deleted anyway when the executor stops.
   });
 }
 
@@ -40,11 +40,11 @@ export class TaskMapOutput implements MapOutputSink {
   #crc32 = 0;
   #state: "open" | "closed" | "kept" | "removed" = "open";
 
-  /** `makeRoom` is called when the disk is full; true when it may be tried again. */
+  /** `makeRoom` is called when the disk is full and returns true to retry. */
   constructor(folder: string, taskId: number, makeRoom: () => boolean = () => false) {
     this.#makeRoom = makeRoom;
     this.#path = mapOutputPath(folder, taskId);
-    // What an earlier run of this task in a thread that died left there is of no use.
+    // Discard any file left by an earlier run of this task in a thread that died.
     rmSync(this.#path, { force: true });
     this.#descriptor = this.#step(() => createTemporaryFile(this.#path));
   }
@@ -58,7 +58,7 @@ export class TaskMapOutput implements MapOutputSink {
     this.#buffered += bytes.byteLength;
   }
 
-  /** No fsync: what is lost with the machine is computed again. */
+  /** Does not fsync, because data lost with the machine is recomputed. */
   close(): MapOutputFile {
     const buffer = this.#buffer;
     assert(buffer !== undefined, "the map output is open");
@@ -69,7 +69,7 @@ export class TaskMapOutput implements MapOutputSink {
     return { path: this.#path, byteLength: this.#written, crc32: this.#crc32 };
   }
 
-  /** The file is somebody else's from now on. */
+  /** Gives up ownership of the file, so that `dispose` does not delete it. */
   keep(): void {
     if (this.#state === "closed") this.#state = "kept";
   }

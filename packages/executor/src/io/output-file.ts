@@ -1,6 +1,6 @@
 /**
- * A file that a task writes for the user. It lies under a name that no other attempt shares until the driver accepts the attempt and
- * renames it; whatever is not closed when the task ends is removed.
+ * An output file that a task writes for the user. It has an attempt-specific name until the driver commits the attempt
+ * and renames it. Files still open when the task ends are deleted.
  */
 
 import { closeSync, constants, fsyncSync, openSync, rmSync, writeSync } from "node:fs";
@@ -14,7 +14,7 @@ import { PIECE_BYTES_MAX } from "./piece-bytes.js";
 
 const crc32 = zlibCrc32 as (bytes: Uint8Array, start?: number) => number;
 
-/** Input of one gzip member. A gzip file may have many; readers join them. Larger ones would compress hardly better. */
+/** Uncompressed bytes per gzip member. Readers concatenate the members, and larger ones barely compress better. */
 const GZIP_MEMBER_BYTES = 1 << 20;
 const FILE_MODE = 0o644;
 
@@ -32,7 +32,7 @@ export class AttemptOutput implements OutputFile {
     assert(/^[A-Za-z0-9_][A-Za-z0-9._-]*$/.test(name), `${name} is a plain file name`);
     this.#gzip = codec === "gzip";
     this.#path = join(folder, attemptOutputName(name, taskId));
-    // The driver made the folder. It is not made here: after the driver has removed it (the job failed) a late task would leave it behind.
+    // The driver creates the directory. If tasks did, a late one could recreate it after a failed job was cleaned up.
     this.#descriptor = outputStep(this.#path, () =>
       openSync(this.#path, constants.O_WRONLY | constants.O_CREAT | constants.O_EXCL | constants.O_NOFOLLOW, FILE_MODE),
     );
@@ -48,7 +48,7 @@ export class AttemptOutput implements OutputFile {
 
   close(): { readonly bytes: number; readonly crc32: number } {
     assert(this.#state === "open", "the output is open");
-    // A gzip file of nothing still has one member.
+    // An empty gzip file still needs one member.
     if (this.#gzip && (this.#pendingBytes > 0 || this.#bytes === 0)) this.#writeMember();
     outputStep(this.#path, () => fsyncSync(this.#descriptor));
     closeSync(this.#descriptor);
@@ -63,7 +63,7 @@ export class AttemptOutput implements OutputFile {
     this.#state = "aborted";
   }
 
-  /** Called when the task ends: a file that was closed stays, for the driver to rename or remove. */
+  /** Called when the task ends. A closed file is left for the driver to rename or delete. */
   dispose(): void {
     if (this.#state === "open") this.abort();
   }

@@ -1,4 +1,4 @@
-/** Bytes of a block, or of a range of one, from this executor's disk: checked before anybody uses them. */
+/** Reads a block, or a range of one, from local disk and verifies its checksum. */
 
 import { closeSync, constants, openSync, readSync } from "node:fs";
 import { crc32 as zlibCrc32 } from "node:zlib";
@@ -11,11 +11,11 @@ export interface FileRange {
   readonly path: string;
   readonly offset: number;
   readonly length: number;
-  /** Of these bytes. */
+  /** The checksum of this range. */
   readonly crc32: number;
 }
 
-/** Throws BLOCK_LOST when the file is not there or too short, BLOCK_CORRUPT when its bytes are not those that were written. */
+/** Throws BLOCK_LOST if the file is missing or truncated, and BLOCK_CORRUPT if the checksum does not match. */
 export function readBlockFile(range: FileRange, allocate: (length: number) => Uint8Array): Uint8Array {
   const descriptor = open(range.path);
   try {

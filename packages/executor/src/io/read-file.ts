@@ -1,19 +1,19 @@
-/** The user's input files, read in the slot: a read blocks its own task only. */
+/** Reads the user's input files in the slot, so that a read blocks only its own task. */
 
 import { closeSync, fstatSync, openSync, readSync } from "node:fs";
 import { systemPath } from "@volley/engine/lib/file-names.js";
 import { VolleyError } from "@volley/engine/wire/errors.js";
 
-/** Large enough that a call's cost vanishes, small enough that the caller's text of one chunk stays in the cache. */
+/** Large enough to amortize the call, and small enough that the string decoded from a chunk fits in the CPU cache. */
 export const READ_CHUNK_BYTES = 1 << 20;
-/** Behind the size that a file says it has: it may have grown, and what the system makes up on the fly says 0. */
+/** Read size past the reported end of the file. The file may have grown, and virtual files report a size of 0. */
 const BEYOND_BYTES = 4 << 10;
 
-/** From byte `start` to the end of the file. Each chunk has memory of its own. */
+/** Reads from byte `start` to the end of the file. Each chunk has its own buffer. */
 export function* readPlainFile(path: string, start: number, chunkBytes = READ_CHUNK_BYTES): Generator<Uint8Array> {
   const descriptor = openInput(path);
   try {
-    // Of a small file no more than it needs: memory that is asked for makes the collector run, used or not.
+    // Allocate only what a small file needs, because allocations trigger GCs even if the memory is unused.
     const { size } = fstatSync(descriptor);
     let position = start;
     for (;;) {
@@ -44,7 +44,7 @@ function readChunk(descriptor: number, chunk: Buffer, position: number, path: st
   }
 }
 
-/** The error that a failed open or read of an input file stands for. */
+/** Converts an error from opening or reading an input file to a VolleyError. */
 export function inputError(path: string, cause: unknown): VolleyError {
   const code = (cause as NodeJS.ErrnoException).code;
   if (code === "ENOENT" || code === "ENOTDIR") {

@@ -1,7 +1,7 @@
 /**
- * A program beside a task (`pipe`). The main thread runs it, because a process can only be fed and read at the same time by an event
- * loop; the slot hands over a chunk of input and takes what output there is in one call, so neither side can block the other and
- * nothing is held but a bounded queue on each side.
+ * Runs the external program of a `pipe` task. The main thread owns the process, because writing to it and reading from
+ * it concurrently requires an event loop. Each call from the slot passes one input chunk and takes the available
+ * output, so neither side can block the other, and each buffers only a bounded queue.
  */
 
 import type { SlotChannel } from "../task/slot-channel.js";

@@ -1,4 +1,4 @@
-/** A run of chunks that a task could not keep in memory. */
+/** A file of chunks that a task has spilled from memory. */
 
 import { closeSync, readSync, rmSync, writeSync } from "node:fs";
 import { join } from "node:path";
@@ -13,7 +13,7 @@ import { PIECE_BYTES_MAX } from "./piece-bytes.js";
 const crc32 = zlibCrc32 as (bytes: Uint8Array) => number;
 let spills = 0;
 
-/** The file is unlinked as soon as it is open: whatever becomes of the task or the process, nothing is left behind. */
+/** The file is unlinked right after it is opened, so nothing is left behind even if the task or process dies. */
 export class TaskSpill implements SpillFile {
   readonly #metrics: TaskMetrics;
   readonly #makeRoom: () => boolean;
@@ -23,7 +23,7 @@ export class TaskSpill implements SpillFile {
   #descriptor: number | undefined;
   #end = 0;
 
-  /** `makeRoom` is called when the disk is full; true when it may be tried again. */
+  /** `makeRoom` is called when the disk is full and returns true to retry. */
   constructor(folder: string, metrics: TaskMetrics, makeRoom: () => boolean = () => false) {
     this.#metrics = metrics;
     this.#makeRoom = makeRoom;

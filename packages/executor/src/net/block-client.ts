@@ -1,4 +1,4 @@
-/** Blocks and segments from other executors. */
+/** HTTP client that fetches blocks and shuffle segments from other executors, and pushes blocks to them. */
 
 import type { Readable } from "node:stream";
 import { crc32 as zlibCrc32 } from "node:zlib";
@@ -16,7 +16,7 @@ const crc32 = zlibCrc32 as (bytes: Uint8Array) => number;
 export type ExecutorAddress = LocationsReply["executors"][number];
 
 const HEADERS_TIMEOUT_MS = 15_000;
-/** Between two pieces of a body. */
+/** The maximum time between two chunks of a response body. */
 const BODY_TIMEOUT_MS = 15_000;
 const CONNECT_TIMEOUT_MS = 5_000;
 const KEEP_ALIVE_MS = 30_000;
@@ -24,9 +24,9 @@ const CONNECTIONS_PER_EXECUTOR = 4;
 
 export interface GivenBlock {
   readonly length: number;
-  /** Of all bytes; left out where the body says more about its parts. */
+  /** The checksum of the whole body. Omitted if the body contains checksums for its parts. */
   readonly crc32?: number | undefined;
-  /** The bytes, from the beginning: called again when the first try found a closed socket. */
+  /** Opens a stream from the first byte. Called again if the first attempt hit a closed socket. */
   open(): Readable;
 }
 
@@ -41,7 +41,10 @@ export class BlockClient {
     this.#authorization = `Bearer ${secret}`;
   }
 
-  /** The segments asked for, in that order, on shared memory; undefined for one that is not there or arrived damaged. Throws when there is no answer. */
+  /**
+   * Fetches segments into shared memory, in request order. A missing or corrupted segment is undefined. Throws if the
+   * executor does not respond.
+   */
   async segments(address: ExecutorAddress, request: SegmentsRequest): Promise<(Uint8Array | undefined)[]> {
     const response = await this.#request(address, {
       method: "POST",
@@ -65,7 +68,7 @@ export class BlockClient {
     });
   }
 
-  /** A block's bytes on shared memory; undefined when it is not there. */
+  /** Fetches a block into shared memory. Returns undefined if the executor does not have it. */
   async block(address: ExecutorAddress, name: string): Promise<Uint8Array | undefined> {
     const response = await this.#request(
       address,
@@ -79,13 +82,13 @@ export class BlockClient {
     return readShared(response, lengthOf(response), name);
   }
 
-  /** Fills `target` with a part of a block; throws when it is not there, or does not arrive as it is. */
+  /** Fills `target` with a range of a block. Throws if the range is missing or arrives corrupted. */
   async part(address: ExecutorAddress, path: string, target: Uint8Array, checksum: number): Promise<void> {
     const headers = { authorization: this.#authorization };
     await readInto(await this.#request(address, { method: "GET", path, headers }), target, path, checksum);
   }
 
-  /** Gives another executor a copy. */
+  /** Sends a replica to another executor. */
   async put(address: ExecutorAddress, name: string, bytes: Uint8Array, level: string): Promise<void> {
     const response = await this.#request(address, {
       method: "PUT",
@@ -100,7 +103,7 @@ export class BlockClient {
     await response.body.dump();
   }
 
-  /** Gives another executor a block as it lies here; the status of its answer. Throws when there is none. */
+  /** Streams a stored block to another executor and returns the HTTP status. Throws if there is no response. */
   async give(address: ExecutorAddress, path: string, body: GivenBlock): Promise<number> {
     const pool = this.#poolOf(address);
     const headers = {

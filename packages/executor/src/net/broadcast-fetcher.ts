@@ -1,6 +1,7 @@
 /**
- * Large broadcasts, fetched in pieces from wherever the driver says (itself, or executors that have them already), and offered piece by piece to
- * others while they come. Each piece is checked when it arrives.
+ * Fetches large broadcasts in pieces, like Spark's torrent broadcast. The driver assigns each piece a source: itself,
+ * or an executor that already has it. Pieces are verified on arrival and served to other executors while the rest is
+ * still downloading.
  */
 
 import { setTimeout as delay } from "node:timers/promises";
@@ -10,9 +11,12 @@ import { allocateShared } from "../blocks/shared-memory.js";
 import type { BlockClient } from "./block-client.js";
 import type { DriverClient } from "./driver-client.js";
 
-/** Pieces on their way at one time: one from the driver, the others from executors, if all goes well. */
+/** Concurrent piece downloads. Ideally one is from the driver and the rest are from executors. */
 const FETCHES_MAX = 3;
-/** Until it is asked again when all that is missing is on its way to others: about what a piece takes, and longer each time. */
+/**
+ * Delay before asking again when all missing pieces are in transit to other executors. It starts at about the transfer
+ * time of a piece and grows with each wait.
+ */
 const WAIT_MS = 10;
 const WAIT_MS_MAX = 40;
 
@@ -33,7 +37,7 @@ export class BroadcastFetcher {
     this.#parts = parts;
   }
 
-  /** The whole, on shared memory. What has come of it is offered to others until `keep` is done with it. */
+  /** Fetches the whole broadcast into shared memory. Received pieces are served to peers until `keep` resolves. */
   async fetch(broadcastId: number, keep: (bytes: Uint8Array) => Promise<void>): Promise<Uint8Array> {
     const arriving = new ArrivingBroadcast(broadcastId, this.#parts);
     this.#arriving.set(broadcastId, arriving);
@@ -47,7 +51,7 @@ export class BroadcastFetcher {
     }
   }
 
-  /** Bytes of one that is on its way; undefined when they have not arrived. */
+  /** Returns a range of a broadcast that is being fetched, or undefined if that range has not arrived. */
   part(broadcastId: number, from: number, until: number): Uint8Array | undefined {
     return this.#arriving.get(broadcastId)?.part(from, until);
   }
@@ -61,7 +65,7 @@ class ArrivingBroadcast {
   readonly #has = new Set<number>();
   readonly #fetching = new Map<number, string | undefined>();
   readonly #distrusts = new Set<string>();
-  /** Questions go one after the other: each says what came of the one before. */
+  /** Serializes requests to the driver, because each one reports the outcome of the previous one. */
   #turn: Promise<unknown> = Promise.resolve();
   #closed = false;
 
@@ -103,7 +107,7 @@ class ArrivingBroadcast {
 
   #next(): Promise<PiecesReply["assignment"]> {
     const next = this.#turn.then(() => this.#ask());
-    // Whoever asked hears of a failure; the next in turn asks anew.
+    // A failure goes to this caller only. The next caller sends its own request.
     this.#turn = next.catch(() => undefined);
     return next;
   }
@@ -134,7 +138,7 @@ class ArrivingBroadcast {
   async #fetch({ piece, from, crc32 }: PieceAssignment): Promise<void> {
     const bytes = this.#bytes as Uint8Array;
     const range = [piece * this.#pieceBytes, Math.min((piece + 1) * this.#pieceBytes, bytes.byteLength)] as const;
-    // A piece that does not arrive whole leaves something there, which nobody reads.
+    // A failed transfer leaves partial data here, which is never read.
     const target = bytes.subarray(...range);
     const path = `/v1/blocks/broadcast_${this.#broadcastId}?range=${range[0]}-${range[1]}`;
     const { client, driver } = this.#parts;

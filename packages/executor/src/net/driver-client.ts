@@ -1,6 +1,6 @@
 /**
- * The executor's calls to its driver. Reports are numbered, so that all calls are safe to repeat; how long to go on repeating is the
- * caller's to decide, this client makes one attempt (two when a kept socket turned out to be closed).
+ * The executor's HTTP client for the driver. Reports have sequence numbers, so every call is safe to retry. Retrying is
+ * up to the caller: this client makes one attempt, or two if a keep-alive socket turns out to be closed.
  */
 
 import { crc32 as zlibCrc32 } from "node:zlib";
@@ -35,12 +35,12 @@ const crc32 = zlibCrc32 as (bytes: Uint8Array) => number;
 /** The driver shares its thread with the user's script, which may be busy for long. */
 const HEADERS_TIMEOUT_MS = 30_000;
 const CONNECT_TIMEOUT_MS = 5_000;
-/** Below the server's 72 s. */
+/** Shorter than the server's keep-alive timeout of 72 s. */
 const KEEP_ALIVE_MS = 30_000;
-/** One for reports, the others for blocks and questions. */
+/** One connection for reports, and the rest for blocks and other requests. */
 const CONNECTIONS_MAX = 6;
 
-/** A code and a sentence. */
+/** An error response contains only a code and a short message. */
 const REFUSAL_BYTES_MAX = 16 << 10;
 const RefusalSchema = z.object({ code: z.string(), message: z.string().max(4096) });
 
@@ -69,7 +69,7 @@ export class DriverClient {
     return this.#postJson("/v1/register", request, RegisterReplySchema);
   }
 
-  /** Was this the way in which a certificate is refused? A driver that has just died looks alike. */
+  /** Whether the error looks like a rejected client certificate. A driver that has just died looks the same. */
   looksRefused(error: VolleyError): boolean {
     return this.#hasTls && isReset(error.cause);
   }
@@ -91,7 +91,7 @@ export class DriverClient {
     return this.#postJson("/v1/pieces", request, PiecesReplySchema);
   }
 
-  /** Fills `target` with a part of a block; throws when it does not arrive as it is. */
+  /** Fills `target` with a range of a block. Throws if the range does not arrive intact. */
   async part(path: string, target: Uint8Array, checksum: number): Promise<void> {
     const response = await this.#request({ method: "GET", path, headers: { authorization: this.#authorization } });
     if (response.statusCode !== 200) {
@@ -101,7 +101,7 @@ export class DriverClient {
     await readInto(response, target, path, checksum);
   }
 
-  /** A block whose home is the driver, on shared memory; undefined for one that is to be fetched in pieces. */
+  /** Fetches a block from the driver into shared memory. Returns undefined if it must be fetched in pieces. */
   async block(name: string): Promise<Uint8Array | undefined> {
     const response = await this.#request({
       method: "GET",
@@ -140,7 +140,7 @@ export class DriverClient {
     const reply = schema.safeParse(parseBoundedJson(await guard(() => response.body.text())));
     if (!reply.success) throw new VolleyError("PROTOCOL", `the driver's answer to ${path} is malformed`);
     const other = (reply.data as { applicationId?: string }).applicationId;
-    // The port of a driver that died can be anybody's.
+    // After the driver dies, another process may reuse its port.
     if (other !== undefined && other !== this.#applicationId) {
       throw new VolleyError("UNAUTHORIZED", "another application answers at the driver's address");
     }
@@ -157,7 +157,7 @@ export class DriverClient {
   }
 }
 
-/** Reads a body whose length is known straight into shared memory, and checks it. */
+/** Reads a body of known length directly into shared memory and verifies it. */
 export async function readShared(response: Dispatcher.ResponseData, length: number, name: string): Promise<Uint8Array> {
   const bytes = allocateShared(length);
   const expected = response.headers[CRC_HEADER];
@@ -165,7 +165,7 @@ export async function readShared(response: Dispatcher.ResponseData, length: numb
   return bytes;
 }
 
-/** The same into a place that is there, which it must fill. */
+/** Like `readShared`, but reads into an existing buffer, which the body must fill exactly. */
 export async function readInto(
   response: Dispatcher.ResponseData,
   bytes: Uint8Array,
@@ -185,7 +185,7 @@ export async function readInto(
     throw new VolleyError("BLOCK_CORRUPT", `${name} arrived damaged`);
 }
 
-/** The driver's own words, if it says which code: an executor of another version must be told so. */
+/** Converts an error response to an error. For VERSION_MISMATCH, the driver's own message is preserved. */
 async function refusalOf(response: Dispatcher.ResponseData, path: string): Promise<VolleyError> {
   const length = Number(response.headers["content-length"]);
   if (!(length <= REFUSAL_BYTES_MAX)) {
@@ -198,7 +198,7 @@ async function refusalOf(response: Dispatcher.ResponseData, path: string): Promi
   return refusal(response.statusCode, path);
 }
 
-/** Undefined for what is no JSON. */
+/** Returns undefined if the text is not valid JSON. */
 function jsonOf(text: string): unknown {
   try {
     return parseBoundedJson(text);
@@ -214,7 +214,7 @@ function refusal(status: number, what: string): VolleyError {
       ? "UNAUTHORIZED"
       : status === 404
         ? "BLOCK_LOST"
-        : // The driver has given this executor up: another incarnation, or fenced.
+        : // The driver has dropped this executor: it was replaced by another incarnation, or fenced.
           status === 409 || status === 410
           ? "EXECUTOR_LOST"
           : "PROTOCOL";
@@ -229,7 +229,7 @@ async function guard<T>(call: () => Promise<T>): Promise<T> {
   }
 }
 
-/** FETCH_FAILED stands for "no answer": the only failure of these calls that another attempt may mend. */
+/** FETCH_FAILED means "no response", which is the only retryable failure of these calls. */
 function unreachableDriver(cause: unknown): VolleyError {
   const refusal = tlsRefusal(cause);
   if (refusal !== undefined)
@@ -237,7 +237,7 @@ function unreachableDriver(cause: unknown): VolleyError {
   return new VolleyError("FETCH_FAILED", `the driver does not answer: ${(cause as Error).message}`, { cause });
 }
 
-/** A socket that was closed while a request was on its way. */
+/** Whether the socket was closed while a request was in flight. */
 export function isReset(error: unknown): boolean {
   const code = (error as { code?: string } | null)?.code;
   return code === "UND_ERR_SOCKET" || code === "ECONNRESET" || code === "EPIPE";

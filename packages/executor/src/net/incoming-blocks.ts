@@ -1,8 +1,10 @@
 /**
- * Routes by which other executors give blocks to this one: second copies of cached partitions, and what an executor that leaves takes care of.
+ * Routes through which other executors push blocks to this one: replicas of cached partitions, and blocks migrated
+ * during decommissioning.
  *
- * Bytes are read only when there is room for them in flight, straight into shared memory (or to disk, when they are many), and checked before they
- * are kept; until then the sender's socket waits. A body that is not wanted is read and dropped, so that its sender hears the answer.
+ * A body is read only when it fits in the in-flight budget, which applies backpressure to the sender. It is read
+ * directly into shared memory (or to disk, if large) and verified before it is stored. An unwanted body is read and
+ * discarded, so that the sender still receives the response.
  */
 
 import type { IncomingMessage } from "node:http";
@@ -21,22 +23,22 @@ import { isIndexOf, SegmentChecker } from "./segment-checker.js";
 const crc32 = zlibCrc32 as (bytes: Uint8Array, before?: number) => number;
 
 export const BLOCK_TYPE = "application/octet-stream";
-/** A map output of more bytes goes to disk as it comes. */
+/** Larger map outputs are streamed to disk. */
 const IN_MEMORY_BYTES_MAX = 64 << 20;
 
-/** What became of a block: `differs`: other bytes are here under its name. */
+/** The outcome of receiving a block. `differs` means that a block with this name but other contents exists. */
 export type Received = "kept" | "full" | "differs";
 
 export interface IncomingServices {
-  /** False once this executor leaves. */
+  /** Returns false once this executor is decommissioning or stopping. */
   takesBlocks(): boolean;
-  /** Bytes on their way to it, whoever sends them. */
+  /** Limits the incoming bytes in flight, across all senders. */
   readonly incoming: FetchBudget;
-  /** A larger one than this is not kept here, so it is not read. */
+  /** Larger cached partitions would not be stored, so they are rejected up front. */
   readonly cachedBytesMax: number;
   cached(id: BlockId & { kind: "rdd" }, bytes: Uint8Array, level: StorageLevel): Promise<Received>;
   hasOutput(id: BlockId & { kind: "shuffle" }): boolean;
-  /** `bytes`: whole, or piece by piece; checked either way. */
+  /** `bytes` is either the whole output or a stream of chunks. Both forms are verified. */
   output(
     id: BlockId & { kind: "shuffle" },
     index: MapOutputIndex,
@@ -71,7 +73,7 @@ export function addIncomingRoutes(app: FastifyInstance, services: IncomingServic
     const id = parseBlockName((request.params as { name: string }).name);
     const indexBytes = indexBytesOf((request.query as { index?: unknown }).index);
     if (id?.kind !== "shuffle" || indexBytes === undefined) return refuse(request, reply, 400);
-    // It has come before, and its sender has not heard.
+    // This is a retry: the output already arrived, but the sender missed the response.
     if (services.hasOutput(id)) return refuse(request, reply, 200);
     const inMemory = Math.min(lengthOf(request), IN_MEMORY_BYTES_MAX);
     return receive(request, reply, services, inMemory, (body, length) =>
@@ -80,7 +82,7 @@ export function addIncomingRoutes(app: FastifyInstance, services: IncomingServic
   });
 }
 
-/** Before anything else is looked at: a body of unknown or absurd length is not read at all. */
+/** Rejects a body of unknown or excessive length before any other processing, without reading it. */
 function refuseUnbounded(request: FastifyRequest, reply: FastifyReply, done: () => void): void {
   const length = lengthOf(request);
   if (length <= MOVED_BLOCK_BYTES_MAX) return done();
@@ -94,7 +96,10 @@ function lengthOf(request: FastifyRequest): number {
   return Number(request.headers["content-length"] ?? Number.NaN);
 }
 
-/** Waits for room (`inFlight`: bytes that it takes in memory until they are kept), reads the body, and answers with what became of it. */
+/**
+ * Waits for budget, reads the body, and responds with the outcome. `inFlight` is the memory that the body occupies
+ * until it is stored.
+ */
 async function receive(
   request: FastifyRequest,
   reply: FastifyReply,
@@ -111,7 +116,7 @@ async function receive(
     return refuse(request, reply, STATUS[received]);
   } catch (error) {
     if (VolleyError.is(error, "BLOCK_CORRUPT")) return refuse(request, reply, 422);
-    // No memory and no disk for it.
+    // The block fits neither in memory nor on disk.
     if (VolleyError.is(error, "OUT_OF_MEMORY") || VolleyError.is(error, "OUTPUT_FAILED"))
       return refuse(request, reply, 507);
     throw error;
@@ -183,11 +188,11 @@ async function* checkedPieces(
   checker.end();
 }
 
-/** The body, if it is as long as announced. */
+/** Yields the request body. Throws BLOCK_CORRUPT if it does not have the declared length. */
 async function* exactly(raw: IncomingMessage, length: number): AsyncGenerator<Uint8Array> {
   let left = length;
   try {
-    // Whoever stops reading still answers: the connection stays.
+    // Keep the connection open, so that a consumer that stops reading early can still respond.
     for await (const piece of raw.iterator({ destroyOnReturn: false }) as AsyncIterable<Uint8Array>) {
       if (piece.byteLength > left) break;
       left -= piece.byteLength;
@@ -199,13 +204,13 @@ async function* exactly(raw: IncomingMessage, length: number): AsyncGenerator<Ui
   if (left !== 0) throw new VolleyError("BLOCK_CORRUPT", "a block is not as long as announced");
 }
 
-/** An answer without a body; what is left of the request's is dropped. */
+/** Sends an empty response with this status and discards the rest of the request body. */
 function refuse(request: FastifyRequest, reply: FastifyReply, status: number): void {
   request.raw.resume();
   void reply.code(status).header("content-type", "application/json").send("{}");
 }
 
-/** Of the names that a request may give only the levels' own: StorageLevel has other properties, `__proto__` among them. */
+/** Looks up a storage level by an untrusted name. Inherited properties such as `__proto__` must not match. */
 function levelOf(name: unknown): StorageLevel | undefined {
   if (typeof name !== "string" || !Object.hasOwn(StorageLevel, name)) return undefined;
   return StorageLevel[name as keyof typeof StorageLevel];

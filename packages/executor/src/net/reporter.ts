@@ -1,25 +1,31 @@
 /**
- * Tells the driver what happened: ends of tasks and changes of blocks, in the order in which they happened. A report leaves at once when this
- * executor has no task left or others wait for its slots, else within a moment: what happens until then, or while one is under way, goes together into the next. The same
- * message, under the same number, is sent until the driver has answered it.
+ * Reports finished tasks and block changes to the driver, in order. A report is sent immediately if this executor has
+ * no tasks left or other tasks are waiting for its slots, and otherwise after a short delay. Events during that delay,
+ * or while a report is in flight, are batched into the next report. A report is retried with the same sequence number
+ * until the driver acknowledges it.
  *
- * Tasks that take no time have ended before their launch is answered: their report goes with the answer, which spares both ends a request.
+ * If tasks finish before their launch request is answered, their report is piggybacked on the response, which saves a
+ * request.
  */
 
 import { VolleyError } from "@volley/engine/wire/errors.js";
 import type { BlockChange, LockRelease, OutputMove, ReportRequest, TaskEnd } from "@volley/engine/wire/messages.js";
 import type { DriverClient } from "./driver-client.js";
 
-/** Bytes of results in one report: a few large messages move as fast as one huge one, and both ends buffer them whole. */
+/**
+ * Result bytes per report. Several large messages are as fast as one huge one, and both sides buffer whole messages.
+ */
 const REPORT_FRAME_BYTES_MAX = 8 << 20;
 const REPORT_TASKS_MAX = 5_000;
 const RETRY_AFTER_MS = 100;
-/** The small tasks of a stage end together; told one by one, the last would wait for the answer to the first. */
+/** Batching delay. Small tasks finish together; reported separately, the last would wait for the first's round trip. */
 const GATHER_MS = 2;
-/** The answer to a launch waits so long for what its tasks end with; until then the driver can send this executor nothing else. */
+/**
+ * How long a launch response waits for its tasks' results. The driver can send this executor nothing else meanwhile.
+ */
 const ANSWER_WAITS_MS = 10;
 
-/** Numbers of frames in here count from 0 within the one task; the reporter moves them to the task's place in the report. */
+/** Frame indices are relative to this task. The reporter shifts them to the task's position in the report. */
 export interface TaskReport {
   readonly end: TaskEnd;
   readonly frames: readonly Uint8Array[];
@@ -37,9 +43,9 @@ export interface ReporterIdentity {
 
 export interface ReporterHost {
   status(): NonNullable<ReportRequest["status"]>;
-  /** Tasks are under way here that will have to be told of too, and nobody waits for their slots. */
+  /** Whether other tasks here have yet to finish, and no tasks are waiting for their slots. */
   moreToCome(): boolean;
-  /** The driver will have no more of this executor, or cannot be reached for too long. */
+  /** Called when the driver has rejected this executor or has been unreachable for too long. */
   driverGone(error: VolleyError): void;
 }
 
@@ -47,15 +53,15 @@ export class Reporter {
   readonly #client: DriverClient;
   readonly #identity: ReporterIdentity;
   readonly #host: ReporterHost;
-  /** How long the driver may be silent; undefined while its process is known to live. */
+  /** How long the driver may be unresponsive. Undefined while its process is known to be alive. */
   readonly #silenceMaxMs: () => number | undefined;
   #tasks: TaskReport[] = [];
   #blocks: BlockChange[] = [];
   #moved: OutputMove[] = [];
   #released: LockRelease[] = [];
-  /** When this executor will be gone, by performance.now(). */
+  /** The decommissioning deadline, as a `performance.now()` timestamp. */
   #leavesAt: number | undefined;
-  /** To be called when the driver knows that it goes now. */
+  /** Called when the driver has acknowledged that this executor is exiting. */
   #hasLeft: (() => void) | undefined;
   #epoch: number | undefined;
   #seq = 0;
@@ -63,9 +69,9 @@ export class Reporter {
   #pumpPlanned = false;
   #gathering: NodeJS.Timeout | undefined;
   #heartbeatDue = false;
-  /** The answer to a launch that waits for the next report. */
+  /** Resolves the launch response that is waiting for the next report. */
   #answer: ((report: Report | undefined) => void) | undefined;
-  /** The last report that went with an answer, until the driver says that it has arrived. */
+  /** The last piggybacked report, kept until the driver acknowledges it. */
   #answered: Report | undefined;
   #timer: NodeJS.Timeout | undefined;
   #stopped = false;
@@ -82,14 +88,14 @@ export class Reporter {
     this.#silenceMaxMs = silenceMaxMs;
   }
 
-  /** The driver knows this executor from now on. */
+  /** Starts reporting, once the executor has registered with the driver. */
   start(epoch: number, heartbeatIntervalMs: number): void {
     this.#epoch = epoch;
     this.#timer = setInterval(() => this.#beat(), heartbeatIntervalMs);
     this.#pump();
   }
 
-  /** The next report, if this executor has no task left within a moment. */
+  /** Resolves with a report to piggyback on a launch response, if all tasks finish within `ANSWER_WAITS_MS`. */
   withAnswer(): Promise<Report | undefined> {
     if (this.#answered !== undefined) return Promise.resolve(undefined);
     return new Promise((resolve) => {
@@ -100,7 +106,7 @@ export class Reporter {
     });
   }
 
-  /** Reports numbered below this have arrived. A later one that went with an answer was lost with it. */
+  /** Acknowledges all reports below `seq`. A piggybacked report not covered by this was lost and is sent again. */
   heard(seq: number): void {
     if (this.#answered === undefined) return;
     if (this.#answered.request.seq < seq) this.#answered = undefined;
@@ -122,7 +128,7 @@ export class Reporter {
     this.#pumpSoon();
   }
 
-  /** The driver's slots for this executor are over; said in every report from now on. */
+  /** Marks this executor as decommissioning in all further reports, so that the driver stops using its slots. */
   leaving(graceMs: number): void {
     this.#leavesAt = performance.now() + graceMs;
     this.#heartbeatDue = true;
@@ -139,7 +145,7 @@ export class Reporter {
     this.#pumpSoon();
   }
 
-  /** Resolves when the driver has been told of all there was to tell, and that this executor goes now. */
+  /** Resolves when all pending events have been delivered and the driver knows that this executor is exiting. */
   left(): Promise<void> {
     return new Promise((resolve) => {
       this.#hasLeft = resolve;
@@ -199,7 +205,7 @@ export class Reporter {
 
   async #send(epoch: number): Promise<void> {
     const report = this.#compose(epoch);
-    // Nothing says that it has arrived, and reports come in order.
+    // The piggybacked report is unacknowledged, so resend it first to keep reports in order.
     if (this.#answered !== undefined) await this.#deliver(this.#answered);
     this.#answered = undefined;
     await this.#deliver(report);

@@ -1,4 +1,4 @@
-/** The application's executor secret, as it is asked of callers: compared as SHA-256 digests in constant time (architecture, D7). */
+/** Checks callers against the executor secret by comparing SHA-256 digests in constant time (architecture, D7). */
 
 import { createHash, timingSafeEqual } from "node:crypto";
 
@@ -9,7 +9,7 @@ export class SecretCheck {
     this.#expected = digest(`Bearer ${secret}`);
   }
 
-  /** Does this Authorization header carry the secret? */
+  /** Whether the Authorization header contains the secret. */
   matches(authorization: string | undefined): boolean {
     return timingSafeEqual(digest(authorization ?? ""), this.#expected);
   }

@@ -6,7 +6,7 @@ const crc32 = zlibCrc32 as (bytes: Uint8Array, before?: number) => number;
 
 type Parts = Pick<MapOutputIndex, "offsets" | "checksums">;
 
-/** Checks a map output that comes piece by piece: each segment, or chunk of one, against its checksum in the index. Throws BLOCK_CORRUPT. */
+/** Verifies each segment or chunk of a streamed map output against its checksum in the index. Throws BLOCK_CORRUPT. */
 export class SegmentChecker {
   readonly #index: Parts;
   #segment = 0;
@@ -30,13 +30,13 @@ export class SegmentChecker {
     }
   }
 
-  /** After the last piece. */
+  /** Call after the last piece. */
   end(): void {
     this.#endSegments();
     if (this.#segment !== this.#index.checksums.length) throw damaged("is shorter than its index says");
   }
 
-  /** Past the segment that is full, and the empty ones after it. */
+  /** Verifies a completed segment, and advances past it and any empty segments that follow. */
   #endSegments(): void {
     const { offsets, checksums } = this.#index;
     while (this.#segment < checksums.length && offsets[this.#segment + 1] === this.#at) {
@@ -48,7 +48,7 @@ export class SegmentChecker {
   }
 }
 
-/** Do its numbers make an index, of so many bytes? */
+/** Whether the index is well-formed and describes exactly `bytes` bytes. */
 export function isIndexOf({ partitions, offsets, checksums, chunks }: MapOutputIndex, bytes: number): boolean {
   if (partitions !== undefined && (partitions.length !== checksums.length || !isRising(partitions))) return false;
   return isPartition({ offsets, checksums }, bytes) && (chunks === undefined || isPartition(chunks, bytes));

@@ -1,8 +1,10 @@
 /**
- * The executor's HTTP server: what the driver and other executors call. Routes and messages: engine/wire/messages.ts.
+ * The executor's HTTP server, called by the driver and other executors. Routes and messages are defined in
+ * engine/wire/messages.ts.
  *
- * Every request passes one gate before its body is read: Host, Origin, secret, method, exact content type. When adding a route, give
- * it a content type and a body limit here; nothing is served from elsewhere. No handler waits for work to be done, but for the moment that small tasks take.
+ * Before its body is read, every request is checked for Host, Origin, secret, method and exact content type. Add new
+ * routes here, each with a content type and a body limit; nothing else is served. Handlers do not wait for work to
+ * finish, except that a launch waits briefly for small tasks.
  */
 
 import type { Socket } from "node:net";
@@ -41,7 +43,7 @@ const crc32 = zlibCrc32 as (bytes: Uint8Array) => number;
 /** The driver and every other executor keep a handful of sockets each. */
 const CONNECTIONS_MAX = 1_024;
 
-/** What the routes call. */
+/** The operations behind the routes. */
 export interface ExecutorServices {
   launch(
     request: LaunchRequest,
@@ -49,12 +51,12 @@ export interface ExecutorServices {
   ): Promise<{ readonly reply: LaunchReply; readonly frames: readonly Uint8Array[] }>;
   kill(request: KillRequest): void;
   remove(request: RemoveRequest): void;
-  /** What to do once the answer is on its way. */
+  /** Returns a callback to run after the response has been sent. */
   stop(request: StopRequest): () => void;
   block(id: BlockId): BlockPlace | undefined;
-  /** Bytes of a broadcast of which a part only is here. */
+  /** Returns a range of a broadcast that has only partly arrived. */
   part(broadcastId: number, from: number, until: number): Uint8Array | undefined;
-  /** The chunk of a segment that begins where `output.from` says. */
+  /** Returns the chunk of a segment that starts at `output.from`. */
   segment(
     shuffleId: number,
     output: SegmentsRequest["outputs"][number],
@@ -66,7 +68,7 @@ export interface ExecutorServices {
 
 export interface SegmentToServe {
   readonly place: BlockPlace;
-  /** As the map task took it. */
+  /** The checksum computed by the map task. */
   readonly crc32: number;
 }
 
@@ -74,18 +76,18 @@ export interface ServerOptions {
   readonly host: string;
   readonly secret: string;
   readonly tls?: Tls | undefined;
-  /** Without TLS, on an address that others can reach. */
+  /** Allows listening on a non-loopback address without TLS. */
   readonly insecure?: boolean | undefined;
 }
 
 export interface ExecutorServer {
-  /** Each method and path that it serves, as the router knows them: tests try every one. */
+  /** All routes registered with the router, so that tests can exercise each one. */
   readonly routes: readonly { readonly method: string; readonly url: string }[];
   readonly port: number;
   close(): Promise<void>;
 }
 
-/** A request that is answered with this status. */
+/** Thrown to reject a request with this HTTP status. */
 class Refused extends Error {
   readonly status: number;
 
@@ -119,7 +121,7 @@ export async function startServer(services: ExecutorServices, options: ServerOpt
 
 function makeApp(tls: Tls | undefined): FastifyInstance {
   if (tls === undefined) return fastify({ ...APP_OPTIONS, http: SERVER_OPTIONS });
-  // The same to all that follows: requests and answers do not differ.
+  // The cast is safe, because requests and replies have the same API over HTTPS.
   const https = { ...serverTls(tls), ...SERVER_OPTIONS };
   return fastify({ ...APP_OPTIONS, https }) as unknown as FastifyInstance;
 }
@@ -135,7 +137,7 @@ function addGate(app: FastifyInstance, options: ServerOptions, services: Executo
   app.addHook("onRequest", (request, reply, done) => {
     const refusal = refusalOf(request, options.host, check);
     if (refusal === undefined) return done();
-    // The body is not read: the connection cannot be used again.
+    // The body is left unread, so the connection cannot be reused.
     void reply.code(refusal).header("connection", "close").send();
   });
   app.setNotFoundHandler((request, reply) => {
@@ -154,13 +156,13 @@ function routeOf(path: string): string {
   return named === undefined ? path : `${named}:name`;
 }
 
-/** The status with which the gate turns a request away, or undefined. */
+/** Returns the status with which to reject the request, or undefined if it passes the checks. */
 function refusalOf(request: FastifyRequest, host: string, check: SecretCheck): number | undefined {
   const { headers } = request;
   const port = request.socket.localPort;
   const name = host.includes(":") ? `[${host}]` : host;
   if (headers.host !== `${name}:${port}` && headers.host !== `localhost:${port}`) return 421;
-  // No page in a browser has business here.
+  // Reject all requests from web pages.
   if (headers.origin !== undefined) return 403;
   const authorizations = request.raw.rawHeaders.filter(
     (text, at) => at % 2 === 0 && text.toLowerCase() === "authorization",
@@ -195,7 +197,7 @@ function addControlRoutes(app: FastifyInstance, services: ExecutorServices): voi
   });
   app.post("/v1/stop", json, (request, reply) => {
     const stop = parse(StopRequestSchema, request.body as string);
-    // After the answer is out: stopping drops the connection.
+    // Stop only after the response is sent, because stopping closes the connection.
     const stopNow = services.stop(stop);
     reply.raw.once("finish", stopNow);
     sendJson(reply, {});
@@ -307,7 +309,7 @@ function sendJson(reply: FastifyReply, body: unknown): void {
   void reply.header("content-type", "application/json").send(JSON.stringify(body));
 }
 
-/** Of a defect a caller learns the request's number only. */
+/** Sends an error response. For internal errors, only the request id is revealed to the caller. */
 function sendError(error: unknown, request: FastifyRequest, reply: FastifyReply, services: ExecutorServices): void {
   const status = error instanceof Refused ? error.status : (error as { statusCode?: number }).statusCode;
   void reply.header("content-type", "application/json");

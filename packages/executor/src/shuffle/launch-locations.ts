@@ -1,6 +1,7 @@
 /**
- * Where the blocks lie that tasks of one launch read: map outputs, and cached partitions that are not here. What is neither known nor told by the launch is asked
- * for once, as soon as it comes, so that the answer is on its way while the slots start.
+ * Locates the map outputs and remote cached partitions that the tasks of one launch read. Locations that are neither
+ * cached nor included in the launch are requested once, as soon as the launch arrives, so that the request overlaps
+ * with the slots starting.
  */
 
 import { blockName } from "@volley/engine/task/block-id.js";
@@ -8,7 +9,7 @@ import type { LaunchRequest, LocationsReply } from "@volley/engine/wire/messages
 import type { ExecutorAddress } from "../net/block-client.js";
 import { type ShuffleLocationCache, type ShuffleLocations, shuffleLocationsOf } from "./shuffle-location-cache.js";
 
-/** A question must fit into a control message; partitions beyond it are computed instead of looked for. */
+/** The request must fit in a control message. Partitions beyond this limit are left out of it. */
 const BLOCK_NAMES_MAX = 10_000;
 
 export type AskLocations = (shuffleIds: readonly number[], blocks: readonly string[]) => Promise<LocationsReply>;
@@ -16,11 +17,11 @@ export type AskLocations = (shuffleIds: readonly number[], blocks: readonly stri
 export class LaunchLocations {
   readonly #ask: AskLocations;
   readonly #cache: ShuffleLocationCache;
-  /** As they were when these tasks were launched: nothing older is good enough for them. */
+  /** Shuffle versions at launch time. These tasks must not use older locations. */
   readonly #shuffleToVersion: ReadonlyMap<number, number>;
   readonly #reply: Promise<LocationsReply> | undefined;
 
-  /** `isLocal` tells which cached partitions need not be asked for. */
+  /** `isLocal` identifies the cached partitions that need no lookup. */
   constructor(
     launch: Pick<LaunchRequest, "tasks" | "shuffles" | "locations">,
     isLocal: (name: string) => boolean,
@@ -46,7 +47,7 @@ export class LaunchLocations {
       unknown.map(({ shuffleId }) => shuffleId),
       blocks,
     );
-    // Whoever needs it sees the error; if no task does, nobody needs to.
+    // Tasks that need the reply see the error. If none does, the error can be ignored.
     reply.catch(() => undefined);
     this.#reply ??= reply;
     for (const { shuffleId, version } of unknown) {
@@ -62,7 +63,7 @@ export class LaunchLocations {
     return this.#cache.get(shuffleId, this.#versionOf(shuffleId)) ?? this.refreshShuffle(shuffleId);
   }
 
-  /** Asks again, after something was not where it was said to be. */
+  /** Requests the locations again, after an output was not found at its reported location. */
   refreshShuffle(shuffleId: number): Promise<ShuffleLocations> {
     const fresh = this.#ask([shuffleId], []).then((reply) => shuffleLocationsOf(reply, shuffleId));
     this.#cache.set(shuffleId, this.#versionOf(shuffleId), fresh);

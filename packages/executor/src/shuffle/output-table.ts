@@ -1,12 +1,16 @@
 import type { LocalOutput } from "../task/slot-messages.js";
 
 /**
- * The outputs of a shuffle that lies on this executor whole, by map partition. Thousands of small files read by as many reduce tasks
- * have millions of empty segments: where outputs name the partitions that they have rows for, a task is led from one to the next.
+ * The map outputs of a fully local shuffle, by map partition. Thousands of small files read by as many reduce tasks
+ * produce millions of empty segments, so if the outputs list their non-empty partitions, an inverted index lets a task
+ * skip the empty ones.
  */
 export class OutputTable {
   readonly outputs: readonly LocalOutput[];
-  /** Map partitions by reduce partition, each group ascending, and where each group begins. Undefined where an output names none. */
+  /**
+   * Map partitions grouped by reduce partition, ascending within each group, and the start of each group. Undefined if
+   * any output does not list its partitions.
+   */
   readonly #writers: { readonly of: Uint32Array; readonly begins: Uint32Array } | undefined;
 
   constructor(outputs: readonly LocalOutput[]) {
@@ -14,7 +18,7 @@ export class OutputTable {
     this.#writers = writersOf(outputs);
   }
 
-  /** The first output from map partition `from` on that may have rows for the reduce partition. */
+  /** Returns the first output at or after map partition `from` that may have rows for the reduce partition. */
   next(reducePartition: number, from: number): LocalOutput | undefined {
     if (this.#writers === undefined) return this.outputs[from];
     const { of, begins } = this.#writers;

@@ -21,8 +21,8 @@ export interface SegmentRead {
 }
 
 /**
- * Of outputs that lie here whole, only the one that is being read is held: those that go to the disk while a task reads give their memory back, and
- * are read from there.
+ * For a fully local shuffle, only the output being read is held. Outputs that are evicted during the read can therefore
+ * free their memory, and are read from disk instead.
  */
 export function* readSegments(
   channel: SlotChannel,
@@ -42,7 +42,10 @@ type Step =
   | { readonly output: LocalOutput | undefined }
   | { readonly segments: readonly SegmentPlace[]; readonly stream?: number | undefined };
 
-/** The first output with rows from map partition `next` on, none after the last; or, when some of what is left lies elsewhere, how to read it. */
+/**
+ * Returns the first output with rows at or after map partition `next` (undefined at the end). If the shuffle is not
+ * fully local, returns the locations of the remaining segments instead.
+ */
 function stepAt(channel: SlotChannel, remembered: RememberedOutputs, read: SegmentRead, next: number): Step {
   const { shuffleId, reducePartition } = read;
   const until = read.mapRange?.[1] ?? Number.POSITIVE_INFINITY;
@@ -104,10 +107,10 @@ function nextOf(remote: Iterator<Uint8Array> | undefined): Uint8Array {
 
 function fromDisk(range: FileRange, mapPartition: number, { shuffleId, executorId }: SegmentRead): Uint8Array {
   try {
-    // Memory of this thread's own, which V8 counts: nobody else reads it.
+    // No other thread reads these bytes, so use unshared memory, which V8 accounts for.
     return readBlockFile(range, (length) => new Uint8Array(length));
   } catch (error) {
-    // A map output that cannot be read here is as lost as one on a dead executor: it must be computed again.
+    // An unreadable local map output must be recomputed, just like one on a dead executor.
     if (!VolleyError.is(error)) throw error;
     throw new TaskFetchError({ shuffleId, mapPartition, executorId }, error.message);
   }

@@ -1,7 +1,7 @@
 /**
- * What a slot remembers of shuffles that lie on its own executor whole, so that of many reduce tasks only the first asks the main
- * thread. It holds on to the outputs' bytes, so it lets go as soon as any of them moved or went: the executor counts such changes in a
- * shared cell.
+ * A slot's cache of fully local shuffles, so that only the first reduce task has to ask the main thread. The cache
+ * references the outputs' bytes, so it is cleared as soon as any output is moved or removed. The executor counts such
+ * changes in a shared cell.
  */
 
 import { noteShared } from "../blocks/shared-memory.js";
@@ -23,7 +23,7 @@ export class RememberedOutputs {
     return this.#shuffleToOutputs.get(shuffleId);
   }
 
-  /** `generation` is that of the answer: older than the present one if something changed meanwhile. */
+  /** Caches the outputs, unless they have changed since `generation`, which comes from the main thread's reply. */
   set(shuffleId: number, outputs: OutputTable, generation: number): void {
     this.forgetIfChanged();
     if (generation === this.#generation) this.#shuffleToOutputs.set(shuffleId, outputs);

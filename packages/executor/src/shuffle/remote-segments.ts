@@ -1,8 +1,8 @@
 /**
- * Segments of one reduce partition that lie on other executors, fetched ahead and handed out in the order of their map partitions.
+ * Prefetches the remote segments of one reduce partition and delivers them in map partition order.
  *
- * Bytes in flight are bounded for a task and for the executor: a request goes out when it fits under both, or when this task has
- * nothing under way at all (so that one segment larger than the bound still moves, and no task waits for another for ever).
+ * Bytes in flight are limited per task and per executor. A request is sent if it fits under both limits, or if the task
+ * has nothing in flight, so that an oversized segment still makes progress and no task waits forever for another.
  */
 
 import { segmentOf } from "@volley/engine/task/segment-of.js";
@@ -13,14 +13,14 @@ import type { ChunkSource } from "../io/chunk-source.js";
 import type { BlockClient } from "../net/block-client.js";
 import type { ShuffleLocations } from "./shuffle-location-cache.js";
 
-/** Fetched or on its way, and not yet taken by the slot: Spark's maxSizeInFlight. Less where the executor has little memory. */
+/** Limit on bytes fetched or in flight but not yet consumed (Spark's maxSizeInFlight). Lower on small executors. */
 const TASK_BYTES_MAX = 48 << 20;
 const TASK_SHARE_OF_BUDGET = 0.5;
-/** One request: small enough that several run beside each other under the bound. */
+/** Bytes per request: small enough that several requests can run concurrently within the limit. */
 const REQUEST_BYTES_MAX = 8 << 20;
 const REQUEST_SEGMENTS_MAX = 1_000;
 
-/** Bytes in flight of all tasks of an executor. */
+/** Limits the bytes in flight across all tasks of an executor. */
 export class FetchBudget {
   readonly #bytesMax: number;
   #bytes = 0;
@@ -49,32 +49,32 @@ export class FetchBudget {
     for (const wake of waiting) wake();
   }
 
-  /** Takes as much when it fits, or when nothing else is in flight: a block larger than the bound still moves. */
+  /** Reserves `bytes` once they fit or nothing else is in flight, so that an oversized block still makes progress. */
   async whenFits(bytes: number): Promise<void> {
     while (this.#bytes > 0 && !this.fits(bytes)) await new Promise<void>((resolve) => this.onGiven(resolve));
     this.take(bytes);
   }
 
-  /** Calls once when something was given back. */
+  /** Calls `wake` once, the next time bytes are released. */
   onGiven(wake: () => void): void {
     this.#waiting.push(wake);
   }
 }
 
 interface Wanted {
-  /** Place in the order of delivery. */
+  /** Position in the delivery order. */
   readonly position: number;
   readonly status: MapStatus;
-  /** Of the whole segment. */
+  /** The size of the whole segment. */
   readonly bytes: number;
-  /** What has come of it. */
+  /** Bytes of the segment received so far. */
   readonly from: number;
 }
 
 interface Fetch {
   readonly executorId: string;
   readonly segments: Wanted[];
-  /** Counted as in flight: what is asked for, as far as it is known. */
+  /** Bytes counted as in flight: the expected size of the response. */
   bytes: number;
 }
 
@@ -92,15 +92,15 @@ export class RemoteSegments implements ChunkSource {
   readonly #client: BlockClient;
   readonly #budget: FetchBudget;
   readonly #fetches: Fetch[];
-  /** Chunks by segment, in their order. */
+  /** Received chunks by segment, in order. */
   readonly #arrived: Uint8Array[][];
-  /** Bytes of the segment at the cursor that were handed out. */
+  /** Bytes of the current segment that have been delivered. */
   #handedOut = 0;
   readonly #sizes: number[];
   #locations: ShuffleLocations;
   #refreshed: Promise<ShuffleLocations> | undefined;
   #nextFetch = 0;
-  /** First segment that was not handed out. */
+  /** The first segment that has not been fully delivered. */
   #cursor = 0;
   #inFlight = 0;
   #failure: unknown;
@@ -188,9 +188,9 @@ export class RemoteSegments implements ChunkSource {
     this.#count(-fetch.bytes);
     if (missing.length === 0) return;
     const begun = missing.find(({ from }) => from > 0);
-    // Chunks of two attempts do not make a segment.
+    // A segment cannot be assembled from chunks of two different attempts.
     if (begun !== undefined) throw this.#lost(begun.status, "cannot be read to its end");
-    // Once more from wherever they are now: a copy of the locations may be older than a recomputed output.
+    // Retry once with fresh locations, because the cached ones may predate a recomputed output.
     this.#refreshed ??= this.#read.refresh();
     this.#locations = await this.#refreshed;
     for (const [executorId, segments] of this.#relocate(missing)) {
@@ -199,7 +199,7 @@ export class RemoteSegments implements ChunkSource {
     }
   }
 
-  /** Delivers what came; returns what did not. */
+  /** Queues the segments that arrive and returns the missing ones. */
   async #fetch(fetch: Fetch): Promise<readonly Wanted[]> {
     const address = this.#locations.executors.get(fetch.executorId);
     if (address === undefined) return fetch.segments;
@@ -230,7 +230,7 @@ export class RemoteSegments implements ChunkSource {
       const from = wanted.from + segment.byteLength;
       if (from < wanted.bytes) this.#goOn(fetch.executorId, { ...wanted, from });
     }
-    // What it takes in truth; what is missing is asked for again outside of the bounds.
+    // Replace the estimate with the actual size. Missing segments are retried regardless of the limits.
     this.#count(come - fetch.bytes);
     fetch.bytes = 0;
     this.#wake();
@@ -238,14 +238,14 @@ export class RemoteSegments implements ChunkSource {
     return missing;
   }
 
-  /** The next chunk of a segment that is larger than one: before all that comes after it. */
+  /** Queues a request for the next chunk of a multi-chunk segment, ahead of all other requests. */
   #goOn(executorId: string, rest: Wanted): void {
     const bytes = Math.min(rest.bytes - rest.from, REQUEST_BYTES_MAX);
     this.#fetches.splice(this.#nextFetch, 0, { executorId, segments: [rest], bytes });
   }
 
   #count(bytes: number): void {
-    // All that was counted was given back.
+    // `close` has already released all counted bytes.
     if (this.#closed) return;
     if (bytes < 0) return this.#release(-bytes);
     this.#inFlight += bytes;
@@ -279,7 +279,7 @@ export function segmentBytes({ partitions, offsets }: MapStatus, reducePartition
   return segment < 0 ? 0 : (offsets[segment + 1] ?? 0) - (offsets[segment] ?? 0);
 }
 
-/** Requests in the order of their first segment; each asks one executor for segments that lie near each other in the order. */
+/** Groups nearby segments on the same executor into requests, ordered by their first segment. */
 function planFetches(outputs: readonly MapStatus[], sizes: readonly number[]): Fetch[] {
   const fetches: Fetch[] = [];
   const open = new Map<string, Fetch>();
@@ -295,7 +295,7 @@ function planFetches(outputs: readonly MapStatus[], sizes: readonly number[]): F
       fetches.push(fetch);
     }
     fetch.segments.push({ position, status, bytes, from: 0 });
-    // Of a segment that is larger only the first chunk comes.
+    // For a larger segment, the response contains only the first chunk.
     fetch.bytes += Math.min(bytes, REQUEST_BYTES_MAX);
   });
   return fetches;

@@ -1,18 +1,18 @@
-/** A segment of a map output as the chunks it is made of: what is read, sent and checked at once. */
+/** Splits a map output segment into its chunks, which are the units of reading, sending and checksumming. */
 
 import { segmentOf } from "@volley/engine/task/segment-of.js";
 import type { BlockPlace, LocalOutput } from "../task/slot-messages.js";
 
 export interface SegmentPart {
   readonly place: BlockPlace;
-  /** Within its segment, in bytes. */
+  /** The byte offset within the segment. */
   readonly offset: number;
   readonly crc32: number;
 }
 
 const NONE: readonly SegmentPart[] = [];
 
-/** In their order; none when the segment is empty. */
+/** Returns the chunks of a segment in order, or none if the segment is empty. */
 export function segmentParts(
   output: Omit<LocalOutput, "mapPartition">,
   reducePartition: number,

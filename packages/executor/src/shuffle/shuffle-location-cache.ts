@@ -1,4 +1,4 @@
-/** Where map outputs lie, as the driver said: kept until an output is lost, which the driver tells by a higher version of the shuffle. */
+/** Caches map output locations until an output is lost, which the driver signals with a higher shuffle version. */
 
 import { VolleyError } from "@volley/engine/wire/errors.js";
 import type { LocationsReply, MapStatus } from "@volley/engine/wire/messages.js";
@@ -6,16 +6,16 @@ import type { ExecutorAddress } from "../net/block-client.js";
 
 export interface ShuffleLocations {
   readonly complete: boolean;
-  /** By map partition. */
+  /** Sorted by map partition. */
   readonly outputs: readonly MapStatus[];
   readonly executors: ReadonlyMap<string, ExecutorAddress>;
 }
 
-/** Shuffles that are remembered: more than one job reads. The driver does not tell every executor when one is released. */
+/** More shuffles than one job reads. Bounded because the driver does not notify every executor of a release. */
 const SHUFFLES_MAX = 200;
 
 interface Entry {
-  /** The answer was asked for when this version was known, so it is of this version or a later one. */
+  /** The version known when the locations were requested. They are at least this recent. */
   readonly version: number;
   readonly locations: Promise<ShuffleLocations>;
 }
@@ -24,7 +24,7 @@ export class ShuffleLocationCache {
   readonly #entries = new Map<number, Entry>();
   readonly #changed: () => void;
 
-  /** `changed` is called before anybody learns new locations: what was remembered of the old ones does not hold. */
+  /** `changed` is called before new locations become visible, to invalidate state derived from the old ones. */
   constructor(changed: () => void) {
     this.#changed = changed;
   }
@@ -46,7 +46,7 @@ export class ShuffleLocationCache {
     const forget = () => {
       if (this.#entries.get(shuffleId) === entry) this.#entries.delete(shuffleId);
     };
-    // What is not whole yet, or could not be had, is asked for again.
+    // Do not cache incomplete or failed lookups.
     locations.then(({ complete }) => (complete ? undefined : forget()), forget);
   }
 

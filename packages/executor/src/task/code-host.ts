@@ -1,4 +1,4 @@
-/** What revived user code needs of a Node thread: modules as seen from the user's file, and text compiled under the user's file name. */
+/** Lets deserialized user code resolve modules relative to its source file, and compiles it under that file's name. */
 
 import { existsSync } from "node:fs";
 import { createRequire } from "node:module";
@@ -13,7 +13,7 @@ import { explained, TypeScriptFiles } from "./typescript-files.js";
 
 type Import = (specifier: string, options?: object) => Promise<unknown>;
 
-/** Lets `import()` in compiled text resolve from the file it is named after. */
+/** Makes `import()` in compiled code resolve relative to the script's file name. */
 const importModuleDynamically = constants.USE_MAIN_CONTEXT_DEFAULT_LOADER;
 
 export function createCodeHost(): CodeHost {
@@ -39,7 +39,9 @@ function remembered<V>(map: Map<string, V>, key: string, make: () => V): V {
   return value;
 }
 
-/** Files are named by path or `file:` URL; what has neither (a REPL, a data: URL) resolves from the working directory. */
+/**
+ * Converts a path or `file:` URL to a path. Anything else (a REPL, a data: URL) resolves from the working directory.
+ */
 function pathOf(file: string): string {
   if (file.startsWith("file:")) return fileURLToPath(file);
   return isAbsolute(file) ? file : join(process.cwd(), "volley-eval.js");
@@ -53,7 +55,7 @@ function requireFrom(path: string, loader: string): (specifier: string) => unkno
       return require(specifier);
     } catch (error) {
       const code = (error as NodeJS.ErrnoException | undefined)?.code;
-      // A package that exports itself to `import` alone: its file can be had by the rules of import.
+      // The package has only an `import` export condition, so resolve its file by the ESM rules.
       if (code === "ERR_PACKAGE_PATH_NOT_EXPORTED") return require(resolveAsImport(specifier, path));
       if (code === "ERR_REQUIRE_ASYNC_MODULE") {
         throw new VolleyError(
@@ -72,7 +74,7 @@ function resolveAsImport(specifier: string, path: string): string {
   return fileURLToPath(resolveAsUrl(specifier, path));
 }
 
-/** `import.meta.resolve` from another file: slots run with Node's flag for the second argument. */
+/** Runs `import.meta.resolve` relative to another file. Slots run with the flag that enables the second argument. */
 function resolveAsUrl(specifier: string, path: string): string {
   const resolve = import.meta.resolve as (specifier: string, parent: string) => string;
   return resolve(specifier, pathToFileURL(path).href);
@@ -97,7 +99,7 @@ function importFrom(path: string, loader: string): Import {
 }
 
 function compile(text: string, file: string, line: number, column: number): unknown {
-  // The parenthesis makes any text an expression; it moves the first line by one column.
+  // The parentheses make the source an expression, and shift its first line by one column.
   const script = new Script(`(${text}\n)`, {
     filename: file,
     lineOffset: line,

@@ -1,13 +1,13 @@
-/** Output of user code in a slot. */
+/** Console output of user code in a slot. */
 
 import { writeSync } from "node:fs";
 
 const RETRY_AFTER_MS = 1;
 
 /**
- * A worker's own stdout and stderr pass through the main thread when the slot next comes to rest, so a task of a minute would print
- * nothing for a minute, keep it all in memory and lose it if the slot is terminated. Written straight to the descriptors it comes at
- * once, and a slow reader slows the writer.
+ * Writes stdout and stderr directly to the file descriptors, so output is immediate and a slow reader applies
+ * backpressure. By default, a worker's output goes through the main thread only when the worker is idle, so a long task
+ * would print nothing, buffer everything in memory, and lose it if the slot were terminated.
  */
 export function writeThrough(): void {
   replaceWrite(process.stdout, 1);
@@ -24,7 +24,7 @@ function replaceWrite(stream: NodeJS.WriteStream, descriptor: number): void {
         at += writeSync(descriptor, bytes, at);
       } catch (error) {
         const code = (error as NodeJS.ErrnoException).code;
-        // Whoever read has gone, or the terminal was closed; printing must not fail a task.
+        // The reader has exited or the terminal was closed. Printing must not fail a task.
         if (code === "EPIPE" || code === "EIO" || code === "EBADF") return;
         if (code !== "EAGAIN") throw error;
         wait(sleep, 0, 0, RETRY_AFTER_MS);

@@ -1,4 +1,4 @@
-/** Errors as data and back, on both sides of a slot. */
+/** Serializes and deserializes errors, in both the slot and the main thread. */
 
 import { TaskFetchError } from "@volley/engine/task/task-io.js";
 import { thrownText } from "@volley/engine/task/thrown-text.js";
@@ -10,9 +10,9 @@ import {
   VolleyError,
 } from "@volley/engine/wire/errors.js";
 
-/** Characters of a message or stack that travel: what the wire's schema allows. */
+/** The maximum length of a message or stack trace that the wire schema allows. */
 const TEXT_MAX = 1 << 16;
-/** Causes that are followed: more than anybody reads. */
+/** The maximum depth of the serialized `cause` chain. */
 const CAUSES_MAX = 8;
 
 export function failureOf(error: unknown, code: ErrorCode = "INTERNAL"): Failure {
@@ -30,7 +30,7 @@ export function failureOf(error: unknown, code: ErrorCode = "INTERNAL"): Failure
   };
 }
 
-/** The error that a failure stands for, to be thrown in a slot. */
+/** Converts a failure back to an error, to be thrown in a slot. */
 export function errorOf(failure: Failure): VolleyError {
   if (failure.code === "FETCH_FAILED" && failure.fetch !== undefined) {
     return new TaskFetchError(failure.fetch, failure.message, failure.details);
@@ -59,7 +59,7 @@ function imageOf(error: unknown, depth = 0): ErrorImage {
   };
 }
 
-/** `class HttpError extends Error` that sets no `name`. */
+/** Names errors such as `class HttpError extends Error` that do not set `name`. */
 function classNameOf(error: Record<string, unknown>): string {
   const { name } = (readAny(error, "constructor") ?? {}) as { name?: unknown };
   return typeof name === "string" && name !== "" ? name : "Error";
@@ -85,7 +85,7 @@ function readKeys(error: Record<string, unknown>): string[] {
   try {
     return Object.keys(error);
   } catch {
-    // A proxy of the user's whose traps throw has no fields to tell.
+    // The error is a proxy whose traps throw, so report no fields.
     return [];
   }
 }
@@ -99,7 +99,7 @@ function readAny(from: Record<string, unknown>, key: string): unknown {
   try {
     return from[key];
   } catch {
-    // A getter of the user's error threw: the image goes without this field.
+    // A getter on the user's error threw, so omit this field.
     return undefined;
   }
 }

@@ -1,6 +1,6 @@
 /**
- * What a slot's heap holds, where the main thread sees it: a thread that runs out of memory can say nothing any more, and may take the process with
- * it. The thread looks at itself whenever it passes by at the edge of a batch, about ten times a second.
+ * Publishes a slot's heap usage to the main thread, because a thread that runs out of memory can no longer report
+ * anything and may crash the process. The slot samples its heap at batch boundaries, about ten times per second.
  */
 
 import { getHeapStatistics } from "node:v8";
@@ -21,7 +21,7 @@ export class HeapSampler {
     this.#control = control;
   }
 
-  /** Looks, if it is time. */
+  /** Takes a sample if one is due. */
   pass(): void {
     const now = this.#now();
     if (now < this.#next) return;
@@ -33,7 +33,7 @@ export class HeapSampler {
     this.#put(CONTROL.samples, (this.#control[CONTROL.samples] as number) + 1);
   }
 
-  /** The table that the task fills: its rows, about how many bytes they are, and which site of the stage it belongs to. */
+  /** Publishes the row count, estimated size and site within the stage of the table that the task is filling. */
   table(rows: number, bytes: number, site: number): void {
     this.#put(CONTROL.tableRows, rows);
     this.#put(CONTROL.tableKib, bytes / KIB);
@@ -46,16 +46,16 @@ export class HeapSampler {
   }
 }
 
-/** A slot's last sample, as the main thread reads it; sizes in bytes. */
+/** A slot's latest sample, as read by the main thread. Sizes are in bytes. */
 export interface HeapSample {
   readonly heapUsedBytes: number;
-  /** What V8 has taken for it. */
+  /** The memory that V8 has allocated for the heap. */
   readonly heapBytes: number;
-  /** Buffers that belong to objects of the heap. */
+  /** Off-heap buffers owned by heap objects. */
   readonly externalBytes: number;
   readonly heldBytes: number;
   readonly table: { readonly rows: number; readonly bytes: number; readonly site: number } | undefined;
-  /** Grows with each sample. */
+  /** Incremented with each sample. */
   readonly samples: number;
 }
 

@@ -1,6 +1,7 @@
 /**
- * A thread keeps what user code did to it: a method added to Array.prototype by one job would be seen by the next. Freezing the
- * intrinsics breaks user code silently, so they are compared instead, and a slot whose intrinsics changed is replaced between jobs.
+ * Detects changes to built-in objects. They persist in a thread, so a method that one job adds to Array.prototype would
+ * be visible to the next. Freezing the intrinsics would silently break user code, so they are compared with a snapshot
+ * instead, and a slot whose intrinsics have changed is replaced between jobs.
  */
 
 const NAMES = [
@@ -57,7 +58,7 @@ const NAMES = [
   "clearTimeout",
 ] as const;
 
-/** Those that no global names, and that loops, spreads and typed arrays are made of. */
+/** Returns the intrinsics that have no global name but that loops, spreads and typed arrays depend on. */
 function hiddenIntrinsics(): readonly { readonly name: string; readonly object: object }[] {
   const { getPrototypeOf } = Object;
   const typedArray = getPrototypeOf(Int8Array) as { prototype: object };
@@ -86,8 +87,9 @@ const { ownKeys, getOwnPropertyDescriptor } = Reflect;
 const isSame = Object.is;
 
 /**
- * Answers the name of something that changed since this was called, or undefined. Takes some tens of microseconds. What it runs then is made of nothing that may have changed: no
- * iteration, no method but those that were taken before.
+ * Snapshots the intrinsics and returns a check that yields the name of one that has since changed, or undefined. The
+ * check takes tens of microseconds. It relies on nothing that user code can modify: no iterators, and only functions
+ * captured in advance.
  */
 export function watchIntrinsics(): () => string | undefined {
   const global = globalThis as unknown as Record<string, unknown>;

@@ -1,7 +1,8 @@
 /**
- * NODE_EXTRA_CA_CERTS, read when a connection first wants it. Node 20 reads that file and 140 certificates of its own whenever a process starts: 90 ms, a quarter of the time that a script
- * with one small job takes. Later versions wait, and this does it for theirs: the executor's Node is started without the variable, user code finds it set, and a TLS context has
- * the certificates that Node would have given it.
+ * Loads NODE_EXTRA_CA_CERTS lazily, when a connection first needs it. Node 20 reads that file and its 140 bundled
+ * certificates at every process start, which takes 90 ms, a quarter of the run time of a script with one small job.
+ * Later versions defer this, and this module does the same for Node 20: the executor starts without the variable, user
+ * code still sees it set, and TLS contexts get the certificates that Node would have added.
  */
 
 import { readFileSync } from "node:fs";
@@ -9,10 +10,10 @@ import { createRequire, syncBuiltinESMExports } from "node:module";
 import type { SecureContext, SecureContextOptions } from "node:tls";
 import type { CodeHost } from "@volley/engine/task/stage-runner.js";
 
-/** Code without one of these words gets at connections only through `fetch` or a module that it captures. */
+/** Code that contains none of these words can open connections only through `fetch` or a captured module. */
 const WAYS_OUT = /\b(?:import|require|process|getBuiltinModule|globalThis|global|eval|Function|constructor)\b/;
 
-/** Contexts with the same of these are alike. All else that `tls.connect` hands on is the connection's own... */
+/** Contexts that agree on these options can be shared. The other options from `tls.connect` are per connection. */
 const SHARED_OPTIONS = [
   "ciphers",
   "ecdhCurve",
@@ -22,7 +23,7 @@ const SHARED_OPTIONS = [
   "secureProtocol",
   "sigalgs",
 ];
-/** ... unless one of these makes the context somebody's own. */
+/** A context with any of these options cannot be shared. */
 const PERSONAL_OPTIONS = [
   "allowPartialTrustChain",
   "cert",
@@ -40,7 +41,7 @@ const PERSONAL_OPTIONS = [
   "ticketKeys",
 ];
 
-/** A thread's host of code that sees to the certificates in `file` before any code that could open a connection is there. */
+/** Wraps a code host so that the certificates in `file` are trusted before any code that could connect is loaded. */
 export function withLateCertificates(host: CodeHost, file: string): CodeHost {
   let isReady = false;
   const ready = () => {
@@ -66,7 +67,7 @@ export function withLateCertificates(host: CodeHost, file: string): CodeHost {
   };
 }
 
-/** `fetch` is Node's own again as soon as somebody looks at it. */
+/** Calls `ready` on the first access to `fetch`, and then restores Node's own property. */
 function beforeFetch(ready: () => void): void {
   const own = Object.getOwnPropertyDescriptor(globalThis, "fetch");
   if (own === undefined) return;
@@ -83,7 +84,7 @@ function beforeFetch(ready: () => void): void {
   });
 }
 
-/** Only now is `node:tls` loaded (5 ms). */
+/** Loads `node:tls` lazily, because that takes 5 ms. */
 function trustAlso(file: string): void {
   const tls = createRequire(import.meta.url)("node:tls") as typeof import("node:tls");
   const { createSecureContext } = tls;
@@ -99,7 +100,7 @@ function trustAlso(file: string): void {
     const options = (given ?? {}) as Record<string, unknown>;
     if (options["ca"]) return createSecureContext(options);
     if (PERSONAL_OPTIONS.some((name) => options[name] !== undefined)) return trusting(options);
-    // Adding certificates takes as long as Node's start would have: once, and not for each connection.
+    // Adding certificates is as slow as it would have been at startup, so share contexts between connections.
     const { DEFAULT_CIPHERS, DEFAULT_ECDH_CURVE, DEFAULT_MAX_VERSION, DEFAULT_MIN_VERSION } = tls;
     const defaults = [DEFAULT_CIPHERS, DEFAULT_ECDH_CURVE, DEFAULT_MAX_VERSION, DEFAULT_MIN_VERSION];
     const kind = [...SHARED_OPTIONS.map((name) => options[name]), ...defaults].join("\n");
@@ -113,7 +114,7 @@ function trustAlso(file: string): void {
   syncBuiltinESMExports();
 }
 
-/** Node goes on without a file that it cannot read, and says so when the driver's process starts. */
+/** Ignores an unreadable file, as Node does. Node has already warned about it when the driver process started. */
 function contentOf(file: string): string {
   try {
     return readFileSync(file, "utf8");

@@ -1,4 +1,4 @@
-/** Which slot's task goes when the process holds more memory than it may, and what is said of it. */
+/** Chooses the task to kill when the process exceeds its memory limit, and builds the error for it. */
 
 import type { TaskSpec } from "@volley/engine/task/task-spec.js";
 import type { Failure } from "@volley/engine/wire/errors.js";
@@ -6,7 +6,7 @@ import type { LastWords } from "@volley/engine/wire/last-words.js";
 import { memoryStory, siteThatHeld } from "@volley/engine/wire/memory-story.js";
 import type { SlotThread } from "./slot-thread.js";
 
-/** Of the process's memory: a slot that is known to hold so much is the one that hoards. */
+/** A slot known to hold at least this fraction of the process's memory is assumed to be the cause. */
 const HOARD_SHARE = 0.3;
 
 interface Holder {
@@ -15,7 +15,10 @@ interface Holder {
   readonly task: TaskSpec | undefined;
 }
 
-/** The one that has the most of it, or that has been deep in one call for the longest. None while another is on its way out: what that holds is not free yet. */
+/**
+ * Returns the slot that holds the most memory, or else the one that has been inside a single call the longest. Returns
+ * undefined while another slot is terminating, because its memory has not been freed yet.
+ */
 export function slotToEnd<S extends Holder>(slots: readonly S[], words: LastWords): S | undefined {
   if (slots.some(({ state }) => state === "ending")) return undefined;
   const busy = slots.filter(({ state, task }) => state === "busy" && task !== undefined);
@@ -38,7 +41,7 @@ export function outOfMemory(what: string, words: LastWords, holder: Holder): Fai
   };
 }
 
-/** What the heap of a busy slot held when it last looked. */
+/** Returns the latest heap sample of a busy slot. */
 export function sampleOf({ thread, task }: Holder): LastWords["slots"][number] | undefined {
   if (task === undefined) return undefined;
   const { heapUsedBytes, heapBytes, externalBytes, ageMs, table } = thread.sample();

@@ -1,4 +1,4 @@
-/** Stages and closure envelopes that the driver has sent and not yet told to forget. */
+/** Stores the stages and closure envelopes sent by the driver, until the driver releases them. */
 
 import { assert } from "@volley/engine/lib/assert.js";
 import type { StageSpec } from "@volley/engine/task/task-spec.js";
@@ -11,14 +11,17 @@ interface Incoming {
 
 const NOTHING: Incoming = { stages: new Map(), envelopes: new Set() };
 
-/** The envelopes that a stage's bindings lie in: a union of thousands of RDDs has thousands of bindings in one. */
+/**
+ * Returns the distinct envelopes of a stage's bindings. A union of thousands of RDDs has thousands of bindings in one
+ * envelope.
+ */
 function envelopesOf(stage: StageSpec): ReadonlySet<number> {
   return new Set(stage.bindings.map(([id]) => id));
 }
 
 export class ProgramStore {
   readonly #stages = new Map<number, StageSpec>();
-  /** Of each stage. */
+  /** The envelope ids that each stage needs. */
   readonly #needed = new Map<number, ReadonlySet<number>>();
   readonly #envelopes = new Map<number, Uint8Array>();
 
@@ -27,12 +30,12 @@ export class ProgramStore {
     this.#needed.set(stage.stageKey, envelopesOf(stage));
   }
 
-  /** Kept on shared memory: every slot reads the same bytes. */
+  /** Stores the envelope in shared memory, so that all slots read the same bytes. */
   addEnvelope(envelopeId: number, bytes: Uint8Array): void {
     this.#envelopes.set(envelopeId, onSharedMemory(bytes));
   }
 
-  /** Is all here that tasks of this stage need, counting what comes in a message? Asked for every task. */
+  /** Whether the stage and all its envelopes are stored here or included in `incoming`. Called for every task. */
   has(stageKey: number, incoming: Incoming = NOTHING): boolean {
     const stage = incoming.stages.get(stageKey);
     const needed = stage === undefined ? this.#needed.get(stageKey) : envelopesOf(stage);

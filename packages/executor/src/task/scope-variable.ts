@@ -1,6 +1,7 @@
 /**
- * Variables that a package keeps to itself, by the name of one of its exported functions and their own: a class of which rows are instances, say. V8's inspector
- * shows what a function sees; in the same thread it answers at once.
+ * Reads a package's private variable, such as the class of a row, given one of its exported functions and the
+ * variable's name. Uses the V8 inspector, which exposes a function's scopes and responds synchronously within the same
+ * thread.
  */
 
 import { Session } from "node:inspector";
@@ -14,12 +15,12 @@ interface Properties {
   readonly internalProperties?: readonly { readonly name: string; readonly value?: Remote }[];
 }
 
-/** The name under which V8 finds what is passed to and fro; on globalThis only while it is needed. */
+/** The name of a temporary global used to exchange values with the inspector. */
 const SLOT_NAME = "__volleyScopeSlot";
 
 type Scopes = ArrayLike<{ readonly description: string; readonly object: Readonly<Record<string, unknown>> }>;
 
-/** What a function sees was copied when it was first asked about: code of packages has its classes then. */
+/** Scopes are snapshotted on the first lookup, by which time the package has defined its classes. */
 const functionToScopes = new WeakMap<Function, Scopes>();
 
 export function scopeVariable(fn: Function, name: string): unknown {

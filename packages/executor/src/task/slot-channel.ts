@@ -1,4 +1,4 @@
-/** The slot's half of a synchronous call: ask the main thread, sleep until it has answered. */
+/** The slot's side of a synchronous call: sends a request to the main thread and blocks until the reply arrives. */
 
 import { type MessagePort, receiveMessageOnPort } from "node:worker_threads";
 import { VolleyError } from "@volley/engine/wire/errors.js";
@@ -9,7 +9,7 @@ export class SlotChannel {
   readonly #post: (message: FromSlot) => void;
   readonly #answers: MessagePort;
   readonly #control: Int32Array;
-  // User code may replace these in this thread; what the slot lives on is taken before any of it runs.
+  // Captured before any user code runs, because user code may replace them in this thread.
   readonly #wait = Atomics.wait;
   readonly #load = Atomics.load;
   #call = 0;
@@ -46,7 +46,7 @@ export class SlotChannel {
     this.#post(message);
   }
 
-  /** Throws the error that the main thread answered with. */
+  /** Blocks until the main thread replies. Throws if the reply is an error. */
   ask<R extends SlotRequest>(request: R): SlotAnswers[R["op"]] {
     const call = ++this.#call;
     this.#post({ type: "call", call, request });
@@ -58,7 +58,7 @@ export class SlotChannel {
         continue;
       }
       const answer = received.message as Answer;
-      // An answer to an earlier call that was given up: its task is over.
+      // Skip a stale reply to an abandoned call from an earlier task.
       if (answer.call !== call) continue;
       if ("failure" in answer) throw errorOf(answer.failure);
       return answer.value as SlotAnswers[R["op"]];

@@ -1,4 +1,4 @@
-/** TaskIo in a slot: files are read and written here, blocks and everything with a wait in it are asked of the main thread. */
+/** Implements TaskIo in a slot. File I/O happens here; blocks and asynchronous work go through the main thread. */
 
 import { isUtf8 } from "node:buffer";
 import { crc32 as zlibCrc32 } from "node:zlib";
@@ -26,15 +26,15 @@ import type { SlotChannel } from "./slot-channel.js";
 import { SlotMemory } from "./slot-memory.js";
 import type { BlockPlace, SlotData } from "./slot-messages.js";
 
-/** Taken when the slot starts, as the next: see intrinsics.ts. */
+/** This and `crc32` are captured when the slot starts; see intrinsics.ts. */
 const now = performance.now.bind(performance);
 const crc32 = zlibCrc32 as (bytes: Uint8Array, before?: number) => number;
 
 export interface SlotBlocks {
-  /** Kept from task to task, as the next. */
+  /** This and `garbage` persist across tasks. */
   readonly outputs: RememberedOutputs;
   readonly garbage: KnownGarbage;
-  /** Came with the task. */
+  /** The blocks that were sent with the task. */
   readonly atHand: Map<string, Uint8Array>;
 }
 
@@ -155,7 +155,7 @@ export class SlotIo implements TaskIo {
     return this.#mapOutput;
   }
 
-  /** The task has succeeded: its map output is the main thread's. */
+  /** Passes ownership of the map output to the main thread after the task has succeeded. */
   keepMapOutput(): void {
     this.#mapOutput?.keep();
   }
@@ -180,7 +180,7 @@ export class SlotIo implements TaskIo {
     return allocateShared(length);
   }
 
-  /** These bytes on memory that other threads see: themselves, or a copy. */
+  /** Returns `bytes` if it is already in shared memory, and otherwise a copy that is. */
   shared(bytes: Uint8Array): Uint8Array {
     return onSharedMemory(bytes);
   }
@@ -191,7 +191,7 @@ export class SlotIo implements TaskIo {
     this.#channel.checkCancelled();
   }
 
-  /** The task is over, however it went: nothing of it stays but what it handed out. */
+  /** Releases the task's memory and files, whatever its outcome. Only output that was handed over remains. */
   end(): void {
     this.memory.releaseAll();
     for (const open of this.#open) open.dispose();
@@ -207,7 +207,7 @@ export class SlotIo implements TaskIo {
     return resource;
   }
 
-  /** Once: it may leave memory while the task runs. */
+  /** Returns a block that was sent with the task, but only once, because it may be evicted while the task runs. */
   #takeAtHand(name: string): BlockPlace | undefined {
     const bytes = this.#atHand.get(name);
     this.#atHand.delete(name);

@@ -1,9 +1,9 @@
 /**
- * Execution memory of the running task. The executor's budget is one number that cached blocks and execution share, kept in cells
- * that all threads see, so that asking costs no message unless cached blocks must make room.
+ * Execution memory of the running task. Storage and execution share one budget, tracked in shared memory, so a
+ * reservation needs no message unless cached blocks must be evicted.
  *
- * As in Spark's unified memory manager: of n tasks that share execution memory each gets at most 1/n of what storage cannot claim, so that the
- * first one does not take it all; and one that has less than 1/2n waits for others, which spill or end, rather than go without.
+ * As in Spark's unified memory manager, each of n active tasks gets at most 1/n of the memory that storage cannot
+ * claim, so that the first task cannot take it all. A task with less than 1/2n waits for others to spill or finish.
  */
 
 import { assert } from "@volley/engine/lib/assert.js";
@@ -14,23 +14,25 @@ import type { SlotChannel } from "./slot-channel.js";
 import { CONTROL, MEMORY } from "./slot-messages.js";
 
 const KIB = 1024;
-/** Of the budget, what blocks keep however much execution asks for. */
+/** The fraction of the budget that execution can never take from storage. */
 export const STORAGE_SHARE = 0.5;
-/** How long a task waits for its least share, all its waits together: others may take long until they ask again. Then it spills. */
+/**
+ * Total time a task waits for its minimum share before it spills. Other tasks may not reserve again for a long time.
+ */
 const WAIT_MAX_MS = 400;
-/** The same where a spill would cost more than the time of this task. */
+/** The limit for urgent reservations, where spilling would cost more than the wait. */
 const URGENT_WAIT_MAX_MS = 5_000;
-/** Between two looks whether the task was told to stop. */
+/** The interval between cancellation checks while waiting. */
 const WAIT_STEP_MS = 20;
 
-/** Of the budget: when more is in use, the garbage of a task that ends is collected at once. */
+/** If more than this fraction of the budget is in use, a finished task's garbage is collected immediately. */
 const SHORT_SHARE = 0.5;
-/** A task that held less leaves too little behind. */
+/** A task that held less than this leaves too little garbage to justify a GC. */
 const COLLECT_BYTES_MIN = 16 << 20;
 
 export interface SlotMemoryHost {
   readonly now: () => number;
-  /** This thread's. */
+  /** This thread's garbage tracker. */
   readonly garbage: Pick<KnownGarbage, "add" | "pass" | "collect">;
   readonly sampler?: HeapSampler | undefined;
 }
@@ -42,11 +44,11 @@ export class SlotMemory implements TaskMemory {
   readonly #now: () => number;
   readonly #sampler: HeapSampler | undefined;
   readonly #garbage: SlotMemoryHost["garbage"];
-  /** In bytes; the shared cells hold it rounded up to KiB. */
+  /** Reserved bytes. The shared cells store this rounded up to KiB. */
   #held = 0;
-  /** Most that it held. */
+  /** The peak of `#held`. */
   #most = 0;
-  /** How long it has waited. */
+  /** The total time spent waiting for memory. */
   #waitedMs = 0;
 
   constructor(
@@ -71,7 +73,7 @@ export class SlotMemory implements TaskMemory {
     const pool = this.#poolBytes();
     if (this.#held + bytes > (isUrgent ? pool : pool / this.#sharing())) return false;
     if (this.#take(bytes)) return true;
-    // Blocks that nobody reads now go first: they can be had again, a spill costs this task for certain.
+    // Evict cached blocks first. They can be restored if needed, whereas a spill is certain to cost this task time.
     if (this.#channel.ask({ op: "makeRoom", bytes }) && this.#take(bytes)) return true;
     return this.#waitFor(bytes, isUrgent);
   }
@@ -90,13 +92,13 @@ export class SlotMemory implements TaskMemory {
     this.#hold(this.#held - bytes);
   }
 
-  /** The task is over. */
+  /** Called when the task has ended. */
   releaseAll(): void {
     const isShort = this.#usedKib() > Atomics.load(this.#memory, MEMORY.budgetKib) * SHORT_SHARE;
     this.#sampler?.table(0, 0, 0);
     this.#held = 0;
     giveBack(this.#control, this.#memory);
-    // V8 would leave the task's garbage where it is while the next tasks add theirs.
+    // Otherwise V8 would keep this task's garbage while the next tasks add theirs.
     if (isShort && this.#most >= COLLECT_BYTES_MIN) this.#garbage.collect();
   }
 
@@ -113,7 +115,7 @@ export class SlotMemory implements TaskMemory {
     return false;
   }
 
-  /** What execution can have at most: all that is not storage's own. */
+  /** Returns the maximum execution memory: the budget minus storage's protected part. */
   #poolBytes(): number {
     const budget = Atomics.load(this.#memory, MEMORY.budgetKib);
     const storage = Atomics.load(this.#memory, MEMORY.storageKib);
@@ -124,7 +126,7 @@ export class SlotMemory implements TaskMemory {
     return Math.max(1, Atomics.load(this.#memory, MEMORY.sharingTasks));
   }
 
-  /** The task counts from its first request on. */
+  /** Counts the task as active, starting with its first reservation. */
   #share(): void {
     if (Atomics.exchange(this.#control, CONTROL.sharing, 1) === 0) Atomics.add(this.#memory, MEMORY.sharingTasks, 1);
   }
@@ -149,13 +151,13 @@ export class SlotMemory implements TaskMemory {
     this.#held = bytes;
     if (delta === 0) return;
     Atomics.add(this.#memory, MEMORY.executionKib, delta);
-    // What a slot holds when it dies is given back by the main thread.
+    // Also tracked per slot, so that the main thread can release the memory if the slot dies.
     Atomics.add(this.#control, CONTROL.heldKib, delta);
     if (delta < 0) wakeWaiting(this.#memory);
   }
 }
 
-/** All that the task of a slot holds: at its end, or when its thread is gone. */
+/** Releases all execution memory of a slot's task, when the task ends or its thread exits. */
 export function giveBack(control: Int32Array, memory: Int32Array): void {
   Atomics.sub(memory, MEMORY.executionKib, Atomics.exchange(control, CONTROL.heldKib, 0));
   if (Atomics.exchange(control, CONTROL.sharing, 0) === 1) Atomics.sub(memory, MEMORY.sharingTasks, 1);

@@ -1,9 +1,9 @@
 /**
- * What the main thread and a slot say to each other. Plain data: it crosses by structured clone, bytes lie on SharedArrayBuffers and
- * are not copied.
+ * Messages between the main thread and a slot. They are plain data sent by structured clone; bytes are stored in
+ * SharedArrayBuffers and are not copied.
  *
- * A slot that waits for an answer sleeps in Atomics.wait and can receive nothing else, so answers come over a port of their own
- * (`SlotData.answers`) and every other message over the worker's.
+ * A slot waiting for a reply blocks in Atomics.wait and can receive nothing else, so replies use a dedicated port
+ * (`SlotData.answers`). All other messages use the worker's port.
  */
 
 import type { MessagePort } from "node:worker_threads";
@@ -11,47 +11,50 @@ import type { MapOutput, SegmentChunks, TaskMetrics } from "@volley/engine/task/
 import type { StageSpec, TaskSpec } from "@volley/engine/task/task-spec.js";
 import type { Failure } from "@volley/engine/wire/errors.js";
 
-/** Int32 cells that both sides share, by index. */
+/** Indices of the Int32 cells that a slot shares with the main thread. */
 export const CONTROL = {
-  /** Grows by one with each answer; the slot waits on it. */
+  /** Incremented with each reply. The slot waits on this cell. */
   answers: 0,
-  /** Number of the run that must stop; runs count from 1. */
+  /** The number of the cancelled run. Runs are numbered from 1. */
   cancelledRun: 1,
   /** KiB of execution memory that the running task holds. */
   heldKib: 2,
   /** 1 while the running task counts among those that share execution memory. */
   sharing: 3,
-  /** The thread's own last look at its heap (heap-sample.ts). */
+  /** The thread's latest heap sample (heap-sample.ts). */
   heapUsedKib: 4,
   heapTotalKib: 5,
   externalKib: 6,
   samples: 7,
-  /** The table that the running task fills; no rows: none. */
+  /** The table that the running task is filling. Zero rows means that there is none. */
   tableRows: 8,
   tableKib: 9,
   tableSite: 10,
-  /** Number of the run that was sent ahead and that neither the slot has begun nor the main thread taken back; else 0. */
+  /** The number of the run that was sent ahead and has been neither started nor reclaimed, or 0. */
   aheadRun: 11,
 } as const;
 export const CONTROL_BYTES = 64;
 
 /** Cells shared by all slots of an executor and its main thread; sizes in KiB, so that 2 TiB fit into an Int32. */
 export const MEMORY = {
-  /** What blocks and execution may hold (core/counted-budget.ts). */
+  /** The memory available to storage and execution (core/counted-budget.ts). */
   budgetKib: 0,
   storageKib: 1,
   executionKib: 2,
-  /** Grows whenever what slots remember of map outputs may no longer hold. */
+  /** Incremented whenever the slots' cached map outputs may be stale. */
   outputsGeneration: 3,
   /** Running tasks that have asked for execution memory. */
   sharingTasks: 4,
-  /** Grows with each release of execution memory; tasks that must have some wait on it. */
+  /** Incremented with each release of execution memory. Tasks that need memory wait on this cell. */
   releases: 5,
-  /** KiB of all blocks that have left memory since the executor began; wraps around. Who had them in its hands holds their bytes until it collects its garbage. */
+  /**
+   * Total KiB of blocks that have left memory since the executor started; wraps around. A thread that referenced those
+   * blocks retains their bytes until its next GC.
+   */
   leftKib: 6,
-  /** What the process held when the main thread last looked. */
+  /** The process's RSS, as last sampled by the main thread. */
   residentKib: 7,
-  /** What it should hold at most: the executor's budget. */
+  /** The target maximum for RSS, which is the executor's memory budget. */
   processKib: 8,
 } as const;
 export const MEMORY_BYTES = 64;
@@ -60,7 +63,7 @@ export interface SlotData {
   readonly slotId: number;
   readonly executorId: string;
   readonly localDir: string;
-  /** Where Node has not read the certificates in this file, and connections are to have them. */
+  /** A file of CA certificates that Node has not loaded but that connections must trust. */
   readonly extraCertificates: string | undefined;
   readonly answers: MessagePort;
   readonly control: Int32Array;
@@ -72,25 +75,25 @@ export interface RunTask {
   /** Counts the tasks given to this slot, from 1. */
   readonly run: number;
   readonly task: TaskSpec;
-  /** When the slot has not been sent it yet. */
+  /** Set only if this slot has not received the stage yet. */
   readonly stage?: StageSpec | undefined;
   readonly envelopes: readonly (readonly [number, Uint8Array])[];
   readonly blocks: BlocksAtHand;
-  /** Sent while another task runs: the slot begins it after that one, unless it was taken back (CONTROL.aheadRun). */
+  /** Sent while another task is running. The slot starts it next, unless it has been reclaimed (CONTROL.aheadRun). */
   readonly ahead: boolean;
 }
-/** Blocks that a task reads and that are in memory here, by name: it need not ask for them. */
+/** A task's input blocks that are in local memory, by name. They are sent with the task to save a request. */
 export type BlocksAtHand = readonly (readonly [string, Uint8Array])[];
 export interface ForgetPrograms {
   readonly type: "forget";
   readonly stages: readonly number[];
   readonly envelopes: readonly number[];
 }
-/** Map outputs that the slot remembers changed: it lets go of them all. */
+/** Map outputs have changed, so the slot must clear its cache of them. */
 export interface ForgetOutputs {
   readonly type: "forgetOutputs";
 }
-/** The thread ends by itself, as terminate() would not: its profile is written. */
+/** Asks the thread to exit by itself, so that its CPU profile is written, which terminate() would skip. */
 export interface Leave {
   readonly type: "leave";
 }
@@ -128,7 +131,7 @@ export type FromSlot =
       readonly runMs: number;
     }
   | { readonly type: "cancelled"; readonly run: number }
-  /** Not run: an earlier job changed this thread's intrinsics. Give the task to a fresh slot. */
+  /** The task did not run, because an earlier job modified this thread's intrinsics. It needs a fresh slot. */
   | { readonly type: "tainted"; readonly run: number; readonly what: string }
   /** The timeout of `exitWhenIdle` has passed, and these kinds of resources still keep the thread alive. */
   | { readonly type: "stillPending"; readonly resources: readonly string[] }
@@ -137,15 +140,15 @@ export type FromSlot =
   /** User code called process.exit; the thread ends right after this. */
   | { readonly type: "exiting"; readonly code: number; readonly failure: Failure }
   | { readonly type: "call"; readonly call: number; readonly request: SlotRequest }
-  /** A cached partition's file cannot be read; no answer. */
+  /** A cached partition's file cannot be read. No reply is sent. */
   | { readonly type: "lostBlock"; readonly name: string }
-  /** A stream that is read no more; no answer. */
+  /** The slot has stopped reading a stream. No reply is sent. */
   | { readonly type: "closeStream"; readonly stream: number };
 
 /** Where a slot finds a block's bytes. */
 export type BlockPlace =
   | { readonly at: "memory"; readonly bytes: Uint8Array }
-  /** A file of this executor; `crc32` is of these bytes. */
+  /** A range of a local file. `crc32` is the checksum of that range. */
   | {
       readonly at: "disk";
       readonly path: string;
@@ -154,20 +157,23 @@ export type BlockPlace =
       readonly crc32: number;
     };
 
-/** A map output that lies on this executor, whole. */
+/** A complete map output stored on this executor. */
 export interface LocalOutput {
   readonly mapPartition: number;
   readonly place: BlockPlace;
-  /** See MapOutput. On shared memory, as the offsets and checksums. */
+  /** See MapOutput. Stored in shared memory, like the offsets and checksums. */
   readonly partitions?: Uint32Array | undefined;
   readonly offsets: Float64Array;
-  /** Of each segment. */
+  /** One checksum per segment. */
   readonly checksums: Uint32Array;
-  /** When a segment has more than one. On shared memory too. */
+  /** Set if any segment has more than one chunk. Also stored in shared memory. */
   readonly chunks?: SegmentChunks | undefined;
 }
 
-/** A segment, or a chunk of one, in the order of the map partitions; `remote` segments come through the stream in the same order, in as many chunks as make their bytes. */
+/**
+ * The location of a segment or one of its chunks, listed in map partition order. `remote` segments arrive through the
+ * stream in the same order, each as one or more chunks that total `segmentBytes`.
+ */
 export type SegmentPlace = (BlockPlace | { readonly at: "remote"; readonly segmentBytes: number }) & {
   readonly mapPartition: number;
 };
@@ -191,29 +197,29 @@ export type SlotRequest =
       readonly command: readonly string[];
       readonly env: Readonly<Record<string, string>>;
     }
-  /** Gives a chunk of input, or says that there is no more; answers when it is taken or there is output. */
+  /** Passes an input chunk or signals the end of input. Replies when the chunk is accepted or output is available. */
   | {
       readonly op: "stepProcess";
       readonly stream: number;
       readonly input?: Uint8Array | undefined;
       readonly ended: boolean;
     }
-  /** Asks that cached blocks make room for so many bytes of execution memory. */
+  /** Evicts cached blocks to free `bytes` of execution memory. */
   | { readonly op: "makeRoom"; readonly bytes: number }
-  /** Asks that cached blocks on a full disk go; false when there were none. */
+  /** Deletes cached blocks from a full disk. Replies with false if there were none. */
   | { readonly op: "makeDiskRoom" };
 
-/** What each request is answered with. */
+/** The reply type of each request. */
 export interface SlotAnswers {
   block: BlockPlace;
   cached: BlockPlace | undefined;
   /** Whether the partition was kept, or the copy that another attempt stored first. */
   put: boolean | BlockPlace;
   unlock: undefined;
-  /** `stream` when some are remote. */
+  /** `stream` is set if any segments are remote. */
   segments:
     | { readonly segments: readonly SegmentPlace[]; readonly stream?: number | undefined }
-    /** The whole shuffle lies here: its outputs, which the slot may remember for as long as the generation is this one. */
+    /** The outputs of a fully local shuffle. The slot may cache them until the generation changes. */
     | { readonly outputs: readonly LocalOutput[]; readonly generation: number };
   nextChunks: { readonly chunks: readonly Uint8Array[]; readonly done: boolean };
   openFile: { readonly stream: number };
@@ -224,7 +230,7 @@ export interface SlotAnswers {
 }
 export type SlotAnswer = SlotAnswers[keyof SlotAnswers];
 
-/** On the port of answers. */
+/** A message on the reply port. */
 export type Answer =
   | { readonly call: number; readonly value: SlotAnswer }
   | { readonly call: number; readonly failure: Failure };

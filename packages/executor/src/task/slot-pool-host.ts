@@ -1,4 +1,4 @@
-/** What a pool of slots asks of the executor, and tells it. */
+/** The interface through which the slot pool calls the executor. */
 
 import type { TaskMetrics } from "@volley/engine/task/task-io.js";
 import type { TaskSpec } from "@volley/engine/task/task-spec.js";
@@ -28,10 +28,10 @@ export interface SlotPoolHost {
   closeStream(slotId: number, stream: number): void;
   /** A cached partition's file turned out to be gone or damaged. */
   lostBlock(name: string): void;
-  /** No task runs in this slot any more: what was opened for it goes. */
+  /** The slot's task has ended, so its resources must be released. */
   release(slotId: number): void;
-  /** What holds the executor's memory now. */
+  /** Returns the executor's current memory usage. */
   words(): LastWords;
-  /** The pool cannot go on: a thread does not end, or none starts. The process must end. */
+  /** The pool cannot continue, because a thread will not terminate or none will start. The process must exit. */
   stuck(failure: Failure): void;
 }

@@ -1,8 +1,9 @@
 /**
- * Gives tasks to slots, and ends them: the executor's only owner of worker threads.
+ * Assigns tasks to slots and kills them. The pool owns all of the executor's worker threads.
  *
- * Ending a task goes in steps, since a thread in native code cannot be stopped: the flag it looks at, then `terminate`, then (when
- * even that does not return) `stuck`, at which the process must go. A slot that ended, however, is replaced; its task fails.
+ * A thread in native code cannot be stopped, so killing a task escalates: first the cancellation flag, then
+ * `terminate`, and if that does not return, `stuck`, which ends the process. A slot that exits for any reason is
+ * replaced, and its task fails.
  */
 
 import type { TaskSpec } from "@volley/engine/task/task-spec.js";
@@ -19,23 +20,26 @@ import { ProcessSettings } from "./task-environment.js";
 
 export interface SlotPoolOptions extends SlotOptions {
   readonly slots: number;
-  /** Of them, how many are started before there is work for them. */
+  /** How many of the slots are started before there is work for them. */
   readonly startedEarly: number;
-  /** From the flag to terminate(). */
+  /** The time between setting the cancellation flag and calling terminate(). */
   readonly killGraceMs: number;
-  /** From terminate() to giving the process up. */
+  /** The time between calling terminate() and giving up on the process. */
   readonly terminateLimitMs: number;
 }
 
-/** Tasks that have waited for so long get threads of their own. Most of a first small job is over by then: a second thread, 40 ms of a processor, would only have been in its way. */
+/**
+ * More threads start once tasks have waited this long. A small first job is mostly done by then, and starting a second
+ * thread (40 ms of CPU time) would only have slowed it down.
+ */
 const WAIT_FOR_SLOT_MS = 10;
-/** The other early threads start when a script with one small job has ended, or is busy with its own. */
+/** Delays the other early threads until a script with one small job has finished or is busy with its own work. */
 const OTHERS_START_AFTER_MS = 100;
 
 /** When the application stops, a task that is still running has this long to react to its cancellation. */
 const STOP_TASK_MS = 400;
 
-/** Threads that end before they are ready, in a row, until the executor gives up. */
+/** The executor gives up after this many consecutive threads exit before they are ready. */
 const FAILED_STARTS_MAX = 3;
 
 interface Slot {
@@ -43,7 +47,7 @@ interface Slot {
   state: "starting" | "idle" | "busy" | "ending";
   task: TaskSpec | undefined;
   run: number;
-  /** Sent while the slot was busy: it begins it without waiting for an answer. */
+  /** The task sent ahead while the slot was busy. The slot starts it without waiting for the main thread. */
   next: SentAhead | undefined;
   /** Called when the current task has ended. */
   onTaskEnd?: () => void;
@@ -66,7 +70,7 @@ export class SlotPool {
   #growPlanned = false;
   #stopped = false;
 
-  /** Starts one thread at once; it has no work before `attach`. */
+  /** Starts one thread immediately. It receives no tasks until `attach` is called. */
   constructor(options: SlotPoolOptions, programs: ProgramStore) {
     this.#options = options;
     this.#programs = programs;
@@ -82,7 +86,7 @@ export class SlotPool {
     });
   }
 
-  /** Tasks that are here already are left as they are. */
+  /** Queues the tasks, ignoring any that are already known. */
   launch(tasks: readonly TaskSpec[]): void {
     for (const task of tasks) this.#tasks.add(task);
     this.#dispatch();
@@ -103,7 +107,7 @@ export class SlotPool {
     }
   }
 
-  /** Gives back all that no slot has begun. */
+  /** Reports all tasks that have not started as killed, which returns them to the driver. */
   drain(): void {
     for (const slot of this.#slots.values()) this.#takeBack(slot);
     for (const taskId of this.#tasks.ids()) if (this.#tasks.stateOf(taskId)?.kind === "queued") this.kill(taskId, "");
@@ -116,7 +120,7 @@ export class SlotPool {
     }
   }
 
-  /** Threads let go of the map outputs that they remember. */
+  /** Tells the threads to clear their cached map outputs. */
   forgetOutputs(): void {
     for (const slot of this.#slots.values()) if (slot.state !== "ending") slot.thread.forgetOutputs();
   }
@@ -129,7 +133,7 @@ export class SlotPool {
     return this.#tasks.ids();
   }
 
-  /** What the heaps of busy slots held when they last looked. */
+  /** Returns the latest heap samples of the busy slots. */
   samples(): LastWords["slots"] {
     return [...this.#slots.values()].flatMap((slot) => sampleOf(slot) ?? []);
   }
@@ -232,7 +236,7 @@ export class SlotPool {
       this.#tasks.move(task.taskId, { kind: "running", slotId: slot.thread.id, run });
   }
 
-  /** The slot's task is over; what becomes of the slot is the caller's. */
+  /** Ends the slot's task. The caller must update the slot's state. */
   #finish(slot: Slot, ending: TaskEnding): void {
     const task = slot.task;
     if (task === undefined) return;
@@ -241,7 +245,7 @@ export class SlotPool {
     this.#tasks.move(task.taskId, { kind: "ended" });
     slot.onTaskEnd?.();
     this.#host?.release(slot.thread.id);
-    // What a task that was told to stop dies of is nobody's failure.
+    // An error from a cancelled task does not count as a failure.
     this.#host?.taskEnded(task, told && ending.outcome === "failed" ? { outcome: "killed" } : ending);
   }
 
@@ -279,7 +283,7 @@ export class SlotPool {
     return outOfMemory(what, (this.#host as SlotPoolHost).words(), slot);
   }
 
-  /** The process holds more memory than it may: one task goes. */
+  /** Kills one task because the process has exceeded its memory limit. */
   relieve(words: LastWords): void {
     const slot = slotToEnd([...this.#slots.values()], words);
     if (slot === undefined) return;
@@ -329,7 +333,7 @@ export class SlotPool {
     return { task, run: slot.thread.start(task, stage, envelopeOf, host.atHand(task), ahead) };
   }
 
-  /** While all slots are busy, each gets its next task already: a short one would take less time than the way here and back. */
+  /** While all slots are busy, sends each its next task in advance, since a round trip can outlast a short task. */
   #sendAhead(host: SlotPoolHost): void {
     if (this.#tasks.waitingCount === 0 || this.#slots.size < this.#options.slots) return;
     const slots = [...this.#slots.values()];
@@ -343,13 +347,13 @@ export class SlotPool {
     }
   }
 
-  /** One that waits behind another, while a slot is idle. */
+  /** Steals a task that was sent ahead to a busy slot, to run it on an idle one. */
   #takeFromBusy(): TaskSpec | undefined {
     for (const slot of this.#slots.values()) if (this.#takeBack(slot)) return this.#takeRunnable();
     return undefined;
   }
 
-  /** Puts the task back that a slot was sent ahead; false when there is none, or the slot has begun it. */
+  /** Requeues the task that was sent ahead to a slot. Returns false if there is none or it has already started. */
   #takeBack(slot: Slot): boolean {
     const { next } = slot;
     if (next === undefined || !slot.thread.takeBack(next.run)) return false;
@@ -358,7 +362,7 @@ export class SlotPool {
     return true;
   }
 
-  /** The slot is ending: what it was sent ahead goes to another one. If it has begun it meanwhile, that fails too. */
+  /** Requeues the task that was sent ahead to a terminating slot. If that task has already started, it fails too. */
   #saveNext(slot: Slot, why: Failure): void {
     const { next } = slot;
     if (next === undefined || this.#takeBack(slot)) return;
@@ -368,7 +372,9 @@ export class SlotPool {
     this.#finish(slot, { outcome: "failed", failure: why, runMs: 0 });
   }
 
-  /** The next task. One whose program the driver has had forgotten belongs to a job that is over. */
+  /**
+   * Returns the next task to run. Tasks whose program the driver has released belong to finished jobs and are killed.
+   */
   #takeRunnable(): TaskSpec | undefined {
     for (;;) {
       const task = this.#tasks.takeNext();
@@ -392,7 +398,7 @@ export class SlotPool {
     return true;
   }
 
-  /** A thread for each task that waits, as long as there may be more threads. */
+  /** Starts a thread for each waiting task, up to the slot limit. */
   #grow(): void {
     this.#growPlanned = false;
     for (let missing = this.#missingThreads(); missing > 0; missing--) this.#startSlot();

@@ -1,4 +1,4 @@
-/** A slot as the main thread sees it: the worker, what it has been sent, and what it waits for. */
+/** The main thread's handle for a slot: its worker, the programs sent to it, and its pending call. */
 
 import { once } from "node:events";
 import { MessageChannel, type MessagePort, Worker } from "node:worker_threads";
@@ -21,16 +21,16 @@ import {
 import { leaveMissingFolder } from "./working-folder.js";
 
 export interface SlotOptions {
-  /** The bundled entry of a slot. */
+  /** The bundled entry point of a slot. */
   readonly entry: URL;
   readonly executorId: string;
   readonly localDir: string;
   /** A file of certificates that Node has not read (late-certificates.ts). */
   readonly extraCertificates?: string | undefined;
   readonly memory: Int32Array;
-  /** V8's limit for the slot's own heap; blocks do not count to it. */
+  /** V8's heap limit for the slot. Blocks do not count toward it. */
   readonly heapMiB: number;
-  /** Of it, the young generation. */
+  /** The young generation's part of the heap. */
   readonly youngMiB: number;
 }
 
@@ -40,14 +40,14 @@ export type SlotMessage = Exclude<FromSlot, { type: "call" | "stillPending" }>;
 export interface SlotEvents {
   message(slot: SlotThread, message: SlotMessage): void;
   call(slot: SlotThread, request: SlotRequest): SlotAnswer | Promise<SlotAnswer>;
-  /** The thread is gone; `failure` is why. */
+  /** The thread has exited. `failure` is the reason. */
   gone(slot: SlotThread, failure: Failure): void;
 }
 
 const STACK_MIB = 4;
-/** `import.meta.resolve` from another file than the slot's own; and no warnings about that. */
+/** Enables `import.meta.resolve` relative to other files, and silences the warning about that feature. */
 const EXEC_ARGV = ["--experimental-import-meta-resolve", "--disable-warning=ExperimentalWarning"];
-/** The executor's own flags to be profiled and to run TypeScript hold for its slots too. */
+/** Slots inherit the executor's profiling and TypeScript flags. */
 const OWN_ARGV = process.execArgv.filter((flag) => /^--(cpu-prof|experimental-(strip|transform)-types)/.test(flag));
 const isProfiled = OWN_ARGV.some((flag) => flag.startsWith("--cpu-prof"));
 
@@ -68,7 +68,7 @@ export class SlotThread {
   #run = 0;
   #seenSample = -1;
   #seenAt = 0;
-  /** The call that the slot sleeps in. */
+  /** The call that the slot is blocked on. */
   #openCall: number | undefined;
   #lastWords: Failure | undefined;
   #ended = false;
@@ -107,7 +107,10 @@ export class SlotThread {
     this.#worker.on("exit", (code) => this.#exited(code));
   }
 
-  /** Sends a task with what of its program the slot lacks; `ahead`: to be begun after the one that runs. Returns the number of this run. */
+  /**
+   * Sends a task, with any parts of its program that the slot lacks, and returns the run number. With `ahead`, the task
+   * starts after the current one.
+   */
   start(
     task: TaskSpec,
     stage: StageSpec,
@@ -131,12 +134,12 @@ export class SlotThread {
     return run;
   }
 
-  /** A run that was sent ahead and that the slot has not begun, though nothing else runs there. */
+  /** Whether the run was sent ahead and the slot has not started it yet. */
   isAhead(run: number): boolean {
     return Atomics.load(this.#control, CONTROL.aheadRun) === run;
   }
 
-  /** Takes a run back that was sent ahead; false when the slot has begun it. */
+  /** Reclaims a run that was sent ahead. Returns false if the slot has already started it. */
   takeBack(run: number): boolean {
     return Atomics.compareExchange(this.#control, CONTROL.aheadRun, run, 0) === run;
   }
@@ -153,7 +156,7 @@ export class SlotThread {
     this.#post({ type: "forgetOutputs" });
   }
 
-  /** What the thread last saw of its heap, and how long that is ago as far as has been looked. */
+  /** Returns the thread's latest heap sample. Its age is measured from when this method first saw it. */
   sample(): HeapSample & { readonly ageMs: number } {
     const sample = readSample(this.#control);
     const now = performance.now();
@@ -161,7 +164,7 @@ export class SlotThread {
     return { ...sample, ageMs: now - this.#seenAt };
   }
 
-  /** Raises the flag that the task looks at, and ends the wait it may be in. */
+  /** Sets the task's cancellation flag and interrupts any call that it is blocked on. */
   cancel(run: number): void {
     Atomics.store(this.#control, CONTROL.cancelledRun, run);
     this.#post({ type: "cancel", run });
@@ -193,7 +196,7 @@ export class SlotThread {
     return drained.finally(() => clearTimeout(blocked));
   }
 
-  /** The end of a slot that nothing is wrong with. One that is profiled ends by itself, after its task: else its profile would not be written. */
+  /** Stops a healthy slot. A profiled slot exits by itself after its task, or its profile would not be written. */
   async leave(why: Failure): Promise<void> {
     if (!isProfiled) return this.terminate(why);
     this.#lastWords ??= why;
@@ -228,7 +231,7 @@ export class SlotThread {
   }
 
   #answer(call: number, content: { value: SlotAnswer } | { failure: Failure }): void {
-    // Cancelled while it waited: the slot has had its answer.
+    // The call was cancelled while pending, so the slot already has its reply.
     if (this.#openCall !== call) return;
     this.#openCall = undefined;
     this.#answers.postMessage({ call, ...content });

@@ -1,4 +1,4 @@
-/** Entry of a slot's thread. Imports neither HTTP nor zod: a slot must be there at once. */
+/** Entry point of a slot thread. Imports neither HTTP nor zod, so that it starts quickly. */
 
 import { createStageRunner, ProgramCache } from "@volley/engine/task/create-stage-runner.js";
 import { startSlot } from "./slot.js";

@@ -1,9 +1,9 @@
 /**
- * A slot: the thread that runs tasks, one at a time. What it is told comes as messages of the worker; while a task runs, the thread
- * belongs to the task, and everything it needs of the main thread goes through SlotChannel.
+ * A slot is a worker thread that runs one task at a time. It receives instructions as worker messages. A running task
+ * occupies the thread, and makes its requests to the main thread through SlotChannel.
  *
- * When changing this: a task's result is posted from a macrotask after the task, so that a promise which the task left rejected is
- * charged to it and not to the next one.
+ * A task's result must be posted from a later macrotask, so that an unhandled rejection is attributed to that task and
+ * not to the next one.
  */
 
 import { parentPort, threadId, workerData } from "node:worker_threads";
@@ -31,9 +31,11 @@ import { SlotIo } from "./slot-io.js";
 import { CONTROL, type FromSlot, type RunTask, type SlotData, type TaskSuccess, type ToSlot } from "./slot-messages.js";
 import { ThreadVariables } from "./task-environment.js";
 
-/** A slot that has had nothing to do for so long looks at what its last job has done to the thread, before the next one waits for that. */
+/**
+ * After this much idle time, a slot checks its intrinsics, so that the next job does not have to wait for the check.
+ */
 const LOOK_AFTER_MS = 1;
-/** Tasks after which it need not: a job of more is long enough for the next one to wait. */
+/** The idle check is skipped after this many tasks, because its cost is negligible next to a job of that size. */
 const FEW_TASKS = 4;
 /** A cancelled task that ignores its signal for this long has its completion listeners run before it is terminated. */
 const ABANDON_AFTER_MS = 250;
@@ -70,21 +72,21 @@ class Slot {
   readonly #later = setImmediate;
   readonly #after = setTimeout;
   readonly #not = clearTimeout;
-  /** Node's own: user code's process.exit is told to the main thread. */
+  /** The original `process.exit`. The one that user code sees also notifies the main thread. */
   readonly #exit = process.exit.bind(process);
   readonly #exchange = Atomics.compareExchange;
-  /** What was sent while another task ran. */
+  /** The task that was sent ahead while another was running. */
   #next: RunTask | undefined;
   #cancellation: SlotCancellation | undefined;
   #isOver = false;
   #jobId = -1;
-  /** That it has run here. */
+  /** How many tasks of the current job have run in this slot. */
   #tasksOfJob = 0;
   #lookPlanned: NodeJS.Timeout | undefined;
-  /** Has it been looked since the last task? */
+  /** Whether the intrinsics have been checked since the last task. */
   #looked = false;
   #changed: string | undefined;
-  /** The attempt that runs, for errors that nobody catches. */
+  /** The running attempt, to which uncaught errors are attributed. */
   running: RunTask | undefined;
 
   constructor(data: SlotData, post: (message: FromSlot) => void, createStageRunner: CreateStageRunner) {
@@ -131,7 +133,10 @@ class Slot {
     }, ABANDON_AFTER_MS).unref();
   }
 
-  /** Also of a task that will be taken back: it is not sent again. Without iteration, which a task may have changed. */
+  /**
+   * Stores a task's program, even if the task is later reclaimed, because it is not sent again. Avoids iterators, which
+   * a task may have modified.
+   */
   #keepProgram({ envelopes, stage }: RunTask): void {
     for (let index = 0; index < envelopes.length; index++) {
       const envelope = envelopes[index] as readonly [number, Uint8Array];
@@ -140,7 +145,7 @@ class Slot {
     if (stage !== undefined) this.#stages.set(stage.stageKey, stage);
   }
 
-  /** The main thread will end this one, and what it sent ahead is to run elsewhere. */
+  /** Stops running tasks. The main thread will terminate this slot and reassign any task that it sent ahead. */
   giveUp(): void {
     this.running = undefined;
     this.#next = undefined;
@@ -151,10 +156,10 @@ class Slot {
     return ahead && this.#exchange(this.#data.control, CONTROL.aheadRun, run, 0) !== run;
   }
 
-  /** False when the task does not run here. */
+  /** Returns false if the task cannot run in this slot. */
   #begin(message: RunTask): boolean {
     const { run, task } = message;
-    // First of all: what comes after it may no longer work.
+    // Check this first, because the code below may break if intrinsics were modified.
     if (task.jobId !== this.#jobId && !this.#enter(task.jobId, run)) return false;
     if (this.#variables.needsNewThread(this.#stages.get(task.stageKey)?.environment)) {
       this.#channel.post({ type: "tainted", run, what: "the time zone" });
@@ -167,7 +172,7 @@ class Slot {
     return true;
   }
 
-  /** A job's first task here: not where an earlier job has changed what code is made of. */
+  /** Called for a job's first task in this slot. Returns false if an earlier job has modified the intrinsics. */
   #enter(jobId: number, run: number): boolean {
     if (!this.#looked && this.#jobId !== -1) this.#look();
     const what = this.#changed;
@@ -224,7 +229,7 @@ class Slot {
     }
   }
 
-  /** What looks like a defect of Volley's is none when user code has changed what Volley, too, is made of. */
+  /** Attributes an apparent internal error to user code if it has modified intrinsics, which Volley also relies on. */
   #blamed(error: unknown): unknown {
     if (VolleyError.is(error) && error.code !== "INTERNAL") return error;
     const what = this.#intrinsicsChange();
@@ -251,13 +256,13 @@ class Slot {
     this.#later(() => keepingHiddenClasses(() => this.#tell(message, said)));
   }
 
-  /** Tells how a task has ended, and begins the next. */
+  /** Reports a task's outcome and starts the next task. */
   #tell(message: RunTask, said: FromSlot): void {
-    // A late error has spoken for this run already.
+    // An uncaught error has already been reported for this run.
     if (this.running !== message) return;
     this.running = undefined;
     this.#cancellation = undefined;
-    // Before the end is told: then the main thread sends another one ahead.
+    // Claim the next task before reporting, because the report makes the main thread send another one ahead.
     const next = this.#next === undefined || this.#isTakenBack(this.#next) ? undefined : this.#next;
     this.#next = undefined;
     this.#channel.post(said);
@@ -285,7 +290,7 @@ class Slot {
   }
 }
 
-/** Bytes that go to the main thread lie on shared memory; what the engine made elsewhere is copied once. */
+/** Moves a task's output to shared memory for the main thread. Bytes allocated elsewhere are copied once. */
 function shareable(outcome: TaskOutcome, io: SlotIo, shuffleId: number | undefined): TaskSuccess {
   const { result, mapOutput, accumulators } = outcome;
   assert((mapOutput === undefined) === (shuffleId === undefined), "map stages, and no others, have a map output");
@@ -303,7 +308,7 @@ function isBytes(output: MapOutput["bytes"]): output is Uint8Array {
   return output instanceof Uint8Array;
 }
 
-/** Errors that no task caught, and process.exit in user code, are told to the main thread before the slot goes. */
+/** Reports uncaught errors and user calls to process.exit to the main thread before the slot exits. */
 function watchExits(post: (message: FromSlot) => void, slot: Slot): void {
   const late = (error: unknown) => {
     slot.giveUp();

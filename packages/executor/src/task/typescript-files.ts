@@ -1,6 +1,7 @@
 /**
- * Files that a function loads itself, with `import()` or `require`, may be TypeScript. Where the driver runs under tsx, or Node alone cannot load them, the
- * slot gets tsx, with the first such file: most functions need none, and it takes half a second.
+ * Supports TypeScript files that a function loads itself with `import()` or `require`. If the driver runs under tsx, or
+ * Node alone cannot load the file, the slot registers tsx. It does so on first use, because most functions do not need
+ * it and it takes half a second.
  */
 
 import { existsSync } from "node:fs";
@@ -17,23 +18,23 @@ export class TypeScriptFiles {
   readonly #resolve: (specifier: string, from: string) => string;
   readonly #registered = new Set<string>();
 
-  /** `resolve`: the URL that a specifier means in a file. */
+  /** `resolve` returns the URL of a specifier, relative to a file. */
   constructor(resolve: (specifier: string, from: string) => string) {
     this.#resolve = resolve;
   }
 
-  /** Before `require(specifier)` in a file. `tsx`: a file of the one under which the driver runs, or "". */
+  /** Call before `require(specifier)` in `from`. `tsx` is a file of the driver's tsx installation, or "" if none. */
   prepareRequire(specifier: string, from: string, tsx: string): void {
     const home = this.#home(specifier, from, tsx);
     if (home === undefined || this.#isRegistered("tsx/cjs/api")) return;
     (createRequire(home)("tsx/cjs/api") as Loader).register();
   }
 
-  /** Before `import(specifier)` in a file. */
+  /** Call before `import(specifier)` in `from`. */
   async prepareImport(specifier: string, from: string, tsx: string): Promise<void> {
     const home = this.#home(specifier, from, tsx);
     if (home === undefined) return;
-    this.prepareRequire(specifier, from, tsx); // what it imports may be CommonJS
+    this.prepareRequire(specifier, from, tsx); // the module's imports may be CommonJS
     if (this.#isRegistered("tsx/esm/api")) return;
     ((await import(this.#resolve("tsx/esm/api", home))) as Loader).register();
   }
@@ -44,7 +45,7 @@ export class TypeScriptFiles {
     return isDone;
   }
 
-  /** The file from which tsx can be had, if it is needed. */
+  /** Returns the file to resolve tsx from, or undefined if tsx is not needed or not installed. */
   #home(specifier: string, from: string, tsx: string): string | undefined {
     if (isBuiltin(specifier) || !isTypeScript(from)) return undefined;
     const file = this.#fileOf(specifier, from);
@@ -59,7 +60,7 @@ export class TypeScriptFiles {
       const file = url.startsWith("file:") ? fileURLToPath(url) : url;
       return !url.startsWith("file:") || existsSync(file) ? file : undefined;
     } catch {
-      return undefined; // a path of tsconfig.json, say: whoever loads it will tell
+      return undefined; // for example a tsconfig.json path alias; the loader reports any real error
     }
   }
 }
@@ -72,7 +73,9 @@ function tsxNear(from: string): string | undefined {
   }
 }
 
-/** Adds what to do to Node's own words about a file that it cannot load; code and class stay, for functions that ask for them. */
+/**
+ * Adds a hint to Node's error for a file that it cannot load. Preserves the code and class, which user code may check.
+ */
 export function explained(error: unknown, specifier: string, from: string): unknown {
   if (!(error instanceof Error) || !isTypeScript(from) || !/^(\.|\/|file:)/.test(specifier)) return error;
   if (!UNLOADABLE.has((error as NodeJS.ErrnoException).code ?? "")) return error;

@@ -1,12 +1,12 @@
 import { parse } from "node:path";
 
 /**
- * Threads and processes cannot start in a folder that is gone, as the one of a test that has cleaned up is: then this process moves to the root. Paths are
- * made absolute by the driver, so nothing else depends on it.
+ * Changes to the root directory if the working directory has been deleted, for example by a test's cleanup, because
+ * threads and processes cannot start there. The driver makes paths absolute, so nothing else is affected.
  */
 export function leaveMissingFolder(): void {
   try {
-    // Without it Node answers from memory.
+    // Without this, `process.cwd()` returns a cached value.
     process.chdir(".");
     process.cwd();
   } catch {

@@ -2,12 +2,14 @@ import { existsSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { VolleyError } from "@volley/engine/wire/errors.js";
 
-/** This module stands in `dist/index.js` or a chunk beside it when it is bundled, in `src/local/` when tests import the sources. */
+/**
+ * This module is in `dist/index.js` or a sibling chunk when bundled, and in `src/local/` when tests import the sources.
+ */
 const CANDIDATES = ["./entries/executor.cjs", "../entries/executor.cjs", "../../dist/entries/executor.cjs"];
 
 let found: string | undefined;
 
-/** Path of the built program of an executor. */
+/** Returns the path of the built executor entry script. */
 export function executorEntry(): string {
   found ??= CANDIDATES.map((candidate) => fileURLToPath(new URL(candidate, import.meta.url))).find((path) =>
     existsSync(path),

@@ -1,4 +1,4 @@
-/** How an executor's process ended, as its parent sees it, with what it left behind about its memory. */
+/** Determines why an executor process exited, from its exit status and its crash report on memory use. */
 
 import { closeSync, constants, openSync, readFileSync } from "node:fs";
 import { totalmem } from "node:os";
@@ -6,12 +6,14 @@ import { join } from "node:path";
 import type { ExecutorDeath } from "@volley/driver/executor-source.js";
 import { LAST_WORDS_FILE, type LastWords, LastWordsSchema } from "@volley/engine/wire/last-words.js";
 
-/** How V8 and Node end a process that has no memory left: abort, or an instruction that traps. */
+/** The signals with which V8 and Node end a process that is out of memory: an abort or a trap instruction. */
 const FATAL_SIGNALS: ReadonlySet<NodeJS.Signals> = new Set(["SIGABRT", "SIGTRAP", "SIGILL"]);
-/** Of the machine's memory: a process that held so much and was killed was killed by the kernel, for that. */
+/**
+ * A killed process that used at least this share of the machine's memory is assumed to be a victim of the OOM killer.
+ */
 const KERNEL_KILL_SHARE = 0.8;
 
-/** `localDir`: the executor's own folder, when it had been told one. */
+/** `localDir` is the executor's own directory, or undefined if it had not been configured yet. */
 export function executorDeath(
   code: number | null,
   signal: NodeJS.Signals | null,
@@ -30,7 +32,7 @@ export function executorDeath(
   return { detail, isOutOfMemory, lastWords };
 }
 
-/** What the machine or the container has. */
+/** Returns the total memory of the machine or container. */
 function machineBytes(): number {
   const constrained = process.constrainedMemory?.() ?? 0;
   return constrained > 0 ? Math.min(constrained, totalmem()) : totalmem();
@@ -43,7 +45,7 @@ function readLastWords(localDir: string): LastWords | undefined {
     const parsed = LastWordsSchema.safeParse(JSON.parse(readFileSync(descriptor, "utf8")));
     return parsed.success ? parsed.data : undefined;
   } catch {
-    // It had nothing to say, or took its folder with it: its end is told without.
+    // The executor wrote no crash report or removed its directory, so the exit is reported without one.
     return undefined;
   } finally {
     if (descriptor !== undefined) closeSync(descriptor);

@@ -1,6 +1,6 @@
 /**
- * One executor process on this machine. It leads a process group of its own: a Ctrl-C in the terminal reaches the driver only, which ends its
- * executors in order, and whatever user code started in there dies with its group.
+ * A local executor process. It leads its own process group, so Ctrl-C in the terminal reaches only the driver, which
+ * stops its executors gracefully, and any processes that user code started die with the group.
  */
 
 import { type ChildProcess, spawn } from "node:child_process";
@@ -11,17 +11,18 @@ import { executorDeath } from "./executor-death.js";
 import { executorEnvironment, executorNodeFlags } from "./node-flags.js";
 import { nodeProgram } from "./other-runtimes.js";
 
-/** Budgets above it have room for the holes that freed buffers leave. */
+/** Larger memory budgets can absorb the fragmentation caused by freed buffers. */
 const SMALL_BUDGET_MIB = 512;
-/** Most columns of a batch are larger: holes of the smaller ones cost little. */
+/** Most columns of a batch are larger than this, and fragmentation from smaller ones costs little. */
 const OWN_PAGES_SMALL_BYTES = 32 << 10;
 const OWN_PAGES_BYTES = 32 << 20;
 
 /**
- * For glibc's allocator: by default each thread has arenas of its own, and buffers of up to 32 MiB come to lie in them, where freed ones leave holes
- * (a quarter of an executor's memory in a large sort). So: few arenas, and where memory is short buffers by themselves, to be given back when they are
- * freed. That costs: each new one is made of fresh pages, which took half as long again in aggregations of a million keys.
- * Whoever sets these for the driver means the executors too.
+ * Tunes glibc's allocator. By default each thread has its own arenas, which hold buffers of up to 32 MiB and become
+ * fragmented (a quarter of an executor's memory in a large sort). We limit the number of arenas and, when memory is
+ * tight, mmap buffers individually so that freeing them returns the memory. Each new buffer then needs fresh pages,
+ * which made aggregations over a million keys take 50% longer. If these variables are set in the driver's environment,
+ * those values take precedence.
  */
 function allocatorSettings(memoryMiB: number): Readonly<Record<string, string>> {
   const isSmall = memoryMiB <= SMALL_BUDGET_MIB;
@@ -36,7 +37,7 @@ function startNode(args: readonly string[], memoryMiB: number): ChildProcess {
   try {
     return spawn(nodeProgram(), [...executorNodeFlags(), ...args], {
       detached: true,
-      // What user code prints is no output of the script: it goes to stderr.
+      // Anything that user code prints goes to stderr, to keep it out of the script's own output.
       stdio: ["ignore", 2, 2, "ipc"],
       serialization: "json",
       env: { ...allocatorSettings(memoryMiB), ...executorEnvironment(process.env) },
@@ -60,11 +61,14 @@ export class ExecutorProcess {
   warnings: readonly string[] = [];
   #onDrained: (() => void) | undefined;
   #watch: ExecutorWatch | undefined;
-  /** Set before `watch` was. */
+  /** How the process ended, kept in case it exits before `watch` is set. */
   #endedWith: ExecutorDeath | undefined;
   #localDir: string | undefined;
 
-  /** Starts a Node process that runs `entry`; it waits for its configuration. `applicationDir`: what it removes, if it is empty, should nobody be there to configure it. */
+  /**
+   * Starts a Node process that runs `entry` and waits for its configuration. If the driver is gone before configuring
+   * it, the process removes `applicationDir`, provided that it is empty.
+   */
   constructor(entry: string, applicationDir: string, memoryMiB: number) {
     this.#child = startNode([entry, applicationDir], memoryMiB);
     this.#child.unref();
@@ -76,7 +80,7 @@ export class ExecutorProcess {
         resolve();
       };
       this.#child.once("exit", (code, signal) => end(executorDeath(code, signal, this.#localDir)));
-      // Without a process there is no exit: it could not be started.
+      // There is no "exit" event if the process could not be spawned.
       this.#child.once("error", (error) => {
         if (this.#child.pid === undefined) end({ detail: error.message, isOutOfMemory: false });
       });
@@ -95,12 +99,12 @@ export class ExecutorProcess {
     else this.#send({ type: "config", config });
   }
 
-  /** Asks it to end. With `timeoutMs`, it first waits at most that long for work that tasks left pending. */
+  /** Asks the executor to stop. With `timeoutMs`, it first waits at most that long for work that tasks left pending. */
   stop(reason: string, timeoutMs?: number): void {
     this.#send({ type: "stop", reason, timeoutMs });
   }
 
-  /** Tells it alone: what its tasks have started goes on until they end. */
+  /** Signals only the executor, not its group, so processes started by its tasks keep running until the tasks end. */
   leave(): void {
     this.#child.kill("SIGTERM");
   }
@@ -115,7 +119,7 @@ export class ExecutorProcess {
 
   #send(message: ToExecutor): void {
     if (!this.#child.connected) return;
-    // A channel that closes meanwhile means that the process is ending: its exit is what counts.
+    // Send errors are ignored: a closed channel means that the process is exiting, which is handled separately.
     this.#child.send(message, () => {});
   }
 
@@ -147,7 +151,8 @@ export class ExecutorProcess {
     try {
       process.kill(-pid, signal);
     } catch (error) {
-      // ESRCH: nobody is left in the group. EPERM: only what has changed its user, which is not ours to end.
+      // ESRCH: the group is empty. EPERM: only processes that switched to another user remain, and we cannot kill
+      // those.
       const { code } = error as NodeJS.ErrnoException;
       if (code !== "ESRCH" && code !== "EPERM") throw error;
     }

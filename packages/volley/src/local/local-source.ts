@@ -1,4 +1,4 @@
-/** Executors of a local master: processes on this machine, one folder for them all, and an end that leaves neither. */
+/** Runs the executors of a local master as processes that share one application directory, and cleans up both. */
 
 import { join } from "node:path";
 import {
@@ -12,13 +12,16 @@ import type { Tls } from "@volley/engine/wire/tls.js";
 import { ExecutorProcess } from "./executor-process.js";
 import { lateCertificates } from "./node-flags.js";
 
-/** How long an executor may take to end by itself when it is asked, then when it gets SIGTERM: with the kill after that, stop() takes less than two seconds beyond the wait for pending work. */
+/**
+ * How long an executor gets to exit after a stop request, after SIGTERM and after SIGKILL. In total, stop() takes less
+ * than two seconds beyond the wait for pending work.
+ */
 const STOP_MS = 900;
 const TERMINATE_MS = 400;
 const KILL_MS = 500;
 
 export interface LocalSourceOptions {
-  /** Path of an executor's program. */
+  /** The path of the executor entry script. */
   readonly entry: string;
   readonly slots: number;
   readonly memoryMiB: number;
@@ -26,7 +29,7 @@ export interface LocalSourceOptions {
   /** Loopback address that executors listen on. */
   readonly host: string;
   readonly tls?: Tls | undefined;
-  /** Where the application's folder is made. */
+  /** The directory in which the application directory is created. */
   readonly parentDir: string;
   /** How long `stopAll` waits for work that tasks left pending. Without it, such work is cut off silently. */
   readonly stopTimeoutMs?: number | undefined;
@@ -38,11 +41,11 @@ export class LocalSource implements ExecutorSource {
   readonly folder: string;
   readonly #options: LocalSourceOptions;
   readonly #running = new Map<string, ExecutorProcess>();
-  /** Started before the driver could say what for. */
+  /** Prestarted processes that have not been configured yet. */
   readonly #waiting: ExecutorProcess[] = [];
   #dropsPendingWork = false;
 
-  /** Starts `prestarted` processes at once: they load while the driver's server does. */
+  /** Starts `prestarted` processes immediately, so that they load in parallel with the driver's server. */
   constructor(options: LocalSourceOptions, prestarted: number) {
     this.#options = options;
     this.folder = join(options.parentDir, applicationFolderName());
@@ -50,7 +53,7 @@ export class LocalSource implements ExecutorSource {
       for (let index = 0; index < prestarted; index++)
         this.#waiting.push(new ExecutorProcess(options.entry, this.folder, options.memoryMiB));
       removeStaleFolders(options.parentDir);
-      // Last: should this process be killed, the executors remove it, which know its name from the start.
+      // Created last: the executors already know the path, so they can remove it if this process is killed.
       makeApplicationFolder(this.folder);
     } catch (error) {
       for (const each of this.#waiting) each.killGroup();
@@ -127,7 +130,7 @@ export class LocalSource implements ExecutorSource {
       );
   }
 
-  /** For the end of the process: kills and removes before it returns. */
+  /** Synchronously kills the executors and removes the directory, for use at process exit. */
   killNow(): void {
     for (const each of this.#all()) each.killGroup();
     removeApplicationFolder(this.folder);
@@ -143,7 +146,7 @@ export class LocalSource implements ExecutorSource {
   }
 }
 
-/** True when the work is done in time. */
+/** Returns whether `work` finishes within `ms` milliseconds. */
 async function within(work: Promise<unknown>, ms: number): Promise<boolean> {
   let timer: NodeJS.Timeout | undefined;
   const late = new Promise<false>((resolve) => {

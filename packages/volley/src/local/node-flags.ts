@@ -1,10 +1,10 @@
 /**
- * How an executor's Node is started.
+ * The Node flags and environment for executor processes.
  *
- * Executors run built JavaScript and revive user functions from their text: they need none of the loaders that the driver's process may run
- * under (tsx, vitest, coverage, a debugger), and each would slow every start. So flags are taken over by an allow-list: those that
- * decide how packages resolve and how the network and cryptography behave. None of them sizes the heap: `--max-old-space-size` would hold for the
- * worker threads too, whatever limits of their own they are given, and the slots' limits are the executor's to set.
+ * Executors run built JavaScript and deserialize user functions from source, so they need none of the driver's loaders
+ * (tsx, vitest, coverage, a debugger), which would slow every start. Flags are therefore inherited through an
+ * allowlist, mainly those for package resolution, networking and cryptography. Heap flags are excluded:
+ * `--max-old-space-size` would also override the worker threads' limits, which the executor must set itself.
  */
 
 const FLAGS_WITH_VALUE = [
@@ -14,7 +14,7 @@ const FLAGS_WITH_VALUE = [
   "--icu-data-dir",
   "--openssl-config",
   "--stack-trace-limit",
-  // To see where executors spend their time: a profile for each process and thread.
+  // For profiling executors. One profile is written per process and thread.
   "--cpu-prof-dir",
   "--cpu-prof-interval",
 ];
@@ -31,29 +31,33 @@ const FLAGS = [
   "--no-deprecation",
   "--enable-fips",
   "--force-fips",
-  // For files that a function loads itself: Node runs TypeScript, but for enums and the like only if it is told so.
+  // For TypeScript files that a function loads itself. Node supports enums and similar syntax only with a flag.
   "--experimental-strip-types",
   "--experimental-transform-types",
 ];
 
-/** What Yarn has every process load where packages lie in no node_modules. */
+/** The Yarn Plug'n'Play loader, which every process needs when there is no node_modules directory. */
 const PLUG_AND_PLAY = /[\\/]\.pnp\.c?js$/;
 
 export function executorNodeFlags(execArgv: readonly string[] = process.execArgv): string[] {
   return allowed(execArgv);
 }
 
-/** The first Node that reads NODE_EXTRA_CA_CERTS when a connection wants it, and not whenever a process starts. */
+/** The first major Node version that reads NODE_EXTRA_CA_CERTS on first use instead of at process startup. */
 const READS_CERTIFICATES_LATE = 22;
 
-/** What an executor is told in its configuration instead of its environment: the driver's NODE_EXTRA_CA_CERTS, where reading it would delay its start. */
+/**
+ * Returns the driver's NODE_EXTRA_CA_CERTS on Node versions where reading it would delay an executor's startup. It is
+ * then passed in the executor's configuration instead of its environment.
+ */
 export function lateCertificates(env = process.env, node = process.versions.node): string | undefined {
   return Number.parseInt(node, 10) < READS_CERTIFICATES_LATE ? env["NODE_EXTRA_CA_CERTS"] || undefined : undefined;
 }
 
 /**
- * The driver's environment, so that user code sees it, with NODE_OPTIONS reduced to what an executor takes over. Without coverage: revived functions are named after
- * the user's files, and what was counted of their texts would be taken for lines of those. Node adds the variable again where it is not there at all.
+ * Returns the driver's environment, so that user code sees it, with NODE_OPTIONS filtered by the allowlist. Coverage is
+ * disabled because deserialized functions are named after the user's files, so their counts would be attributed to the
+ * wrong lines. NODE_V8_COVERAGE is set to undefined because Node adds it back if the key is absent.
  */
 export function executorEnvironment(env: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
   const { NODE_OPTIONS: options, ...others } = env;

@@ -1,4 +1,4 @@
-/** Runtimes that pass for Node until a function is to be captured, and programs that have Node inside. */
+/** Handles Node-compatible runtimes, which cannot capture closures, and single executables that embed Node. */
 
 import { existsSync } from "node:fs";
 import { delimiter, join } from "node:path";
@@ -6,7 +6,7 @@ import { VolleyError } from "@volley/engine/wire/errors.js";
 
 const NAMES = { bun: "Bun", deno: "Deno" } as const;
 
-/** @throws VolleyError NO_EXECUTORS in a process that is no Node. */
+/** @throws VolleyError NO_EXECUTORS if the runtime is not Node. */
 export function refuseOtherRuntimes(versions: Readonly<Record<string, string | undefined>>): void {
   for (const [key, name] of Object.entries(NAMES)) {
     if (versions[key] === undefined) continue;
@@ -18,10 +18,10 @@ export function refuseOtherRuntimes(versions: Readonly<Record<string, string | u
 }
 
 /**
- * What executors are started with. A program that was packed into one executable would start itself again, and each copy its own executors: there it is the Node
- * on the PATH.
+ * Returns the executable that executors are started with. A single executable application would recursively launch
+ * itself, so in that case the Node on the PATH is used.
  *
- * @throws VolleyError NO_EXECUTORS where none is.
+ * @throws VolleyError NO_EXECUTORS if a Node on the PATH is needed and there is none.
  */
 export function nodeProgram(isPacked = isSingleExecutable(), path = process.env["PATH"] ?? ""): string {
   if (!isPacked) return process.execPath;

@@ -1,4 +1,7 @@
-/** A driver with executors on this machine: what `VolleyContext.create` starts for `local`, `local[n]` and `local-cluster[...]`. */
+/**
+ * Starts a driver with local executors. `VolleyContext.create` uses it for `local`, `local[n]` and
+ * `local-cluster[...]`.
+ */
 
 import { randomBytes } from "node:crypto";
 import { tmpdir, totalmem } from "node:os";
@@ -27,7 +30,7 @@ export interface StartLocalOptions {
   readonly master: LocalMaster;
   readonly core: SchedulerCore;
   readonly mapPlace?: DriverConfig["mapPlace"];
-  /** Called when the context is ended by something else than the user: the script's end, a signal. */
+  /** Called when the context is stopped by the end of the script or by a signal, rather than by the user. */
   readonly stop?: ((reason: string) => Promise<void>) | undefined;
 }
 
@@ -35,11 +38,11 @@ export interface LocalDriver {
   readonly driver: Driver;
   readonly source: LocalSource;
   readonly ui: UiServer | undefined;
-  /** Ends everything; safe to call again. */
+  /** Stops the driver, the executors and the UI. Idempotent. */
   stop(reason?: string): Promise<void>;
 }
 
-/** Resolves as soon as the driver listens; executors register while the script goes on. */
+/** Resolves as soon as the driver is listening. Executors register in the background. */
 export async function startLocal(start: StartLocalOptions): Promise<LocalDriver> {
   const { options, master, core } = start;
   const tls = options.tls === undefined ? undefined : readTls(options.tls);
@@ -52,7 +55,7 @@ export async function startLocal(start: StartLocalOptions): Promise<LocalDriver>
       slots: master.slots,
       memoryMiB,
       decommissionMs: options.decommissionTimeoutMs,
-      // Whatever the driver listens on: nobody else has business with this machine's own executors.
+      // Local executors always listen on loopback, because no other machine needs to reach them.
       host: isLoopback(options.driverHost) ? options.driverHost : "127.0.0.1",
       tls,
       parentDir: options.localDir ?? tmpdir(),
@@ -121,7 +124,7 @@ function makeObservers(options: ResolvedOptions, applicationId: string): Observe
   });
 }
 
-/** Few applications have one: it is loaded when it is asked for. */
+/** Starts the web UI, which is imported lazily because few applications use it. */
 async function openUi(driver: Driver, { insecure }: ResolvedOptions, port: number): Promise<UiServer> {
   const { startUi } = await import("@volley/driver/ui/server.js");
   const { host, tls, applicationId } = driver.config;
@@ -137,7 +140,7 @@ async function openUi(driver: Driver, { insecure }: ResolvedOptions, port: numbe
   }
 }
 
-/** Half of what the machine or the container has. */
+/** Returns half of the machine's or container's memory, within the limits above. */
 function defaultMemoryMiB(): number {
   const constrained = process.constrainedMemory?.() ?? 0;
   const total = constrained > 0 ? Math.min(constrained, totalmem()) : totalmem();

@@ -1,12 +1,12 @@
 import { bytesText, countText, durationText } from "../../observe/units.js";
 import type { StageView } from "../application-view.js";
 
-/** Below these nobody waits. */
+/** Problems below these thresholds are too small to report. */
 const SLOW_MS = 1_000;
 const SKEW_MIN = 4;
 const SPILLED_BYTES_MIN = 1 << 20;
 
-/** What is worth knowing about a stage, in sentences that say what to do. */
+/** Returns diagnostics for a stage (skew, spills, failures), with advice on what to do. */
 export function findings({ stageId, name, tasks, totals, failed }: StageView): string[] {
   const found: string[] = [];
   const stage = `Stage ${stageId} (${name})`;

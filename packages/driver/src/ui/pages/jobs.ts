@@ -6,7 +6,7 @@ import { type Page, progress, row, stateText, table } from "./layout.js";
 import { STAGE_TOTALS } from "./stage.js";
 import { timeline } from "./timeline.js";
 
-/** Rows of a table of what has ended: whoever looks for older ones has the event log. */
+/** Maximum number of finished jobs shown. Older ones are in the event log. */
 const ENDED_SHOWN_MAX = 200;
 
 export function jobsPage(view: ApplicationView, now: number): Page {
@@ -40,7 +40,7 @@ function jobRow(view: ApplicationView, job: JobView, now: number): Html {
   );
 }
 
-/** Undefined when there is no such job any more. */
+/** Returns undefined if the job is unknown or no longer retained. */
 export function jobPage(view: ApplicationView, jobId: number, now: number): Page | undefined {
   const job = view.jobs.get(jobId);
   if (job === undefined) return undefined;
@@ -86,6 +86,6 @@ function stageRow(stage: StageView, now: number): Html {
   );
 }
 
-/** Those of long ago are forgotten. */
+/** Omits old stages that are no longer retained. */
 const stagesOf = (view: ApplicationView, job: JobView): StageView[] =>
   job.stageIds.flatMap((id) => view.stages.get(id) ?? []);

@@ -2,7 +2,7 @@ import { countText, durationText } from "../../observe/units.js";
 import type { ApplicationView } from "../application-view.js";
 import { type Html, html } from "../html.js";
 
-/** Pages by their address; a stage's or job's own belongs to the first. */
+/** The navigation tabs, by URL. Job and stage pages belong to the first tab. */
 const TABS = [
   ["/", "Jobs"],
   ["/executors", "Executors"],
@@ -13,11 +13,13 @@ const TABS = [
 export interface Page {
   readonly title: string;
   readonly body: Html;
-  /** Of the tab that it belongs to. */
+  /** The URL of the tab that the page belongs to. */
   readonly tab: (typeof TABS)[number][0];
 }
 
-/** A whole document. What changes lies in `main`, which the script fetches anew when something has happened. */
+/**
+ * Renders a complete HTML document. Dynamic content is inside `main`, which the client script reloads after new events.
+ */
 export function documentOf(view: ApplicationView, now: number, { title, body, tab }: Page): string {
   const { application } = view;
   const name = application?.appName ?? "Volley";
@@ -48,7 +50,7 @@ ${body}
 `.text;
 }
 
-/** A table with a caption for those who hear it; without rows a sentence. */
+/** Renders a table with a caption for screen readers, or the `none` message if there are no rows. */
 export function table(caption: string, columns: readonly string[], rows: readonly Html[], none = "None."): Html {
   if (rows.length === 0) return html`<h2>${caption}</h2><p>${none}</p>`;
   const heads = columns.map((column) => html`<th scope="col">${column}</th>`);
@@ -59,10 +61,10 @@ export function table(caption: string, columns: readonly string[], rows: readonl
 export const row = (...cells: readonly (Html | string | number | undefined)[]): Html =>
   html`<tr>${cells.map((cell) => html`<td>${cell}</td>`)}</tr>`;
 
-/** `succeeded` and the like, coloured by its class. */
+/** Renders a state such as `succeeded`, colored by its CSS class. */
 export const stateText = (state: string): Html => html`<span class="state ${state}">${state}</span>`;
 
-/** A bar and its figures. */
+/** Renders a progress bar with its counts. */
 export function progress(done: number, all: number): Html {
   return html`<progress value="${done}" max="${Math.max(all, 1)}"></progress> ${countText(done)} of ${countText(all)}`;
 }

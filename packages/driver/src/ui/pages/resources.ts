@@ -1,4 +1,4 @@
-/** The pages about what is there rather than what was done: executors, cached RDDs, messages. */
+/** The executors, storage and messages pages. */
 
 import { bytesText, countText, durationText, timeText } from "../../observe/units.js";
 import type { ApplicationView, CachedRddView } from "../application-view.js";

@@ -8,7 +8,7 @@ import { timeline } from "./timeline.js";
 
 type Total = readonly [metric: string, text: (figure: number) => string];
 
-/** What a row about a stage says beside its tasks. */
+/** The metric totals shown in a stage's table row, next to its task counts. */
 export const STAGE_TOTALS: readonly Total[] = [
   ["rowsRead", countText],
   ["shuffleBytesRead", bytesText],
@@ -16,7 +16,7 @@ export const STAGE_TOTALS: readonly Total[] = [
   ["spilledBytes", bytesText],
 ];
 
-/** Of which the stage's page shows how they are spread over the tasks. */
+/** The metrics whose distribution across tasks is shown on the stage page. */
 const SPREAD: readonly (readonly [string, ...Total])[] = [
   ["Rows read", "rowsRead", countText],
   ["Bytes read", "bytesRead", bytesText],
@@ -31,7 +31,7 @@ const SPREAD: readonly (readonly [string, ...Total])[] = [
 ];
 const TASKS_SHOWN_MAX = 200;
 
-/** Undefined when there is no such stage any more. */
+/** Returns undefined if the stage is unknown or no longer retained. */
 export function stagePage(view: ApplicationView, stageId: number, now: number): Page | undefined {
   const stage = view.stages.get(stageId);
   if (stage === undefined) return undefined;

@@ -5,10 +5,10 @@ import type { EndedTask } from "../stage-tasks.js";
 
 const WIDTH = 1_000;
 const LANE_HEIGHT = 14;
-/** Narrower marks are not seen. */
+/** Narrower marks would be invisible. */
 const MARK_MIN = 1;
 
-/** Tasks over time, a lane for each slot that was in use; the tables beside it say the same in figures. */
+/** Renders a task timeline with one lane per slot. The tables on the same page show the same data as numbers. */
 export function timeline(
   view: ApplicationView,
   tasks: readonly EndedTask[],
@@ -31,7 +31,10 @@ export function timeline(
 <figcaption>Tasks over ${durationText(toMs - fromMs)}, a line for each slot</figcaption></figure>`;
 }
 
-/** Each task in the lane that was free first, as many as its executor has slots. Ends are told some milliseconds late, so that neighbours may overlap. */
+/**
+ * Assigns each task to the earliest free lane of its executor, which has one lane per slot. Task ends are reported a
+ * few milliseconds late, so adjacent tasks may overlap.
+ */
 function lanesOf(tasks: readonly EndedTask[], executors: ApplicationView["executors"]): EndedTask[][] {
   const lanes = new Map<string, EndedTask[][]>();
   const startOf = ({ timeMs, runMs }: EndedTask) => timeMs - runMs;
