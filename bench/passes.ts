@@ -63,7 +63,6 @@ const JOBS: Record<Name, Job> = {
       .map((order) => order.total)
       .sum(),
   ),
-  topK: onCached(orders, (rdd) => rdd.sortBy((order) => order.customer).take(10)),
 };
 
 async function time(job: Job, disable: Name[]): Promise<number> {

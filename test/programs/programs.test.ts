@@ -26,8 +26,7 @@ it.each([1, 101, 201, 301])("100 random programs from seed %i agree with plain a
 });
 
 it("the fixed seeds exercise every compiler pass", async () => {
-  // `topK` changes which job runs, and is not a pass over a stage.
-  const missing = new Set<string>(OPTIMIZATION_NAMES.filter((name) => name !== "topK"));
+  const missing = new Set<string>(OPTIMIZATION_NAMES);
   for (let seed = 1; seed <= 400 && missing.size > 0; seed++)
     for (const name of (await fuzz(seed, smallProgram, IN_PROCESS.slice(1), { shrinks: false })).applied ?? [])
       missing.delete(name);

@@ -87,7 +87,7 @@ refusals("data", FILE, (refuses) => {
   );
   refuses(
     "a promise from map, cut by take",
-    { code: "ROW_NOT_TRANSFERABLE", says: /a promise.*mapAsync/, points: "place" },
+    { code: "PROMISE_IN_SYNC_FUNCTION", says: /a promise.*mapAsync/, points: "place" },
     (vc) =>
       vc
         .range(0, 9)
@@ -134,7 +134,7 @@ refusals("data", FILE, (refuses) => {
         .mapPartitions(wrong(() => Promise.resolve([1])))
         .collect(),
   );
-  refuses("a promise from groupBy", { code: "UNSUPPORTED_KEY", says: /promise/i, points: "place" }, (vc) =>
+  refuses("a promise from groupBy", { code: "PROMISE_IN_SYNC_FUNCTION", says: /promise/i, points: "place" }, (vc) =>
     vc
       .range(0, 9)
       .groupBy(wrong((x: number) => Promise.resolve(x)))

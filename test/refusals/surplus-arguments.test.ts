@@ -97,6 +97,18 @@ onEveryMaster(
         expect(() => context().range(3).map(anonymous(source))).toThrow(/the row alone/);
       },
     );
+
+    it.each(["mapAsync", "filterAsync", "flatMapAsync"] as const)("%s rejects an index parameter", (method) => {
+      expect(() => context().range(3)[method](anonymous("async (x, i) => [i > 0]"))).toThrow(/the row alone/);
+    });
+
+    it("reductions reject an index parameter", async () => {
+      const [numbers, weighted] = [context().range(3), anonymous("(a, b, i) => a + b * i") as never];
+      await expect(numbers.reduce(weighted)).rejects.toThrow(/`i` would be undefined/);
+      await expect(numbers.fold(0, weighted)).rejects.toThrow(/`i` would be undefined/);
+      await expect(numbers.aggregate(0, weighted, (a, b) => a + b)).rejects.toThrow(/`i` would be undefined/);
+      expect(() => numbers.keyBy((x) => x).reduceByKey(weighted)).toThrow(/`i` would be undefined/);
+    });
   },
   ["local[2]"],
 );

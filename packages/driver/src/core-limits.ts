@@ -4,12 +4,12 @@ import type { Master } from "./master.js";
 import type { ResolvedOptions } from "./options.js";
 
 /**
- * The delay before a local executor that failed to start is retried (LOCAL_START_BACKOFF_MS) is short, so that a broken
+ * The delay before a local executor that failed to start is retried is short, so that a broken
  * installation is detected in seconds. Twelve attempts cannot overload the machine.
  */
+const LOCAL_START_BACKOFF_MS = 200;
 /** The duration of a few round trips on one machine. */
 const QUEUE_TARGET_MS = 10;
-const LOCAL_START_BACKOFF_MS = 200;
 
 /** Derives the scheduler's limits from the options. */
 export function coreLimits(options: ResolvedOptions, master: Master): Partial<CoreLimits> {

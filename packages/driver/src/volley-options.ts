@@ -32,8 +32,8 @@ export interface VolleyOptions {
   readonly speculation?: boolean | undefined;
   /** Makes `Math.random` in tasks, and samples that are given no seed, the same in every run of a program. By default each application has a random seed. */
   readonly seed?: number | undefined;
-  /** Set to `false` to switch off every optimization, or to `{ disable: [names] }` to switch off some: byteScan, lateMaterialization, columnPruning, bufferReuse, scalarReplacement, spreadRewrite, topK. Results are the same either way. Default: `true`. */
-  readonly optimize?: boolean | { disable: readonly ("byteScan" | "lateMaterialization" | "columnPruning" | "bufferReuse" | "scalarReplacement" | "spreadRewrite" | "topK")[] } | undefined;
+  /** Set to `false` to switch off every optimization, or to `{ disable: [names] }` to switch off some: byteScan, lateMaterialization, columnPruning, bufferReuse, scalarReplacement, spreadRewrite. Results are the same either way. Default: `true`. */
+  readonly optimize?: boolean | { disable: readonly ("byteScan" | "lateMaterialization" | "columnPruning" | "bufferReuse" | "scalarReplacement" | "spreadRewrite")[] } | undefined;
   /** Which of several jobs gets free slots: the first one, or each its share. Default: `"FIFO"`. */
   readonly schedulingMode?: "FIFO" | "FAIR" | undefined;
   /** Address that the driver listens on. Anything but loopback needs `tls`, or `insecure: true`. Default: `"127.0.0.1"`. */

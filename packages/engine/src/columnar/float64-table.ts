@@ -66,7 +66,8 @@ export class Float64Table {
       larger.set(this.#keys);
       this.#keys = larger;
     }
-    this.#keys[slot] = key;
+    // Adding zero turns -0 into 0, as the other key tables do.
+    this.#keys[slot] = key + 0;
     return slot;
   }
 

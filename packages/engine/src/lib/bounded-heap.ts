@@ -1,9 +1,7 @@
 /** Keeps the `limit` items with the smallest keys from a stream, in O(n log limit) time and O(limit) space. */
 
 interface Entry<T, K> {
-  /** Undefined while only its index is known. */
-  item: T | undefined;
-  index: number | undefined;
+  readonly item: T;
   readonly key: K;
   /** Position in the stream. Breaks ties between equal keys in favor of the earlier item. */
   readonly order: number;
@@ -15,7 +13,6 @@ export class BoundedHeap<T, K = T> {
   readonly #limit: number;
   readonly #compare: (a: K, b: K) => number;
   #seen = 0;
-  #hasIndices = false;
 
   /** With `descending`, keeps the largest items instead. */
   constructor(limit: number, compare: (a: K, b: K) => number, descending = false) {
@@ -31,30 +28,7 @@ export class BoundedHeap<T, K = T> {
 
   /** Adds an item whose key `takes` has accepted. */
   add(item: T, key: K): void {
-    this.#add({ item, index: undefined, key, order: this.#seen++ });
-  }
-
-  /** Like `add`, but records only a row index. `settle` materializes the item if it is still in the heap by then. */
-  addIndex(index: number, key: K): void {
-    this.#add({ item: undefined, index, key, order: this.#seen++ });
-    this.#hasIndices = true;
-  }
-
-  /** Whether `addIndex` has been called since the last `settle`. */
-  get hasIndices(): boolean {
-    return this.#hasIndices;
-  }
-
-  /** Materializes the entries added by index, as `itemOf(rowAt(index))`. */
-  settle<R>(rowAt: (index: number) => R, itemOf: (row: R) => T): void {
-    for (const entry of this.#entries) {
-      if (entry.index !== undefined) entry.item = itemOf(rowAt(entry.index));
-      entry.index = undefined;
-    }
-    this.#hasIndices = false;
-  }
-
-  #add(entry: Entry<T, K>): void {
+    const entry = { item, key, order: this.#seen++ };
     if (this.#entries.length < this.#limit) {
       this.#entries.push(entry);
       this.#up(this.#entries.length - 1);
@@ -66,12 +40,7 @@ export class BoundedHeap<T, K = T> {
 
   /** The kept items in order. */
   sorted(): T[] {
-    return this.#sorted().map(({ item }) => item as T);
-  }
-
-  /** Like `sorted`, but returns `[key, item]` pairs. */
-  sortedPairs(): [K, T][] {
-    return this.#sorted().map(({ key, item }) => [key, item as T]);
+    return this.#sorted().map(({ item }) => item);
   }
 
   #sorted(): Entry<T, K>[] {

@@ -6,7 +6,6 @@ export const OPTIMIZATION_NAMES = [
   "bufferReuse",
   "scalarReplacement",
   "spreadRewrite",
-  "topK",
 ] as const;
 
 export type OptimizationName = (typeof OPTIMIZATION_NAMES)[number];

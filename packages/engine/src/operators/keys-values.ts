@@ -39,10 +39,6 @@ export function values(make: NodeFactory, parent: RddNode): RddNode {
   return make(valuesOperator.kind, [parent], {});
 }
 
-export function isValues(node: RddNode): boolean {
-  return node.kind === valuesOperator.kind;
-}
-
 /** `[f(row), row]` for each row. */
 export function keyBy(make: NodeFactory, parent: RddNode, f: (row: never) => unknown): RddNode {
   return make(keyByOperator.kind, [parent], { f });

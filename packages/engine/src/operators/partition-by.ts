@@ -1,5 +1,5 @@
 import type { NodeFactory, RddNode } from "../rdd/node.js";
-import { type Compare, type Partitioner, RangePartitioner } from "../rdd/partitioner.js";
+import type { Compare, Partitioner } from "../rdd/partitioner.js";
 import { defineOperator } from "./define-operator.js";
 import { emitKeyedWrite } from "./exchange.js";
 import type { ExchangeOperator } from "./operator.js";
@@ -51,19 +51,4 @@ export function partitionBy(
   { order, keysApart, keysOnly }: Pick<PartitionByParams, "order" | "keysApart" | "keysOnly"> = {},
 ): RddNode {
   return make(partitionByOperator.kind, [parent], { partitioner, order, keysApart, keysOnly }, { partitioner });
-}
-
-/**
- * Returns the sort direction of a node that is globally sorted by Volley's default ordering. Returns undefined for any
- * other node, or if the range bounds are already known, which means that an action has already run the sort.
- */
-export function sortOf(node: RddNode): { readonly descending: boolean } | undefined {
-  if (node.kind !== partitionByOperator.kind) return undefined;
-  const { order, partitioner } = node.params as PartitionByParams;
-  if (order === undefined || !(partitioner instanceof RangePartitioner) || partitioner.bounds !== undefined)
-    return undefined;
-  const isWhole = partitioner.ascending === order.ascending;
-  return isWhole && order.compare === undefined && partitioner.compare === undefined
-    ? { descending: !order.ascending }
-    : undefined;
 }

@@ -3,7 +3,7 @@
 import { aggregate } from "../actions/aggregate.js";
 import { countByValue } from "../actions/count-by-key.js";
 import { reduce } from "../actions/reduce.js";
-import { refuse, refuseAt, requireActionOptions, requireFunction } from "./arguments.js";
+import { refuse, refuseAt, rejectIndexParameter, requireActionOptions, requireFunction } from "./arguments.js";
 import { CallSite } from "./call-site.js";
 import { addCounts } from "./key-value.js";
 import { onDriver } from "./on-driver.js";
@@ -28,6 +28,7 @@ export abstract class Aggregating<T> extends RddBase {
   reduce(this: RddBase, f: (a: T, b: T) => T, options?: ActionOptions): Promise<T>;
   async reduce(this: RddBase, f: Merge, options?: ActionOptions): Promise<never> {
     requireFunction(f, "reduce");
+    rejectIndexParameter(f, "reduce", 2);
     // An empty object could be meant as an initial value, so only an object with `signal` counts as options.
     if (options !== undefined && (typeof options !== "object" || options === null || !("signal" in options)))
       refuse("reduce takes no value to start from; fold does, and aggregate where the result is of another type");
@@ -56,6 +57,7 @@ export abstract class Aggregating<T> extends RddBase {
   fold(this: RddBase, zero: T, op: (a: T, b: T) => T, options?: ActionOptions): Promise<T>;
   async fold(this: RddBase, zero: unknown, op: Merge, options?: ActionOptions): Promise<never> {
     requireFunction(op, "fold", "a function after the value to start from, fold(zero, op)");
+    rejectIndexParameter(op, "fold", 2);
     requireActionOptions(options, "fold");
     return (await aggregateRows(this, zero, op, op, new CallSite("fold"), options)) as never;
   }
@@ -75,6 +77,7 @@ export abstract class Aggregating<T> extends RddBase {
   ): Promise<LooseZero<U, T>> {
     for (const f of [seqOp, combOp])
       requireFunction(f, "aggregate", "two functions after the value to start from, aggregate(zero, seqOp, combOp)");
+    rejectIndexParameter(seqOp, "aggregate", 2);
     requireActionOptions(options, "aggregate");
     return (await aggregateRows(this, zero, seqOp, combOp, new CallSite("aggregate"), options)) as LooseZero<U, T>;
   }

@@ -59,33 +59,40 @@ export function requireFunction(f: unknown, method: string, what = "a function")
  */
 export function requireRowFunction(f: unknown, method: string): void {
   requireFunction(f, method);
+  rejectIndexParameter(f, method);
+}
+
+/** Rejects a callback that expects an index after its row, or after its two operands if `operands` is 2. */
+export function rejectIndexParameter(f: unknown, method: string, operands: 1 | 2 = 1): void {
   // Named functions may have extra parameters for other callers, and wrappers from packages forward their arguments.
   if ((f as Function).name !== "") return;
-  const second = secondArgument(f as Function);
-  if (second === undefined || !(second.isAlwaysOperand || INDEX_NAME.test(second.written))) return;
+  const index = requiredParameter(f as Function, operands);
+  if (index === undefined || !(index.isAlwaysOperand || INDEX_NAME.test(index.written))) return;
   refuse(
-    `${method} gives its function the row alone, and no \`${second.written}\`; zipWithIndex() puts each row's position beside it`,
+    operands === 1
+      ? `${method} gives its function the row alone, and no \`${index.written}\`; zipWithIndex() puts each row's position beside it`
+      : `${method} calls its function with two arguments, so \`${index.written}\` would be undefined; use zipWithIndex() to add each row's position`,
   );
 }
 
 const INDEX_NAME = /^(?:[ij]|ix|idx|index|pos|position|\w+(?:Idx|Index))$/;
 
-interface SecondArgument {
+interface RequiredParameter {
   /** The parameter's source text. */
   readonly written: string;
   /** Whether `undefined` is wrong in every use. It is not if the value is passed on or compared. */
   readonly isAlwaysOperand: boolean;
 }
 
-/** A second parameter that the function reads, but neither assigns (as compiled defaults do) nor tests for presence. */
-function secondArgument(f: Function): SecondArgument | undefined {
-  if (f.length < 2) return undefined;
+/** Describes a parameter if the function reads it, but neither assigns it (as defaults compile to) nor tests for it. */
+function requiredParameter(f: Function, position: number): RequiredParameter | undefined {
+  if (f.length <= position) return undefined;
   const text = Function.prototype.toString.call(f);
   const { facts, parsed, free } = analyzeFunction(text);
   if (parsed === undefined || facts.kind === "class" || facts.usesArguments) return undefined;
-  const param = (parsed.node as FunctionNode).params[1] as AnyNode;
+  const param = (parsed.node as FunctionNode).params[position] as AnyNode;
   const written = parsed.text.slice(param.start - parsed.base, param.end - parsed.base);
-  const name = facts.params[1];
+  const name = facts.params[position];
   if (name === undefined) return { written, isAlwaysOperand: true };
   const uses = free?.parameterUses.get(name) ?? [];
   const isOptional = uses.some(
@@ -115,7 +122,7 @@ const IS_ASKED_BEFORE = /(?:!|[=!]==?)\s*$/;
  */
 export function requireKey(key: unknown, method: string): void {
   requireFunction(key, method);
-  if ((key as Function).length !== 2 || secondArgument(key as Function) === undefined) return;
+  if ((key as Function).length !== 2 || requiredParameter(key as Function, 1) === undefined) return;
   refuse(
     `${method} takes a function that gives a row's key, not one of two rows; a comparator of keys is an option: ${method}((row) => row, { compare })`,
   );

@@ -4,7 +4,14 @@ import { count } from "../actions/count.js";
 import { filterAsync, flatMapAsync, mapAsync } from "../operators/map-async.js";
 import { foreachPartitionAsync, mapPartitionsAsync } from "../operators/map-partitions-async.js";
 import type { TaskContext } from "../task/task-context.js";
-import { refuse, requireActionOptions, requireAnyFunction, requireInteger, requireOptions } from "./arguments.js";
+import {
+  refuse,
+  rejectIndexParameter,
+  requireActionOptions,
+  requireAnyFunction,
+  requireInteger,
+  requireOptions,
+} from "./arguments.js";
 import { CallSite } from "./call-site.js";
 import type { RDD } from "./rdd.js";
 import { derive, RddBase } from "./rdd-base.js";
@@ -27,6 +34,7 @@ export interface PartitionRows<T> extends IterableIterator<T>, AsyncIterable<T> 
 
 function concurrencyOf(f: unknown, options: AsyncOptions, method: string): number {
   requireAnyFunction(f, method);
+  rejectIndexParameter(f, method);
   const { concurrency = CONCURRENCY_DEFAULT } = options;
   requireInteger(concurrency, method, "concurrency", 1, CONCURRENCY_MAX);
   return concurrency;

@@ -2,7 +2,7 @@
 
 import { combineByKey } from "../operators/combine-by-key.js";
 import { groupByKey } from "../operators/group-by-key.js";
-import { requireBoolean, requireFunction } from "./arguments.js";
+import { rejectIndexParameter, requireBoolean, requireFunction } from "./arguments.js";
 import { CallSite } from "./call-site.js";
 import { type Partitioning, partitionerFor } from "./default-partitioner.js";
 import type { RDD } from "./rdd.js";
@@ -34,6 +34,7 @@ export abstract class Combining<T> extends RddBase {
   ): RDD<[KeyOf<T>, ValueOf<T>]>;
   reduceByKey(this: RddBase, f: Merge, by?: Partitioning): RDD<never> {
     requireFunction(f, "reduceByKey");
+    rejectIndexParameter(f, "reduceByKey", 2);
     const partitioner = partitionerFor([baseOf(this)], by, "reduceByKey");
     const aggregator = { create: undefined, mergeValue: f, mergeCombiners: f };
     return derive(this, new CallSite("reduceByKey"), (make, parent) =>

@@ -53,7 +53,7 @@ export abstract class Joining<T> extends RddBase {
    * side is not a pair.
    *
    * @example orders.broadcastJoin(users) // RDD<[id, [Order, User]]>
-   * @see Spark SQL's broadcast join hint
+   * @see Spark's broadcast join hint in SQL; its RDD API has no such method
    */
   broadcastJoin<W extends Row>(this: PairsOnly<T>, small: Other<T, W>): RDD<[KeyOf<T>, [ValueOf<T>, W]]> {
     return broadcastJoined(this, small, "broadcastJoin", false);
@@ -63,7 +63,7 @@ export abstract class Joining<T> extends RddBase {
    * Returns the rows of `leftOuterJoin` without shuffling this RDD. See `broadcastJoin`.
    *
    * @example orders.broadcastLeftOuterJoin(users) // [id, [order, undefined]] for an order without a user
-   * @see Spark SQL's broadcast join hint
+   * @see Spark's broadcast join hint in SQL; its RDD API has no such method
    */
   broadcastLeftOuterJoin<W extends Row>(
     this: PairsOnly<T>,

@@ -54,11 +54,6 @@ export interface RddSettings {
   checkpointed: { readonly node: RddNode; readonly path: string | undefined } | undefined;
   /** The checkpoint has replaced the node's inputs, so the RDD can no longer be computed from its parents. */
   isLineageTruncated: boolean;
-  /**
-   * Whether the first rows were already taken without a full sort. The next request runs the sort, whose output can be
-   * reused.
-   */
-  headTaken: boolean;
 }
 
 /** Returns the default settings for a new RDD. */
@@ -69,7 +64,6 @@ export function settingsOfNew(): RddSettings {
     checkpointWanted: "no",
     checkpointed: undefined,
     isLineageTruncated: false,
-    headTaken: false,
   };
 }
 

@@ -32,8 +32,8 @@ import { Zipping } from "./zipping.js";
 /**
  * An immutable, lazy, partitioned dataset of rows of type T.
  *
- * An RDD of a subtype may stand where one of a supertype is wanted. The compiler takes that from `out`; its own check of the word gives up on the
- * conditional types of methods that only some RDDs have.
+ * RDDs are covariant. The `out` annotation declares this, but the compiler cannot verify it because of the conditional
+ * `this` types.
  *
  * @see Spark's RDD
  * @ts-expect-error the conditional types */

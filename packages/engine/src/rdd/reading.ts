@@ -20,7 +20,6 @@ import {
 import { CallSite } from "./call-site.js";
 import { RddBase } from "./rdd-base.js";
 import type { ActionOptions } from "./rdd-context.js";
-import { sortedHead } from "./sorted-head.js";
 
 /** Options of `toArrow`. */
 export interface ToArrowOptions extends ActionOptions {
@@ -40,8 +39,6 @@ export function concat<T>(parts: readonly (readonly unknown[])[]): T[] {
 
 /** Returns the first `n` rows in partition order, scanning only a few partitions at first. */
 export async function takeRows<T>(rdd: RddBase, n: number, site: CallSite, options?: ActionOptions): Promise<T[]> {
-  const head = sortedHead(rdd, n, site, options);
-  if (head !== undefined) return (await head) as T[];
   for (;;) {
     const rows = await rowsInRounds<T>(rdd, n, site, options);
     if (rows !== undefined) return rows;

@@ -28,6 +28,7 @@ const VERSION_TO_HASH: Readonly<Record<number, string>> = {
   16: "de30e223d26345e4",
   17: "ec4ca322e634d68b",
   18: "8ee37c2d59294a74",
+  19: "319ab7385505ceab",
 };
 
 /** Every exported schema as JSON Schema, under its name: what passes on the wire, whatever the code around it is called. */

@@ -30,6 +30,7 @@ export const BINARY_OPERATORS = [
   "??",
 ] as const;
 
+/** A value in a pipeline, such as a row or one of its fields. Operators receive and return rows as expressions. */
 export type Expression =
   | Variable
   | { readonly kind: "constant"; readonly value: Constant }
