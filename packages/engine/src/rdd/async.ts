@@ -89,6 +89,7 @@ export abstract class Async<T> extends RddBase {
    * returns a promise.
    *
    * @example await rows.foreachAsync((row) => store.put(row.id, row), { concurrency: 16 })
+   * @see Spark's RDD.foreach
    */
   async foreachAsync(f: (row: T) => unknown, options: AsyncOptions & ActionOptions = {}): Promise<void> {
     requireOptions(options, "foreachAsync", ["concurrency", "signal"]);

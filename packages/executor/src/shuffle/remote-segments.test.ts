@@ -29,3 +29,29 @@ it("delivers interleaved segments in order when later ones have used up the budg
   expect(order).toEqual([0, 1, 2, 3, 4, 5, 6, 7, 8]);
   expect(budget.fits(600)).toBe(true);
 });
+
+it.each([50, 200])("reads all of a segment that was recomputed with %i bytes instead of 100", async (size) => {
+  const locationsOf = (attempt: number, bytes: number) =>
+    ({
+      executors: new Map([["a", { executorId: "a", host: "127.0.0.1", port: 1 }]]),
+      outputs: [{ mapPartition: 0, attempt, executorId: "a", offsets: [0, bytes] }],
+    }) as unknown as ShuffleLocations;
+  const client: Pick<BlockClient, "segments"> = {
+    // The first attempt is gone. The second is served in chunks of at most 100 bytes.
+    segments: async (_, request) =>
+      request.outputs.map(({ attempt, from = 0 }) =>
+        attempt === 0 ? undefined : new Uint8Array(Math.min(100, size - from)),
+      ),
+  };
+  const locations = locationsOf(0, 100);
+  const refresh = async () => locationsOf(1, size);
+  const read = { shuffleId: 0, reducePartition: 0, outputs: locations.outputs, locations, refresh };
+  const segments = new RemoteSegments(read, client as BlockClient, new FetchBudget(600));
+  let bytes = 0;
+  for (let done = false; !done; ) {
+    const step = await segments.next();
+    for (const chunk of step.chunks) bytes += chunk.byteLength;
+    done = step.done;
+  }
+  expect(bytes).toBe(size);
+});

@@ -260,7 +260,10 @@ export class RemoteSegments implements ChunkSource {
       const same = now?.executorId === wanted.status.executorId && now.attempt === wanted.status.attempt;
       if (now === undefined || same) throw this.#lost(wanted.status, "is not where it was");
       const list = byExecutor.get(now.executorId) ?? [];
-      list.push({ ...wanted, status: now });
+      // The recomputed output can have another size. None of the segment has been delivered yet.
+      const bytes = segmentBytes(now, this.#read.reducePartition);
+      this.#sizes[wanted.position] = bytes;
+      list.push({ ...wanted, status: now, bytes });
       byExecutor.set(now.executorId, list);
     }
     return byExecutor;

@@ -17,6 +17,7 @@ const isNative = Boolean((process.features as { typescript?: unknown }).typescri
 export class TypeScriptFiles {
   readonly #resolve: (specifier: string, from: string) => string;
   readonly #registered = new Set<string>();
+  #esmRegistration: Promise<unknown> | undefined;
 
   /** `resolve` returns the URL of a specifier, relative to a file. */
   constructor(resolve: (specifier: string, from: string) => string) {
@@ -35,8 +36,9 @@ export class TypeScriptFiles {
     const home = this.#home(specifier, from, tsx);
     if (home === undefined) return;
     this.prepareRequire(specifier, from, tsx); // the module's imports may be CommonJS
-    if (this.#isRegistered("tsx/esm/api")) return;
-    ((await import(this.#resolve("tsx/esm/api", home))) as Loader).register();
+    // Concurrent imports must all wait for the one registration.
+    this.#esmRegistration ??= import(this.#resolve("tsx/esm/api", home)).then((loader: Loader) => loader.register());
+    await this.#esmRegistration;
   }
 
   #isRegistered(name: string): boolean {
