@@ -1,15 +1,17 @@
 /**
- * Broadcast join: which categories of words do texts use most? 207,000 senses of words, each with how often it occurred in a body of texts, are joined with
- * the names of their categories.
+ * Broadcast join: finds the most frequently used categories of words. Joins 207,000 word senses, each with its number
+ * of occurrences in a corpus, with the names of their categories.
  *
- * A "map-side join" of Spark: the small table goes to each executor once and the large one is not shuffled at all, where `join` would shuffle both.
+ * This is Spark's map-side join. The small table is sent to each executor once and the large one is not shuffled,
+ * whereas `join` would shuffle both.
  */
 import { fileURLToPath } from "node:url";
 import { VolleyContext } from "volley";
 import { CATEGORIES, wordnetFile } from "./data/wordnet.ts";
 
 /**
- * `[category, occurrences]`, most frequent first. `path` is WordNet's `index.sense`, whose lines are `word%type:category:id:: offset number occurrences`.
+ * Returns `[category, occurrences]` pairs, most frequent first. `path` is WordNet's `index.sense`, whose lines have the
+ * form `word%type:category:id:: offset number occurrences`.
  */
 export async function categoriesInTexts(vc: VolleyContext, path: string): Promise<[string, number][]> {
   const names = vc.broadcast(new Map(CATEGORIES.map((name, number) => [number, name])));

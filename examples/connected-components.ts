@@ -1,8 +1,9 @@
 /**
- * Connected components: families of WordNet's adjectives that are linked by "similar to" and "opposite of".
+ * Connected components: finds groups of WordNet adjectives that are linked by "similar to" and "opposite of".
  *
- * GraphX's ConnectedComponents on RDDs: every vertex starts with its own name as its label and takes the smallest label among its neighbours' until nothing
- * changes. All sides of the joins share one partitioner, so a round shuffles its messages and nothing else.
+ * This is GraphX's ConnectedComponents on RDDs. Each vertex starts with its own name as its label and adopts the
+ * smallest label among its neighbours until nothing changes. All join inputs share a partitioner, so each iteration
+ * shuffles only its messages.
  */
 import { fileURLToPath } from "node:url";
 import { HashPartitioner, type RDD, VolleyContext } from "volley";
@@ -12,11 +13,11 @@ type Label = [vertex: string, label: string];
 
 const smaller = (a: string, b: string) => (a < b ? a : b);
 
-/** The smallest vertex of each vertex's component. Every edge must be there in both directions. */
+/** Labels each vertex with the smallest vertex in its component. Every edge must be listed in both directions. */
 export async function connectedComponents(edges: RDD<[string, string]>, partitions = 4): Promise<RDD<Label>> {
   const by = new HashPartitioner(partitions);
   const neighbours = edges.groupByKey(by).cache();
-  // The keys stay as they are, which only we know: `true` keeps the partitioner.
+  // The function does not change the keys, so pass `true` to preserve the partitioner.
   let labels = neighbours
     .mapPartitions(function* (rows): Iterable<Label> {
       for (const [vertex] of rows) yield [vertex, vertex];
@@ -42,7 +43,7 @@ export async function connectedComponents(edges: RDD<[string, string]>, partitio
   return labels;
 }
 
-/** Pairs of adjectives that are similar (`&`) or opposites (`!`), as `offset`s, in both directions. */
+/** Returns the offsets of adjectives that are similar (`&`) or opposite (`!`), as pairs in both directions. */
 export function linkedAdjectives(vc: VolleyContext, path: string): RDD<[string, string]> {
   return vc
     .textFile(path)

@@ -1,8 +1,9 @@
 /**
- * A custom accumulator: while a job counts how often each word is used, it also notes how long the definitions are that it reads.
+ * Custom accumulator: records the lengths of definitions while a job counts their words.
  *
- * Spark's AccumulatorV2. Each task adds to a copy that starts empty; the driver merges the copies of tasks that were accepted, once each, whatever was tried
- * again. (A variable that a closure writes to would stay as it was: each task has its own copy of what it captured.)
+ * This corresponds to Spark's AccumulatorV2. Each task adds to an empty copy, and the driver merges the copy of each
+ * successful task exactly once, even if tasks are retried. Writing to a captured variable would not work, because each
+ * task has its own copy of it.
  */
 import { fileURLToPath } from "node:url";
 import { Accumulator, VolleyContext } from "volley";
@@ -13,7 +14,7 @@ function addTo(counts: number[], power: number, count: number): void {
   counts[power]! += count;
 }
 
-/** Counts numbers by powers of two: how many from 1 to below 2, from 2 to below 4, and so on. Numbers below 1 count with the first. */
+/** A histogram with the buckets [1, 2), [2, 4) and so on. Numbers below 1 go into the first bucket. */
 export class PowersOfTwo extends Accumulator<number, readonly number[]> {
   counts: number[] = [];
 

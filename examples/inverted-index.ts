@@ -1,14 +1,14 @@
 /**
- * Inverted index: for each word the adverbs whose definitions use it, as a search engine keeps them, and a question put to it.
+ * Inverted index: maps each word to the adverbs whose definitions contain it, like a search engine, and runs a query.
  *
- * The second program of the MapReduce paper; in Spark flatMap, distinct, groupByKey. The index is cached: `lookup` then computes one partition only,
- * since it knows where a key lies.
+ * This is the inverted index of the MapReduce paper, written with flatMap, distinct and groupByKey. The index is
+ * cached, and `lookup` reads only one partition because the partitioner determines where each key is stored.
  */
 import { fileURLToPath } from "node:url";
 import { type RDD, VolleyContext } from "volley";
 import { definitionWords, isEntry, wordnetFile } from "./data/wordnet.ts";
 
-/** `[word, sorted names of the entries that use it]`. */
+/** Returns `[word, sorted names of the entries that contain it]` pairs. */
 export function invertedIndex(vc: VolleyContext, path: string): RDD<[string, string[]]> {
   return vc
     .textFile(path)
@@ -22,7 +22,7 @@ export function invertedIndex(vc: VolleyContext, path: string): RDD<[string, str
     .mapValues((names) => names.sort());
 }
 
-/** The entries that use all of the words. */
+/** Returns the entries that contain all of the words. */
 export async function search(index: RDD<[string, string[]]>, words: readonly string[]): Promise<string[]> {
   const lists = await Promise.all(words.map(async (word) => new Set((await index.lookup(word))[0])));
   const [first = new Set<string>(), ...others] = lists;

@@ -1,8 +1,8 @@
 /**
  * K-means: finds the centres of clusters of points in the plane.
  *
- * Spark's SparkKMeans. The points are cached, each round is one job over them: the closures capture the present centres, which travel with
- * the job; nothing of the loop is compiled again.
+ * This is Spark's SparkKMeans. The points are cached, and each iteration runs one job over them. The closures capture
+ * the current centres, which are sent with the job, so nothing is recompiled between iterations.
  */
 import { fileURLToPath } from "node:url";
 import { VolleyContext } from "volley";
@@ -32,7 +32,7 @@ export async function kMeans(vc: VolleyContext, data: readonly Point[], start: r
       .reduceByKey((a, b) => ({ x: a.x + b.x, y: a.y + b.y, count: a.count + b.count }))
       .collectAsMap();
     const before = centres;
-    // A centre that no point is closest to stays where it is.
+    // A centre with no points assigned to it does not move.
     centres = before.map((centre, index): Point => {
       const sum = sums.get(index);
       return sum === undefined ? centre : [sum.x / sum.count, sum.y / sum.count];
@@ -45,7 +45,7 @@ export async function kMeans(vc: VolleyContext, data: readonly Point[], start: r
   }
 }
 
-/** `count` points scattered around centres on a circle. */
+/** Generates `count` points scattered around centres on a circle. */
 export function scatteredPoints(count: number, clusters: number, seed: number): Point[] {
   const random = seededRandom(seed);
   return Array.from({ length: count }, (_, index): Point => {

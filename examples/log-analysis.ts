@@ -1,8 +1,9 @@
 /**
- * Log analysis: what a web server's access log tells: sizes of answers, answers by status, addresses that come too often, slowest pages.
+ * Log analysis: computes response sizes, counts by status, overly frequent client addresses and the slowest pages from
+ * a web server's access log.
  *
- * The "log analyzer" of Databricks' reference applications. The log is read and parsed once and cached, several actions then ask it. Lines that do not parse
- * are counted on the way: a line has only as many rows as `flatMap` gives it.
+ * This is the Log Analyzer from Databricks' reference applications. The log is parsed once and cached, and several
+ * actions query it. `flatMap` drops the lines that cannot be parsed, and an accumulator counts them.
  */
 import { fileURLToPath } from "node:url";
 import { type RDD, VolleyContext } from "volley";
@@ -47,7 +48,7 @@ export async function analyseLog(vc: VolleyContext, lines: RDD<string>) {
   return { unreadable: unreadable.value, sizes, byStatus, frequent, pages };
 }
 
-/** Lines of a log; one in a thousand is cut off, and few addresses send many of the requests. */
+/** Generates log lines. One in a thousand is truncated, and a few addresses send many of the requests. */
 export function randomLog(count: number, seed: number): string[] {
   const random = seededRandom(seed);
   const pages = ["/", "/index.html", "/style.css", "/photo.jpg", "/film.mp4", "/missing"];

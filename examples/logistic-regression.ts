@@ -1,14 +1,14 @@
 /**
- * Logistic regression: learns by gradient descent which side of a plane a point lies on.
+ * Logistic regression: uses gradient descent to learn which side of a plane a point is on.
  *
- * Spark's SparkLR. The observations stay cached on the executors; a round sends the weights out with the closure and brings one gradient back:
- * `treeAggregate` adds gradients up on the executors before the driver sees them.
+ * This is Spark's SparkLR. The observations stay cached on the executors. Each iteration sends the weights with the
+ * closure and returns one gradient, because `treeAggregate` sums the gradients on the executors.
  */
 import { fileURLToPath } from "node:url";
 import { VolleyContext } from "volley";
 import { gaussian, seededRandom } from "./data/seeded-random.ts";
 
-/** Typed arrays are rows like any others. */
+/** Rows can contain typed arrays. */
 export interface Observation {
   readonly features: Float64Array;
   /** 1 or -1. */
@@ -51,7 +51,7 @@ export async function logisticRegression(
   return weights;
 }
 
-/** Points of two clouds, labelled with the cloud that they belong to. */
+/** Generates two clusters of points, each point labelled with its cluster. */
 export function twoClouds(count: number, dimensions: number, seed: number): Observation[] {
   const random = seededRandom(seed);
   return Array.from({ length: count }, (_, index) => {

@@ -1,8 +1,9 @@
 /**
- * Matrix factorization by alternating least squares: guesses the ratings that users did not give from those that they did.
+ * Matrix factorization by alternating least squares: predicts missing ratings from the known ones.
  *
- * Spark's SparkALS, for ratings that are mostly missing. Users and items have a few hidden factors each; with those of the items held fast, the users' follow
- * from small systems of equations, one a user, and the other way round. The fixed side is a broadcast: each executor gets it once a round.
+ * This is Spark's SparkALS, adapted to sparse ratings. Each user and item has a few latent factors. With the item
+ * factors fixed, each user's factors are the solution of a small linear system, and vice versa. The fixed side is
+ * broadcast, so each executor receives it once per iteration.
  */
 import { fileURLToPath } from "node:url";
 import { type RDD, VolleyContext } from "volley";
@@ -14,12 +15,12 @@ export interface Rating {
   readonly stars: number;
 }
 
-/** The hidden factors of users, or of items. */
+/** The latent factors of users or items. */
 export type Factors = ReadonlyMap<number, number[]>;
 
 type Known = readonly [id: number, stars: number][];
 
-/** The x with `A x = b`, by elimination; `A` is symmetric and positive definite. Both are written to. */
+/** Solves `A x = b` by elimination, overwriting both arguments. `A` must be symmetric and positive definite. */
 function solve(A: number[][], b: number[]): number[] {
   const n = b.length;
   for (let column = 0; column < n; column++) {
@@ -38,7 +39,10 @@ function solve(A: number[][], b: number[]): number[] {
   return x;
 }
 
-/** The factors that fit the known ratings best, those of the other side being given. `lambda` keeps them small. */
+/**
+ * Returns the factors that best fit the known ratings, given the other side's factors. `lambda` is the regularization
+ * parameter.
+ */
 function bestFactors(known: Known, others: Factors, rank: number, lambda: number): number[] {
   const A = Array.from({ length: rank }, (_, i) => Array.from({ length: rank }, (_, j) => (i === j ? lambda : 0)));
   const b = new Array<number>(rank).fill(0);
@@ -94,7 +98,7 @@ export async function factorize(
   return { users, items, rmse: Math.sqrt(await squares.mean()) };
 }
 
-/** Ratings that `rank` hidden factors explain, but for a little noise; a user rates about a tenth of the items. */
+/** Generates ratings from `rank` latent factors plus a little noise. Each user rates about a tenth of the items. */
 export function randomRatings(users: number, items: number, rank: number, seed: number): Rating[] {
   const random = seededRandom(seed);
   const factors = (count: number) =>

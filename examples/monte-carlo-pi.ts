@@ -1,7 +1,8 @@
 /**
  * Monte Carlo pi: throws darts at a square and counts how many land in the circle.
  *
- * Spark's SparkPi. Each partition is seeded with its number: the same arguments give the same answer, however often a task is tried and wherever it runs.
+ * This is Spark's SparkPi. Each partition is seeded with its index, so the result does not depend on where tasks run or
+ * how often they are retried.
  */
 import { fileURLToPath } from "node:url";
 import { VolleyContext } from "volley";

@@ -1,9 +1,10 @@
 /**
- * Secondary sort: how much the temperature changed from one measurement of a station to its next. Measurements come in no order, and no station's need to
- * fit in memory.
+ * Secondary sort: computes the temperature change between consecutive measurements of each station. The input is
+ * unordered, and a station's measurements do not have to fit in memory.
  *
- * Spark's repartitionAndSortWithinPartitions: the key is `[station, time]`, a partitioner of our own looks at the station only, and the
- * shuffle sorts by the whole key. So each partition holds whole stations in order, and one pass over it is enough.
+ * This uses Spark's repartitionAndSortWithinPartitions. The key is `[station, time]`. A custom partitioner uses only
+ * the station, while the shuffle sorts by the whole key. Each partition therefore contains complete stations in time
+ * order, and a single pass is enough.
  */
 import { fileURLToPath } from "node:url";
 import { HashPartitioner, Partitioner, VolleyContext } from "volley";
@@ -18,7 +19,7 @@ export interface Measurement {
 
 type StationAndHour = [station: string, hour: number];
 
-/** Measurements of one station go to one partition. */
+/** Sends all measurements of a station to the same partition. */
 class ByStation extends Partitioner {
   readonly #stations: HashPartitioner;
 
@@ -32,7 +33,7 @@ class ByStation extends Partitioner {
   }
 }
 
-/** What follows each other in sorted measurements of the same station. */
+/** Yields the changes between consecutive measurements of the same station. The rows must be sorted. */
 function* changes(rows: Iterable<[StationAndHour, number]>) {
   let previous: { station: string; celsius: number } | undefined;
   for (const [[station, hour], celsius] of rows) {
@@ -51,7 +52,7 @@ export async function largestChanges(vc: VolleyContext, measurements: readonly M
     .top(first, (a, b) => Math.abs(a.change) - Math.abs(b.change));
 }
 
-/** Measurements of every station at hours of its own, shuffled. */
+/** Generates measurements in random order, taken at different hours for each station. */
 export function randomMeasurements(count: number, stations: number, seed: number): Measurement[] {
   const random = seededRandom(seed);
   const all = Array.from({ length: count }, (_, index) => {

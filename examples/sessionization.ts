@@ -1,8 +1,8 @@
 /**
- * Sessionization: cuts each visitor's clicks into sessions: a pause of more than half an hour begins another one.
+ * Sessionization: splits each visitor's clicks into sessions. A pause of more than half an hour starts a new session.
  *
- * In Spark a groupByKey and a loop over each visitor's clicks; clicks of one visitor fit in memory. (secondary-sort.ts shows what to do when they do not.)
- * Rows are objects, Dates among them, and come back as such.
+ * As in Spark, this groups by visitor and loops over each group, so one visitor's clicks must fit in memory. See
+ * secondary-sort.ts for groups that do not. The rows are objects that contain Dates, and they keep their types.
  */
 import { fileURLToPath } from "node:url";
 import { VolleyContext } from "volley";
@@ -45,7 +45,7 @@ export async function sessionize(vc: VolleyContext, clicks: readonly Click[]): P
     .collect();
 }
 
-/** Clicks of a day, in no order. */
+/** Generates one day of clicks, in random order. */
 export function randomClicks(count: number, visitors: number, seed: number): Click[] {
   const random = seededRandom(seed);
   const pages = ["/", "/search", "/product", "/cart", "/pay"];

@@ -1,13 +1,15 @@
 /**
- * TF-IDF: the words that are typical for each category of WordNet's nouns: frequent in its definitions and rare in those of the others.
+ * TF-IDF: finds the typical words of each category of WordNet nouns, meaning those that are frequent in its definitions
+ * and rare in the others.
  *
- * Spark's HashingTF and IDF, by hand: two ways to count the same pairs, joined by word. `cache` keeps the counts, which both ways read.
+ * This does by hand what Spark's HashingTF and IDF do: it aggregates the same pairs in two ways and joins the results
+ * by word. The counts are cached because both aggregations read them.
  */
 import { fileURLToPath } from "node:url";
 import { VolleyContext } from "volley";
 import { CATEGORIES, definitionWords, isEntry, wordnetFile } from "./data/wordnet.ts";
 
-/** For each category its `first` most typical words, best first. */
+/** Returns the `first` most typical words of each category, highest score first. */
 export async function typicalWords(vc: VolleyContext, path: string, first: number): Promise<Map<string, string[]>> {
   const counts = vc
     .textFile(path)

@@ -1,8 +1,9 @@
 /**
- * Top N per key: the words with the most meanings, for each part of speech.
+ * Top N per key: finds the words with the most meanings for each part of speech.
  *
- * Spark's aggregateByKey with a bounded list as the zero value (topByKey of its mllib): a partition sends at most N rows a key through the shuffle, where
- * groupByKey would send every word. The zero is copied for each key, so adding to it is safe.
+ * This uses aggregateByKey with a bounded list as the zero value, like topByKey in Spark's MLlib. Each partition
+ * shuffles at most N rows per key, whereas groupByKey would shuffle every word. The zero value is copied for each key,
+ * so it is safe to mutate.
  */
 import { fileURLToPath } from "node:url";
 import { VolleyContext } from "volley";

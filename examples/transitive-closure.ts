@@ -1,8 +1,8 @@
 /**
- * Transitive closure: which vertices of a graph can be reached from which, over any number of edges.
+ * Transitive closure: finds all pairs of vertices in a graph that are connected by a path.
  *
- * Spark's SparkTC. Each round joins the known paths with the edges until no round finds another path. Paths are kept turned round, as `[end, start]`, since a
- * join is by key and a path grows at its end.
+ * This is Spark's SparkTC. Each iteration joins the known paths with the edges, until no new path is found. Paths are
+ * stored reversed, as `[end, start]`, because joins are by key and a path is extended at its end.
  */
 import { fileURLToPath } from "node:url";
 import { VolleyContext } from "volley";

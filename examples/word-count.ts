@@ -1,8 +1,8 @@
 /**
- * Word count: the most frequent words in the definitions of WordNet's verbs.
+ * Word count: finds the most frequent words in the definitions of WordNet's verbs.
  *
- * The first program of every Spark tutorial (Spark's JavaWordCount). `flatMap` cuts lines into words, `reduceByKey` adds up in each partition before it
- * shuffles, so that a partition sends each word once.
+ * This is Spark's JavaWordCount. `flatMap` splits lines into words, and `reduceByKey` sums the counts within each
+ * partition before the shuffle, so a partition sends each word only once.
  */
 import { fileURLToPath } from "node:url";
 import { VolleyContext } from "volley";

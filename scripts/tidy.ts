@@ -15,7 +15,7 @@ import { isCode, listRepositoryFiles, parseSource, type SourceFile } from "./tid
 export const ROOT = resolve(dirname(fileURLToPath(import.meta.url)), "..");
 const ALLOWANCES = "scripts/tidy-allowances.json";
 
-/** The parts of the workspace whose package.json says what they may import. */
+/** The workspaces whose package.json declares the packages they may import. */
 const MANIFESTS = [
   "",
   "packages/engine",
@@ -30,7 +30,7 @@ const MANIFESTS = [
 
 const TEXT_FILE = /\.(ts|mts|cts|js|mjs|cjs|json|md|txt|yml|yaml)$|(^|\/)(\.[\w-]+|run|LICENSE|NOTICE)$/;
 
-/** Runs every rule over the repository at `root`. An empty answer is a tidy repository. */
+/** Runs every rule on the repository at `root` and returns the violations. */
 export function tidy(root: string = ROOT): Finding[] {
   const read = (path: string): string => readFileSync(join(root, path), "utf8");
   const readJson = <T>(path: string): T => JSON.parse(read(path)) as T;

@@ -1,6 +1,6 @@
 /**
- * Numbers from 0 to before 1 that are the same for the same seed, so that an example's data are too (the generator is mulberry32). An example may call it
- * on the driver or inside a function that runs on executors: it travels there like any helper.
+ * Returns a seeded generator (mulberry32) of numbers in [0, 1), which makes the examples' data reproducible. It works
+ * on the driver and in tasks, where it is serialized like any other helper function.
  */
 export function seededRandom(seed: number): () => number {
   let state = seed | 0;
@@ -12,7 +12,7 @@ export function seededRandom(seed: number): () => number {
   };
 }
 
-/** A number around 0 with standard deviation 1 (Box and Muller), from two of `random`. */
+/** Returns a standard normal sample, computed from two calls of `random` with the Box-Muller transform. */
 export function gaussian(random: () => number): number {
   return Math.sqrt(-2 * Math.log(1 - random())) * Math.cos(2 * Math.PI * random());
 }

@@ -11,10 +11,10 @@ interface LockEntry {
   readonly integrity?: string;
 }
 
-/** What a user gets with `npm install volley`: bounded, so that an install stays quick to fetch and to audit. */
+/** Limits the packages that `npm install volley` installs, so that it stays quick to download and audit. */
 const RUNTIME_PACKAGES_MAX = 65;
 
-/** The lock file names no hosts, every package has its hash, and nothing that is shipped runs a script at install. */
+/** Checks that the lock file names no hosts, every package has a hash, and no shipped package has an install script. */
 export function checkLock(lockText: string): Finding[] {
   const file = "package-lock.json";
   const findings: Finding[] = [];
@@ -38,7 +38,7 @@ export function checkLock(lockText: string): Finding[] {
   return findings;
 }
 
-/** Every npm script stands in docs/HACKING.md, and every script that it names exists. */
+/** Checks that docs/HACKING.md mentions every npm script, and that every script it mentions exists. */
 export function checkScriptsDocumented(
   manifest: Manifest & { scripts?: Record<string, string> },
   hacking: string,

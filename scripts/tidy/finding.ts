@@ -1,4 +1,4 @@
-/** One thing that a rule objects to. `line` is 1-based; findings about a whole file have none. */
+/** A rule violation. `line` is 1-based, and is absent if the finding concerns a whole file. */
 export interface Finding {
   readonly rule: string;
   /** Relative to the root, with forward slashes. */

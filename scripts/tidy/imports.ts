@@ -2,14 +2,17 @@ import { posix } from "node:path";
 import type { Finding } from "./finding.ts";
 import { isSyntax, type SourceFile, type Syntax, walk } from "./source-file.ts";
 
-/** One place where a file names another module. */
+/** A reference from a file to another module. */
 export interface ImportSite {
   readonly specifier: string;
   readonly typeOnly: boolean;
   readonly offset: number;
 }
 
-/** What each part of the workspace may import of the others. `engine <- driver`, `engine <- executor`, both `<- volley <-` the rest. */
+/**
+ * The workspaces that each workspace may import. `driver` and `executor` build on `engine`, `volley` builds on both,
+ * and the rest build on `volley`.
+ */
 const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   "packages/engine": [],
   "packages/driver": ["@volley/engine"],
@@ -28,7 +31,7 @@ export interface Manifest {
   readonly devDependencies?: Readonly<Record<string, string>>;
 }
 
-/** The modules that a file names: import and export declarations, `import()` with a constant, and types by `import("x")`. */
+/** Finds a file's import and export declarations, `import()` calls with a constant, and `import("x")` types. */
 export function importSites(file: SourceFile): ImportSite[] {
   const sites: ImportSite[] = [];
   walk(file.program, (node) => {
@@ -52,7 +55,9 @@ function areaOf(path: string): string | undefined {
   return Object.keys(MAY_IMPORT).find((area) => path.startsWith(`${area}/`));
 }
 
-/** Import direction between packages, dependencies declared where they are used, and no path out of a package. */
+/**
+ * Checks the import direction between packages, that dependencies are declared, and that no path leaves its package.
+ */
 export function checkImports(file: SourceFile, manifests: ReadonlyMap<string, Manifest>): Finding[] {
   const area = areaOf(file.path);
   if (area === undefined) return [];
@@ -83,14 +88,14 @@ function objection(
     return MAY_IMPORT[area]?.includes(name) ? undefined : `${area} may not import ${name}`;
   }
   const declared: Record<string, string> = { ...manifests.get(area)?.dependencies };
-  // Only what is shipped must carry its dependencies; the rest of the workspace uses whatever the workspace has.
+  // Only shipped code must declare its dependencies. Other code may use any dependency of the workspace.
   if (file.isTest || !area.startsWith("packages/")) {
     for (const manifest of manifests.values()) Object.assign(declared, manifest.dependencies, manifest.devDependencies);
   }
   return name in declared ? undefined : `${name} is no dependency of ${area}`;
 }
 
-/** Cycles of imports that exist at run time (types vanish): each is reported once, at its first file. */
+/** Finds run-time import cycles, ignoring type imports. Each cycle is reported once, at its first file. */
 export function checkCycles(files: readonly SourceFile[]): Finding[] {
   const graph = new Map(files.map((file) => [file.path, runtimeTargets(file)]));
   const state = new Map<string, "open" | "closed">();
@@ -130,7 +135,7 @@ function runtimeTargets(file: SourceFile): string[] {
     .filter((path) => path !== undefined);
 }
 
-/** A lazy `import()` inside a function closes no cycle at load time. */
+/** A lazy `import()` inside a function does not create a cycle at load time. */
 function isDynamic(program: Syntax, site: ImportSite): boolean {
   const body = program["body"] as readonly Syntax[];
   return !body.some((statement) => statement.start === site.offset);

@@ -1,7 +1,7 @@
 import type { Finding } from "./finding.ts";
 import { isFixture, type SourceFile, type Syntax, walk } from "./source-file.ts";
 
-/** Text that says something about a machine or a place of work instead of the project. Searched in every text file. */
+/** Patterns of machine-specific paths, hosts and addresses. Every text file is searched for them. */
 const FOREIGN_TEXT: readonly [RegExp, string][] = [
   [/(?<![\w./-])\/(?:home|Users|root|work|workspace)\/[\w.-]+/, "a path of somebody's machine"],
   [/[A-Z]:\\Users\\/, "a path of somebody's machine"],
@@ -14,7 +14,7 @@ const FOREIGN_TEXT: readonly [RegExp, string][] = [
 
 const LEFTOVER_COMMENT = /\b(?:TODO|FIXME|XXX|HACK)\b/;
 
-/** A test may hold addresses and paths as data. */
+/** Tests may contain addresses and paths as data. */
 const TEXT_EXEMPT = /(^test\/|\.test\.ts$|^scripts\/tidy\/)/;
 
 export function checkText(path: string, text: string): Finding[] {
@@ -50,7 +50,7 @@ export function checkLeftovers(file: SourceFile): Finding[] {
   return findings;
 }
 
-/** Lines whose `any` the linter was told to accept, with a reason. */
+/** Returns the lines on which `any` is allowed by a lint suppression that states a reason. */
 function linesAfterReason(file: SourceFile): ReadonlySet<number> {
   const reasons = file.comments.filter(({ value }) => /biome-ignore lint\/suspicious\/noExplicitAny: \S/.test(value));
   return new Set(reasons.map((comment) => file.lineOf(comment.start) + 1));
@@ -79,7 +79,7 @@ function focusedTest(node: Syntax): string | undefined {
   return focused ? `${object.name}.only` : undefined;
 }
 
-/** A catch that does nothing must say in a comment why nothing is right. */
+/** An empty catch block must have a comment that explains why the error is ignored. */
 function isEmptyCatch(node: Syntax, file: SourceFile): boolean {
   const body = node["body"] as Syntax;
   if ((body["body"] as readonly unknown[]).length > 0) return false;

@@ -2,7 +2,7 @@ import type { Finding } from "./finding.ts";
 import { importSites } from "./imports.ts";
 import { isSyntax, type SourceFile, type Syntax, walk } from "./source-file.ts";
 
-/** Names of the host that a pure file may not read: timers, sockets, the process. */
+/** Host globals that a pure file may not use, such as timers, sockets and the process. */
 const HOST_GLOBALS = new Set([
   "setTimeout",
   "setInterval",
@@ -22,17 +22,17 @@ const HOST_GLOBALS = new Set([
   "Promise",
 ]);
 
-/** Members that bring in the clock or chance. */
+/** Members that depend on the clock or on randomness. */
 const HOST_MEMBERS = new Set(["Date.now", "Math.random", "Atomics.wait", "Atomics.waitAsync", "crypto.randomUUID"]);
 
-/** Files of pure folders that may do one of these things, each with its reason. A file that no longer does it must leave the list. */
+/** An exemption for a file in a pure directory, with its reason. Unused exemptions must be removed. */
 export interface Allowance {
   readonly file: string;
   readonly what: string;
   readonly reason: string;
 }
 
-/** The handles: their actions answer with promises, by contract. What makes the answer lies elsewhere. */
+/** RDD actions return promises by contract. The asynchronous work itself is implemented elsewhere. */
 const PROMISES_ALLOWED = "packages/engine/src/rdd/";
 const PROMISES = new Set(["async", "Promise"]);
 
@@ -41,7 +41,10 @@ export function isPure(path: string): boolean {
   return path.startsWith("packages/engine/src/") || /^packages\/[^/]+\/src\/(.*\/)?core\//.test(path);
 }
 
-/** `engine` and every `core/` take time, chance and IO as arguments: they can be simulated, replayed and run on any host. */
+/**
+ * Checks that `engine` and every `core/` directory receive time, randomness and I/O as arguments, so that they can be
+ * simulated, replayed and run on any host.
+ */
 export function checkPurity(file: SourceFile, allowed: readonly Allowance[]): Finding[] {
   if (!isPure(file.path)) return [];
   const found = new Map<string, number>();
@@ -66,7 +69,7 @@ export function checkPurity(file: SourceFile, allowed: readonly Allowance[]): Fi
   return findings;
 }
 
-/** A parameter or variable of a global's name is the file's own. */
+/** Returns the names that the file declares. A parameter or variable shadows the global of the same name. */
 function declaredNames(program: Syntax): ReadonlySet<string> {
   const names = new Set<string>();
   walk(program, (node) => {
@@ -90,7 +93,7 @@ function impurity(node: Syntax, parent: Syntax | undefined, own: ReadonlySet<str
   return HOST_GLOBALS.has(name) && !own.has(name) && isReference(node, parent) ? name : undefined;
 }
 
-/** A property's name, a key, a parameter's name or a type is no reference to the global. */
+/** Property names, keys, parameter names and types are not references to a global. */
 function isReference(node: Syntax, parent: Syntax | undefined): boolean {
   if (parent === undefined) return false;
   if (parent.type.startsWith("TS")) return false;

@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { parseSync } from "vite";
 
-/** A node of the syntax tree, as far as the rules look at it. */
+/** A syntax tree node, with only the fields that the rules use. */
 export interface Syntax {
   readonly type: string;
   readonly start: number;
@@ -23,12 +23,12 @@ export interface SourceFile {
   readonly text: string;
   readonly program: Syntax;
   readonly comments: readonly Comment[];
-  /** A test, or a folder `testing/` of what only tests use. */
+  /** Whether the file is a test or a test helper in a `testing/` directory. */
   readonly isTest: boolean;
   lineOf(offset: number): number;
 }
 
-/** Every file that git knows or would add, that exists: what is not committed yet is checked too, what is ignored is not. */
+/** Lists the existing files that are tracked by Git, or untracked and not ignored. */
 export function listRepositoryFiles(root: string): string[] {
   const listed = execFileSync("git", ["ls-files", "-z", "--cached", "--others", "--exclude-standard"], {
     cwd: root,
@@ -38,7 +38,7 @@ export function listRepositoryFiles(root: string): string[] {
   return listed.split("\0").filter((path) => path !== "" && existsSync(join(root, path)));
 }
 
-/** Code that keeps odd syntax or style on purpose. */
+/** Whether the file is a fixture, which uses unusual syntax or style on purpose. */
 export function isFixture(path: string): boolean {
   return /(^|\/)(fixtures|golden)\//.test(path);
 }
