@@ -71,7 +71,12 @@ export const OPTIONS = {
     "VOLLEY_LOCAL_DIR",
     "Where the application creates its temporary directory for spills and on-disk blocks. Defaults to the system's temporary directory.",
   ),
-  taskAttemptsMax: row(count(100), 4, "VOLLEY_TASK_ATTEMPTS_MAX", "How many times a task is attempted before its job fails."),
+  taskAttemptsMax: row(
+    count(100),
+    4,
+    "VOLLEY_TASK_ATTEMPTS_MAX",
+    "How many times a task is attempted before its job fails.",
+  ),
   stageAttemptsMax: row(
     count(100).optional(),
     undefined,
