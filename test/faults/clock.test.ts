@@ -9,6 +9,8 @@ afterEach(() => vi.restoreAllMocks());
 
 /** Who reads the wall clock, and what for. */
 const READERS: Readonly<Record<string, string>> = {
+  "consensus/src/replica/storage/storage.ts":
+    "a lower bound for the incarnation number, which rises whatever the clock says",
   "driver/src/net/read-tls.ts": "certificates are valid until a date",
   "driver/src/observe/observers.ts": "the times in the event log",
   "driver/src/observe/progress-line.ts": "what is drawn on a terminal",
