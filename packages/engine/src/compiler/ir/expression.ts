@@ -1,7 +1,7 @@
 /**
  * The values that flow through a pipeline. Evaluating an expression never calls user code and never throws.
  *
- * A `tuple` or `object` is a literal that has not been allocated yet. Whoever needs it as a JavaScript value
+ * A `tuple` or `object` is a literal that has not been allocated yet. The first step that needs it as a JavaScript value
  * materializes it once, in a variable, so that all later readers see the same object.
  */
 
