@@ -120,9 +120,9 @@ export class PlainRdd {
     this.map(f)
       .count()
       .then(() => undefined);
-  reduce = (f: Fn) => this.#action(() => fold(this.#rows(), f));
+  reduce = (f: Fn) => this.#action(() => this.#fold(f));
   treeReduce = this.reduce;
-  aggregate = (zero: Any, f: Fn) => this.#action(() => fold(this.#rows(), f, zero));
+  aggregate = (zero: Any, f: Fn) => this.#action(() => this.#fold(f, zero));
   treeAggregate = this.aggregate;
   fold = this.aggregate;
   sum = () => this.aggregate(0, (a, b) => a + b);
@@ -173,10 +173,22 @@ export class PlainRdd {
       for (const [key, value] of rows.map(pair)) {
         const id = describeValue(key, true);
         if (/Set\(|\dArray\(|hole/.test(id)) this.#run.mayReject = true;
-        if (!groups.has(id)) groups.set(id, [key, sides.map(() => [])]);
+        // As in a Map, the key -0 becomes 0.
+        if (!groups.has(id)) groups.set(id, [key === 0 ? 0 : key, sides.map(() => [])]);
         groups.get(id)?.[1][side]?.push(value);
       }
     return [...groups.values()];
+  }
+
+  #fold(f: Fn, ...zero: Any[]): Any {
+    const rows = this.#rows();
+    try {
+      return fold(rows, f, ...zero);
+    } catch (error) {
+      // The oracle has computed every row by now, whereas a task stops at the row for which `f` throws.
+      this.#run.mayRunAhead = true;
+      throw error;
+    }
   }
 
   #byKey(merge: (values: Any[]) => Any): PlainRdd {
