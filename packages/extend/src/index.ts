@@ -2,8 +2,14 @@
 
 export { CallSite } from "@volley/engine/lib/call-site.js";
 export { withCallSite } from "@volley/engine/lib/call-site-errors.js";
+export {
+  type CheckOptionsSettings,
+  checkOptions,
+  type OptionRule,
+  type OptionRules,
+} from "@volley/engine/lib/check-options.js";
 export type { ErrorRow as ErrorDefinition } from "@volley/engine/lib/errors.js";
-export { requireActionOptions, requireInteger, requireOptions } from "@volley/engine/rdd/arguments.js";
+export { requireActionOptions, requireInteger, requireRdd } from "@volley/engine/rdd/arguments.js";
 export type { FileSystem, ListFilesOptions, StorageDirectory } from "@volley/engine/rdd/file-system.js";
 export type { LibraryEvent } from "@volley/engine/rdd/rdd-context.js";
 export type { DirectoryHandle, InputCodec, InputFile } from "@volley/engine/runtime/stored-files.js";
@@ -14,6 +20,8 @@ export { type BatchesOf, type BatchOptions, mapBatches, mapBatchesAsync } from "
 export type { Planner } from "./planner.js";
 export { postEvent } from "./post-event.js";
 export { replicate } from "./replicate.js";
+export { releaseRdd, retainRdd } from "./retain.js";
+export { Run, type RunSettings } from "./run.js";
 export { type SaveFilesOptions, saveFiles } from "./save-files.js";
 export { type BlockShuffle, defaultHashPartitioner, shuffleBlocks } from "./shuffle-blocks.js";
 export { createSource, createSourceAsync, type Splits } from "./source.js";
@@ -36,6 +44,7 @@ export {
   requirePeer,
   requireText,
   serialize,
+  showValue,
   userFunctionError,
   writeObject,
 } from "./task/api.js";
@@ -43,3 +52,4 @@ export type { Batch } from "./task/batches.js";
 export type { CsvDialect, FileRange } from "./task/csv-boundaries.js";
 export type { ReadFileOptions } from "./task/files.js";
 export type { OutputFileOptions, OutputWriter, TaskOutput } from "./task/output.js";
+export { type RddLike, withRdd } from "./with-rdd.js";

@@ -1,24 +1,22 @@
 import { type ActionOptions, HashPartitioner, type RDD, type VolleyContext } from "volley";
-import { defaultHashPartitioner } from "volley/extend";
+import { defaultHashPartitioner, releaseRdd, requireRdd, retainRdd } from "volley/extend";
 import { connectedComponents, stronglyConnectedComponents } from "./algorithms/components.js";
 import { labelPropagation } from "./algorithms/label-propagation.js";
 import { type PageRankOptions, pageRank, type StaticPageRankOptions } from "./algorithms/page-rank.js";
 import { distancesFrom, shortestPaths } from "./algorithms/paths.js";
 import { type PregelOptions, pregel } from "./algorithms/pregel.js";
-import { type AlgorithmOptions, Run } from "./algorithms/run.js";
+import { type AlgorithmOptions, Supersteps } from "./algorithms/supersteps.js";
 import { localClusteringCoefficient, triangleCount } from "./algorithms/triangles.js";
 import { buildGraph, type GraphData, joinVertices, mapEdgePartitions, mapVertices } from "./operators/graph-data.js";
 import { aggregateMessages, zipWithMirrors } from "./operators/messaging.js";
 import { countEdges, type EdgeDirection, neighborIds } from "./operators/neighbors.js";
 import { flatMapPartition } from "./operators/partition-rdds.js";
-import { release, retain } from "./operators/persistence.js";
 import {
   isVertexId,
   requireArgument,
   requireFunction,
   requireKnownOptions,
   requireOption,
-  requireRdd,
 } from "./partitions/checks.js";
 import { edgesOf, mapEdgeAttrs, mergeParallelEdges, reverseEdges, tripletsOf } from "./partitions/edge-partition.js";
 import { parseEdgeLine } from "./partitions/input-blocks.js";
@@ -72,8 +70,8 @@ export class Graph<Id extends VertexId, V, E> {
     defaultVertexAttr: V,
     options: GraphOptions = {},
   ): Graph<Id, V, E> {
-    requireRdd(vertices, "the vertices of a graph");
-    requireRdd(edges, "the edges of a graph");
+    requireRdd(vertices, "Graph.from");
+    requireRdd(edges, "Graph.from");
     const count = numPartitionsOf(options);
     const partitioner = count === undefined ? defaultHashPartitioner(edges) : new HashPartitioner(count);
     return new Graph(
@@ -91,7 +89,7 @@ export class Graph<Id extends VertexId, V, E> {
     defaultValue: V,
     options: GraphOptions = {},
   ): Graph<Id, V, E> {
-    requireRdd(edges, "the edges of a graph");
+    requireRdd(edges, "Graph.fromEdges");
     return Graph.from(edges.context.emptyRDD<[Id, V]>(), edges, defaultValue, options);
   }
 
@@ -259,7 +257,7 @@ export class Graph<Id extends VertexId, V, E> {
    * @example graph.joinVertices(newNames, (id, oldName, newName) => newName)
    */
   joinVertices<U>(rdd: RDD<[Id, U]> | RDD<readonly [Id, U]>, f: (id: Id, attr: V, value: U) => V): Graph<Id, V, E> {
-    requireRdd(rdd, "the first argument of joinVertices");
+    requireRdd(rdd, "joinVertices");
     requireFunction(f, "the second argument of joinVertices");
     return new Graph(joinVertices("joinVertices", this.#data, rdd as RDD<readonly [Id, U]>, f, (_id, attr) => attr));
   }
@@ -273,7 +271,7 @@ export class Graph<Id extends VertexId, V, E> {
     rdd: RDD<[Id, U]> | RDD<readonly [Id, U]>,
     f: (id: Id, attr: V, value: U | undefined) => V2,
   ): Graph<Id, V2, E> {
-    requireRdd(rdd, "the first argument of outerJoinVertices");
+    requireRdd(rdd, "outerJoinVertices");
     requireFunction(f, "the second argument of outerJoinVertices");
     const unmatched = (id: Id, attr: V) => f(id, attr, undefined);
     return new Graph(joinVertices("outerJoinVertices", this.#data, rdd as RDD<readonly [Id, U]>, f, unmatched));
@@ -305,14 +303,14 @@ export class Graph<Id extends VertexId, V, E> {
 
   /** Keeps the graph on the executors once it has been computed, in memory or else on disk. Returns this graph. */
   cache(): this {
-    retain(this.#data.vertices, this);
-    retain(this.#data.edges, this);
+    retainRdd(this.#data.vertices, this);
+    retainRdd(this.#data.edges, this);
     return this;
   }
 
   /** Undoes `cache`. Vertices or edges that are shared with another cached graph stay cached. */
   async unpersist(): Promise<this> {
-    await Promise.all([release(this.#data.vertices, this), release(this.#data.edges, this)]);
+    await Promise.all([releaseRdd(this.#data.vertices, this), releaseRdd(this.#data.edges, this)]);
     return this;
   }
 
@@ -350,7 +348,7 @@ export class Graph<Id extends VertexId, V, E> {
    */
   async staticPageRank(numIter: number, options: StaticPageRankOptions<Id> = {}): Promise<Graph<Id, number, E>> {
     requireArgument(Number.isInteger(numIter) && numIter > 0, "numIter", "a positive integer", numIter);
-    const run = new Run("staticPageRank", options, ["resetProb", "sourceId", "redistributeDangling"]);
+    const run = new Supersteps("staticPageRank", options, ["resetProb", "sourceId", "redistributeDangling"]);
     return this.#execute(run, (graph) => pageRank(run, graph, { numIter }, options));
   }
 
@@ -361,25 +359,25 @@ export class Graph<Id extends VertexId, V, E> {
    */
   async pageRank(tol: number, options: PageRankOptions<Id> = {}): Promise<Graph<Id, number, E>> {
     requireArgument(Number.isFinite(tol) && tol >= 0, "tol", "a number of at least 0", tol);
-    const run = new Run("pageRank", options, ["resetProb", "sourceId"]);
+    const run = new Supersteps("pageRank", options, ["resetProb", "sourceId"]);
     return this.#execute(run, (graph) => pageRank(run, graph, { tol }, options));
   }
 
   /** Labels each vertex with the lowest id that it is connected to, ignoring the direction of edges. */
   async connectedComponents(options: AlgorithmOptions = {}): Promise<Graph<Id, Id, E>> {
-    const run = new Run("connectedComponents", options);
+    const run = new Supersteps("connectedComponents", options);
     return this.#execute(run, (graph) => connectedComponents(run, graph));
   }
 
   /** Labels each vertex with the lowest id among the vertices that it both reaches and is reached from. */
   async stronglyConnectedComponents(options: AlgorithmOptions = {}): Promise<Graph<Id, Id, E>> {
-    const run = new Run("stronglyConnectedComponents", options);
+    const run = new Supersteps("stronglyConnectedComponents", options);
     return this.#execute(run, (graph) => stronglyConnectedComponents(run, graph));
   }
 
   /** Counts the triangles that each vertex is part of, ignoring direction, loops and parallel edges. */
   async triangleCount(options: AlgorithmOptions = {}): Promise<Graph<Id, number, E>> {
-    const run = new Run("triangleCount", options);
+    const run = new Supersteps("triangleCount", options);
     return this.#execute(run, (graph) => triangleCount(run, graph));
   }
 
@@ -390,7 +388,7 @@ export class Graph<Id extends VertexId, V, E> {
    * @see LDBC Graphalytics, LCC
    */
   async localClusteringCoefficient(options: AlgorithmOptions = {}): Promise<Graph<Id, number, E>> {
-    const run = new Run("localClusteringCoefficient", options);
+    const run = new Supersteps("localClusteringCoefficient", options);
     return this.#execute(run, (graph) => localClusteringCoefficient(run, graph));
   }
 
@@ -403,7 +401,7 @@ export class Graph<Id extends VertexId, V, E> {
    */
   async labelPropagation(maxSteps: number, options: AlgorithmOptions = {}): Promise<Graph<Id, Id, E>> {
     requireArgument(Number.isInteger(maxSteps) && maxSteps > 0, "maxSteps", "a positive integer", maxSteps);
-    const run = new Run("labelPropagation", options);
+    const run = new Supersteps("labelPropagation", options);
     return this.#execute(run, (graph) => labelPropagation(run, graph, maxSteps));
   }
 
@@ -419,7 +417,7 @@ export class Graph<Id extends VertexId, V, E> {
     options: AlgorithmOptions = {},
   ): Promise<Graph<Id, Map<Id, number>, E>> {
     requireArgument(Array.isArray(landmarks) && landmarks.every(isVertexId), "landmarks", "an array of ids", landmarks);
-    const run = new Run("shortestPaths", options);
+    const run = new Supersteps("shortestPaths", options);
     return this.#execute(run, (graph) => shortestPaths(run, graph, new Set(landmarks)));
   }
 
@@ -430,7 +428,7 @@ export class Graph<Id extends VertexId, V, E> {
    * @throws INVALID_ARGUMENT if `source` is not a vertex
    */
   async bfs(source: Id, options: AlgorithmOptions = {}): Promise<Graph<Id, number, E>> {
-    const run = new Run("bfs", options);
+    const run = new Supersteps("bfs", options);
     return this.#execute(run, (graph) => distancesFrom(run, graph, source, () => 1));
   }
 
@@ -446,13 +444,13 @@ export class Graph<Id extends VertexId, V, E> {
     options: AlgorithmOptions = {},
   ): Promise<Graph<Id, number, E>> {
     requireFunction(weight, "the second argument of sssp");
-    const run = new Run("sssp", options);
+    const run = new Supersteps("sssp", options);
     return this.#execute(run, (graph) => distancesFrom(run, graph, source, weight as (edge: unknown) => number));
   }
 
   /** The built-in algorithms are written once for both types of ids, so their types are less specific than the graph's. */
   async #execute<V2, Computed>(
-    run: Run,
+    run: Supersteps,
     algorithm: (graph: GraphData<VertexId, unknown, unknown>) => Promise<RDD<VertexPartition<VertexId, Computed>>>,
   ): Promise<Graph<Id, V2, E>> {
     const graph = this.#data as unknown as GraphData<VertexId, unknown, unknown>;

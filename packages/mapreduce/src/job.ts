@@ -1,12 +1,12 @@
-import { type ActionOptions, RDD, VolleyError } from "volley";
-import { compareKeys, userFunctionError } from "volley/extend";
+import { type ActionOptions, type RDD, VolleyError } from "volley";
+import { compareKeys, type RddLike, requireRdd, showValue, userFunctionError, withRdd } from "volley/extend";
 import { type Counters, type TaskReport, totalCounters } from "./counters.js";
 import type { Compare } from "./groups.js";
-import { type JobDefinition, type JobOptions, type Pair, show, validateOptions } from "./options.js";
+import { type JobDefinition, type JobOptions, type Pair, validateOptions } from "./options.js";
 import { type AddressedKey, ByAddress, formatPair, mapTask, partitionOf, type Reports, reduceTask } from "./tasks.js";
 
-/** The input of a job: an RDD of pairs. */
-export type JobInput<K, V> = RDD<[K, V]> | RDD<readonly [K, V]>;
+/** The input of a job: an RDD of pairs, or an object whose method `rdd` returns one. */
+export type JobInput<K, V> = RddLike<[K, V]> | RddLike<readonly [K, V]>;
 
 /** The output and the counters of one run of a job. */
 export interface JobResult<K, V> {
@@ -42,7 +42,7 @@ export interface Job<KIn, VIn, KOut, VOut> {
    *
    * @example await sortByCount.collect(wordCount.transform(lines))
    */
-  transform<K extends KIn, V extends VIn>(input: JobInput<K, V>): RDD<[KOut, VOut]>;
+  transform<K extends KIn, V extends VIn>(input: RDD<[K, V]> | RDD<readonly [K, V]>): RDD<[KOut, VOut]>;
   /**
    * Runs the job synchronously in this thread, with one map task and without a context. It is meant for unit tests.
    *
@@ -67,17 +67,22 @@ export function mapReduce<KIn, VIn, K, V, KOut = K, VOut = V>(
 ): Job<KIn, VIn, KOut, VOut> {
   const job = validateOptions(options as Partial<JobDefinition>);
   return {
-    async collect(input, actionOptions) {
-      const reports = requireRdd(input).context.collectionAccumulator<TaskReport>();
-      const rows = await plan<KOut, VOut>(job, requireRdd(input), reports).collect(actionOptions);
-      return { rows, counters: totalCounters(reports.value) };
+    collect: (input, actionOptions) =>
+      withRdd(input as RddLike<Pair>, "collect", actionOptions, async (pairs) => {
+        const reports = pairs.context.collectionAccumulator<TaskReport>();
+        const rows = await plan<KOut, VOut>(job, pairs, reports).collect(actionOptions);
+        return { rows, counters: totalCounters(reports.value) };
+      }),
+    save: (input, path, actionOptions) =>
+      withRdd(input as RddLike<Pair>, "save", actionOptions, async (pairs) => {
+        const reports = pairs.context.collectionAccumulator<TaskReport>();
+        await plan(job, pairs, reports).flatMap(formatPair).saveAsTextFile(path, actionOptions);
+        return { counters: totalCounters(reports.value) };
+      }),
+    transform(input) {
+      requireRdd(input, "transform");
+      return plan(job, input as RDD<unknown> as RDD<Pair>, undefined);
     },
-    async save(input, path, actionOptions) {
-      const reports = requireRdd(input).context.collectionAccumulator<TaskReport>();
-      await plan(job, requireRdd(input), reports).flatMap(formatPair).saveAsTextFile(path, actionOptions);
-      return { counters: totalCounters(reports.value) };
-    },
-    transform: (input) => plan(job, requireRdd(input), undefined),
     dryRun: (pairs) => dryRun(job, pairs) as JobResult<KOut, VOut>,
   };
 }
@@ -100,7 +105,10 @@ function shuffleOrder({ partitioner, sortComparator }: JobDefinition): Compare |
 
 function dryRun(job: JobDefinition, input: Iterable<Pair>): JobResult<unknown, unknown> {
   if (typeof input?.[Symbol.iterator] !== "function")
-    throw new VolleyError("INVALID_ARGUMENT", `dryRun takes an array or another iterable of pairs, not ${show(input)}`);
+    throw new VolleyError(
+      "INVALID_ARGUMENT",
+      `dryRun takes an array or another iterable of pairs, not ${showValue(input)}`,
+    );
   const taskReports: TaskReport[] = [];
   const reports = { add: (report: TaskReport) => void taskReports.push(report) };
   try {
@@ -122,9 +130,4 @@ function shuffleInMemory(job: JobDefinition, pairs: readonly Pair[]): Pair[][] {
   }
   const compare = shuffleOrder(job) ?? compareKeys;
   return partitions.map((partition) => partition.sort((a, b) => compare(a[0], b[0])));
-}
-
-function requireRdd(input: unknown): RDD<Pair> {
-  if (input instanceof RDD) return input;
-  throw new VolleyError("INVALID_ARGUMENT", `the input of a job must be an RDD of pairs, not ${show(input)}`);
 }

@@ -1,5 +1,5 @@
-import { inspect } from "node:util";
 import { VolleyError } from "volley";
+import { checkOptions, type OptionRule } from "volley/extend";
 import type { Counter } from "./counters.js";
 
 /** The result of a mapper, combiner or reducer: any iterable of pairs, such as an array or a generator. */
@@ -44,30 +44,23 @@ export type JobDefinition = JobOptions<unknown, unknown, unknown, unknown, unkno
 
 export type Pair = readonly [key: unknown, value: unknown];
 
-const FUNCTIONS = ["mapper", "combiner", "reducer", "partitioner", "sortComparator", "groupingComparator"] as const;
-const OPTIONS: readonly string[] = [...FUNCTIONS, "numReduceTasks"];
-
-export function show(value: unknown): string {
-  return inspect(value, { depth: 1, maxArrayLength: 10, maxStringLength: 200, breakLength: Infinity });
-}
+const FUNCTION: OptionRule = [(value) => typeof value === "function", "a function"];
+const RULES: Record<string, OptionRule> = {
+  mapper: FUNCTION,
+  combiner: FUNCTION,
+  reducer: FUNCTION,
+  partitioner: FUNCTION,
+  sortComparator: FUNCTION,
+  groupingComparator: FUNCTION,
+  numReduceTasks: [(value) => Number.isSafeInteger(value) && (value as number) >= 0, "an integer of at least 0"],
+};
 
 export function validateOptions(options: Partial<JobDefinition>): JobDefinition {
-  if (typeof options !== "object" || options === null) invalid(`expected an object of options, not ${show(options)}`);
-  for (const name of Object.keys(options))
-    if (!OPTIONS.includes(name)) invalid(`there is no option ${name}; the options are ${OPTIONS.join(", ")}`);
-  for (const name of FUNCTIONS) {
-    const isOmitted = options[name] === undefined && name !== "mapper";
-    if (!isOmitted && typeof options[name] !== "function")
-      invalid(`the option ${name} must be a function, not ${show(options[name])}`);
-  }
+  checkOptions(options, "mapReduce", RULES, { code: "INVALID_OPTION", required: ["mapper"] });
   const { numReduceTasks = 1 } = options;
-  if (!Number.isSafeInteger(numReduceTasks) || numReduceTasks < 0)
-    invalid(`the option numReduceTasks must be an integer of at least 0, not ${show(numReduceTasks)}`);
-  if (numReduceTasks === 0 && options.reducer !== undefined)
-    invalid("the option reducer cannot be used with numReduceTasks: 0, which runs only the mapper");
+  if (numReduceTasks === 0 && options.reducer !== undefined) {
+    const problem = "the option reducer cannot be used with numReduceTasks: 0, which runs only the mapper";
+    throw new VolleyError("INVALID_OPTION", `mapReduce: ${problem}`);
+  }
   return { ...options, numReduceTasks } as JobDefinition;
-}
-
-function invalid(message: string): never {
-  throw new VolleyError("INVALID_OPTION", `mapReduce: ${message}`);
 }

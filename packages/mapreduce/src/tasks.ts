@@ -1,11 +1,11 @@
 /** The map and reduce tasks. They are functions of iterables, so they run on executors and in `dryRun` alike. */
 
 import { type CollectionAccumulator, Partitioner, VolleyError } from "volley";
-import { compareKeys, formatRow, partitionOfKey, registerTaskCode, userFunctionError } from "volley/extend";
+import { compareKeys, formatRow, partitionOfKey, registerTaskCode, showValue, userFunctionError } from "volley/extend";
 import { CombineBuffer } from "./combine-buffer.js";
 import { CounterSet, type TaskReport } from "./counters.js";
 import { reduceGroups } from "./groups.js";
-import { type Context, type JobDefinition, type Pair, show } from "./options.js";
+import type { Context, JobDefinition, Pair } from "./options.js";
 import { requirePair, requirePairs } from "./user-calls.js";
 
 /** Receives the counters of a task when it ends. */
@@ -85,7 +85,7 @@ export function partitionOf({ partitioner, numReduceTasks }: JobDefinition, key:
   if (Number.isInteger(partition) && partition >= 0 && partition < numReduceTasks) return partition;
   throw new VolleyError(
     "INVALID_PARTITIONER",
-    `the partitioner returned ${show(partition)} for the key ${show(key)}, but the reduce tasks are 0 to ${numReduceTasks - 1}`,
+    `the partitioner returned ${showValue(partition)} for the key ${showValue(key)}, but the reduce tasks are 0 to ${numReduceTasks - 1}`,
   );
 }
 

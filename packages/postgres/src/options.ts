@@ -1,6 +1,7 @@
 /** The options of the public functions, and their validation. */
 
 import { type RowSchema, VolleyError } from "volley";
+import { checkOptions, type OptionRule } from "volley/extend";
 
 /** A row without a schema: the values by column name. docs/postgres.md lists their types. */
 export type PostgresRow = Record<string, unknown>;
@@ -61,23 +62,19 @@ const RULES = {
   schema: [(value) => typeof value === "object" && value !== null && "_zod" in value, "a schema of zod 4"],
   mode: [(value) => value === "append" || value === "overwrite", '"append" or "overwrite"'],
   signal: [(value) => value instanceof AbortSignal, "an AbortSignal"],
-} satisfies Record<string, [isValid: (value: unknown) => boolean, expected: string]>;
+} satisfies Record<string, OptionRule>;
 
 type OptionName = keyof typeof RULES;
 
 /** Throws INVALID_ARGUMENT. Messages never show a value, because it could be a misplaced URL with a password. */
-export function checkOptions(method: string, options: unknown, required: OptionName[], optional: OptionName[]): void {
-  const names = [...required, ...optional];
-  if (typeof options !== "object" || options === null)
-    throw invalid(`${method} takes the options { ${names.join(", ")} }`);
-  const unknown = Object.keys(options).find((name) => !names.includes(name as OptionName));
-  if (unknown !== undefined) throw invalid(`${method} has no option "${unknown}"; its options are ${names.join(", ")}`);
-  for (const name of names) {
-    const value = (options as Record<string, unknown>)[name];
-    const [isValid, expected] = RULES[name];
-    if (value === undefined ? required.includes(name) : !isValid(value))
-      throw invalid(`${method}: ${name} must be ${expected}`);
-  }
+export function validateOptions(
+  method: string,
+  options: unknown,
+  required: OptionName[],
+  optional: OptionName[],
+): void {
+  const rules = Object.fromEntries([...required, ...optional].map((name) => [name, RULES[name]]));
+  checkOptions(options, method, rules, { required, hidesValues: true });
 }
 
 export function invalid(message: string): VolleyError {

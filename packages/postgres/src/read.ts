@@ -6,11 +6,11 @@ import { findTable, missingColumn, type Table } from "./catalog.js";
 import { Connection, loadPeer, quoteName } from "./connection.js";
 import { queryParameter } from "./format-values.js";
 import {
-  checkOptions,
   invalid,
   type PostgresQueryOptions,
   type PostgresRow,
   type PostgresTableOptions,
+  validateOptions,
 } from "./options.js";
 import { rangeConditions } from "./ranges.js";
 import { type ReadSource, type ReadSplit, readRows } from "./read-task.js";
@@ -27,7 +27,7 @@ import { BEGIN_READ, exportSnapshot, holdSnapshot } from "./snapshot.js";
  * @see Spark's DataFrameReader.jdbc
  */
 export function postgresTable<T = PostgresRow>(context: VolleyContext, options: PostgresTableOptions<T>): RDD<T> {
-  checkOptions(
+  validateOptions(
     "postgresTable",
     options,
     ["url", "table"],
@@ -66,7 +66,7 @@ export function postgresTable<T = PostgresRow>(context: VolleyContext, options: 
  * @see the `query` option of Spark's JDBC source
  */
 export function postgresQuery<T = PostgresRow>(context: VolleyContext, options: PostgresQueryOptions<T>): RDD<T> {
-  checkOptions("postgresQuery", options, ["url", "query"], ["values", "schema"]);
+  validateOptions("postgresQuery", options, ["url", "query"], ["values", "schema"]);
   const { url, query, values } = options;
   const schema = options.schema as ZodSchema | undefined;
   const split = { query, values: values?.map(queryParameter) };

@@ -1,15 +1,16 @@
-import { RDD } from "volley";
-import { createSource, mapBatchesAsync, type Planner } from "volley/extend";
+import type { RDD } from "volley";
+import { createSource, mapBatchesAsync, type Planner, type RddLike, withRdd } from "volley/extend";
 import { findTable } from "./catalog.js";
 import { commitRows, rejectCascades } from "./commit.js";
 import { Connection, loadPeer, quoteName } from "./connection.js";
-import { checkOptions, invalid, type SaveToPostgresOptions } from "./options.js";
+import { type SaveToPostgresOptions, validateOptions } from "./options.js";
 import { type SavePlan, stageRows } from "./save-task.js";
 import { createStagingTable, dropStagingTable, newStagingTable } from "./staging-table.js";
 
 /**
- * Writes objects to an existing table, matching fields to columns by name. A field that is missing or undefined takes
- * the column's default. Tasks COPY into a staging table, and one transaction then moves the rows of the accepted
+ * Writes an RDD of objects or a DataFrame to an existing table, matching fields to columns by name.
+ * A field that is missing or undefined takes the column's default.
+ * Tasks COPY into a staging table, and one transaction then moves the rows of the accepted
  * attempts, so the table gets every row exactly once, or none.
  *
  * @throws POSTGRES_TABLE_NOT_FOUND, UNAUTHORIZED, POSTGRES_UNAVAILABLE or PACKAGE_UNAVAILABLE
@@ -17,10 +18,13 @@ import { createStagingTable, dropStagingTable, newStagingTable } from "./staging
  * @example await saveToPostgres(totals, { url, table: "daily_totals", mode: "overwrite" })
  * @see Spark's DataFrameWriter.jdbc, which commits each partition separately
  */
-export async function saveToPostgres<T extends object>(rdd: RDD<T>, given: SaveToPostgresOptions): Promise<void> {
-  if (!(rdd instanceof RDD)) throw invalid("saveToPostgres takes an RDD as its first argument");
-  checkOptions("saveToPostgres", given, ["url", "table"], ["mode", "signal"]);
+export async function saveToPostgres<T extends object>(rows: RddLike<T>, given: SaveToPostgresOptions): Promise<void> {
+  validateOptions("saveToPostgres", given, ["url", "table"], ["mode", "signal"]);
   const options = { ...given };
+  return withRdd(rows, "saveToPostgres", options, (rdd) => save(rdd, options));
+}
+
+async function save<T extends object>(rdd: RDD<T>, options: SaveToPostgresOptions): Promise<void> {
   const name = "saveToPostgres";
   let opening: Promise<OpenSave> | undefined;
   // The plan is a second input of the job. The job can therefore start, and read its captured variables, right now.

@@ -1,13 +1,6 @@
-import { type AsyncOptions, RDD, VolleyContext } from "volley";
-import { CallSite, userFunctionError } from "volley/extend";
-import {
-  describe,
-  invalidArgument,
-  requireCount,
-  requireFunction,
-  requireOneOf,
-  requireOptions,
-} from "./core/arguments.js";
+import { type AsyncOptions, type RDD, VolleyContext } from "volley";
+import { CallSite, checkOptions, type RddLike, showValue, userFunctionError } from "volley/extend";
+import { invalidArgument, requireCount, requireFunction, requireOneOf } from "./core/arguments.js";
 import { type Duration, parseDuration } from "./core/duration.js";
 import { KeyedStream } from "./keyed-stream.js";
 import { deduplicate, deduplicateWithinWatermark } from "./operators/deduplicate.js";
@@ -17,6 +10,7 @@ import { planStream, type SourceNode, type StreamNode, withoutEventTime } from "
 import { type StreamingQuery, startQuery } from "./query/streaming-query.js";
 import { parseWriteOptions, type WriteStreamOptions } from "./query/write-options.js";
 import { CustomSourceAdapter } from "./sources/custom-source.js";
+import { returnedRdd } from "./sources/returned-rdd.js";
 import { BuiltInSource, type CustomSource, type Source } from "./sources/source.js";
 
 /** The options of a stream-stream join. */
@@ -44,7 +38,7 @@ const sourceNodes = new WeakMap<object, SourceNode>();
  */
 export function readStream<T, O = unknown>(context: VolleyContext, source: Source<T, O>): DataStream<T> {
   if (!(context instanceof VolleyContext))
-    throw invalidArgument(`readStream takes a VolleyContext and a source, not ${describe(context)}`);
+    throw invalidArgument(`readStream takes a VolleyContext and a source, not ${showValue(context)}`);
   const node = sourceNodes.get(source) ?? { kind: "source", parents: [], delayMs: undefined, source: adapt(source) };
   sourceNodes.set(source, node);
   return new DataStream(context, node);
@@ -56,7 +50,7 @@ function adapt(source: unknown): BuiltInSource<unknown> {
   if (typeof custom?.latestOffset === "function" && typeof custom.getBatch === "function")
     return new CustomSourceAdapter(custom);
   throw invalidArgument(
-    `readStream takes a source, such as fileSource(folder) or { latestOffset, getBatch }, not ${describe(source)}`,
+    `readStream takes a source, such as fileSource(folder) or { latestOffset, getBatch }, not ${showValue(source)}`,
   );
 }
 
@@ -108,7 +102,7 @@ export class DataStream<T> {
   /** Like `map`, for an asynchronous function. At most `concurrency` calls run at once per partition. */
   mapAsync<U>(f: (row: T) => U | PromiseLike<U>, options: AsyncOptions = {}): DataStream<U> {
     requireFunction(f, "mapAsync");
-    requireOptions(options, "mapAsync", ["concurrency"]);
+    checkOptions(options, "mapAsync", ["concurrency"]);
     requireCount(options.concurrency, "mapAsync: concurrency");
     return this.#mapRows(
       (rows) => rows.mapAsync(f as never, options),
@@ -130,11 +124,11 @@ export class DataStream<T> {
   }
 
   /**
-   * Applies any RDD code to each batch. `f` runs on the driver. The result has no event time.
+   * Applies any RDD code to each batch. `f` runs on the driver, and may return a DataFrame. The result has no event time.
    *
    * @example orders.transform((rdd) => rdd.keyBy((order) => order.customerId).join(customers))
    */
-  transform<U>(f: (rdd: RDD<T>) => RDD<U> | PromiseLike<RDD<U>>): DataStream<U> {
+  transform<U>(f: (rdd: RDD<T>) => RddLike<U> | PromiseLike<RddLike<U>>): DataStream<U> {
     requireFunction(f, "transform");
     const apply = async (rdd: RDD<unknown>) => {
       let result: unknown;
@@ -143,8 +137,7 @@ export class DataStream<T> {
       } catch (error) {
         throw userFunctionError("transform", error);
       }
-      if (result instanceof RDD) return result;
-      throw invalidArgument(`the function given to transform must return an RDD, not ${describe(result)}`);
+      return returnedRdd(result as RddLike<unknown>, "the function given to transform");
     };
     return this.#derive({ kind: "stateless", parents: [withoutEventTime(this.#node)], delayMs: undefined, apply });
   }
@@ -208,7 +201,7 @@ export class DataStream<T> {
   join<R, K>(right: DataStream<R>, options: JoinOptions<T, R, K>): DataStream<[T, R | undefined]>;
   join<R, K>(right: DataStream<R>, options: JoinOptions<T, R, K>): DataStream<[T, R | undefined]> {
     const parents = [this.#node, this.#nodeOf(right, "join")];
-    requireOptions(options, "join", ["leftKey", "rightKey", "before", "after", "joinType"]);
+    checkOptions(options, "join", ["leftKey", "rightKey", "before", "after", "joinType"]);
     const { leftKey, rightKey, before, after, joinType = "inner" } = options;
     requireFunction(leftKey, "join: leftKey");
     requireFunction(rightKey, "join: rightKey");
@@ -263,7 +256,7 @@ export class DataStream<T> {
 
   #nodeOf<U>(other: DataStream<U>, method: string): StreamNode {
     if (!(other instanceof DataStream))
-      throw invalidArgument(`${method} takes a stream, not ${describe(other)}. To use an RDD, call transform`);
+      throw invalidArgument(`${method} takes a stream, not ${showValue(other)}. To use an RDD, call transform`);
     if (other.#context !== this.#context) throw invalidArgument(`${method}: the streams belong to different contexts`);
     return other.#node;
   }

@@ -1,4 +1,5 @@
-import { describe, invalidArgument, requireFunction } from "./core/arguments.js";
+import { showValue } from "volley/extend";
+import { invalidArgument, requireFunction } from "./core/arguments.js";
 import { type Duration, parsePositiveDuration } from "./core/duration.js";
 import type { DataStream } from "./data-stream.js";
 import { type Aggregator, COUNT, folder, reducer } from "./operators/aggregator.js";
@@ -85,7 +86,9 @@ export class KeyedStream<K, T> extends GroupedStream<K, T, false> {
     const sizeMs = parsePositiveDuration(size, "window: size");
     const slideMs = parsePositiveDuration(slide, "window: slide");
     if (slideMs > sizeMs)
-      throw invalidArgument(`window: the slide ${describe(slide)} must not be longer than the size ${describe(size)}`);
+      throw invalidArgument(
+        `window: the slide ${showValue(slide)} must not be longer than the size ${showValue(size)}`,
+      );
     return this.#windowed((aggregator) => windowTotals(this.#grouping.key, { sizeMs, slideMs }, aggregator));
   }
 

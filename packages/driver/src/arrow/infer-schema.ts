@@ -4,7 +4,7 @@
  */
 
 import { VolleyError } from "@volley/engine/lib/errors.js";
-import { describeRecord } from "@volley/engine/lineage/describe-record.js";
+import { describeRecord } from "@volley/engine/lib/show-value.js";
 import type { DataType, Field, Schema } from "apache-arrow";
 import type { Arrow } from "./load-arrow.js";
 import { fieldPath, invalidValue, kindOf, type ScalarKind, VALUE_COLUMN } from "./value-kinds.js";

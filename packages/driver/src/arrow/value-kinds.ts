@@ -2,7 +2,7 @@
 
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { isBytes, isDate } from "@volley/engine/lib/plain-object.js";
-import { describeRecord } from "@volley/engine/lineage/describe-record.js";
+import { describeRecord } from "@volley/engine/lib/show-value.js";
 
 export type ScalarKind = "boolean" | "number" | "bigint" | "string" | "date" | "bytes";
 export type ValueKind = ScalarKind | "null" | "record" | "list" | "map" | "unsupported";

@@ -5,6 +5,7 @@
 
 import { rejectSurplusArguments } from "@volley/engine/lib/argument-count.js";
 import { CallSite } from "@volley/engine/lib/call-site.js";
+import { checkOptions } from "@volley/engine/lib/check-options.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { INSPECT } from "@volley/engine/lib/inspect-symbol.js";
 import type { Optimizations, OptimizeOption } from "@volley/engine/lib/optimizations.js";
@@ -34,7 +35,6 @@ import {
   requireFunction,
   requireInteger,
   requireNumber,
-  requireOptions,
   requirePartitions,
   requireRdd,
   requireSameContext,
@@ -247,7 +247,7 @@ export class DriverContext implements RddContext {
    */
   textFile(paths: Paths, options: number | TextFileOptions = {}): RDD<string> {
     const given = typeof options === "object" && options !== null ? options : { minPartitions: options };
-    requireOptions(given, "textFile", ["minPartitions", "encoding", "lineSep"]);
+    checkOptions(given, "textFile", ["minPartitions", "encoding", "lineSep"]);
     const { minPartitions = this.defaultMinPartitions } = given;
     requireInteger(minPartitions, "textFile", "minPartitions", 1);
     const format = textFormat(given);
@@ -310,7 +310,7 @@ export class DriverContext implements RddContext {
 
   #records<T>(format: FileFormat, paths: Paths, options: ReadRecordsOptions<T>, ownOptions: readonly string[]): RDD<T> {
     const method = `${format}File`;
-    requireOptions(options, method, ["schema", "badRecords", "minPartitions", ...ownOptions]);
+    checkOptions(options, method, ["schema", "badRecords", "minPartitions", ...ownOptions]);
     const { minPartitions = this.defaultMinPartitions } = options;
     requireInteger(minPartitions, method, "minPartitions", 1);
     return loadFormats().readRecords(this, format, pathList(paths, method), minPartitions, options) as RDD<T>;

@@ -4,8 +4,9 @@ import { analyzeFunction } from "../analysis/function-facts.js";
 import type { AnyNode, FunctionNode } from "../analysis/syntax.js";
 import type { CallSite } from "../lib/call-site.js";
 import { withCallSite } from "../lib/call-site-errors.js";
+import { checkOptions, SIGNAL_RULE } from "../lib/check-options.js";
 import { type ErrorCode, VolleyError } from "../lib/errors.js";
-import { isPlainObject } from "../lib/plain-object.js";
+import { showValue } from "../lib/show-value.js";
 import { Partitioner, RangePartitioner } from "../lineage/partitioner.js";
 import type { RddBase } from "./rdd-base.js";
 
@@ -16,16 +17,6 @@ export function throwInvalid(message: string, code: ErrorCode = "INVALID_ARGUMEN
 /** Throws an error that is only detected after a job has run, attributing it to the action's call site. */
 export function throwInvalidAt(site: CallSite, message: string, code: ErrorCode = "INVALID_ARGUMENT"): never {
   throw withCallSite(new VolleyError(code, message), site);
-}
-
-function show(value: unknown): string {
-  if (typeof value === "string") return JSON.stringify(value.length > 40 ? `${value.slice(0, 40)}…` : value);
-  if (typeof value === "bigint") return `${value}n`;
-  if (typeof value === "function") return "a function";
-  if (typeof value !== "object" || value === null) return String(value);
-  if (Array.isArray(value)) return "an array";
-  const { name } = value.constructor ?? {};
-  return isPlainObject(value) || typeof name !== "string" || name === "" ? "an object" : `an instance of ${name}`;
 }
 
 /** The method to suggest when a synchronous method receives an asynchronous function. */
@@ -41,7 +32,7 @@ const ASYNC_METHODS: Readonly<Record<string, string>> = {
 
 /** Requires a synchronous function. */
 export function requireFunction(f: unknown, method: string, what = "a function"): void {
-  if (typeof f !== "function") throwInvalid(`${method} takes ${what}, not ${show(f)}`);
+  if (typeof f !== "function") throwInvalid(`${method} takes ${what}, not ${showValue(f)}`);
   const kind = Object.prototype.toString.call(f);
   if (kind !== "[object AsyncFunction]" && kind !== "[object AsyncGeneratorFunction]") return;
   const instead = ASYNC_METHODS[method];
@@ -130,7 +121,7 @@ export function requireKey(key: unknown, method: string): void {
 
 /** Requires a function, which may be asynchronous. */
 export function requireAnyFunction(f: unknown, method: string): void {
-  if (typeof f !== "function") throwInvalid(`${method} takes a function, not ${show(f)}`);
+  if (typeof f !== "function") throwInvalid(`${method} takes a function, not ${showValue(f)}`);
 }
 
 /**
@@ -138,7 +129,7 @@ export function requireAnyFunction(f: unknown, method: string): void {
  * true.
  */
 export function requireBoolean(value: unknown, method: string, name: string): asserts value is boolean {
-  if (typeof value !== "boolean") throwInvalid(`${method}: ${name} must be true or false, not ${show(value)}`);
+  if (typeof value !== "boolean") throwInvalid(`${method}: ${name} must be true or false, not ${showValue(value)}`);
 }
 
 /** Throws INVALID_ARGUMENT, naming the method and the argument, unless the value is an integer in the range. */
@@ -152,7 +143,7 @@ export function requireInteger(
   if (Number.isSafeInteger(value) && (value as number) >= min && (value as number) <= max) return;
   const least = min === Number.MIN_SAFE_INTEGER ? "" : ` of at least ${min}`;
   const range = max === Number.MAX_SAFE_INTEGER ? least : ` from ${min} to ${max}`;
-  throwInvalid(`${method}: ${name} must be an integer${range}, not ${show(value)}`);
+  throwInvalid(`${method}: ${name} must be an integer${range}, not ${showValue(value)}`);
 }
 
 export function requireNumber(
@@ -164,7 +155,7 @@ export function requireNumber(
 ): asserts value is number {
   if (typeof value === "number" && value >= min && value <= max) return;
   throwInvalid(
-    `${method}: ${name} must be a number ${max === Number.POSITIVE_INFINITY ? `of at least ${min}` : `from ${min} to ${max}`}, not ${show(value)}`,
+    `${method}: ${name} must be a number ${max === Number.POSITIVE_INFINITY ? `of at least ${min}` : `from ${min} to ${max}`}, not ${showValue(value)}`,
   );
 }
 
@@ -177,9 +168,22 @@ export function requirePartitions(value: unknown, method: string): asserts value
   requireInteger(value, method, "numPartitions", 1, PARTITIONS_MAX);
 }
 
+export function isRdd(value: unknown): boolean {
+  return typeof value === "object" && value !== null && "node" in value && "context" in value;
+}
+
+/** Whether a value can be converted to an RDD, as a DataFrame can. */
+export function hasRddMethod(value: unknown): boolean {
+  return typeof Object(value).rdd === "function";
+}
+
+/** Throws INVALID_ARGUMENT, with the way to get an RDD from the value, unless it is one. */
 export function requireRdd(value: unknown, method: string): void {
-  if (typeof value === "object" && value !== null && "node" in value && "context" in value) return;
-  throwInvalid(`${method} takes an RDD, not ${show(value)}; create one with parallelize`);
+  if (isRdd(value)) return;
+  if (hasRddMethod(value)) throwInvalid(`${method} takes an RDD, not a DataFrame; convert it with await df.rdd()`);
+  if (typeof Object(value).then === "function") throwInvalid(`${method} takes an RDD, not a promise; await it first`);
+  const actual = Array.isArray(value) ? "an array" : showValue(value);
+  throwInvalid(`${method} takes an RDD, not ${actual}; create one with parallelize`);
 }
 
 /** Requires RDDs that belong to the same context. */
@@ -204,23 +208,9 @@ export function requireCompare(compare: unknown, method: string): void {
   );
 }
 
-/** Requires a plain options object with no unknown options. */
-export function requireOptions(options: unknown, method: string, names: readonly string[]): void {
-  if (typeof options !== "object" || options === null || !isPlainObject(options))
-    throwInvalid(`${method} takes an options object { ${names.join(", ")} }, not ${show(options)}`);
-  for (const name of Object.keys(options as object)) {
-    if (!names.includes(name))
-      throwInvalid(`${method} has no option ${show(name)}; the valid options are ${names.join(", ")}`);
-  }
-}
-
 /** Validates the options of an action. */
 export function requireActionOptions(options: unknown, method: string): void {
-  if (options === undefined) return;
-  requireOptions(options, method, ["signal"]);
-  const { signal } = options as { signal?: unknown };
-  if (signal !== undefined && !(signal instanceof AbortSignal))
-    throwInvalid(`${method}: signal must be an AbortSignal, not ${show(signal)}`);
+  if (options !== undefined) checkOptions(options, method, { signal: SIGNAL_RULE });
 }
 
 /** Requires a partitioner that can assign a partition to every row of `rdds`. */
@@ -229,7 +219,7 @@ export function requirePartitioner(
   method: string,
   rdds: readonly RddBase[],
 ): asserts value is Partitioner {
-  if (!(value instanceof Partitioner)) throwInvalid(`${method} takes a Partitioner, not ${show(value)}`);
+  if (!(value instanceof Partitioner)) throwInvalid(`${method} takes a Partitioner, not ${showValue(value)}`);
   if (value instanceof RangePartitioner && value.getPartition !== RangePartitioner.prototype.getPartition)
     throwInvalid(
       `${method}: a RangePartitioner can only partition by key range; to override getPartition, extend Partitioner instead`,

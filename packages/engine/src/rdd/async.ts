@@ -1,6 +1,7 @@
 /** Methods that take asynchronous functions. Concurrency is limited per partition, and results keep the row order. */
 
 import { CallSite } from "../lib/call-site.js";
+import { checkOptions } from "../lib/check-options.js";
 import { count } from "../operators/actions/count.js";
 import { filterAsync, flatMapAsync, mapAsync } from "../operators/narrow/map-async.js";
 import { foreachPartitionAsync, mapPartitionsAsync } from "../operators/narrow/map-partitions-async.js";
@@ -10,7 +11,6 @@ import {
   requireActionOptions,
   requireAnyFunction,
   requireInteger,
-  requireOptions,
   throwInvalid,
 } from "./arguments.js";
 import type { RDD } from "./rdd.js";
@@ -41,7 +41,7 @@ function concurrencyOf(f: unknown, options: AsyncOptions, method: string): numbe
 }
 
 function validatedConcurrency(f: unknown, options: AsyncOptions, method: string): number {
-  requireOptions(options, method, ["concurrency"]);
+  checkOptions(options, method, ["concurrency"]);
   return concurrencyOf(f, options, method);
 }
 
@@ -92,7 +92,7 @@ export abstract class Async<T> extends RddBase {
    * @see Spark's RDD.foreach
    */
   async foreachAsync(f: (row: T) => unknown, options: AsyncOptions & ActionOptions = {}): Promise<void> {
-    requireOptions(options, "foreachAsync", ["concurrency", "signal"]);
+    checkOptions(options, "foreachAsync", ["concurrency", "signal"]);
     const concurrency = concurrencyOf(f, options, "foreachAsync");
     const { signal } = options;
     requireActionOptions({ signal }, "foreachAsync");

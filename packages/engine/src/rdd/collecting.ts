@@ -2,6 +2,7 @@
 
 import type { Schema, Table } from "apache-arrow";
 import { CallSite } from "../lib/call-site.js";
+import { checkOptions } from "../lib/check-options.js";
 import { VolleyError } from "../lib/errors.js";
 import { joinArrays } from "../lib/join-arrays.js";
 import { collect } from "../operators/actions/collect.js";
@@ -13,7 +14,6 @@ import {
   requireActionOptions,
   requireFunction,
   requireInteger,
-  requireOptions,
   requireRowFunction,
   throwInvalid,
   throwInvalidAt,
@@ -262,7 +262,7 @@ export abstract class Collecting<T> extends RddBase {
    * @throws INVALID_ARGUMENT if `schema` is not a Schema or has an unsupported type; RESULT_TOO_LARGE
    */
   async toArrow(options: ToArrowOptions = {}): Promise<Table> {
-    requireOptions(options, "toArrow", ["schema", "signal"]);
+    checkOptions(options, "toArrow", ["schema", "signal"]);
     const { schema, signal } = options;
     requireActionOptions({ signal }, "toArrow");
     const request = { node: this.node, sink: collect(), site: new CallSite("toArrow"), options: { signal } };

@@ -1,6 +1,7 @@
 /** Methods that depend on an ordering of rows: sorting, top-k, minimum and maximum. */
 
 import { CallSite } from "../lib/call-site.js";
+import { checkOptions } from "../lib/check-options.js";
 import { compareValues } from "../lib/ordering.js";
 import type { RddNode } from "../lineage/node.js";
 import { comparatorOnDriver } from "../lineage/on-driver.js";
@@ -14,7 +15,6 @@ import {
   requireCompare,
   requireInteger,
   requireKey,
-  requireOptions,
   requirePartitions,
   throwInvalid,
   throwInvalidAt,
@@ -47,7 +47,7 @@ export function requireSortOptions(
 ): { ascending: boolean; compare: Compare | undefined } {
   if (typeof options === "boolean")
     throwInvalid(`${method} takes its options by name: { ascending: ${String(options)} }`);
-  requireOptions(options, method, names);
+  checkOptions(options, method, names);
   const { ascending = true, numPartitions, compare } = options;
   if (typeof ascending !== "boolean") throwInvalid(`${method}: ascending must be true or false`);
   if (numPartitions !== undefined) requirePartitions(numPartitions, method);

@@ -1,6 +1,7 @@
 /** Actions that write CSV, JSON, Parquet and Arrow files. See docs/formats.md. */
 
-import { requireActionOptions, requireOptions, throwInvalid } from "./arguments.js";
+import { checkOptions } from "../lib/check-options.js";
+import { requireActionOptions, throwInvalid } from "./arguments.js";
 import {
   type FileFormat,
   loadFormats,
@@ -16,11 +17,7 @@ const COMMON_OPTIONS = ["schema", "partitionBy", "codec", "mode", "signal"];
 function save(rdd: RddBase, method: string, format: FileFormat, path: string | URL, options: SaveOptions) {
   const target: unknown = path instanceof URL ? path.href : path;
   if (typeof target !== "string" || target === "") throwInvalid(`${method} takes the path of a directory`);
-  requireOptions(
-    options,
-    method,
-    format === "csv" ? [...COMMON_OPTIONS, "header", "sep", "nullValue"] : COMMON_OPTIONS,
-  );
+  checkOptions(options, method, format === "csv" ? [...COMMON_OPTIONS, "header", "sep", "nullValue"] : COMMON_OPTIONS);
   requireActionOptions({ signal: options.signal }, method);
   return loadFormats().saveRecords(rdd, format, target, options);
 }

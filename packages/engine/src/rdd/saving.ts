@@ -1,9 +1,10 @@
 /** Actions that write files. The output directory is committed atomically, and `_SUCCESS` is written last. */
 
 import { CallSite } from "../lib/call-site.js";
+import { checkOptions } from "../lib/check-options.js";
 import { saveObjects } from "../operators/actions/save-objects.js";
 import { saveText } from "../operators/actions/save-text.js";
-import { requireActionOptions, requireOptions, throwInvalid } from "./arguments.js";
+import { requireActionOptions, throwInvalid } from "./arguments.js";
 import { RddBase } from "./rdd-base.js";
 import type { SaveOptions } from "./rdd-context.js";
 
@@ -33,7 +34,7 @@ export abstract class Saving extends RddBase {
    */
   async saveAsTextFile(path: string | URL, options: SaveTextOptions = {}): Promise<void> {
     const folder = folderPath(path, "saveAsTextFile");
-    requireOptions(options, "saveAsTextFile", ["codec", "mode", "signal"]);
+    checkOptions(options, "saveAsTextFile", ["codec", "mode", "signal"]);
     const { codec, mode, signal } = options;
     requireActionOptions({ signal }, "saveAsTextFile");
     if (codec !== undefined && codec !== "gzip")
@@ -59,7 +60,7 @@ export abstract class Saving extends RddBase {
    */
   async saveAsObjectFile(path: string | URL, options: SaveOptions = {}): Promise<void> {
     const folder = folderPath(path, "saveAsObjectFile");
-    requireOptions(options, "saveAsObjectFile", ["mode", "signal"]);
+    checkOptions(options, "saveAsObjectFile", ["mode", "signal"]);
     const { mode, signal } = options;
     requireActionOptions({ signal }, "saveAsObjectFile");
     const site = new CallSite("saveAsObjectFile");

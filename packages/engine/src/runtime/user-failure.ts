@@ -4,7 +4,7 @@
  */
 
 import { type ErrorCode, VolleyError } from "../lib/errors.js";
-import { describeRecord } from "../lineage/describe-record.js";
+import { describeRecord } from "../lib/show-value.js";
 import { describeThrown } from "../lineage/describe-thrown.js";
 import type { TaskIo } from "./task-io.js";
 

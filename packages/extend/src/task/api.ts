@@ -5,6 +5,7 @@ import { hashKey } from "@volley/engine/lib/hash.js";
 import { KeyMap } from "@volley/engine/lib/key-map.js";
 import { keysEqual } from "@volley/engine/lib/keys-equal.js";
 import { compareValues as compareKeys } from "@volley/engine/lib/ordering.js";
+import { showValue } from "@volley/engine/lib/show-value.js";
 import { estimateSize } from "@volley/engine/lib/size-estimate.js";
 import { requireText } from "@volley/engine/runtime/text/file-signatures.js";
 import { formatRow } from "@volley/engine/runtime/text/format-row.js";
@@ -35,6 +36,7 @@ export {
   requirePeer,
   requireText,
   serialize,
+  showValue,
   userFunctionError,
   writeObject,
 };
@@ -56,6 +58,7 @@ registerTaskCode("extend", {
   readObject,
   requirePeer,
   serialize,
+  showValue,
   userFunctionError,
   writeObject,
 });

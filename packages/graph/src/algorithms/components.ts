@@ -6,7 +6,7 @@ import { valuesOf } from "../partitions/arrays.js";
 import type { VertexId } from "../partitions/types.js";
 import type { VertexPartition } from "../partitions/vertex-partition.js";
 import { iterate, type VertexProgram } from "./pregel.js";
-import type { Run } from "./run.js";
+import type { Supersteps } from "./supersteps.js";
 
 function lower(a: VertexId, b: VertexId): VertexId {
   return b < a ? b : a;
@@ -21,7 +21,7 @@ const LOWEST_LABEL: VertexProgram<VertexId, VertexId, unknown, VertexId> = {
   vprog: (_id, label, message) => lower(label, message),
 };
 
-export async function connectedComponents(run: Run, graph: GraphData<VertexId, unknown, unknown>) {
+export async function connectedComponents(run: Supersteps, graph: GraphData<VertexId, unknown, unknown>) {
   const start = mapVertices(run.name, withoutEdgeAttrs(run.name, graph), (id) => id);
   return (await iterate(run, start, LOWEST_LABEL)).vertices;
 }
@@ -67,7 +67,7 @@ function countUnresolved({ attrs }: VertexPartition<VertexId, SccState>): number
  * ids, so the next round can treat each pair of ids as a separate graph. A round resolves at least one component in
  * each of these groups.
  */
-export async function stronglyConnectedComponents(run: Run, graph: GraphData<VertexId, unknown, unknown>) {
+export async function stronglyConnectedComponents(run: Supersteps, graph: GraphData<VertexId, unknown, unknown>) {
   const structure = withoutEdgeAttrs(run.name, graph);
   let current = mapVertices(run.name, structure, (id): SccState => ({ reach: [id, id], group: undefined }));
   for (;;) {

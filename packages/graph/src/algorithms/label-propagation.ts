@@ -5,7 +5,7 @@ import { type GraphData, mapVertices, withoutEdgeAttrs } from "../operators/grap
 import { append } from "../operators/messaging.js";
 import type { VertexId } from "../partitions/types.js";
 import { iterate, type VertexProgram } from "./pregel.js";
-import type { Run } from "./run.js";
+import type { Supersteps } from "./supersteps.js";
 
 /** Returns the most frequent label, and the lowest one if there is a tie. */
 function mostFrequent(labels: readonly VertexId[]): VertexId {
@@ -28,7 +28,11 @@ const MOST_FREQUENT_LABEL: VertexProgram<VertexId, VertexId, unknown, VertexId[]
   vprog: (_id, _label, labels) => mostFrequent(labels),
 };
 
-export async function labelPropagation(run: Run, graph: GraphData<VertexId, unknown, unknown>, maxSteps: number) {
+export async function labelPropagation(
+  run: Supersteps,
+  graph: GraphData<VertexId, unknown, unknown>,
+  maxSteps: number,
+) {
   const start = mapVertices(run.name, withoutEdgeAttrs(run.name, graph), (id) => id);
   return (await iterate(run, start, MOST_FREQUENT_LABEL, maxSteps)).vertices;
 }

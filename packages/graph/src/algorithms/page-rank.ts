@@ -10,7 +10,7 @@ import type { EdgePartition } from "../partitions/edge-partition.js";
 import { countActive, type Mailbox, receiveMessages, sendMessages } from "../partitions/messages.js";
 import type { VertexId } from "../partitions/types.js";
 import type { VertexPartition } from "../partitions/vertex-partition.js";
-import type { AlgorithmOptions, Run } from "./run.js";
+import type { AlgorithmOptions, Supersteps } from "./supersteps.js";
 
 /** The options of `Graph.pageRank`. */
 export interface PageRankOptions<Id> extends AlgorithmOptions {
@@ -127,7 +127,7 @@ function scaled(name: string, state: RDD<RankPartition>, factor: number): RDD<Ve
 
 /** Iterates `numIter` times, or until no rank changes by more than `tol`. */
 export async function pageRank(
-  run: Run,
+  run: Supersteps,
   graph: Structure,
   { numIter = Infinity, tol = -Infinity }: { numIter?: number; tol?: number },
   { resetProb = 0.15, sourceId, redistributeDangling = false }: StaticPageRankOptions<VertexId>,

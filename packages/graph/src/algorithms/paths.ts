@@ -1,13 +1,12 @@
 /** Shortest paths by Bellman-Ford: an edge sends a message whenever it shortens a known path. */
 
 import { VolleyError } from "volley";
-import { registerTaskCode } from "volley/extend";
+import { registerTaskCode, showValue } from "volley/extend";
 import { type GraphData, mapEdgePartitions, mapVertices, withoutEdgeAttrs } from "../operators/graph-data.js";
-import { show } from "../partitions/checks.js";
 import { edgesOf, mapEdgeAttrs } from "../partitions/edge-partition.js";
 import type { Edge, VertexId } from "../partitions/types.js";
 import { iterate, type VertexProgram } from "./pregel.js";
-import type { Run } from "./run.js";
+import type { Supersteps } from "./supersteps.js";
 
 const DISTANCE_FROM_SOURCE: VertexProgram<VertexId, number, number, number> = {
   sendMsg(edge) {
@@ -22,12 +21,15 @@ const DISTANCE_FROM_SOURCE: VertexProgram<VertexId, number, number, number> = {
 function checkedWeight<E>(edge: Edge<VertexId, E>, weightOf: (edge: Edge<VertexId, E>) => number): number {
   const weight = weightOf(edge);
   if (typeof weight === "number" && weight >= 0) return weight;
-  const which = `the edge from ${show(edge.srcId)} to ${show(edge.dstId)}`;
-  throw new VolleyError("INVALID_DATA", `the weight of ${which} must be a number of at least 0, not ${show(weight)}`);
+  const which = `the edge from ${showValue(edge.srcId)} to ${showValue(edge.dstId)}`;
+  throw new VolleyError(
+    "INVALID_DATA",
+    `the weight of ${which} must be a number of at least 0, not ${showValue(weight)}`,
+  );
 }
 
 export async function distancesFrom<E>(
-  run: Run,
+  run: Supersteps,
   graph: GraphData<VertexId, unknown, E>,
   source: VertexId,
   weightOf: (edge: Edge<VertexId, E>) => number,
@@ -61,7 +63,11 @@ const HOPS_TO_LANDMARKS: VertexProgram<VertexId, Hops, unknown, Hops> = {
   activeDirection: "in",
 };
 
-export async function shortestPaths(run: Run, graph: GraphData<VertexId, unknown, unknown>, landmarks: Set<VertexId>) {
+export async function shortestPaths(
+  run: Supersteps,
+  graph: GraphData<VertexId, unknown, unknown>,
+  landmarks: Set<VertexId>,
+) {
   const structure = withoutEdgeAttrs(run.name, graph);
   const start = mapVertices(run.name, structure, (id): Hops => new Map(landmarks.has(id) ? [[id, 0]] : []));
   return (await iterate(run, start, HOPS_TO_LANDMARKS)).vertices;

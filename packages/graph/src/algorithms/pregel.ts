@@ -6,7 +6,7 @@ import { zipWithBlocks } from "../operators/partition-rdds.js";
 import { requireOption, requireSynchronous } from "../partitions/checks.js";
 import { applyMessages, countActive, receiveMessages } from "../partitions/messages.js";
 import type { ActiveDirection, Messaging } from "../partitions/types.js";
-import { type AlgorithmOptions, Run } from "./run.js";
+import { type AlgorithmOptions, Supersteps } from "./supersteps.js";
 
 /** The functions that a superstep calls. */
 export interface VertexProgram<Id, V, E, M> extends Messaging<Id, V, E, M> {
@@ -28,7 +28,7 @@ const OPTIONS = ["initialMsg", "vprog", "sendMsg", "mergeMsg", "maxIterations", 
 const DIRECTIONS = ["out", "in", "either", "both"];
 
 export function pregel<Id, V, E, M>(graph: GraphData<Id, V, E>, options: PregelOptions<Id, V, E, M>) {
-  const run = new Run("pregel", options, OPTIONS);
+  const run = new Supersteps("pregel", options, OPTIONS);
   const { initialMsg, vprog, sendMsg, mergeMsg, maxIterations = Infinity, activeDirection = "either" } = options;
   for (const [name, f] of Object.entries({ vprog, sendMsg, mergeMsg })) {
     requireOption(typeof f === "function", name, "a function", f);
@@ -46,7 +46,7 @@ export function pregel<Id, V, E, M>(graph: GraphData<Id, V, E>, options: PregelO
 
 /** Runs supersteps until no message is sent. All edges send messages in the first one. */
 export async function iterate<Id, V, E, M>(
-  run: Run,
+  run: Supersteps,
   graph: GraphData<Id, V, E>,
   program: VertexProgram<Id, V, E, M>,
   maxIterations = Infinity,

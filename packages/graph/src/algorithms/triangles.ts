@@ -7,7 +7,7 @@ import { type Ids, sortedIds } from "../partitions/arrays.js";
 import { mergeParallelEdges } from "../partitions/edge-partition.js";
 import type { EdgeContext, VertexId } from "../partitions/types.js";
 import { iterate, type VertexProgram } from "./pregel.js";
-import type { Run } from "./run.js";
+import type { Supersteps } from "./supersteps.js";
 
 /** The lists are sorted, have no duplicates, and do not contain the vertex itself. */
 interface Neighborhood {
@@ -83,7 +83,11 @@ const COUNT_LINKED_NEIGHBORS: Program<number> = {
   },
 };
 
-async function countInNeighborhoods(run: Run, graph: GraphData<VertexId, unknown, unknown>, counter: Program<number>) {
+async function countInNeighborhoods(
+  run: Supersteps,
+  graph: GraphData<VertexId, unknown, unknown>,
+  counter: Program<number>,
+) {
   const structure = withoutEdgeAttrs(run.name, graph);
   const distinctEdges = mapEdgePartitions(run.name, structure, (edges) => mergeParallelEdges(edges, () => 0));
   let current = mapVertices(run.name, distinctEdges, (): Neighborhood => ({ successors: [], neighbors: [], count: 0 }));
@@ -92,12 +96,12 @@ async function countInNeighborhoods(run: Run, graph: GraphData<VertexId, unknown
   return iterate(run, current, counter, 1);
 }
 
-export async function triangleCount(run: Run, graph: GraphData<VertexId, unknown, unknown>) {
+export async function triangleCount(run: Supersteps, graph: GraphData<VertexId, unknown, unknown>) {
   const counted = await countInNeighborhoods(run, graph, COUNT_COMMON_NEIGHBORS);
   return mapVertices(run.name, counted, (_id, { count }) => count / 2).vertices;
 }
 
-export async function localClusteringCoefficient(run: Run, graph: GraphData<VertexId, unknown, unknown>) {
+export async function localClusteringCoefficient(run: Supersteps, graph: GraphData<VertexId, unknown, unknown>) {
   const counted = await countInNeighborhoods(run, graph, COUNT_LINKED_NEIGHBORS);
   return mapVertices(run.name, counted, (_id, { count, neighbors: { length } }) =>
     length < 2 ? 0 : count / (length * (length - 1)),

@@ -1,19 +1,17 @@
 /** Validation of arguments on the driver, and of ids in tasks. Every error names the offending value. */
 
-import { inspect, types } from "node:util";
-import { RDD, VolleyError } from "volley";
+import { types } from "node:util";
+import { VolleyError } from "volley";
+import { checkOptions, showValue } from "volley/extend";
 import type { VertexId } from "./types.js";
 
-export function show(value: unknown): string {
-  return inspect(value, { depth: 1, maxArrayLength: 10, maxStringLength: 200, breakLength: Infinity });
-}
-
 export function requireArgument(isValid: boolean, name: string, expected: string, value: unknown): void {
-  if (!isValid) throw new VolleyError("INVALID_ARGUMENT", `${name} must be ${expected}, not ${show(value)}`);
+  if (!isValid) throw new VolleyError("INVALID_ARGUMENT", `${name} must be ${expected}, not ${showValue(value)}`);
 }
 
 export function requireOption(isValid: boolean, name: string, expected: string, value: unknown): void {
-  if (!isValid) throw new VolleyError("INVALID_OPTION", `the option ${name} must be ${expected}, not ${show(value)}`);
+  if (!isValid)
+    throw new VolleyError("INVALID_OPTION", `the option ${name} must be ${expected}, not ${showValue(value)}`);
 }
 
 export function requireFunction(value: unknown, name: string): void {
@@ -26,16 +24,8 @@ export function requireSynchronous(f: unknown, name: string): void {
   if (types.isAsyncFunction(f)) throw new VolleyError("PROMISE_IN_SYNC_FUNCTION", `${name} must be synchronous`);
 }
 
-export function requireRdd(value: unknown, name: string): void {
-  requireArgument(value instanceof RDD, name, "an RDD", value);
-}
-
 export function requireKnownOptions(options: object, method: string, known: readonly string[]): void {
-  if (typeof options !== "object" || options === null)
-    throw new VolleyError("INVALID_OPTION", `the options of ${method} must be an object, not ${show(options)}`);
-  const unknown = Object.keys(options).find((name) => !known.includes(name));
-  if (unknown !== undefined)
-    throw new VolleyError("INVALID_OPTION", `${method} has no option ${unknown}; its options are ${known.join(", ")}`);
+  checkOptions(options, method, known, { code: "INVALID_OPTION" });
 }
 
 export function isVertexId(value: unknown): value is VertexId {
@@ -45,9 +35,9 @@ export function isVertexId(value: unknown): value is VertexId {
 /** Requires a valid id that has the same type as `sample`, which is another id of the graph if one is known. */
 export function requireId(id: unknown, sample: VertexId | undefined): void {
   if (!isVertexId(id))
-    throw new VolleyError("INVALID_DATA", `a vertex id must be a safe integer or a string, not ${show(id)}`);
+    throw new VolleyError("INVALID_DATA", `a vertex id must be a safe integer or a string, not ${showValue(id)}`);
   if (sample !== undefined && typeof id !== typeof sample) {
-    const found = `${show(sample)} and ${show(id)}`;
+    const found = `${showValue(sample)} and ${showValue(id)}`;
     throw new VolleyError("INVALID_DATA", `vertex ids must be all integers or all strings, but there are ${found}`);
   }
 }

@@ -1,9 +1,9 @@
 /** Validates input rows and packs them into blocks, addressed to the partitions that will store them. */
 
 import { VolleyError } from "volley";
-import { partitionOfKey, registerTaskCode } from "volley/extend";
+import { partitionOfKey, registerTaskCode, showValue } from "volley/extend";
 import { type Column, type Ids, toColumn, toIds } from "./arrays.js";
-import { requireId, show } from "./checks.js";
+import { requireId } from "./checks.js";
 import type { Edge, VertexId } from "./types.js";
 
 export type Addressed<Block> = [partition: number, block: Block];
@@ -55,7 +55,8 @@ class BlockBuilder<Id extends VertexId, A> {
 export function* packVertices<Id extends VertexId, V>(rows: Iterable<readonly [Id, V]>, numPartitions: number) {
   const blocks = new BlockBuilder<Id, V>(numPartitions);
   for (const row of rows) {
-    if (!Array.isArray(row)) throw new VolleyError("INVALID_DATA", `expected an [id, value] pair, not ${show(row)}`);
+    if (!Array.isArray(row))
+      throw new VolleyError("INVALID_DATA", `expected an [id, value] pair, not ${showValue(row)}`);
     const [id, attr] = row as [Id, V];
     blocks.check(id);
     const partition = partitionOfKey(id, numPartitions);
@@ -74,7 +75,7 @@ export function* packEdges<Id extends VertexId, E>(edges: Iterable<Edge<Id, E>>,
   const columnSize = Math.ceil(Math.sqrt(numPartitions));
   for (const edge of edges) {
     if (edge?.srcId === undefined || edge.dstId === undefined)
-      throw new VolleyError("INVALID_DATA", `an edge must be an object { srcId, dstId, attr }, not ${show(edge)}`);
+      throw new VolleyError("INVALID_DATA", `an edge must be an object { srcId, dstId, attr }, not ${showValue(edge)}`);
     const { srcId, dstId, attr } = edge;
     blocks.check(srcId);
     blocks.check(dstId);
@@ -97,7 +98,7 @@ export function parseEdgeLine(line: string): Edge<number, number>[] {
   const match = /^([+-]?\d+)\s+([+-]?\d+)$/.exec(text);
   const [srcId, dstId] = [Number(match?.[1]), Number(match?.[2])];
   if (Number.isSafeInteger(srcId) && Number.isSafeInteger(dstId)) return [{ srcId, dstId, attr: 1 }];
-  throw new VolleyError("INVALID_DATA", `a line of an edge list must have two safe integers, not ${show(line)}`);
+  throw new VolleyError("INVALID_DATA", `a line of an edge list must have two safe integers, not ${showValue(line)}`);
 }
 
 registerTaskCode("graph", { packVertices, packEdges, parseEdgeLine });

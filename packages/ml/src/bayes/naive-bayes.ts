@@ -12,7 +12,7 @@ import type { Classifier, Learner, LearnerParams } from "../model/types.js";
 import { classSums } from "../tasks/class-sums.js";
 import { cacheDataset, type Dataset } from "../tasks/dataset.js";
 import { type Aggregator, aggregate } from "../tasks/kernel.js";
-import type { Run } from "../tasks/run.js";
+import type { FitRun } from "../tasks/run.js";
 
 /** The parameters of `naiveBayes`. */
 export interface NaiveBayesParams<Features extends string, Label extends string, Prediction extends string>
@@ -66,7 +66,7 @@ export function naiveBayes<
   });
 }
 
-async function fitDiscrete(run: Run, dataset: Dataset, settings: Settings): Promise<Omit<Data, keyof Settings>> {
+async function fitDiscrete(run: FitRun, dataset: Dataset, settings: Settings): Promise<Omit<Data, keyof Settings>> {
   const { classCounts, count, size } = dataset;
   const { smoothing } = settings;
   await aggregate(run, dataset.blocks, featureCheck, settings);
@@ -79,7 +79,7 @@ async function fitDiscrete(run: Run, dataset: Dataset, settings: Settings): Prom
   return { pi: classCounts.map((ofClass) => logShare(ofClass, count, classCounts.length)), theta, sigma: [] };
 }
 
-async function fitGaussian(run: Run, dataset: Dataset): Promise<Omit<Data, keyof Settings>> {
+async function fitGaussian(run: FitRun, dataset: Dataset): Promise<Omit<Data, keyof Settings>> {
   const { blocks, classCounts, count, features } = dataset;
   const perRow = (sums: number[], label: number) => sums.map((total) => total / Math.max(classCounts[label]!, 1));
   const theta = (await classSums(run, dataset)).map(perRow);

@@ -5,7 +5,7 @@ import { type Block, copyRow } from "../data/block.js";
 import { createRandom } from "../math/random.js";
 import type { Dataset } from "../tasks/dataset.js";
 import { type Aggregator, aggregate } from "../tasks/kernel.js";
-import type { Run } from "../tasks/run.js";
+import type { FitRun } from "../tasks/run.js";
 import { clusterLocally } from "./local-k-means.js";
 import { assignRows, forEachNearest } from "./nearest-center.js";
 
@@ -13,7 +13,7 @@ import { assignRows, forEachNearest } from "./nearest-center.js";
 const ROUNDS = 2;
 
 /** Draws k rows uniformly. Duplicates are replaced, because equal centers would never separate. */
-export async function randomCenters(run: Run, dataset: Dataset, k: number, seed: number): Promise<Float64Array[]> {
+export async function randomCenters(run: FitRun, dataset: Dataset, k: number, seed: number): Promise<Float64Array[]> {
   return topUp(run, dataset, await draw(run, dataset, { centers: [], count: k, seed }), k, seed);
 }
 
@@ -21,7 +21,7 @@ export async function randomCenters(run: Run, dataset: Dataset, k: number, seed:
  * K-means|| (Bahmani et al., 2012) draws candidates in proportion to their squared distance from the earlier ones,
  * weights each by the rows that are nearest to it, and clusters the candidates on the driver.
  */
-export async function parallelCenters(run: Run, dataset: Dataset, k: number, seed: number): Promise<Float64Array[]> {
+export async function parallelCenters(run: FitRun, dataset: Dataset, k: number, seed: number): Promise<Float64Array[]> {
   let centers = await draw(run, dataset, { centers: [], count: 1, seed });
   for (let round = 0; round < ROUNDS; round++) centers = await draw(run, dataset, { centers, count: 2 * k, seed });
   centers = await topUp(run, dataset, centers, k, seed);
@@ -31,7 +31,7 @@ export async function parallelCenters(run: Run, dataset: Dataset, k: number, see
 }
 
 async function topUp(
-  run: Run,
+  run: FitRun,
   dataset: Dataset,
   centers: Float64Array[],
   k: number,
@@ -50,7 +50,7 @@ interface Draw {
 }
 
 /** Returns the earlier centers, followed by the distinct points among `count` sampled rows. */
-async function draw(run: Run, { blocks }: Dataset, args: Draw): Promise<Float64Array[]> {
+async function draw(run: FitRun, { blocks }: Dataset, args: Draw): Promise<Float64Array[]> {
   const { entries } = await aggregate(run, blocks, weightedSample, args);
   const centers = [...args.centers];
   for (const { point } of entries) {

@@ -9,7 +9,7 @@ import { invalidOption, learnerColumns, matrix, numbers, parseParams, seed } fro
 import type { Column, FeatureModel, Stage } from "../model/types.js";
 import { cacheDataset, type Dataset } from "../tasks/dataset.js";
 import { aggregate } from "../tasks/kernel.js";
-import type { Run } from "../tasks/run.js";
+import type { FitRun } from "../tasks/run.js";
 import { parallelCenters, randomCenters } from "./initial-centers.js";
 import { assignRows } from "./nearest-center.js";
 
@@ -99,7 +99,7 @@ function parseCenters(centers: readonly unknown[]): Float64Array[] {
 }
 
 async function iterate(
-  run: Run,
+  run: FitRun,
   { blocks, size }: Dataset,
   centers: readonly Float64Array[],
   { maxIter, tol }: { maxIter: number; tol: number },
@@ -114,7 +114,7 @@ async function iterate(
     isMoving = centers.some((center, index) => squaredDistance(center, moved[index]!) > tol ** 2);
     centers = moved;
     trainingCost = cost;
-    await run.report(++numIter, cost);
+    await run.report({ iteration: ++numIter, loss: cost });
   }
   const { sizes, cost } = await aggregate(run, blocks, assignRows, { centers, withSums: false });
   return {

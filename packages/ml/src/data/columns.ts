@@ -1,7 +1,7 @@
 /** Reads columns from rows. Every reader throws INVALID_DATA, with the column and the value, if the value is wrong. */
 
-import { inspect } from "node:util";
 import { VolleyError } from "volley";
+import { showValue } from "volley/extend";
 import { type SparseVector, sizeOf, type Vector } from "./vector.js";
 
 export type Row = Record<string, unknown>;
@@ -12,19 +12,13 @@ export type Id = string | number;
 /** Models allocate memory for each class up to the largest label, so a larger label is treated as a mistake. */
 export const MAX_CLASSES = 10_000;
 
-/** Formats a value for an error message, on one short line. */
-export function show(value: unknown): string {
-  if (typeof value === "string") return JSON.stringify(value.length > 80 ? `${value.slice(0, 80)}...` : value);
-  return inspect(value, { depth: 1, maxArrayLength: 8, maxStringLength: 40, breakLength: Infinity, compact: true });
-}
-
 export function columnError(column: string, problem: string): VolleyError {
   return new VolleyError("INVALID_DATA", `the column "${column}" ${problem}`);
 }
 
 export function wrongValue(row: Row, column: string, expected: string): VolleyError {
-  if (column in row) return columnError(column, `must contain ${expected}, but a row has ${show(row[column])}`);
-  return columnError(column, `is missing (undefined) in a row with the columns ${show(Object.keys(row))}`);
+  if (column in row) return columnError(column, `must contain ${expected}, but a row has ${showValue(row[column])}`);
+  return columnError(column, `is missing (undefined) in a row with the columns ${showValue(Object.keys(row))}`);
 }
 
 export function wrongSize(column: string, expected: number, actual: number): VolleyError {
@@ -33,7 +27,10 @@ export function wrongSize(column: string, expected: number, actual: number): Vol
 
 export function asRow(value: unknown): Row {
   if (typeof value === "object" && value !== null) return value as Row;
-  throw new VolleyError("INVALID_DATA", `a row must be an object with a property for each column, not ${show(value)}`);
+  throw new VolleyError(
+    "INVALID_DATA",
+    `a row must be an object with a property for each column, not ${showValue(value)}`,
+  );
 }
 
 /** Reads a column whose value may be null or undefined, but which must exist. */
@@ -100,7 +97,7 @@ function hasSparseFields(value: unknown): value is SparseVector {
 function checkFinite(column: string, values: ArrayLike<number>, indices?: Int32Array): void {
   for (let i = 0; i < values.length; i++) {
     if (Number.isFinite(values[i])) continue;
-    const found = `${show(values[i])} at index ${indices?.[i] ?? i}`;
+    const found = `${showValue(values[i])} at index ${indices?.[i] ?? i}`;
     throw columnError(column, `must contain vectors of finite numbers, but a row has ${found}`);
   }
 }
@@ -112,7 +109,10 @@ function checkSparse(column: string, { size, indices, values }: SparseVector): v
   for (const index of indices) {
     if (!Number.isInteger(index) || index <= previous || index >= size) {
       const rule = `indices must ascend and be below the size, ${size}`;
-      throw columnError(column, `has a sparse vector with the index ${show(index)} in ${show(indices)}; ${rule}`);
+      throw columnError(
+        column,
+        `has a sparse vector with the index ${showValue(index)} in ${showValue(indices)}; ${rule}`,
+      );
     }
     previous = index;
   }

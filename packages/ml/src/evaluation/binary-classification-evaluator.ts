@@ -5,6 +5,7 @@ import { elementAt, sizeOf, sum, type Vector } from "../data/vector.js";
 import { column, learnerColumns, parseParams } from "../model/schemas.js";
 import type { Column } from "../model/types.js";
 import { type Aggregator, aggregatePartitions, applyKernel, type Consumer, withArgs } from "../tasks/kernel.js";
+import { noRows } from "../tasks/run.js";
 import { createEvaluator, type Evaluator } from "./evaluator.js";
 
 /** The parameters of `binaryClassificationEvaluator`. */
@@ -46,7 +47,7 @@ export function binaryClassificationEvaluator<Label extends string = "label", Ra
     for (const counts of await aggregatePartitions(run, descending, classTotals, undefined).collect(run.action))
       starts.push(addClassCounts(starts.at(-1)!, counts));
     const totals = starts.at(-1)!;
-    if (sum(totals) === 0) throw run.noRows();
+    if (sum(totals) === 0) throw noRows(run);
     // Spark's results if only one class occurs.
     if (totals[1] === 0) return 0;
     if (totals[0] === 0) return 1;

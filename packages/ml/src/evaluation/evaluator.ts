@@ -1,5 +1,6 @@
 import type { ActionOptions, RDD } from "volley";
-import { Run } from "../tasks/run.js";
+import type { RddLike } from "volley/extend";
+import { type FitRun, startRun } from "../tasks/run.js";
 
 /** Computes a measure of quality from rows that have the columns `Input`. */
 export interface Evaluator<Input> {
@@ -15,17 +16,16 @@ export interface Evaluator<Input> {
    * @example await regressionEvaluator({ metricName: "r2" }).evaluate(model.transform(heldOut))
    * @see Spark's Evaluator.evaluate
    */
-  evaluate<Row extends Input>(rdd: RDD<Row>, options?: ActionOptions): Promise<number>;
+  evaluate<Row extends Input>(rows: RddLike<Row>, options?: ActionOptions): Promise<number>;
 }
 
 export function createEvaluator<Input>(
   name: string,
   isLargerBetter: boolean,
-  compute: (run: Run, rows: RDD<unknown>) => Promise<number>,
+  compute: (run: FitRun, rows: RDD<unknown>) => Promise<number>,
 ): Evaluator<Input> {
   return {
     isLargerBetter,
-    evaluate: (rows, options = {}) =>
-      Run.start(`${name}.evaluate`, rows, options, (run) => compute(run, rows as RDD<unknown>)),
+    evaluate: (rows, options = {}) => startRun(`${name}.evaluate`, rows, options, compute),
   };
 }

@@ -5,6 +5,7 @@ import { elementAt, sizeOf, sum, type Vector } from "../data/vector.js";
 import { column, learnerColumns, parseParams } from "../model/schemas.js";
 import type { Column } from "../model/types.js";
 import { type Aggregator, aggregate, increment, mergeCounts } from "../tasks/kernel.js";
+import { noRows } from "../tasks/run.js";
 import { createEvaluator, type Evaluator } from "./evaluator.js";
 
 /** A metric of `multiclassClassificationEvaluator`. F1, precision and recall are weighted by the sizes of the classes. */
@@ -61,7 +62,7 @@ export function multiclassClassificationEvaluator<
   return createEvaluator("multiclassClassificationEvaluator", metricName !== "logLoss", async (run, rows) => {
     const { actual, predicted, correct, logLoss } = await aggregate(run, rows, classOutcomes, settings);
     const count = sum(actual.values());
-    if (count === 0) throw run.noRows();
+    if (count === 0) throw noRows(run);
     if (metricName === "logLoss") return logLoss / count;
     // Classes without a correct prediction contribute 0 to every metric.
     const weighted = Array.from(correct, ([label, hits]) => {

@@ -5,6 +5,7 @@ import { learnerColumns, parseParams } from "../model/schemas.js";
 import type { Column } from "../model/types.js";
 import { type Aggregator, aggregate } from "../tasks/kernel.js";
 import { addValue, emptyMoments, type Moments, mergeMoments, toSummary } from "../tasks/moments.js";
+import { noRows } from "../tasks/run.js";
 import { createEvaluator, type Evaluator } from "./evaluator.js";
 
 /** The parameters of `regressionEvaluator`. */
@@ -35,7 +36,7 @@ export function regressionEvaluator<Label extends string = "label", Prediction e
   const settings = parseParams("regressionEvaluator", params, PARAMS);
   return createEvaluator("regressionEvaluator", settings.metricName === "r2", async (run, rows) => {
     const { count, squared, absolute, labels } = await aggregate(run, rows, errorSums, settings);
-    if (count === 0) throw run.noRows();
+    if (count === 0) throw noRows(run);
     const r2 = 1 - squared / (toSummary(labels, count).variance[0]! * (count - 1));
     return { rmse: Math.sqrt(squared / count), mse: squared / count, mae: absolute / count, r2 }[settings.metricName];
   });

@@ -7,6 +7,7 @@ import { createStage } from "../model/model.js";
 import { featureColumns, parseParams } from "../model/schemas.js";
 import type { Column, FeatureModel, FeatureParams, Stage } from "../model/types.js";
 import { increment, withArgs } from "../tasks/kernel.js";
+import { noRows } from "../tasks/run.js";
 
 /** The parameters of `countVectorizer`. */
 export interface CountVectorizerParams<In extends string, Out extends string> extends FeatureParams<In, Out> {
@@ -53,7 +54,7 @@ export function countVectorizer<In extends string, Out extends string>(
       .reduceByKey(addFrequencies)
       .filter(withArgs(occursIn, minDocuments))
       .takeOrdered(vocabSize, byOccurrences, run.action);
-    if (terms.length === 0 && (await rows.isEmpty(run.action))) throw run.noRows();
+    if (terms.length === 0 && (await rows.isEmpty(run.action))) throw noRows(run);
     return model({ ...settings, vocabulary: terms.map(([term]) => term) });
   });
 }

@@ -7,7 +7,7 @@ import { createStage } from "../model/model.js";
 import { featureColumns, parseParams } from "../model/schemas.js";
 import type { Column, Columns, FeatureParams, Model, Stage } from "../model/types.js";
 import { addNumbers, withArgs } from "../tasks/kernel.js";
-import type { Run } from "../tasks/run.js";
+import { type FitRun, noRows } from "../tasks/run.js";
 
 /** The parameters of `imputer`. */
 export interface ImputerParams<In extends string, Out extends string> extends FeatureParams<In, Out> {
@@ -42,7 +42,7 @@ export function imputer<In extends string, Out extends string>(
     const values = settings.strategy === "mean" ? known : run.persist(known);
     const { count, mean } = await values.stats(run.action);
     if (count === 0) {
-      if (await rows.isEmpty(run.action)) throw run.noRows();
+      if (await rows.isEmpty(run.action)) throw noRows(run);
       throw columnError(settings.inputCol, "is missing, null, undefined or NaN in every row");
     }
     if (settings.strategy === "mean") return model({ ...settings, surrogate: mean });
@@ -57,7 +57,7 @@ function knownValues(column: string, row: unknown): number[] {
   return value === null || value === undefined || Number.isNaN(value) ? [] : [readNumber(row, column)];
 }
 
-async function median(run: Run, values: RDD<number>, count: number): Promise<number> {
+async function median(run: FitRun, values: RDD<number>, count: number): Promise<number> {
   const ranked = values.sortBy(Number).zipWithIndex();
   const [middle] = await ranked.filter(withArgs(hasRank, Math.ceil(count / 2) - 1)).collect(run.action);
   return middle![0];
@@ -67,7 +67,7 @@ function hasRank(wanted: number, [, rank]: [number, number]): boolean {
   return rank === wanted;
 }
 
-async function mode(run: Run, values: RDD<number>): Promise<number> {
+async function mode(run: FitRun, values: RDD<number>): Promise<number> {
   const [value] = await values.map(countOnce).reduceByKey(addNumbers).min(byFrequency, run.action);
   return value;
 }

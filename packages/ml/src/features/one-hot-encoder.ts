@@ -7,6 +7,7 @@ import { createStage } from "../model/model.js";
 import { featureColumns, parseParams } from "../model/schemas.js";
 import type { Column, FeatureModel, FeatureParams, Stage } from "../model/types.js";
 import { type Aggregator, aggregate } from "../tasks/kernel.js";
+import { noRows } from "../tasks/run.js";
 
 /** The parameters of `oneHotEncoder`. */
 export interface OneHotEncoderParams<In extends string, Out extends string> extends FeatureParams<In, Out> {
@@ -38,7 +39,7 @@ export function oneHotEncoder<In extends string, Out extends string>(
   const settings = parseParams("oneHotEncoder", params, PARAMS);
   return createStage("oneHotEncoder", async (run, rows) => {
     const { categorySize } = await aggregate(run, rows, categoryRange, settings.inputCol);
-    if (categorySize === 0) throw run.noRows();
+    if (categorySize === 0) throw noRows(run);
     return model({ ...settings, categorySize });
   });
 }

@@ -1,6 +1,6 @@
-import { registerTaskCode } from "volley/extend";
+import { registerTaskCode, showValue } from "volley/extend";
 import { z } from "zod";
-import { asRow, columnError, compareIds, readPresent, show, wrongValue } from "../data/columns.js";
+import { asRow, columnError, compareIds, readPresent, wrongValue } from "../data/columns.js";
 import { defineModel } from "../model/kinds.js";
 import { createStage } from "../model/model.js";
 import { featureColumns, handleInvalid, parseParams } from "../model/schemas.js";
@@ -14,6 +14,7 @@ import type {
   Stage,
 } from "../model/types.js";
 import { type Aggregator, aggregate, increment, mergeCounts } from "../tasks/kernel.js";
+import { noRows } from "../tasks/run.js";
 
 /** The parameters of `stringIndexer`. */
 export interface StringIndexerParams<In extends string, Out extends string, H extends HandleInvalid>
@@ -43,7 +44,7 @@ export function stringIndexer<In extends string, Out extends string, H extends H
   const settings = parseParams("stringIndexer", params, PARAMS);
   return createStage("stringIndexer", async (run, rows) => {
     const counts = await aggregate(run, rows, categoryCounts, settings);
-    if (counts.size === 0) throw run.noRows();
+    if (counts.size === 0) throw noRows(run);
     const labels = [...counts.keys()].filter((label) => label !== undefined);
     labels.sort((a, b) => counts.get(b)! - counts.get(a)! || compareIds(a, b));
     return model({ ...settings, labels });
@@ -80,7 +81,7 @@ const model = defineModel(
         const index = indices.get(category);
         if (index === undefined && data.handleInvalid === "error") {
           const advice = 'set handleInvalid to "keep" or "skip" to allow it';
-          throw columnError(data.inputCol, `has the category ${show(category)}, which fit did not see; ${advice}`);
+          throw columnError(data.inputCol, `has the category ${showValue(category)}, which fit did not see; ${advice}`);
         }
         row[data.outputCol] = index ?? data.labels.length;
         return index !== undefined || data.handleInvalid === "keep";

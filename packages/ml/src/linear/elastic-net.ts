@@ -8,7 +8,7 @@ import { z } from "zod";
 import { type Evaluation, minimize } from "../math/minimize.js";
 import { fraction, learnerColumns } from "../model/schemas.js";
 import type { LearnerParams } from "../model/types.js";
-import type { Run } from "../tasks/run.js";
+import type { FitRun } from "../tasks/run.js";
 
 /** The parameters that linear and logistic regression share. */
 export interface LinearParams<Features extends string, Label extends string, Prediction extends string>
@@ -56,7 +56,11 @@ export interface LinearProblem {
 const HISTORY_SIZE = 10;
 
 /** Returns the weights of the raw features that minimize the loss plus the penalty. Constant features get 0. */
-export async function fitElasticNet(run: Run, settings: LinearSettings, problem: LinearProblem): Promise<Float64Array> {
+export async function fitElasticNet(
+  run: FitRun,
+  settings: LinearSettings,
+  problem: LinearProblem,
+): Promise<Float64Array> {
   const { regParam, elasticNetParam, fitIntercept, standardization } = settings;
   const { std, intercepts, outputScale = 1, historySize = HISTORY_SIZE } = problem;
   const scaling = new Scaling(problem, fitIntercept, outputScale);
@@ -89,7 +93,7 @@ export async function fitElasticNet(run: Run, settings: LinearSettings, problem:
     maxIter: settings.maxIter,
     tol: settings.tol,
     historySize,
-    onIteration: (iteration, loss) => run.report(iteration, loss * outputScale ** 2),
+    onIteration: (iteration, loss) => run.report({ iteration, loss: loss * outputScale ** 2 }),
   });
   return scaling.toRawWeights(solution);
 }

@@ -7,7 +7,7 @@ import { regressorStep } from "../model/predictions.js";
 import { learnerColumns, numbers, parseParams } from "../model/schemas.js";
 import type { Learner, Regressor } from "../model/types.js";
 import { cacheDataset, type Dataset } from "../tasks/dataset.js";
-import type { Run } from "../tasks/run.js";
+import type { FitRun } from "../tasks/run.js";
 import { scatterMatrix } from "../tasks/scatter-matrix.js";
 import { fitElasticNet, LINEAR_PARAMS, type LinearParams, type LinearSettings } from "./elastic-net.js";
 import { meanLoss } from "./losses.js";
@@ -48,7 +48,7 @@ export function linearRegression<
   });
 }
 
-async function fitWeights(run: Run, dataset: Dataset, settings: LinearSettings): Promise<number[]> {
+async function fitWeights(run: FitRun, dataset: Dataset, settings: LinearSettings): Promise<number[]> {
   const { count, size, features, label } = dataset;
   if (label.std === 0 && (settings.fitIntercept || label.mean === 0)) return [...zeros(size), label.mean];
   const correction = size <= MAX_FEATURES_FOR_POPULATION_STD ? Math.sqrt((count - 1) / count) : 1;
@@ -69,7 +69,7 @@ async function fitWeights(run: Run, dataset: Dataset, settings: LinearSettings):
 }
 
 /** Returns a function that computes the loss without the rows: the error's variance plus its squared mean, halved. */
-async function lossFromScatterMatrix(run: Run, dataset: Dataset): Promise<(weights: Float64Array) => Evaluation> {
+async function lossFromScatterMatrix(run: FitRun, dataset: Dataset): Promise<(weights: Float64Array) => Evaluation> {
   const { count, size } = dataset;
   const means = [...dataset.features.mean, dataset.label.mean];
   const scatter = await scatterMatrix(run, dataset, means);

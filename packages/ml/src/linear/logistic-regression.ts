@@ -8,7 +8,7 @@ import { classifierStep } from "../model/predictions.js";
 import { fraction, learnerColumns, matrix, numbers, parseParams } from "../model/schemas.js";
 import type { Classifier, Learner } from "../model/types.js";
 import { cacheDataset, type Dataset } from "../tasks/dataset.js";
-import type { Run } from "../tasks/run.js";
+import type { FitRun } from "../tasks/run.js";
 import { fitElasticNet, LINEAR_PARAMS, type LinearParams, type LinearSettings } from "./elastic-net.js";
 import { meanLoss } from "./losses.js";
 
@@ -69,7 +69,7 @@ export function logisticRegression<
   });
 }
 
-async function fitBinomial(run: Run, dataset: Dataset, settings: LinearSettings): Promise<number[][]> {
+async function fitBinomial(run: FitRun, dataset: Dataset, settings: LinearSettings): Promise<number[][]> {
   const [negatives = 0, positives = 0] = dataset.classCounts;
   const logOdds = Math.log(positives / negatives);
   if (settings.fitIntercept && !Number.isFinite(logOdds)) return [[...zeros(dataset.size), logOdds]];
@@ -77,7 +77,7 @@ async function fitBinomial(run: Run, dataset: Dataset, settings: LinearSettings)
   return toRows(await fitElasticNet(run, settings, { ...dataset.features, evaluate, intercepts: [logOdds] }), 1);
 }
 
-async function fitMultinomial(run: Run, dataset: Dataset, settings: LinearSettings): Promise<number[][]> {
+async function fitMultinomial(run: FitRun, dataset: Dataset, settings: LinearSettings): Promise<number[][]> {
   const { count, size } = dataset;
   const counts = dataset.classCounts.length > 1 ? dataset.classCounts : [count, 0];
   if (settings.fitIntercept && counts.includes(count))

@@ -6,7 +6,7 @@ import { addInto } from "../data/vector.js";
 import type { Evaluation } from "../math/minimize.js";
 import type { Dataset } from "../tasks/dataset.js";
 import { type Aggregator, aggregate } from "../tasks/kernel.js";
-import type { Run } from "../tasks/run.js";
+import type { FitRun } from "../tasks/run.js";
 
 /** Returns the loss of one row, and replaces each output by the derivative of the loss with respect to it. */
 type Loss = (outputs: Float64Array, label: number) => number;
@@ -40,7 +40,7 @@ interface Args {
   readonly weights: Float64Array;
 }
 
-export async function meanLoss(run: Run, { blocks, count }: Dataset, args: Args): Promise<Evaluation> {
+export async function meanLoss(run: FitRun, { blocks, count }: Dataset, args: Args): Promise<Evaluation> {
   const means = (await aggregate(run, blocks, lossSums, args)).map((total) => total / count);
   return { loss: means.at(-1)!, gradient: means.subarray(0, -1) };
 }

@@ -7,8 +7,7 @@ import { lstat, mkdir, mkdtemp, rename, rm, writeFile } from "node:fs/promises";
 import { basename, dirname, join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { type RDD, type VolleyContext, VolleyError } from "volley";
-import { registerTaskCode } from "volley/extend";
-import { show } from "../data/columns.js";
+import { registerTaskCode, showValue } from "volley/extend";
 import { withArgs } from "../tasks/kernel.js";
 import { decodeModel, encodeModel } from "./format.js";
 import type { ModelData } from "./kinds.js";
@@ -17,7 +16,7 @@ import type { ModelData } from "./kinds.js";
 export async function writeModel(data: ModelData, path: string | URL, context?: VolleyContext): Promise<void> {
   const target: unknown = path instanceof URL ? path.href : path;
   if (typeof target !== "string" || target === "")
-    throw new VolleyError("INVALID_ARGUMENT", `save takes the path of a directory, not ${show(path)}`);
+    throw new VolleyError("INVALID_ARGUMENT", `save takes the path of a directory, not ${showValue(path)}`);
   const rdds: RDD<unknown>[] = [];
   const header = JSON.stringify(encodeModel(data, rdds));
   const isRemote = /^(?!file:)[a-z][a-z0-9+.-]+:\/\//i.test(target);
@@ -26,7 +25,7 @@ export async function writeModel(data: ModelData, path: string | URL, context?: 
 
   const vc = rdds[0]?.context ?? context;
   if (vc === undefined)
-    throw new VolleyError("INVALID_ARGUMENT", `a model without a context needs a local path, not ${show(target)}`);
+    throw new VolleyError("INVALID_ARGUMENT", `a model without a context needs a local path, not ${showValue(target)}`);
   const rows = rdds.map((rdd, index) => rdd.map(withArgs(formatSavedRow, index)));
   await vc.union([vc.parallelize([header], 1), ...rows]).saveAsTextFile(target);
 }

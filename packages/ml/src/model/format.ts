@@ -5,7 +5,7 @@
  */
 
 import { RDD, VolleyError } from "volley";
-import { show } from "../data/columns.js";
+import { showValue } from "volley/extend";
 import { damagedModel, type ModelData, parseModelData } from "./kinds.js";
 import type { ModelJSON } from "./types.js";
 
@@ -30,9 +30,9 @@ export function encodeModel(data: ModelData, rdds: RDD<unknown>[] = []): ModelJS
 /** Validates and deserializes a model or its JSON text. `openRdd` returns an RDD that was saved with it. */
 export function decodeModel(json: unknown, openRdd?: (index: number) => RDD<unknown>): ModelData {
   const { format, version, model } = Object(typeof json === "string" ? parseText(json) : json) as ModelJSON;
-  if (format !== FORMAT) throw damagedModel(`expected the result of toJSON() or save(), not ${show(json)}`);
+  if (format !== FORMAT) throw damagedModel(`expected the result of toJSON() or save(), not ${showValue(json)}`);
   if (version !== VERSION) {
-    const problem = `the model has format version ${show(version)}, but this release of Volley reads version ${VERSION}`;
+    const problem = `the model has format version ${showValue(version)}, but this release of Volley reads version ${VERSION}`;
     throw new VolleyError("INVALID_DATA", `${problem}; load it with the release that saved it, or fit it again`);
   }
   const decode = (value: unknown): unknown => {
@@ -51,7 +51,7 @@ function parseText(text: string): unknown {
   try {
     return JSON.parse(text);
   } catch (error) {
-    throw damagedModel(`${show(text)} is not JSON (${(error as Error).message})`);
+    throw damagedModel(`${showValue(text)} is not JSON (${(error as Error).message})`);
   }
 }
 
@@ -59,7 +59,7 @@ function parseRegExp(parts: [source: string, flags: string]): RegExp {
   try {
     return new RegExp(...parts);
   } catch (error) {
-    throw damagedModel(`${show(parts)} is not a regular expression (${(error as Error).message})`);
+    throw damagedModel(`${showValue(parts)} is not a regular expression (${(error as Error).message})`);
   }
 }
 

@@ -1,8 +1,9 @@
 /** The table of the kinds of model. A model is plain data, and its kind defines what the data means. */
 
 import { type RDD, VolleyError } from "volley";
+import { showValue } from "volley/extend";
 import { z } from "zod";
-import { type Row, show } from "../data/columns.js";
+import type { Row } from "../data/columns.js";
 
 /** The data of a model. The optional properties have the same meaning in every kind that has them. */
 export interface ModelData {
@@ -57,7 +58,7 @@ export function leavesOf(data: ModelData): ModelData[] {
 export function parseModelData(value: unknown): ModelData {
   const { kind } = Object(value) as ModelData;
   const definition = kinds.get(kind);
-  if (definition === undefined) throw damagedModel(`${show(kind)} is not a kind of model`);
+  if (definition === undefined) throw damagedModel(`${showValue(kind)} is not a kind of model`);
   const result = definition.schema.safeParse(value);
   if (!result.success) {
     const { path, message } = result.error.issues[0]!;

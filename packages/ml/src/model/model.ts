@@ -1,9 +1,8 @@
 /** The objects that users hold: models, and stages that fit them. Their public types are in `types.ts`. */
 
 import { type RDD, type VolleyContext, VolleyError } from "volley";
-import { registerTaskCode } from "volley/extend";
-import { show } from "../data/columns.js";
-import { type FitOptions, Run, requireRdd } from "../tasks/run.js";
+import { type RddLike, registerTaskCode, requireRdd, showValue } from "volley/extend";
+import { type FitOptions, type FitRun, startRun } from "../tasks/run.js";
 import { readModel, writeModel } from "./directory.js";
 import { decodeModel, encodeModel } from "./format.js";
 import { kindOf, type ModelData } from "./kinds.js";
@@ -21,12 +20,12 @@ class FittedModel {
     Object.assign(this, data, kindOf(data).fields?.(data));
   }
 
-  fit(rows: RDD<unknown>, options: FitOptions = {}): Promise<this> {
-    return Run.start(`${this.modelData.kind}.fit`, rows, options, async () => this);
+  fit(rows: RddLike<unknown>, options: FitOptions = {}): Promise<this> {
+    return startRun(`${this.modelData.kind}.fit`, rows, options, async () => this);
   }
 
   transform(rows: RDD<unknown>): RDD<unknown> {
-    requireRdd("transform", rows);
+    requireRdd(rows, "transform");
     return transformRows(this.modelData, rows);
   }
 
@@ -53,17 +52,20 @@ export function createModel<M>(data: ModelData, context?: VolleyContext): M {
 }
 
 /** Returns a stage whose `fit` calls `train`. The caller's return type supplies `S`. */
-export function createStage<S>(name: string, train: (run: Run, rows: RDD<unknown>) => Promise<ModelData>): S {
-  const fit = (rows: RDD<unknown>, options: FitOptions = {}) =>
-    Run.start(`${name}.fit`, rows, options, async (run) => createModel(await train(run, rows), rows.context));
+export function createStage<S>(name: string, train: (run: FitRun, rows: RDD<unknown>) => Promise<ModelData>): S {
+  const fit = (input: RddLike<unknown>, options: FitOptions = {}) =>
+    startRun(`${name}.fit`, input, options, async (run, rows) => createModel(await train(run, rows), rows.context));
   return { fit } as S;
 }
 
 /** Fits a stage of a pipeline or a cross-validation. */
-export async function fitPart(run: Run, stage: unknown, rows: RDD<unknown>): Promise<ModelData> {
-  const model = await (stage as Pick<FittedModel, "fit">).fit(rows, run.options);
+export async function fitPart(run: FitRun, stage: unknown, rows: RDD<unknown>): Promise<ModelData> {
+  const model = await (stage as Pick<FittedModel, "fit">).fit(rows, { ...run.action, onIteration: run.onProgress });
   if (model instanceof FittedModel) return model.modelData;
-  throw new VolleyError("INVALID_ARGUMENT", `${run.name}: a stage returned ${show(model)}, not a model of volley/ml`);
+  throw new VolleyError(
+    "INVALID_ARGUMENT",
+    `${run.name}: a stage returned ${showValue(model)}, not a model of volley/ml`,
+  );
 }
 
 export function isStage(value: unknown): boolean {
@@ -95,7 +97,7 @@ export function modelFromJSON<M = LoadedModel>(json: unknown): NoInfer<M> {
  */
 export async function loadModel<M = LoadedModel>(context: VolleyContext, path: string | URL): Promise<NoInfer<M>> {
   if (typeof Object(context).textFile !== "function")
-    throw new VolleyError("INVALID_ARGUMENT", `loadModel takes a VolleyContext and a path, not ${show(context)}`);
+    throw new VolleyError("INVALID_ARGUMENT", `loadModel takes a VolleyContext and a path, not ${showValue(context)}`);
   return createModel<M>(await readModel(context, path), context);
 }
 

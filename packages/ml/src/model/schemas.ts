@@ -1,8 +1,8 @@
 /** Schemas that the parameters of stages and the data of models share, and the validation of parameters. */
 
 import { VolleyError } from "volley";
+import { showValue } from "volley/extend";
 import { z } from "zod";
-import { show } from "../data/columns.js";
 import type { ModelData } from "./kinds.js";
 
 export const column = z
@@ -51,11 +51,11 @@ export function parseParams<Shape extends z.ZodRawShape>(
   if (unknown !== undefined)
     throw invalidOption(stage, `unknown parameter "${unknown.keys[0]}"; use ${Object.keys(shape).join(", ")}`);
   const { path, message } = result.error.issues[0]!;
-  if (path.length === 0) throw invalidOption(stage, `expected an object of parameters, not ${show(params)}`);
+  if (path.length === 0) throw invalidOption(stage, `expected an object of parameters, not ${showValue(params)}`);
   const name = String(path[0]);
   const value = (given as Record<string, unknown>)[name];
   if (value === undefined) throw invalidOption(stage, `the parameter ${name} is required`);
-  throw invalidOption(stage, `${name} cannot be ${show(value)} (${message})`);
+  throw invalidOption(stage, `${name} cannot be ${showValue(value)} (${message})`);
 }
 
 export function invalidOption(stage: string, problem: string): VolleyError {

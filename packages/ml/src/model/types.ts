@@ -1,6 +1,7 @@
 /** The public types of stages and models, through which the compiler checks columns. */
 
 import type { RDD } from "volley";
+import type { RddLike } from "volley/extend";
 import type { Vector } from "../data/vector.js";
 import type { FitOptions } from "../tasks/run.js";
 
@@ -51,7 +52,7 @@ export interface Stage<Input, M> {
   /** Carries the types for the compiler. The property does not exist at run time. */
   readonly stageTypes?: { readonly input: Input; readonly model: M };
   /**
-   * Trains on executors and resolves with the model. Nothing stays persisted, even after a failure.
+   * Trains on an RDD or a DataFrame, on the executors, and resolves with the model. Nothing stays persisted, even after a failure.
    *
    * @throws INVALID_DATA, with the column and the value, if a row is invalid
    * @throws EMPTY_COLLECTION if there are no rows
@@ -59,7 +60,7 @@ export interface Stage<Input, M> {
    * @example const model = await kMeans({ k: 3 }).fit(points, { onIteration: ({ loss }) => console.log(loss) })
    * @see Spark's Estimator.fit
    */
-  fit<Row extends Input>(rdd: RDD<Row>, options?: FitOptions): Promise<M>;
+  fit<Row extends Input>(rows: RddLike<Row>, options?: FitOptions): Promise<M>;
 }
 
 /** A model that may keep its data in RDDs, and then cannot become a function. */
@@ -69,9 +70,9 @@ export interface DistributedModel<C extends ModelColumns = ModelColumns> {
   /** Carries the types for the compiler. The property does not exist at run time. */
   readonly stageTypes?: { readonly input: C["input"]; readonly model: unknown };
   /** Resolves with this model, so that a fitted model can be a stage of a pipeline. */
-  fit<Row extends C["input"]>(rdd: RDD<Row>, options?: FitOptions): Promise<this>;
+  fit<Row extends C["input"]>(rows: RddLike<Row>, options?: FitOptions): Promise<this>;
   /**
-   * Lazily adds the model's columns to each row.
+   * Lazily adds the model's columns to each row. For a DataFrame, pass `await df.rdd()`.
    *
    * @throws INVALID_DATA from the action, with the column and the value, if a row is invalid
    * @example await model.transform(rows).collect()

@@ -1,4 +1,4 @@
-import type { RDD } from "volley";
+import type { RddLike } from "volley/extend";
 import { z } from "zod";
 import { defineModel } from "../model/kinds.js";
 import { createStage } from "../model/model.js";
@@ -47,7 +47,7 @@ export interface FpGrowthStage<Items extends string, Prediction extends string>
   extends Pick<Stage<Column<Items, readonly Item[]>, FpGrowthModel<Items, Prediction>>, "stageTypes"> {
   /** Works like `Stage.fit`. The model's items have the type of those in the rows. */
   fit<Row extends Column<Items, readonly Item[]>>(
-    rdd: RDD<Row>,
+    rows: RddLike<Row>,
     options?: FitOptions,
   ): Promise<FpGrowthModel<Items, Prediction, ValueOfColumn<Row, Items, readonly Item[]>[number]>>;
 }

@@ -1,10 +1,10 @@
 /** Parallel FP-growth (Li et al., 2008). Items are ranked by frequency and divided into groups, one per task. */
 
 import type { RDD } from "volley";
-import { compareKeys, registerTaskCode, shuffleBlocks } from "volley/extend";
-import { asRow, columnError, compareIds, show, wrongValue } from "../data/columns.js";
+import { compareKeys, registerTaskCode, showValue, shuffleBlocks } from "volley/extend";
+import { asRow, columnError, compareIds, wrongValue } from "../data/columns.js";
 import { addNumbers, applyKernel, withArgs } from "../tasks/kernel.js";
-import type { Run } from "../tasks/run.js";
+import { type FitRun, noRows } from "../tasks/run.js";
 import { mineGroup, mineInRounds, sendPrefixes } from "./item-groups.js";
 
 /** An item of a transaction. */
@@ -30,14 +30,14 @@ export function readItems(row: unknown, column: string): Item[] {
 
 /** Returns the number of rows, and the frequent itemsets: the smallest first, and then the most frequent. */
 export async function findFrequentItemsets(
-  run: Run,
+  run: FitRun,
   rows: RDD<unknown>,
   itemsCol: string,
   minSupport: number,
 ): Promise<{ rowCount: number; itemsets: FrequentItemset[] }> {
   const transactions = run.persist(rows.map(withArgs(readTransaction, itemsCol)));
   const rowCount = await transactions.count(run.action);
-  if (rowCount === 0) throw run.noRows();
+  if (rowCount === 0) throw noRows(run);
   const minCount = Math.max(Math.ceil(minSupport * rowCount), 1);
   const counts = await transactions
     .flatMap(countItemsOnce)
@@ -65,7 +65,7 @@ function readTransaction(column: string, row: unknown): Item[] {
   const repeated = items.find((item, index) => items.indexOf(item) !== index);
   throw columnError(
     column,
-    `must not repeat an item within a row, but ${show(repeated)} is repeated in ${show(items)}`,
+    `must not repeat an item within a row, but ${showValue(repeated)} is repeated in ${showValue(items)}`,
   );
 }
 

@@ -1,5 +1,5 @@
 import { RDD } from "volley";
-import { registerTaskCode } from "volley/extend";
+import { type RddLike, registerTaskCode } from "volley/extend";
 import { z } from "zod";
 import { asRow, type Id, type Row, readId } from "../data/columns.js";
 import { dot } from "../data/vector.js";
@@ -62,7 +62,7 @@ export interface AlsStage<User extends string, Item extends string, Rating exten
   > {
   /** Works like `Stage.fit`. The model's ids have the types of those in the rows. */
   fit<R extends Column<User | Item, Id> & Column<Rating, number>>(
-    rdd: RDD<R>,
+    rows: RddLike<R>,
     options?: FitOptions,
   ): Promise<AlsModel<User, Item, Prediction, ValueOfColumn<R, User, Id>, ValueOfColumn<R, Item, Id>>>;
 }

@@ -7,7 +7,7 @@ import { addInto } from "../data/vector.js";
 import { innerProduct } from "../math/functions.js";
 import { createRandom, drawGaussian } from "../math/random.js";
 import { type Aggregator, aggregate, applyKernel, type Consumer, withArgs } from "../tasks/kernel.js";
-import type { Run } from "../tasks/run.js";
+import type { FitRun } from "../tasks/run.js";
 import { addOuterProduct, type FactorBlock, type SolverSettings, solveBlock } from "./least-squares.js";
 import type { RatingBlock, Ratings } from "./rating-blocks.js";
 
@@ -41,7 +41,7 @@ interface Side extends Totals {
 const ITERATIONS_PER_CHECKPOINT = 10;
 
 export async function factorize(
-  run: Run,
+  run: FitRun,
   { byUser, byItem, count, numPartitions }: Ratings,
   settings: Settings,
 ): Promise<{ userFactors: RDD<Factor>; itemFactors: RDD<Factor> }> {
@@ -65,7 +65,7 @@ export async function factorize(
     if (iteration % ITERATIONS_PER_CHECKPOINT === 0 && byUser.context.getCheckpointDir() !== undefined)
       userFactors.checkpoint();
     users = await compute(byUser, userFactors);
-    await run.report(iteration, (users.error + users.penalty + items.penalty) / count);
+    await run.report({ iteration, loss: (users.error + users.penalty + items.penalty) / count });
   }
 
   // The model reads its factors from the output of a last shuffle. Unlike a cache, that is released automatically when

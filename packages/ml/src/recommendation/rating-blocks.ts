@@ -8,7 +8,7 @@ import type { RDD } from "volley";
 import { partitionOfKey, registerTaskCode, shuffleBlocks } from "volley/extend";
 import { compareIds, type Id, readId, readNumber } from "../data/columns.js";
 import { type Aggregator, aggregate, applyKernel, type Consumer, inChunks } from "../tasks/kernel.js";
-import type { Run } from "../tasks/run.js";
+import { type FitRun, noRows } from "../tasks/run.js";
 
 /** The ratings of one partition's ids, in compressed sparse rows. */
 export interface RatingBlock {
@@ -49,10 +49,10 @@ const RATINGS_PER_CHUNK = 16_384;
 const RATINGS_PER_PARTITION = 200_000;
 
 /** Returns both layouts, which are persisted until the run ends. */
-export async function layOutRatings(run: Run, rows: RDD<unknown>, columns: RatingColumns): Promise<Ratings> {
+export async function layOutRatings(run: FitRun, rows: RDD<unknown>, columns: RatingColumns): Promise<Ratings> {
   const chunks = run.persist(applyKernel(run.name, rows, packRatings, columns));
   const { count } = await aggregate(run, chunks, ratingCount, undefined);
-  if (count === 0) throw run.noRows();
+  if (count === 0) throw noRows(run);
   const numPartitions = Math.max(rows.context.defaultParallelism, Math.ceil(count / RATINGS_PER_PARTITION));
   const groupBy = async (side: "user" | "item") => {
     const routed = applyKernel(run.name, chunks, routeRatings, { side, numPartitions });

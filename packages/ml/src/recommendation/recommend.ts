@@ -1,8 +1,8 @@
 /** The best matches of every user or item, found by comparing blocks of factors in pairs. */
 
 import { type RDD, TaskContext, VolleyError } from "volley";
-import { registerTaskCode } from "volley/extend";
-import { compareIds, type Id, show } from "../data/columns.js";
+import { registerTaskCode, showValue } from "volley/extend";
+import { compareIds, type Id } from "../data/columns.js";
 import { applyKernel, type Consumer, inChunks, withArgs } from "../tasks/kernel.js";
 import type { Factor } from "./factorize.js";
 
@@ -31,7 +31,7 @@ const FACTORS_PER_CHUNK = 4096;
 
 export function recommendForAll(name: string, own: RDD<Factor>, others: RDD<Factor>, n: number): RDD<Recommendations> {
   if (!Number.isSafeInteger(n) || n < 1)
-    throw new VolleyError("INVALID_ARGUMENT", `${name} takes a whole number of at least 1, not ${show(n)}`);
+    throw new VolleyError("INVALID_ARGUMENT", `${name} takes a whole number of at least 1, not ${showValue(n)}`);
   const pack = (factors: RDD<Factor>) => applyKernel(name, factors, packFactors, undefined);
   return pack(own)
     .cartesian(pack(others))

@@ -1,10 +1,11 @@
-import type { ActionOptions, RDD } from "volley";
+import type { ActionOptions } from "volley";
+import type { RddLike } from "volley/extend";
 import { z } from "zod";
 import type { Vector } from "../data/vector.js";
 import { column, parseParams } from "../model/schemas.js";
 import type { Column } from "../model/types.js";
 import { cacheDataset } from "../tasks/dataset.js";
-import { Run } from "../tasks/run.js";
+import { startRun } from "../tasks/run.js";
 import { requireFewFeatures, scatterMatrix } from "../tasks/scatter-matrix.js";
 import { rankFeatures } from "./ranks.js";
 
@@ -18,14 +19,14 @@ import { rankFeatures } from "./ranks.js";
  * @see Spark's Correlation.corr
  */
 export function correlation<Name extends string, Row extends Column<Name, Vector>>(
-  rdd: RDD<Row>,
+  rows: RddLike<Row>,
   col: Name,
   method: "pearson" | "spearman" = "pearson",
   options: ActionOptions = {},
 ): Promise<number[][]> {
-  return Run.start("correlation", rdd, options, async (run) => {
+  return startRun("correlation", rows, options, async (run, rdd) => {
     parseParams("correlation", { col, method }, { col: column, method: z.enum(["pearson", "spearman"]) });
-    let dataset = await cacheDataset(run, rdd as RDD<unknown>, { featuresCol: col });
+    let dataset = await cacheDataset(run, rdd, { featuresCol: col });
     requireFewFeatures(run, col, dataset);
     if (method === "spearman") dataset = await cacheDataset(run, rankFeatures(run, dataset), { featuresCol: "ranks" });
     const { mean, std } = dataset.features;

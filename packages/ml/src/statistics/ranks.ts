@@ -6,7 +6,7 @@ import { type Block, copyRow } from "../data/block.js";
 import { zeros } from "../data/vector.js";
 import type { Dataset } from "../tasks/dataset.js";
 import { applyKernel, type Consumer, withArgs } from "../tasks/kernel.js";
-import type { Run } from "../tasks/run.js";
+import type { FitRun } from "../tasks/run.js";
 
 type Cell = [key: [feature: number, value: number], rowId: number];
 type Rank = [feature: number, rank: number];
@@ -18,7 +18,7 @@ const ROWS_PER_PARTITION = 2 ** 33;
  * Returns the rows in any order. Ties get the mean of their ranks. The ranks of each feature continue from those of the
  * previous one, which does not change any correlation.
  */
-export function rankFeatures(run: Run, { blocks, size }: Dataset): RDD<{ ranks: number[] }> {
+export function rankFeatures(run: FitRun, { blocks, size }: Dataset): RDD<{ ranks: number[] }> {
   const sorted = blocks.flatMap(cellsOf).sortByKey().zipWithIndex();
   return applyKernel(run.name, sorted, averageTies, undefined).groupByKey().map(withArgs(toRankVector, size));
 }

@@ -1,10 +1,11 @@
-import type { ActionOptions, RDD } from "volley";
+import type { ActionOptions } from "volley";
+import type { RddLike } from "volley/extend";
 import type { Vector } from "../data/vector.js";
 import { column, parseParams } from "../model/schemas.js";
 import type { Column } from "../model/types.js";
 import { summarizeColumn } from "../tasks/dataset.js";
 import type { Summary } from "../tasks/moments.js";
-import { Run } from "../tasks/run.js";
+import { startRun } from "../tasks/run.js";
 
 /**
  * Computes the statistics of each feature of a vector column, in one pass.
@@ -15,12 +16,12 @@ import { Run } from "../tasks/run.js";
  * @see Spark's Summarizer
  */
 export function summarize<Name extends string, Row extends Column<Name, Vector>>(
-  rdd: RDD<Row>,
+  rows: RddLike<Row>,
   col: Name,
   options: ActionOptions = {},
 ): Promise<Summary> {
-  return Run.start("summarize", rdd, options, (run) => {
+  return startRun("summarize", rows, options, (run, rdd) => {
     parseParams("summarize", { col }, { col: column });
-    return summarizeColumn(run, rdd as RDD<unknown>, col);
+    return summarizeColumn(run, rdd, col);
   });
 }

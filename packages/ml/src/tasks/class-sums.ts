@@ -3,10 +3,10 @@ import { addRow, type Block } from "../data/block.js";
 import { addInto, toRows } from "../data/vector.js";
 import type { Dataset } from "./dataset.js";
 import { type Aggregator, aggregate } from "./kernel.js";
-import type { Run } from "./run.js";
+import type { FitRun } from "./run.js";
 
 /** Returns the sum of the feature vectors of each class. */
-export async function classSums(run: Run, { blocks, classCounts, size }: Dataset): Promise<number[][]> {
+export async function classSums(run: FitRun, { blocks, classCounts, size }: Dataset): Promise<number[][]> {
   return toRows(await aggregate(run, blocks, sumsByLabel, classCounts.length * size), classCounts.length);
 }
 

@@ -7,7 +7,7 @@ import { columnError, readIndex, readNumber, readVector, wrongSize } from "../da
 import { sizeOf } from "../data/vector.js";
 import { type Aggregator, aggregate, applyKernel, type Consumer, increment, mergeCounts } from "./kernel.js";
 import { addValue, emptyMoments, type Moments, mergeMoments, type Summary, toSummary } from "./moments.js";
-import type { Run } from "./run.js";
+import { type FitRun, noRows } from "./run.js";
 
 export interface DatasetColumns {
   readonly featuresCol: string;
@@ -38,22 +38,22 @@ interface Totals {
 }
 
 /** Prepares rows for several passes. The blocks are persisted until the run ends. */
-export function cacheDataset(run: Run, rows: RDD<unknown>, columns: DatasetColumns): Promise<Dataset> {
+export function cacheDataset(run: FitRun, rows: RDD<unknown>, columns: DatasetColumns): Promise<Dataset> {
   return describe(run, run.persist(pack(run, rows, columns)), columns);
 }
 
 /** Summarizes a vector column in one pass, without persisting anything. */
-export async function summarizeColumn(run: Run, rows: RDD<unknown>, featuresCol: string): Promise<Summary> {
+export async function summarizeColumn(run: FitRun, rows: RDD<unknown>, featuresCol: string): Promise<Summary> {
   return (await describe(run, pack(run, rows, { featuresCol }), { featuresCol })).features;
 }
 
-function pack(run: Run, rows: RDD<unknown>, columns: DatasetColumns): RDD<Block> {
+function pack(run: FitRun, rows: RDD<unknown>, columns: DatasetColumns): RDD<Block> {
   return applyKernel(run.name, rows, packRows, columns);
 }
 
-async function describe(run: Run, blocks: RDD<Block>, columns: DatasetColumns): Promise<Dataset> {
+async function describe(run: FitRun, blocks: RDD<Block>, columns: DatasetColumns): Promise<Dataset> {
   const totals = await aggregate(run, blocks, blockTotals, columns);
-  if (totals.features === undefined) throw run.noRows();
+  if (totals.features === undefined) throw noRows(run);
   const { count } = totals;
   const features = toSummary(totals.features, count);
   const labels = toSummary(totals.labels, count);

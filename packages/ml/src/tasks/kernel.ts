@@ -5,7 +5,7 @@
 
 import { type RDD, TaskContext } from "volley";
 import { type Batch, mapBatchesAsync, registerTaskCode } from "volley/extend";
-import type { Run } from "./run.js";
+import type { FitRun } from "./run.js";
 
 /** Consumes the items of one partition. Their typed arrays may be views of the cache, and must not be modified. */
 export interface Consumer<T, Result = never> {
@@ -75,7 +75,7 @@ async function* runKernel(
 
 /** Returns an RDD with the state of each partition. */
 export function aggregatePartitions<Args, T, State>(
-  run: Run,
+  run: FitRun,
   rdd: RDD<T>,
   aggregator: Aggregator<Args, T, State>,
   args: Args,
@@ -85,7 +85,7 @@ export function aggregatePartitions<Args, T, State>(
 
 /** Runs one job that aggregates the whole RDD. */
 export async function aggregate<Args, T, State>(
-  run: Run,
+  run: FitRun,
   rdd: RDD<T>,
   aggregator: Aggregator<Args, T, State>,
   args: Args,

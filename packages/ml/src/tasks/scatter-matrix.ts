@@ -6,7 +6,7 @@ import { columnError } from "../data/columns.js";
 import { addInto } from "../data/vector.js";
 import type { Dataset } from "./dataset.js";
 import { type Aggregator, aggregate } from "./kernel.js";
-import type { Run } from "./run.js";
+import type { FitRun } from "./run.js";
 
 /** The matrix has this many squared elements, and is held by the driver and by each task. */
 const MAX_FEATURES = 4096;
@@ -23,7 +23,7 @@ interface Sums {
  * Returns the sum over all rows of `(x - center)(x - center)^T`. If `center` has one element more than there are
  * features, the label is the last element of `x`.
  */
-export async function scatterMatrix(run: Run, dataset: Dataset, center: readonly number[]): Promise<number[][]> {
+export async function scatterMatrix(run: FitRun, dataset: Dataset, center: readonly number[]): Promise<number[][]> {
   const { products, sparseSum, sparseCount } = await aggregate(run, dataset.blocks, scatterSums, center);
   const element = (i: number, j: number) =>
     products[(i * (i + 1)) / 2 + j]! -
@@ -33,7 +33,7 @@ export async function scatterMatrix(run: Run, dataset: Dataset, center: readonly
   return center.map((_, i) => center.map((_, j) => element(Math.max(i, j), Math.min(i, j))));
 }
 
-export function requireFewFeatures(run: Run, column: string, { size }: Dataset): void {
+export function requireFewFeatures(run: FitRun, column: string, { size }: Dataset): void {
   if (size > MAX_FEATURES)
     throw columnError(column, `has vectors of size ${size}, but ${run.name} supports at most ${MAX_FEATURES} features`);
 }

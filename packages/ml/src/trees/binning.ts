@@ -6,7 +6,7 @@ import { type Block, type BlockLayout, forEachValue } from "../data/block.js";
 import { lowerBound, sum } from "../data/vector.js";
 import type { Dataset } from "../tasks/dataset.js";
 import { type Aggregator, aggregate, applyKernel, type Consumer } from "../tasks/kernel.js";
-import type { Run } from "../tasks/run.js";
+import type { FitRun } from "../tasks/run.js";
 import { addValues, chooseThresholds, emptySketch, mergeSketches, type ValueSketch } from "./value-sketch.js";
 
 /** A value is in bin `b` if it is above threshold `b - 1` and at most threshold `b`. */
@@ -31,7 +31,7 @@ const MAX_BUCKETS = 10_000;
 const MAX_TOTAL_BUCKETS = 1 << 19;
 
 /** Returns the binned rows, which are persisted until the run ends. */
-export async function binDataset(run: Run, dataset: Dataset, maxBins: number): Promise<BinnedDataset> {
+export async function binDataset(run: FitRun, dataset: Dataset, maxBins: number): Promise<BinnedDataset> {
   const { count, size } = dataset;
   const maxBuckets = Math.max(4 * maxBins, bucketsPerFeature(dataset.features.numNonZeros));
   const { sketches } = await aggregate(run, dataset.blocks, featureSketches, maxBuckets);

@@ -6,7 +6,7 @@ import { sum } from "../data/vector.js";
 import type { Step } from "../model/kinds.js";
 import { regressorStep } from "../model/predictions.js";
 import { cacheDataset } from "../tasks/dataset.js";
-import type { Run } from "../tasks/run.js";
+import type { FitRun } from "../tasks/run.js";
 import { binDataset } from "./binning.js";
 import { type EnsembleData, regressionCenter, type TreeSettings, toEnsemble } from "./ensemble.js";
 import { growTrees } from "./grow-trees.js";
@@ -20,7 +20,7 @@ interface ForestShape {
 }
 
 export async function fitForest(
-  run: Run,
+  run: FitRun,
   rows: RDD<unknown>,
   settings: TreeSettings,
   { numTrees, sampling, featuresPerNode }: ForestShape,
@@ -35,7 +35,7 @@ export async function fitForest(
     center: regressionCenter(dataset.label),
     featuresPerNode: featuresPerNode(dataset.size),
     sampling,
-    onLevel: (level, impurity) => run.report(level, impurity),
+    onLevel: (level, impurity) => run.report({ iteration: level, loss: impurity }),
   });
   // Every tree has the same share of the importances.
   return { ...settings, ...toEnsemble(grown, binned, ({ importances }) => 1 / sum(importances.values())) };

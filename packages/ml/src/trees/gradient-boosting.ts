@@ -9,7 +9,7 @@ import { numbers, parseParams } from "../model/schemas.js";
 import type { Learner } from "../model/types.js";
 import { cacheDataset } from "../tasks/dataset.js";
 import { aggregate, applyKernel } from "../tasks/kernel.js";
-import type { Run } from "../tasks/run.js";
+import type { FitRun } from "../tasks/run.js";
 import { binDataset } from "./binning.js";
 import {
   ENSEMBLE_DATA,
@@ -89,7 +89,7 @@ export function gbtRegressor<
   return createStage("gbtRegressor", async (run, rows) => regressor(await boost(run, rows, settings, "squared")));
 }
 
-async function boost(run: Run, rows: RDD<unknown>, settings: Settings, loss: Boosting["loss"]): Promise<Data> {
+async function boost(run: FitRun, rows: RDD<unknown>, settings: Settings, loss: Boosting["loss"]): Promise<Data> {
   const dataset = await cacheDataset(run, rows, { ...settings, maxClasses: loss === "logistic" ? 2 : undefined });
   const binned = await binDataset(run, dataset, settings.maxBins);
   const grown: GrownTree[] = [];
@@ -120,9 +120,9 @@ async function boost(run: Run, rows: RDD<unknown>, settings: Settings, loss: Boo
     grown.push(...(await growTrees(run, { ...binned, blocks }, growth)));
     treeWeights.push(id === 0 ? 1 : settings.stepSize);
     // The loss takes a pass of its own.
-    if (run.options.onIteration === undefined) continue;
+    if (run.onProgress === undefined) continue;
     const [total] = await aggregate(run, blocks, boostingLoss, treesFrom(cachedTrees));
-    await run.report(id + 1, total! / dataset.count);
+    await run.report({ iteration: id + 1, loss: total! / dataset.count });
   }
   return { ...settings, ...toEnsemble(grown, binned, () => 1), treeWeights };
 }

@@ -3,7 +3,7 @@
 import { sum } from "../data/vector.js";
 import { createRandom, drawSubset } from "../math/random.js";
 import { aggregate } from "../tasks/kernel.js";
-import type { Run } from "../tasks/run.js";
+import type { FitRun } from "../tasks/run.js";
 import type { BinnedDataset } from "./binning.js";
 import { GrowingTree, type GrownTree } from "./growing-tree.js";
 import {
@@ -45,7 +45,7 @@ interface Candidate extends OpenNode {
 /** The histograms of one job take at most 16 MiB in each task, unless a single node needs more. */
 const MAX_HISTOGRAM_LENGTH = 1 << 21;
 
-export async function growTrees(run: Run, data: BinnedDataset, growth: Growth): Promise<GrownTree[]> {
+export async function growTrees(run: FitRun, data: BinnedDataset, growth: Growth): Promise<GrownTree[]> {
   const trees = growth.treeIds.map((id) => new GrowingTree(id, growth.impurity));
   const layoutOf = layoutChooser(data, growth);
   let open: OpenNode[] = trees.map((tree) => ({ tree, node: 0 }));
@@ -90,7 +90,7 @@ function* groupByMemory(
 }
 
 /** Runs one job for the histograms of some nodes, splits them, and returns the children that may split again. */
-async function splitNodes(run: Run, data: BinnedDataset, growth: Growth, group: Candidate[]): Promise<OpenNode[]> {
+async function splitNodes(run: FitRun, data: BinnedDataset, growth: Growth, group: Candidate[]): Promise<OpenNode[]> {
   const { numClasses, center, sampling, boosting } = growth;
   const { blocks, zeroBins } = data;
   const layouts = group.map(({ layout }) => layout);

@@ -7,7 +7,7 @@ import { createStage } from "../model/model.js";
 import { classifierStep } from "../model/predictions.js";
 import { parseParams } from "../model/schemas.js";
 import type { Learner } from "../model/types.js";
-import type { Run } from "../tasks/run.js";
+import type { FitRun } from "../tasks/run.js";
 import {
   CLASSIFICATION_TREE_PARAMS,
   ENSEMBLE_DATA,
@@ -94,7 +94,7 @@ export function randomForestRegressor<
   return createStage("randomForestRegressor", async (run, rows) => regressor(await fit(run, rows, settings)));
 }
 
-function fit(run: Run, rows: RDD<unknown>, settings: ForestSettings): Promise<EnsembleData> {
+function fit(run: FitRun, rows: RDD<unknown>, settings: ForestSettings): Promise<EnsembleData> {
   return fitForest(run, rows, settings, {
     numTrees: settings.numTrees,
     sampling: { seed: settings.seed, rate: settings.subsamplingRate, withReplacement: true },

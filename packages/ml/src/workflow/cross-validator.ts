@@ -1,7 +1,7 @@
 import { type RDD, VolleyError } from "volley";
-import { registerTaskCode } from "volley/extend";
+import { registerTaskCode, showValue } from "volley/extend";
 import { z } from "zod";
-import { readIndex, show } from "../data/columns.js";
+import { readIndex } from "../data/columns.js";
 import { argMax, zeros } from "../data/vector.js";
 import type { Evaluator } from "../evaluation/evaluator.js";
 import { createRandom } from "../math/random.js";
@@ -11,7 +11,7 @@ import { transformRows } from "../model/row-function.js";
 import { column, invalidOption, nestedModels, numbers, parseParams, seed } from "../model/schemas.js";
 import type { AnyStage, Column, ColumnsOf, CompositeModel, InputOf, ModelOf, Stage } from "../model/types.js";
 import { applyKernel, type Consumer, withArgs } from "../tasks/kernel.js";
-import type { Run } from "../tasks/run.js";
+import { type FitRun, noRows } from "../tasks/run.js";
 
 /** The values to try for each parameter. */
 export type ParamGrid<Params> = { readonly [Name in keyof Params]: readonly Params[Name][] };
@@ -82,7 +82,7 @@ export function crossValidator<const Params extends object, S extends AnyStage, 
   const candidates = grid.map((combination) => {
     const stage = settings.estimator({ ...combination });
     if (isStage(stage)) return stage;
-    throw invalidOption("crossValidator", `estimator must return a stage, not ${show(stage)}`);
+    throw invalidOption("crossValidator", `estimator must return a stage, not ${showValue(stage)}`);
   });
   return createStage("crossValidator", async (run, rows) => {
     const avgMetrics = await crossValidate(run, rows, candidates, settings);
@@ -100,7 +100,7 @@ function combinations(grid: Record<string, unknown[]>): Record<string, unknown>[
 }
 
 async function crossValidate(
-  run: Run,
+  run: FitRun,
   rows: RDD<unknown>,
   candidates: readonly unknown[],
   { evaluator, numFolds, foldCol, seed }: Settings,
@@ -108,7 +108,7 @@ async function crossValidate(
   // Persisting the assignment keeps the folds disjoint even if the order of the rows is not reproducible.
   const assigned = run.persist(applyKernel(run.name, rows, assignFolds, { numFolds, foldCol, seed }));
   const sizes = await assigned.countByKey(run.action);
-  if (sizes.size === 0) throw run.noRows();
+  if (sizes.size === 0) throw noRows(run);
   if (sizes.size < numFolds) {
     const problem = `only ${sizes.size} of the ${numFolds} folds have rows; use fewer folds or more rows`;
     throw new VolleyError("EMPTY_COLLECTION", `${run.name}: ${problem}`);

@@ -1,5 +1,5 @@
 import { VolleyError } from "volley";
-import { show } from "../data/columns.js";
+import { showValue } from "volley/extend";
 import { defineModel, type ModelData } from "../model/kinds.js";
 import { createModel, createStage, fitPart, isStage } from "../model/model.js";
 import { transformRows } from "../model/row-function.js";
@@ -33,7 +33,7 @@ function pipelineOf(stages: readonly unknown[]): object {
     ...stage,
     add(next: unknown) {
       if (isStage(next)) return pipelineOf([...stages, next]);
-      throw new VolleyError("INVALID_ARGUMENT", `add takes a stage, such as kMeans({ k: 3 }), not ${show(next)}`);
+      throw new VolleyError("INVALID_ARGUMENT", `add takes a stage, such as kMeans({ k: 3 }), not ${showValue(next)}`);
     },
   };
 }

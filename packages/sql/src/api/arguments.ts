@@ -1,7 +1,8 @@
 /** Checks of the arguments that TypeScript cannot check in JavaScript programs. */
 
 import { VolleyError } from "volley";
-import { isRecord, showValue } from "../types/from-js.js";
+import { showValue } from "volley/extend";
+import { isRecord } from "../types/from-js.js";
 
 export function invalidArgument(method: string, expected: string, actual: unknown): VolleyError {
   return new VolleyError("INVALID_ARGUMENT", `${method} takes ${expected}, not ${showValue(actual)}`);

@@ -1,6 +1,6 @@
 import type * as Arrow from "apache-arrow";
 import { type ActionOptions, type RDD, StorageLevel, VolleyError } from "volley";
-import { CallSite, requireInteger, requireOptions, requirePeer, withCallSite } from "volley/extend";
+import { CallSite, checkOptions, requireInteger, requirePeer, withCallSite } from "volley/extend";
 import { quoteName } from "../base/sql-text.js";
 import type { BoundQuery } from "../execution/bound-query.js";
 import { Cache } from "../execution/cache.js";
@@ -366,7 +366,7 @@ export class DataFrame<T = Row> {
 
   /** Returns the number of rows. */
   async count(options: ActionOptions = {}): Promise<number> {
-    requireOptions(options, "count", ["signal"]);
+    checkOptions(options, "count", ["signal"]);
     const [row] = await this.agg(() => ({ count: count() })).#collect<{ count: number }>("count", options);
     return (row as { count: number }).count;
   }
@@ -430,7 +430,7 @@ export class DataFrame<T = Row> {
     use: (query: BoundQuery) => Promise<R>,
     isDryRun = false,
   ): Promise<R> {
-    requireOptions(options, method, ["signal"]);
+    checkOptions(options, method, ["signal"]);
     return this.session.run(this.node, { site: new CallSite(method), signal: options.signal, isDryRun }, use);
   }
 
@@ -548,7 +548,7 @@ function rowOptions(
   method: string,
 ): { bigints: boolean; signal: AbortSignal | undefined } {
   const options = given === undefined ? {} : given;
-  requireOptions(options, method, ["bigints", "signal"]);
+  checkOptions(options, method, ["bigints", "signal"]);
   const { bigints = false, signal } = options;
   if (typeof bigints !== "boolean") throw invalidArgument(method, "a boolean as bigints", bigints);
   return { bigints, signal };

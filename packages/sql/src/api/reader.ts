@@ -1,4 +1,4 @@
-import { CallSite, requireOptions } from "volley/extend";
+import { CallSite, checkOptions } from "volley/extend";
 import type { FileFormat } from "../sources/file-format.js";
 import { FileSource } from "../sources/file-table.js";
 import { PARQUET } from "../sources/parquet-format.js";
@@ -54,7 +54,7 @@ export class DataFrameReader {
   /** Reads one JSON object per line, and infers the types as DuckDB does. The type argument is not checked. */
   json<T = Row>(paths: Paths, options?: { readonly schema?: undefined }): DataFrame<T>;
   json(paths: Paths, options: { readonly schema?: Schema | undefined } = {}): DataFrame<unknown> {
-    requireOptions(options, "read.json", ["schema"]);
+    checkOptions(options, "read.json", ["schema"]);
     return this.#read(JSON_LINES, paths, options.schema);
   }
 
@@ -68,7 +68,7 @@ export class DataFrameReader {
   csv<T = Row>(paths: Paths, options?: CsvOptions & { readonly schema?: undefined }): DataFrame<T>;
   csv(paths: Paths, options: CsvOptions & { readonly schema?: Schema | undefined } = {}): DataFrame<unknown> {
     const method = "read.csv";
-    requireOptions(options, method, ["schema", "header", "sep", "quote", "escape", "nullValue"]);
+    checkOptions(options, method, ["schema", "header", "sep", "quote", "escape", "nullValue"]);
     const { header = true, sep = ",", quote = '"', nullValue = "" } = options;
     const dialect = { header, sep, quote, escape: options.escape ?? quote, nullValue };
     const isText = (value: unknown, min: number, max: number) =>

@@ -1,5 +1,5 @@
 import { RDD, VolleyContext, VolleyError } from "volley";
-import { CallSite, requireInteger, requireOptions } from "volley/extend";
+import { CallSite, checkOptions, requireInteger } from "volley/extend";
 import { Analyzer } from "../analysis/analyzer.js";
 import type { QueryNode } from "../execution/query-builder.js";
 import { resolveText } from "../execution/sql-text-query.js";
@@ -212,7 +212,7 @@ function requireParameter(value: unknown): unknown {
 
 function settingsOf(options: SqlOptions): SessionSettings {
   try {
-    requireOptions(options, "SqlSession.create", [
+    checkOptions(options, "SqlSession.create", [
       "maxPartitionBytes",
       "shufflePartitions",
       "autoBroadcastJoinThreshold",

@@ -1,4 +1,4 @@
-import { requireOptions } from "volley/extend";
+import { checkOptions } from "volley/extend";
 import { FunctionDefinition } from "../execution/user-function.js";
 import { invalidArgument, requireNames } from "./arguments.js";
 import { Column, type Operand, renderOperand } from "./column.js";
@@ -34,7 +34,7 @@ export function udf<const Args extends readonly string[], Returns extends string
   types: { readonly args: Args; readonly returns: Returns },
 ): Udf<Args, Returns> {
   if (typeof f !== "function") throw invalidArgument("udf", "a function", f);
-  requireOptions(types, "udf", ["args", "returns"]);
+  checkOptions(types, "udf", ["args", "returns"]);
   const { args, returns } = types;
   if (!Array.isArray(args)) throw invalidArgument("udf", "an array of type names as args", args);
   requireNames([...args, returns], "udf");

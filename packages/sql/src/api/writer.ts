@@ -1,5 +1,5 @@
 import type { SaveOptions } from "volley";
-import { CallSite, requireOptions } from "volley/extend";
+import { CallSite, checkOptions } from "volley/extend";
 import type { QueryNode } from "../execution/query-builder.js";
 import type { FileFormat } from "../task/outputs.js";
 import { requireNames } from "./arguments.js";
@@ -46,7 +46,7 @@ export class DataFrameWriter<T> {
 
   async #write(format: FileFormat, directory: string | URL, options: WriteOptions<T>): Promise<void> {
     const name = `write.${format}`;
-    requireOptions(options, name, ["partitionBy", "mode", "signal"]);
+    checkOptions(options, name, ["partitionBy", "mode", "signal"]);
     const { mode, signal } = options;
     const partitionBy = [options.partitionBy ?? []].flat() as unknown[];
     requireNames(partitionBy, name);

@@ -2,10 +2,10 @@
 
 import type { DuckDBValue } from "@duckdb/node-api";
 import { VolleyError } from "volley";
-import type { Batch } from "volley/extend";
+import { type Batch, showValue } from "volley/extend";
 import { duckdb, executionError } from "../base/duckdb.js";
 import { encode } from "../types/exchange-encoding.js";
-import { fromJs, isRecord, showValue } from "../types/from-js.js";
+import { fromJs, isRecord } from "../types/from-js.js";
 import { type TableColumn, transferType } from "../types/sql-type.js";
 import { KernelConnection } from "./kernel.js";
 import { copyToFiles } from "./outputs.js";

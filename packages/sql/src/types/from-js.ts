@@ -1,8 +1,9 @@
 /** Converts JavaScript values to DuckDB's. A value that does not fit its type is an error, never rounded or wrapped. */
 
-import { inspect, types } from "node:util";
+import { types } from "node:util";
 import type { DuckDBValue } from "@duckdb/node-api";
 import { VolleyError } from "volley";
+import { showValue } from "volley/extend";
 import { duckdb } from "../base/duckdb.js";
 import { childType, type SqlType, transferType } from "./sql-type.js";
 import { MS_PER_DAY } from "./to-js.js";
@@ -27,10 +28,6 @@ export function fromJs(type: SqlType, label: string): FromJs {
     if (converted !== undefined) return converted;
     throw new VolleyError("INVALID_DATA", `${label} must be of type ${type.sql}, but it is ${showValue(value)}`);
   };
-}
-
-export function showValue(value: unknown): string {
-  return inspect(value, { depth: 1, maxStringLength: 80, maxArrayLength: 5, breakLength: Number.POSITIVE_INFINITY });
 }
 
 export function isRecord(value: unknown): value is Record<string, unknown> {

@@ -2,7 +2,8 @@
 
 import { types } from "node:util";
 import { VolleyError } from "volley";
-import { isRecord, showValue } from "./from-js.js";
+import { showValue } from "volley/extend";
+import { isRecord } from "./from-js.js";
 import { type Field, listType, mapType, type SqlType, scalarType, structType } from "./sql-type.js";
 
 export interface InferOptions {

@@ -1,4 +1,5 @@
-import { describe, invalidArgument } from "./arguments.js";
+import { showValue } from "volley/extend";
+import { invalidArgument } from "./arguments.js";
 
 /** Milliseconds, or text such as "10 minutes" or "1 hour 30 minutes". The units range from millisecond to day. */
 export type Duration = number | string;
@@ -11,14 +12,14 @@ export function parseDuration(duration: Duration, name: string): number {
   const milliseconds = typeof duration === "string" ? parseText(duration.toLowerCase()) : duration;
   if (Number.isFinite(milliseconds) && milliseconds >= 0) return milliseconds;
   throw invalidArgument(
-    `${name}: ${describe(duration)} is not a duration. Pass milliseconds that are not negative, or text such as ` +
+    `${name}: ${showValue(duration)} is not a duration. Pass milliseconds that are not negative, or text such as ` +
       '"10 minutes" (milliseconds, seconds, minutes, hours or days)',
   );
 }
 
 export function parsePositiveDuration(duration: Duration, name: string): number {
   const milliseconds = parseDuration(duration, name);
-  if (milliseconds === 0) throw invalidArgument(`${name} must be longer than zero, not ${describe(duration)}`);
+  if (milliseconds === 0) throw invalidArgument(`${name} must be longer than zero, not ${showValue(duration)}`);
   return milliseconds;
 }
 

@@ -2,8 +2,8 @@
 
 import type * as Kafka from "@platformatic/kafka";
 import { VolleyError } from "volley";
-import { requirePeer } from "volley/extend";
-import { describe, invalidArgument } from "../core/arguments.js";
+import { requirePeer, showValue } from "volley/extend";
+import { invalidArgument } from "../core/arguments.js";
 
 export const READ_COMMITTED = 1;
 
@@ -16,7 +16,7 @@ export function parseList(list: string | readonly string[], name: string): strin
   const items: unknown = typeof list === "string" ? list.split(",").map((item) => item.trim()) : list;
   if (Array.isArray(items) && items.length > 0 && items.every((item) => typeof item === "string" && item !== ""))
     return [...new Set<string>(items)];
-  throw invalidArgument(`${name} must be a comma-separated string or an array of strings, not ${describe(list)}`);
+  throw invalidArgument(`${name} must be a comma-separated string or an array of strings, not ${showValue(list)}`);
 }
 
 /** The delays add up to about seven seconds, which outlasts the election of a partition's leader or a coordinator. */

@@ -1,4 +1,5 @@
-import { requireOptions, requireText } from "../core/arguments.js";
+import { checkOptions } from "volley/extend";
+import { requireText } from "../core/arguments.js";
 import type { Sink } from "../sinks/sink.js";
 import { parseList } from "./client.js";
 import { writePartition } from "./write-partition.js";
@@ -31,7 +32,7 @@ export interface KafkaMessage {
  * @example kafkaSink({ bootstrapServers: "localhost:9092", topic: "views", transactionalId: "view-counter" })
  */
 export function kafkaSink(options: KafkaSinkOptions): Sink<KafkaMessage> {
-  requireOptions(options, "kafkaSink", ["bootstrapServers", "topic", "transactionalId"]);
+  checkOptions(options, "kafkaSink", ["bootstrapServers", "topic", "transactionalId"]);
   const { topic, transactionalId } = options;
   const servers = parseList(options.bootstrapServers, "kafkaSink: bootstrapServers");
   requireText(topic, "kafkaSink: topic");

@@ -1,7 +1,7 @@
 import type { Consumer } from "@platformatic/kafka";
 import { VolleyError } from "volley";
-import { createSourceAsync } from "volley/extend";
-import { requireCount, requireOneOf, requireOptions } from "../core/arguments.js";
+import { checkOptions, createSourceAsync } from "volley/extend";
+import { requireCount, requireOneOf } from "../core/arguments.js";
 import type { Offset } from "../core/log-records.js";
 import { BuiltInSource, type ReaderContext, type SourceReader } from "../sources/source.js";
 import { createConsumer, parseList, READ_COMMITTED, request } from "./client.js";
@@ -44,12 +44,7 @@ class KafkaSource extends BuiltInSource<KafkaRecord> {
 
   constructor(options: KafkaSourceOptions) {
     super();
-    requireOptions(options, "kafkaSource", [
-      "bootstrapServers",
-      "subscribe",
-      "startingOffsets",
-      "maxOffsetsPerTrigger",
-    ]);
+    checkOptions(options, "kafkaSource", ["bootstrapServers", "subscribe", "startingOffsets", "maxOffsetsPerTrigger"]);
     const { bootstrapServers, subscribe, startingOffsets = "latest", maxOffsetsPerTrigger } = options;
     requireOneOf(startingOffsets, "kafkaSource: startingOffsets", Object.keys(POSITIONS));
     requireCount(maxOffsetsPerTrigger, "kafkaSource: maxOffsetsPerTrigger");

@@ -5,8 +5,7 @@
 
 import type { Consumer, Message, MessageToProduce, Producer } from "@platformatic/kafka";
 import { type PartitionRows, type TaskContext, VolleyError } from "volley";
-import { registerTaskCode } from "volley/extend";
-import { describe } from "../core/arguments.js";
+import { registerTaskCode, showValue } from "volley/extend";
 import { clientOptions, createConsumer, loadKafka, request } from "./client.js";
 
 export interface BatchTarget {
@@ -122,7 +121,7 @@ function* groupMessages(topic: string, rows: Iterable<unknown>): Generator<Messa
 function toMessage(topic: string, row: unknown): MessageToProduce {
   const { key, value } = Object(row) as { key?: unknown; value?: unknown };
   if (value === undefined)
-    throw new VolleyError("INVALID_DATA", `kafkaSink takes rows { key?, value }, but ${describe(row)} has no value`);
+    throw new VolleyError("INVALID_DATA", `kafkaSink takes rows { key?, value }, but ${showValue(row)} has no value`);
   const message: MessageToProduce = { topic };
   if (key !== undefined && key !== null) message.key = toBytes(key, "key");
   if (value !== null) message.value = toBytes(value, "value");
@@ -134,7 +133,7 @@ function toBytes(field: unknown, name: string): Buffer {
   if (field instanceof Uint8Array) return Buffer.from(field.buffer, field.byteOffset, field.length);
   throw new VolleyError(
     "INVALID_DATA",
-    `kafkaSink: a row's ${name} must be a string, bytes or null, not ${describe(field)}. Convert it with JSON.stringify`,
+    `kafkaSink: a row's ${name} must be a string, bytes or null, not ${showValue(field)}. Convert it with JSON.stringify`,
   );
 }
 

@@ -1,8 +1,7 @@
 /** Event time. In a stream that has it, each row is represented as the pair `[time, row]`. */
 
 import { type RDD, VolleyError } from "volley";
-import { registerTaskCode, userFunctionError } from "volley/extend";
-import { describe } from "../core/arguments.js";
+import { registerTaskCode, showValue, userFunctionError } from "volley/extend";
 import { type Meter, report } from "../state/meters.js";
 import type { ShuffleTools } from "./stateful-operator.js";
 
@@ -37,7 +36,7 @@ function eventTimeOf(eventTime: RowFunction, row: unknown): number {
   if (!Number.isNaN(time)) return time;
   throw new VolleyError(
     "INVALID_DATA",
-    `the function given to withWatermark returned ${describe(result)}, which is not an event time. ` +
+    `the function given to withWatermark returned ${showValue(result)}, which is not an event time. ` +
       "Return epoch milliseconds or a valid Date, or filter out such rows first",
   );
 }

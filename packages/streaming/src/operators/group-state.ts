@@ -1,8 +1,8 @@
 /** `flatMapGroupsWithState`: state and timeouts that a user function manages. */
 
 import { type RDD, VolleyError } from "volley";
-import { deserialize, registerTaskCode, serialize, userFunctionError } from "volley/extend";
-import { describe, invalidArgument } from "../core/arguments.js";
+import { deserialize, registerTaskCode, serialize, showValue, userFunctionError } from "volley/extend";
+import { invalidArgument } from "../core/arguments.js";
 import { type Duration, parsePositiveDuration } from "../core/duration.js";
 import { ABSENT, type StateLogic } from "../state/state-tasks.js";
 import { dropLateRows, type RowFunction, toMilliseconds } from "./event-time.js";
@@ -91,7 +91,7 @@ function requireIterable(result: unknown): Iterable<unknown> {
     throw new VolleyError("PROMISE_IN_SYNC_FUNCTION", `${subject} returned a promise. Use mapAsync before or after it`);
   }
   if (typeof result === "object" && result !== null && Symbol.iterator in result) return result as Iterable<unknown>;
-  throw new VolleyError("NOT_ITERABLE", `${subject} returned ${describe(result)}. Return an array of rows, or []`);
+  throw new VolleyError("NOT_ITERABLE", `${subject} returned ${showValue(result)}. Return an array of rows, or []`);
 }
 
 class CallState implements GroupState<unknown> {
@@ -127,7 +127,7 @@ class CallState implements GroupState<unknown> {
       throw invalidArgument("setTimeoutTimestamp needs event time. Call withWatermark before groupByKey");
     const milliseconds = toMilliseconds(time);
     if (Number.isNaN(milliseconds))
-      throw invalidArgument(`setTimeoutTimestamp takes epoch milliseconds or a valid Date, not ${describe(time)}`);
+      throw invalidArgument(`setTimeoutTimestamp takes epoch milliseconds or a valid Date, not ${showValue(time)}`);
     this.#eventTimeout = milliseconds;
     this.#clockTimeout = NEVER;
   }

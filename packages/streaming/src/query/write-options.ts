@@ -1,11 +1,5 @@
-import {
-  describe,
-  invalidArgument,
-  requireCount,
-  requireOneOf,
-  requireOptions,
-  requirePath,
-} from "../core/arguments.js";
+import { checkOptions, showValue } from "volley/extend";
+import { invalidArgument, requireCount, requireOneOf, requirePath } from "../core/arguments.js";
 import { type Duration, parseDuration } from "../core/duration.js";
 import type { OutputMode } from "../operators/stateful-operator.js";
 import type { Sink } from "../sinks/sink.js";
@@ -39,11 +33,11 @@ export interface QuerySettings extends Omit<WriteStreamOptions<unknown>, "trigge
 }
 
 export function parseWriteOptions(options: WriteStreamOptions<unknown>): QuerySettings {
-  requireOptions(options, "writeStream", ["sink", "outputMode", "checkpointLocation", "trigger", "numPartitions"]);
+  checkOptions(options, "writeStream", ["sink", "outputMode", "checkpointLocation", "trigger", "numPartitions"]);
   const { sink, outputMode = "append", checkpointLocation, trigger = { processingTime: 0 }, numPartitions } = options;
   if (typeof sink?.addBatch !== "function")
     throw invalidArgument(
-      `writeStream needs a sink, such as fileSink(folder) or foreachBatch(f), not ${describe(sink)}`,
+      `writeStream needs a sink, such as fileSink(folder) or foreachBatch(f), not ${showValue(sink)}`,
     );
   requireOneOf(outputMode, "writeStream: outputMode", ["append", "update", "complete"]);
   if (checkpointLocation !== undefined) requirePath(checkpointLocation, "writeStream: checkpointLocation");
@@ -52,7 +46,7 @@ export function parseWriteOptions(options: WriteStreamOptions<unknown>): QuerySe
 }
 
 function parseTrigger(trigger: Trigger): Pick<QuerySettings, "intervalMs" | "isAvailableNow"> {
-  requireOptions(trigger, "writeStream: trigger", ["processingTime", "availableNow"]);
+  checkOptions(trigger, "writeStream: trigger", ["processingTime", "availableNow"]);
   const { processingTime, availableNow } = trigger as { processingTime?: Duration; availableNow?: unknown };
   if (availableNow === true && processingTime === undefined) return { intervalMs: 0, isAvailableNow: true };
   if (availableNow === undefined && processingTime !== undefined)

@@ -1,8 +1,8 @@
 import { setImmediate } from "node:timers/promises";
-import { RDD } from "volley";
-import { userFunctionError } from "volley/extend";
-import { describe, invalidArgument } from "../core/arguments.js";
+import { showValue, userFunctionError } from "volley/extend";
+import { invalidArgument } from "../core/arguments.js";
 import { type Offset, sameOffset } from "../core/log-records.js";
+import { returnedRdd } from "./returned-rdd.js";
 import { BuiltInSource, type CustomSource, type ReaderContext, type SourceReader } from "./source.js";
 
 /** Adapts a user's source to the interface that queries use. */
@@ -43,8 +43,7 @@ export class CustomSourceAdapter<T> extends BuiltInSource<T> {
       async read(start, end) {
         const [from, to] = structuredClone([start ?? undefined, end]);
         const rdd = await callSource("getBatch", () => source.getBatch(context, from, to));
-        if (rdd instanceof RDD) return rdd;
-        throw invalidArgument(`a source's getBatch must return an RDD, not ${describe(rdd)}`);
+        return returnedRdd(rdd, "a source's getBatch");
       },
     };
   }
@@ -66,7 +65,7 @@ function toJson(offset: unknown): Offset {
       (typeof value === "number" && !Number.isFinite(value)) ||
       value instanceof Map ||
       value instanceof Set;
-    if (isLost) throw invalidArgument(`latestOffset must return JSON, but its result contains ${describe(value)}`);
+    if (isLost) throw invalidArgument(`latestOffset must return JSON, but its result contains ${showValue(value)}`);
     return value;
   });
   return JSON.parse(text);

@@ -1,8 +1,8 @@
 import { type VolleyContext, VolleyError } from "volley";
-import { fileSystem, type InputFile } from "volley/extend";
+import { checkOptions, fileSystem, type InputFile } from "volley/extend";
 import { encodeRecord, readRecord } from "../checkpoint/checksum.js";
 import { removeOldEntries, sequenceOf } from "../checkpoint/retention.js";
-import { requireCount, requireOptions, requirePath } from "../core/arguments.js";
+import { requireCount, requirePath } from "../core/arguments.js";
 import type { Offset } from "../core/log-records.js";
 import { BuiltInSource, type ReaderContext, type SourceReader } from "./source.js";
 
@@ -33,7 +33,7 @@ const COMPACTION_INTERVAL = 20;
  */
 export function fileSource(folder: string | URL, options: FileSourceOptions = {}): BuiltInSource<string> {
   requirePath(folder, "fileSource: the folder");
-  requireOptions(options, "fileSource", ["maxFilesPerTrigger"]);
+  checkOptions(options, "fileSource", ["maxFilesPerTrigger"]);
   requireCount(options.maxFilesPerTrigger, "fileSource: maxFilesPerTrigger");
   return new FileSource(String(folder), options.maxFilesPerTrigger ?? Number.POSITIVE_INFINITY);
 }

@@ -1,8 +1,8 @@
 import { setImmediate, setTimeout } from "node:timers/promises";
-import { deserialize, serialize, userFunctionError } from "volley/extend";
+import { checkOptions, deserialize, serialize, showValue, userFunctionError } from "volley/extend";
 import { verified, withChecksum } from "../checkpoint/checksum.js";
 import { removeOldEntries, sequenceOf } from "../checkpoint/retention.js";
-import { describe, invalidArgument, requireCount, requireOptions } from "../core/arguments.js";
+import { invalidArgument, requireCount } from "../core/arguments.js";
 import type { Offset } from "../core/log-records.js";
 import { BuiltInSource, distribute, type ReaderContext, type SourceReader } from "./source.js";
 
@@ -28,8 +28,8 @@ const SILENCE_CHECK_MS = 10;
  */
 export function iterableSource<T>(rows: Rows<T>, options: IterableSourceOptions = {}): BuiltInSource<T> {
   if (typeof rows !== "object" || rows === null || !(Symbol.asyncIterator in rows || Symbol.iterator in rows))
-    throw invalidArgument(`iterableSource takes an async iterable, such as a stream, not ${describe(rows)}`);
-  requireOptions(options, "iterableSource", ["maxRowsPerTrigger"]);
+    throw invalidArgument(`iterableSource takes an async iterable, such as a stream, not ${showValue(rows)}`);
+  checkOptions(options, "iterableSource", ["maxRowsPerTrigger"]);
   requireCount(options.maxRowsPerTrigger, "iterableSource: maxRowsPerTrigger");
   return new IterableSource(rows, options.maxRowsPerTrigger ?? 10_000);
 }

@@ -1,5 +1,6 @@
 import { VolleyError } from "volley";
-import { describe, invalidArgument } from "../core/arguments.js";
+import { showValue } from "volley/extend";
+import { invalidArgument } from "../core/arguments.js";
 import { BuiltInSource, distribute, type ReaderContext, type SourceReader } from "./source.js";
 
 /** A source of the rows that `addData` was given. See `memorySource`. */
@@ -12,7 +13,7 @@ export class MemorySource<T> extends BuiltInSource<T> {
   /** Appends rows. The rows of one call always end up in the same batch. Do not modify them afterwards. */
   addData(rows: Iterable<T>): void {
     if (typeof rows !== "object" || rows === null || !(Symbol.iterator in rows))
-      throw invalidArgument(`addData takes an array of rows, not ${describe(rows)}`);
+      throw invalidArgument(`addData takes an array of rows, not ${showValue(rows)}`);
     for (const row of rows) this.#rows.push(row);
     for (const reader of this.#readers) reader.wake();
   }

@@ -1,5 +1,5 @@
 import type { RDD, VolleyContext } from "volley";
-import type { StorageDirectory } from "volley/extend";
+import type { RddLike, StorageDirectory } from "volley/extend";
 import type { Offset } from "../core/log-records.js";
 
 /**
@@ -19,7 +19,7 @@ export interface CustomSource<T, O = unknown> {
    */
   latestOffset(start: O | undefined): O | undefined | PromiseLike<O | undefined>;
   /** Returns the rows between two offsets. After a crash it is called again, and must return the same rows. */
-  getBatch(context: VolleyContext, start: O | undefined, end: O): RDD<T> | PromiseLike<RDD<T>>;
+  getBatch(context: VolleyContext, start: O | undefined, end: O): RddLike<T> | PromiseLike<RddLike<T>>;
 }
 
 /** The resources that a running query gives to each of its sources. */

@@ -1,6 +1,6 @@
 /** Estimates the most frequent key that a map task writes, so that the driver can name the cause of skew. */
 
-import { describeRecord } from "../../lineage/describe-record.js";
+import { describeRecord } from "../../lib/show-value.js";
 
 export interface FrequentKey {
   /** The key in JavaScript notation. */

@@ -1,9 +1,8 @@
-import { type ActionOptions, type HashPartitioner, type RDD, VolleyError } from "volley";
-import { fileSystem, shuffleBlocks, userFunctionError } from "volley/extend";
+import { type HashPartitioner, type RDD, VolleyError } from "volley";
+import { fileSystem, Run, showValue, shuffleBlocks } from "volley/extend";
 import type { GraphData } from "../operators/graph-data.js";
 import { flatMapPartition } from "../operators/partition-rdds.js";
-import { release, retain } from "../operators/persistence.js";
-import { isVertexId, requireArgument, requireKnownOptions, requireOption, show } from "../partitions/checks.js";
+import { isVertexId, requireArgument } from "../partitions/checks.js";
 import type { VertexPartition } from "../partitions/vertex-partition.js";
 
 /** The progress of an algorithm. */
@@ -28,15 +27,11 @@ const CHECKPOINT_INTERVAL = 10;
 const FIRST_CHECKPOINT = 20;
 
 /**
- * One execution of an algorithm, which is a sequence of states that are each computed from the previous one. The run
+ * The supersteps of one algorithm: a sequence of states that are each computed from the previous one. This class
  * persists the current state, checkpoints at intervals, and releases everything at the end.
  */
-export class Run {
-  /** The method that the user called. */
-  readonly name: string;
-  readonly #options: AlgorithmOptions;
-  readonly #action: ActionOptions;
-  readonly #retained = new Set<RDD<unknown>>();
+export class Supersteps {
+  readonly #run: Run<SuperstepReport>;
   #state: RDD<unknown> | undefined;
   /** A local checkpoint consists of its persisted partitions, so it is kept until the next one exists. */
   #checkpoint: RDD<unknown> | undefined;
@@ -45,18 +40,12 @@ export class Run {
 
   /** `ownOptions` names the options that the algorithm has in addition to the common ones. */
   constructor(name: string, options: AlgorithmOptions, ownOptions: readonly string[] = []) {
-    requireKnownOptions(options, name, [...ownOptions, "signal", "onSuperstep"]);
-    const { signal, onSuperstep } = options;
-    requireOption(signal === undefined || signal instanceof AbortSignal, "signal", "an AbortSignal", signal);
-    requireOption(
-      onSuperstep === undefined || typeof onSuperstep === "function",
-      "onSuperstep",
-      "a function",
-      onSuperstep,
-    );
-    this.name = name;
-    this.#options = options;
-    this.#action = signal === undefined ? {} : { signal };
+    this.#run = new Run(name, options, { callback: "onSuperstep", otherOptions: ownOptions, code: "INVALID_OPTION" });
+  }
+
+  /** The method that the user called. */
+  get name(): string {
+    return this.#run.name;
   }
 
   /** Runs `algorithm`, and returns `graph` with the vertices that it computed. */
@@ -64,18 +53,13 @@ export class Run {
     graph: GraphData<Id, V, E>,
     algorithm: () => Promise<RDD<VertexPartition<Id, V2>>>,
   ): Promise<GraphData<Id, V2, E>> {
-    try {
-      return { ...graph, vertices: await this.#storeResult(await algorithm(), graph.partitioner) };
-    } finally {
-      await Promise.all([...this.#retained].map((rdd) => this.#release(rdd)));
-    }
+    const vertices = await this.#run.execute(async () => this.#storeResult(await algorithm(), graph.partitioner));
+    return { ...graph, vertices };
   }
 
   /** Persists an RDD until the run ends. */
   persist<T>(rdd: RDD<T>): RDD<T> {
-    retain(rdd, this);
-    this.#retained.add(rdd as RDD<unknown>);
-    return rdd;
+    return this.#run.persist(rdd);
   }
 
   /** Computes the next state, releases the previous one, and returns a summary of each partition. */
@@ -83,7 +67,7 @@ export class Run {
     if (state === this.#state) return this.summarize(state, summarize);
     const isCheckpoint = ++this.#steps >= FIRST_CHECKPOINT && this.#steps % CHECKPOINT_INTERVAL === 0;
     const summaries = await this.summarize(isCheckpoint ? this.#markCheckpoint(state) : this.persist(state), summarize);
-    if (this.#state !== undefined && this.#state !== this.#checkpoint) await this.#release(this.#state);
+    if (this.#state !== undefined && this.#state !== this.#checkpoint) await this.#run.unpersist(this.#state);
     this.#state = state as RDD<unknown>;
     if (isCheckpoint) await this.#replaceCheckpoint(this.#state);
     return summaries;
@@ -91,15 +75,11 @@ export class Run {
 
   /** Runs a job that returns one value per partition. */
   summarize<P, S>(partitions: RDD<P>, summarize: (partition: P) => S): Promise<S[]> {
-    return flatMapPartition(this.name, partitions, (partition) => [summarize(partition)]).collect(this.#action);
+    return flatMapPartition(this.name, partitions, (partition) => [summarize(partition)]).collect(this.#run.action);
   }
 
-  async report(activeVertices: number): Promise<void> {
-    try {
-      await this.#options.onSuperstep?.({ superstep: ++this.#supersteps, activeVertices });
-    } catch (error) {
-      throw userFunctionError("onSuperstep", error);
-    }
+  report(activeVertices: number): Promise<void> {
+    return this.#run.report({ superstep: ++this.#supersteps, activeVertices });
   }
 
   /** Throws INVALID_ARGUMENT unless `source` is a vertex or the graph is empty. */
@@ -112,7 +92,7 @@ export class Run {
     if (parts.some((part) => part.hasSource) || parts.every((part) => part.isEmpty)) return;
     throw new VolleyError(
       "INVALID_ARGUMENT",
-      `the source ${show(source)} of ${this.name} is not a vertex of the graph`,
+      `the source ${showValue(source)} of ${this.name} is not a vertex of the graph`,
     );
   }
 
@@ -130,7 +110,7 @@ export class Run {
     // The lineage behind a local checkpoint is dropped only when the next one exists.
     if (vertices.isCheckpointed && vertices.getCheckpointFile() === undefined) this.#markCheckpoint(blocks);
     const result = shuffleBlocks(blocks, partitioner, { name: this.name });
-    await result.runMapStage(this.#action);
+    await result.runMapStage(this.#run.action);
     return result.rdd;
   }
 
@@ -146,13 +126,8 @@ export class Run {
     const previous = this.#checkpoint;
     this.#checkpoint = next;
     if (previous === undefined) return;
-    await this.#release(previous);
+    await this.#run.unpersist(previous);
     const path = previous.getCheckpointFile();
     if (path !== undefined) await fileSystem(previous.context).directory(path).remove();
-  }
-
-  #release(rdd: RDD<unknown>): Promise<void> {
-    this.#retained.delete(rdd);
-    return release(rdd, this);
   }
 }

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { describeRecord } from "./describe-record.js";
+import { describeRecord } from "./show-value.js";
 
 it.each([
   [{}, "{}"],

@@ -1,0 +1,99 @@
+import { checkOptions, SIGNAL_RULE } from "@volley/engine/lib/check-options.js";
+import { type ErrorCode, VolleyError } from "@volley/engine/lib/errors.js";
+import type { RDD } from "@volley/engine/rdd/rdd.js";
+import type { ActionOptions } from "@volley/engine/rdd/rdd-context.js";
+import { releaseRdd, retainRdd } from "./retain.js";
+import { userFunctionError } from "./task/user-function-error.js";
+
+/** Describes the options that a `Run` accepts besides `signal`. */
+export interface RunSettings {
+  /** The name of the option that receives progress reports, such as "onIteration". */
+  readonly callback: string;
+  /** The names of the other options, which the caller checks. */
+  readonly otherOptions?: readonly string[];
+  /** The code of the error for an invalid option. The default is INVALID_ARGUMENT. */
+  readonly code?: ErrorCode;
+}
+
+/**
+ * One call of an algorithm that runs several jobs: its cancellation, its progress reports of type `Report`, and the RDDs
+ * that it has persisted.
+ *
+ * @example
+ * const run = new Run("center", options, { callback: "onIteration" });
+ * return run.execute(() => run.persist(blocks).count(run.action));
+ */
+export class Run<Report = never> {
+  /** The function that the user called, for errors and the web UI. */
+  readonly name: string;
+  /** The options to pass to every action. */
+  readonly action: ActionOptions;
+  /** The user's progress callback, if there is one. */
+  readonly onProgress: ((report: Report) => unknown) | undefined;
+  readonly #callbackName: string;
+  readonly #persisted = new Set<RDD<unknown>>();
+
+  /** Validates the user's options. */
+  constructor(
+    name: string,
+    options: ActionOptions,
+    { callback, otherOptions = [], code = "INVALID_ARGUMENT" }: RunSettings,
+  ) {
+    const rules = {
+      ...Object.fromEntries(otherOptions.map((option) => [option, undefined])),
+      signal: SIGNAL_RULE,
+      [callback]: [(value: unknown) => typeof value === "function", "a function"] as const,
+    };
+    checkOptions(options, name, rules, { code });
+    this.name = name;
+    this.action = options.signal === undefined ? {} : { signal: options.signal };
+    this.onProgress = (options as Record<string, (report: Report) => unknown>)[callback];
+    this.#callbackName = callback;
+  }
+
+  /**
+   * Calls `body`. However it ends, the RDDs that the run has persisted are released.
+   *
+   * @throws CANCELLED if the signal is aborted
+   */
+  async execute<T>(body: () => Promise<T>): Promise<T> {
+    try {
+      this.#throwIfCancelled();
+      return await body();
+    } finally {
+      await Promise.all([...this.#persisted].map((rdd) => this.unpersist(rdd)));
+    }
+  }
+
+  /** Persists an RDD until the run ends. Partitions that do not fit in memory go to disk. */
+  persist<T>(rdd: RDD<T>): RDD<T> {
+    retainRdd(rdd, this);
+    this.#persisted.add(rdd as RDD<unknown>);
+    return rdd;
+  }
+
+  /** Releases an RDD before the run ends. */
+  unpersist(rdd: RDD<unknown>): Promise<void> {
+    this.#persisted.delete(rdd);
+    return releaseRdd(rdd, this);
+  }
+
+  /**
+   * Calls the user's progress callback, and waits for it.
+   *
+   * @throws USER_FUNCTION_FAILED if the callback throws, and CANCELLED if the signal is aborted
+   */
+  async report(report: Report): Promise<void> {
+    try {
+      await this.onProgress?.(report);
+    } catch (error) {
+      throw userFunctionError(this.#callbackName, error);
+    }
+    this.#throwIfCancelled();
+  }
+
+  #throwIfCancelled(): void {
+    const { signal } = this.action;
+    if (signal?.aborted) throw new VolleyError("CANCELLED", `${this.name} was cancelled`, { cause: signal.reason });
+  }
+}
