@@ -197,9 +197,9 @@ it.each<[text: string, vertices: unknown[], edges: unknown[]]>([
   ["1.5", [], [loop(1.5)]],
   ["2n", [[2n, 0]], []],
   ["[ 1, 2 ]", [], [[1, 2]]],
-  ["'b'", [], [{ srcId: 1, dstId: "b" }]],
-  ["'c'", [], [loop(1), loop("c")]],
-  ["'d'", [["d", 0]], [loop(1)]],
+  ['"b"', [], [{ srcId: 1, dstId: "b" }]],
+  ['"c"', [], [loop(1), loop("c")]],
+  ['"d"', [["d", 0]], [loop(1)]],
 ])("rejects invalid or mixed ids, naming %s", async (text, vertices, edges) => {
   const graph = Graph.from(vc.parallelize(vertices, 1) as never, vc.parallelize(edges, 7) as never, 0);
   await expect(graph.numVertices()).rejects.toMatchObject({
@@ -213,7 +213,7 @@ it.each<[code: string, text: string, call: (graph: Graph<number, number, number>
   ["INVALID_OPTION", "numPartitions", (graph) => Graph.fromEdges(graph.edges, 0, { numPartitions: 0 })],
   ["INVALID_OPTION", "pred", (graph) => graph.subgraph({ pred: () => true } as never)],
   ["INVALID_ARGUMENT", "an RDD", () => Graph.fromEdges([] as never, 0)],
-  ["INVALID_ARGUMENT", "'both'", (graph) => graph.collectNeighborIds("both" as never)],
+  ["INVALID_ARGUMENT", '"both"', (graph) => graph.collectNeighborIds("both" as never)],
 ])("throws %s at once, naming %s", (code, text, call) => {
   expect(() => call(pathGraph(vc, 1, 1))).toThrow(
     expect.objectContaining({ code, message: expect.stringContaining(text) }),

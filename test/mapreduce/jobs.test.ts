@@ -138,7 +138,7 @@ it.each<[code: string, text: string, options: object]>([
   ["INVALID_PARTITIONER", "returned 0.5", { partitioner: () => 0.5 }],
   ["INVALID_ARGUMENT", "comparator", { groupingComparator: (a: string, b: string) => a === b }],
   ["NOT_ITERABLE", "mapper", { mapper: () => undefined }],
-  ["NOT_A_PAIR", "'to'", { mapper: () => ["to", 1] }],
+  ["NOT_A_PAIR", '"to"', { mapper: () => ["to", 1] }],
   ["PROMISE_IN_SYNC_FUNCTION", "reducer", { reducer: async () => [] }],
   ["USER_FUNCTION_FAILED", "combiner", { combiner: () => JSON.parse("{") }],
 ])("a run fails with %s, naming %s", async (code, text, options) => {
