@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { globSync } from "tinyglobby";
 import { defineConfig, type TestProjectInlineConfiguration } from "vitest/config";
 import { parseCLI } from "vitest/node";
+import { viteTaskCode } from "./scripts/task-code/register.mjs";
 import { DIST, LIBRARIES, ROOT } from "./scripts/workspace.mjs";
 
 /** The slow tier, which `npm test` skips. All other test files are in the fast tier. */
@@ -28,6 +29,7 @@ const conditions = ["volley-source", "node", "development|production"];
 
 /** Resolves the workspaces to their sources. */
 const againstSources = {
+  plugins: [viteTaskCode()],
   resolve: {
     conditions,
     alias: LIBRARIES.map((name) => ({

@@ -16,8 +16,9 @@ import { copyFileSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync,
 import { basename, dirname, join, posix, relative } from "node:path";
 import { build } from "esbuild";
 import { undiciPatches } from "./patches/plugin.mjs";
+import { esbuildTaskCode, REGISTRY, taskCodeDirectories } from "./task-code/register.mjs";
 import { bundledPackages, licenseTexts, sbom } from "./third-party.mjs";
-import { DIST, externalPackages, LIBRARIES, ROOT, readJson } from "./workspace.mjs";
+import { DIST, externalPackages, LIBRARIES, LIBRARY_ENTRIES, ROOT, readJson } from "./workspace.mjs";
 
 /** The entry points of the processes and threads that Volley starts. */
 const PROGRAMS = {
@@ -66,20 +67,19 @@ export function bundleOptions() {
  * Builds all bundles and entries into `dist`. Files are written to a temporary directory and then renamed, so a process
  * that starts in the meantime never reads a partial file.
  */
-export async function bundle({
-  dist = DIST,
-  libraries = Object.fromEntries(LIBRARIES.map((name) => [name, `packages/${name}/src/index.ts`])),
-} = {}) {
+export async function bundle({ dist = DIST, libraries = LIBRARY_ENTRIES } = {}) {
+  const taskCode = taskCodeDirectories(libraries);
   const out = join(dist, `.building-${process.pid}`);
   try {
     // Libraries come first, because their imports decide which core modules the main bundle exposes.
     const bundles = [];
-    for (const name of Object.keys(libraries)) bundles.push(await bundleLibrary(out, name, libraries));
+    for (const name of Object.keys(libraries)) bundles.push(await bundleLibrary(out, name, libraries, taskCode));
     bundles.push(await bundleCommand(out, libraries));
-    bundles.push(await bundleProgram(out, "typescript-hooks", "packages/cli/src/typescript-hooks.ts", "."));
+    bundles.push(await bundleProgram(out, "typescript-hooks", "packages/cli/src/typescript-hooks.ts", [], "."));
     const coreModules = new Set(bundles.flatMap(({ imports }) => imports.filter((id) => CORE_MODULE.test(id))));
     bundles.push(await bundleMain(out, [...coreModules]));
-    for (const [name, source] of Object.entries(PROGRAMS)) bundles.push(await bundleProgram(out, name, source));
+    for (const [name, source] of Object.entries(PROGRAMS))
+      bundles.push(await bundleProgram(out, name, source, name === "slot" ? [esbuildTaskCode(taskCode)] : []));
     await writeEntry(join(out, "entries/import-meta.js"), "esm", ["export const { resolve } = import.meta;"]);
     await writeBootScript(out);
     bundles.push(await bundleUi(out));
@@ -102,47 +102,37 @@ async function bundleMain(out, coreModules) {
   ];
   const code = await bundleCode(out, "volley", { stdin: { contents: source.join("\n"), resolveDir: ROOT } });
   const names = code.exports.filter((name) => name !== "__coreModules");
-  await writePublicEntries(out, "index", code, names, {
-    // An ES module application must get tables of the ES module build of apache-arrow, and bundles cannot `import()`.
-    inWrapper: `code.VolleyContext[Symbol.for("volley.setArrowImporter")](() => import("apache-arrow"));`,
-    inEntry: [
-      `Object.defineProperty(module.exports, ${CORE_MODULES_KEY}, { value: code.__coreModules });`,
-      `code.VolleyContext[Symbol.for("volley.setFormatsLoader")](() => require("./libraries/formats.cjs"));`,
-    ].join("\n"),
-  });
+  const footer = `Object.defineProperty(module.exports, ${CORE_MODULES_KEY}, { value: code.__coreModules });`;
+  await writePublicEntries(out, "index", code, names, { footer });
   return code;
 }
 
-async function bundleLibrary(out, name, libraries) {
-  const code = await bundleCode(out, name, { entryPoints: [libraries[name]] }, [shareModules(name, libraries)]);
+async function bundleLibrary(out, name, libraries, taskCode) {
+  const plugins = [shareModules(name, libraries), esbuildTaskCode(taskCode)];
+  const code = await bundleCode(out, name, { entryPoints: [libraries[name]] }, plugins);
   // The entry requires these rather than the bundle, so that a test runner's module registry (jest) is respected.
   const shared = code.imports.flatMap((id) => {
     if (CORE_MODULE.test(id)) return `"${id}": require("../index.cjs")[${CORE_MODULES_KEY}]["${id}"]`;
     return id.startsWith("volley/") ? `"${id}": require("./${id.slice("volley/".length)}.cjs")` : [];
   });
-  // Closures refer to the exports of a library by name, so a task never loads them from the user's project.
-  const hasTaskCode = code.imports.includes("volley/extend");
-  const register = hasTaskCode ? `shared["volley/extend"].registerTaskCode("${name}", code);` : "";
-  await writePublicEntries(out, `libraries/${name}`, code, code.exports, {
-    shared: `{ ${shared.join(", ")} }`,
-    register,
-  });
-  if (hasTaskCode) await writeSlotEntry(out, code, register);
+  await writePublicEntries(out, `libraries/${name}`, code, code.exports, { shared: `{ ${shared.join(", ")} }` });
+  // The task code of `volley/extend` is part of the slot's own bundle.
+  if (taskCode.has(name) && name !== "extend") await writeSlotEntry(out, code);
   return code;
 }
 
 /** Writes the entry through which `packages/extend/src/task/load-library.ts` loads a library with the slot's modules. */
-function writeSlotEntry(out, { name, hash, imports }, register) {
-  const shared = imports.filter((id) => /^volley($|\/)/.test(id)).map((id) => `"${id}": resolve("${id}")`);
+function writeSlotEntry(out, { name, hash, imports }) {
+  const shared = imports
+    .filter((id) => id === REGISTRY || /^volley($|\/)/.test(id))
+    .map((id) => `"${id}": resolve("${id}")`);
   return writeEntry(join(out, `entries/library-${name}.cjs`), "cjs", [
     `import { entryMeta } from "./scripts/loader/entry-meta.ts";`,
     `import { isolateZod } from "./scripts/loader/isolate-zod.ts";`,
     `import { loadCode } from "./scripts/loader/load-code.ts";`,
     "export function load(resolve) {",
     `const shared = { ${shared.join(", ")} };`,
-    `const code = isolateZod(() => loadCode(entryMeta(__filename), "../code/${name}.cjs", "${hash}", shared));`,
-    register,
-    "return code;",
+    `return isolateZod(() => loadCode(entryMeta(__filename), "../code/${name}.cjs", "${hash}", shared));`,
     "}",
   ]);
 }
@@ -178,8 +168,8 @@ function shareModules(library, libraries) {
 }
 
 /** Cluster hosts download everything in `entries`, so a program that they do not need goes to another `folder`. */
-async function bundleProgram(out, name, source, folder = "entries") {
-  const code = await bundleCode(out, name, { entryPoints: [source] });
+async function bundleProgram(out, name, source, plugins, folder = "entries") {
+  const code = await bundleCode(out, name, { entryPoints: [source] }, plugins);
   // CommonJS, because a process or thread whose first file is an ES module starts 10 ms later.
   const bundle = posix.relative(folder, `code/${name}.cjs`);
   await writeEntry(join(out, folder, `${name}.cjs`), "cjs", [
@@ -302,8 +292,7 @@ function exportedNames(source) {
  * Writes `<entry>.cjs`, which loads the bundle, and `<entry>.js`, an ES module that re-exports it. `import` and `require`
  * therefore share one copy, even in test runners that cannot `require` an ES module.
  */
-async function writePublicEntries(out, entry, code, names, options) {
-  const { shared = "undefined", register = "", inEntry = "", inWrapper = "" } = options;
+async function writePublicEntries(out, entry, code, names, { shared = "undefined", footer = "" }) {
   if (names.length === 0) throw new Error(`the bundle "${code.name}" exports nothing`);
   const path = `${entry.includes("/") ? ".." : "."}/code/${code.name}.cjs`;
   const exports = names.map((name) => `export const ${name} = code.${name};`);
@@ -316,16 +305,14 @@ async function writePublicEntries(out, entry, code, names, options) {
       `import { loadCode } from "./scripts/loader/load-code.ts";`,
       `const shared = ${shared};`,
       `const code = isolateZod(() => loadCode({ url: pathToFileURL(__filename).href }, "${path}", "${code.hash}", shared));`,
-      register,
       ...exports,
     ],
-    inEntry,
+    footer,
   );
   // The wrapper has no static import, so a user's bundler cannot inline the entry, which needs the files next to it.
   await writeEntry(join(out, `${entry}.js`), "esm", [
     `import { requireEntry } from "./scripts/loader/require-entry.ts";`,
     `const code = requireEntry(import.meta.url, "./${basename(entry)}.cjs");`,
-    inWrapper,
     ...exports,
     "export default code;",
   ]);

@@ -21,7 +21,10 @@ const TOOLS = {
     start: () => [commandOf("typescript", "tsc"), "-b", ".", ...LIBRARIES.map((name) => `packages/${name}`)],
     bundle: false,
   },
-  "run-source": { start: () => ["--conditions=volley-source", "--import", "tsx"], bundle: false },
+  "run-source": {
+    start: () => ["--conditions=volley-source", "--import", "tsx", "--import", "./scripts/task-code/from-source.mjs"],
+    bundle: false,
+  },
 };
 
 const [name, ...args] = process.argv.slice(2);

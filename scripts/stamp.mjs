@@ -12,7 +12,9 @@ const INPUTS = [
   ...["engine", "storage", "driver", "executor", "volley", "cli", "ui", ...LIBRARIES].map(
     (name) => `packages/${name}/src`,
   ),
-  ...["bundle.mjs", "third-party.mjs", "workspace.mjs", "loader", "patches"].map((name) => `scripts/${name}`),
+  ...["bundle.mjs", "third-party.mjs", "workspace.mjs", "loader", "patches", "task-code"].map(
+    (name) => `scripts/${name}`,
+  ),
   "packages/volley/package.json",
   "package-lock.json",
 ];

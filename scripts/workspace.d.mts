@@ -3,3 +3,4 @@ export const ROOT: string;
 export const DIST: string;
 export function readJson<T>(path: string): T;
 export function externalPackages(): string[];
+export const LIBRARY_ENTRIES: Readonly<Record<string, string>>;

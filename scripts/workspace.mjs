@@ -15,6 +15,9 @@ export const LIBRARIES = readdirSync(join(ROOT, "packages"))
   .filter((name) => readJson(`packages/${name}/package.json`).volleyLibrary === true)
   .sort();
 
+/** The source entry point of each library, by its name. */
+export const LIBRARY_ENTRIES = Object.fromEntries(LIBRARIES.map((name) => [name, `packages/${name}/src/index.ts`]));
+
 export function readJson(path) {
   return JSON.parse(readFileSync(resolve(ROOT, path), "utf8"));
 }

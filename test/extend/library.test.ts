@@ -42,6 +42,7 @@ describe.each(["installed", "linked"])("with the package %s", (layout) => {
     mkdirSync(join(project, "node_modules"), { recursive: true });
     if (layout === "linked") symlinkSync(built, join(project, "node_modules/volley"));
     else cpSync(built, join(project, "node_modules/volley"), { recursive: true });
+    cpSync(join(ROOT, "test/extend/fixtures/outside"), join(project, "node_modules/outside"), { recursive: true });
     copyFileSync(SCRIPT, join(project, "script.mjs"));
     const { stdout, stderr } = await promisify(execFile)(process.execPath, ["script.mjs"], { cwd: project });
     seen = JSON.parse(stdout);
@@ -89,6 +90,12 @@ describe.each(["installed", "linked"])("with the package %s", (layout) => {
     const failed = { code: "USER_FUNCTION_FAILED", cause: "boom" };
     expect(seen.userError).toMatchObject({ ...failed, line: lineOf("// throws") });
     expect(seen.namedError).toMatchObject({ ...failed, line: lineOf("// throws"), operator: "visit" });
+  });
+
+  it("a library in its own package is loaded once per slot if it exports its task code, and is captured otherwise", () => {
+    const { calls, partitions, expected } = seen.outside as Record<string, number[]>;
+    expect(calls).toEqual([1, 2, 3]);
+    expect(partitions).toEqual(expected);
   });
 
   it("calling the driver's API in a task is a clear error", () => {

@@ -40,7 +40,6 @@ export {
   readFile,
   readFileRange,
   readObject,
-  registerTaskCode,
   requirePeer,
   requireText,
   serialize,

@@ -1,7 +1,7 @@
 /** The part of `readRecords` that runs in tasks. */
 
 import type { BadRecordsOption, FileFormat } from "volley";
-import { type FileRange, type InputFile, registerTaskCode } from "volley/extend";
+import type { FileRange, InputFile } from "volley/extend";
 import { arrowReader } from "./arrow/arrow-reader.js";
 import { type CsvReadSettings, csvReader } from "./csv/csv-reader.js";
 import { jsonReader } from "./json/json-reader.js";
@@ -42,5 +42,3 @@ export function findReference(settings: FormatSettings, files: readonly InputFil
   }
   return [];
 }
-
-registerTaskCode("formats", { readPartition, findReference });

@@ -1,13 +1,7 @@
 /** The part of `saveRecords` that runs in tasks. */
 
 import type { FileFormat } from "volley";
-import {
-  type Batch,
-  discardAccumulatorUpdates,
-  partitionDirectory,
-  registerTaskCode,
-  type TaskOutput,
-} from "volley/extend";
+import { type Batch, discardAccumulatorUpdates, partitionDirectory, type TaskOutput } from "volley/extend";
 import { arrowWriter } from "./arrow/arrow-writer.js";
 import { csvWriter } from "./csv/csv-writer.js";
 import { jsonWriter } from "./json/json-writer.js";
@@ -98,5 +92,3 @@ function directoryOf(row: unknown, partitionBy: readonly string[]): string {
     }),
   );
 }
-
-registerTaskCode("formats", { inferPartitionType, writePartition });

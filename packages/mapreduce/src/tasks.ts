@@ -1,7 +1,7 @@
 /** The map and reduce tasks. They are functions of iterables, so they run on executors and in `dryRun` alike. */
 
 import { type CollectionAccumulator, Partitioner, VolleyError } from "volley";
-import { compareKeys, formatRow, partitionOfKey, registerTaskCode, showValue, userFunctionError } from "volley/extend";
+import { compareKeys, formatRow, partitionOfKey, showValue, userFunctionError } from "volley/extend";
 import { CombineBuffer } from "./combine-buffer.js";
 import { CounterSet, type TaskReport } from "./counters.js";
 import { reduceGroups } from "./groups.js";
@@ -111,5 +111,3 @@ export function formatPair(pair: Pair): string[] {
   const fields = pair.filter((field) => field !== null && field !== undefined);
   return fields.length === 0 ? [] : [fields.map((field) => formatRow(field)).join("\t")];
 }
-
-registerTaskCode("mapreduce", { ByAddress, mapTask, reduceTask, formatPair });

@@ -1,7 +1,6 @@
 /** Runs one query in a task, and streams its rows through a cursor. */
 
 import type Cursor from "pg-cursor";
-import { registerTaskCode } from "volley/extend";
 import { Connection, loadPeer } from "./connection.js";
 import { invalidValue } from "./invalid-value.js";
 import { invalid, type PostgresRow } from "./options.js";
@@ -101,5 +100,3 @@ function rowParser(fields: readonly Field[], parsers: ReadonlyMap<number, Parser
     return row;
   };
 }
-
-registerTaskCode("postgres", { readRows });

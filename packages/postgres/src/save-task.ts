@@ -2,7 +2,7 @@
 
 import { randomBytes } from "node:crypto";
 import { pipeline } from "node:stream/promises";
-import { type Batch, registerTaskCode } from "volley/extend";
+import type { Batch } from "volley/extend";
 import { missingColumn, type Table } from "./catalog.js";
 import { Connection, loadPeer } from "./connection.js";
 import { copyFormatter } from "./format-values.js";
@@ -117,5 +117,3 @@ class CopyEncoder {
     return `${group.tag}${fields}\n`;
   }
 }
-
-registerTaskCode("postgres", { stageRows });

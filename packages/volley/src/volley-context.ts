@@ -1,6 +1,5 @@
 /** The public entry point, which combines a driver and its executors in one object. */
 
-import { setArrowImporter } from "@volley/driver/arrow/load-arrow.js";
 import { mapPosition } from "@volley/driver/capture/inspector/source-position.js";
 import { displayedOptions } from "@volley/driver/config/displayed-options.js";
 import { isLocalMaster, type Master, parseMaster } from "@volley/driver/config/master.js";
@@ -12,7 +11,7 @@ import { coreLimits } from "@volley/driver/shell/core-limits.js";
 import { Driver } from "@volley/driver/shell/driver.js";
 import { rejectSurplusArguments } from "@volley/engine/lib/argument-count.js";
 import { type UserPlace, VolleyError } from "@volley/engine/lib/errors.js";
-import { setFormatsLoader } from "@volley/engine/rdd/file-formats.js";
+import { formatsLoader, importArrow } from "./lazy-modules.js";
 import { rejectOtherRuntimes } from "./local/other-runtimes.js";
 import { startLocal } from "./local/start-local.js";
 
@@ -54,6 +53,7 @@ export class VolleyContext extends DriverContext {
     rejectOtherRuntimes(process.versions);
     const options = resolveOptions(given, process.env);
     const master = parseMaster(options.master);
+    const formats = await formatsLoader();
     const start = { options, core: new DriverCore(coreLimits(options, master)), mapLocation };
     const started = isLocalMaster(master)
       ? await startLocal({ ...start, master })
@@ -66,6 +66,8 @@ export class VolleyContext extends DriverContext {
       master: options.master,
       defaultParallelism: options.defaultParallelism ?? defaultParallelism(options, master),
       optimize: options.optimize,
+      formats,
+      importArrow,
       uiLink: started.ui?.link,
       stop: (reason) => started.stop(reason),
     });
@@ -83,7 +85,3 @@ function mapLocation(location: UserPlace): UserPlace {
 }
 
 rejectSurplusArguments(VolleyContext);
-
-// For the entries that scripts/bundle.mjs writes. Symbols keep the hooks out of the public API.
-Object.defineProperty(VolleyContext, Symbol.for("volley.setArrowImporter"), { value: setArrowImporter });
-Object.defineProperty(VolleyContext, Symbol.for("volley.setFormatsLoader"), { value: setFormatsLoader });

@@ -1,6 +1,6 @@
 /** A library that reports how its code runs in tasks. */
 import { RDD, TaskContext, VolleyError } from "volley";
-import { defineErrors, hashKey, mapBatches, registerTaskCode, requirePeer, userFunctionError } from "volley/extend";
+import { defineErrors, hashKey, mapBatches, requirePeer, userFunctionError } from "volley/extend";
 import { z } from "zod";
 
 defineErrors({ PROBE_BUSY: { blame: "environment", retry: true, doc: "Try again." } });
@@ -48,7 +48,6 @@ function callUser(f, row) {
     throw userFunctionError("visit", error);
   }
 }
-registerTaskCode("probe", { callUser });
 
 export function visit(rdd, f) {
   return rdd.map((row) => callUser(f, row));

@@ -1,5 +1,5 @@
 import { VolleyError } from "volley";
-import { type Batch, registerTaskCode } from "volley/extend";
+import type { Batch } from "volley/extend";
 
 /** Packs a partition's vectors into blocks of up to 4,096. `toVector` is the user's function. */
 export function* pack<T>(toVector: (row: T) => number[], width: number, rows: Iterable<T>) {
@@ -31,5 +31,3 @@ export function sum(width: number, batches: Iterable<Batch<{ values: Float64Arra
 export function subtract(mean: readonly number[], vector: readonly number[]): number[] {
   return vector.map((value, i) => value - mean[i]!);
 }
-
-registerTaskCode("vectors", { pack, sum, subtract });

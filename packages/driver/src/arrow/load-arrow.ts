@@ -11,13 +11,7 @@ import type * as ApacheArrow from "apache-arrow";
 
 export type Arrow = typeof ApacheArrow;
 
-let importArrow: (() => Promise<Arrow>) | undefined;
 let required: Arrow | undefined;
-
-/** Called by Volley's ES module entry. The bundled code is CommonJS and cannot use `import()` itself. */
-export function setArrowImporter(importer: () => Promise<Arrow>): void {
-  importArrow = importer;
-}
 
 /** The CommonJS build. Its enums and predicates such as `DataType.isList` also work for types of other builds. */
 export function requireArrow(): Arrow {
@@ -29,9 +23,9 @@ export function requireArrow(): Arrow {
  * The build that `schema` was created with. Without a schema, it is the ES module build if Volley was imported, and the
  * CommonJS build if Volley was required. Throws INVALID_ARGUMENT if the schema belongs to neither.
  */
-export async function applicationArrow(schema: unknown): Promise<Arrow> {
+export async function applicationArrow(schema: unknown, importArrow: () => Promise<Arrow> | undefined): Promise<Arrow> {
   for (const load of [importArrow, requireArrow]) {
-    const arrow = await load?.();
+    const arrow = await load();
     if (arrow === undefined) continue;
     // Not `instanceof`, which is true for the schemas of every build.
     if (schema === undefined || Object.prototype.isPrototypeOf.call(arrow.Schema.prototype, schema as object))

@@ -17,6 +17,7 @@ import { StorageLevel } from "@volley/engine/lineage/storage-level.js";
 import { collect } from "@volley/engine/operators/actions/collect.js";
 import { debugString } from "@volley/engine/plan/debug-string.js";
 import { explainJob } from "@volley/engine/plan/explain.js";
+import type { Formats } from "@volley/engine/rdd/file-formats.js";
 import { RDD } from "@volley/engine/rdd/rdd.js";
 import {
   type ActionOptions,
@@ -30,7 +31,7 @@ import {
 import { registeredNameOf } from "@volley/engine/runtime/known-classes.js";
 import { Stores } from "@volley/storage/stores.js";
 import type { Schema, Table } from "apache-arrow";
-import { applicationArrow } from "../arrow/load-arrow.js";
+import { type Arrow, applicationArrow } from "../arrow/load-arrow.js";
 import { tableBuilder } from "../arrow/rows-to-table.js";
 import { type CapturedEnvelope, captureEnvelope } from "../capture/capture.js";
 import type { CaptureWarning } from "../capture/capture-warnings.js";
@@ -54,7 +55,14 @@ import { formatBytes } from "../observe/units.js";
 import { LargeValues } from "../shell/blocks/large-values.js";
 import type { Driver } from "../shell/driver.js";
 
-interface ServiceParts {
+/** The modules that are loaded on first use. */
+export interface LazyModules {
+  readonly formats: () => Formats;
+  /** Loads the ES module build of `apache-arrow`, or returns undefined if the application is CommonJS. */
+  readonly importArrow: () => Promise<Arrow> | undefined;
+}
+
+interface ServiceParts extends LazyModules {
   readonly driver: Driver;
   readonly defaultParallelism: number;
   readonly optimize: OptimizeOption;
@@ -70,6 +78,8 @@ export class ContextServices implements RddContext {
   readonly shared: SharedVariables;
   readonly jobs: JobRunner;
   readonly fileSystem: DriverFileSystem;
+  readonly formats: LazyModules["formats"];
+  readonly importArrow: LazyModules["importArrow"];
   checkpointDir: string | undefined;
   readonly #metadata: MetadataStore;
   readonly #classes: ClassTable;
@@ -88,7 +98,9 @@ export class ContextServices implements RddContext {
   /** The call site of the last transformation, tracked until the first action is called. */
   #lastTransformation: CallSite | undefined;
 
-  constructor({ driver, defaultParallelism, optimize, labels, isContext }: ServiceParts) {
+  constructor({ driver, defaultParallelism, optimize, labels, isContext, formats, importArrow }: ServiceParts) {
+    this.formats = formats;
+    this.importArrow = importArrow;
     this.driver = driver;
     this.fileSystem = new DriverFileSystem(new Stores(driver.s3Settings), driver.config.cluster?.files);
     this.#isContext = isContext;
@@ -325,7 +337,7 @@ export class ContextServices implements RddContext {
 
   async runJobAsTable(request: JobRequest, schema: Schema | undefined): Promise<Table> {
     // The job is submitted at once, because that captures its variables, but starts only if the schema is valid.
-    const builder = applicationArrow(schema).then((arrow) => tableBuilder(arrow, schema));
+    const builder = applicationArrow(schema, this.importArrow).then((arrow) => tableBuilder(arrow, schema));
     const [build, blocks] = await Promise.all([builder, this.#runJobBlocks({ ...request, after: builder })]);
     const decode = (bytes: Uint8Array) => this.#decode(bytes, request);
     function* partitions(): Generator<unknown[]> {

@@ -40,12 +40,12 @@ import {
   requireSameContext,
   throwInvalid,
 } from "@volley/engine/rdd/arguments.js";
-import {
-  type FileFormat,
-  loadFormats,
-  type ReadColumnsOptions,
-  type ReadCsvOptions,
-  type ReadRecordsOptions,
+import type {
+  FileFormat,
+  Formats,
+  ReadColumnsOptions,
+  ReadCsvOptions,
+  ReadRecordsOptions,
 } from "@volley/engine/rdd/file-formats.js";
 import type { FileSystem } from "@volley/engine/rdd/file-system.js";
 import { RDD } from "@volley/engine/rdd/rdd.js";
@@ -71,13 +71,13 @@ import type { RunSummary } from "../observe/run-summary.js";
 import { SPARK_LOG_LEVELS, type SparkLogLevel } from "../observe/spark-log-levels.js";
 import type { StatusTracker } from "../observe/status-tracker.js";
 import type { Driver } from "../shell/driver.js";
-import { ContextServices } from "./context-services.js";
+import { ContextServices, type LazyModules } from "./context-services.js";
 import { type Paths, pathList, type TextFileOptions, textFormat } from "./source-arguments.js";
 
 /** A record must fit in one contiguous buffer. */
 const RECORD_BYTES_MAX = 2 ** 30;
 
-export interface ContextParts {
+export interface ContextParts extends LazyModules {
   readonly driver: Driver;
   readonly appName: string;
   readonly master: string;
@@ -118,8 +118,9 @@ export class DriverContext implements RddContext {
   readonly #uiLink: (() => string) | undefined;
   readonly #stop: (reason: string) => Promise<void>;
 
-  constructor({ driver, appName, master, defaultParallelism, optimize, uiLink, stop }: ContextParts) {
+  constructor({ driver, appName, master, defaultParallelism, optimize, uiLink, stop, ...modules }: ContextParts) {
     this.#services = new ContextServices({
+      ...modules,
       driver,
       defaultParallelism,
       optimize,
@@ -313,7 +314,7 @@ export class DriverContext implements RddContext {
     checkOptions(options, method, ["schema", "badRecords", "minPartitions", ...ownOptions]);
     const { minPartitions = this.defaultMinPartitions } = options;
     requireInteger(minPartitions, method, "minPartitions", 1);
-    return loadFormats().readRecords(this, format, pathList(paths, method), minPartitions, options) as RDD<T>;
+    return this.formats().readRecords(this, format, pathList(paths, method), minPartitions, options) as RDD<T>;
   }
 
   /**
@@ -931,6 +932,11 @@ export class DriverContext implements RddContext {
   /** @internal */
   get fileSystem(): FileSystem {
     return this.#services.fileSystem;
+  }
+
+  /** @internal */
+  formats(): Formats {
+    return this.#services.formats();
   }
 
   /** @internal */

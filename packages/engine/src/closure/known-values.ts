@@ -5,7 +5,6 @@
  */
 
 import { assert } from "../lib/assert.js";
-import { VolleyError } from "../lib/errors.js";
 
 const nameToValue = new Map<string, object>();
 const valueToName = new WeakMap<object, string>();
@@ -20,13 +19,27 @@ export function registerValue<T extends object>(name: string, value: T): T {
   return value;
 }
 
-/** Registers a value of the library `volley/<library>`. A value may have several names, and is serialized by its first. */
-export function defineLibraryValue(library: string, name: string, value: object): void {
-  const qualified = `${library}${LIBRARY_SEPARATOR}${name}`;
-  if ((nameToValue.get(qualified) ?? value) !== value)
-    throw new VolleyError("INVALID_ARGUMENT", `volley/${library} has two different values named "${name}"`);
-  nameToValue.set(qualified, value);
-  if (!valueToName.has(value)) valueToName.set(value, qualified);
+/**
+ * Registers the functions, classes and objects of one file of the library `volley/<library>`. The build adds a call to
+ * each such file (`scripts/task-code/register.mjs`).
+ */
+export function registerLibraryValues(library: string, file: string, values: Readonly<Record<string, unknown>>): void {
+  for (const [name, value] of Object.entries(values)) {
+    if (typeof value !== "function" && (typeof value !== "object" || value === null)) continue;
+    const qualified = `${library}${LIBRARY_SEPARATOR}${file}:${name}`;
+    addName(qualified, value);
+    if (typeof value !== "function") continue;
+    // A closure can also capture a method without its class, as in `model.predict.bind(model)`.
+    for (const [key, { value: method }] of Object.entries(Object.getOwnPropertyDescriptors(value.prototype ?? {}))) {
+      if (key !== "constructor" && typeof method === "function") addName(`${qualified}.prototype.${key}`, method);
+    }
+  }
+}
+
+/** A value that is exported again has several names, and is serialized by its first. */
+function addName(name: string, value: object): void {
+  nameToValue.set(name, value);
+  if (!valueToName.has(value)) valueToName.set(value, name);
 }
 
 /** Sets the function that loads a library, and thereby registers its values, when one of them is first looked up. */

@@ -3,7 +3,6 @@
  * bundle, `packages/formats`, which is loaded on first use so that other programs start without it.
  */
 
-import { VolleyError } from "../lib/errors.js";
 import type { RddContext, SaveOptions } from "./rdd-context.js";
 
 /** The formats of files of records. */
@@ -96,17 +95,4 @@ export interface Formats {
     options: object,
   ): unknown;
   saveRecords(rdd: object, format: FileFormat, path: string, options: SaveOptions): Promise<void>;
-}
-
-let load: (() => Formats) | undefined;
-
-/** @internal Called by the package's entry, whose `require` respects the module registry of a test runner. */
-export function setFormatsLoader(loader: () => Formats): void {
-  load = loader;
-}
-
-/** @internal */
-export function loadFormats(): Formats {
-  if (load === undefined) throw new VolleyError("INTERNAL", "file formats are available only in the built package");
-  return load();
 }

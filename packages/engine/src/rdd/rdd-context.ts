@@ -9,6 +9,7 @@ import type { CallSite } from "../lib/call-site.js";
 import type { Optimizations } from "../lib/optimizations.js";
 import type { NodeFactory, RddNode } from "../lineage/node.js";
 import { StorageLevel } from "../lineage/storage-level.js";
+import type { Formats } from "./file-formats.js";
 import type { FileSystem } from "./file-system.js";
 
 /** The options that every action accepts as its last argument. */
@@ -156,6 +157,8 @@ export interface RddContext {
    */
   onCheckpointRequested(node: RddNode, wasMemoryOnly?: boolean): void;
   readonly fileSystem: FileSystem;
+  /** Returns `volley/formats`, which is loaded on first use. */
+  formats(): Formats;
   postEvent(event: LibraryEvent): void;
   /** Folder for reliable checkpoints; undefined when unset. */
   readonly checkpointDir: string | undefined;

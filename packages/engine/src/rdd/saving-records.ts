@@ -2,13 +2,7 @@
 
 import { checkOptions } from "../lib/check-options.js";
 import { requireActionOptions, throwInvalid } from "./arguments.js";
-import {
-  type FileFormat,
-  loadFormats,
-  type SaveCsvOptions,
-  type SaveParquetOptions,
-  type SaveRecordsOptions,
-} from "./file-formats.js";
+import type { FileFormat, SaveCsvOptions, SaveParquetOptions, SaveRecordsOptions } from "./file-formats.js";
 import { RddBase } from "./rdd-base.js";
 import type { SaveOptions } from "./rdd-context.js";
 
@@ -19,7 +13,7 @@ function save(rdd: RddBase, method: string, format: FileFormat, path: string | U
   if (typeof target !== "string" || target === "") throwInvalid(`${method} takes the path of a directory`);
   checkOptions(options, method, format === "csv" ? [...COMMON_OPTIONS, "header", "sep", "nullValue"] : COMMON_OPTIONS);
   requireActionOptions({ signal: options.signal }, method);
-  return loadFormats().saveRecords(rdd, format, target, options);
+  return rdd.context.formats().saveRecords(rdd, format, target, options);
 }
 
 export abstract class SavingRecords extends RddBase {

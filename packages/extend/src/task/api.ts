@@ -12,7 +12,6 @@ import { formatRow } from "@volley/engine/runtime/text/format-row.js";
 import { readFile, readFileRange, readObject, writeObject } from "./files.js";
 import { partitionDirectory } from "./partition-directory.js";
 import { discardAccumulatorUpdates } from "./preview.js";
-import { registerTaskCode } from "./register.js";
 import { requirePeer } from "./require-peer.js";
 import { userFunctionError } from "./user-function-error.js";
 import { deserialize, partitionOfKey, serialize } from "./values.js";
@@ -32,7 +31,6 @@ export {
   readFile,
   readFileRange,
   readObject,
-  registerTaskCode,
   requirePeer,
   requireText,
   serialize,
@@ -40,25 +38,3 @@ export {
   userFunctionError,
   writeObject,
 };
-
-registerTaskCode("extend", {
-  compareKeys,
-  deserialize,
-  estimateSize,
-  formatRow,
-  hashKey,
-  KeyMap,
-  keysEqual,
-  discardAccumulatorUpdates,
-  partitionDirectory,
-  requireText,
-  partitionOfKey,
-  readFile,
-  readFileRange,
-  readObject,
-  requirePeer,
-  serialize,
-  showValue,
-  userFunctionError,
-  writeObject,
-});

@@ -4,7 +4,6 @@ import type { BatchView } from "@volley/engine/columnar/types.js";
 import { estimateSize } from "@volley/engine/lib/size-estimate.js";
 import type { TaskRuntime } from "@volley/engine/runtime/task-runtime.js";
 import type { TaskInput } from "@volley/engine/runtime/task-spec.js";
-import { registerTaskCode } from "./register.js";
 
 /** Consecutive rows of a partition. */
 export interface Batch<T> {
@@ -112,5 +111,3 @@ class BatchBuilder {
     return { rowCount: rows.length, rows: () => rows };
   }
 }
-
-registerTaskCode("extend", { runBatches, runBuffered, runBatchesAsync });

@@ -6,7 +6,6 @@
 
 import type { InputFile } from "@volley/engine/runtime/stored-files.js";
 import { readFile } from "./files.js";
-import { registerTaskCode } from "./register.js";
 
 /** The characters that structure a CSV file. */
 export interface CsvDialect {
@@ -189,5 +188,3 @@ export function alignSplits<S extends ByteRange>(splits: readonly S[], scanOf: (
   }
   return aligned;
 }
-
-registerTaskCode("extend", { scanFileRange });

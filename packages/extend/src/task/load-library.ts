@@ -4,7 +4,7 @@
  */
 
 import { createRequire } from "node:module";
-import { setLibraryLoader } from "@volley/engine/closure/known-values.js";
+import { registerLibraryValues, setLibraryLoader } from "@volley/engine/closure/known-values.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import {
   Accumulator,
@@ -49,6 +49,7 @@ const CORE = {
 const modules = new Map<string, object>([
   ["volley", withDriverOnlyStubs(CORE)],
   ["volley/extend", withDriverOnlyStubs(extend)],
+  ["@volley/engine/closure/known-values.js", { registerLibraryValues }],
 ]);
 
 /** Makes this thread load a library when a closure first refers to one of its registered values. */

@@ -7,7 +7,6 @@ import type { TaskRuntime } from "@volley/engine/runtime/task-runtime.js";
 import type { TaskInput } from "@volley/engine/runtime/task-spec.js";
 import { partName } from "@volley/engine/runtime/text/text-output.js";
 import { type Batch, readBatchesAsync } from "./batches.js";
-import { registerTaskCode } from "./register.js";
 
 /** The options of `TaskOutput.create`. */
 export interface OutputFileOptions {
@@ -146,5 +145,3 @@ class FileWriter implements OutputWriter {
     return [this.#temporaryName, this.#closed.bytes, this.#closed.crc32, this.#rows, this.name];
   }
 }
-
-registerTaskCode("extend", { writePartition });

@@ -1,7 +1,6 @@
 /** The task side of `shuffleBlocks`. */
 
 import { VolleyError } from "@volley/engine/lib/errors.js";
-import { registerTaskCode } from "./register.js";
 
 /** Returns the partition if it is valid. */
 export function checkPartition(partition: unknown, numPartitions: number): number {
@@ -12,5 +11,3 @@ export function checkPartition(partition: unknown, numPartitions: number): numbe
     `a block is addressed to partition ${String(partition)}, but the partitions are 0 to ${numPartitions - 1}`,
   );
 }
-
-registerTaskCode("extend", { checkPartition });

@@ -2,7 +2,6 @@
 
 import { runningTaskIo } from "@volley/engine/runtime/task-context.js";
 import type { Batch } from "./batches.js";
-import { registerTaskCode } from "./register.js";
 
 type Reader<S, R> = (split: S, partition: number) => R;
 
@@ -43,5 +42,3 @@ function countRows(rows: unknown): unknown {
   const next = async () => count(await iterator.next());
   return { [Symbol.asyncIterator]: () => ({ next, return: iterator.return?.bind(iterator) }) };
 }
-
-registerTaskCode("extend", { readSplit, readSplitAsync });

@@ -1,6 +1,5 @@
 /** Connected and strongly connected components. Both label a vertex with the lowest id in its component. */
 
-import { registerTaskCode } from "volley/extend";
 import { type GraphData, mapVertices, withoutEdgeAttrs } from "../operators/graph-data.js";
 import { valuesOf } from "../partitions/arrays.js";
 import type { VertexId } from "../partitions/types.js";
@@ -78,5 +77,3 @@ export async function stronglyConnectedComponents(run: Supersteps, graph: GraphD
   }
   return mapVertices(run.name, current, (_id, { reach }) => reach[0]).vertices;
 }
-
-registerTaskCode("graph", { LOWEST_LABEL, LOWEST_REACH, startNextRound, countUnresolved });

@@ -1,6 +1,5 @@
 /** Community detection by synchronous label propagation, as defined by LDBC Graphalytics (CDLP). */
 
-import { registerTaskCode } from "volley/extend";
 import { type GraphData, mapVertices, withoutEdgeAttrs } from "../operators/graph-data.js";
 import { append } from "../operators/messaging.js";
 import type { VertexId } from "../partitions/types.js";
@@ -36,5 +35,3 @@ export async function labelPropagation(
   const start = mapVertices(run.name, withoutEdgeAttrs(run.name, graph), (id) => id);
   return (await iterate(run, start, MOST_FREQUENT_LABEL, maxSteps)).vertices;
 }
-
-registerTaskCode("graph", { MOST_FREQUENT_LABEL });

@@ -1,7 +1,6 @@
 /** PageRank by power iteration. It loops over the partitions' arrays directly, with no function call per edge. */
 
 import type { RDD } from "volley";
-import { registerTaskCode } from "volley/extend";
 import { type GraphData, shuffle, withoutEdgeAttrs } from "../operators/graph-data.js";
 import { add, zipWithMirrors } from "../operators/messaging.js";
 import { flatMapPartition, zipWithBlocks } from "../operators/partition-rdds.js";
@@ -157,5 +156,3 @@ export async function pageRank(
   }
   return scaled(run.name, state, total("rankSum") > 0 ? jumpTargets / total("rankSum") : 1);
 }
-
-registerTaskCode("graph", { countOutEdges, sumShares, initialRanks, updateRanks, summarizeRanks });

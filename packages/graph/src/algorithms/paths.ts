@@ -1,7 +1,7 @@
 /** Shortest paths by Bellman-Ford: an edge sends a message whenever it shortens a known path. */
 
 import { VolleyError } from "volley";
-import { registerTaskCode, showValue } from "volley/extend";
+import { showValue } from "volley/extend";
 import { type GraphData, mapEdgePartitions, mapVertices, withoutEdgeAttrs } from "../operators/graph-data.js";
 import { edgesOf, mapEdgeAttrs } from "../partitions/edge-partition.js";
 import type { Edge, VertexId } from "../partitions/types.js";
@@ -72,5 +72,3 @@ export async function shortestPaths(
   const start = mapVertices(run.name, structure, (id): Hops => new Map(landmarks.has(id) ? [[id, 0]] : []));
   return (await iterate(run, start, HOPS_TO_LANDMARKS)).vertices;
 }
-
-registerTaskCode("graph", { DISTANCE_FROM_SOURCE, HOPS_TO_LANDMARKS, checkedWeight });

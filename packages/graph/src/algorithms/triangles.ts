@@ -1,6 +1,5 @@
 /** Triangle counts and clustering coefficients. Vertices collect their neighbors, and edges intersect these lists. */
 
-import { registerTaskCode } from "volley/extend";
 import { type GraphData, mapEdgePartitions, mapVertices, withoutEdgeAttrs } from "../operators/graph-data.js";
 import { add, append } from "../operators/messaging.js";
 import { type Ids, sortedIds } from "../partitions/arrays.js";
@@ -107,5 +106,3 @@ export async function localClusteringCoefficient(run: Supersteps, graph: GraphDa
     length < 2 ? 0 : count / (length * (length - 1)),
   ).vertices;
 }
-
-registerTaskCode("graph", { COLLECT_PREDECESSORS, ADD_SUCCESSORS, COUNT_COMMON_NEIGHBORS, COUNT_LINKED_NEIGHBORS });

@@ -1,7 +1,6 @@
 /** The two shuffles of a superstep: attributes are sent from vertices to edges, and messages are sent back. */
 
 import type { RDD } from "volley";
-import { registerTaskCode } from "volley/extend";
 import type { EdgePartition } from "../partitions/edge-partition.js";
 import { type MessageBlock, receiveMessages, receiversOf, scanEdges, sendMessages } from "../partitions/messages.js";
 import { type Mirrors, receiveMirrors, sendMirrors } from "../partitions/mirrors.js";
@@ -53,5 +52,3 @@ export function append<T>(a: T[], b: T[]): T[] {
   for (const item of b) a.push(item);
   return a;
 }
-
-registerTaskCode("graph", { add, append });

@@ -4,7 +4,7 @@
  */
 
 import type { RDD } from "volley";
-import { type Batch, mapBatches, registerTaskCode } from "volley/extend";
+import { type Batch, mapBatches } from "volley/extend";
 
 export function rowsOf<T>(batches: Iterable<Batch<T>>): T[] {
   return Array.from(batches, (batch) => batch.rows()).flat() as T[];
@@ -32,5 +32,3 @@ export function zipWithBlocks<P, B, U>(
     { name },
   );
 }
-
-registerTaskCode("graph", { rowsOf });

@@ -1,4 +1,4 @@
-import { partitionOfKey, registerTaskCode } from "volley/extend";
+import { partitionOfKey } from "volley/extend";
 import {
   type Column,
   countingSort,
@@ -142,13 +142,3 @@ export function mergeParallelEdges<Id, E>(edges: EdgePartition<Id, E>, merge: (a
   }
   return { ...edges, offsets, targets: new Int32Array(targets), attrs: toColumn(attrs) };
 }
-
-registerTaskCode("graph", {
-  buildEdgePartition,
-  listMirrors,
-  edgesOf,
-  tripletsOf,
-  mapEdgeAttrs,
-  reverseEdges,
-  mergeParallelEdges,
-});

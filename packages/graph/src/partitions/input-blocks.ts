@@ -1,7 +1,7 @@
 /** Validates input rows and packs them into blocks, addressed to the partitions that will store them. */
 
 import { VolleyError } from "volley";
-import { partitionOfKey, registerTaskCode, showValue } from "volley/extend";
+import { partitionOfKey, showValue } from "volley/extend";
 import { type Column, type Ids, toColumn, toIds } from "./arrays.js";
 import { requireId } from "./checks.js";
 import type { Edge, VertexId } from "./types.js";
@@ -100,5 +100,3 @@ export function parseEdgeLine(line: string): Edge<number, number>[] {
   if (Number.isSafeInteger(srcId) && Number.isSafeInteger(dstId)) return [{ srcId, dstId, attr: 1 }];
   throw new VolleyError("INVALID_DATA", `a line of an edge list must have two safe integers, not ${showValue(line)}`);
 }
-
-registerTaskCode("graph", { packVertices, packEdges, parseEdgeLine });

@@ -1,7 +1,6 @@
 /** Messages are merged once in the edge partition that sends them, and again in the vertex partition that gets them. */
 
 import { TaskContext } from "volley";
-import { registerTaskCode } from "volley/extend";
 import { type Column, gather, toColumn, valuesOf } from "./arrays.js";
 import type { EdgePartition } from "./edge-partition.js";
 import type { Addressed } from "./input-blocks.js";
@@ -131,5 +130,3 @@ export function applyMessages<Id, V, M>(
 export function countActive({ active }: VertexPartition<unknown, unknown>): number {
   return active.reduce((count, flag) => count + flag, 0);
 }
-
-registerTaskCode("graph", { scanEdges, sendMessages, receiveMessages, receiversOf, applyMessages, countActive });

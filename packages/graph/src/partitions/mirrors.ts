@@ -1,6 +1,5 @@
 /** Copies vertex attributes to the edge partitions that mirror the vertices. The routes make ids unnecessary. */
 
-import { registerTaskCode } from "volley/extend";
 import { type Column, gather, valuesOf } from "./arrays.js";
 import type { EdgePartition } from "./edge-partition.js";
 import type { Addressed } from "./input-blocks.js";
@@ -45,5 +44,3 @@ export function receiveMirrors<V>(edges: EdgePartition<unknown, unknown>, blocks
   }
   return { attrs, active };
 }
-
-registerTaskCode("graph", { sendMirrors, receiveMirrors });

@@ -1,4 +1,3 @@
-import { registerTaskCode } from "volley/extend";
 import { type Column, type Ids, indexIds, sortedIds, toColumn, valuesOf } from "./arrays.js";
 import type { MirrorList } from "./edge-partition.js";
 import { type InputBlock, requireOneIdType } from "./input-blocks.js";
@@ -81,5 +80,3 @@ export function joinVertexAttrs<Id, V, U, V2>(
     idToValue.has(id) ? matched(id, attr, idToValue.get(id) as U) : unmatched(id, attr),
   );
 }
-
-registerTaskCode("graph", { buildVertexPartition, verticesOf, mapVertexAttrs, joinVertexAttrs });

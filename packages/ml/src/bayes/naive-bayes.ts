@@ -1,4 +1,3 @@
-import { registerTaskCode } from "volley/extend";
 import { z } from "zod";
 import { type Block, copyRow } from "../data/block.js";
 import { columnError, MAX_CLASSES } from "../data/columns.js";
@@ -148,5 +147,3 @@ const model = defineModel("naiveBayes", DATA, {
     });
   },
 });
-
-registerTaskCode("ml", { featureCheck, squaredDeviations });

@@ -1,6 +1,5 @@
 /** The initial centers of k-means. There are fewer than k if the data has fewer distinct points. */
 
-import { registerTaskCode } from "volley/extend";
 import { type Block, copyRow } from "../data/block.js";
 import { createRandom } from "../math/random.js";
 import type { Dataset } from "../tasks/dataset.js";
@@ -84,5 +83,3 @@ const weightedSample: Aggregator<Draw, Block, Sample> = {
     entries: [...entries, ...other.entries].sort((a, b) => a.key - b.key).slice(0, count),
   }),
 };
-
-registerTaskCode("ml", { weightedSample });

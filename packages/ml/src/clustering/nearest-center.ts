@@ -1,6 +1,5 @@
 /** Assigns rows to their nearest centers. Of centers at the same distance, the first is chosen. */
 
-import { registerTaskCode } from "volley/extend";
 import { addRow, type Block, isDense } from "../data/block.js";
 import { addInto } from "../data/vector.js";
 import { innerProduct } from "../math/functions.js";
@@ -111,5 +110,3 @@ export const assignRows: Aggregator<{ centers: readonly Float64Array[]; withSums
   },
   merge: (a, b) => ({ sizes: addInto(a.sizes, b.sizes), sums: addInto(a.sums, b.sums), cost: a.cost + b.cost }),
 };
-
-registerTaskCode("ml", { assignRows });

@@ -1,4 +1,3 @@
-import { registerTaskCode } from "volley/extend";
 import { z } from "zod";
 import { asRow, readIndex, wrongValue } from "../data/columns.js";
 import { elementAt, sizeOf, sum, type Vector } from "../data/vector.js";
@@ -102,5 +101,3 @@ function integrateCurve(
     end: () => emit(area),
   };
 }
-
-registerTaskCode("ml", { scoreRow, addClassCounts, classTotals, integrateCurve });

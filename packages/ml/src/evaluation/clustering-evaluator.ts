@@ -1,4 +1,3 @@
-import { registerTaskCode } from "volley/extend";
 import { z } from "zod";
 import { type Block, squaredDistanceOfRow } from "../data/block.js";
 import { columnError, MAX_CLASSES } from "../data/columns.js";
@@ -95,5 +94,3 @@ const silhouetteSum: Aggregator<readonly Cluster[], Block, Float64Array> = {
   },
   merge: addInto,
 };
-
-registerTaskCode("ml", { clusterSpreads, silhouetteSum });

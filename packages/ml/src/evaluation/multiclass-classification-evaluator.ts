@@ -1,4 +1,3 @@
-import { registerTaskCode } from "volley/extend";
 import { z } from "zod";
 import { MAX_CLASSES, readIndex, readVector } from "../data/columns.js";
 import { elementAt, sizeOf, sum, type Vector } from "../data/vector.js";
@@ -104,5 +103,3 @@ const classOutcomes: Aggregator<z.output<z.ZodObject<typeof PARAMS>>, unknown, O
     logLoss: a.logLoss + b.logLoss,
   }),
 };
-
-registerTaskCode("ml", { classOutcomes });

@@ -1,4 +1,3 @@
-import { registerTaskCode } from "volley/extend";
 import { z } from "zod";
 import { readNumber } from "../data/columns.js";
 import { learnerColumns, parseParams } from "../model/schemas.js";
@@ -66,5 +65,3 @@ const errorSums: Aggregator<{ labelCol: string; predictionCol: string }, unknown
     labels: mergeMoments(a.labels, b.labels),
   }),
 };
-
-registerTaskCode("ml", { errorSums });

@@ -1,4 +1,3 @@
-import { registerTaskCode } from "volley/extend";
 import { z } from "zod";
 import { compareIds, readStrings } from "../data/columns.js";
 import { countIndices, type SparseVector } from "../data/vector.js";
@@ -90,5 +89,3 @@ const model = defineModel(
     },
   },
 );
-
-registerTaskCode("ml", { termsOfRow, addFrequencies, occursIn, byOccurrences });

@@ -1,5 +1,4 @@
 import type { RDD } from "volley";
-import { registerTaskCode } from "volley/extend";
 import { z } from "zod";
 import { asRow, columnError, readNumber } from "../data/columns.js";
 import { defineModel } from "../model/kinds.js";
@@ -89,5 +88,3 @@ const model = defineModel(
     },
   },
 );
-
-registerTaskCode("ml", { knownValues, hasRank, countOnce, byFrequency });

@@ -1,4 +1,3 @@
-import { registerTaskCode } from "volley/extend";
 import { z } from "zod";
 import { readIndex } from "../data/columns.js";
 import { countIndices, type SparseVector } from "../data/vector.js";
@@ -65,5 +64,3 @@ const model = defineModel(
     },
   },
 );
-
-registerTaskCode("ml", { categoryRange });

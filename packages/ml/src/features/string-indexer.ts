@@ -1,4 +1,4 @@
-import { registerTaskCode, showValue } from "volley/extend";
+import { showValue } from "volley/extend";
 import { z } from "zod";
 import { asRow, columnError, compareIds, readPresent, wrongValue } from "../data/columns.js";
 import { defineModel } from "../model/kinds.js";
@@ -89,5 +89,3 @@ const model = defineModel(
     },
   },
 );
-
-registerTaskCode("ml", { categoryCounts });

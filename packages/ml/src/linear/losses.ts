@@ -1,6 +1,5 @@
 /** The distributed pass of linear models: one job computes the mean loss and its gradient. */
 
-import { registerTaskCode } from "volley/extend";
 import { addRow, type Block, dotRow } from "../data/block.js";
 import { addInto } from "../data/vector.js";
 import type { Evaluation } from "../math/minimize.js";
@@ -66,5 +65,3 @@ const lossSums: Aggregator<Args, Block, Float64Array> = {
   },
   merge: addInto,
 };
-
-registerTaskCode("ml", { lossSums });

@@ -7,7 +7,7 @@ import { lstat, mkdir, mkdtemp, rename, rm, writeFile } from "node:fs/promises";
 import { basename, dirname, join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { type RDD, type VolleyContext, VolleyError } from "volley";
-import { registerTaskCode, showValue } from "volley/extend";
+import { showValue } from "volley/extend";
 import { withArgs } from "../tasks/kernel.js";
 import { decodeModel, encodeModel } from "./format.js";
 import type { ModelData } from "./kinds.js";
@@ -65,5 +65,3 @@ function formatSavedRow(index: number, row: unknown): string {
 function parseSavedRow(prefix: string, line: string): unknown[] {
   return line.startsWith(prefix) ? [JSON.parse(line.slice(prefix.length))] : [];
 }
-
-registerTaskCode("ml", { formatSavedRow, parseSavedRow });

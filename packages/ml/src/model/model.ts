@@ -1,7 +1,7 @@
 /** The objects that users hold: models, and stages that fit them. Their public types are in `types.ts`. */
 
 import { type RDD, type VolleyContext, VolleyError } from "volley";
-import { type RddLike, registerTaskCode, requireRdd, showValue } from "volley/extend";
+import { type RddLike, requireRdd, showValue } from "volley/extend";
 import { type FitOptions, type FitRun, startRun } from "../tasks/run.js";
 import { readModel, writeModel } from "./directory.js";
 import { decodeModel, encodeModel } from "./format.js";
@@ -100,5 +100,3 @@ export async function loadModel<M = LoadedModel>(context: VolleyContext, path: s
     throw new VolleyError("INVALID_ARGUMENT", `loadModel takes a VolleyContext and a path, not ${showValue(context)}`);
   return createModel<M>(await readModel(context, path), context);
 }
-
-registerTaskCode("ml", { FittedModel, LocalModel });

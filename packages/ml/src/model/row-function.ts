@@ -1,7 +1,6 @@
 /** Turns a model's data into a function of one row, and into a transformation of an RDD. */
 
 import type { RDD } from "volley";
-import { registerTaskCode } from "volley/extend";
 import { asRow, type Row } from "../data/columns.js";
 import { withArgs } from "../tasks/kernel.js";
 import { kindOf, leavesOf, type ModelData, type Step } from "./kinds.js";
@@ -59,5 +58,3 @@ function prepareSteps(data: ModelData): Step[] {
     });
   return steps.reverse();
 }
-
-registerTaskCode("ml", { applyModel, isKept });

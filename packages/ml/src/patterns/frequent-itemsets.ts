@@ -1,7 +1,7 @@
 /** Parallel FP-growth (Li et al., 2008). Items are ranked by frequency and divided into groups, one per task. */
 
 import type { RDD } from "volley";
-import { compareKeys, registerTaskCode, showValue, shuffleBlocks } from "volley/extend";
+import { compareKeys, showValue, shuffleBlocks } from "volley/extend";
 import { asRow, columnError, compareIds, wrongValue } from "../data/columns.js";
 import { addNumbers, applyKernel, withArgs } from "../tasks/kernel.js";
 import { type FitRun, noRows } from "../tasks/run.js";
@@ -80,5 +80,3 @@ function isFrequent(minCount: number, [, count]: [Item, number]): boolean {
 function toRanks(rankOf: ReadonlyMap<Item, number>, items: readonly Item[]): number[] {
   return items.flatMap((item) => rankOf.get(item) ?? []).sort((a, b) => a - b);
 }
-
-registerTaskCode("ml", { readTransaction, countItemsOnce, isFrequent, toRanks });

@@ -6,7 +6,6 @@
  * before it in an itemset, which is the recursion of FP-growth itself.
  */
 
-import { registerTaskCode } from "volley/extend";
 import { type Consumer, inChunks } from "../tasks/kernel.js";
 import { FpTree } from "./fp-tree.js";
 
@@ -128,5 +127,3 @@ function* divide({ items, suffix }: Group, { counts, lengths }: Tally, round: Ro
   }
   if (packed.length > 0) yield { items: packed, suffix };
 }
-
-registerTaskCode("ml", { sendPrefixes, mineGroup });

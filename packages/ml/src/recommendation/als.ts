@@ -1,5 +1,5 @@
 import { RDD } from "volley";
-import { type RddLike, registerTaskCode } from "volley/extend";
+import type { RddLike } from "volley/extend";
 import { z } from "zod";
 import { asRow, type Id, type Row, readId } from "../data/columns.js";
 import { dot } from "../data/vector.js";
@@ -146,5 +146,3 @@ function predictRating(
   if (user !== undefined && item !== undefined) return [{ ...row, [predictionCol]: dot(user, item) }];
   return drop ? [] : [{ ...row, [predictionCol]: Number.NaN }];
 }
-
-registerTaskCode("ml", { keyFactor, keyByUser, keyByItem, predictRating });

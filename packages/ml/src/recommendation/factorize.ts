@@ -1,7 +1,7 @@
 /** The iterations of ALS. Each half sends one side's factors through a shuffle, and solves the other side. */
 
 import type { RDD } from "volley";
-import { type Batch, mapBatches, registerTaskCode, shuffleBlocks } from "volley/extend";
+import { type Batch, mapBatches, shuffleBlocks } from "volley/extend";
 import type { Id } from "../data/columns.js";
 import { addInto } from "../data/vector.js";
 import { innerProduct } from "../math/functions.js";
@@ -163,5 +163,3 @@ function* factorRows(rank: number, { ids, factors }: LabeledFactors): Generator<
   for (const [index, id] of ids.entries())
     yield { id, features: Array.from(factors.subarray(index * rank, (index + 1) * rank)) };
 }
-
-registerTaskCode("ml", { initialFactors, factorTotals, sendFactors, solveFactors, attachIds, factorRows });

@@ -5,7 +5,7 @@
  */
 
 import type { RDD } from "volley";
-import { partitionOfKey, registerTaskCode, shuffleBlocks } from "volley/extend";
+import { partitionOfKey, shuffleBlocks } from "volley/extend";
 import { compareIds, type Id, readId, readNumber } from "../data/columns.js";
 import { type Aggregator, aggregate, applyKernel, type Consumer, inChunks } from "../tasks/kernel.js";
 import { type FitRun, noRows } from "../tasks/run.js";
@@ -147,5 +147,3 @@ function toBlock({ own, other, ratings }: Chunk, numPartitions: number): RatingB
   }
   return { ...block, routes: routes.map((route) => new Int32Array(route)) };
 }
-
-registerTaskCode("ml", { packRatings, ratingCount, routeRatings, buildRatingBlock });

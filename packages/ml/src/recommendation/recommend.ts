@@ -1,7 +1,7 @@
 /** The best matches of every user or item, found by comparing blocks of factors in pairs. */
 
 import { type RDD, TaskContext, VolleyError } from "volley";
-import { registerTaskCode, showValue } from "volley/extend";
+import { showValue } from "volley/extend";
 import { compareIds, type Id } from "../data/columns.js";
 import { applyKernel, type Consumer, inChunks, withArgs } from "../tasks/kernel.js";
 import type { Factor } from "./factorize.js";
@@ -75,5 +75,3 @@ function mergeBest(n: number, a: Recommendation[], b: Recommendation[]): Recomme
 function toRecommendations([id, recommendations]: [Id, Recommendation[]]): Recommendations {
   return { id, recommendations };
 }
-
-registerTaskCode("ml", { packFactors, bestInChunk, mergeBest, toRecommendations });

@@ -1,7 +1,6 @@
 /** Replaces each value by its rank within its feature, with one sort of all values. */
 
 import type { RDD } from "volley";
-import { registerTaskCode } from "volley/extend";
 import { type Block, copyRow } from "../data/block.js";
 import { zeros } from "../data/vector.js";
 import type { Dataset } from "../tasks/dataset.js";
@@ -55,5 +54,3 @@ function toRankVector(size: number, [, cells]: [number, Rank[]]): { ranks: numbe
   for (const [feature, rank] of cells) ranks[feature] = rank;
   return { ranks };
 }
-
-registerTaskCode("ml", { cellsOf, averageTies, toRankVector });

@@ -1,4 +1,3 @@
-import { registerTaskCode } from "volley/extend";
 import { addRow, type Block } from "../data/block.js";
 import { addInto, toRows } from "../data/vector.js";
 import type { Dataset } from "./dataset.js";
@@ -17,5 +16,3 @@ const sumsByLabel: Aggregator<number, Block, Float64Array> = {
   },
   merge: addInto,
 };
-
-registerTaskCode("ml", { sumsByLabel });

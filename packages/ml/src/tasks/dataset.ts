@@ -1,7 +1,6 @@
 /** The first pass of every stage that learns from vectors: validate the rows, pack them into blocks, and summarize. */
 
 import type { RDD } from "volley";
-import { registerTaskCode } from "volley/extend";
 import { type Block, BlockBuilder, forEachValue } from "../data/block.js";
 import { columnError, readIndex, readNumber, readVector, wrongSize } from "../data/columns.js";
 import { sizeOf } from "../data/vector.js";
@@ -130,5 +129,3 @@ const blockTotals: Aggregator<DatasetColumns, Block, Totals> = {
     return a;
   },
 };
-
-registerTaskCode("ml", { packRows, blockTotals });

@@ -1,10 +1,10 @@
 /**
- * How the library runs code on executors. Task code is a top-level function or object that is registered with
- * `registerTaskCode`, and its arguments are plain data. A job therefore sends a name and the arguments, never source.
+ * How the library runs code on executors. Task code is a top-level function or object, which the build
+ * registers, and its arguments are plain data. A job therefore sends a name and the arguments, never source.
  */
 
 import { type RDD, TaskContext } from "volley";
-import { type Batch, mapBatchesAsync, registerTaskCode } from "volley/extend";
+import { type Batch, mapBatchesAsync } from "volley/extend";
 import type { FitRun } from "./run.js";
 
 /** Consumes the items of one partition. Their typed arrays may be views of the cache, and must not be modified. */
@@ -35,7 +35,7 @@ export interface Aggregator<Args, T, State> {
 /** With more partitions than this, executors merge the states first, so that the driver receives only a few. */
 const MAX_STATES_ON_DRIVER = 16;
 
-/** Binds the arguments of a registered function. Unlike a closure, the result captures nothing else. */
+/** Binds the arguments of a top-level function. Unlike a closure, the result captures nothing else. */
 export function withArgs<Args, Rest extends unknown[], Result>(
   f: (args: Args, ...rest: Rest) => Result,
   args: Args,
@@ -145,5 +145,3 @@ export function increment<Key>(counts: Map<Key, number>, key: Key, amount = 1): 
 export function addNumbers(a: number, b: number): number {
   return a + b;
 }
-
-registerTaskCode("ml", { addNumbers, runKernel, foldPartition, mergeStates });

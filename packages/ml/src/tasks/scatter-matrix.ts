@@ -1,6 +1,5 @@
 /** The sums of products of deviations, from which covariances, correlations and least squares are computed. */
 
-import { registerTaskCode } from "volley/extend";
 import { type Block, isDense } from "../data/block.js";
 import { columnError } from "../data/columns.js";
 import { addInto } from "../data/vector.js";
@@ -79,5 +78,3 @@ function addSparse(sums: Sums, { values, indices, offsets, labels, rowCount, siz
   }
   sums.sparseCount += rowCount;
 }
-
-registerTaskCode("ml", { scatterSums });

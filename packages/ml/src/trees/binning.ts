@@ -1,7 +1,6 @@
 /** Replaces each feature value by the number of its bin, once, so that growing trees only counts small integers. */
 
 import type { RDD } from "volley";
-import { registerTaskCode } from "volley/extend";
 import { type Block, type BlockLayout, forEachValue } from "../data/block.js";
 import { lowerBound, sum } from "../data/vector.js";
 import type { Dataset } from "../tasks/dataset.js";
@@ -111,5 +110,3 @@ function binBlocks(
     },
   };
 }
-
-registerTaskCode("ml", { featureSketches, binBlocks });

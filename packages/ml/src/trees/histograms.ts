@@ -4,7 +4,6 @@
  * of the weights, the targets and the squared targets.
  */
 
-import { registerTaskCode } from "volley/extend";
 import { isDense } from "../data/block.js";
 import { addInto, lowerBound } from "../data/vector.js";
 import { createRandom, poissonSampler } from "../math/random.js";
@@ -145,5 +144,3 @@ function weightSampler({ seed, rate, withReplacement }: Sampling, treeId: number
   const random = createRandom(seed, "rows", treeId, block.partition, block.firstRow);
   return withReplacement ? poissonSampler(random, rate) : () => Number(random() < rate);
 }
-
-registerTaskCode("ml", { histogramSums });

@@ -1,6 +1,5 @@
 /** The values that trees are fitted to: labels, or in boosting the negative gradient of the loss. */
 
-import { registerTaskCode } from "volley/extend";
 import { addInto, sum } from "../data/vector.js";
 import { softplus } from "../math/functions.js";
 import type { Aggregator, Consumer } from "../tasks/kernel.js";
@@ -61,5 +60,3 @@ export const boostingLoss: Aggregator<Boosting, BinnedBlock, Float64Array> = {
   },
   merge: addInto,
 };
-
-registerTaskCode("ml", { storeMargins, boostingLoss });

@@ -1,5 +1,5 @@
 import { type RDD, VolleyError } from "volley";
-import { registerTaskCode, showValue } from "volley/extend";
+import { showValue } from "volley/extend";
 import { z } from "zod";
 import { readIndex } from "../data/columns.js";
 import { argMax, zeros } from "../data/vector.js";
@@ -145,5 +145,3 @@ const model = defineModel(
   { stages: nestedModels.length(1), avgMetrics: numbers, bestParams: z.record(z.string(), z.unknown()) },
   { fields: ({ stages }) => ({ bestModel: createModel(stages[0]!) }) },
 );
-
-registerTaskCode("ml", { assignFolds, isOnSide });

@@ -1,15 +1,13 @@
 /** The function that every task of a query runs: stage the inputs as files, run the fragment, hand on the result. */
 
-import { type Batch, registerTaskCode } from "volley/extend";
+import type { Batch } from "volley/extend";
 import { executionError } from "../base/duckdb.js";
 import { fileList, withTables } from "../base/sql-text.js";
 import { findDamagedFile } from "./damaged-files.js";
 import { type FileScanSpec, type Split, type StagedFile, stageSplits } from "./file-scan.js";
-import { ingestRows } from "./ingest-rows.js";
 import { KernelConnection, newScratchDirectory } from "./kernel.js";
-import { type Output, runQuery, savePieces } from "./outputs.js";
-import { assembleFiles, measurePieces, type Piece } from "./pieces.js";
-import { readHead } from "./text-file.js";
+import { type Output, runQuery } from "./outputs.js";
+import { assembleFiles, type Piece } from "./pieces.js";
 import { bindFunctions, type UserFunction } from "./user-functions.js";
 
 /** One parent RDD of a fragment, whose rows are Parquet pieces or file splits. */
@@ -75,5 +73,3 @@ async function stagePieces(select: string, batches: Batches<Piece>): Promise<str
   if (paths.length === 0) return undefined;
   return `SELECT ${select} FROM read_parquet(${fileList(paths)}, hive_partitioning = false)`;
 }
-
-registerTaskCode("sql", { runFragment, ingestRows, measurePieces, readHead, savePieces });

@@ -2,7 +2,6 @@
 
 import type { Consumer } from "@platformatic/kafka";
 import { TaskContext, VolleyError } from "volley";
-import { registerTaskCode } from "volley/extend";
 import { createConsumer, loadKafka, READ_COMMITTED, request } from "./client.js";
 import { committedBatches } from "./committed-batches.js";
 
@@ -82,5 +81,3 @@ async function fetch(consumer: Consumer, { topic, partition }: OffsetRange, posi
   if (result === undefined) throw new Error("the broker's response has no partition");
   return result;
 }
-
-registerTaskCode("streaming", { readRange });

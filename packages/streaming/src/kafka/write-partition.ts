@@ -5,7 +5,7 @@
 
 import type { Consumer, Message, MessageToProduce, Producer } from "@platformatic/kafka";
 import { type PartitionRows, type TaskContext, VolleyError } from "volley";
-import { registerTaskCode, showValue } from "volley/extend";
+import { showValue } from "volley/extend";
 import { clientOptions, createConsumer, loadKafka, request } from "./client.js";
 
 export interface BatchTarget {
@@ -136,5 +136,3 @@ function toBytes(field: unknown, name: string): Buffer {
     `kafkaSink: a row's ${name} must be a string, bytes or null, not ${showValue(field)}. Convert it with JSON.stringify`,
   );
 }
-
-registerTaskCode("streaming", { writePartition });

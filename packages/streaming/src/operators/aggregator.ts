@@ -1,5 +1,5 @@
 import type { Partitioner, RDD } from "volley";
-import { deserialize, registerTaskCode, serialize } from "volley/extend";
+import { deserialize, serialize } from "volley/extend";
 
 type Combine = (a: unknown, b: unknown) => unknown;
 
@@ -36,5 +36,3 @@ export function combine(pairs: RDD<[unknown, unknown]>, aggregator: Aggregator, 
 function copyOf(value: unknown): unknown {
   return typeof value === "object" && value !== null ? deserialize(serialize(value)) : value;
 }
-
-registerTaskCode("streaming", { copyOf });

@@ -1,7 +1,6 @@
 /** Deduplication. A key's state is the event time at which it is forgotten. */
 
 import type { RDD } from "volley";
-import { registerTaskCode } from "volley/extend";
 import { ABSENT, type StateLogic } from "../state/state-tasks.js";
 import { dropLateRows, keyTimedRows, type RowFunction, type Timed } from "./event-time.js";
 import type { StatefulOperator } from "./stateful-operator.js";
@@ -56,5 +55,3 @@ function rememberWithinDelay(delayMs: number, watermark: number): StateLogic<unk
     isDue: (_key, expiresAt) => expiresAt <= watermark,
   };
 }
-
-registerTaskCode("streaming", { rememberForever, rememberWithinDelay });

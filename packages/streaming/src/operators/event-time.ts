@@ -1,7 +1,7 @@
 /** Event time. In a stream that has it, each row is represented as the pair `[time, row]`. */
 
 import { type RDD, VolleyError } from "volley";
-import { registerTaskCode, showValue, userFunctionError } from "volley/extend";
+import { showValue, userFunctionError } from "volley/extend";
 import { type Meter, report } from "../state/meters.js";
 import type { ShuffleTools } from "./stateful-operator.js";
 
@@ -64,5 +64,3 @@ function* keepRowsAfter(limit: number, meter: Meter, partition: number, rows: It
 export function keyTimedRows(rdd: RDD<Timed>, key: RowFunction): RDD<[unknown, Timed]> {
   return rdd.map((timed): [unknown, Timed] => [key(timed[1]), timed]);
 }
-
-registerTaskCode("streaming", { assignEventTime, keepRowsAfter });

@@ -1,7 +1,7 @@
 /** `flatMapGroupsWithState`: state and timeouts that a user function manages. */
 
 import { type RDD, VolleyError } from "volley";
-import { deserialize, registerTaskCode, serialize, showValue, userFunctionError } from "volley/extend";
+import { deserialize, serialize, showValue, userFunctionError } from "volley/extend";
 import { invalidArgument } from "../core/arguments.js";
 import { type Duration, parsePositiveDuration } from "../core/duration.js";
 import { ABSENT, type StateLogic } from "../state/state-tasks.js";
@@ -141,5 +141,3 @@ class CallState implements GroupState<unknown> {
     return [this.#value === undefined ? undefined : serialize(this.#value), this.#eventTimeout, this.#clockTimeout];
   }
 }
-
-registerTaskCode("streaming", { groupLogic });

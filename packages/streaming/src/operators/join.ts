@@ -1,7 +1,6 @@
 /** The stream-stream join. A key's state is the rows of both sides that can still match, sorted by event time. */
 
 import type { RDD } from "volley";
-import { registerTaskCode } from "volley/extend";
 import { ABSENT, type StateLogic } from "../state/state-tasks.js";
 import { dropLateRows, keyTimedRows, type RowFunction, type Timed } from "./event-time.js";
 import type { StatefulOperator } from "./stateful-operator.js";
@@ -79,5 +78,3 @@ function buffered(rows: readonly Timed[]): BufferedRow[] {
 function sortByTime(rows: BufferedRow[]): BufferedRow[] {
   return rows.sort((a, b) => a.time - b.time);
 }
-
-registerTaskCode("streaming", { joinLogic });

@@ -1,7 +1,6 @@
 /** Session windows. A key's state is the list of its open sessions. */
 
 import type { RDD } from "volley";
-import { registerTaskCode } from "volley/extend";
 import { ABSENT, type StateLogic } from "../state/state-tasks.js";
 import type { Aggregator } from "./aggregator.js";
 import { dropLateRows, keyTimedRows, type RowFunction, type Timed } from "./event-time.js";
@@ -72,5 +71,3 @@ function mergeSessions(sessions: Session[], merge: Aggregator["merge"]): Session
   }
   return result;
 }
-
-registerTaskCode("streaming", { addRow, sessionLogic });

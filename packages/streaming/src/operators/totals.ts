@@ -1,7 +1,7 @@
 /** Aggregations by key, without windows or with tumbling and sliding windows. */
 
 import { type RDD, VolleyError } from "volley";
-import { registerTaskCode, userFunctionError } from "volley/extend";
+import { userFunctionError } from "volley/extend";
 import { type Meter, report } from "../state/meters.js";
 import { ABSENT, type Maybe, type StateLogic } from "../state/state-tasks.js";
 import { type Aggregator, combine } from "./aggregator.js";
@@ -132,5 +132,3 @@ function merged(merge: Aggregator["merge"], state: Maybe<unknown>, input: Maybe<
   if (state === ABSENT) return input;
   return input === ABSENT ? state : merge(state, input);
 }
-
-registerTaskCode("streaming", { keyTotalLogic, assignWindows, windowLogic });

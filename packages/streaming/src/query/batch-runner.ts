@@ -1,7 +1,6 @@
 /** Turns the plan of a batch into RDDs, and computes them. */
 
 import { HashPartitioner, type RDD, StorageLevel, type VolleyContext } from "volley";
-import { registerTaskCode } from "volley/extend";
 import type { Checkpoint } from "../checkpoint/checkpoint.js";
 import { type BatchPlan, sameOffset } from "../core/log-records.js";
 import type { BatchOutcome } from "../core/query-machine.js";
@@ -166,5 +165,3 @@ function* countRows(meter: Meter, partition: number, rows: Iterable<unknown>) {
 function identity(row: unknown): never {
   return row as never;
 }
-
-registerTaskCode("streaming", { countRows, identity });

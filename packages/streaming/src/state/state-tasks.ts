@@ -1,6 +1,6 @@
 /** The task side of the state store, which all stateful operators share. */
 
-import { type Batch, KeyMap, registerTaskCode } from "volley/extend";
+import { type Batch, KeyMap } from "volley/extend";
 import { ChunkWriter, decodeChunk, readChunks, type StateFile, writeChunks } from "./chunks.js";
 import { type Meter, report } from "./meters.js";
 
@@ -119,5 +119,3 @@ export function loadSnapshot(snapshot: StateFile | undefined, partition: number)
 function* rowsOf<T>(batches: Iterable<Batch<T>>): Generator<T> {
   for (const batch of batches) yield* batch.rows();
 }
-
-registerTaskCode("streaming", { updatePartition, applyDelta, loadSnapshot });

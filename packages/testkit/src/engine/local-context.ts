@@ -284,6 +284,10 @@ export class LocalContext implements RddContext {
     throw new VolleyError("INTERNAL", "this context does not track the sizes of shuffles");
   }
 
+  formats(): never {
+    throw new Error("file formats need a driver");
+  }
+
   assertRunning(): void {}
 
   // --- jobs -----------------------------------------------------------------------------------------------------------------------

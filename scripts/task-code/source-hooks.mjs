@@ -1,0 +1,18 @@
+/** Module hooks that run the libraries from their sources. `from-source.mjs` registers them. */
+import { join } from "node:path";
+import { fileURLToPath, pathToFileURL } from "node:url";
+import { LIBRARY_ENTRIES, ROOT } from "../workspace.mjs";
+import { registrationOf, taskCodeDirectories } from "./register.mjs";
+
+const directories = taskCodeDirectories();
+
+export function resolve(specifier, context, nextResolve) {
+  const entry = LIBRARY_ENTRIES[/^volley\/(\w+)$/.exec(specifier)?.[1]];
+  return nextResolve(entry === undefined ? specifier : pathToFileURL(join(ROOT, entry)).href, context);
+}
+
+export async function load(url, context, nextLoad) {
+  const loaded = await nextLoad(url, context);
+  const registration = url.startsWith("file:") ? registrationOf(fileURLToPath(url), directories) : undefined;
+  return registration === undefined ? loaded : { ...loaded, source: `${loaded.source}${registration}` };
+}
