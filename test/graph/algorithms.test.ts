@@ -231,7 +231,7 @@ const PROGRAM = { initialMsg: 0, vprog: () => 0, sendMsg: () => {}, mergeMsg: Ma
 
 it.each<[code: string, text: string, run: (graph: Path) => Promise<unknown>]>([
   ["INVALID_ARGUMENT", "99", (graph) => graph.bfs(99)],
-  ["INVALID_ARGUMENT", "'1'", (graph) => graph.sssp("1" as never, () => 1)],
+  ["INVALID_ARGUMENT", '"1"', (graph) => graph.sssp("1" as never, () => 1)],
   ["INVALID_ARGUMENT", "77", (graph) => graph.pageRank(0.1, { sourceId: 77 })],
   ["INVALID_ARGUMENT", "-0.5", (graph) => graph.pageRank(-0.5)],
   ["INVALID_ARGUMENT", "2.5", (graph) => graph.labelPropagation(2.5)],
@@ -239,7 +239,7 @@ it.each<[code: string, text: string, run: (graph: Path) => Promise<unknown>]>([
   ["INVALID_DATA", "NaN", (graph) => graph.sssp(0, () => Number.NaN)],
   ["INVALID_OPTION", "1.5", (graph) => graph.staticPageRank(1, { resetProb: 1.5 })],
   ["INVALID_OPTION", "damping", (graph) => graph.staticPageRank(1, { damping: 1 } as never)],
-  ["INVALID_OPTION", "'up'", (graph) => graph.pregel({ ...PROGRAM, activeDirection: "up" as never })],
+  ["INVALID_OPTION", '"up"', (graph) => graph.pregel({ ...PROGRAM, activeDirection: "up" as never })],
   ["INVALID_OPTION", "maxIterations", (graph) => graph.pregel({ ...PROGRAM, maxIterations: -1 })],
   ["PROMISE_IN_SYNC_FUNCTION", "sendMsg", (graph) => graph.pregel({ ...PROGRAM, sendMsg: async () => {} })],
   ["INVALID_OPTION", "vprog", (graph) => graph.pregel({ ...PROGRAM, vprog: undefined as never })],
