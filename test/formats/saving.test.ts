@@ -56,7 +56,7 @@ describe.each(["Csv", "Json", "Parquet", "Arrow"] as const)("saveAs%sFile", (nam
 it.each([
   [{ a: "x" }, 'field "a" has the value "x": expected a number'],
   [{ a: 1, b: 2 }, 'field "b" has the value 2: the first rows do not have this field'],
-  [[1], "the row is [ 1 ]: expected an object"],
+  [[1], "the row is [1]: expected an object"],
 ])("the first rows determine the columns of all files, so %o is rejected", async (late, message) => {
   await expect(vc.parallelize<unknown>([{ a: 1 }, late], 2).saveAsParquetFile(newPath())).rejects.toThrow(message);
 });

@@ -13,6 +13,10 @@ export { requireActionOptions, requireInteger, requireRdd } from "@volley/engine
 export type { FileSystem, ListFilesOptions, StorageDirectory } from "@volley/engine/rdd/file-system.js";
 export type { LibraryEvent } from "@volley/engine/rdd/rdd-context.js";
 export type { DirectoryHandle, InputCodec, InputFile } from "@volley/engine/runtime/stored-files.js";
+export type { ZodSchema } from "@volley/engine/schema/from-zod.js";
+export type { InferenceOptions } from "@volley/engine/schema/infer.js";
+export type { Destination } from "@volley/engine/schema/storable.js";
+export type { DecimalType, Field, ScalarKind, StructType, ValueType } from "@volley/engine/schema/type.js";
 export { alignCsvRanges, packRanges, splitFiles } from "./file-ranges.js";
 export { fileSystem } from "./file-system.js";
 export { type LinePosition, withLinePositions } from "./line-positions.js";
@@ -26,24 +30,49 @@ export { type SaveFilesOptions, saveFiles } from "./save-files.js";
 export { type BlockShuffle, defaultHashPartitioner, shuffleBlocks } from "./shuffle-blocks.js";
 export { createSource, createSourceAsync, type Splits } from "./source.js";
 export {
+  bytesOf,
+  childPath,
   compareKeys,
+  completeType,
+  containsKind,
+  converterTo,
+  decimalText,
   defineErrors,
+  describeIssue,
+  describeKind,
+  describeValueAt,
   deserialize,
   discardAccumulatorUpdates,
+  entriesOf,
   estimateSize,
+  fieldOf,
   formatRow,
+  formatScalar,
   hashKey,
+  isNumeric,
+  isRecord,
+  isUnicode,
+  isValidDate,
+  isZodSchema,
   KeyMap,
   keysEqual,
+  kindOf,
+  onlyStatesTypes,
   partitionDirectory,
   partitionOfKey,
   readFile,
   readFileRange,
   readObject,
   requirePeer,
+  requireStorable,
   requireText,
   serialize,
   showValue,
+  TypeInference,
+  textParser,
+  typeOfSchema,
+  UNKNOWN_TYPE,
+  unscaledDecimal,
   userFunctionError,
   writeObject,
 } from "./task/api.js";

@@ -1,8 +1,7 @@
 /** Validates the options of the formats. The core has already rejected unknown options. */
 
 import { Accumulator, type BadRecordsOption, VolleyError } from "volley";
-import { showValue } from "./schema/values.js";
-import { isZodSchema, type ZodSchema } from "./schema/zod-schema.js";
+import { isZodSchema, showValue, type ZodSchema } from "volley/extend";
 
 /** The options that the user passed to `method`. */
 export class GivenOptions {

@@ -6,13 +6,14 @@ import {
   createSource,
   fileSystem,
   type InputFile,
+  onlyStatesTypes,
   type Planner,
   packRanges,
   splitFiles,
+  typeOfSchema,
 } from "volley/extend";
 import { GivenOptions } from "./options.js";
 import { findReference, type InputPartition, type ReadSettings, readPartition } from "./read-task.js";
-import { onlyStatesTypes, typeOfSchema } from "./schema/zod-schema.js";
 
 /** The largest range, as in `textFile`. */
 const PARTITION_BYTES_MAX = 32 << 20;
@@ -36,7 +37,7 @@ export function readRecords(
 function readSettings(format: FileFormat, given: GivenOptions): ReadSettings {
   const schema = given.schema();
   const type = schema === undefined ? undefined : typeOfSchema(schema, "in");
-  if (format !== "json" && type !== undefined && type.kind !== "struct")
+  if (format !== "json" && type !== undefined && (type.kind !== "struct" || type.isTuple === true))
     throw given.invalid("schema must describe an object, such as z.object({ id: z.number() })");
   return {
     format,

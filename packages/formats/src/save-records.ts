@@ -1,12 +1,21 @@
 /** Saves an RDD in a format. The driver determines the columns once, so that all files have the same ones. */
 
 import { type FileFormat, type RDD, type SaveOptions, VolleyError } from "volley";
-import { mapBatchesAsync, type Planner, saveFiles } from "volley/extend";
+import {
+  completeType,
+  containsKind,
+  type Destination,
+  type Field,
+  mapBatchesAsync,
+  type Planner,
+  requireStorable,
+  type StructType,
+  saveFiles,
+  typeOfSchema,
+  type ValueType,
+} from "volley/extend";
 import { GivenOptions } from "./options.js";
 import { inferPartitionType, isTyped, type SaveSettings, writePartition } from "./save-task.js";
-import { containsKind, type Field, type StructType } from "./schema/value-type.js";
-import { typeOfSchema } from "./schema/zod-schema.js";
-import { mergeStructs, NO_FIELDS } from "./write/infer-type.js";
 
 const METHODS: Readonly<Record<FileFormat, string>> = {
   csv: "saveAsCsvFile",
@@ -14,6 +23,16 @@ const METHODS: Readonly<Record<FileFormat, string>> = {
   parquet: "saveAsParquetFile",
   arrow: "saveAsArrowFile",
 };
+
+const DESTINATIONS: Readonly<Record<FileFormat, Destination>> = {
+  csv: { name: "CSV", holds: "text" },
+  json: { name: "JSON", holds: "json" },
+  parquet: { name: "Parquet", holds: "columns" },
+  arrow: { name: "Arrow", holds: "columns", hasEmptyStructs: true },
+};
+const DIRECTORY_NAME: Destination = { name: "partitionBy", holds: "text" };
+
+const NO_FIELDS: StructType = { kind: "struct", fields: [] };
 
 /** Each round of inference reads this many times more partitions than the one before, as `take` does. */
 const SCALE_UP_FACTOR = 4;
@@ -49,9 +68,10 @@ export async function saveRecords(
 function columnFinder(rdd: RDD<unknown>, settings: SaveSettings, given: GivenOptions) {
   const { format, schema, partitionBy } = settings;
   const declared = schema === undefined ? undefined : typeOfSchema(schema, "out");
+  if (declared !== undefined) requireStorableRows(declared, settings, given.method);
   const known = declared?.kind === "struct" ? declared : NO_FIELDS;
   const isComplete = (type: StructType) => !isTyped(format) || !containsKind(type, "unknown");
-  if (known === declared && known.hasCatchall !== true && isComplete(known)) {
+  if (known === declared && known.otherFields !== "kept" && isComplete(known)) {
     const columns = storedColumns(known, settings, given);
     return () => columns;
   }
@@ -65,13 +85,21 @@ function columnFinder(rdd: RDD<unknown>, settings: SaveSettings, given: GivenOpt
   };
 }
 
+function requireStorableRows(type: ValueType, { format, partitionBy }: SaveSettings, method: string): void {
+  const fields = type.kind === "struct" ? type.fields : [];
+  const isDirectory = ({ name }: Field) => partitionBy.includes(name);
+  for (const field of fields.filter(isDirectory)) requireStorable(method, field.type, DIRECTORY_NAME, field.name);
+  const stored = type.kind === "struct" ? { ...type, fields: fields.filter((field) => !isDirectory(field)) } : type;
+  requireStorable(method, stored, DESTINATIONS[format]);
+}
+
 /** Merges the types of the first partitions. Returns undefined if the RDD is empty. */
 async function inferType(planner: Planner, types: RDD<StructType>, isComplete: (type: StructType) => boolean) {
   const count = await planner.numPartitions(types);
   let merged: StructType | undefined;
   for (let start = 0, end = 1; start < count; start = end, end *= SCALE_UP_FACTOR) {
     const partitions = Array.from({ length: Math.min(end, count) - start }, (_, index) => start + index);
-    for (const type of await planner.collect(types, partitions)) merged = mergeStructs(merged ?? NO_FIELDS, type);
+    for (const type of await planner.collect(types, partitions)) merged = completeType(merged ?? NO_FIELDS, type);
     if (merged !== undefined && isComplete(merged)) break;
   }
   return merged;

@@ -1,17 +1,26 @@
 /** The part of `saveRecords` that runs in tasks. */
 
 import type { FileFormat } from "volley";
-import { type Batch, discardAccumulatorUpdates, partitionDirectory, type TaskOutput } from "volley/extend";
+import {
+  type Batch,
+  completeType,
+  containsKind,
+  describeIssue,
+  discardAccumulatorUpdates,
+  type Field,
+  fieldOf,
+  formatScalar,
+  partitionDirectory,
+  type StructType,
+  type TaskOutput,
+  TypeInference,
+  type ZodSchema,
+} from "volley/extend";
 import { arrowWriter } from "./arrow/arrow-writer.js";
 import { csvWriter } from "./csv/csv-writer.js";
 import { jsonWriter } from "./json/json-writer.js";
 import { parquetWriter } from "./parquet/parquet-writer.js";
-import { formatScalar } from "./schema/text-values.js";
-import { containsKind, type Field, type StructType } from "./schema/value-type.js";
-import { fieldOf } from "./schema/values.js";
-import { describeIssue, type ZodSchema } from "./schema/zod-schema.js";
 import type { FormatWriter, WriteSettings } from "./write/format-writer.js";
-import { addRow } from "./write/infer-type.js";
 import { PartFile, PartitionedFiles } from "./write/part-files.js";
 import { requireRecord, rowMismatch, unsavableRow } from "./write/row-mismatch.js";
 
@@ -42,10 +51,15 @@ export async function* inferPartitionType(
   known: StructType,
   batches: AsyncIterable<Batch<unknown>>,
 ): AsyncGenerator<StructType> {
+  const inference = new TypeInference({ subject: "cannot save a row", isRow: true });
+  // Only the names of the fields matter to a format without types.
+  const sampleOf = (row: Record<string, unknown>) =>
+    isTyped(format) ? row : Object.fromEntries(Object.keys(row).map((name) => [name, null]));
   let type = known;
   let count = 0;
   for await (const batch of batches) {
-    for (const row of batch.rows()) type = addRow(type, validated(schema, row), isTyped(format));
+    inference.addAll(Array.from(batch.rows(), (row) => sampleOf(requireRecord(validated(schema, row), ""))));
+    type = completeType(known, inference.type());
     count += batch.rowCount;
     const isComplete = !isTyped(format) || !containsKind(type, "unknown");
     if (count >= (isComplete ? SAMPLE_ROWS_MIN : SAMPLE_ROWS_MAX)) break;

@@ -1,7 +1,7 @@
 /** The options of the public functions, and their validation. */
 
 import { type RowSchema, VolleyError } from "volley";
-import { checkOptions, type OptionRule } from "volley/extend";
+import { checkOptions, isZodSchema, type OptionRule } from "volley/extend";
 
 /** A row without a schema: the values by column name. docs/postgres.md lists their types. */
 export type PostgresRow = Record<string, unknown>;
@@ -59,7 +59,7 @@ const RULES = {
   where: [isText, "an SQL condition"],
   partitionColumn: [isText, "the name of a column"],
   numPartitions: [(value) => Number.isSafeInteger(value) && (value as number) > 0, "a positive integer"],
-  schema: [(value) => typeof value === "object" && value !== null && "_zod" in value, "a schema of zod 4"],
+  schema: [isZodSchema, "a schema of zod 4"],
   mode: [(value) => value === "append" || value === "overwrite", '"append" or "overwrite"'],
   signal: [(value) => value instanceof AbortSignal, "an AbortSignal"],
 } satisfies Record<string, OptionRule>;

@@ -1,11 +1,11 @@
 /** Runs one query in a task, and streams its rows through a cursor. */
 
 import type Cursor from "pg-cursor";
+import { converterTo, describeIssue, typeOfSchema, type ZodSchema } from "volley/extend";
 import { Connection, loadPeer } from "./connection.js";
-import { invalidValue } from "./invalid-value.js";
+import { invalidRow, invalidValue } from "./invalid-value.js";
 import { invalid, type PostgresRow } from "./options.js";
 import { loadParsers, type Parser } from "./parse-values.js";
-import { rowValidator, type ZodSchema } from "./row-schema.js";
 import { BEGIN_READ, beginInSnapshot, checkSnapshot, importError, type Snapshot } from "./snapshot.js";
 
 /** The number of rows per fetch adapts to their size, so that a fetch has about this many characters. */
@@ -77,6 +77,17 @@ function fetchRows(cursor: Cursor<TextRow>, count: number): Promise<{ rows: Text
       error ? reject(error) : resolve({ rows, fields: result?.fields ?? [] }),
     );
   });
+}
+
+/** Returns a function that converts a row to the schema's types and validates it. */
+function rowValidator(schema: ZodSchema, purpose: string): (row: PostgresRow) => unknown {
+  const convert = converterTo(typeOfSchema(schema, "in"), "columnar");
+  return (row) => {
+    const input = convert(row);
+    const result = schema.safeParse(input);
+    if (result.success) return result.data;
+    throw invalidRow(purpose, describeIssue(result.error.issues, input));
+  };
 }
 
 function rowParser(fields: readonly Field[], parsers: ReadonlyMap<number, Parser>, purpose: string) {

@@ -1,7 +1,7 @@
 /** The sources. The driver plans one query per partition, and tasks run them. */
 
 import { type RDD, type VolleyContext, VolleyError } from "volley";
-import { createSourceAsync, type Splits } from "volley/extend";
+import { createSourceAsync, type Splits, typeOfSchema, type ZodSchema } from "volley/extend";
 import { findTable, missingColumn, type Table } from "./catalog.js";
 import { Connection, loadPeer, quoteName } from "./connection.js";
 import { queryParameter } from "./format-values.js";
@@ -14,7 +14,6 @@ import {
 } from "./options.js";
 import { rangeConditions } from "./ranges.js";
 import { type ReadSource, type ReadSplit, readRows } from "./read-task.js";
-import { fieldsOf, type ZodSchema } from "./row-schema.js";
 import { BEGIN_READ, exportSnapshot, holdSnapshot } from "./snapshot.js";
 
 /**
@@ -100,8 +99,9 @@ async function planTable(connection: Connection, settings: TableSettings): Promi
 
 function selectedColumns(table: Table, { columns, schema }: TableSettings): readonly string[] {
   const existing = table.columns.map(({ name }) => name);
-  const fields = schema && fieldsOf(schema as unknown as ZodSchema);
-  const wanted = fields?.filter(({ name, isOptional }) => !isOptional || existing.includes(name));
+  const row = schema && typeOfSchema(schema as unknown as ZodSchema, "in");
+  const fields = row?.kind === "struct" && row.otherFields !== "kept" ? row.fields : undefined;
+  const wanted = fields?.filter(({ name, type }) => type.isOptional !== true || existing.includes(name));
   const names = columns ?? wanted?.map(({ name }) => name) ?? existing;
   const missing = names.find((name) => !existing.includes(name));
   if (missing !== undefined) throw new VolleyError("INVALID_DATA", missingColumn(table, missing));

@@ -9,6 +9,24 @@ import { showValue } from "@volley/engine/lib/show-value.js";
 import { estimateSize } from "@volley/engine/lib/size-estimate.js";
 import { requireText } from "@volley/engine/runtime/text/file-signatures.js";
 import { formatRow } from "@volley/engine/runtime/text/format-row.js";
+import { converterTo } from "@volley/engine/schema/convert.js";
+import { decimalText, unscaledDecimal } from "@volley/engine/schema/decimal.js";
+import { describeIssue, isZodSchema, onlyStatesTypes, typeOfSchema } from "@volley/engine/schema/from-zod.js";
+import { TypeInference } from "@volley/engine/schema/infer.js";
+import { requireStorable } from "@volley/engine/schema/storable.js";
+import { formatScalar, textParser } from "@volley/engine/schema/text-values.js";
+import { completeType, containsKind, describeKind, isNumeric, UNKNOWN_TYPE } from "@volley/engine/schema/type.js";
+import {
+  bytesOf,
+  childPath,
+  describeValueAt,
+  entriesOf,
+  fieldOf,
+  isRecord,
+  isUnicode,
+  isValidDate,
+  kindOf,
+} from "@volley/engine/schema/values.js";
 import { readFile, readFileRange, readObject, writeObject } from "./files.js";
 import { partitionDirectory } from "./partition-directory.js";
 import { discardAccumulatorUpdates } from "./preview.js";
@@ -17,24 +35,49 @@ import { userFunctionError } from "./user-function-error.js";
 import { deserialize, partitionOfKey, serialize } from "./values.js";
 
 export {
+  bytesOf,
+  childPath,
   compareKeys,
+  completeType,
+  containsKind,
+  converterTo,
+  decimalText,
   defineErrors,
+  describeIssue,
+  describeKind,
+  describeValueAt,
   deserialize,
   discardAccumulatorUpdates,
+  entriesOf,
   estimateSize,
+  fieldOf,
   formatRow,
+  formatScalar,
   hashKey,
+  isNumeric,
+  isRecord,
+  isUnicode,
+  isValidDate,
+  isZodSchema,
   KeyMap,
   keysEqual,
+  kindOf,
+  onlyStatesTypes,
   partitionDirectory,
   partitionOfKey,
   readFile,
   readFileRange,
   readObject,
   requirePeer,
+  requireStorable,
   requireText,
   serialize,
   showValue,
+  TypeInference,
+  textParser,
+  typeOfSchema,
+  UNKNOWN_TYPE,
+  unscaledDecimal,
   userFunctionError,
   writeObject,
 };

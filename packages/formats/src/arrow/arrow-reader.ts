@@ -1,11 +1,9 @@
 import type { Data, RecordBatch, Schema } from "apache-arrow";
-import type { FileRange } from "volley/extend";
-import { BAD_TEXT_LENGTH_MAX } from "../read/bad-records.js";
-import { converterTo } from "../read/converters.js";
+import { converterTo, type FileRange } from "volley/extend";
+import { rowText } from "../read/bad-records.js";
 import type { Column, FormatReader, ReadContext } from "../read/format-reader.js";
 import { decoding, isInRange, openRandomAccess, type RandomAccess } from "../read/random-access.js";
 import { RejectedRow, rowBuilder } from "../read/row-builder.js";
-import { showValue } from "../schema/values.js";
 import { describeType, nameOf, type ValueReader, valueReader } from "./arrow-values.js";
 import { countRowsBefore, type IpcLayout, readLayout, schemaMessage } from "./ipc-messages.js";
 import { loadArrow } from "./load-arrow.js";
@@ -61,7 +59,7 @@ function* readRows(input: RandomAccess, range: FileRange, context: ReadContext):
       if (row instanceof RejectedRow) {
         rowsBeforeRange ??= countRowsBefore(input, layout, range.start);
         const position = { path, unit: "row", offset: rowsBeforeRange + rowsRead } as const;
-        context.badRecords.report(position, row, () => showValue(row.row, BAD_TEXT_LENGTH_MAX));
+        context.badRecords.report(position, row, () => rowText(row.row));
       } else yield row;
     }
   }

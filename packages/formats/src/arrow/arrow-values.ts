@@ -4,8 +4,8 @@
  */
 
 import type { Data, DataType, Field, Vector } from "apache-arrow";
-import { dateOfDays, dateOfTicks, decimalText } from "../schema/stored-values.js";
-import type { Row } from "../schema/values.js";
+import { decimalText } from "volley/extend";
+import { dateOfDays, dateOfTicks } from "../read/stored-dates.js";
 import { loadArrow } from "./load-arrow.js";
 
 export type ValueReader = (index: number) => unknown;
@@ -91,7 +91,7 @@ function structReader({ type, children }: Data): ValueReader {
   // Assigning to a copy of this object also works for a field named __proto__.
   const template = Object.fromEntries(names.map((name) => [name, null]));
   return (index) => {
-    const struct: Row = { ...template };
+    const struct: Record<string, unknown> = { ...template };
     for (const [name, read] of readers) struct[name] = read(index);
     return struct;
   };

@@ -1,8 +1,7 @@
 /** Writes the Arrow IPC file format. */
 
 import type { Data, DataType, Field, Struct } from "apache-arrow";
-import type { Field as Column, ScalarKind, ValueType } from "../schema/value-type.js";
-import type { Row } from "../schema/values.js";
+import type { Field as Column, ScalarKind, ValueType } from "volley/extend";
 import { columnOf, columnValuesEncoder } from "../write/column-values.js";
 import { COLUMNAR_BATCH_BYTES, type FormatWriter, type WriteSettings } from "../write/format-writer.js";
 import { loadArrow } from "./load-arrow.js";
@@ -61,7 +60,8 @@ function scalarType(kind: ScalarKind): DataType {
 function buildData(type: DataType, values: readonly unknown[]): Data {
   const { DataType: is, makeBuilder, makeData } = loadArrow();
   if (is.isStruct(type)) {
-    const fieldValues = (name: string) => values.map((value) => (value === null ? null : (value as Row)[name]));
+    const fieldValues = (name: string) =>
+      values.map((value) => (value === null ? null : (value as Record<string, unknown>)[name]));
     const children = (type as Struct).children.map((field) => buildData(field.type, fieldValues(field.name)));
     return makeData({ type, children, ...validityOf(values) });
   }

@@ -1,11 +1,8 @@
-import type { FileRange, InputFile } from "volley/extend";
+import { describeValueAt, type FileRange, type InputFile, isNumeric, textParser, type ValueType } from "volley/extend";
 import { invalidRecord, Rejection } from "../read/bad-records.js";
 import type { Column, FormatReader, ReadContext } from "../read/format-reader.js";
 import { rowBuilder } from "../read/row-builder.js";
 import { TextWindow } from "../read/text-window.js";
-import { TEXT_PARSERS } from "../schema/text-values.js";
-import { isNumeric, type ValueType } from "../schema/value-type.js";
-import { describeInvalid } from "../schema/values.js";
 import { CsvScanner, type CsvSyntax } from "./csv-scanner.js";
 
 export interface CsvReadSettings extends CsvSyntax {
@@ -54,7 +51,7 @@ function* readRows(file: InputFile, scanner: CsvScanner, { names, dataOffset }: 
 function syntaxProblem(scanner: CsvScanner, names: readonly string[]): Rejection | undefined {
   const { malformedField: field, fieldCount } = scanner;
   if (field >= 0)
-    return new Rejection(describeInvalid(names[field] ?? `_c${field}`, scanner.text(field), TEXT_AFTER_QUOTE));
+    return new Rejection(`${describeValueAt(names[field] ?? `_c${field}`, scanner.text(field))}: ${TEXT_AFTER_QUOTE}`);
   if (fieldCount === names.length) return undefined;
   const text = JSON.stringify(scanner.recordText().slice(0, 100));
   return new Rejection(`expected ${names.length} fields, but found ${fieldCount} in ${text}`);
@@ -63,9 +60,9 @@ function syntaxProblem(scanner: CsvScanner, names: readonly string[]): Rejection
 function fieldReader(field: number, type: ValueType): (scanner: CsvScanner) => unknown {
   const allowsNull = type.isNullable === true || type.isOptional === true;
   const forNull = type.isNullable === true ? null : undefined;
-  const parse = TEXT_PARSERS[type.kind];
+  const parse = textParser(type.kind);
   if (parse === undefined) return (scanner) => (allowsNull && scanner.isNull(field) ? forNull : scanner.text(field));
-  if (!isNumeric(type))
+  if (!isNumeric(type.kind))
     return (scanner) => (allowsNull && scanner.isNull(field) ? forNull : parse(scanner.text(field)));
   return (scanner) =>
     allowsNull && scanner.isNull(field) ? forNull : (scanner.shortNumber(field) ?? parse(scanner.text(field)));

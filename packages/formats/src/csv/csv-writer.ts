@@ -1,7 +1,6 @@
-import { formatScalar } from "../schema/text-values.js";
-import { fieldOf } from "../schema/values.js";
+import { fieldOf, formatScalar, isUnicode } from "volley/extend";
 import { type FormatWriter, lineWriter, TEXT_BATCH_BYTES, type WriteSettings } from "../write/format-writer.js";
-import { requireFields, rowMismatch } from "../write/row-mismatch.js";
+import { LONE_SURROGATE, requireFields, rowMismatch } from "../write/row-mismatch.js";
 
 export function csvWriter({
   columns,
@@ -20,6 +19,7 @@ export function csvWriter({
 
   function formatField(name: string, value: unknown): string {
     if (value === null || value === undefined) return nullValue;
+    if (typeof value === "string" && !isUnicode(value)) throw rowMismatch(name, value, LONE_SURROGATE);
     const text = formatScalar(value);
     if (text !== undefined) return quoteIfNeeded(text);
     throw rowMismatch(name, value, "CSV holds only strings, numbers, bigints, booleans, valid dates and bytes");

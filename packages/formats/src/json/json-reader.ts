@@ -1,13 +1,19 @@
 /** Reads JSON Lines: one value per line. Blank lines are skipped. */
 
-import type { InputFile } from "volley/extend";
+import {
+  containsKind,
+  converterTo,
+  describeValueAt,
+  fieldOf,
+  type InputFile,
+  isRecord,
+  showValue,
+  UNKNOWN_TYPE,
+} from "volley/extend";
 import { invalidRecord, Rejection } from "../read/bad-records.js";
-import { converterTo } from "../read/converters.js";
 import type { Column, FormatReader, ReadContext } from "../read/format-reader.js";
 import { parseRow, type RowBuilder, rowBuilder } from "../read/row-builder.js";
 import { TextWindow } from "../read/text-window.js";
-import { containsKind, UNKNOWN } from "../schema/value-type.js";
-import { describeInvalid, fieldOf, isRecord, type Row, showValue } from "../schema/values.js";
 
 /** A string or a number. Matching strings keeps the digits in them from being taken for numbers. */
 const STRING_OR_NUMBER = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
@@ -83,10 +89,10 @@ function valueBuilder(file: InputFile, context: ReadContext): RowBuilder<unknown
     const build = rowBuilder(file, stored.map(propertyColumn), context);
     return (value) => (isRecord(value) ? build(value) : notAnObject(value));
   }
-  const convert = converterTo(type ?? UNKNOWN, "json");
+  const convert = converterTo(type ?? UNKNOWN_TYPE, "json");
   const directoryFields = partitionValues.map(([key, text]) => {
     const field = type?.kind === "struct" ? type.fields.find(({ name }) => name === key) : undefined;
-    return { key, text, convertText: converterTo(field?.type ?? UNKNOWN, "text") };
+    return { key, text, convertText: converterTo(field?.type ?? UNKNOWN_TYPE, "text") };
   });
   return (value) => {
     for (const { key, text, convertText } of directoryFields) {
@@ -97,7 +103,7 @@ function valueBuilder(file: InputFile, context: ReadContext): RowBuilder<unknown
   };
 }
 
-function propertyColumn({ name }: { readonly name: string }): Column<Row> {
+function propertyColumn({ name }: { readonly name: string }): Column<Record<string, unknown>> {
   return {
     name,
     type: "json",
@@ -109,5 +115,5 @@ function propertyColumn({ name }: { readonly name: string }): Column<Row> {
 }
 
 function notAnObject(value: unknown): Rejection {
-  return new Rejection(describeInvalid("", value, "expected an object"));
+  return new Rejection(`${describeValueAt("", value)}: expected an object`);
 }

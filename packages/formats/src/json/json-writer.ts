@@ -1,5 +1,4 @@
-import { formatScalar } from "../schema/text-values.js";
-import { childPath, isRecord, kindOf, type Row } from "../schema/values.js";
+import { childPath, formatScalar, isRecord, kindOf } from "volley/extend";
 import { type FormatWriter, lineWriter, TEXT_BATCH_BYTES, type WriteSettings } from "../write/format-writer.js";
 import { rowMismatch } from "../write/row-mismatch.js";
 
@@ -12,7 +11,9 @@ export function jsonWriter({ partitionBy, codec }: WriteSettings): FormatWriter<
     codec: codec === "gzip" ? codec : undefined,
     batchBytes: TEXT_BATCH_BYTES,
     encode: (row) =>
-      JSON.stringify(partitionBy.length > 0 ? toJsonObject(row as Row, partitionBy, "", 0) : toJson(row, "", 0)),
+      JSON.stringify(
+        partitionBy.length > 0 ? toJsonObject(row as Record<string, unknown>, partitionBy, "", 0) : toJson(row, "", 0),
+      ),
     open: lineWriter,
   };
 }
@@ -35,7 +36,12 @@ function toJson(value: unknown, path: string, depth: number): unknown {
   return text;
 }
 
-function toJsonObject(record: Row, omitted: readonly string[], path: string, depth: number): Row {
+function toJsonObject(
+  record: Record<string, unknown>,
+  omitted: readonly string[],
+  path: string,
+  depth: number,
+): Record<string, unknown> {
   // Assigning to a copy also works for a field named __proto__.
   const object = { ...record };
   for (const name of omitted) object[name] = undefined;

@@ -1,11 +1,9 @@
 import { type FileMetaData, parquetSchema, type RowGroup, type SchemaTree } from "hyparquet";
-import type { FileRange } from "volley/extend";
-import { BAD_TEXT_LENGTH_MAX } from "../read/bad-records.js";
-import { converterTo } from "../read/converters.js";
+import { converterTo, type FileRange } from "volley/extend";
+import { rowText } from "../read/bad-records.js";
 import type { Column, FormatReader, ReadContext } from "../read/format-reader.js";
 import { decoding, isInRange, type RandomAccess } from "../read/random-access.js";
 import { RejectedRow, rowBuilder } from "../read/row-builder.js";
-import { showValue } from "../schema/values.js";
 import { ColumnCursor } from "./column-cursor.js";
 import { chunkStart } from "./column-pages.js";
 import { openParquet, readFooter } from "./parquet-footer.js";
@@ -47,9 +45,7 @@ function* readRows(input: RandomAccess, range: FileRange, context: ReadContext):
     for (let offset = start; offset < end; offset++) {
       const row = build(undefined);
       if (row instanceof RejectedRow)
-        context.badRecords.report({ path: input.path, unit: "row", offset }, row, () =>
-          showValue(row.row, BAD_TEXT_LENGTH_MAX),
-        );
+        context.badRecords.report({ path: input.path, unit: "row", offset }, row, () => rowText(row.row));
       else yield row;
     }
   }

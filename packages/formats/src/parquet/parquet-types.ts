@@ -6,8 +6,8 @@
 
 import type { SchemaElement, SchemaTree } from "hyparquet";
 import { isListLike } from "hyparquet/src/schema.js";
-import { dateOfDays, dateOfTicks, decimalText } from "../schema/stored-values.js";
-import type { Row } from "../schema/values.js";
+import { decimalText } from "volley/extend";
+import { dateOfDays, dateOfTicks } from "../read/stored-dates.js";
 
 /** Converts the values that hyparquet decodes for one node of the schema. */
 export interface ValueDecoder {
@@ -62,7 +62,10 @@ function itemDecoder(node: SchemaTree): ValueDecoder {
 }
 
 function unwrapping({ element }: SchemaTree, decoder: ValueDecoder): ValueDecoder {
-  return { type: decoder.type, convert: (wrapper: Row) => decodeValue(decoder, wrapper[element.name]) };
+  return {
+    type: decoder.type,
+    convert: (wrapper: Record<string, unknown>) => decodeValue(decoder, wrapper[element.name]),
+  };
 }
 
 function listDecoder(item: ValueDecoder): ValueDecoder {
@@ -73,7 +76,8 @@ function mapDecoder(keyNode: SchemaTree, valueNode: SchemaTree): ValueDecoder {
   const [key, value] = [unwrapping(keyNode, decoderOf(keyNode)), unwrapping(valueNode, decoderOf(valueNode))];
   return {
     type: `map<${key.type}, ${value.type}>`,
-    convert: (entries: Row[]) => new Map(entries.map((entry) => [decodeValue(key, entry), decodeValue(value, entry)])),
+    convert: (entries: Record<string, unknown>[]) =>
+      new Map(entries.map((entry) => [decodeValue(key, entry), decodeValue(value, entry)])),
   };
 }
 
@@ -82,7 +86,7 @@ function structDecoder({ children }: SchemaTree): ValueDecoder {
   const types = fields.map(([name, { type }]) => `${name}: ${type}`);
   return {
     type: `struct<${types.sort().join(", ")}>`,
-    convert(struct: Row) {
+    convert(struct: Record<string, unknown>) {
       for (const [name, decoder] of fields) struct[name] = decodeValue(decoder, struct[name]);
       return struct;
     },

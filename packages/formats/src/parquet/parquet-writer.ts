@@ -2,8 +2,7 @@ import { gzipSync } from "node:zlib";
 import type { SchemaElement } from "hyparquet";
 import { ByteWriter, ParquetWriter } from "hyparquet-writer";
 import { VolleyError } from "volley";
-import type { OutputWriter } from "volley/extend";
-import { containsKind, type DecimalType, type ScalarKind, type ValueType } from "../schema/value-type.js";
+import { containsKind, type DecimalType, type OutputWriter, type ScalarKind, type ValueType } from "volley/extend";
 import { columnOf, columnValuesEncoder } from "../write/column-values.js";
 import { COLUMNAR_BATCH_BYTES, type FormatWriter, type WriteSettings } from "../write/format-writer.js";
 

@@ -1,3 +1,4 @@
+import { inspect } from "node:util";
 import { type BadRecordsOption, VolleyError } from "volley";
 
 /** A partition adds at most this many records to the accumulator, each with at most this many characters. */
@@ -39,6 +40,11 @@ export class BadRecords {
     const text = Buffer.from(textOf().slice(0, BAD_TEXT_LENGTH_MAX)).toString();
     this.#option.add({ path: position.path, offset: position.offset, text, reason });
   }
+}
+
+/** The text of a bad record that has none in its file. Unlike an error message, it shows every field. */
+export function rowText(row: unknown): string {
+  return inspect(row, { breakLength: Number.POSITIVE_INFINITY, compact: true, maxStringLength: BAD_TEXT_LENGTH_MAX });
 }
 
 export function invalidRecord({ path, unit, offset }: RecordPosition, reason: string): VolleyError {

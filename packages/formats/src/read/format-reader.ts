@@ -1,8 +1,6 @@
 /** The contract between the readers of the formats and the code that they share. */
 
-import type { FileRange, InputFile } from "volley/extend";
-import type { ValueType } from "../schema/value-type.js";
-import type { ZodSchema } from "../schema/zod-schema.js";
+import type { FileRange, InputFile, ValueType, ZodSchema } from "volley/extend";
 import type { BadRecords } from "./bad-records.js";
 
 export interface ColumnInfo {

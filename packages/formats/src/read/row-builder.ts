@@ -1,10 +1,15 @@
 /** Builds and validates the rows of a file from its columns. */
 
 import { compileFunction } from "node:vm";
-import type { InputFile } from "volley/extend";
-import { EXPECTED, type ValueType } from "../schema/value-type.js";
-import { describeInvalid, isValidDate, type Row } from "../schema/values.js";
-import { describeIssue, type ZodSchema } from "../schema/zod-schema.js";
+import {
+  describeIssue,
+  describeKind,
+  describeValueAt,
+  type InputFile,
+  isValidDate,
+  type ValueType,
+  type ZodSchema,
+} from "volley/extend";
 import { Rejection } from "./bad-records.js";
 import type { Column, ReadContext } from "./format-reader.js";
 import { selectColumns } from "./select-columns.js";
@@ -26,7 +31,7 @@ type Check = (value: unknown) => boolean;
 type BuilderFactory = <R>(
   readers: readonly ((record: R) => unknown)[],
   checks: readonly Check[],
-  reject: (row: Row) => Rejection,
+  reject: (row: Record<string, unknown>) => Rejection,
 ) => RowBuilder<R>;
 
 /** The checks of the schemas that `onlyStatesTypes` accepts. They are the same as zod's. */
@@ -51,7 +56,10 @@ export function rowBuilder<R>(file: InputFile, columns: readonly Column<R>[], co
   const build = builderFactory(names, checks.length > 0)(readers, checks, (row) => {
     const index = checks.findIndex((check, at) => !check(row[names[at] as string]));
     const { column, type } = selected[index] as (typeof selected)[number];
-    return new RejectedRow(describeInvalid(column.name, row[column.name], `expected ${EXPECTED[type.kind]}`), row);
+    return new RejectedRow(
+      `${describeValueAt(column.name, row[column.name])}: expected ${describeKind(type.kind)}`,
+      row,
+    );
   });
   return schema === undefined ? build : (record) => parseRow(schema, build(record));
 }

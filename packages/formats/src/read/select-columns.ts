@@ -1,9 +1,7 @@
 /** Decides which columns of a file become fields, and rejects files that lack columns or differ from the first file. */
 
 import { VolleyError } from "volley";
-import type { InputFile } from "volley/extend";
-import { type StructType, UNKNOWN, type ValueType } from "../schema/value-type.js";
-import { converterTo } from "./converters.js";
+import { converterTo, type InputFile, type StructType, UNKNOWN_TYPE, type ValueType } from "volley/extend";
 import type { Column, ColumnInfo, ReadContext, ReferenceColumns } from "./format-reader.js";
 
 const LISTED_NAMES_MAX = 20;
@@ -26,9 +24,9 @@ export function selectColumns<R>(
   let available = [...inOrderOf(reference, stored), ...partitionColumns(file, stored)];
   if (columns !== undefined) available = columns.map((name) => findColumn(path, available, name));
   const fields = type?.kind === "struct" ? type.fields : [];
-  const keepsOthers = type?.kind !== "struct" || type.hasCatchall === true;
+  const keepsOthers = type?.kind !== "struct" || type.otherFields !== undefined;
   const others = keepsOthers ? available.filter(({ name }) => !fields.some((field) => field.name === name)) : [];
-  return [...fields, ...others.map(({ name }) => ({ name, type: UNKNOWN }))]
+  return [...fields, ...others.map(({ name }) => ({ name, type: UNKNOWN_TYPE }))]
     .filter((field) => field.type.isOptional !== true || available.some(({ name }) => name === field.name))
     .map((field) => ({ column: findColumn(path, available, field.name), type: field.type }));
 }

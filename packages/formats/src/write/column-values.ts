@@ -3,10 +3,21 @@
  * missing value, arrays for lists, objects with all fields for structs, and `{ key, value }` entries for maps.
  */
 
-import { unscaledDecimal } from "../schema/decimal.js";
-import { EXPECTED, type Field, type ScalarKind, type ValueType } from "../schema/value-type.js";
-import { childPath, fieldOf, isRecord, isValidDate, kindOf } from "../schema/values.js";
-import { requireFields, rowMismatch } from "./row-mismatch.js";
+import {
+  bytesOf,
+  childPath,
+  describeKind,
+  entriesOf,
+  type Field,
+  fieldOf,
+  isUnicode,
+  isValidDate,
+  kindOf,
+  type ScalarKind,
+  unscaledDecimal,
+  type ValueType,
+} from "volley/extend";
+import { LONE_SURROGATE, requireFields, rowMismatch } from "./row-mismatch.js";
 
 type Encoder = (value: unknown) => unknown;
 
@@ -20,10 +31,13 @@ const SCALAR_ENCODERS: Readonly<Record<ScalarKind, Encoder>> = {
   number: (value) => (typeof value === "number" ? value : undefined),
   int32: (value) => (typeof value === "number" && value === (value | 0) ? value | 0 : undefined),
   safeint: (value) => (Number.isSafeInteger(value) ? BigInt(value as number) : undefined),
-  bigint: (value) => (typeof value === "bigint" && BigInt.asIntN(64, value) === value ? value : undefined),
+  bigint: (value) => {
+    if (typeof value === "bigint") return BigInt.asIntN(64, value) === value ? value : undefined;
+    return Number.isSafeInteger(value) ? BigInt(value as number) : undefined;
+  },
   boolean: (value) => (typeof value === "boolean" ? value : undefined),
   date: (value) => (isValidDate(value) ? BigInt(value.getTime()) : undefined),
-  bytes: (value) => (kindOf(value) === "bytes" ? new Uint8Array(value as Uint8Array) : undefined),
+  bytes: (value) => (kindOf(value) === "bytes" ? new Uint8Array(bytesOf(value)!) : undefined),
 };
 
 const PROBLEMS: Partial<Record<ValueType["kind"], string>> = {
@@ -57,22 +71,32 @@ function valueEncoder(type: ValueType, path: string): Encoder {
     if (value === null || value === undefined) return null;
     const encoded = encode(value);
     if (encoded !== undefined) return encoded;
-    throw rowMismatch(path, value, PROBLEMS[type.kind] ?? `expected ${EXPECTED[type.kind]}, the type of its column`);
+    throw rowMismatch(path, value, problemOf(type, value));
   };
+}
+
+function problemOf(type: ValueType, value: unknown): string {
+  if (type.kind === "string" && typeof value === "string") return LONE_SURROGATE;
+  if (type.kind === "struct" && type.isTuple === true) return `expected an array of ${type.fields.length} elements`;
+  return PROBLEMS[type.kind] ?? `expected ${describeKind(type.kind)}, the type of its column`;
 }
 
 function presentValueEncoder(type: ValueType, path: string): Encoder {
   switch (type.kind) {
     case "struct": {
       const encodeFields = fieldsEncoder(type.fields, [], path);
-      return (value) => Object.fromEntries(encodeFields(value).map((field, at) => [type.fields[at]?.name, field]));
+      const encode = (value: unknown) =>
+        Object.fromEntries(encodeFields(value).map((field, at) => [type.fields[at]!.name, field]));
+      if (type.isTuple !== true) return encode;
+      return (value) =>
+        Array.isArray(value) && value.length === type.fields.length ? encode({ ...value }) : undefined;
     }
     case "list": {
       const encodeItem = valueEncoder(type.item, `${path}[]`);
       return (value) => (kindOf(value) === "list" ? Array.from(value as Iterable<unknown>, encodeItem) : undefined);
     }
     case "decimal":
-      return (value) => unscaledDecimal(value, type);
+      return (value) => unscaledDecimal(value, type.precision, type.scale);
     case "map":
       return mapEncoder(type, path);
     default:
@@ -86,10 +110,7 @@ function mapEncoder(type: ValueType & { kind: "map" }, path: string): Encoder {
     valueEncoder(type.value, `${path}[].value`),
   ];
   return (map) => {
-    const entries =
-      type.isObject === true && isRecord(map) ? Object.entries(map) : map instanceof Map ? map : undefined;
-    if (entries === undefined) return undefined;
-    return Array.from(entries, ([key, value]) => {
+    return entriesOf(map)?.map(([key, value]) => {
       if (key === null || key === undefined) throw rowMismatch(path, map, "the key of a map cannot be null");
       return { key: encodeKey(key), value: encodeValue(value) };
     });
@@ -97,7 +118,7 @@ function mapEncoder(type: ValueType & { kind: "map" }, path: string): Encoder {
 }
 
 function encodeString(value: unknown): string | undefined {
-  if (typeof value !== "string") return undefined;
+  if (!isUnicode(value)) return undefined;
   // Slicing a concatenation flattens it into a new string, so the buffered row does not retain a chunk of the input.
   return value.length < SLICE_LENGTH_MIN ? value : ` ${value}`.slice(1);
 }

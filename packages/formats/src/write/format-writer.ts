@@ -1,7 +1,6 @@
 /** The contract between the writers of the formats and the code that they share. */
 
-import type { OutputWriter } from "volley/extend";
-import type { Field } from "../schema/value-type.js";
+import type { Field, OutputWriter } from "volley/extend";
 
 /** Writes one file. `E` is an encoded row, which must be plain data, because it may be spilled to disk. */
 export interface PartWriter<E> {

@@ -1,9 +1,11 @@
 import { VolleyError } from "volley";
-import { childPath, describeInvalid, isRecord, type Row } from "../schema/values.js";
+import { childPath, describeValueAt, isRecord } from "volley/extend";
+
+export const LONE_SURROGATE = "UTF-8 cannot represent its lone surrogate. Replace it with toWellFormed()";
 
 /** The INVALID_DATA error of a row that cannot be saved. */
 export function rowMismatch(path: string, value: unknown, problem: string): VolleyError {
-  return unsavableRow(describeInvalid(path, value, problem));
+  return unsavableRow(`${describeValueAt(path, value)}: ${problem}`);
 }
 
 export function unsavableRow(reason: string): VolleyError {
@@ -11,7 +13,7 @@ export function unsavableRow(reason: string): VolleyError {
 }
 
 /** Requires an object that has no fields except `names`, because the others would be lost. */
-export function requireFields(value: unknown, names: ReadonlySet<string>, path: string): Row {
+export function requireFields(value: unknown, names: ReadonlySet<string>, path: string): Record<string, unknown> {
   const record = requireRecord(value, path);
   for (const name of Object.keys(record)) {
     if (names.has(name) || record[name] === undefined) continue;
@@ -21,7 +23,7 @@ export function requireFields(value: unknown, names: ReadonlySet<string>, path: 
   return record;
 }
 
-export function requireRecord(value: unknown, path: string): Row {
+export function requireRecord(value: unknown, path: string): Record<string, unknown> {
   if (isRecord(value)) return value;
   throw rowMismatch(
     path,

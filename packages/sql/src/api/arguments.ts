@@ -1,8 +1,7 @@
 /** Checks of the arguments that TypeScript cannot check in JavaScript programs. */
 
 import { VolleyError } from "volley";
-import { showValue } from "volley/extend";
-import { isRecord } from "../types/from-js.js";
+import { isRecord, showValue } from "volley/extend";
 
 export function invalidArgument(method: string, expected: string, actual: unknown): VolleyError {
   return new VolleyError("INVALID_ARGUMENT", `${method} takes ${expected}, not ${showValue(actual)}`);

@@ -1,12 +1,11 @@
 import type * as Arrow from "apache-arrow";
 import { type ActionOptions, type RDD, StorageLevel, VolleyError } from "volley";
-import { CallSite, checkOptions, requireInteger, requirePeer, withCallSite } from "volley/extend";
+import { CallSite, checkOptions, isRecord, requireInteger, requirePeer, withCallSite } from "volley/extend";
 import { quoteName } from "../base/sql-text.js";
 import type { BoundQuery } from "../execution/bound-query.js";
 import { Cache } from "../execution/cache.js";
 import type { QueryBuilder, QueryNode, Resolved } from "../execution/query-builder.js";
 import { arrowSchema } from "../types/arrow-schema.js";
-import { isRecord } from "../types/from-js.js";
 import { invalidArgument, requireNames } from "./arguments.js";
 import {
   Column,

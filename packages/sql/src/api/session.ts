@@ -1,11 +1,10 @@
 import { RDD, VolleyContext, VolleyError } from "volley";
-import { CallSite, checkOptions, requireInteger } from "volley/extend";
+import { CallSite, checkOptions, isRecord, requireInteger } from "volley/extend";
 import { Analyzer } from "../analysis/analyzer.js";
 import type { QueryNode } from "../execution/query-builder.js";
 import { resolveText } from "../execution/sql-text-query.js";
 import { rowsTable } from "../sources/pieces-table.js";
 import type { SessionSettings, Table } from "../sources/table.js";
-import { isRecord } from "../types/from-js.js";
 import { copySchema, invalidArgument, requireNames } from "./arguments.js";
 import { Column } from "./column.js";
 import { DataFrame, nodeOf } from "./data-frame.js";

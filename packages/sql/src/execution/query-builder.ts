@@ -1,7 +1,7 @@
 /** Turns the definition of a DataFrame into one SQL query, and collects its parameters, functions and tables. */
 
 import { VolleyError } from "volley";
-import { type CallSite, withCallSite } from "volley/extend";
+import { type CallSite, TypeInference, withCallSite } from "volley/extend";
 import type { Parameters } from "../analysis/analyzer.js";
 import { checkQuery } from "../analysis/check-query.js";
 import { restoreCollations, withCollations } from "../analysis/collations.js";
@@ -13,7 +13,7 @@ import { type Expression, inputsOf, type LogicalNode, type LogicalPlan, namesOf 
 import type { Action, Table, TableScan } from "../sources/table.js";
 import type { UserFunction } from "../task/user-functions.js";
 import { fromJs } from "../types/from-js.js";
-import { inferType } from "../types/infer-type.js";
+import { sqlTypeOf } from "../types/from-value-type.js";
 import { describeType, type Field, nativeType, type TableColumn } from "../types/sql-type.js";
 import type { CompiledQuery } from "./stage-runner.js";
 import type { FunctionDefinition } from "./user-function.js";
@@ -74,7 +74,8 @@ export class QueryBuilder {
   parameter(value: unknown, label = "value"): string {
     const name = `${GENERATED_PREFIX}p${++this.#parameterCount}_`;
     const description = `the parameter $${label}`;
-    const type = inferType([value], { integers: true, label: description });
+    const inferred = new TypeInference({ subject: description, integers: true }).addAll([value]).type();
+    const type = sqlTypeOf(inferred, `$${label}`);
     this.#parameters.values[name] = fromJs(type, description)(value);
     this.#parameters.types[name] = value === null || value === undefined ? duckdb().SQLNULL : nativeType(type);
     this.#labels.set(name, label);

@@ -2,11 +2,11 @@
 
 import type { RDD } from "volley";
 import { VolleyError } from "volley";
-import { type CallSite, mapBatchesAsync } from "volley/extend";
+import { type CallSite, isRecord, mapBatchesAsync, TypeInference } from "volley/extend";
 import { requireDistinct, resolveSchema } from "../analysis/schema.js";
 import { ingestRows } from "../task/ingest-rows.js";
 import type { Piece } from "../task/pieces.js";
-import { inferFields } from "../types/infer-type.js";
+import { sqlTypeOf } from "../types/from-value-type.js";
 import type { TableColumn } from "../types/sql-type.js";
 import { type Action, bytesOfColumns, piecesInput, type Table } from "./table.js";
 
@@ -50,10 +50,10 @@ export async function rowsTable(
   const isArray = !("getNumPartitions" in data);
   let columns: readonly TableColumn[];
   if (schema === undefined) {
-    columns = inferFields(isArray ? data : await site.attribute(() => data.take(SAMPLE_ROWS, { signal })), {
-      integers: false,
-      label: "a row",
-    });
+    const sample = isArray ? data : await site.attribute(() => data.take(SAMPLE_ROWS, { signal }));
+    const inferred = new TypeInference({ subject: "createDataFrame" }).addAll(sample.filter(isRecord)).type();
+    const fields = inferred.kind === "struct" ? inferred.fields : [];
+    columns = fields.map(({ name, type }) => ({ name, type: sqlTypeOf(type, name) }));
     requireDistinct(columns.map(({ name }) => name));
   } else {
     columns = await resolveSchema(analyzer, schema);

@@ -2,10 +2,10 @@
 
 import type { DuckDBValue } from "@duckdb/node-api";
 import { VolleyError } from "volley";
-import { type Batch, showValue } from "volley/extend";
+import { type Batch, fieldOf, isRecord, showValue } from "volley/extend";
 import { duckdb, executionError } from "../base/duckdb.js";
 import { encode } from "../types/exchange-encoding.js";
-import { fromJs, isRecord } from "../types/from-js.js";
+import { fromJs } from "../types/from-js.js";
 import { type TableColumn, transferType } from "../types/sql-type.js";
 import { KernelConnection } from "./kernel.js";
 import { copyToFiles } from "./outputs.js";
@@ -55,11 +55,11 @@ function rowConverter({ columns, inferred }: IngestSpec): (row: unknown) => Duck
   return (row) => {
     if (!isRecord(row)) throw invalid("a row of a DataFrame must be an object", row);
     if (inferred) {
-      const extra = Object.keys(row).find((name) => !names.has(name));
+      const extra = Object.keys(row).find((name) => !names.has(name) && row[name] !== undefined);
       if (extra !== undefined) throw invalid(`pass a schema, because the first rows have no field "${extra}"`, row);
     }
     return fields.map(({ name, notNull, convert }) => {
-      const value = convert(row[name]);
+      const value = convert(fieldOf(row, name));
       if (value === null && notNull) throw invalid(`column "${name}" is declared "not null"`, row);
       return value;
     });

@@ -1,9 +1,8 @@
 /** Converts JavaScript values to DuckDB's. A value that does not fit its type is an error, never rounded or wrapped. */
 
-import { types } from "node:util";
 import type { DuckDBValue } from "@duckdb/node-api";
 import { VolleyError } from "volley";
-import { showValue } from "volley/extend";
+import { bytesOf, entriesOf, fieldOf, isRecord, isUnicode, isValidDate, kindOf, showValue } from "volley/extend";
 import { duckdb } from "../base/duckdb.js";
 import { childType, type SqlType, transferType } from "./sql-type.js";
 import { MS_PER_DAY } from "./to-js.js";
@@ -26,12 +25,9 @@ export function fromJs(type: SqlType, label: string): FromJs {
     if (value === null || value === undefined) return null;
     const converted = convert(value);
     if (converted !== undefined) return converted;
-    throw new VolleyError("INVALID_DATA", `${label} must be of type ${type.sql}, but it is ${showValue(value)}`);
+    const hint = typeof value === "string" && !isUnicode(value) ? ", which has a lone surrogate" : "";
+    throw new VolleyError("INVALID_DATA", `${label} must be of type ${type.sql}, but it is ${showValue(value)}${hint}`);
   };
-}
-
-export function isRecord(value: unknown): value is Record<string, unknown> {
-  return Object.prototype.toString.call(value) === "[object Object]";
 }
 
 /** The returned function returns undefined for a value that does not fit. */
@@ -47,7 +43,7 @@ function tryFromJs(type: SqlType, label: string): (value: unknown) => DuckDBValu
     case "DOUBLE":
       return (value) => (typeof value === "number" ? value : undefined);
     case "BLOB":
-      return (value) => (types.isUint8Array(value) ? api.blobValue(value) : undefined);
+      return (value) => (kindOf(value) === "bytes" ? api.blobValue(bytesOf(value)!) : undefined);
     case "DATE":
       return (value) => (isValidDate(value) ? api.dateValue(Math.floor(value.getTime() / MS_PER_DAY)) : undefined);
     case "TIMESTAMP":
@@ -57,26 +53,33 @@ function tryFromJs(type: SqlType, label: string): (value: unknown) => DuckDBValu
     }
     case "LIST": {
       const element = fromJs(childType(type), `an element of ${label}`);
-      const isList = (value: unknown): value is ArrayLike<unknown> => Array.isArray(value) || types.isTypedArray(value);
+      const isList = (value: unknown): value is Iterable<unknown> => kindOf(value) === "list";
       return (value) => (isList(value) ? api.listValue(Array.from(value, (item) => element(item))) : undefined);
     }
     case "MAP": {
       const toKey = fromJs(childType(type, 0), `a key of ${label}`);
       const toValue = fromJs(childType(type, 1), `a value of ${label}`);
       const toEntry = ([key, value]: [unknown, unknown]) => ({ key: toKey(key), value: toValue(value) });
-      return (value) => (types.isMap(value) ? api.mapValue([...value].map(toEntry)) : undefined);
+      return (value) => {
+        const entries = entriesOf(value);
+        return entries && api.mapValue(entries.map(toEntry));
+      };
     }
     case "STRUCT": {
       const fields = type.children.map(({ name, type }) => ({ name, convert: fromJs(type, `"${name}" of ${label}`) }));
-      return (value) =>
-        isRecord(value)
-          ? api.structValue(Object.fromEntries(fields.map(({ name, convert }) => [name, convert(value[name])])))
-          : undefined;
+      const isTuple = fields.every(({ name }, index) => name === String(index));
+      return (value) => {
+        const record = isTuple && Array.isArray(value) && value.length === fields.length ? { ...value } : value;
+        if (!isRecord(record)) return undefined;
+        return api.structValue(
+          Object.fromEntries(fields.map(({ name, convert }) => [name, convert(fieldOf(record, name))])),
+        );
+      };
     }
     default: {
       const isNumeric = type.id === "DECIMAL" || type.id === "BIGNUM";
-      const accepted = isNumeric ? ["string", "number", "bigint"] : ["string"];
-      return (value) => (accepted.includes(typeof value) ? String(value) : undefined);
+      const accepted = isNumeric ? ["number", "bigint"] : [];
+      return (value) => (isUnicode(value) || accepted.includes(typeof value) ? String(value) : undefined);
     }
   }
 }
@@ -88,8 +91,4 @@ function integerFromJs(bits: number, signed: boolean): (value: unknown) => DuckD
     const isInteger = typeof value === "bigint" || (typeof value === "number" && Number.isInteger(value));
     return isInteger && value >= min && value < limit ? convert(value) : undefined;
   };
-}
-
-function isValidDate(value: unknown): value is Date {
-  return types.isDate(value) && !Number.isNaN(value.getTime());
 }

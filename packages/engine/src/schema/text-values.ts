@@ -1,14 +1,14 @@
 /** The text forms of values in CSV, JSON and directory names. A parser returns its input if the text is not valid. */
 
 import { parseIsoDate } from "./iso-date.js";
-import type { ValueType } from "./value-type.js";
-import { isValidDate, kindOf } from "./values.js";
+import type { ValueType } from "./type.js";
+import { bytesOf, isValidDate, kindOf } from "./values.js";
 
 const NUMBER = /^[+-]?(?:(?:\d+(?:\.\d*)?|\.\d+)(?:[eE][+-]?\d+)?|Infinity|NaN)$/;
 const INTEGER = /^[+-]?\d+$/;
 const BASE64 = /^[A-Za-z0-9+/]*={0,2}$/;
 
-export const TEXT_PARSERS: Partial<Record<ValueType["kind"], (text: string) => unknown>> = {
+const TEXT_PARSERS: Partial<Record<ValueType["kind"], (text: string) => unknown>> = {
   number: parseNumber,
   int32: parseNumber,
   safeint: parseNumber,
@@ -18,12 +18,17 @@ export const TEXT_PARSERS: Partial<Record<ValueType["kind"], (text: string) => u
   bytes: (text) => (text.length % 4 === 0 && BASE64.test(text) ? new Uint8Array(Buffer.from(text, "base64")) : text),
 };
 
+/** Returns the function that parses the text of a kind, or undefined if the text is used as it is. */
+export function textParser(kind: ValueType["kind"]): ((text: string) => unknown) | undefined {
+  return TEXT_PARSERS[kind];
+}
+
 /** `Number` alone would also accept an empty string, spaces and hexadecimal. */
 function parseNumber(text: string): number | string {
   return NUMBER.test(text) ? Number(text) : text;
 }
 
-/** Returns the text of a scalar that is not null, or undefined if the value has no text form. */
+/** Returns the text that CSV holds for a scalar that is not null, or undefined if the value has no text form. */
 export function formatScalar(value: unknown): string | undefined {
   switch (kindOf(value)) {
     case "string":
@@ -36,7 +41,7 @@ export function formatScalar(value: unknown): string | undefined {
     case "date":
       return isValidDate(value) ? value.toISOString() : undefined;
     case "bytes":
-      return Buffer.from(value as Uint8Array).toString("base64");
+      return Buffer.from(bytesOf(value)!).toString("base64");
     default:
       return undefined;
   }

@@ -4,9 +4,19 @@
  */
 
 import { decimalType } from "./decimal.js";
-import { type Field, type ScalarKind, type StructType, UNKNOWN, type ValueType } from "./value-type.js";
-import { describeInvalid, kindOf } from "./values.js";
+import {
+  type Field,
+  isNested,
+  isNumeric,
+  type ScalarKind,
+  type StructType,
+  tupleType,
+  UNKNOWN_TYPE,
+  type ValueType,
+} from "./type.js";
+import { describeValueAt, kindOf } from "./values.js";
 
+/** The members of a zod 4 schema that Volley uses. */
 export interface ZodSchema {
   readonly _zod: { readonly def: Definition; readonly values?: ReadonlySet<unknown> | undefined };
   /** Schemas of `zod/mini` do not have this method. */
@@ -28,6 +38,8 @@ interface Definition
   readonly checks?: readonly ZodSchema[];
   readonly catchall?: ZodSchema;
   readonly shape: Readonly<Record<string, ZodSchema>>;
+  readonly items: readonly ZodSchema[];
+  readonly rest?: ZodSchema | null;
   readonly options: readonly ZodSchema[];
   getter(): ZodSchema;
 }
@@ -35,20 +47,39 @@ interface Definition
 /** Readers convert values to the schema's input, and writers store its output. */
 type Side = "in" | "out";
 
+/** The schemas that enclose the current one, each with the number of structs, lists and maps around it. */
+type Ancestors = ReadonlyMap<ZodSchema, number>;
+
+/** The built-in classes whose instances a column can hold. */
+const STORABLE_CLASS = /^(?:Object|Map|Set|\w*Array)$/;
 const UNCHECKED_SCALARS = new Set(["string", "number", "bigint", "boolean", "date"]);
 
+/** Whether a value is a schema of zod 4 or `zod/mini`. */
 export function isZodSchema(value: unknown): value is ZodSchema {
   const schema = value as Partial<ZodSchema> | null | undefined;
   return typeof schema?._zod?.def?.type === "string" && typeof schema.safeParse === "function";
 }
 
-/** Returns the type of a schema's input or output. The recursive part of a schema is `unknown`. */
-export function typeOfSchema(schema: ZodSchema, side: Side, ancestors: readonly ZodSchema[] = []): ValueType {
-  if (ancestors.includes(schema)) return { ...UNKNOWN, isOptional: true };
+/**
+ * Returns the type of a schema's input, to which readers convert, or of its output, which writers store. The result of
+ * a transform and the recursive part of a schema are `unknown`.
+ *
+ * @throws INVALID_ARGUMENT if the precision or scale of a decimal is not valid
+ * @example typeOfSchema(z.object({ id: z.int() }), "in") // a struct with the field "id" of kind "safeint"
+ */
+export function typeOfSchema(schema: ZodSchema, side: "in" | "out"): ValueType {
+  return walk(schema, side, new Map(), 0);
+}
+
+function walk(schema: ZodSchema, side: Side, ancestors: Ancestors, depth: number): ValueType {
+  if (ancestors.has(schema))
+    return { kind: "unknown", isNullable: true, isOptional: true, levelsUp: depth - ancestors.get(schema)! };
   const decimal = side === "out" ? schema.meta?.()?.decimal : undefined;
   if (typeof decimal === "object" && decimal !== null) return decimalType(decimal);
   const { def, values } = schema._zod;
-  const typeOf = (child: ZodSchema) => typeOfSchema(child, side, [...ancestors, schema]);
+  const enclosing = new Map(ancestors).set(schema, depth);
+  const typeOf = (inner: ZodSchema) => walk(inner, side, enclosing, depth);
+  const childType = (child: ZodSchema) => walk(child, side, enclosing, depth + 1);
   switch (def.type) {
     case "string":
     case "bigint":
@@ -67,7 +98,7 @@ export function typeOfSchema(schema: ZodSchema, side: Side, ancestors: readonly 
     case "union":
       return unionOf(def.options.map(typeOf), side);
     case "intersection":
-      return side === "in" ? intersectionOf(typeOf(def.left), typeOf(def.right)) : UNKNOWN;
+      return side === "in" ? intersectionOf(typeOf(def.left), typeOf(def.right)) : UNKNOWN_TYPE;
     case "nullable":
       return { ...typeOf(def.innerType), isNullable: true };
     case "optional":
@@ -84,20 +115,46 @@ export function typeOfSchema(schema: ZodSchema, side: Side, ancestors: readonly 
     case "pipe":
       return typeOf(def[side]);
     case "array":
-      return { kind: "list", item: typeOf(def.element) };
+      return { kind: "list", item: childType(def.element) };
     case "set":
-      return { kind: "list", item: typeOf(def.valueType), isSet: true };
+      return { kind: "list", item: childType(def.valueType), isSet: true };
     case "map":
-      return { kind: "map", key: typeOf(def.keyType), value: typeOf(def.valueType) };
+      return { kind: "map", key: childType(def.keyType), value: childType(def.valueType) };
     case "record":
-      return { kind: "map", key: { kind: "string" }, value: typeOf(def.valueType), isObject: true };
+      return { kind: "map", key: { kind: "string" }, value: childType(def.valueType), isObject: true };
     case "object": {
-      const fields = Object.entries(def.shape).map(([name, field]): Field => ({ name, type: typeOf(field) }));
-      return { kind: "struct", fields, hasCatchall: def.catchall !== undefined };
+      const fields = Object.entries(def.shape).map(([name, field]): Field => ({ name, type: childType(field) }));
+      const otherFields = def.catchall && (def.catchall._zod.def.type === "never" ? "rejected" : "kept");
+      return { kind: "struct", fields, otherFields };
     }
+    case "tuple": {
+      const elements = def.items.map(childType);
+      if (def.rest) return { kind: "list", item: unionOf([...elements, childType(def.rest)], "out") };
+      return side === "in" ? tupleType(elements) : storedTuple(elements);
+    }
+    case "symbol":
+    case "function":
+    case "promise":
+    case "file":
+      return { kind: "unknown", opaque: `a ${def.type}` };
     default:
-      return def.type === "custom" && isBytesSchema(schema) ? { kind: "bytes" } : UNKNOWN;
+      return def.type === "custom" ? typeOfInstance(schema) : UNKNOWN_TYPE;
   }
+}
+
+/** As in inference, a tuple whose elements have one type is stored as a list. */
+function storedTuple(elements: readonly ValueType[]): ValueType {
+  const [first = UNKNOWN_TYPE] = elements;
+  if (elements.some((type) => type.kind === "unknown" && !type.opaque && !type.alternatives))
+    return { kind: "list", item: UNKNOWN_TYPE };
+  const structure = (type: ValueType) =>
+    JSON.stringify(type, (key, value: unknown) =>
+      /^(isNullable|isOptional|allowsString)$/.test(key) ? undefined : value,
+    );
+  if (elements.every((type) => structure(type) === structure(first))) return { kind: "list", item: first };
+  return elements.every(({ kind }) => isNumeric(kind))
+    ? { kind: "list", item: { kind: "number" } }
+    : tupleType(elements);
 }
 
 function numberKind(def: Definition): ScalarKind {
@@ -108,18 +165,20 @@ function numberKind(def: Definition): ScalarKind {
 
 function typeOfLiteral(value: unknown): ValueType {
   if (value === undefined) return { kind: "unknown", isOptional: true };
-  return value === null ? UNKNOWN : { kind: kindOf(value) as ScalarKind };
+  return value === null ? UNKNOWN_TYPE : { kind: kindOf(value) as ScalarKind };
 }
 
 /** Text is converted to the first alternative that is not a string. If that fails, it remains a string. */
 function unionOf(alternatives: readonly ValueType[], side: Side): ValueType {
   const known = alternatives.filter(({ kind }) => kind !== "unknown");
+  const kinds = [...new Set(known.map(({ kind }) => (isNumeric(kind) ? "number" : kind)))];
   const hasSeveralKinds = known.some(({ kind }) => kind !== known[0]?.kind);
-  const hasSeveralShapes = known.length > 1 && known.some(({ kind }) => ["struct", "list", "map"].includes(kind));
+  const hasSeveralShapes = known.length > 1 && known.some(({ kind }) => isNested(kind));
   const isAmbiguous = hasSeveralShapes || (hasSeveralKinds && side === "out");
   const merged = hasSeveralShapes && side === "in" && known.every(isClosedStruct) ? unionOfStructs(known) : undefined;
+  const preferred = known.find(({ kind }) => kind !== "string") ?? known[0] ?? UNKNOWN_TYPE;
   return {
-    ...((isAmbiguous ? merged : (known.find(({ kind }) => kind !== "string") ?? known[0])) ?? UNKNOWN),
+    ...(isAmbiguous ? (merged ?? { kind: "unknown", alternatives: kinds }) : preferred),
     allowsString: known.some((type) => type.kind === "string" || type.allowsString === true),
     isNullable: alternatives.some((type) => type.isNullable === true),
     isOptional: alternatives.some((type) => type.isOptional === true),
@@ -127,7 +186,7 @@ function unionOf(alternatives: readonly ValueType[], side: Side): ValueType {
 }
 
 function isClosedStruct(type: ValueType): type is StructType {
-  return type.kind === "struct" && type.hasCatchall !== true;
+  return type.kind === "struct" && type.otherFields === undefined && type.isTuple !== true;
 }
 
 /** Has the fields of all alternatives. A field whose kind differs among them is not converted. */
@@ -135,7 +194,7 @@ function unionOfStructs(structs: readonly StructType[]): StructType {
   const all = structs.flatMap(({ fields }) => fields);
   const fields = Array.from(new Set(all.map(({ name }) => name)), (name): Field => {
     const types = all.filter((field) => field.name === name).map(({ type }) => type);
-    const type = types.every(({ kind }) => kind === types[0]?.kind) ? unionOf(types, "in") : UNKNOWN;
+    const type = types.every(({ kind }) => kind === types[0]?.kind) ? unionOf(types, "in") : UNKNOWN_TYPE;
     const isOptional = types.length < structs.length || types.some((one) => one.isOptional === true);
     return { name, type: { ...type, isOptional } };
   });
@@ -143,14 +202,20 @@ function unionOfStructs(structs: readonly StructType[]): StructType {
 }
 
 function intersectionOf(left: ValueType, right: ValueType): ValueType {
-  if (!isClosedStruct(left) || !isClosedStruct(right)) return UNKNOWN;
+  if (!isClosedStruct(left) || !isClosedStruct(right)) return UNKNOWN_TYPE;
   const added = right.fields.filter(({ name }) => !left.fields.some((field) => field.name === name));
   return { kind: "struct", fields: [...left.fields, ...added] };
 }
 
-/** Recognizes `z.instanceof(Uint8Array)`. */
-function isBytesSchema(schema: ZodSchema): boolean {
-  return (schema._zod as { bag?: { Class?: { name?: string } } }).bag?.Class?.name === "Uint8Array";
+/** The type of `z.instanceof`. The instances of a user's class are objects, whose fields the schema does not tell. */
+function typeOfInstance(schema: ZodSchema): ValueType {
+  const { Class } = (schema._zod as { bag?: { Class?: { name: string; prototype: object } } }).bag ?? {};
+  if (Class === undefined) return UNKNOWN_TYPE;
+  if (Class.name === "Uint8Array") return { kind: "bytes" };
+  if (Class.name === "Date") return { kind: "date" };
+  const isBuiltIn = Reflect.get(globalThis, Class.name) === Class;
+  if (!isBuiltIn || STORABLE_CLASS.test(Class.name) || Class.name.endsWith("Buffer")) return UNKNOWN_TYPE;
+  return { kind: "unknown", opaque: `an instance of ${Class.name}`, hasToJson: "toJSON" in Class.prototype };
 }
 
 /** Whether a schema only states the scalar types of an object's fields, which a reader can check without zod. */
@@ -163,9 +228,9 @@ function isBareScalar({ _zod: { def } }: ZodSchema): boolean {
   return def.type === "nullable" ? isBareScalar(def.innerType) : UNCHECKED_SCALARS.has(def.type);
 }
 
-/** Describes the first issue that zod found in `input`. */
+/** Describes the first issue that zod found in `input`, with the field and its value. */
 export function describeIssue(issues: readonly Issue[], input: unknown): string {
-  const { path, message } = issues[0] as Issue;
+  const { path, message } = issues[0]!;
   const value = path.reduce((parent, key) => (parent as Record<PropertyKey, unknown> | undefined)?.[key], input);
-  return describeInvalid(path.map(String).join("."), value, message.replace(/^Invalid input: /, ""));
+  return `${describeValueAt(path.map(String).join("."), value)}: ${message.replace(/^Invalid input: /, "")}`;
 }

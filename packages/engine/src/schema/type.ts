@@ -1,0 +1,141 @@
+/**
+ * The one model of field types, as plain data that can be sent to tasks. A type comes from a zod schema (from-zod.ts) or
+ * from values (infer.ts), and each reader and writer maps it to its own types.
+ */
+
+/** `int32` and `safeint` are numbers that are restricted to integers. `unknown` allows any value. */
+export type ScalarKind =
+  | "unknown"
+  | "string"
+  | "number"
+  | "int32"
+  | "safeint"
+  | "bigint"
+  | "boolean"
+  | "date"
+  | "bytes";
+
+interface Flags {
+  readonly isNullable?: boolean;
+  readonly isOptional?: boolean;
+  /** Whether the type is a union that also has a string alternative. */
+  readonly allowsString?: boolean;
+}
+
+interface ScalarType extends Flags {
+  readonly kind: ScalarKind;
+  /** Whether an inferred bigint needs more than 64 bits. */
+  readonly isWide?: boolean;
+  /** The different kinds of a union whose kind is therefore `unknown`. */
+  readonly alternatives?: readonly ValueType["kind"][];
+  /** Names the values of an `unknown` type that no column can hold, such as "a function". */
+  readonly opaque?: string;
+  /** Whether these values have a `toJSON` method. */
+  readonly hasToJson?: boolean;
+  /** Set if an `unknown` type stands for an enclosing one: 1 for the nearest struct, list or map, and so on. */
+  readonly levelsUp?: number;
+}
+
+/** A field of a struct, or a column of a table. */
+export interface Field {
+  readonly name: string;
+  readonly type: ValueType;
+}
+
+/** The type of objects, and of tuples. */
+export interface StructType extends Flags {
+  readonly kind: "struct";
+  readonly fields: readonly Field[];
+  /** The schema's rule for other fields, as in `z.looseObject` and `z.strictObject`. By default, they are dropped. */
+  readonly otherFields?: "kept" | "rejected" | undefined;
+  /** Whether the values are arrays, whose elements are stored as the fields "0", "1" and so on. */
+  readonly isTuple?: boolean;
+}
+
+/** Only writers use this type. `precision` counts all digits, and `scale` those after the point. */
+export interface DecimalType extends Flags {
+  readonly kind: "decimal";
+  readonly precision: number;
+  readonly scale: number;
+}
+
+/** The type of a row or a field. A map with `isObject` has its entries as the properties of an object (`z.record`). */
+export type ValueType =
+  | ScalarType
+  | StructType
+  | DecimalType
+  | (Flags & { readonly kind: "list"; readonly item: ValueType; readonly isSet?: boolean })
+  | (Flags & { readonly kind: "map"; readonly key: ValueType; readonly value: ValueType; readonly isObject?: boolean });
+
+/** The type of any value, and of a field that has only been null. */
+export const UNKNOWN_TYPE: ValueType = { kind: "unknown", isNullable: true };
+
+const DESCRIPTIONS: Readonly<Record<ValueType["kind"], string>> = {
+  unknown: "any value",
+  string: "a string",
+  number: "a number",
+  int32: "a 32-bit integer",
+  safeint: "an integer",
+  bigint: "a bigint",
+  decimal: "a decimal",
+  boolean: "true or false",
+  date: "a valid date",
+  bytes: "a Uint8Array",
+  list: "an array",
+  struct: "an object",
+  map: "a Map",
+};
+
+/** Names the values of a kind in an error message, such as "a 32-bit integer". */
+export function describeKind(kind: ValueType["kind"]): string {
+  return DESCRIPTIONS[kind];
+}
+
+/** Whether the values of a kind are JavaScript numbers. */
+export function isNumeric(kind: ValueType["kind"]): boolean {
+  return kind === "number" || kind === "int32" || kind === "safeint";
+}
+
+export function isNested(kind: ValueType["kind"]): boolean {
+  return kind === "struct" || kind === "list" || kind === "map";
+}
+
+export function tupleType(elements: readonly ValueType[]): StructType {
+  return { kind: "struct", isTuple: true, fields: elements.map((type, index) => ({ name: String(index), type })) };
+}
+
+/** Whether the type or a type nested in it has this kind. */
+export function containsKind(type: ValueType, kind: ValueType["kind"]): boolean {
+  if (type.kind === kind) return true;
+  if (type.kind === "struct") return type.fields.some((field) => containsKind(field.type, kind));
+  if (type.kind === "map") return containsKind(type.key, kind) || containsKind(type.value, kind);
+  return type.kind === "list" && containsKind(type.item, kind);
+}
+
+/**
+ * Replaces the `unknown` parts of a type with those of another, and adds the fields that it lacks. If the two conflict,
+ * the first wins, and the writer then reports the field and the value that do not fit.
+ */
+export function completeType<T extends ValueType>(type: T, other: ValueType): T {
+  return complete(type, other) as T;
+}
+
+function complete(first: ValueType, second: ValueType): ValueType {
+  if (first.kind === "unknown") return second;
+  if (first.kind === "struct" && second.kind === "struct") {
+    const types = new Map(first.fields.map(({ name, type }) => [name, type]));
+    for (const { name, type } of second.fields) types.set(name, complete(types.get(name) ?? UNKNOWN_TYPE, type));
+    return { ...first, fields: Array.from(types, ([name, type]) => ({ name, type })) };
+  }
+  if (first.kind === "struct" && first.isTuple === true && second.kind === "list")
+    return tupleType(first.fields.map(({ type }) => complete(type, second.item)));
+  if (first.kind === "list" && second.kind === "list") return { ...first, item: complete(first.item, second.item) };
+  if (first.kind === "list" && second.kind === "struct" && second.isTuple === true)
+    return first.item.kind === "unknown" ? second : first;
+  if (first.kind !== "map") return first;
+  if (second.kind === "map")
+    return { ...first, key: complete(first.key, second.key), value: complete(first.value, second.value) };
+  // The values of a `z.record` are objects.
+  const isRecord = first.isObject === true && second.kind === "struct";
+  return isRecord ? { ...first, value: second.fields.map(({ type }) => type).reduce(complete, first.value) } : first;
+}

@@ -1,0 +1,72 @@
+/** Classifies the values in rows. Every writer uses these rules, so that all of them accept the same values. */
+
+import { isBytes, isDate } from "../lib/plain-object.js";
+import { describeRecord } from "../lib/show-value.js";
+
+export type ValueKind = "string" | "number" | "bigint" | "boolean" | "date" | "bytes" | "list" | "struct" | "map";
+
+/** Whether a value is a plain object or an instance of a user's class. */
+export function isRecord(value: unknown): value is Record<string, unknown> {
+  return typeof value === "object" && tagOf(value) === "[object Object]";
+}
+
+/**
+ * Returns the kind of a value, or undefined if it is null or no column can hold it. Bytes are Uint8Arrays and
+ * ArrayBuffers, and lists are arrays, Sets and the other typed arrays.
+ */
+export function kindOf(value: unknown): ValueKind | undefined {
+  const type = typeof value;
+  if (type === "string" || type === "number" || type === "bigint" || type === "boolean") return type;
+  if (type !== "object" || value === null) return undefined;
+  if (Array.isArray(value)) return "list";
+  const tag = tagOf(value);
+  if (tag === "[object Object]") return "struct";
+  if (isDate(value as object)) return "date";
+  if (isBytes(value as object) || tag === "[object ArrayBuffer]") return "bytes";
+  if (tag === "[object Set]" || (ArrayBuffer.isView(value) && "length" in value)) return "list";
+  return tag === "[object Map]" ? "map" : undefined;
+}
+
+/** Unlike `instanceof`, the tag also identifies the values of other realms. */
+function tagOf(value: unknown): string {
+  return Object.prototype.toString.call(value);
+}
+
+/** Whether a value is a Date other than `Invalid Date`. */
+export function isValidDate(value: unknown): value is Date {
+  return typeof value === "object" && value !== null && isDate(value) && !Number.isNaN(value.getTime());
+}
+
+/** Whether a value is a string that UTF-8 can represent, which means that it has no lone surrogate. */
+export function isUnicode(value: unknown): value is string {
+  return typeof value === "string" && (value as unknown as { isWellFormed(): boolean }).isWellFormed();
+}
+
+/** Returns the bytes of a Uint8Array or an ArrayBuffer without copying them, and undefined for any other value. */
+export function bytesOf(value: unknown): Uint8Array | undefined {
+  if (kindOf(value) !== "bytes") return undefined;
+  return ArrayBuffer.isView(value) ? (value as Uint8Array) : new Uint8Array(value as ArrayBuffer);
+}
+
+/** Returns the entries of a Map or the properties of an object, and undefined for any other value. */
+export function entriesOf(value: unknown): [unknown, unknown][] | undefined {
+  if (isRecord(value)) return Object.entries(value);
+  return kindOf(value) === "map" ? [...(value as Map<unknown, unknown>)] : undefined;
+}
+
+/** Reads a field. The getters of a class count as fields, but members of `Object.prototype` do not. */
+export function fieldOf(row: Record<string, unknown>, name: string): unknown {
+  const value = row[name];
+  const mayBeInherited = typeof value === "function" || name === "__proto__";
+  return mayBeInherited && !Object.hasOwn(row, name) ? undefined : value;
+}
+
+/** Returns the path of a nested field in messages. The path of the row itself is the empty string. */
+export function childPath(parent: string, name: string): string {
+  return parent === "" ? name : `${parent}.${name}`;
+}
+
+/** Names a value in a message, such as `field "age" has the value "x"`. */
+export function describeValueAt(path: string, value: unknown): string {
+  return `${path === "" ? "the row is" : `field ${JSON.stringify(path)} has the value`} ${describeRecord(value)}`;
+}
