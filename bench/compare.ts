@@ -207,7 +207,7 @@ async function main(): Promise<void> {
     `|---|${"---|".repeat(engines.length)}---|---|---|---|---|---|`,
   ];
   for (const line of lines) console.log(line);
-  const loadBefore = loadavg()[0] as number;
+  const loadBefore = loadavg()[0]!;
   for (const workload of chosen) {
     for (const dataSet of workload.dataSets ?? []) await generateData(dataSet, scale);
     for (const line of rows(workload, await compare(workload))) {
@@ -221,7 +221,7 @@ async function main(): Promise<void> {
 }
 
 function loadText(before: number): string {
-  return `Load average before and after: ${before.toFixed(1)}, ${(loadavg()[0] as number).toFixed(1)}`;
+  return `Load average before and after: ${before.toFixed(1)}, ${loadavg()[0]!.toFixed(1)}`;
 }
 
 function writeResults(lines: readonly string[], loadBefore: number): void {

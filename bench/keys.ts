@@ -47,13 +47,13 @@ for (const [name, make] of Object.entries(kinds)) {
     let turn = 0;
     const own = best(() => {
       const index = new KeyIndex();
-      const list = lists[turn++ % 3] as unknown[];
+      const list = lists[turn++ % 3]!;
       for (let i = 0; i < count; i++) index.groupIdOf(list[i]);
     });
     const others = [0, 1, 2].map(() => copyKeys(keys));
     const map = best(() => {
       const slots = new KeyMap<unknown, number>();
-      const list = others[turn++ % 3] as unknown[];
+      const list = others[turn++ % 3]!;
       for (let i = 0; i < count; i++) {
         const key = list[i];
         if (slots.get(key) === undefined) slots.set(key, slots.size);

@@ -43,7 +43,7 @@ const JOBS: Record<Name, Job> = {
       rdd
         .map((x) => {
           let norm = 0;
-          for (let d = 0; d < x.length; d++) norm += (x[d] as number) ** 2;
+          for (let d = 0; d < x.length; d++) norm += x[d]! ** 2;
           return norm;
         })
         .sum(),

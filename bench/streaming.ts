@@ -75,7 +75,7 @@ try {
   const spark = await measureSpark(folder);
   console.table(
     WORKLOADS.map((workload, index) => {
-      const [volleyMs, sparkMs] = [volley[index] as number, spark[index] as number];
+      const [volleyMs, sparkMs] = [volley[index]!, spark[index]!];
       const ratio = Number((volleyMs / sparkMs).toFixed(2));
       return { ...workload, volleyMs: Math.round(volleyMs), sparkMs: Math.round(sparkMs), ratio };
     }),

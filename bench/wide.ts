@@ -94,8 +94,8 @@ function warmOf({ ms }: RunResult): number {
 }
 
 function tableRow(name: string, volley: RunResult, node: RunResult): string {
-  const [first, warm] = [(volley.ms[0] as number) / (node.ms[0] as number), warmOf(volley) / warmOf(node)];
-  const times = [volley.ms[0] as number, warmOf(volley), node.ms[0] as number, warmOf(node)].map((ms) => ms.toFixed(0));
+  const [first, warm] = [volley.ms[0]! / node.ms[0]!, warmOf(volley) / warmOf(node)];
+  const times = [volley.ms[0]!, warmOf(volley), node.ms[0]!, warmOf(node)].map((ms) => ms.toFixed(0));
   return `| ${[name, ...times, first.toFixed(2), warm.toFixed(2), (volley.cpuMs / node.cpuMs).toFixed(2), volley.peakMiB.toFixed(0)].join(" | ")} |`;
 }
 
@@ -118,4 +118,4 @@ async function compareAll(): Promise<void> {
 }
 
 if (options.run === undefined) await compareAll();
-else await runInProcess(options.run as Engine, positionals[0] as string);
+else await runInProcess(options.run as Engine, positionals[0]!);

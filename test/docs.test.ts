@@ -32,7 +32,7 @@ describe("docs", () => {
     ))
       named.push(...words.split(" "));
     for (const row of readFileSync(join(ROOT, "docs/faults.md"), "utf8").matchAll(/^\|.*\| (.*) \|$/gm))
-      for (const [, word = ""] of (row[1] as string).matchAll(/`([^`]+)`/g))
+      for (const [, word = ""] of row[1]!.matchAll(/`([^`]+)`/g))
         if (!word.startsWith("npm run ")) named.push(word);
     expect(named.length).toBeGreaterThan(100);
     expect(named.filter((word) => !tests.some((path) => path.includes(word)))).toEqual([]);

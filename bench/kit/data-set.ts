@@ -61,7 +61,7 @@ function* words(scale: number): Generator<string> {
     const line: string[] = [];
     const length = 4 + Math.floor(random() * 16);
     // The rank is a power of a uniform random number, so a few words dominate the text but all words occur.
-    for (let i = 0; i < length; i++) line.push(vocabulary[Math.floor(DISTINCT_WORDS * random() ** 3)] as string);
+    for (let i = 0; i < length; i++) line.push(vocabulary[Math.floor(DISTINCT_WORDS * random() ** 3)]!);
     const text = line.join(" ");
     bytes += text.length + 1;
     yield text;

@@ -10,14 +10,14 @@ export const GROUP_JOBS: readonly WideJob[] = [
         .range(0, rows, 1, 2)
         .map((i): [number, number] => [(i * 7919) % 20_000, (i * 31) % 10_007])
         .groupByKey()
-        .mapValues((values) => values.sort((a, b) => a - b)[values.length >> 1] as number)
+        .mapValues((values) => values.sort((a, b) => a - b)[values.length >> 1]!)
         .values()
         .sum(),
     node(rows) {
       const groups = new Map<number, number[]>();
       for (let i = 0; i < rows; i++) addTo(groups, (i * 7919) % 20_000, (i * 31) % 10_007);
       let total = 0;
-      for (const values of groups.values()) total += values.sort(ascending)[values.length >> 1] as number;
+      for (const values of groups.values()) total += values.sort(ascending)[values.length >> 1]!;
       return total;
     },
   },

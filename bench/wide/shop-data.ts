@@ -47,7 +47,7 @@ export function eventOf(i: number): ShopEvent {
 }
 
 export function customerOf(i: number): Customer {
-  return { id: i, name: `Customer ${i}`, country: COUNTRIES[mixed(i, 3) % COUNTRIES.length] as string };
+  return { id: i, name: `Customer ${i}`, country: COUNTRIES[mixed(i, 3) % COUNTRIES.length]! };
 }
 
 export function orderOf(i: number, customers: number): Order {

@@ -25,9 +25,9 @@ function sessionsOf(user: string, events: ShopEvent[]): Session[] {
   events.sort((a, b) => a.at - b.at);
   let start = 0;
   for (let i = 1; i <= events.length; i++) {
-    const last = events[i - 1] as ShopEvent;
-    if (i < events.length && (events[i] as ShopEvent).at - last.at <= PAUSE_MS) continue;
-    sessions.push({ user, events: i - start, minutes: (last.at - (events[start] as ShopEvent).at) / 60_000 });
+    const last = events[i - 1]!;
+    if (i < events.length && events[i]!.at - last.at <= PAUSE_MS) continue;
+    sessions.push({ user, events: i - start, minutes: (last.at - events[start]!.at) / 60_000 });
     start = i;
   }
   return sessions;

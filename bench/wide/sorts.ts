@@ -187,7 +187,7 @@ export const SORT_JOBS: readonly WideJob[] = [
       for (let i = 0; i < rows; i++) {
         const value = ((i * 7919) % 1000) / 10;
         const bucket = bounds.findIndex((bound, at) => at > 0 && (value < bound || at === bounds.length - 1)) - 1;
-        counts[bucket] = (counts[bucket] as number) + 1;
+        counts[bucket] = counts[bucket]! + 1;
       }
       return counts;
     },
@@ -208,7 +208,7 @@ export const SORT_JOBS: readonly WideJob[] = [
       const categories = Array.from({ length: 10_000 }, (_, i) => `category-${i % 300}`);
       const amounts = new Map<string, number>();
       for (let i = 0; i < rows; i++) {
-        const category = categories[(i * 7919) % 10_000] as string;
+        const category = categories[(i * 7919) % 10_000]!;
         amounts.set(category, (amounts.get(category) ?? 0) + (i % 100));
       }
       return [...amounts].sort((a, b) => b[1] - a[1] || compareStrings(a[0], b[0])).slice(0, 5);

@@ -238,7 +238,7 @@ export const VALUE_JOBS: readonly WideJob[] = [
             return counts;
           },
           (a, b) => {
-            for (const bucket of Object.keys(b)) a[bucket] = (a[bucket] ?? 0) + (b[bucket] as number);
+            for (const bucket of Object.keys(b)) a[bucket] = (a[bucket] ?? 0) + b[bucket]!;
             return a;
           },
         )
@@ -250,7 +250,7 @@ export const VALUE_JOBS: readonly WideJob[] = [
         const key = `sensor-${i % 500}`;
         let counts = histograms.get(key);
         if (counts === undefined) histograms.set(key, (counts = new Array<number>(8).fill(0)));
-        counts[(i * 7919) % 8] = (counts[(i * 7919) % 8] as number) + 1;
+        counts[(i * 7919) % 8] = counts[(i * 7919) % 8]! + 1;
       }
       let total = 0;
       for (const counts of histograms.values()) for (const count of counts) total += count * count;

@@ -17,8 +17,8 @@ const pointOf = (i: number): Point => ({
   x: Float64Array.from({ length: DIMENSIONS }, (_, d) => coordinate(i, d)),
   y: i % 2,
 });
-const dot = (a: Vector, b: Vector) => a.reduce((sum, v, d) => sum + v * (b[d] as number), 0);
-const add = (a: Vector, b: Vector): Vector => a.map((v, d) => v + (b[d] as number));
+const dot = (a: Vector, b: Vector) => a.reduce((sum, v, d) => sum + v * b[d]!, 0);
+const add = (a: Vector, b: Vector): Vector => a.map((v, d) => v + b[d]!);
 const times = (a: Vector, k: number): Vector => a.map((v) => v * k);
 const math = { dot, add, times };
 const errorOf = (z: number, y: number) => 1 / (1 + Math.exp(-z)) - y;
@@ -26,7 +26,7 @@ const formatVector = (sum: Vector) => Array.from(sum, (v) => v.toFixed(2));
 
 function addByLoop(a: Vector, b: Vector): Vector {
   const sum = new Float64Array(a.length);
-  for (let d = 0; d < a.length; d++) sum[d] = (a[d] as number) + (b[d] as number);
+  for (let d = 0; d < a.length; d++) sum[d] = a[d]! + b[d]!;
   return sum;
 }
 
@@ -34,9 +34,9 @@ function inPlace(points: Iterable<Point>): Vector[] {
   const sum = new Float64Array(DIMENSIONS);
   for (const { x, y } of points) {
     let z = 0;
-    for (let d = 0; d < DIMENSIONS; d++) z += (w[d] as number) * (x[d] as number);
+    for (let d = 0; d < DIMENSIONS; d++) z += w[d]! * x[d]!;
     const error = errorOf(z, y);
-    for (let d = 0; d < DIMENSIONS; d++) sum[d] = (sum[d] as number) + (x[d] as number) * error;
+    for (let d = 0; d < DIMENSIONS; d++) sum[d] = sum[d]! + x[d]! * error;
   }
   return [sum];
 }
@@ -82,7 +82,7 @@ export const VECTOR_JOBS: readonly ScanJob<Point>[] = [
     ...gradient("sum", (points) => points.map((p) => p.x).reduce(add)),
     node(points) {
       const sum = new Float64Array(DIMENSIONS);
-      for (const { x } of points) for (let d = 0; d < DIMENSIONS; d++) sum[d] = (sum[d] as number) + (x[d] as number);
+      for (const { x } of points) for (let d = 0; d < DIMENSIONS; d++) sum[d] = sum[d]! + x[d]!;
       return formatVector(sum);
     },
   },

@@ -17,10 +17,10 @@ function closest(point: readonly number[], centers: readonly (readonly number[])
   let best = 0;
   let least = Number.POSITIVE_INFINITY;
   for (let c = 0; c < centers.length; c++) {
-    const center = centers[c] as readonly number[];
+    const center = centers[c]!;
     let distance = 0;
     for (let d = 0; d < point.length; d++) {
-      const difference = (point[d] as number) - (center[d] as number);
+      const difference = point[d]! - center[d]!;
       distance += difference * difference;
     }
     if (distance < least) {
@@ -48,7 +48,7 @@ export const kMeans: Workload = {
       const sums = await time("iteration", () =>
         points
           .map((p) => [closest(p, centers), [p, 1]] as [number, [number[], number]])
-          .reduceByKey(([a, m], [b, n]) => [a.map((v, d) => v + (b[d] as number)), m + n])
+          .reduceByKey(([a, m], [b, n]) => [a.map((v, d) => v + b[d]!), m + n])
           .collect(),
       );
       for (const [c, [sum, count]] of sums) centers[c] = sum.map((v) => v / count);
@@ -65,12 +65,12 @@ export const kMeans: Workload = {
         const counts = centers.map(() => 0);
         for (const point of points) {
           const c = closest(point, centers);
-          const sum = sums[c] as number[];
-          for (let d = 0; d < DIMENSIONS; d++) sum[d] = (sum[d] as number) + (point[d] as number);
-          counts[c] = (counts[c] as number) + 1;
+          const sum = sums[c]!;
+          for (let d = 0; d < DIMENSIONS; d++) sum[d] = sum[d]! + point[d]!;
+          counts[c] = counts[c]! + 1;
         }
         sums.forEach((sum, c) => {
-          if (counts[c] !== 0) centers[c] = sum.map((v) => v / (counts[c] as number));
+          if (counts[c] !== 0) centers[c] = sum.map((v) => v / counts[c]!);
         });
       });
     }

@@ -30,7 +30,7 @@ async function cachedPoints({ vc, scale, time }: VolleyBench) {
 }
 
 function updateWeights(w: readonly number[], gradient: readonly number[], rows: number): number[] {
-  return w.map((v, d) => v + (STEP * (gradient[d] as number)) / rows);
+  return w.map((v, d) => v + (STEP * gradient[d]!) / rows);
 }
 
 /** W8: computes the gradient over cached points. `map` creates a vector per point, and `reduce` adds the vectors. */
@@ -47,11 +47,11 @@ export const logisticRegression: Workload = {
         points
           .map(({ x, y }) => {
             let dot = 0;
-            for (let d = 0; d < x.length; d++) dot += (x[d] as number) * (w[d] as number);
+            for (let d = 0; d < x.length; d++) dot += x[d]! * w[d]!;
             const scale = y / (1 + Math.exp(y * dot));
             return x.map((v) => v * scale);
           })
-          .reduce((a, b) => a.map((v, d) => v + (b[d] as number))),
+          .reduce((a, b) => a.map((v, d) => v + b[d]!)),
       );
       w = updateWeights(w, gradient, rows);
     }
@@ -76,12 +76,12 @@ export const logisticRegressionInPlace: Workload = {
           new Array<number>(DIMENSIONS).fill(0),
           (sum, { x, y }) => {
             let dot = 0;
-            for (let d = 0; d < x.length; d++) dot += (x[d] as number) * (w[d] as number);
+            for (let d = 0; d < x.length; d++) dot += x[d]! * w[d]!;
             const scale = y / (1 + Math.exp(y * dot));
-            for (let d = 0; d < x.length; d++) sum[d] = (sum[d] as number) + (x[d] as number) * scale;
+            for (let d = 0; d < x.length; d++) sum[d] = sum[d]! + x[d]! * scale;
             return sum;
           },
-          (a, b) => a.map((v, d) => v + (b[d] as number)),
+          (a, b) => a.map((v, d) => v + b[d]!),
         ),
       );
       w = updateWeights(w, gradient, rows);
@@ -114,13 +114,13 @@ export const logisticRegressionTyped: Workload = {
         points
           .map(({ x, y }) => {
             let dot = 0;
-            for (let d = 0; d < x.length; d++) dot += (x[d] as number) * (w[d] as number);
+            for (let d = 0; d < x.length; d++) dot += x[d]! * w[d]!;
             const scale = y / (1 + Math.exp(y * dot));
             return x.map((v) => v * scale);
           })
-          .reduce((a, b) => a.map((v, d) => v + (b[d] as number))),
+          .reduce((a, b) => a.map((v, d) => v + b[d]!)),
       );
-      w = w.map((v, d) => v + (STEP * (gradient[d] as number)) / rows);
+      w = w.map((v, d) => v + (STEP * gradient[d]!) / rows);
     }
     await points.unpersist();
     return Array.from(w, rounded).join(" ");
@@ -137,9 +137,9 @@ async function trainInNode({ scale, time }: Bench): Promise<string> {
       const sum = new Array<number>(DIMENSIONS).fill(0);
       for (const { x, y } of points) {
         let dot = 0;
-        for (let d = 0; d < DIMENSIONS; d++) dot += (x[d] as number) * (w[d] as number);
+        for (let d = 0; d < DIMENSIONS; d++) dot += x[d]! * w[d]!;
         const scale = y / (1 + Math.exp(y * dot));
-        for (let d = 0; d < DIMENSIONS; d++) sum[d] = (sum[d] as number) + (x[d] as number) * scale;
+        for (let d = 0; d < DIMENSIONS; d++) sum[d] = sum[d]! + x[d]! * scale;
       }
       return sum;
     });

@@ -41,7 +41,7 @@ export const reduceByKey: Workload = {
         keys[at] = key;
         count++;
       }
-      sums[at] = (sums[at] as number) + (i % 100);
+      sums[at] = sums[at]! + (i % 100);
     }
     let total = 0;
     for (const sum of sums) total += sum;

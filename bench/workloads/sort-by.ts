@@ -28,12 +28,12 @@ export const sortBy: Workload = {
   node({ scale }) {
     const size = sized(2_000_000, scale);
     const sorted = Array.from({ length: size }, (_, i) => ((i * 7919) % 2_000_003) / 7).sort((a, b) => a - b);
-    return summary([[size, 0, sorted[0] as number, sorted[size - 1] as number]]);
+    return summary([[size, 0, sorted[0]!, sorted[size - 1]!]]);
   },
   tuned({ scale }) {
     const size = sized(2_000_000, scale);
     const sorted = Float64Array.from({ length: size }, (_, i) => ((i * 7919) % 2_000_003) / 7).sort();
-    return summary([[size, 0, sorted[0] as number, sorted[size - 1] as number]]);
+    return summary([[size, 0, sorted[0]!, sorted[size - 1]!]]);
   },
 };
 

@@ -51,9 +51,9 @@ export async function chaosRun(
   folder: string,
   seed: number,
   faults: readonly Fault[] = drawFaults(seed),
-  workload: WorkloadName = ROTATION[seed % ROTATION.length] as WorkloadName,
+  workload: WorkloadName = ROTATION[seed % ROTATION.length]!,
 ): Promise<ChaosRun> {
-  const master = MASTERS[Math.floor(seed / ROTATION.length) % MASTERS.length] as string;
+  const master = MASTERS[Math.floor(seed / ROTATION.length) % MASTERS.length]!;
   mkdirSync(folder);
   const options: VictimOptions = {
     workload,
@@ -125,7 +125,7 @@ class FaultInjector {
 
   #tick(script: ScriptProcess): void {
     this.#ticked++;
-    while (this.#waiting.length > 0 && (this.#waiting[0] as Fault).at * this.#ticks <= this.#ticked) {
+    while (this.#waiting.length > 0 && this.#waiting[0]!.at * this.#ticks <= this.#ticked) {
       const fault = this.#waiting.shift() as Fault;
       this.#after(fault.delayMs, () => this.#inject(fault, script));
     }

@@ -45,7 +45,7 @@ export function drawFaults(seed: number): readonly Fault[] {
   const count = isDriver ? 1 : 1 + Math.floor(random.nextDouble() * FAULTS_MAX);
   const kinds = isDriver ? DRIVER_FAULTS : EXECUTOR_FAULTS;
   const faults = Array.from({ length: count }, () => ({
-    kind: kinds[Math.floor(random.nextDouble() * kinds.length)] as FaultKind,
+    kind: kinds[Math.floor(random.nextDouble() * kinds.length)]!,
     at: random.nextDouble(),
     delayMs: Math.floor(random.nextDouble() * DELAY_MS_MAX),
     victim: Math.floor(random.nextDouble() * 64),

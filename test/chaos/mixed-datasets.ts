@@ -131,7 +131,7 @@ export function derive(pool: readonly Dataset[], random: Prng): Dataset | undefi
   if (a.rows.length * b.rows.length > ROW_PAIRS_MAX) return undefined;
   const operator = pick(Object.keys(DERIVATIONS), random);
   const parents = { a, b, partitions: 1 + random.nextInt(PARTITIONS_MAX), modulus: 2 + random.nextInt(9) };
-  const { rdd, rows } = (DERIVATIONS[operator] as Derivation)(parents);
+  const { rdd, rows } = DERIVATIONS[operator]!(parents);
   return rows.length > ROWS_MAX ? undefined : { rdd, rows, name: `${operator}(${a.name}, ${b.name})` };
 }
 

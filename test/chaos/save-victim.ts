@@ -55,4 +55,4 @@ async function main({ kind, folder, slow, alsoRead }: SaveOptions): Promise<void
   await vc.stop();
 }
 
-await main(JSON.parse(process.argv[2] as string) as SaveOptions);
+await main(JSON.parse(process.argv[2]!) as SaveOptions);

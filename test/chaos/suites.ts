@@ -91,7 +91,7 @@ export const SUITES = {
     victim: undefined,
     runs: 50 * ENDINGS.length,
     async run(_script, folder, seed) {
-      const ending = ENDINGS[seed % ENDINGS.length] as Ending;
+      const ending = ENDINGS[seed % ENDINGS.length]!;
       const { afterMs, lingeredMs, violations } = await endRun(ending, folder, seed);
       const summary = `${ending} after ${afterMs} ms -> all gone ${Math.round(lingeredMs)} ms later`;
       return { outcome: ending, summary, violations, counts: {} };

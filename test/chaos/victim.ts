@@ -43,4 +43,4 @@ async function main(options: VictimOptions): Promise<void> {
   await vc.stop();
 }
 
-await main(JSON.parse(process.argv[2] as string) as VictimOptions);
+await main(JSON.parse(process.argv[2]!) as VictimOptions);

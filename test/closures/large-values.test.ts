@@ -38,9 +38,9 @@ onEveryMaster("large captured values", (context) => {
     const counts = await context()
       .range(0, 8, 1, 8)
       .map(() => {
-        const row = rows[5] as (typeof rows)[0];
+        const row = rows[5]!;
         row.seen++;
-        floats[5] = (floats[5] as number) + 1;
+        floats[5] = floats[5]! + 1;
         return [row.seen, floats[5], rows.length];
       })
       .collect();

@@ -45,7 +45,7 @@ export function clusterContract(name: string, backend: BackendUnderTest): void {
       const names = vc.broadcast(["zero", "one", "two"]);
       const pairs = vc
         .range(0, 3000, 1, 4)
-        .map((n) => [names.value[n % 3] as string, n] as [string, number])
+        .map((n) => [names.value[n % 3]!, n] as [string, number])
         .cache();
       const sums = await pairs.reduceByKey((a, b) => a + b).collect();
       expect(Object.fromEntries(sums)).toEqual({ zero: 1_498_500, one: 1_499_500, two: 1_500_500 });

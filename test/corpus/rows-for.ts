@@ -4,7 +4,7 @@ type RowOf = (index: number) => unknown;
 
 const FIELDS_MAX = 10;
 
-const number = (index: number) => [0, 1, 2.5, -3, 7, 12][index % 6] as number;
+const number = (index: number) => [0, 1, 2.5, -3, 7, 12][index % 6]!;
 const text: RowOf = (index) => ["", "a b", "1,2.5,x", "Zü rich", "string", " 3\t4 x.y"][index % 6];
 const vector = (index: number) => Array.from({ length: 10 }, (_, d) => number(index + d * d));
 const pair =

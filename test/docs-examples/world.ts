@@ -53,7 +53,7 @@ export async function createWorld(vc: VolleyContext): Promise<Record<string, unk
       ids.map((id): Pair => [`user ${id}`, id]),
       2,
     );
-  const sum = (a: readonly number[], b: readonly number[]) => a.map((x, i) => x + (b[i] as number));
+  const sum = (a: readonly number[], b: readonly number[]) => a.map((x, i) => x + b[i]!);
   const numbers = vc.parallelize([3, 12, 7, 20], 2);
   const pairs = vc.parallelize<Pair>(
     [

@@ -100,7 +100,7 @@ it("checkpoint, by another job, with an executor lost meanwhile", async () => {
     const job = changeDuringJob(
       vc,
       slow.map(([, sum]) => sum),
-      () => process.kill(pidsOf(vc)[0] as number, "SIGKILL"),
+      () => process.kill(pidsOf(vc)[0]!, "SIGKILL"),
     );
     expect(await few.count()).toBe(PARTITIONS);
     expect(few.isCheckpointed).toBe(true);
@@ -121,7 +121,7 @@ it("the array passed to parallelize is read when the first action is called", as
   expect(await sum).toBe(30);
   // Another executor requests the rows.
   const loss = removed(vc);
-  process.kill(pidsOf(vc)[0] as number, "SIGKILL");
+  process.kill(pidsOf(vc)[0]!, "SIGKILL");
   await loss;
   expect(await doubled.sum()).toBe(30);
 }, 40_000);

@@ -55,7 +55,7 @@ function filesOf(kind: string): readonly string[] {
 function flipBit(path: string, random: Prng): void {
   const bytes = readFileSync(path);
   const at = Math.floor(random.nextDouble() * bytes.length);
-  bytes[at] = (bytes[at] as number) ^ (1 << Math.floor(random.nextDouble() * 8));
+  bytes[at] = bytes[at]! ^ (1 << Math.floor(random.nextDouble() * 8));
   writeFileSync(path, bytes);
 }
 
@@ -73,7 +73,7 @@ it("each of a thousand flipped bits is detected", () => {
   for (let flip = 0; flip < FLIPS; flip++) {
     const at = random.nextInt(block.byteLength);
     const right = block.subarray(at, at + 1);
-    writeSync(file, Uint8Array.of((right[0] as number) ^ (1 << random.nextInt(8))), 0, 1, at);
+    writeSync(file, Uint8Array.of(right[0]! ^ (1 << random.nextInt(8))), 0, 1, at);
     try {
       readBlockFile(location, allocate);
     } catch (error) {
@@ -105,8 +105,8 @@ it("corrupt, truncated or missing cached partitions are recomputed", async () =>
   const files = filesOf("rdd");
   expect(files).toHaveLength(6);
   for (const path of files.slice(0, 4)) flipBit(path, random);
-  truncateSync(files[4] as string, 100);
-  unlinkSync(files[5] as string);
+  truncateSync(files[4]!, 100);
+  unlinkSync(files[5]!);
   expect(await cached.collect()).toEqual(expected);
   expect(computed.value).toBe(120_000);
 }, 60_000);

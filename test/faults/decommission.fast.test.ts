@@ -100,7 +100,7 @@ describe("an executor that gets SIGTERM", () => {
     const { counts, cached, check } = counted(vc, StorageLevel.MEMORY_ONLY);
     await check();
     const loss = removed(vc);
-    process.kill(pidsOf(vc)[0] as number, "SIGTERM");
+    process.kill(pidsOf(vc)[0]!, "SIGTERM");
     expect((await loss).reason).toBe("decommissioned");
     await check();
     expect(await cached.sum()).toBe(31_996_000);
@@ -120,7 +120,7 @@ describe("an executor that gets SIGTERM", () => {
     vc.addListener({ onTaskEnd: ({ executorId, outcome }) => ends.push(`${executorId} ${outcome}`) });
     await untilRunningTask(vc, "0");
     const loss = removed(vc);
-    process.kill(pidsOf(vc)[0] as number, "SIGTERM");
+    process.kill(pidsOf(vc)[0]!, "SIGTERM");
     expect((await loss).reason).toBe("decommissioned");
     expect(await job).toEqual([0, 1, 2, 3, 4, 5, 6, 7]);
     expect(ends.filter((end) => end.endsWith("failed"))).toEqual([]);

@@ -117,5 +117,5 @@ await Promise.all([b.stop(), b.stop(), a.stop()]);`;
   const ended = await run("two", script);
   expect(ended).toMatchObject({ code: 0, stderr: "", left: [], hung: false });
   expect(ended.lines[0]).toBe("[[45,190],true,435]");
-  expect((ended.lines[1] as string).split(" ").slice(1).map(Number).filter(isRunning)).toEqual([]);
+  expect(ended.lines[1]!.split(" ").slice(1).map(Number).filter(isRunning)).toEqual([]);
 }, 60_000);

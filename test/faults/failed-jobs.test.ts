@@ -108,7 +108,7 @@ it("a completed shuffle is recomputed with the originally captured values, by an
   const expected = new Map([0, 1, 2, 3].map((key) => [key, 2]));
   expect(new Map(await sums.collect())).toEqual(expected);
   const loss = removed(vc);
-  process.kill(pidsOf(vc)[0] as number, "SIGKILL");
+  process.kill(pidsOf(vc)[0]!, "SIGKILL");
   await loss;
   version = 10;
   expect(new Map(await sums.collect())).toEqual(expected);
@@ -131,7 +131,7 @@ it("an existing shuffle is read and recovered even if its parent has been checkp
   expect(reduced.isCheckpointed).toBe(true);
   expect(new Map(await grouped.collect())).toEqual(expected);
   const loss = removed(vc);
-  process.kill(pidsOf(vc)[0] as number, "SIGKILL");
+  process.kill(pidsOf(vc)[0]!, "SIGKILL");
   await loss;
   expect(new Map(await grouped.collect())).toEqual(expected);
 }, 40_000);

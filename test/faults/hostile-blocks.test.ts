@@ -223,7 +223,7 @@ it(`each of ${FLIPS} blocks with flipped bits quickly produces an error or rows`
       for (let flips = 1 + random.nextInt(3); flips > 0; flips--) {
         // Half of the flips are in the metadata, where they do the most damage.
         const at = random.nextInt(random.nextInt(2) === 0 ? Math.min(2_000, bytes.length) : bytes.length);
-        bytes[at] = (bytes[at] as number) ^ (1 << random.nextInt(8));
+        bytes[at] = bytes[at]! ^ (1 << random.nextInt(8));
       }
       const { outcome, tookMs } = await read(bytes);
       outcomes.set(outcome, (outcomes.get(outcome) ?? 0) + 1);

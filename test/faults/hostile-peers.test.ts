@@ -266,10 +266,10 @@ describe("sockets", () => {
     });
     await stillWorks();
     await heartbeatsReceived;
-    const gaps = beats.slice(1).map((at, index) => at - (beats[index] as number));
+    const gaps = beats.slice(1).map((at, index) => at - beats[index]!);
     // A second by design, more on a busy machine.
     expect(Math.max(...gaps)).toBeLessThan(HEARTBEAT_MS + 2_500);
-    const grown = pids.map((pid, index) => rssOf(pid) - (before[index] as number));
+    const grown = pids.map((pid, index) => rssOf(pid) - before[index]!);
     for (const socket of sockets) socket.destroy();
     // The first process also holds the client ends.
     expect(Math.max(...grown)).toBeLessThan(300 << 20);

@@ -59,7 +59,7 @@ it("fails the job with a clear error if it is lost with its executor", async () 
   const rows = vc.range(0, 100, 1, 4).localCheckpoint();
   expect(await rows.sum()).toBe(4_950);
   const loss = removed(vc);
-  process.kill(pidsOf(vc)[0] as number, "SIGKILL");
+  process.kill(pidsOf(vc)[0]!, "SIGKILL");
   await loss;
   const error = await rows.sum().catch((reason: VolleyError) => reason);
   expect(error).toMatchObject({

@@ -74,7 +74,7 @@ it("only the map outputs and cached partitions of the lost executor are recomput
   expect(await answer()).toEqual(expected);
   expect([cachedRows.value, mapped.value]).toEqual([8_000, 8_000]);
   const loss = removed(vc);
-  process.kill(pidsOf(vc)[0] as number, "SIGKILL");
+  process.kill(pidsOf(vc)[0]!, "SIGKILL");
   await loss;
   expect(await answer()).toEqual(expected);
   // Some partitions of a thousand rows each were recomputed, but not all.

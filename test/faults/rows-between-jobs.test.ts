@@ -22,7 +22,7 @@ const partitionedByClock = (vc: VolleyContext) =>
 
 async function loseOne(vc: VolleyContext): Promise<void> {
   const loss = removed(vc);
-  process.kill(pidsOf(vc)[0] as number, "SIGKILL");
+  process.kill(pidsOf(vc)[0]!, "SIGKILL");
   await loss;
 }
 

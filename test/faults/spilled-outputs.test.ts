@@ -20,7 +20,7 @@ async function sumsWithALoss(vc: VolleyContext, pairs: RDD<[unknown, number]>, m
   vc.addListener({
     onTaskEnd: ({ outcome, metrics }) => {
       spilledBytes += metrics?.spilledBytes ?? 0;
-      if (outcome === "succeeded" && --tasksLeft === 0) process.kill(pidsOf(vc)[0] as number, "SIGKILL");
+      if (outcome === "succeeded" && --tasksLeft === 0) process.kill(pidsOf(vc)[0]!, "SIGKILL");
     },
   });
   const sums = await vc.runJob(pairs, (rows) => {
@@ -82,7 +82,7 @@ it("a program with clock-based keys gets each row once, and fails if its results
   const loss = removed(vc);
   vc.addListener({
     onTaskEnd: () => {
-      if (--tasksLeft === 0) process.kill(pidsOf(vc)[0] as number, "SIGKILL");
+      if (--tasksLeft === 0) process.kill(pidsOf(vc)[0]!, "SIGKILL");
     },
   });
   const error = await counts

@@ -43,7 +43,7 @@ async function runEveryTransfer(vc: VolleyContext): Promise<void> {
   const factors = vc.broadcast(Array.from({ length: 200_000 }, (_, index) => index % 7));
   const rows = vc
     .range(0, 60_000, 1, 6)
-    .map((x) => [x % 101, x * (factors.value[x] as number)] as [number, number])
+    .map((x) => [x % 101, x * factors.value[x]!] as [number, number])
     .persist(StorageLevel.MEMORY_ONLY_2);
   const expected = new Map<number, number>();
   for (let x = 0; x < 60_000; x++) expected.set(x % 101, (expected.get(x % 101) ?? 0) + x * (x % 7));

@@ -20,7 +20,7 @@ const four = (): RDD<number> => vc.parallelize([1, 2, 3, 4], 2);
 
 async function works(): Promise<void> {
   const sums = four()
-    .map((x) => [x % 2, [x].map((y) => y * 2)[0] as number])
+    .map((x) => [x % 2, [x].map((y) => y * 2)[0]!])
     .reduceByKey((a, b) => a + b);
   expect(new Map(await sums.collect())).toEqual(
     new Map([
@@ -47,7 +47,7 @@ async function fails(job: Promise<unknown>, code: ErrorCode, limitMs = 15_000): 
 
 /** The line on which this is called. */
 function lineHere(): number {
-  return Number(/user-code\.test\.ts:(\d+)/.exec((new Error().stack as string).split("\n")[2] as string)?.[1]);
+  return Number(/user-code\.test\.ts:(\d+)/.exec((new Error().stack as string).split("\n")[2]!)?.[1]);
 }
 
 describe("a function that throws names line, partition and record, in", () => {

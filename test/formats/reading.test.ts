@@ -69,7 +69,7 @@ describe("csvFile", () => {
     const names = Array.from({ length: 40 }, (_, i) => String(i).padStart(2, "0"));
     const paths = names.map((n, i) => put(`many/${n}.csv`, i % 2 === 0 ? `a,b\n${n},x\n` : `b,a\nx,${n}\n`));
     put("many/00-empty.csv", "");
-    const rdd = vc.csvFile(dirname(paths[0] as string));
+    const rdd = vc.csvFile(dirname(paths[0]!));
     expect(await rdd.getNumPartitions()).toBeLessThan(5);
     expect(JSON.stringify(await rdd.collect())).toBe(JSON.stringify(names.map((a) => ({ a, b: "x" }))));
   });

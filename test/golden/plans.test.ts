@@ -85,7 +85,7 @@ const PROGRAMS: Record<string, (vc: LocalContext) => RDD<unknown>> = {
       .map((row) => row)
       .cache()
       .map(({ features, label }): [number, [number[], number]] => [label, [features.map((v) => v * label), 1]])
-      .reduceByKey(([a, m], [b, n]) => [a.map((v, i) => v + (b[i] as number)), m + n]),
+      .reduceByKey(([a, m], [b, n]) => [a.map((v, i) => v + b[i]!), m + n]),
   "words-of-a-file": (vc) => {
     vc.store.files.set("in.txt", Buffer.from("To be, or not to be"));
     return vc
@@ -110,7 +110,7 @@ const PROGRAMS: Record<string, (vc: LocalContext) => RDD<unknown>> = {
 
 it.each(Object.keys(PROGRAMS))("%s", async (name) => {
   const vc = new LocalContext(2);
-  const rdd = (PROGRAMS[name] as (vc: LocalContext) => RDD<unknown>)(vc);
+  const rdd = PROGRAMS[name]!(vc);
   const lineage = await rdd.toDebugString();
   await expect(`${lineage}\n\n${await rdd.explain()}\n`).toMatchFileSnapshot(`./${name}.txt`);
 });

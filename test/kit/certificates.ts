@@ -70,7 +70,7 @@ function certificate(
 ): string {
   const serial = randomBytes(8);
   // Positive, and without a leading zero.
-  serial[0] = ((serial[0] as number) & 0x3f) | 0x40;
+  serial[0] = (serial[0]! & 0x3f) | 0x40;
   const body = der(
     SEQUENCE,
     der(0xa0, der(TAG.integer, Uint8Array.of(2))),

@@ -27,7 +27,7 @@ export class RandomData {
 
   words(count: number): string[] {
     const letters = ["a", "b", "ö", "日", "😀", "", "zz", "a\u0000b"];
-    return Array.from({ length: count }, () => (letters[this.int(letters.length)] as string) + this.int(7));
+    return Array.from({ length: count }, () => letters[this.int(letters.length)]! + this.int(7));
   }
 
   /** Pairs with keys of two types, some with few rows and some with many. */

@@ -134,7 +134,7 @@ it.each(Object.entries(JOBS))(
     spilled = 0;
     for (let seed = FIRST; seed <= LAST; seed++) {
       const random = new RandomData(seed);
-      const keyOf = KEYS[random.int(KEYS.length)] as (index: number) => unknown;
+      const keyOf = KEYS[random.int(KEYS.length)]!;
       const keys = ROWS / (1 + random.int(3));
       const rowsOf = (count: number, from: number) =>
         Array.from({ length: count }, (_, index): Row => [keyOf(from + random.int(keys)), `${index} ${LONG_TEXT}`]);

@@ -98,7 +98,7 @@ class FaultInjector {
   fault(_request: ProxiedRequest): NetworkFault | undefined {
     const { kinds, share, silentMax } = this.#options;
     const draw = this.#random.nextDouble();
-    const kind = kinds[Math.floor(this.#random.nextDouble() * kinds.length)] as FaultKind;
+    const kind = kinds[Math.floor(this.#random.nextDouble() * kinds.length)]!;
     const amount = this.#random.nextDouble();
     if (draw >= share) return undefined;
     if (SILENT.includes(kind)) {

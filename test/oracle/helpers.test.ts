@@ -21,7 +21,7 @@ const orders = Array.from(
   (_, id): Order => ({
     id,
     price: ((id * 7919) % 1000) / 8,
-    country: ["CH", "DE", "FR"][id % 3] as string,
+    country: ["CH", "DE", "FR"][id % 3]!,
     address: { city: `city ${id % 7}`, zip: 1000 + (id % 50) },
     tags: id % 2 === 0 ? ["a"] : ["b", "c"],
     pair: [id % 5, `p${id % 4}`],

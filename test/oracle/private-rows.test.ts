@@ -51,7 +51,7 @@ onEveryMaster("rows of classes with private members", (context) => {
   const rows = () =>
     context()
       .range(0, all.length, 1, 4)
-      .map((i) => all[i] as Point);
+      .map((i) => all[i]!);
 
   it("pass through shuffles and caches", async () => {
     const rdd = rows().cache();

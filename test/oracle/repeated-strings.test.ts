@@ -26,7 +26,7 @@ const COUNTRIES = [
 ];
 const ROWS: readonly Order[] = Array.from({ length: 20_000 }, (_, id) => ({
   id,
-  country: COUNTRIES[((id * id) % 11) % COUNTRIES.length] as string,
+  country: COUNTRIES[((id * id) % 11) % COUNTRIES.length]!,
   day: id % 13 === 0 ? null : `2026-${id % 12}-${id % 28}`,
   at: { place: `place ${id % 300}`, tags: [`tag ${id % 5}`, "all"].slice(id % 3 === 0 ? 1 : 0) },
   ...(id % 4 === 0 ? { state: id % 8 === 0 ? "sent" : "paid" } : {}),
@@ -40,7 +40,7 @@ function countsBy<K>(key: (row: Order) => K): Map<K, number> {
 
 onEveryMaster("cached rows with repeated strings", (context) => {
   const cached = () => {
-    const make = (id: number) => rows[id] as Order;
+    const make = (id: number) => rows[id]!;
     const rows = ROWS;
     return context().range(0, ROWS.length, 1, 3).map(make).persist(StorageLevel.MEMORY_AND_DISK);
   };

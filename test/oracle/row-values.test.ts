@@ -20,7 +20,7 @@ const print = (row: unknown) => fingerprint(row);
 const rejection = (name: string) => ({ code: "ROW_NOT_TRANSFERABLE", message: expect.stringContaining(name) });
 
 describe.each([false, true])("blocks, with hidden classes %s", (isOn) => {
-  const classes: ClassRegistry = { idOf: (one) => ROW_CLASSES.indexOf(one), byId: (id) => ROW_CLASSES[id] as Function };
+  const classes: ClassRegistry = { idOf: (one) => ROW_CLASSES.indexOf(one), byId: (id) => ROW_CLASSES[id]! };
   beforeAll(() => useHiddenClasses(isOn));
   afterAll(() => useHiddenClasses(false));
 

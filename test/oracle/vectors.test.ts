@@ -16,21 +16,21 @@ const rows = Array.from({ length: 900 }, (_, i) => ({
 
 function squared(a: ArrayLike<number>, b: ArrayLike<number>): number {
   let sum = 0;
-  for (let i = 0; i < a.length; i++) sum += ((a[i] as number) - (b[i] as number)) ** 2;
+  for (let i = 0; i < a.length; i++) sum += (a[i]! - b[i]!) ** 2;
   return sum;
 }
 
 function closest(x: Vector, centers: readonly Vector[]): number {
   let best = 0;
   for (let c = 1; c < centers.length; c++)
-    if (squared(x, centers[c] as Vector) < squared(x, centers[best] as Vector)) best = c;
+    if (squared(x, centers[c]!) < squared(x, centers[best]!)) best = c;
   return best;
 }
 
 const kept: Vector[] = [];
 function keeps(x: Vector): number {
   kept.push(x);
-  return kept.length === 1 ? 0 : ((kept.at(-2) as Vector)[0] as number);
+  return kept.length === 1 ? 0 : (kept.at(-2) as Vector)[0]!;
 }
 
 onEveryMaster("vectors", (context) => {
@@ -44,22 +44,22 @@ onEveryMaster("vectors", (context) => {
     const centers = [0, 5, 10].map((i) => rows[i]?.x as Vector);
     const sums = await points()
       .map(({ x }): [number, [Vector, number]] => [closest(x, centers), [x, 1]])
-      .reduceByKey(([a, m], [b, n]) => [a.map((v, i) => v + (b[i] as number)), m + n])
+      .reduceByKey(([a, m], [b, n]) => [a.map((v, i) => v + b[i]!), m + n])
       .collect();
     const expected = new Map<number, [Vector, number]>();
     for (const { x } of rows) {
       const [sum, count] = expected.get(closest(x, centers)) ?? [x.map(() => 0), 0];
-      expected.set(closest(x, centers), [sum.map((v, i) => v + (x[i] as number)), count + 1]);
+      expected.set(closest(x, centers), [sum.map((v, i) => v + x[i]!), count + 1]);
     }
     expect(new Map(sums)).toEqual(expected);
   });
 
   it("a gradient: map and reduce, in place, with typed arrays", async () => {
     const w = Array.from({ length: DIMENSIONS }, (_, d) => d / 8 - 0.5);
-    const add = (a: Vector, b: Vector) => a.map((v, i) => v + (b[i] as number));
+    const add = (a: Vector, b: Vector) => a.map((v, i) => v + b[i]!);
     const gradientOf = ({ x, y }: { x: Vector; y: number }) => {
       let dot = 0;
-      for (let d = 0; d < x.length; d++) dot += (x[d] as number) * (w[d] as number);
+      for (let d = 0; d < x.length; d++) dot += x[d]! * w[d]!;
       const scale = dot > y ? y / 2 : y;
       return x.map((v) => v * scale);
     };
@@ -67,13 +67,13 @@ onEveryMaster("vectors", (context) => {
     expect(
       await points()
         .map(gradientOf)
-        .reduce((a, b) => a.map((v, i) => v + (b[i] as number))),
+        .reduce((a, b) => a.map((v, i) => v + b[i]!)),
     ).toEqual(expected);
     const inPlace = await points().aggregate(
       new Array<number>(DIMENSIONS).fill(0),
       (sum, p) => {
         const g = gradientOf(p);
-        for (let d = 0; d < g.length; d++) sum[d] = (sum[d] as number) + (g[d] as number);
+        for (let d = 0; d < g.length; d++) sum[d] = sum[d]! + g[d]!;
         return sum;
       },
       add,
@@ -85,13 +85,13 @@ onEveryMaster("vectors", (context) => {
       .cache()
       .map(({ x, y }) => {
         let dot = 0;
-        for (let d = 0; d < x.length; d++) dot += (x[d] as number) * (w[d] as number);
+        for (let d = 0; d < x.length; d++) dot += x[d]! * w[d]!;
         const g = new Float64Array(x.length);
-        for (let d = 0; d < x.length; d++) g[d] = (x[d] as number) * (dot > y ? y / 2 : y);
+        for (let d = 0; d < x.length; d++) g[d] = x[d]! * (dot > y ? y / 2 : y);
         return g;
       })
       .treeReduce((a, b) => {
-        for (let d = 0; d < a.length; d++) a[d] = (a[d] as number) + (b[d] as number);
+        for (let d = 0; d < a.length; d++) a[d] = a[d]! + b[d]!;
         return a;
       });
     expect(typed).toEqual(Float64Array.from(expected));

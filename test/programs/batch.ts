@@ -10,7 +10,7 @@ import type { Batch, BatchMessage } from "./run.ts";
 
 const LARGE_EVERY = 500;
 
-const { first, count, master, every, shrinks, file } = JSON.parse(process.argv[2] as string) as Batch;
+const { first, count, master, every, shrinks, file } = JSON.parse(process.argv[2]!) as Batch;
 const send = (message: BatchMessage) => new Promise((resolve) => process.send?.(message, resolve));
 
 const local = [inProcess(false), inProcess(true)];
@@ -30,7 +30,7 @@ process.disconnect();
 function enginesFor(seed: number): Engine[] {
   const engines = [...local];
   // A pass must not depend on another one having run.
-  if (seed % 10 === 5) engines.push(withoutOne[Math.floor(seed / 10) % withoutOne.length] as Engine);
+  if (seed % 10 === 5) engines.push(withoutOne[Math.floor(seed / 10) % withoutOne.length]!);
   if (seed % every === 0) engines.push(...real);
   return engines;
 }

@@ -26,7 +26,7 @@ it.each(["local-cluster[1,2,16]", "local-cluster[5,1,16]"])(
         return new Float64Array(1000).fill(n);
       });
     const stored = [rows().repartition(5), rows().persist(StorageLevel.DISK_ONLY)];
-    const sums = () => Promise.all(stored.map((rdd) => rdd.map((row) => row[0] as number).sum()));
+    const sums = () => Promise.all(stored.map((rdd) => rdd.map((row) => row[0]!).sum()));
     expect(await sums()).toEqual([SUM, SUM]);
 
     rmSync(localDir, { recursive: true });

@@ -169,7 +169,7 @@ export class VirtualProcess {
       const peers = this.#world.peersOf(this);
       for (const [key, value] of this.outputs) {
         if (this.#moves.has(key) || peers.length === 0) continue;
-        const peer = peers[faults.draw("decommission", 0, peers.length - 1)] as VirtualProcess;
+        const peer = peers[faults.draw("decommission", 0, peers.length - 1)]!;
         network.send(this.node, peer.node, () =>
           peer.deliver(() => {
             if (peer.isDecommissioning) return;
@@ -364,8 +364,8 @@ export class VirtualProcess {
     for (const [place, parent] of stage.parents.entries()) {
       for (let mapPartition = first; mapPartition < parent.size; mapPartition += 2) {
         const value =
-          this.#fetch(parent, mapPartition, versions[place] as number, false) ??
-          this.#fetch(parent, mapPartition, versions[place] as number, true);
+          this.#fetch(parent, mapPartition, versions[place]!, false) ??
+          this.#fetch(parent, mapPartition, versions[place]!, true);
         if (value === undefined) {
           const executorId = this.#located(parent, mapPartition)?.executorId ?? "";
           const { shuffleId } = parent;

@@ -92,7 +92,7 @@ class WorkloadGenerator {
     const depth = random.nextInt(4);
     for (let index = 0; index < depth; index++) {
       const reused = this.#shuffles.length > 0 && random.nextDouble() < 0.25;
-      own.push(reused ? (this.#shuffles[random.nextInt(this.#shuffles.length)] as ShuffleWork) : this.#shuffle(own));
+      own.push(reused ? this.#shuffles[random.nextInt(this.#shuffles.length)]! : this.#shuffle(own));
     }
     const written = closure(own);
     const stages = written.map((shuffle) => this.#mapStage(jobId, shuffle));

@@ -414,7 +414,7 @@ export class World implements ProcessWorld {
 
   #injectFault(kind: FaultKind, most: number, action: (process: VirtualProcess) => void): void {
     const victim = this.faults.victim(kind, most, this.#processes.size);
-    if (victim >= 0) action([...this.#processes.values()][victim] as VirtualProcess);
+    if (victim >= 0) action([...this.#processes.values()][victim]!);
   }
 
   /** The machine's service manager restarts the executor under the same id before the driver notices its loss. */
@@ -426,7 +426,7 @@ export class World implements ProcessWorld {
 
   #partitionNetwork(process: VirtualProcess): void {
     const others = [DRIVER, ...this.#processes.keys()];
-    const other = others[this.faults.draw("partition", 0, others.length - 1)] as number;
+    const other = others[this.faults.draw("partition", 0, others.length - 1)]!;
     if (other !== process.node) this.network.cut(process.node, other, this.faults.draw("partition", 5, 300));
   }
 

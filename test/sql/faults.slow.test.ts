@@ -39,7 +39,7 @@ describe("a killed executor", () => {
       .first();
     await appears(started);
     const loss = removed(vc);
-    process.kill(pidsOf(vc)[0] as number, "SIGKILL");
+    process.kill(pidsOf(vc)[0]!, "SIGKILL");
     await loss;
     writeFileSync(resume, "");
     expect(await result).toEqual({ n: 20_000, total: (20_000 * 19_999) / 2 });

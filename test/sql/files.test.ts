@@ -21,7 +21,7 @@ describe("CSV", () => {
   it("is split exactly, even inside quoted line breaks", async () => {
     const rows = Array.from({ length: 40 }, (_, id) => ({
       id,
-      text: ['5" disk', `a\n${id},"b"\n`, "x,y"][id % 3] as string,
+      text: ['5" disk', `a\n${id},"b"\n`, "x,y"][id % 3]!,
     }));
     const field = (text: string) => (/[\n,]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text);
     const path = file(

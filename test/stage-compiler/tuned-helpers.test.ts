@@ -7,7 +7,7 @@ import { onEveryMaster } from "../kit/masters.ts";
 function weigh(xs: readonly number[], rule: { readonly offset: number } | null): number {
   let sum = 0;
   for (let d = 0; d < xs.length; d++) {
-    const large = (xs[d] as number) * 2_654_435_761;
+    const large = xs[d]! * 2_654_435_761;
     sum += large % 1009;
   }
   return sum + (rule as { offset: number }).offset;

@@ -63,7 +63,7 @@ const LAWS: Record<string, Law> = {
         const firsts = times.filter((time) => !times.some((other) => other < time && other + 3000 >= time));
         const lasts = times.filter((time) => !times.some((other) => other > time && other - 3000 <= time));
         return firsts.map((first, index) => {
-          const last = lasts[index] as number;
+          const last = lasts[index]!;
           return [key, first, last + 3000, own.filter(({ time }) => time >= first && time <= last).map(({ id }) => id)];
         });
       }),

@@ -28,7 +28,7 @@ async function runJobs(): Promise<void> {
   const weights = new Float64Array(4_096).fill(1);
   const pairs = vc
     .range(0, 1_000, 1, 4)
-    .map((n): [number, number] => [n % 10, weights[n] as number])
+    .map((n): [number, number] => [n % 10, weights[n]!])
     .cache()
     .setName(HOSTILE);
   const sums = pairs.reduceByKey((a, b) => a + b, 2);
@@ -82,7 +82,7 @@ async function rowsOf(page: Page, label: string): Promise<Record<string, string>
   const titles = await table.locator("th").allTextContents();
   const cells = (await table.locator("td").allTextContents()).map((text) => text.trim());
   return Array.from({ length: cells.length / titles.length }, (_, row) =>
-    Object.fromEntries(titles.map((title, column) => [title, cells[row * titles.length + column] as string])),
+    Object.fromEntries(titles.map((title, column) => [title, cells[row * titles.length + column]!])),
   );
 }
 
@@ -188,7 +188,7 @@ describe("a finished run", { timeout: 300_000 }, () => {
   });
 
   it("is served by volley history, even if its log is truncated and from another version", async () => {
-    const log = readFileSync(join(logs, readdirSync(logs)[0] as string), "utf8");
+    const log = readFileSync(join(logs, readdirSync(logs)[0]!), "utf8");
     const advice = { kind: "advice", seq: 0, timeMs: 0, rule: "skew", message: HOSTILE, site: "a.ts:1", stageId: 0 };
     // Advice about code has no stage, and belongs to the jobs that contain its operator.
     const [site] = /range at [^"]+/.exec(log) ?? [];

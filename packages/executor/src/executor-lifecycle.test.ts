@@ -105,7 +105,7 @@ describe("an executor whose driver does not respond", () => {
     const executor = await executors.start();
     const ids = await executor.run(ENDLESS);
     const { driver } = executors;
-    await driver.until(() => driver.reports.some(({ status }) => status?.runningTaskIds.includes(ids[0] as number)));
+    await driver.until(() => driver.reports.some(({ status }) => status?.runningTaskIds.includes(ids[0]!)));
     expect(driver.reports.at(-1)?.status).toMatchObject({ memoryBytes: 64 << 20 });
   });
 });

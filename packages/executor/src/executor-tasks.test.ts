@@ -234,8 +234,8 @@ describe("killing a task", () => {
   test("takes it out of the queue", async () => {
     const executor = await executors.start({ slots: 1 });
     const ids = await executor.run("(task, io) => { for (;;) io.checkCancelled(); }", [{}, {}]);
-    await executor.post("/v1/kill", kill([ids[1] as number]));
-    const [second] = await executor.ends([ids[1] as number]);
+    await executor.post("/v1/kill", kill([ids[1]!]));
+    const [second] = await executor.ends([ids[1]!]);
     expect(second?.end.outcome).toBe("killed");
     await executor.post("/v1/kill", kill(ids));
     expect((await executor.ends(ids)).map(({ end }) => end.outcome)).toEqual(["killed", "killed"]);
@@ -322,7 +322,7 @@ describe("a slot that is lost", () => {
     const [id] = (await executor.run("() => { let all; for (;;) all = { all, here: [1, 2, 3] }; }")) as [number];
     const [ended] = await executor.ends([id]);
     expect(failure((ended as { end: TaskEnd }).end).code).toBe("OUT_OF_MEMORY");
-    expect(executors.driver.ended.has(other[0] as number)).toBe(false);
+    expect(executors.driver.ended.has(other[0]!)).toBe(false);
     await executor.post("/v1/kill", { epoch: 7, taskIds: other, reason: "over" });
     expect((await executor.ends(other))[0]?.end.outcome).toBe("killed");
   });

@@ -150,7 +150,7 @@ function addRequestChecks(app: FastifyInstance, options: ServerOptions, services
     void reply.code(status).header("connection", "close").send();
   });
   app.setNotFoundHandler((request, reply) => {
-    const path = request.url.split("?", 1)[0] as string;
+    const path = request.url.split("?", 1)[0]!;
     const known = ["GET", "POST", "PUT"].some((method) => app.hasRoute({ method, url: routeOf(path) }));
     void reply
       .code(known ? 405 : 404)

@@ -16,7 +16,7 @@ const replicateOperator = defineOperator<Params>({
   codeParams: () => undefined,
   partitions: (node) => node.params.numPartitions,
   ports(node, _, metadata) {
-    const length = metadata.numPartitions(node.inputs[0] as RddNode);
+    const length = metadata.numPartitions(node.inputs[0]!);
     return [Array.from({ length }, (_, partition) => ({ input: 0, partition }))];
   },
   emit: (e, next) => e.scanPort(0, next),

@@ -10,7 +10,7 @@ export function copyFormatter(type: string): (value: unknown) => string {
   return (value) =>
     value === null || value === undefined
       ? "\\N"
-      : format(value).replace(/[\\\t\n\r]/g, (c) => COPY_ESCAPES[c] as string);
+      : format(value).replace(/[\\\t\n\r]/g, (c) => COPY_ESCAPES[c]!);
 }
 
 /** Replaces Dates, which `pg` would format in the local time zone, and leaves other parameters to `pg`. */

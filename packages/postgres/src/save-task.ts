@@ -33,7 +33,7 @@ export async function stageRows(
 ) {
   const rows: SavePlan[] = [];
   for await (const batch of plans) rows.push(...batch.rows());
-  const plan = rows[0] as SavePlan;
+  const plan = rows[0]!;
   const { schema, name } = plan.staging;
   const encoder = new CopyEncoder(plan);
   const connection = await Connection.openForTask(url, plan.purpose, `BEGIN; SET LOCAL application_name = ${name}`);

@@ -284,7 +284,7 @@ export class Expressions {
         fields.map((field) => this.of(field)),
       );
     const index = kind === "tuple" ? fields.length - 1 : choices.below(fields.length);
-    const value = this.of(fields[index] as Shape);
+    const value = this.of(fields[index]!);
     this.scope.escapes.push(read);
     if (kind === "tuple") return choices.pick(`[...${read}.slice(0, -1), ${value}]`, `[...${read}]`);
     const name = FIELD_NAMES[index];
@@ -294,7 +294,7 @@ export class Expressions {
       `{ ...(${read}), ${name}: (${value}) }`,
       `{ ...${read}, ["${name}"]: ${value}, }`,
       `{ ...${read}, ...(${this.boolean()} && { ${name}: ${value} }) }`,
-      `{ x: ${this.of(fields[0] as Shape)}, ...${read} }`,
+      `{ x: ${this.of(fields[0]!)}, ...${read} }`,
     );
   }
 

@@ -73,7 +73,7 @@ export class PlainRun {
   #build() {
     const source = (partitions: Any[][]) =>
       new PlainRdd(this, partitions.length, { isOrdered: true }, (index) =>
-        (partitions[index] as Any[]).map(this.copy),
+        partitions[index]!.map(this.copy),
       );
     const vc = {
       parallelize: (rows: Any[], count: number) => source(slices(rows, count)),

@@ -381,7 +381,7 @@ for (const [what, scala, run] of [
             .flatMapValues((x) => boom([x]))
             .count(),
       ];
-      return (runs[run] as () => unknown)();
+      return runs[run]!();
     },
   );
 }

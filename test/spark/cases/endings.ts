@@ -224,7 +224,7 @@ for (let seed = 1; seed <= CHAINS; seed++) {
     const [n, k] = [1 + random.nextInt(5), 2 + random.nextInt(5)];
     const all = (isPair ? ofPairs(n, k) : ofNumbers(n, k)) as Ending<never>[];
     const choices = all.filter(({ needsExact }) => exact || needsExact !== true);
-    return choices[random.nextInt(choices.length)] as Ending<never>;
+    return choices[random.nextInt(choices.length)]!;
   });
   program(
     `seed ${seed}`,

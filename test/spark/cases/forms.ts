@@ -154,7 +154,7 @@ program(
       Uint8Array.from({ length: 20 }, (_, i) => 100 + i),
     );
     const r = vc.binaryRecords(t.path("in/*"), 4);
-    return [await r.count(), await r.map((bytes) => bytes[0] as number).collect()];
+    return [await r.count(), await r.map((bytes) => bytes[0]!).collect()];
   },
 );
 

@@ -16,7 +16,7 @@ for (const fraction of [0, 0.1, 0.5, 1]) {
         const again = await r.collect();
         return [
           JSON.stringify(s) === JSON.stringify(again),
-          s.every((x, i) => i === 0 || x >= (s[i - 1] as number)),
+          s.every((x, i) => i === 0 || x >= s[i - 1]!),
           new Set(s).size === s.length || withReplacement,
           Math.abs(s.length - fraction * 2000) <= 150,
           await r.getNumPartitions(),
@@ -106,8 +106,8 @@ for (const weights of [[1], [1, 1], [0.2, 0.8], [3, 1, 6], [1, 0], [0, 1, 0]]) {
       const all = parts.flat().sort((a, b) => a - b);
       return [
         all.length === 3000 && all.every((x, i) => x === i),
-        parts.map((p, i) => Math.abs(p.length - (3000 * (weights[i] as number)) / sum) < 200),
-        parts.map((p) => p.every((x, i) => i === 0 || x > (p[i - 1] as number))),
+        parts.map((p, i) => Math.abs(p.length - (3000 * weights[i]!) / sum) < 200),
+        parts.map((p) => p.every((x, i) => i === 0 || x > p[i - 1]!)),
       ];
     },
   );
@@ -193,7 +193,7 @@ program(
     const all = new Map([0, 1, 2, 3, 4].map((k) => [k, 0.5]));
     const s = await r.sampleByKey(false, all, 1).values().collect();
     return [
-      s.every((x, i) => i === 0 || x > (s[i - 1] as number)),
+      s.every((x, i) => i === 0 || x > s[i - 1]!),
       await r.sampleByKey(false, all, 1).getNumPartitions(),
       t.partitionerOf(r.partitionBy(new HashPartitioner(2)).sampleByKey(false, all, 1)),
     ];

@@ -245,7 +245,7 @@ program(
     return [
       t.partitionerOf(r),
       await r.getNumPartitions(),
-      parts.every((part) => part.every((key, i) => i === 0 || key >= (part[i - 1] as number))),
+      parts.every((part) => part.every((key, i) => i === 0 || key >= part[i - 1]!)),
     ];
   },
 );
@@ -260,7 +260,7 @@ program(
     return [
       parts.length,
       parts.every((part) => part.length > 0),
-      parts.every((part, i) => i === 0 || Math.max(...(parts[i - 1] as number[])) < Math.min(...part)),
+      parts.every((part, i) => i === 0 || Math.max(...parts[i - 1]!) < Math.min(...part)),
     ];
   },
 );

@@ -239,7 +239,7 @@ export function randomChain(random: Prng, stepsMax: number): Chain {
     const choices = (
       isPair ? (changes ? toNumbers() : pairSteps(n, k)) : changes ? toPairs(n, k) : numberSteps(n, k)
     ) as Step<never, unknown>[];
-    const step = choices[int(choices.length)] as Step<never, unknown>;
+    const step = choices[int(choices.length)]!;
     if (step.needsExact === true && !exact) continue;
     if (changes) isPair = !isPair;
     exact = step.rows === undefined ? exact : step.rows === "exact";

@@ -116,7 +116,7 @@ export const SCRIPTS: Readonly<Record<string, Script>> = {
 /** Each step adds rows and processes them. The query is stopped and started again before the step `restartBefore`. */
 export function stepsOf(name: string): { steps: Event[][]; restartBefore: number | null } {
   const seed = [...name].reduce((sum, letter) => sum + letter.charCodeAt(0), 0);
-  const { steps = randomEvents(seed, 6, 14), hasTwoWatermarks } = SCRIPTS[name] as Script;
+  const { steps = randomEvents(seed, 6, 14), hasTwoWatermarks } = SCRIPTS[name]!;
   return { steps, restartBefore: hasTwoWatermarks ? null : 3 };
 }
 

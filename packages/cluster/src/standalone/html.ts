@@ -27,7 +27,7 @@ const ESCAPES: Readonly<Record<string, string>> = {
  * concatenated.
  */
 export function html(parts: TemplateStringsArray, ...values: readonly HtmlValue[]): Html {
-  let text = parts[0] as string;
+  let text = parts[0]!;
   for (const [index, value] of values.entries()) text += renderValue(value) + parts[index + 1];
   return new Html(text);
 }
@@ -36,5 +36,5 @@ function renderValue(value: HtmlValue): string {
   if (value === undefined) return "";
   if (value instanceof Html) return value.text;
   if (typeof value === "object") return value.map(renderValue).join("");
-  return String(value).replaceAll(/[&<>"']/g, (char) => ESCAPES[char] as string);
+  return String(value).replaceAll(/[&<>"']/g, (char) => ESCAPES[char]!);
 }

@@ -75,7 +75,7 @@ export function structEncoder(arrow: Arrow, type: Struct, path: string): Encoder
   function fieldAt(value: unknown, index: number): unknown {
     if (value === null) return PADDING;
     if (Array.isArray(value)) return value[index];
-    const name = names[index] as string;
+    const name = names[index]!;
     // The getters of a class count as fields, but members such as `constructor` do not.
     const isBuiltIn = name in Object.prototype && !Object.hasOwn(value as object, name);
     return isBuiltIn ? undefined : (value as Record<string, unknown>)[name];
@@ -91,7 +91,7 @@ export function structEncoder(arrow: Arrow, type: Struct, path: string): Encoder
 /** Arrow stores a map as a list of `[key, value]` structs. */
 function listEncoder(arrow: Arrow, type: DataType, path: string): Encoder {
   const { DataType: is, makeData } = arrow;
-  const encodeItems = fieldEncoder(arrow, type.children[0] as Field, `${path}[]`);
+  const encodeItems = fieldEncoder(arrow, type.children[0]!, `${path}[]`);
 
   function itemsOf(value: unknown): Iterable<unknown> {
     const kind = kindOf(value);

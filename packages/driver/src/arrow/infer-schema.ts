@@ -91,7 +91,7 @@ function merge(a: Shape, b: Shape): Shape {
   if (a.kind === "mixed" || b.kind === "null") return a;
   if (b.kind === "mixed" || a.kind === "null") return b;
   if (a.kind === "tuple" && b.kind === "tuple" && a.elements.length === b.elements.length)
-    return { kind: "tuple", elements: a.elements.map((element, i) => merge(element, b.elements[i] as Shape)), example };
+    return { kind: "tuple", elements: a.elements.map((element, i) => merge(element, b.elements[i]!)), example };
   if ((a.kind === "tuple" || a.kind === "list") && (b.kind === "tuple" || b.kind === "list"))
     return { kind: "list", item: merge(itemOf(a), itemOf(b)), example };
   if (a.kind === "map" && b.kind === "map")

@@ -25,7 +25,7 @@ export function validityOf(values: readonly unknown[]): { length: number; nullCo
   let nullCount = 0;
   for (let i = 0; i < values.length; i++) {
     if (values[i] === null) nullCount++;
-    else nullBitmap[i >> 3] = (nullBitmap[i >> 3] as number) | (1 << (i & 7));
+    else nullBitmap[i >> 3] = nullBitmap[i >> 3]! | (1 << (i & 7));
   }
   return { length: values.length, nullCount, nullBitmap };
 }

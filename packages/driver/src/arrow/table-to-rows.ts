@@ -33,7 +33,7 @@ function concatenated(chunks: readonly (readonly [length: number, read: Reader])
   return (index) => {
     if (index < start) [chunk, start] = [0, 0];
     for (;;) {
-      const [length, read] = chunks[chunk] as (typeof chunks)[number];
+      const [length, read] = chunks[chunk]!;
       if (index < start + length) return read(index - start);
       start += length;
       chunk++;

@@ -109,7 +109,7 @@ export class CaptureGraph {
 
   /** Yields the nodes that are still queued. */
   *ahead(): Iterable<GraphNode> {
-    for (let at = this.#nextPending; at < this.#pending.length; at++) yield this.#pending[at] as GraphNode;
+    for (let at = this.#nextPending; at < this.#pending.length; at++) yield this.#pending[at]!;
   }
 
   get hasPending(): boolean {

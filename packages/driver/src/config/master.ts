@@ -79,7 +79,7 @@ function addresses(text: string): Address[] {
 function address(text: string, part: string): Address {
   const found = /^([a-z0-9](?:[a-z0-9.-]*[a-z0-9])?|\[[0-9a-f:.]+\]):(\d{1,5})$/i.exec(part.trim());
   if (found === null) throw invalid(text, `; ${JSON.stringify(part)} is not in host:port format`);
-  return { host: found[1] as string, port: positive(text, found[2], 65535) };
+  return { host: found[1]!, port: positive(text, found[2], 65535) };
 }
 
 function positive(text: string, digits: string | undefined, max: number): number {

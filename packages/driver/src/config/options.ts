@@ -391,7 +391,7 @@ function unknownOption(name: string): VolleyError {
   const distances = names
     .map((candidate) => [editDistance(name.toLowerCase(), candidate.toLowerCase()), candidate] as const)
     .sort((a, b) => a[0] - b[0]);
-  const [distance, nearest] = distances[0] as readonly [number, string];
+  const [distance, nearest] = distances[0]!;
   const hint =
     distance <= Math.max(2, nearest.length / 3)
       ? `; did you mean ${nearest}?`

@@ -31,7 +31,7 @@ export function launch(
       taskId: state.nextTaskId++,
       jobId: job.jobId,
       stageId: shape.stageId,
-      partition: shape.partitions[index] as number,
+      partition: shape.partitions[index]!,
       attempt: takeAttemptNumber(stage, index),
       speculative: original !== undefined,
       spills: stage.shuffle?.spillsBefore(index),
@@ -149,7 +149,7 @@ export function preferences(state: CoreState, stage: Stage): ((index: number) =>
   const { shape } = ownerOf(stage);
   if (state.blocks.isEmpty && shape.hosts === undefined) return undefined;
   return (index) => {
-    const partition = shape.partitions[index] as number;
+    const partition = shape.partitions[index]!;
     for (const block of shape.cachedBlocks(partition)) {
       const executors = state.blocks.holdersOf(block).filter((holder) => holder.state === "alive");
       if (executors.length > 0) return { executors, hosts: NO_LOCATIONS };
@@ -176,7 +176,7 @@ function move(state: CoreState, attempt: Attempt, to: AttemptState): void {
 function takeAttemptNumber(stage: Stage, index: number): number {
   if (stage.shuffle !== undefined) return stage.shuffle.takeAttemptNumber(index);
   stage.nextAttempt ??= new Uint32Array(stage.size);
-  const attempt = stage.nextAttempt[index] as number;
+  const attempt = stage.nextAttempt[index]!;
   stage.nextAttempt[index] = attempt + 1;
   return attempt;
 }

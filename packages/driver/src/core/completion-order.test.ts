@@ -30,7 +30,7 @@ it(`reaches the same state for every completion order of ${SIZE} tasks, each rep
     let accepts = 0;
     let next: TaskDescription[] = [];
     for (const place of [...permutation, ...permutation]) {
-      const { taskId, partition } = orders[place] as TaskDescription;
+      const { taskId, partition } = orders[place]!;
       const mapOutput = { offsets: [0, partition], checksums: [partition] };
       const event: CoreEvent = {
         type: "taskSucceeded",

@@ -48,7 +48,7 @@ describe("without preferences", () => {
 
 describe("preferences", () => {
   it("rank executor-local tasks first, then host-local tasks, then tasks without a preference", () => {
-    const pending = new Pending(4, (index) => [anywhere, near("host-1"), at(a), at(b)][index] as Preference);
+    const pending = new Pending(4, (index) => [anywhere, near("host-1"), at(a), at(b)][index]!);
     expect([pending.take(a), pending.take(a), pending.take(a)]).toEqual([2, 1, 0]);
     expect(pending.take(b)).toBe(3);
   });

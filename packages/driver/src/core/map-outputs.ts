@@ -132,11 +132,11 @@ export class Shuffle {
   }
 
   attemptOf(mapPartition: number): number {
-    return this.#attempt[mapPartition] as number;
+    return this.#attempt[mapPartition]!;
   }
 
   taskIdOf(mapPartition: number): number {
-    return this.#taskId[mapPartition] as number;
+    return this.#taskId[mapPartition]!;
   }
 
   segmentsOf(mapPartition: number): Segments {
@@ -144,12 +144,12 @@ export class Shuffle {
   }
 
   changedStepOf(mapPartition: number): number {
-    return this.#changedStep[mapPartition] as number;
+    return this.#changedStep[mapPartition]!;
   }
 
   /** Attempt numbers of a map partition are unique across jobs, because they are part of the block name. */
   takeAttemptNumber(mapPartition: number): number {
-    const attempt = this.#nextAttempt[mapPartition] as number;
+    const attempt = this.#nextAttempt[mapPartition]!;
     this.#nextAttempt[mapPartition] = attempt + 1;
     return attempt;
   }
@@ -234,7 +234,7 @@ export class Shuffle {
   /** Returns the map partitions whose output is on the executor, in no particular order. */
   heldBy(executorIndex: number): number[] {
     const held: number[] = [];
-    for (let at = this.#firstByHolder.get(executorIndex) ?? NONE; at !== NONE; at = this.#next[at] as number)
+    for (let at = this.#firstByHolder.get(executorIndex) ?? NONE; at !== NONE; at = this.#next[at]!)
       held.push(at);
     return held;
   }
@@ -252,12 +252,12 @@ export class Shuffle {
   }
 
   #unchain(mapPartition: number): void {
-    const previous = this.#previous[mapPartition] as number;
-    const next = this.#next[mapPartition] as number;
+    const previous = this.#previous[mapPartition]!;
+    const next = this.#next[mapPartition]!;
     if (next !== NONE) this.#previous[next] = previous;
     if (previous !== NONE) this.#next[previous] = next;
-    else if (next !== NONE) this.#firstByHolder.set(this.#holder[mapPartition] as number, next);
-    else this.#firstByHolder.delete(this.#holder[mapPartition] as number);
+    else if (next !== NONE) this.#firstByHolder.set(this.#holder[mapPartition]!, next);
+    else this.#firstByHolder.delete(this.#holder[mapPartition]!);
   }
 
   validate(): void {
@@ -268,7 +268,7 @@ export class Shuffle {
       if (this.has(index)) assert(this.#hasDigest[index] === 1, "an accepted output has a digest");
       if (this.#hasDigest[index] === 1) digests++;
       assert(
-        (this.#attempt[index] as number) <= (this.#nextAttempt[index] as number),
+        this.#attempt[index]! <= this.#nextAttempt[index]!,
         "the number of an accepted attempt was issued",
       );
     }
@@ -341,7 +341,7 @@ function digest(values: readonly number[]): readonly [number, number] {
   let high = 0x9e3779b9 ^ values.length;
   let low = 0x85ebca6b;
   for (let index = 0; index < values.length; index++) {
-    const value = values[index] as number;
+    const value = values[index]!;
     high = Math.imul(high ^ value, 0x01000193);
     high ^= high >>> 15;
     low = Math.imul((low << 13) | (low >>> 19), 0xc2b2ae35) ^ value ^ Math.imul(value, 0x27d4eb2f);

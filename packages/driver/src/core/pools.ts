@@ -97,7 +97,7 @@ export class Pools {
   #pool(name: string): Pool {
     let pool = this.#pools.get(name);
     if (pool === undefined) {
-      const limits = Object.hasOwn(this.#limits, name) ? (this.#limits[name] as PoolLimits) : DEFAULT_POOL;
+      const limits = Object.hasOwn(this.#limits, name) ? this.#limits[name]! : DEFAULT_POOL;
       pool = { name, limits, stages: [], runningCount: 0 };
       this.#pools.set(name, pool);
     }
@@ -109,7 +109,7 @@ export class Pools {
     for (const list of lists) {
       for (const [position, stage] of list.entries()) {
         assert(stage.isQueued && stage.state === "running", "only running stages are queued");
-        if (position > 0) assert(compareStages(list[position - 1] as Stage, stage) < 0, "queued stages are in order");
+        if (position > 0) assert(compareStages(list[position - 1]!, stage) < 0, "queued stages are in order");
       }
     }
     for (const stage of this.barriers)
@@ -145,7 +145,7 @@ function insertInOrder(list: Stage[], stage: Stage): void {
   let high = list.length;
   while (low < high) {
     const middle = (low + high) >>> 1;
-    if (compareStages(list[middle] as Stage, stage) < 0) low = middle + 1;
+    if (compareStages(list[middle]!, stage) < 0) low = middle + 1;
     else high = middle;
   }
   list.splice(low, 0, stage);

@@ -16,7 +16,7 @@ describe("the median of run times", () => {
     "of %j is accurate to 10%%, up to its upper bound",
     (all) => {
       const sorted = [...all].sort((a, b) => a - b);
-      const median = Math.min(2 ** 24, Math.max(1, sorted[Math.ceil(sorted.length / 2) - 1] as number));
+      const median = Math.min(2 ** 24, Math.max(1, sorted[Math.ceil(sorted.length / 2) - 1]!));
       const estimate = runtimes(...all).medianMs();
       expect(estimate).toBeGreaterThanOrEqual(median);
       expect(estimate).toBeLessThanOrEqual(median * 1.1);

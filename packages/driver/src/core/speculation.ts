@@ -21,7 +21,7 @@ export class Runtimes {
 
   add(runMs: number): void {
     const bucket = Math.min(BUCKETS - 1, Math.floor(Math.log2(Math.max(1, runMs)) * STEPS));
-    this.#counts[bucket] = (this.#counts[bucket] as number) + 1;
+    this.#counts[bucket] = this.#counts[bucket]! + 1;
     this.count++;
     this.#medianMs = undefined;
   }
@@ -35,7 +35,7 @@ export class Runtimes {
   #findMedian(): number {
     let below = 0;
     for (let bucket = 0; bucket < BUCKETS; bucket++) {
-      below += this.#counts[bucket] as number;
+      below += this.#counts[bucket]!;
       if (below * 2 >= this.count && this.count > 0) return 2 ** ((bucket + 1) / STEPS);
     }
     return 0;

@@ -93,12 +93,12 @@ export class TaskSet {
   }
 
   failureCount(index: number): number {
-    return this.#failures[index] as number;
+    return this.#failures[index]!;
   }
 
   /** Records a failure of the partition and returns its failure count. */
   countFailure(index: number, on: Executor): number {
-    const count = Math.min(255, (this.#failures[index] as number) + 1);
+    const count = Math.min(255, this.#failures[index]! + 1);
     this.#failures[index] = count;
     const executors = this.failedOn.get(index);
     if (executors === undefined) this.failedOn.set(index, [on]);
@@ -168,8 +168,8 @@ export class TaskSet {
   }
 
   #move(index: number, to: number): void {
-    const from = this.#states[index] as number;
-    assert(((MAY_FOLLOW[from] as number) >> to) & 1, `a partition's state goes from ${from} to ${to}`);
+    const from = this.#states[index]!;
+    assert((MAY_FOLLOW[from]! >> to) & 1, `a partition's state goes from ${from} to ${to}`);
     this.#states[index] = to;
     if (from === PENDING) this.pendingCount--;
     if (to === PENDING) this.pendingCount++;
@@ -180,7 +180,7 @@ export class TaskSet {
 
   validate(): void {
     const counts = [0, 0, 0, 0, 0];
-    for (const state of this.#states) counts[state] = (counts[state] as number) + 1;
+    for (const state of this.#states) counts[state] = counts[state]! + 1;
     assert(
       counts[PENDING] === this.pendingCount && counts[DONE] === this.doneCount,
       "pending and done partitions are counted",

@@ -39,11 +39,11 @@ function simulateBroadcast(
   let fromDriver = 0;
   for (let step = 0; all.some(({ isDone }) => !isDone); step++) {
     expect(step).toBeLessThan(executors * pieces * 60 + 1000);
-    const one = all[random.nextInt(executors)] as Downloader;
+    const one = all[random.nextInt(executors)]!;
     const arrives = random.nextDouble() < 0.5 && one.fetching.size > 0;
     if (arrives) {
       const places = [...one.fetching.entries()];
-      const [piece, from] = places[random.nextInt(places.length)] as [number, string | undefined];
+      const [piece, from] = places[random.nextInt(places.length)]!;
       one.fetching.delete(piece);
       const holder = all.find(({ executorId }) => executorId === from);
       expect(holder === undefined || holder.has.has(piece)).toBe(true);

@@ -115,7 +115,7 @@ export class Transitions {
   history(machine: Machine, id: number | string): string {
     const lines: string[] = [];
     for (let offset = 0; offset < this.#ring.length; offset++) {
-      const entry = this.#ring[(this.#next + offset) % this.#ring.length] as Entry;
+      const entry = this.#ring[(this.#next + offset) % this.#ring.length]!;
       if (entry.machine === machine && entry.id === id)
         lines.push(`  step ${entry.step}: ${entry.from} -> ${entry.to}`);
     }

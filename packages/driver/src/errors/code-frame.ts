@@ -28,7 +28,7 @@ export function codeFrame(file: string, line: number, column: number): readonly 
   const width = String(line + 1).length;
   const frame: string[] = [];
   for (let number = from; number <= Math.min(line + 1, lines.length); number++) {
-    const text = maskSecrets((lines[number - 1] as string).slice(0, 10 * LINE_WIDTH_MAX))
+    const text = maskSecrets(lines[number - 1]!.slice(0, 10 * LINE_WIDTH_MAX))
       .replaceAll("\t", "  ")
       .slice(0, LINE_WIDTH_MAX)
       .trimEnd();

@@ -41,9 +41,7 @@ export function deserializeError(
 
 function deserializeOne(serialized: SerializedError, mapStack: (stack: string) => string): Error {
   const Class = Object.hasOwn(BUILTIN_CLASSES, serialized.name)
-    ? (BUILTIN_CLASSES[serialized.name] as new (
-        message: string,
-      ) => Error)
+    ? BUILTIN_CLASSES[serialized.name]!
     : Error;
   const error = new Class(serialized.message);
   const hidden = (value: unknown) => ({ value, enumerable: false, configurable: true, writable: true });

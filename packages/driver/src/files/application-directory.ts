@@ -38,7 +38,7 @@ export function removeStaleFolders(parent: string): readonly string[] {
   const removed: string[] = [];
   for (const name of namesIn(parent)) {
     const found = NAME.exec(name);
-    if (found === null || isProcessAlive(Number(found[1]), found[2] as string)) continue;
+    if (found === null || isProcessAlive(Number(found[1]), found[2]!)) continue;
     const path = join(parent, name);
     if (!isOwnFolder(path)) continue;
     removeApplicationFolder(path);

@@ -85,7 +85,7 @@ export class JobCapture {
         sites.push(isNode ? owner.site : this.#actionSite);
       }
     }
-    const id = roots.length === 0 ? 0 : this.#envelope(roots, (root) => sites[root] as CallSite);
+    const id = roots.length === 0 ? 0 : this.#envelope(roots, (root) => sites[root]!);
     for (const [owner, start] of starts) this.#locations.set(owner, [id, start]);
   }
 

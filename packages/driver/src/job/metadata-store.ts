@@ -82,7 +82,7 @@ export class MetadataStore implements PlanMetadata {
     const numPartitions =
       replacement !== undefined
         ? this.numPartitions(replacement)
-        : (operator.partitions?.(node, this) ?? this.numPartitions(node.inputs[0] as RddNode));
+        : (operator.partitions?.(node, this) ?? this.numPartitions(node.inputs[0]!));
     this.#cached.set(node, { numPartitions });
   }
 

@@ -32,7 +32,7 @@ export class ResultDecoder {
   }
 
   #next(): void {
-    const partition = this.#early[0] as number;
+    const partition = this.#early[0]!;
     const block = this.#blocks.get(partition);
     try {
       if (block !== undefined) this.#rows.set(partition, this.#decode(block));

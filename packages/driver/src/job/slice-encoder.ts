@@ -58,13 +58,13 @@ class BufferedBatches {
   }
 
   get(index: number): Uint8Array {
-    return this.#bodies[index] as Uint8Array;
+    return this.#bodies[index]!;
   }
 
   #copy(body: Uint8Array): Uint8Array {
     if (this.#used + body.byteLength > SLAB_BYTES) [this.#slab, this.#used] = [this.#slab + 1, 0];
     this.#slabs[this.#slab] ??= new Uint8Array(SLAB_BYTES);
-    const copy = (this.#slabs[this.#slab] as Uint8Array).subarray(this.#used, this.#used + body.byteLength);
+    const copy = this.#slabs[this.#slab]!.subarray(this.#used, this.#used + body.byteLength);
     copy.set(body);
     this.#used += body.byteLength;
     return copy;

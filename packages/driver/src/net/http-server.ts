@@ -90,7 +90,7 @@ export function hasDuplicateHeader(request: FastifyRequest, name: string): boole
   let count = 0;
   const raw = request.raw.rawHeaders;
   for (let index = 0; index < raw.length; index += 2) {
-    if ((raw[index] as string).toLowerCase() === name) count++;
+    if (raw[index]!.toLowerCase() === name) count++;
   }
   return count > 1;
 }

@@ -128,7 +128,7 @@ function addGate(app: FastifyInstance, options: ServerOptions): void {
     void reply.code(rejection).header("connection", "close").send();
   });
   app.setNotFoundHandler((request, reply) => {
-    const path = request.url.split("?", 1)[0] as string;
+    const path = request.url.split("?", 1)[0]!;
     const other = request.method === "GET" ? "POST" : "GET";
     const known =
       app.findRoute({ method: other, url: path }) !== null || (other === "GET" && path.startsWith("/v1/blocks/"));

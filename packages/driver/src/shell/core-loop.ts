@@ -90,7 +90,7 @@ export class CoreLoop {
   #drain(): void {
     if (this.#draining) return;
     this.#draining = true;
-    for (let at = 0; at < this.#queue.length; at++) this.#process(this.#queue[at] as QueuedEvent);
+    for (let at = 0; at < this.#queue.length; at++) this.#process(this.#queue[at]!);
     this.#queue.length = 0;
     this.#draining = false;
     this.#host.turnEnded();

@@ -460,7 +460,7 @@ describe("registration", () => {
       },
     });
     cleanups.push(() => driver.stop());
-    const order = orders[0] as ExecutorStartOptions;
+    const order = orders[0]!;
     expect(order).toMatchObject({ driverUrl: driver.url, secret: driver.secrets.executor });
     const { executorId, incarnation } = order;
     const executor = await startExecutor(driver, { executorId, incarnation });

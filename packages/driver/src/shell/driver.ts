@@ -347,7 +347,7 @@ export class Driver {
       for (let segment = 0; segment < offsets.length - 1; segment++) {
         const partition = partitions?.[segment] ?? segment;
         sizes[partition] =
-          (sizes[partition] as number) + (offsets[segment + 1] as number) - (offsets[segment] as number);
+          sizes[partition]! + offsets[segment + 1]! - offsets[segment]!;
       }
     }
     return sizes;

@@ -5,7 +5,7 @@ const HOUR_MS = 3_600_000;
 
 function clockOver(readings: readonly number[]) {
   let next = 0;
-  const clock = new LagFreeClock(() => readings[next++] as number, 500);
+  const clock = new LagFreeClock(() => readings[next++]!, 500);
   return { clock, rest: readings.length - 1 };
 }
 

@@ -43,7 +43,7 @@ describe("the web UI", () => {
     const page = await fetchPath("GET", "/overview", { cookie: `other=1; ${cookie.split(";")[0]}` });
     expect([page.status, await page.text()]).toEqual([200, expect.stringContaining("a job")]);
     expect((await fetch(link)).status).toBe(401);
-    expect((await fetch(link, { headers: { cookie: cookie.split(";")[0] as string } })).status).toBe(200);
+    expect((await fetch(link, { headers: { cookie: cookie.split(";")[0]! } })).status).toBe(200);
   });
 
   it("serves the icon that browsers request by default", async () => {
@@ -90,7 +90,7 @@ describe("the web UI", () => {
   });
 
   it("cancels a job from the page's script or with the submit secret", async () => {
-    const cookie = (await cookieOf(ui.link())).split(";")[0] as string;
+    const cookie = (await cookieOf(ui.link())).split(";")[0]!;
     const json = { "content-type": "application/json" };
     const cancel = async (headers: Headers) => (await fetchPath("POST", "/jobs/5/cancel", headers)).status;
     expect(await cancel(bearer(secrets.view))).toBe(403);

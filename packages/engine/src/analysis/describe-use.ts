@@ -14,10 +14,10 @@ export function describeUse(reference: Reference, ancestors: readonly AnyNode[],
   let depth = ancestors.length - 1;
   let node = identifier;
   while (ancestors[depth]?.type === "MemberExpression" && ancestors[depth]?.["object"] === node) {
-    node = ancestors[depth--] as AnyNode;
+    node = ancestors[depth--]!;
     chain.push(node);
   }
-  const [parent, grandparent] = [ancestors[depth] as AnyNode, ancestors[depth - 1]];
+  const [parent, grandparent] = [ancestors[depth]!, ancestors[depth - 1]];
   const isCallee = parent["callee"] === node || parent["tag"] === node;
   if (chain.length === 0) {
     const property = parent.type === "AssignmentPattern" && parent["left"] === node ? grandparent : parent;

@@ -15,15 +15,15 @@ type Constructor = new (...args: unknown[]) => object;
 const FACTORIES: Partial<Record<NodeKind, (record: NodeRecord, resolve: Resolve) => unknown>> = {
   [NODE.sparseArray]: ({ numbers }) => {
     const array: unknown[] = [];
-    array.length = numbers[0] as number;
+    array.length = numbers[0]!;
     return array;
   },
   [NODE.numbers]: ({ bytes }) => Array.from(new Float64Array((bytes as Uint8Array).slice().buffer)),
   [NODE.plain]: ({ bytes }) => decodePlain(bytes as Uint8Array),
-  [NODE.part]: ({ numbers, slots }, resolve) => partOf(resolve(slots[0]), numbers[0] as number),
-  [NODE.date]: ({ numbers }) => new Date(numbers[0] as number),
+  [NODE.part]: ({ numbers, slots }, resolve) => partOf(resolve(slots[0]), numbers[0]!),
+  [NODE.date]: ({ numbers }) => new Date(numbers[0]!),
   [NODE.regexp]: ({ strings, slots }) => {
-    const pattern = new RegExp(strings[0] as string, strings[1]);
+    const pattern = new RegExp(strings[0]!, strings[1]);
     pattern.lastIndex = slots[0] as number;
     return pattern;
   },
@@ -31,12 +31,12 @@ const FACTORIES: Partial<Record<NodeKind, (record: NodeRecord, resolve: Resolve)
   [NODE.set]: () => new Set(),
   [NODE.weakMap]: () => new WeakMap(),
   [NODE.weakSet]: () => new WeakSet(),
-  [NODE.error]: ({ strings }) => createError(strings[0] as string),
+  [NODE.error]: ({ strings }) => createError(strings[0]!),
   [NODE.boxed]: ({ slots }, resolve) => Object(resolve(slots[0])) as object,
   [NODE.buffer]: createBuffer,
   [NODE.view]: createView,
   [NODE.symbol]: ({ slots }) => Symbol(slots[0] as string | undefined),
-  [NODE.symbolFor]: ({ strings }) => wellKnownOrShared(strings[0] as string),
+  [NODE.symbolFor]: ({ strings }) => wellKnownOrShared(strings[0]!),
   [NODE.weakRef]: ({ slots }, resolve) => new WeakRef(resolve(slots[0]) as WeakKey),
   [NODE.construct]: construct,
   [NODE.refused]: createThrowingPlaceholder,
@@ -77,7 +77,7 @@ function createBuffer({ bytes, numbers }: NodeRecord): ArrayBufferLike {
 }
 
 function createView({ strings, numbers, slots }: NodeRecord, resolve: Resolve): object {
-  const name = strings[0] as string;
+  const name = strings[0]!;
   const buffer = resolve(slots[0]) as ArrayBuffer;
   const [offset, length] = numbers as [number, number];
   const count = length < 0 ? undefined : length;
@@ -95,7 +95,7 @@ function wellKnownOrShared(key: string): symbol {
 /** Creates the placeholder for a value that could not be serialized. It throws only when used. */
 function createThrowingPlaceholder({ strings }: NodeRecord): object {
   const throwCaptureError = (): never => {
-    throw new VolleyError(strings[0] as ErrorCode, strings[1] as string);
+    throw new VolleyError(strings[0] as ErrorCode, strings[1]!);
   };
   const traps =
     "get set has apply construct ownKeys getPrototypeOf defineProperty deleteProperty getOwnPropertyDescriptor";

@@ -68,7 +68,7 @@ export class Envelope {
   #factory(index: number, host: DeserializeHost): Factory {
     let factory = this.#factories[index];
     if (factory === undefined) {
-      factory = compiledFactory(this.#reader.templates[index] as Template, host);
+      factory = compiledFactory(this.#reader.templates[index]!, host);
       this.#factories[index] = factory;
     }
     return factory;
@@ -150,7 +150,7 @@ class Deserializer {
       case NODE.function: {
         const fn = this.#createFunction(id, record);
         if (record.hasPrototype) Object.setPrototypeOf(fn, this.resolve(record.prototype) as object | null);
-        const classId = record.numbers[1] as number;
+        const classId = record.numbers[1]!;
         if (classId >= 0) this.#host.registerClass(classId, fn as Function);
         return fn;
       }
@@ -183,18 +183,18 @@ class Deserializer {
         return /^[A-Z]/.test(record.strings.at(-1) as string) ? Reflect.construct(maker, args) : maker(...args);
       }
       case NODE.known: {
-        const value = this.#host.known(record.strings[0] as string);
+        const value = this.#host.known(record.strings[0]!);
         for (const classId of record.numbers) this.#host.registerClass(classId, value as Function);
         return value;
       }
       case NODE.handle:
         return this.#createHandle(record);
       case NODE.require:
-        return this.#host.requireFrom(record.strings[0] as string, record.strings[1]);
+        return this.#host.requireFrom(record.strings[0]!, record.strings[1]);
       case NODE.importMeta:
         return importMeta(record.strings, this.#host);
       case NODE.importer:
-        return this.#host.importFrom(record.strings[0] as string, record.strings[1]);
+        return this.#host.importFrom(record.strings[0]!, record.strings[1]);
       case NODE.cell:
         return new Cell();
       case NODE.schema:
@@ -242,13 +242,13 @@ class Deserializer {
   }
 
   #createFunction(id: number, record: NodeRecord): object {
-    const index = record.numbers[0] as number;
-    const { lateCount } = this.#reader.templates[index] as Template;
+    const index = record.numbers[0]!;
+    const { lateCount } = this.#reader.templates[index]!;
     return lateCount === 0 ? this.#createEagerly(index, record) : this.#createWithLateBindings(id, index, record);
   }
 
   #createEagerly(index: number, record: NodeRecord): object {
-    const { assignsNothing } = this.#reader.templates[index] as Template;
+    const { assignsNothing } = this.#reader.templates[index]!;
     const factory = this.#factoryOf(index);
     const values = this.#resolveAll(record.slots);
     const isBare = assignsNothing && isUnmodified(record) && record.numbers[1] === -1;
@@ -266,7 +266,7 @@ class Deserializer {
   }
 
   #createWithLateBindings(id: number, index: number, { slots }: NodeRecord): object {
-    const { lateCount } = this.#reader.templates[index] as Template;
+    const { lateCount } = this.#reader.templates[index]!;
     const early = this.#resolveAll(slots.slice(0, slots.length - lateCount));
     const [made, setLate] = this.#factoryOf(index)(...early) as [Function, SetLate];
     this.#late.set(id, setLate);
@@ -285,7 +285,7 @@ class Deserializer {
 
   #createClass(id: number, record: NodeRecord): unknown {
     const [index, classId, statics] = record.numbers as [number, number, number];
-    const { lateCount, assignsNothing } = this.#reader.templates[index] as Template;
+    const { lateCount, assignsNothing } = this.#reader.templates[index]!;
     const count = record.slots.length - statics - lateCount;
     const [factory, values] = [this.#factoryOf(index), this.#resolveAll(record.slots.slice(0, count))];
     const isBare = assignsNothing && isUnmodified(record) && lateCount === 0 && statics === 0;
@@ -336,7 +336,7 @@ class Deserializer {
         this.#fillLate(id, record.slots);
         break;
       case NODE.nested:
-        if (this.#late.has(id)) this.#setLate(id, record.slots, record.numbers[1] as number);
+        if (this.#late.has(id)) this.#setLate(id, record.slots, record.numbers[1]!);
         break;
       case NODE.class:
         this.#fillClass(id, record);
@@ -355,7 +355,7 @@ class Deserializer {
 
   #fillLate(id: number, slots: readonly Slot[]): void {
     if (!this.#late.has(id)) return;
-    const { lateCount } = this.#reader.templates[this.#reader.record(id).numbers[0] as number] as Template;
+    const { lateCount } = this.#reader.templates[this.#reader.record(id).numbers[0]!]!;
     this.#setLate(id, slots, lateCount);
   }
 
@@ -364,7 +364,7 @@ class Deserializer {
   }
 
   #fillClass(id: number, record: NodeRecord): void {
-    const statics = record.numbers[2] as number;
+    const statics = record.numbers[2]!;
     const end = record.slots.length - statics;
     this.#fillLate(id, record.slots.slice(0, end));
     if (statics > 0)
@@ -375,7 +375,7 @@ class Deserializer {
     const { keys, values } = record;
     const target = object as Record<PropertyKey, unknown>;
     for (let index = 0; index < keys.length; index++) {
-      const key = keys[index] as string;
+      const key = keys[index]!;
       const value = this.resolve(values[index]);
       // Define own properties directly, so that inherited setters and read-only properties do not interfere.
       if (key === "__proto__" || (record.hasPrototype && key in target)) define(target, key, value);

@@ -101,7 +101,7 @@ export class EnvelopeReader {
   }
 
   #string(reader: ByteSource): string {
-    return this.#strings[reader.varint()] as string;
+    return this.#strings[reader.varint()]!;
   }
 
   #template(reader: ByteSource): Template {

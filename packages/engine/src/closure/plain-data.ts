@@ -158,7 +158,7 @@ function readDictionary(reader: ByteSource): object {
   const names = rows(reader) as string[];
   const values = rows(reader);
   const object: Record<string, unknown> = {};
-  for (let index = 0; index < names.length; index++) object[names[index] as string] = values[index];
+  for (let index = 0; index < names.length; index++) object[names[index]!] = values[index];
   return object;
 }
 

@@ -121,7 +121,7 @@ function isUnchanged({ object, prototype, keys, properties }: ObjectSnapshot): b
     present.every(
       (key, index) =>
         key === keys[index] &&
-        isSame(Object.getOwnPropertyDescriptor(object, key), properties[index] as PropertyDescriptor),
+        isSame(Object.getOwnPropertyDescriptor(object, key), properties[index]!),
     )
   );
 }

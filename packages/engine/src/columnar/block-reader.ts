@@ -180,7 +180,7 @@ function dictionaryBuffers(
   if (!indexBytes.some((bytes) => bytes > 0)) return undefined;
   const columns = new Map<number, { id: number; indexBytes: number }>();
   for (const [id, { buffer }] of locations.flatMap(stringLocations).entries())
-    if (indexBytes[id] !== 0) columns.set(buffer, { id, indexBytes: indexBytes[id] as number });
+    if (indexBytes[id] !== 0) columns.set(buffer, { id, indexBytes: indexBytes[id]! });
   const own: number[] = [];
   let next = 0;
   for (let buffer = 0; buffer < (locations.at(-1) as ColumnLocation).nextBuffer; buffer++) {

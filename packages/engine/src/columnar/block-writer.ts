@@ -184,7 +184,7 @@ export class BlockWriter {
     if (!this.#types.takes(type)) return false;
     this.flush();
     const variant = this.#types.indexFor(type);
-    const columns = copyAs(this.#types.all[variant] as ColumnType);
+    const columns = copyAs(this.#types.all[variant]!);
     if (columns === undefined) return false;
     this.#add(rowCount, variant, columns);
     this.#written(rowCount);
@@ -227,7 +227,7 @@ export class BlockWriter {
       "a block with dictionaries is not spilled, because its indices are finalized on close",
     );
     for (; this.#spilledCount < this.#batches.length; this.#spilledCount++) {
-      const batch = this.#batches[this.#spilledCount] as WrittenBatch;
+      const batch = this.#batches[this.#spilledCount]!;
       const { nodes, buffers } = batch.columns;
       batch.spillHandle = write(bodyOf(buffers as readonly ArrayBufferView[]));
       batch.columns = { nodes, buffers: buffers.map(({ byteLength }) => ({ byteLength })) };
@@ -327,12 +327,12 @@ export class BlockWriter {
 
   #write(plan: ColumnPlan): void {
     const variant = this.#types.indexFor(plan.type);
-    this.#add(plan.count, variant, encodeColumn(plan, this.#types.all[variant] as ColumnType, this.#classes));
+    this.#add(plan.count, variant, encodeColumn(plan, this.#types.all[variant]!, this.#classes));
   }
 
   #add(rowCount: number, variant: number, columns: EncodedColumns): void {
     this.#batches.push({ rowCount, variant, columns, spillHandle: undefined });
-    const bytes = this.#dictionaries?.encode(this.#types.all[variant] as ColumnType, variant, columns);
+    const bytes = this.#dictionaries?.encode(this.#types.all[variant]!, variant, columns);
     this.#writtenBytes += bytes ?? byteLengthOf(columns);
     this.#onBatch?.(byteLengthOf(columns));
   }

@@ -501,7 +501,7 @@ describe("blocks", () => {
     const bytes = new Uint8Array(lengths.reduce((sum, length) => sum + length, 0)).fill(0xaa);
     let at = 0;
     for (const [index, writer] of writers.entries()) {
-      const target = bytes.subarray(at, (at += lengths[index] as number));
+      const target = bytes.subarray(at, (at += lengths[index]!));
       writer.writeTo(target);
       expect(target).toEqual(encodeRows(parts[index] as unknown[], classes));
       expect(decodeRows(target, classes)).toEqual(parts[index]);
@@ -584,7 +584,7 @@ describe("damaged blocks", () => {
       for (let at = 0; at < block.length; at += at < 2400 ? 1 : 7) {
         for (const change of [1, 0x80, 0xff]) {
           const damaged = block.slice();
-          damaged[at] = (damaged[at] as number) ^ change;
+          damaged[at] = damaged[at]! ^ change;
           attempt(damaged);
         }
         if (at % 4 !== 0) continue;
@@ -602,7 +602,7 @@ describe("damaged blocks", () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 300 }), (bytes) => {
         attempt(bytes);
-        attempt(Uint8Array.from([...(blocks[0] as Uint8Array).subarray(0, 900), ...bytes]));
+        attempt(Uint8Array.from([...blocks[0]!.subarray(0, 900), ...bytes]));
       }),
       { seed: 20260121, numRuns: 300 },
     );

@@ -118,8 +118,8 @@ function mergeStructs(a: StructType, b: StructType, nulls: NullKind): ColumnType
   let isSame = true;
   const fields: StructField[] = [];
   for (let i = 0; i < a.fields.length; i++) {
-    const own = a.fields[i] as StructField;
-    const other = b.fields[i] as StructField;
+    const own = a.fields[i]!;
+    const other = b.fields[i]!;
     const type = own.name === other.name ? mergeTypes(own.type, other.type) : undefined;
     if (type === undefined) return undefined;
     isSame &&= type === own.type;
@@ -139,7 +139,7 @@ export function widenNulls(type: ColumnType, other: ColumnType): void {
   if (other.nulls !== "none" && (type.kind !== "any" || other.nulls === "missing")) type.nulls = other.nulls;
   if (type.kind === "struct" && other.kind === "struct") {
     for (let i = 0; i < type.fields.length; i++)
-      widenNulls((type.fields[i] as StructField).type, (other.fields[i] as StructField).type);
+      widenNulls(type.fields[i]!.type, other.fields[i]!.type);
   } else if (type.kind === "list" && other.kind === "list") {
     widenNulls(type.item, other.item);
   }

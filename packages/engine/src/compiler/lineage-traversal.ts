@@ -8,7 +8,7 @@ export function parentsFirst(roots: readonly RddNode[], parentsOf: (node: RddNod
   const order: RddNode[] = [];
   const seen = new Set<RddNode>();
   const stack: { readonly node: RddNode; readonly done: boolean }[] = [];
-  for (let index = roots.length - 1; index >= 0; index--) stack.push({ node: roots[index] as RddNode, done: false });
+  for (let index = roots.length - 1; index >= 0; index--) stack.push({ node: roots[index]!, done: false });
   while (stack.length > 0) {
     const { node, done } = stack.pop() as { node: RddNode; done: boolean };
     if (done) {
@@ -20,7 +20,7 @@ export function parentsFirst(roots: readonly RddNode[], parentsOf: (node: RddNod
     stack.push({ node, done: true });
     const parents = parentsOf(node);
     for (let index = parents.length - 1; index >= 0; index--) {
-      const parent = parents[index] as RddNode;
+      const parent = parents[index]!;
       if (!seen.has(parent)) stack.push({ node: parent, done: false });
     }
   }

@@ -71,9 +71,9 @@ function attach(
   return (owners) => ({
     source,
     passes,
-    bindings: bindings.map(({ at, index, late }) => ({ owner: owners[at] as Owner, index, late })),
+    bindings: bindings.map(({ at, index, late }) => ({ owner: owners[at]!, index, late })),
     inputs: inputs.map(({ at, what }) => ({ node: owners[at] as RddNode, what })),
-    sites: sites.map((at) => owners[at] as Owner),
+    sites: sites.map((at) => owners[at]!),
   });
 }
 

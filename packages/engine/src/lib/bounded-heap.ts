@@ -56,7 +56,7 @@ export class BoundedHeap<T, K = T> {
     const entries = this.#entries;
     for (let at = from; at > 0; ) {
       const parent = (at - 1) >>> 1;
-      if (this.#order(entries[at] as Entry<T, K>, entries[parent] as Entry<T, K>) <= 0) return;
+      if (this.#order(entries[at]!, entries[parent]!) <= 0) return;
       this.#swap(at, parent);
       at = parent;
     }
@@ -67,7 +67,7 @@ export class BoundedHeap<T, K = T> {
     for (let at = 0; ; ) {
       let largest = at;
       for (let child = 2 * at + 1; child <= 2 * at + 2; child++) {
-        if (child < entries.length && this.#order(entries[child] as Entry<T, K>, entries[largest] as Entry<T, K>) > 0)
+        if (child < entries.length && this.#order(entries[child]!, entries[largest]!) > 0)
           largest = child;
       }
       if (largest === at) return;
@@ -77,8 +77,8 @@ export class BoundedHeap<T, K = T> {
   }
 
   #swap(a: number, b: number): void {
-    const entry = this.#entries[a] as Entry<T, K>;
-    this.#entries[a] = this.#entries[b] as Entry<T, K>;
+    const entry = this.#entries[a]!;
+    this.#entries[a] = this.#entries[b]!;
     this.#entries[b] = entry;
   }
 }

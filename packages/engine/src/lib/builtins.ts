@@ -60,7 +60,7 @@ function snapshot(): Property[] {
   const properties: Property[] = [];
   for (const path of PURE_GLOBALS) {
     const [name, member] = path.split(".") as [string, string | undefined];
-    const value = global[name] as Record<PropertyKey, unknown>;
+    const value = global[name]!;
     properties.push(member === undefined ? [global, name, value] : [value, member, value[member]]);
   }
   for (const name of ["Math", "JSON", "Object"]) properties.push([global, name, global[name]]);
@@ -80,7 +80,7 @@ let wereNative: boolean | undefined;
 /** Whether all of the functions above are still JavaScript's own. Takes a few microseconds. */
 export function builtinsAreUnmodified(): boolean {
   for (let index = 0; index < originals.length; index++) {
-    const property = originals[index] as Property;
+    const property = originals[index]!;
     if (property[0][property[1]] !== property[2]) return false;
   }
   wereNative ??= originals.every(([, , value]) => typeof value !== "function" || `${value}`.includes("[native code]"));

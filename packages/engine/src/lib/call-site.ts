@@ -42,7 +42,7 @@ export function locationOfFrame(line: string): SourceLocation | undefined {
   const found = /\(?((?:file:\/\/)?[^()\s][^()]*):(\d+):(\d+)\)?$/.exec(line.trim().replace(/^at (?:async )?/, ""));
   if (found === null) return undefined;
   // Frames of evaluated code look like `at f (eval at g (file.js:1:2), <anonymous>:3:4)`.
-  const text = (found[1] as string).replace(/^, /, "");
+  const text = found[1]!.replace(/^, /, "");
   const file = stripScheme(text.includes(" (") ? text.slice(text.lastIndexOf(" (") + 2) : text);
   return { file, line: Number(found[2]), column: Number(found[3]) };
 }

@@ -16,7 +16,7 @@ export function decodeFileName(bytes: Buffer): string {
     const [character = ""] = bytes.toString("utf8", at, at + UTF8_SEQUENCE_BYTES_MAX);
     const encoded = Buffer.from(character);
     const isValid = encoded.equals(bytes.subarray(at, at + encoded.length));
-    name += isValid ? character : String.fromCharCode(ESCAPE_BASE + (bytes[at] as number));
+    name += isValid ? character : String.fromCharCode(ESCAPE_BASE + bytes[at]!);
     at += isValid ? encoded.length : 1;
   }
   return name;

@@ -65,7 +65,7 @@ export function hashDouble(value: number): number {
   if (value !== value) return HASH_NAN;
   scratchDouble[0] = value;
   return (
-    finalize(mixWord(mixWord(SEED_DOUBLE, scratchWords[LOW_WORD] as number), scratchWords[HIGH_WORD] as number)) >>> 0
+    finalize(mixWord(mixWord(SEED_DOUBLE, scratchWords[LOW_WORD]!), scratchWords[HIGH_WORD]!)) >>> 0
   );
 }
 
@@ -92,9 +92,9 @@ export function hashAscii(bytes: Uint8Array, start: number, end: number): number
   const even = start + (length & ~1);
   let hash = SEED_STRING;
   for (let i = start; i < even; i += 2) {
-    hash = mixWord(hash, (bytes[i] as number) | ((bytes[i + 1] as number) << 16));
+    hash = mixWord(hash, bytes[i]! | (bytes[i + 1]! << 16));
   }
-  if (even < end) hash ^= scramble(bytes[even] as number);
+  if (even < end) hash ^= scramble(bytes[even]!);
   return finalize(hash ^ length) >>> 0;
 }
 
@@ -104,7 +104,7 @@ export function hashTuples(columns: readonly Uint32Array[], count: number): Uint
   for (let i = 0; i < count; i++) {
     let hash = SEED_ARRAY;
     for (let position = 0; position < columns.length; position++)
-      hash = mixWord(hash, (columns[position] as Uint32Array)[i] as number);
+      hash = mixWord(hash, columns[position]![i]!);
     hashes[i] = finalize(hash ^ columns.length);
   }
   return hashes;
@@ -117,7 +117,7 @@ export function hashRecords(names: readonly string[], columns: readonly Uint32Ar
   for (let i = 0; i < count; i++) {
     let sum = 0;
     for (let position = 0; position < columns.length; position++) {
-      const hash = mixWord(nameHashes[position] as number, (columns[position] as Uint32Array)[i] as number);
+      const hash = mixWord(nameHashes[position]!, columns[position]![i]!);
       sum = (sum + finalize(hash)) | 0;
     }
     hashes[i] = finalize(mixWord(SEED_OBJECT, sum) ^ columns.length);
@@ -150,7 +150,7 @@ function hashBigint(value: bigint): number {
   // This store truncates to 64 bits. Shifting and comparing bigints is many times slower in V8.
   scratchBigint[0] = value;
   if (scratchBigint[0] !== value) return finalize(mixWord(SEED_BIGINT, hashString(value.toString(16))));
-  return finalize(mixWord(mixWord(SEED_BIGINT, scratchWords[LOW_WORD] as number), scratchWords[HIGH_WORD] as number));
+  return finalize(mixWord(mixWord(SEED_BIGINT, scratchWords[LOW_WORD]!), scratchWords[HIGH_WORD]!));
 }
 
 function hashComposite(value: object, depth: number): number {
@@ -166,7 +166,7 @@ function hashBytes(bytes: Uint8Array): number {
   let hash = SEED_BYTES;
   let word = 0;
   for (let i = 0; i < bytes.length; i++) {
-    word |= (bytes[i] as number) << ((i & 3) << 3);
+    word |= bytes[i]! << ((i & 3) << 3);
     if ((i & 3) === 3) {
       hash = mixWord(hash, word);
       word = 0;

@@ -27,14 +27,14 @@ export function addToRegisters(registers: Uint8Array, value: unknown): Uint8Arra
   const register = hash >>> (32 - precision);
   // One plus the number of leading zeros in the remaining bits, capped at their width if all are zero.
   const rank = Math.min(Math.clz32(hash << precision), 32 - precision) + 1;
-  if (rank > (registers[register] as number)) registers[register] = rank;
+  if (rank > registers[register]!) registers[register] = rank;
   return registers;
 }
 
 /** Merges `others` into `registers`. */
 export function mergeRegisters(registers: Uint8Array, others: Uint8Array): Uint8Array {
   for (let index = 0; index < registers.length; index++) {
-    if ((others[index] as number) > (registers[index] as number)) registers[index] = others[index] as number;
+    if (others[index]! > registers[index]!) registers[index] = others[index]!;
   }
   return registers;
 }

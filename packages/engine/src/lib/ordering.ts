@@ -48,7 +48,7 @@ function compareNumbers(a: number, b: number): number {
 /** Lexicographic order of unsigned bytes, the same as `Buffer.compare`. */
 export function compareBytes(a: Uint8Array, b: Uint8Array): number {
   const shared = Math.min(a.length, b.length);
-  for (let i = 0; i < shared; i++) if (a[i] !== b[i]) return (a[i] as number) - (b[i] as number);
+  for (let i = 0; i < shared; i++) if (a[i] !== b[i]) return a[i]! - b[i]!;
   return a.length - b.length;
 }
 
@@ -110,8 +110,8 @@ function compareObjects(
   const bNames = Object.keys(b).sort();
   const shared = Math.min(aNames.length, bNames.length);
   for (let i = 0; i < shared; i++) {
-    const aName = aNames[i] as string;
-    const bName = bNames[i] as string;
+    const aName = aNames[i]!;
+    const bName = bNames[i]!;
     if (aName !== bName) return aName < bName ? -1 : 1;
     const order = compareAt(a[aName], b[bName], depth);
     if (order !== 0) return order;

@@ -50,7 +50,7 @@ export function extraKeys(value: Indexed): readonly OwnKey[] {
 }
 
 function findExtraKeys(value: Indexed, examples: readonly Indexed[] | undefined): readonly OwnKey[] {
-  if (value.length > LISTED_LENGTH_MAX && examples !== undefined && printsLike(value, examples[0] as Indexed))
+  if (value.length > LISTED_LENGTH_MAX && examples !== undefined && printsLike(value, examples[0]!))
     return NO_KEYS;
   // The language lists indices first, then other keys in the order of their creation. An array's first is `length`.
   const keys = Reflect.ownKeys(value);

@@ -51,10 +51,10 @@ export class Prng {
   /** Returns a random uint32. */
   nextUint32(): number {
     const state = this.#state;
-    const s0 = state[0] as number;
-    const s1 = state[1] as number;
-    const s2 = (state[2] as number) ^ s0;
-    const s3 = (state[3] as number) ^ s1;
+    const s0 = state[0]!;
+    const s1 = state[1]!;
+    const s2 = state[2]! ^ s0;
+    const s3 = state[3]! ^ s1;
     state[0] = s0 ^ s3;
     state[1] = s1 ^ s2;
     state[2] = s2 ^ (s1 << 9);

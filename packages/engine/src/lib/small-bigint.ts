@@ -9,7 +9,7 @@ const HIGH_MAX = 1 << 20;
 /** Converts to a number, or NaN if too large. Avoids the runtime calls of bigint comparisons and conversions. */
 export function smallBigint(value: bigint): number {
   bigint[0] = value;
-  const high = words[1 - LOW] as number;
+  const high = words[1 - LOW]!;
   if (high < -HIGH_MAX || high >= HIGH_MAX || bigint[0] !== value) return Number.NaN;
-  return high * 2 ** 32 + ((words[LOW] as number) >>> 0);
+  return high * 2 ** 32 + (words[LOW]! >>> 0);
 }

@@ -13,7 +13,7 @@ export class Buckets {
   constructor(boundaries: readonly number[], even: boolean) {
     this.#boundaries = boundaries;
     this.counts = new Array<number>(boundaries.length - 1).fill(0);
-    this.#min = boundaries[0] as number;
+    this.#min = boundaries[0]!;
     this.#max = boundaries.at(-1) as number;
     this.#even = even;
   }
@@ -21,7 +21,7 @@ export class Buckets {
   add(value: number): void {
     if (!(value >= this.#min && value <= this.#max)) return;
     const bucket = this.#even ? this.#computed(value) : this.#searched(value);
-    this.counts[bucket] = (this.counts[bucket] as number) + 1;
+    this.counts[bucket] = this.counts[bucket]! + 1;
   }
 
   #computed(value: number): number {
@@ -36,7 +36,7 @@ export class Buckets {
     let high = boundaries.length - 1;
     while (high - low > 1) {
       const middle = (low + high) >>> 1;
-      if ((boundaries[middle] as number) <= value) low = middle;
+      if (boundaries[middle]! <= value) low = middle;
       else high = middle;
     }
     return low;

@@ -34,10 +34,10 @@ export function debugString(root: RddNode, metadata: DebugMetadata): string {
     const checkpoint = metadata.checkpoint(node);
     const inputs = checkpoint === undefined ? node.inputs : [checkpoint];
     for (let index = inputs.length - 1; index >= 0; index--) {
-      const input = inputs[index] as RddNode;
+      const input = inputs[index]!;
       const isOwnShuffle = checkpoint === undefined && isPartOf(input, node);
       stack.push({
-        node: isOwnShuffle ? (input.inputs[0] as RddNode) : input,
+        node: isOwnShuffle ? input.inputs[0]! : input,
         prefix,
         afterShuffle: isOwnShuffle || (checkpoint === undefined && isExchange(node)),
         isLast: index === inputs.length - 1,

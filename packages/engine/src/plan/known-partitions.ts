@@ -50,5 +50,5 @@ function countOf(node: RddNode, found: (node: RddNode) => number | undefined): n
     return partitioner === undefined ? operator.partitions(node, lineageMetadata) : countOfPartitioner(partitioner);
   }
   if (node.inputs.some((input) => !knownCounts.has(input)) || operator.countsAtRunTime === true) return found(node);
-  return operator.partitions?.(node, lineageMetadata) ?? knownCounts.get(node.inputs[0] as RddNode);
+  return operator.partitions?.(node, lineageMetadata) ?? knownCounts.get(node.inputs[0]!);
 }

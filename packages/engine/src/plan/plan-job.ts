@@ -55,7 +55,7 @@ export function planJob(request: PlanRequest): PlannedJob {
  * even if part of its lineage has been checkpointed since.
  */
 function parentsOf(exchange: RddNode, request: PlanRequest): RddNode[] {
-  const root = exchange.inputs[0] as RddNode;
+  const root = exchange.inputs[0]!;
   const planned = request.plannedStage(exchange);
   if (planned === undefined) return parentExchanges(root, request.metadata);
   const ids = planned.parentShuffleIds;
@@ -65,7 +65,7 @@ function parentsOf(exchange: RddNode, request: PlanRequest): RddNode[] {
 
 export function planMapStage(request: PlanRequest, exchange: RddNode): PlannedStage {
   const { metadata } = request;
-  const root = exchange.inputs[0] as RddNode;
+  const root = exchange.inputs[0]!;
   const partitions = everyPartition(root, metadata);
   return planStage(request, root, { kind: "write", node: exchange }, partitions, exchange.site, {
     shuffleId: exchange.id,
@@ -146,7 +146,7 @@ function resolveBindings(request: PlanRequest, refs: readonly BindingRef[]): rea
   });
   if (late.length > 0) {
     request.captureLate(late).forEach((place, index) => {
-      resolved[lateAt[index] as number] = place;
+      resolved[lateAt[index]!] = place;
     });
   }
   return resolved;

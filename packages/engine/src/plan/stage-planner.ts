@@ -126,7 +126,7 @@ export class StagePlanner {
     const cached = (block: BlockId) => cachedBlocks.push(blockName(block));
     const root = this.#resolvePipeline({ node: this.#root, partition, end: "root" }, table, enter, cached);
     for (let next = 0; next < queue.length; next++) {
-      const { request, at } = queue[next] as { request: PipelineRequest; at: number };
+      const { request, at } = queue[next]!;
       const { pipeline, inputs } = this.#resolvePipeline(request, table, enter, cached);
       table[at] = { kind: "pipeline", pipeline, partition: request.partition, inputs };
     }
@@ -141,7 +141,7 @@ export class StagePlanner {
   ) {
     const walk = this.#walk(request);
     const pipeline = this.#pipeline(walk, request);
-    const inputs = (this.#inputRefs[pipeline] as readonly InputRef[]).map(({ node, what }) => {
+    const inputs = this.#inputRefs[pipeline]!.map(({ node, what }) => {
       const partition = walk.partitions.get(node);
       assert(partition !== undefined, "every input belongs to a node on the walk");
       return this.#input(node, what, partition, walk.head, table, enter, cached);
@@ -178,7 +178,7 @@ export class StagePlanner {
         partitions.set(node, partition);
         // Upstream of an alias, the last node alone no longer identifies the path.
         if (aliased) pathKey += `|${node.id}`;
-        node = node.inputs[0] as RddNode;
+        node = node.inputs[0]!;
       } else if (operator.shape === "alias") {
         ({ node, partition } = this.#resolveAlias(operator, node, partition));
         aliased = true;
@@ -190,7 +190,7 @@ export class StagePlanner {
   #resolveAlias(operator: AliasOperator<unknown>, node: RddNode, partition: number) {
     if (operator.parent !== undefined) {
       const parent = operator.parent(node, partition, this.#metadata);
-      return { node: node.inputs[parent.input] as RddNode, partition: parent.partition };
+      return { node: node.inputs[parent.input]!, partition: parent.partition };
     }
     let leaves = this.#unionLeaves.get(node);
     if (leaves === undefined) {
@@ -281,14 +281,14 @@ export class StagePlanner {
         assert(parents !== undefined, `port ${what.port} of ${node.kind}`);
         const end: PipelineRequest["end"] = what.pairs === true ? { kind: "pairs", consumer: node } : { kind: "rows" };
         const items = parents.map(({ input, partition: at }) => {
-          const parent = node.inputs[input] as RddNode;
+          const parent = node.inputs[input]!;
           const walk = what.blocks === true ? this.#walk({ node: parent, partition: at, end }) : undefined;
           if (walk?.head.kind !== "cached" || walk.chain.length > 0) return rows(parent, at, end);
           const of = walk.head.node;
           const own = walk.partitions.get(of) as number;
           return this.#input(of, { kind: "cached" }, own, walk.head, table, enter, cached);
         });
-        return items.length === 1 ? (items[0] as number) : add({ kind: "list", items });
+        return items.length === 1 ? items[0]! : add({ kind: "list", items });
       }
       case "input": {
         const operator = operatorOf(node);

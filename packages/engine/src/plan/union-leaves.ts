@@ -24,7 +24,7 @@ export class UnionLeaves {
     for (let node = pending.pop(); node !== undefined; node = pending.pop()) {
       const operator = operatorOf(node);
       if (operator.shape === "alias" && operator.parent === undefined && isOpen(node)) {
-        for (let index = node.inputs.length - 1; index >= 0; index--) pending.push(node.inputs[index] as RddNode);
+        for (let index = node.inputs.length - 1; index >= 0; index--) pending.push(node.inputs[index]!);
       } else {
         this.#nodes.push(node);
         this.#starts.push((this.#starts.at(-1) as number) + metadata.numPartitions(node));
@@ -39,10 +39,10 @@ export class UnionLeaves {
     let high = this.#nodes.length;
     while (high - low > 1) {
       const middle = (low + high) >>> 1;
-      if ((starts[middle] as number) <= partition) low = middle;
+      if (starts[middle]! <= partition) low = middle;
       else high = middle;
     }
-    assert(partition < (starts[low + 1] as number), "the partition belongs to a leaf");
-    return { node: this.#nodes[low] as RddNode, partition: partition - (starts[low] as number) };
+    assert(partition < starts[low + 1]!, "the partition belongs to a leaf");
+    return { node: this.#nodes[low]!, partition: partition - starts[low]! };
   }
 }

@@ -81,7 +81,7 @@ function requiredParameter(f: Function, position: number): RequiredParameter | u
   const text = Function.prototype.toString.call(f);
   const { info: facts, parsed, free } = analyzeFunction(text);
   if (parsed === undefined || facts.kind === "class" || facts.usesArguments) return undefined;
-  const param = (parsed.node as FunctionNode).params[position] as AnyNode;
+  const param = (parsed.node as FunctionNode).params[position]!;
   const source = parsed.text.slice(param.start - parsed.base, param.end - parsed.base);
   const name = facts.params[position];
   if (name === undefined) return { source, isAlwaysOperand: true };

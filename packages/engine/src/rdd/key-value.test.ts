@@ -128,7 +128,7 @@ describe("zero values", () => {
       { seen: new Set<number>(), at: [new Date(0)], bytes: new Uint8Array(1) },
       (total, v) => {
         total.seen.add(v);
-        (total.bytes[0] as number)++;
+        total.bytes[0]!++;
         return total;
       },
       (a) => a,

@@ -298,7 +298,7 @@ describe("files", () => {
     await vc.parallelize(rows, 3).saveAsObjectFile("objects");
     expect(await vc.objectFile("objects").collect()).toEqual(rows);
     const damaged = vc.store.files.get("objects/part-00001") as Uint8Array;
-    damaged[damaged.byteLength - 9] = (damaged[damaged.byteLength - 9] as number) ^ 1;
+    damaged[damaged.byteLength - 9] = damaged[damaged.byteLength - 9]! ^ 1;
     await expect(vc.objectFile("objects").count()).rejects.toMatchObject({ code: "FILE_DAMAGED" });
     vc.store.putText("objects/part-00001", "no such thing");
     await expect(vc.objectFile("objects").count()).rejects.toMatchObject({ code: "FILE_DAMAGED" });

@@ -78,7 +78,7 @@ describe("histogram", () => {
           boundaries.sort((a, b) => a - b);
           const last = boundaries.length - 2;
           const wanted = boundaries.slice(0, -1).map((low, index) => {
-            const high = boundaries[index + 1] as number;
+            const high = boundaries[index + 1]!;
             return rows.filter((x) => x >= low && (x < high || (index === last && x === high))).length;
           });
           expect(await new LocalContext().parallelize(rows, 3).histogram(boundaries)).toEqual(wanted);

@@ -26,7 +26,7 @@ describe("sample", () => {
     const parts = await Promise.all(rows.randomSplit([1, 2, 0, 1], 5).map((part) => part.collect()));
     expect(parts.flat().sort((a, b) => a - b)).toEqual(Array.from({ length: 2000 }, (_, x) => x));
     expect(parts[2]).toEqual([]);
-    expect((parts[1] as number[]).length).toBeGreaterThan((parts[0] as number[]).length);
+    expect(parts[1]!.length).toBeGreaterThan(parts[0]!.length);
   });
 });
 
@@ -103,7 +103,7 @@ describe("by key", () => {
         .glom()
         .collect();
       parts.forEach((part, index) => {
-        places[index] = (places[index] as number) + part.length;
+        places[index] = places[index]! + part.length;
       });
     }
     // 20 * 201 rows over four equal partitions: 1005 each, standard deviation about 25.

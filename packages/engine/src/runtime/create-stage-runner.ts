@@ -59,7 +59,7 @@ export function createStageRunner(
   const compiledOf = (pipeline: PipelineSpec): Compiled => {
     let compiled = sources.get(pipeline.source);
     if (compiled === undefined) {
-      compiled = programs.get(spec.sources[pipeline.source] as string, host);
+      compiled = programs.get(spec.sources[pipeline.source]!, host);
       sources.set(pipeline.source, compiled);
     }
     return compiled;
@@ -159,10 +159,10 @@ function deserializeBindings(
   const wanted = new Map<number, { index: number; root: number }[]>();
   const seen = new Set<number>();
   for (const pipeline of used) {
-    for (const index of (spec.pipelines[pipeline] as PipelineSpec).bindings) {
+    for (const index of spec.pipelines[pipeline]!.bindings) {
       if (seen.has(index)) continue;
       seen.add(index);
-      const [envelopeId, root] = spec.bindings[index] as readonly [number, number];
+      const [envelopeId, root] = spec.bindings[index]!;
       const list = wanted.get(envelopeId);
       if (list === undefined) wanted.set(envelopeId, [{ index, root }]);
       else list.push({ index, root });

@@ -44,19 +44,19 @@ function childrenOf(input: TaskInput): readonly number[] {
 /** Counts how often each entry is reached from the roots, visiting consumers before their inputs. */
 function pipelinesRunTooOften(table: readonly TaskInput[], roots: readonly number[]): ReadonlySet<TaskInput> {
   const usersLeft = new Uint32Array(table.length);
-  for (const input of table) for (const child of childrenOf(input)) usersLeft[child] = (usersLeft[child] as number) + 1;
+  for (const input of table) for (const child of childrenOf(input)) usersLeft[child] = usersLeft[child]! + 1;
   const runs = new Float64Array(table.length);
-  for (const root of roots) runs[root] = (runs[root] as number) + 1;
+  for (const root of roots) runs[root] = runs[root]! + 1;
   const ready = Array.from(table.keys()).filter((index) => usersLeft[index] === 0);
   const found = new Set<TaskInput>();
   for (let index = ready.pop(); index !== undefined; index = ready.pop()) {
-    const input = table[index] as TaskInput;
-    if (input.kind === "pipeline" && (runs[index] as number) > RUNS_MAX) found.add(input);
+    const input = table[index]!;
+    if (input.kind === "pipeline" && runs[index]! > RUNS_MAX) found.add(input);
     // A cached pipeline runs only once.
-    const own = found.has(input) ? 1 : (runs[index] as number);
+    const own = found.has(input) ? 1 : runs[index]!;
     for (const child of childrenOf(input)) {
-      runs[child] = (runs[child] as number) + own;
-      usersLeft[child] = (usersLeft[child] as number) - 1;
+      runs[child] = runs[child]! + own;
+      usersLeft[child] = usersLeft[child]! - 1;
       if (usersLeft[child] === 0) ready.push(child);
     }
   }

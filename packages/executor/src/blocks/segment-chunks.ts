@@ -20,13 +20,13 @@ export function segmentChunks(
   const { partitions, offsets, checksums, chunks } = output;
   const segment = segmentOf(partitions, reducePartition);
   if (segment < 0) return NONE;
-  const [from, until] = [offsets[segment] as number, offsets[segment + 1] as number];
+  const [from, until] = [offsets[segment]!, offsets[segment + 1]!];
   if (from === until) return NONE;
-  if (chunks === undefined) return [chunkOf(output, from, from, until, checksums[segment] as number)];
+  if (chunks === undefined) return [chunkOf(output, from, from, until, checksums[segment]!)];
   const parts: SegmentChunk[] = [];
-  for (let at = chunkAt(chunks.offsets, from); (chunks.offsets[at] as number) < until; at++) {
-    const [start, end] = [chunks.offsets[at] as number, chunks.offsets[at + 1] as number];
-    parts.push(chunkOf(output, from, start, end, chunks.checksums[at] as number));
+  for (let at = chunkAt(chunks.offsets, from); chunks.offsets[at]! < until; at++) {
+    const [start, end] = [chunks.offsets[at]!, chunks.offsets[at + 1]!];
+    parts.push(chunkOf(output, from, start, end, chunks.checksums[at]!));
   }
   return parts;
 }
@@ -53,7 +53,7 @@ function chunkAt(offsets: Float64Array, start: number): number {
   let [low, high] = [0, offsets.length - 1];
   while (low < high) {
     const middle = (low + high) >>> 1;
-    if ((offsets[middle] as number) < start) low = middle + 1;
+    if (offsets[middle]! < start) low = middle + 1;
     else high = middle;
   }
   return low;

@@ -94,7 +94,7 @@ it("terminates for any peer responses: each block is moved or rejected by all pe
         }
         plan.validate();
         const push = inFlight.splice(at % Math.max(1, inFlight.length), 1)[0];
-        if (push !== undefined) plan.ended(push, answers[at % answers.length] as PushOutcome);
+        if (push !== undefined) plan.ended(push, answers[at % answers.length]!);
         expect(++steps).toBeLessThan(blocks * peers * 2 + 10);
       }
       expect(plan.count("pushing")).toBe(0);

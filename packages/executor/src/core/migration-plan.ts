@@ -77,7 +77,7 @@ export class MigrationPlan {
       move(entry, "pushing");
       this.#pushing++;
       // Hash the block name to spread blocks across the peers.
-      return { name, peerId: choices[hashKey(name) % choices.length] as string };
+      return { name, peerId: choices[hashKey(name) % choices.length]! };
     }
     return undefined;
   }

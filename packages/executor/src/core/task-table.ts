@@ -54,7 +54,7 @@ export class TaskTable {
   /** Dequeues the oldest waiting task. The caller must then `move` it. */
   takeNext(): TaskSpec | undefined {
     while (this.#head < this.#queue.length) {
-      const taskId = this.#queue[this.#head++] as number;
+      const taskId = this.#queue[this.#head++]!;
       this.#compactQueue();
       const entry = this.#tasks.get(taskId);
       if (entry?.state.kind === "queued") return entry.task;

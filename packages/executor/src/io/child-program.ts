@@ -103,7 +103,7 @@ export class ChildProgram {
   }
 
   get #name(): string {
-    return this.#command[0] as string;
+    return this.#command[0]!;
   }
 
   get #stderrSuffix(): string {

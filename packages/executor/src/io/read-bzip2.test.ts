@@ -74,7 +74,7 @@ describe.runIf(hasBzip2())("bzip2 files", () => {
     const whole = Buffer.concat([compress(Buffer.from("one ")), compress(Buffer.from("two"))]);
     for (let bit = 0; bit < whole.length * 8; bit++) {
       const flipped = Buffer.from(whole);
-      flipped[bit >> 3] = (flipped[bit >> 3] as number) ^ (1 << (bit & 7));
+      flipped[bit >> 3] = flipped[bit >> 3]! ^ (1 << (bit & 7));
       let outcome: unknown;
       try {
         outcome = read(flipped).toString();
@@ -90,7 +90,7 @@ describe.runIf(hasBzip2())("bzip2 files", () => {
     expect(() => read(whole.subarray(0, -20))).toThrow("is not a valid bzip2 file");
     expect(() => read(whole.subarray(0, whole.length >> 1))).toThrow("is not a valid bzip2 file");
     const flipped = Buffer.from(whole);
-    flipped[whole.length >> 1] = (flipped[whole.length >> 1] as number) ^ 4;
+    flipped[whole.length >> 1] = flipped[whole.length >> 1]! ^ 4;
     expect(() => read(flipped)).toThrow("is not a valid bzip2 file");
     expect(() => read(Buffer.from("plain text"))).toThrow("the bzip2 header is missing");
   });

@@ -24,7 +24,7 @@ const SECOND_BYTE_TO_SHIFTS = new Uint8Array(256);
 for (const marker of [BLOCK_MARKER, END_MARKER]) {
   for (let shift = 0; shift < 8; shift++) {
     const byte = Math.floor(marker / 2 ** (MARKER_BITS - 16 + shift)) & 255;
-    SECOND_BYTE_TO_SHIFTS[byte] = (SECOND_BYTE_TO_SHIFTS[byte] as number) | (1 << shift);
+    SECOND_BYTE_TO_SHIFTS[byte] = SECOND_BYTE_TO_SHIFTS[byte]! | (1 << shift);
   }
 }
 
@@ -133,7 +133,7 @@ class BitReader {
   /** The offset of the first marker in about [from, until), where `from` is a multiple of 8. */
   findMarker(from: number, until: number): number | undefined {
     for (let offset = from; offset < until && this.has(offset + MARKER_BITS + 8); offset += 8) {
-      const shifts = SECOND_BYTE_TO_SHIFTS[this.#byteAt(offset + 8)] as number;
+      const shifts = SECOND_BYTE_TO_SHIFTS[this.#byteAt(offset + 8)]!;
       for (let shift = 0; shifts >> shift !== 0; shift++) {
         const candidate = (shifts >> shift) & 1 ? this.peek(offset + shift, MARKER_BITS) : 0;
         if (candidate === BLOCK_MARKER || candidate === END_MARKER) return offset + shift;
@@ -144,7 +144,7 @@ class BitReader {
 
   #byteAt(offset: number): number {
     const bit = this.#position + offset;
-    const pair = ((this.#buffer[bit >> 3] as number) << 8) | (this.#buffer[(bit >> 3) + 1] ?? 0);
+    const pair = (this.#buffer[bit >> 3]! << 8) | (this.#buffer[(bit >> 3) + 1] ?? 0);
     return (pair >> (8 - (bit & 7))) & 255;
   }
 }

@@ -51,7 +51,7 @@ export class TaskSpill implements SpillFile {
     for (const index of chunks ?? this.#lengths.keys()) {
       const length = this.#lengths[index];
       assert(length !== undefined, `chunk ${index} was written`);
-      yield this.#chunk(this.#positions[index] as number, length, this.#checksums[index] as number);
+      yield this.#chunk(this.#positions[index]!, length, this.#checksums[index]!);
     }
   }
 

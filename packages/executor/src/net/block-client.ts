@@ -63,7 +63,7 @@ export class BlockClient {
       throw new VolleyError("PROTOCOL", `executor ${address.executorId} sent a malformed reply with segments`);
     }
     return reply.data.checksums.map((checksum, index) => {
-      const segment = frames[index] as Uint8Array;
+      const segment = frames[index]!;
       return checksum === null || crc32(segment) !== checksum ? undefined : segment;
     });
   }

@@ -27,7 +27,7 @@ it("accepts an output in pieces of any size, and detects any wrong, missing or e
       if (bytes.byteLength === 0) return;
       expect(() => check(index, bytes.subarray(1), cut)).toThrow();
       const wrong = Uint8Array.from(bytes);
-      wrong[place % bytes.byteLength] = ((wrong[place % bytes.byteLength] as number) + 1) & 255;
+      wrong[place % bytes.byteLength] = (wrong[place % bytes.byteLength]! + 1) & 255;
       expect(() => check(index, wrong, cut)).toThrow();
     }),
     { seed: 7, numRuns: 1000 },

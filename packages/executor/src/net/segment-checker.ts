@@ -56,12 +56,12 @@ export function isIndexOf({ partitions, offsets, checksums, chunks }: MapOutputI
 }
 
 function isStrictlyAscending(values: readonly number[]): boolean {
-  return values.every((value, at) => at === 0 || value > (values[at - 1] as number));
+  return values.every((value, at) => at === 0 || value > values[at - 1]!);
 }
 
 function coversExactly({ offsets, checksums }: SegmentRanges, bytes: number): boolean {
   if (offsets.length !== checksums.length + 1 || offsets[0] !== 0 || offsets.at(-1) !== bytes) return false;
-  return offsets.every((offset, at) => at === 0 || offset >= (offsets[at - 1] as number));
+  return offsets.every((offset, at) => at === 0 || offset >= offsets[at - 1]!);
 }
 
 function damaged(what: string): VolleyError {

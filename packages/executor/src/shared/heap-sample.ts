@@ -30,7 +30,7 @@ export class HeapSampler {
     this.#put(CONTROL.heapUsedKib, used / KIB);
     this.#put(CONTROL.heapTotalKib, total / KIB);
     this.#put(CONTROL.externalKib, external / KIB);
-    this.#put(CONTROL.samples, (this.#control[CONTROL.samples] as number) + 1);
+    this.#put(CONTROL.samples, this.#control[CONTROL.samples]! + 1);
   }
 
   /** Publishes the row count, estimated size and site within the stage of the table that the task is filling. */

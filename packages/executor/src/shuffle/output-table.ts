@@ -26,10 +26,10 @@ export class OutputTable {
     let at = starts[reducePartition] ?? 0;
     for (let high = end; at < high; ) {
       const middle = (at + high) >>> 1;
-      if ((mapPartitions[middle] as number) < from) at = middle + 1;
+      if (mapPartitions[middle]! < from) at = middle + 1;
       else high = middle;
     }
-    return at < end ? this.outputs[mapPartitions[at] as number] : undefined;
+    return at < end ? this.outputs[mapPartitions[at]!] : undefined;
   }
 }
 
@@ -45,13 +45,13 @@ function writersOf(outputs: readonly LocalOutput[]) {
     segmentCount += partitions.length;
   }
   const starts = new Uint32Array(reduceCount + 1);
-  for (const partitions of named) for (const partition of partitions) (starts[partition + 1] as number)++;
+  for (const partitions of named) for (const partition of partitions) starts[partition + 1]!++;
   for (let partition = 0; partition < reduceCount; partition++)
-    (starts[partition + 1] as number) += starts[partition] as number;
+    starts[partition + 1]! += starts[partition]!;
   const mapPartitions = new Uint32Array(segmentCount);
   const next = starts.slice();
   named.forEach((partitions, mapPartition) => {
-    for (const partition of partitions) mapPartitions[(next[partition] as number)++] = mapPartition;
+    for (const partition of partitions) mapPartitions[next[partition]!++] = mapPartition;
   });
   return { of: mapPartitions, starts };
 }

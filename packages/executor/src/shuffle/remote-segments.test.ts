@@ -9,7 +9,7 @@ it("delivers interleaved segments in order when later ones have used up the budg
   const outputs = Array.from({ length: 9 }, (_, mapPartition) => ({
     mapPartition,
     attempt: 0,
-    executorId: executorIds[mapPartition % 3] as string,
+    executorId: executorIds[mapPartition % 3]!,
     offsets: [0, 100],
   }));
   const executors = new Map(executorIds.map((executorId) => [executorId, { executorId, host: "127.0.0.1", port: 1 }]));

@@ -85,12 +85,12 @@ export class RemoteSegments implements ChunkSource {
     const chunks: Uint8Array[] = [];
     let bytes = 0;
     for (; this.#cursor < this.#arrived.length; this.#cursor++) {
-      for (const chunk of (this.#arrived[this.#cursor] as Uint8Array[]).splice(0)) {
+      for (const chunk of this.#arrived[this.#cursor]!.splice(0)) {
         chunks.push(chunk);
         bytes += chunk.byteLength;
         this.#deliveredBytes += chunk.byteLength;
       }
-      if (this.#deliveredBytes < (this.#sizes[this.#cursor] as number)) break;
+      if (this.#deliveredBytes < this.#sizes[this.#cursor]!) break;
       this.#deliveredBytes = 0;
     }
     this.#release(bytes);
@@ -111,13 +111,13 @@ export class RemoteSegments implements ChunkSource {
 
   #pump(): void {
     while (!this.#closed && this.#failure === undefined && this.#nextFetch < this.#fetches.length) {
-      const { bytes } = this.#fetches[this.#nextFetch] as Fetch;
+      const { bytes } = this.#fetches[this.#nextFetch]!;
       const fits = this.#inFlight + bytes <= this.#budget.taskBytesMax && this.#budget.fits(bytes);
       if (this.#inFlight > 0 && !fits && !this.#promoteAwaitedFetch()) {
         this.#budget.onRelease(() => this.#pump());
         return;
       }
-      const fetch = this.#fetches[this.#nextFetch++] as Fetch;
+      const fetch = this.#fetches[this.#nextFetch++]!;
       this.#adjustInFlight(fetch.bytes);
       this.#run(fetch).catch((error: unknown) => {
         this.#failure ??= error;
@@ -177,13 +177,13 @@ export class RemoteSegments implements ChunkSource {
     const missing: SegmentRequest[] = [];
     let receivedBytes = 0;
     for (const [index, segment] of segments.entries()) {
-      const wanted = fetch.segments[index] as SegmentRequest;
+      const wanted = fetch.segments[index]!;
       if (segment === undefined || segment.byteLength === 0) {
         missing.push(wanted);
         continue;
       }
       receivedBytes += segment.byteLength;
-      (this.#arrived[wanted.position] as Uint8Array[]).push(segment);
+      this.#arrived[wanted.position]!.push(segment);
       const from = wanted.from + segment.byteLength;
       if (from < wanted.bytes) this.#requestNextChunk(fetch.executorId, { ...wanted, from });
     }
@@ -244,7 +244,7 @@ function planFetches(outputs: readonly MapStatus[], sizes: readonly number[]): F
   const fetches: Fetch[] = [];
   const open = new Map<string, Fetch>();
   outputs.forEach((status, position) => {
-    const bytes = sizes[position] as number;
+    const bytes = sizes[position]!;
     let fetch = open.get(status.executorId);
     const full =
       fetch !== undefined &&

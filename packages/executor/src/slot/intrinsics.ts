@@ -103,11 +103,11 @@ export function watchIntrinsics(): () => string | undefined {
   for (const { name, object } of hiddenIntrinsics()) snapshots.push(snapshot(name, object));
   return () => {
     for (let index = 0; index < roots.length; index++) {
-      const { name, value } = roots[index] as (typeof roots)[number];
+      const { name, value } = roots[index]!;
       if (global[name] !== value) return name;
     }
     for (let index = 0; index < snapshots.length; index++) {
-      const changed = changeOf(snapshots[index] as Snapshot);
+      const changed = changeOf(snapshots[index]!);
       if (changed !== undefined) return changed;
     }
     return undefined;
@@ -128,7 +128,7 @@ function changeOf(before: Snapshot): string | undefined {
   const keys = ownKeys(before.object);
   if (keys.length !== before.keys.length) return before.name;
   for (let index = 0; index < keys.length; index++) {
-    const key = before.keys[index] as PropertyKey;
+    const key = before.keys[index]!;
     if (!isSame(valueOf(before.object, key), before.values[index])) return `${before.name}.${String(key)}`;
   }
   return undefined;

@@ -26,7 +26,7 @@ function executor(budgetKib: number, storageKib = 0) {
         if (request.op !== "freeMemory") throw new Error("should not be reached");
         asked.push(request.bytes);
         const gone = Math.min(host.evictableKib, Math.ceil(request.bytes / KIB));
-        cells[MEMORY.storageKib] = (cells[MEMORY.storageKib] as number) - gone;
+        cells[MEMORY.storageKib] = cells[MEMORY.storageKib]! - gone;
         host.evictableKib -= gone;
         return gone > 0;
       };
@@ -117,11 +117,11 @@ describe("execution memory", () => {
         const host = executor(128);
         const slots = [0, 1, 2, 3].map(() => ({ ...host.slot(), held: 0 }));
         for (const { slot: at, what, kib } of steps) {
-          const slot = slots[at] as (typeof slots)[number];
+          const slot = slots[at]!;
           if (what === "reserve") {
             if (!slot.memory.reserve(kib * KIB)) continue;
             slot.held += kib;
-            expect(slot.held).toBeLessThanOrEqual(128 / (host.cells[MEMORY.sharingTasks] as number));
+            expect(slot.held).toBeLessThanOrEqual(128 / host.cells[MEMORY.sharingTasks]!);
           } else if (what === "release") {
             const given = Math.min(kib, slot.held);
             slot.memory.release(given * KIB);

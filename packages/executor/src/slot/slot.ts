@@ -153,7 +153,7 @@ class Slot {
    */
   #storeProgram({ envelopes, stage }: RunTask): void {
     for (let index = 0; index < envelopes.length; index++) {
-      const envelope = envelopes[index] as readonly [number, Uint8Array];
+      const envelope = envelopes[index]!;
       this.#envelopes.set(envelope[0], envelope[1]);
     }
     if (stage !== undefined) this.#stages.set(stage.stageKey, stage);

@@ -73,7 +73,7 @@ export function scanQuotes(
     if (position === 0 && BYTE_ORDER_MARK.every((byte, i) => chunk[i] === byte)) contentStart = BYTE_ORDER_MARK.length;
     const from = Math.max(0, start - position, contentStart - position);
     const bytes = chunk.subarray(from, start + length - position);
-    if (from > 0 && position + from > contentStart) previous = chunk[from - 1] as number;
+    if (from > 0 && position + from > contentStart) previous = chunk[from - 1]!;
     if (bytes.length > 0) {
       trackers ??= possibleStates(previous, dialect).map((state) => new QuoteTracker(state, start, dialect));
       for (const tracker of trackers) tracker.scan(bytes, position + from, previous);

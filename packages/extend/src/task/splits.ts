@@ -13,7 +13,7 @@ export function readSplit<S, R>(read: Reader<S, R>, [batch]: Iterable<Batch<S>>,
 export async function readSplitAsync<S, R>(read: Reader<S, R>, batches: AsyncIterable<Batch<S>>, partition: number) {
   const all: Batch<S>[] = [];
   for await (const batch of batches) all.push(batch);
-  return countRows(await read(takeSplit(all[0] as Batch<S>), partition));
+  return countRows(await read(takeSplit(all[0]!), partition));
 }
 
 /** Reading the split's block has counted it as a row, but it is not one of the source's rows. */

@@ -47,7 +47,7 @@ function* readRows(input: RandomAccess, range: FileRange, context: ReadContext):
     const { done, value: batch } = batches.next() as IteratorResult<RecordBatch, undefined>;
     // For a stream without batches, Arrow returns an empty placeholder whose nested columns have no children.
     if (done || batch.numRows === 0) return batch ?? undefined;
-    for (const cursor of cursors) cursor.read = valueReader(batch.data.children[cursor.column] as Data);
+    for (const cursor of cursors) cursor.read = valueReader(batch.data.children[cursor.column]!);
     return batch;
   };
   // Counting the rows of the earlier ranges takes many small reads, so it is done only for a bad record.

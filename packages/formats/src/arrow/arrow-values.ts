@@ -87,7 +87,7 @@ function presentValueReader(data: Data): ValueReader {
 
 function structReader({ type, children }: Data): ValueReader {
   const names: string[] = type.children.map(nameOf);
-  const readers = children.map((child, at) => [names[at] as string, valueReader(child)] as const);
+  const readers = children.map((child, at) => [names[at]!, valueReader(child)] as const);
   // Assigning to a copy of this object also works for a field named __proto__.
   const template = Object.fromEntries(names.map((name) => [name, null]));
   return (index) => {
@@ -100,7 +100,7 @@ function structReader({ type, children }: Data): ValueReader {
 /** Arrow stores a map as a list of structs with a key and a value. */
 function listReader({ type, children, valueOffsets, stride }: Data): ValueReader {
   const { DataType: is } = loadArrow();
-  const child = children[0] as Data;
+  const child = children[0]!;
   const offsetOf = (index: number) => (is.isFixedSizeList(type) ? index * stride : Number(valueOffsets[index]));
   const itemsOf = (index: number, read: ValueReader) => {
     const items: unknown[] = [];

@@ -68,7 +68,7 @@ function buildData(type: DataType, values: readonly unknown[]): Data {
   if (is.isList(type) || is.isMap(type)) {
     const lists = values.map((value) => (value ?? []) as unknown[]);
     const valueOffsets = new Int32Array(lists.length + 1);
-    for (const [at, list] of lists.entries()) valueOffsets[at + 1] = (valueOffsets[at] as number) + list.length;
+    for (const [at, list] of lists.entries()) valueOffsets[at + 1] = valueOffsets[at]! + list.length;
     const child = buildData((type.children[0] as Field).type, lists.flat());
     return makeData({ type, valueOffsets, child, ...validityOf(values) } as never);
   }
@@ -97,7 +97,7 @@ function validityOf(values: readonly unknown[]): { length: number; nullCount: nu
   let nullCount = 0;
   for (let at = 0; at < values.length; at++) {
     if (values[at] === null) nullCount++;
-    else nullBitmap[at >> 3] = (nullBitmap[at >> 3] as number) | (1 << (at & 7));
+    else nullBitmap[at >> 3] = nullBitmap[at >> 3]! | (1 << (at & 7));
   }
   return { length: values.length, nullCount, nullBitmap };
 }

@@ -54,14 +54,14 @@ function decompressBlock(block: Buffer, output: Uint8Array, start: number): numb
     const token = block.readUInt8(at++);
     const literalCount = readLength(token >> 4);
     if (at + literalCount > block.length || end + literalCount > output.length) break;
-    for (const until = at + literalCount; at < until; ) output[end++] = block[at++] as number;
+    for (const until = at + literalCount; at < until; ) output[end++] = block[at++]!;
     if (at === block.length) return end;
     const distance = block.readUInt16LE(at);
     at += 2;
     const until = end + readLength(token & 15) + MATCH_LENGTH_MIN;
     if (distance === 0 || distance > end || until > output.length) break;
     // A match may overlap the bytes that it produces, so it is copied byte by byte.
-    for (; end < until; end++) output[end] = output[end - distance] as number;
+    for (; end < until; end++) output[end] = output[end - distance]!;
   }
   throw new Error("an LZ4 block is malformed");
 }

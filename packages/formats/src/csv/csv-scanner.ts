@@ -69,7 +69,7 @@ export class CsvScanner {
 
   text(field: number): string {
     const fields = this.#fields;
-    const text = this.#window.decode(fields[3 * field] as number, fields[3 * field + 1] as number);
+    const text = this.#window.decode(fields[3 * field]!, fields[3 * field + 1]!);
     const { quote } = this.#syntax;
     return fields[3 * field + 2] === QUOTED_WITH_ESCAPES ? text.split(quote + quote).join(quote) : text;
   }
@@ -78,7 +78,7 @@ export class CsvScanner {
   isNull(field: number): boolean {
     const fields = this.#fields;
     const expected = this.#nullBytes;
-    const start = fields[3 * field] as number;
+    const start = fields[3 * field]!;
     if (fields[3 * field + 1] !== start + expected.length || fields[3 * field + 2] !== UNQUOTED) return false;
     const { bytes } = this.#window;
     for (let i = 0; i < expected.length; i++) if (bytes[start + i] !== expected[i]) return false;
@@ -88,19 +88,19 @@ export class CsvScanner {
   /** Parses a short decimal such as -12.5 from the bytes. Returns undefined for any other text. */
   shortNumber(field: number): number | undefined {
     const { bytes } = this.#window;
-    const start = this.#fields[3 * field] as number;
-    const end = this.#fields[3 * field + 1] as number;
+    const start = this.#fields[3 * field]!;
+    const end = this.#fields[3 * field + 1]!;
     const first = bytes[start] === MINUS ? start + 1 : start;
     if (first >= end || end - first > EXACT_DIGITS_MAX) return undefined;
     let value = 0;
     let point = -1;
     for (let at = first; at < end; at++) {
-      const digit = (bytes[at] as number) - ZERO;
+      const digit = bytes[at]! - ZERO;
       if (digit >= 0 && digit <= 9) value = value * 10 + digit;
       else if (digit === POINT - ZERO && point < 0 && at > first) point = at;
       else return undefined;
     }
-    if (point >= 0) value /= POWERS_OF_TEN[end - point - 1] as number;
+    if (point >= 0) value /= POWERS_OF_TEN[end - point - 1]!;
     return first > start ? -value : value;
   }
 
@@ -122,7 +122,7 @@ export class CsvScanner {
       const afterQuote = at;
       let byte = -1;
       for (; at < length; at++) {
-        byte = bytes[at] as number;
+        byte = bytes[at]!;
         if (byte === sep || (byte <= CR && (byte === LF || byte === CR))) break;
       }
       if (afterQuote === start || afterQuote < at) {

@@ -22,7 +22,7 @@ export function jsonWriter({ partitionBy, codec }: WriteSettings): FormatWriter<
 function toJson(value: unknown, path: string, depth: number): unknown {
   if (value === null || value === undefined) return null;
   if (typeof value === "string" || typeof value === "boolean" || Number.isFinite(value)) return value;
-  if (depth > DEPTH_MAX) throw rowMismatch(path.split(".")[0] as string, value, "it is circular or nested too deeply");
+  if (depth > DEPTH_MAX) throw rowMismatch(path.split(".")[0]!, value, "it is circular or nested too deeply");
   const kind = kindOf(value);
   // A Map becomes a list of pairs, as in saveAsTextFile.
   if (kind === "list" || kind === "map")

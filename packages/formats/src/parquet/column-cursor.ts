@@ -47,7 +47,7 @@ export class ColumnCursor {
 
   next(): unknown {
     while (this.#at === this.#values.length) {
-      this.#values = this.#isFlat() ? (this.#leaves[0] as Leaf).pages.next() : this.#assembleBatch();
+      this.#values = this.#isFlat() ? this.#leaves[0]!.pages.next() : this.#assembleBatch();
       this.#at = 0;
     }
     return this.#values[this.#at++];

@@ -61,7 +61,7 @@ function columnsOf(input: RandomAccess, metadata: FileMetaData, cursors: ColumnC
       name: node.element.name,
       type: decoder.type,
       reader(type) {
-        const cursor = new ColumnCursor(input, root, root.children[index] as SchemaTree);
+        const cursor = new ColumnCursor(input, root, root.children[index]!);
         cursors.push(cursor);
         if (type.kind === "unknown") return () => decodeValue(decoder, cursor.next());
         const convert = converterTo(type, "columnar");

@@ -71,7 +71,7 @@ export function parseRow(schema: ZodSchema, input: unknown): unknown {
 }
 
 function checkOf(type: ValueType): Check {
-  const check = CHECKS[type.kind] as Check;
+  const check = CHECKS[type.kind]!;
   return type.isNullable === true ? (value) => value === null || check(value) : check;
 }
 

@@ -105,7 +105,7 @@ export class TextWindow {
   decode(from: number, until: number): string {
     if (!this.#isAscii) {
       for (let index = from; index < until; index++)
-        if ((this.bytes[index] as number) > 127) return this.bytes.toString("utf8", from, until);
+        if (this.bytes[index]! > 127) return this.bytes.toString("utf8", from, until);
     }
     this.#latin1 ??= this.bytes.toString("latin1");
     return this.#latin1.slice(from, until);

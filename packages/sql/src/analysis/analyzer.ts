@@ -135,7 +135,7 @@ export class Analyzer {
   async declareTable(columns: readonly Field[], estimatedRows: number): Promise<number> {
     const types = await this.#nativeColumnsOf(`SELECT ${columns.map(({ type }) => `NULL::${type.sql}`).join(", ")}`);
     const id = ++lastTableId;
-    const named = types.map(({ type }, index) => ({ name: (columns[index] as Field).name, type }));
+    const named = types.map(({ type }, index) => ({ name: columns[index]!.name, type }));
     declaredTables.set(id, { columns: named, estimatedRows });
     this.#tableIds.push(id);
     return id;

@@ -35,7 +35,7 @@ export async function resolveSchema(
   const entries = Object.entries(schema);
   requireDistinct(Object.keys(schema));
   const types = await resolveTypes(analyzer, Object.values(schema));
-  return entries.map(([name, text], index) => ({ name, type: types[index] as SqlType, notNull: NOT_NULL.test(text) }));
+  return entries.map(([name, text], index) => ({ name, type: types[index]!, notNull: NOT_NULL.test(text) }));
 }
 
 /** @throws SQL_ANALYSIS if two columns have the same name. SQL names are not case-sensitive. */

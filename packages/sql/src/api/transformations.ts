@@ -29,7 +29,7 @@ export function positionOf(name: string, { names }: Resolved): number {
 
 /** Returns the items that pass columns through. Throws SQL_ANALYSIS for an unknown name. */
 export function itemsOf(input: Resolved, names: readonly string[] = input.names, table = ""): Item[] {
-  return names.map((name) => [name, `${table}${quoteName(input.names[positionOf(name, input)] as string)}`]);
+  return names.map((name) => [name, `${table}${quoteName(input.names[positionOf(name, input)]!)}`]);
 }
 
 export function selectFrom(items: readonly Item[], from: string, advice?: string): Resolved {

@@ -35,7 +35,7 @@ export class BoundQuery {
 
   async schema(): Promise<{ name: string; type: string }[]> {
     const types = await this.#builder.typeNames(this.#sql);
-    return this.columns.map(({ name }, index) => ({ name, type: types[index] as string }));
+    return this.columns.map(({ name }, index) => ({ name, type: types[index]! }));
   }
 
   /** Returns the columns of a table that stores the result. */

@@ -127,7 +127,7 @@ export class StageRunner {
         name,
       }) as RDD<T>;
     });
-    return rdds.length === 1 ? (rdds[0] as RDD<T>) : context.union(rdds);
+    return rdds.length === 1 ? rdds[0]! : context.union(rdds);
   }
 
   async #runStage(stage: Stage, signal: AbortSignal): Promise<void> {
@@ -143,7 +143,7 @@ export class StageRunner {
 
     let types: SqlType[];
     try {
-      types = await this.#typesOf(fragments[0] as Fragment, stage.columns);
+      types = await this.#typesOf(fragments[0]!, stage.columns);
     } catch (error) {
       if (stage.states === undefined || stage.states.calls.length === 0 || !VolleyError.is(error, "SQL_UNSUPPORTED"))
         throw error;
@@ -164,7 +164,7 @@ export class StageRunner {
     });
     const shuffle = site.attribute(() => shuffleBlocks(pairs, partitionCount(stage), { name: site.operator }));
     const restorers = await this.#stateRestorers(stage.states);
-    const columns = types.map((type, index) => ({ type, ...restorers.get(stage.columns[index] as string) }));
+    const columns = types.map((type, index) => ({ type, ...restorers.get(stage.columns[index]!) }));
 
     const sizes = await shuffle.runMapStage({ signal });
     this.#results.set(stage.id, { rdd: shuffle.rdd, columns });

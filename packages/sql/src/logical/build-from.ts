@@ -55,7 +55,7 @@ export function buildFrom(table: TableTree, context: QueryContext): FromClause {
   if (table.type === "EMPTY") return { node: constant({ sql: "SELECT TRUE" }, []), scope: new Map() };
   const { node, outputs } = buildTable(table, context);
   const aliases = table.column_name_alias ?? [];
-  return { node, scope: new Map(aliases.map((alias, index) => [`${table.alias}.${alias}`, outputs[index] as string])) };
+  return { node, scope: new Map(aliases.map((alias, index) => [`${table.alias}.${alias}`, outputs[index]!])) };
 }
 
 /** Converts a table reference other than a join. DuckDB's export lists an alias for each of its columns. */

@@ -22,7 +22,7 @@ export function buildOpaque(tree: QueryTree, width: number, reason: string, oute
   const tables = findAll(tree, isTable);
   const aliases = new Set(tables.map(({ alias }) => alias));
   const isKnown = (name: string | undefined) => name === undefined || ownTables.has(name) || commonTables.has(name);
-  const isCorrelated = references.some((path) => path.length > 1 && !aliases.has(path[0] as string));
+  const isCorrelated = references.some((path) => path.length > 1 && !aliases.has(path[0]!));
   if (isCorrelated || !tables.every(({ table_name }) => isKnown(table_name))) throw new NoOperator(reason);
 
   const referenced = new Set(references.map((path) => path.at(-1)));

@@ -46,7 +46,7 @@ export function buildSelect(tree: SelectTree, context: QueryContext): LogicalPla
   const columns = step.pending.map((item) => projection.column(item));
   const outputs = columns.splice(0, tree.select_list.length);
   const distinctKeys = columns.splice(0, distinct?.distinct_on_targets?.length ?? 0);
-  const order = orders.map((item, index) => sortKey(item, columns[index] as string));
+  const order = orders.map((item, index) => sortKey(item, columns[index]!));
   let node = projection.over(step.node);
   if (distinct !== undefined) {
     node = {
@@ -87,7 +87,7 @@ function addAggregate(
 
   const projection = new Projection(builder);
   const keys = groups.map((group) => projection.column(group));
-  const keyByTree = new Map(groups.map((group, index) => [JSON.stringify(group), keys[index] as string]));
+  const keyByTree = new Map(groups.map((group, index) => [JSON.stringify(group), keys[index]!]));
   const calls: AggregateCall[] = [];
   const groupings: NamedExpression[] = [];
   const replace = (node: object): object | undefined => {
@@ -108,7 +108,7 @@ function addAggregate(
   };
   const pending = rewrite(step.pending, replace);
 
-  const sets = groupSets.map((set) => set.map((index) => keys[index] as string));
+  const sets = groupSets.map((set) => set.map((index) => keys[index]!));
   const isPlain = sets.length <= 1 && groupings.length === 0 && keys.every((key) => sets[0]?.includes(key));
   const input = projection.over(step.node);
   return {

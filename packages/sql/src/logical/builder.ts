@@ -80,7 +80,7 @@ export class PlanBuilder {
   async printAll(print: (trees: readonly QueryTree[]) => Promise<readonly string[]>): Promise<void> {
     const statements = await print(this.#unprinted.map(({ tree }) => tree));
     for (const [index, { target, skip }] of this.#unprinted.entries()) {
-      target.sql = (statements[index] as string).slice(skip);
+      target.sql = statements[index]!.slice(skip);
     }
   }
 }

@@ -44,14 +44,14 @@ export function combine(fragments: readonly Fragment[], step: string | undefined
 
 /** Returns the fragment of a relation that is known to have one, such as a single or a hash partitioned relation. */
 export function onlyFragment(relation: Relation): Fragment {
-  return relation.fragments[0] as Fragment;
+  return relation.fragments[0]!;
 }
 
 /** Plans a subplan and renames its outputs, by position, to `names`. */
 export function planAs({ node, outputs }: LogicalPlan, names: readonly string[], context: PlanContext): Relation {
   const input = context.plan(node);
   const items = selectList(outputs.map((output, index) => `${output} AS ${names[index]}`));
-  const hashedBy = input.hashedBy?.map((equal) => names.filter((_, index) => equal.includes(outputs[index] as string)));
+  const hashedBy = input.hashedBy?.map((equal) => names.filter((_, index) => equal.includes(outputs[index]!)));
   return wrap(input, undefined, (from) => `SELECT ${items} FROM ${from}`, { columns: names, hashedBy });
 }
 

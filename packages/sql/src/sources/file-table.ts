@@ -82,7 +82,7 @@ export class FileSource {
   ): Promise<TableScan> {
     const { columns, description } = listing;
     const selected = bindings.map(({ name, index }) => {
-      const column = columns[index] as TableColumn;
+      const column = columns[index]!;
       return { alias: name, column, isStored: !listing.partitionColumns.includes(column) };
     });
     const fromDirectories = selected.filter(({ isStored }) => !isStored);

@@ -12,7 +12,7 @@ export const PARQUET: FileFormat = {
   name: "parquet",
 
   describe(files, _, action) {
-    const file = files[0] as InputFile;
+    const file = files[0]!;
     return inspect(action.settings.timeZone, async (inspector) => {
       const copy = await copyFooter(file, inspector, action);
       const columns = await inspector.columnsOf(`read_parquet(${copy}, hive_partitioning = false)`);

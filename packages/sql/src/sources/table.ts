@@ -58,7 +58,7 @@ export function piecesInput(
   bindings: readonly ColumnBinding[],
 ): TaskInput {
   const items = bindings.map(({ name, index }) => {
-    const { type, restore = (sql: string) => sql } = columns[index] as StoredColumn;
+    const { type, restore = (sql: string) => sql } = columns[index]!;
     return `${restore(decode(`c${index}`, type))} AS ${name}`;
   });
   return { rdd, empty: emptyQuery(columns, bindings), reader: { kind: "pieces", select: selectList(items) } };
@@ -66,7 +66,7 @@ export function piecesInput(
 
 /** Returns a query that has the bound columns and no rows. */
 export function emptyQuery(columns: readonly StoredColumn[], bindings: readonly ColumnBinding[]): string {
-  const bound = bindings.map(({ name, index }) => ({ ...(columns[index] as StoredColumn), name }));
+  const bound = bindings.map(({ name, index }) => ({ ...columns[index]!, name }));
   const nulls = bound.map(({ name, type }) => `CAST(NULL AS ${type.sql}) AS ${name}`);
   const items = bound.map(({ name, restore }) => (restore === undefined ? name : `${restore(`e.${name}`)} AS ${name}`));
   return `SELECT ${selectList(items)} FROM (SELECT ${selectList(nulls)} WHERE FALSE) AS e`;

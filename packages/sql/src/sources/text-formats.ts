@@ -61,7 +61,7 @@ export function csvFormat(dialect: CsvDialect): FileFormat {
       `read_csv(${fileList(paths)}, ${readOptions}, hive_partitioning = false)`,
     );
     const [formats = []] = await inspector.query(
-      `SELECT DateFormat, TimestampFormat FROM sniff_csv(${quoteString(paths[0] as string)}, ${readOptions})`,
+      `SELECT DateFormat, TimestampFormat FROM sniff_csv(${quoteString(paths[0]!)}, ${readOptions})`,
     );
     const formatOptions = ["dateformat", "timestampformat"].flatMap((name, index) => {
       const format = formats[index];

@@ -38,7 +38,7 @@ export class CsvScanner {
   /** Scans the next bytes. */
   push(chunk: Uint8Array): this {
     for (let index = 0; index < chunk.length; index++) {
-      const byte = chunk[index] as number;
+      const byte = chunk[index]!;
       if (this.isInsideQuotes) {
         if (byte === this.#quote && !this.#isEscaped) this.isInsideQuotes = false;
         this.#isEscaped = byte === this.#escape && !this.#isEscaped;

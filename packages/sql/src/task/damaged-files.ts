@@ -37,7 +37,7 @@ export function damagedFileError(error: unknown, { part }: StagedFile, staged: r
   // The rest of the message suggests reader options that Volley does not have.
   const advice =
     /Possible (?:fixes|solution)|Try auto-detecting|Candidate bindings|Column \S+ is being converted|The search space/i;
-  let detail = parseError(error).text.split(advice)[0] as string;
+  let detail = parseError(error).text.split(advice)[0]!;
   for (const file of staged) detail = detail.replaceAll(file.localPath, file.part.file.path);
   detail = detail.trim().replace(/\s*\n\s*/g, "; ");
   const origin = part.start > 0 && /\bline\b/i.test(detail) ? ` (lines are counted from byte ${part.start})` : "";

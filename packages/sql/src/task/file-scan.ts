@@ -153,7 +153,7 @@ async function csvColumns(
   connection: KernelConnection,
 ): Promise<readonly TableColumn[]> {
   if (layout.headerLine === undefined) return stored;
-  const line = firstLine(readHead(HEADER_BYTES, file)[0] as Uint8Array);
+  const line = firstLine(readHead(HEADER_BYTES, file)[0]!);
   if (line === layout.headerLine || line === "") return stored;
   writeFileSync(`${path}.header`, `${line}\n`);
   const result = await connection.run(

@@ -137,7 +137,7 @@ function rowsOf(
   const rows = Array.from({ length: chunk.rowCount }, (): Record<string, unknown> => ({ ...template }));
   for (const [index, { name }] of columns.entries()) {
     const vector = chunk.getColumnVector(index);
-    const convert = converters[index] as ToJs;
+    const convert = converters[index]!;
     rows.forEach((row, position) => {
       row[name] = convert(vector.getItem(position));
     });

@@ -46,7 +46,7 @@ export function mapType(key: SqlType, value: SqlType): SqlType {
 }
 
 export function childType(type: SqlType, index = 0): SqlType {
-  return (type.children[index] as Field).type;
+  return type.children[index]!.type;
 }
 
 function declarations(fields: readonly Field[]): string {

@@ -29,7 +29,7 @@ class World {
         return { kind: "ran", outcome: { operatorWatermarks, nextTimeoutMs: this.nextTimeoutMs, stateVersions } };
       }
       case "write":
-        this.written.push(this.plans[command.batchId] as BatchPlan);
+        this.written.push(this.plans[command.batchId]!);
         return { kind: "written" };
       case "logCommit":
         if (command.commit.batchId < this.commits.length) return { kind: "conflict" };

@@ -28,7 +28,7 @@ export function limitOffsets(start: TopicOffsets, latest: TopicOffsets, maxOffse
   for (const range of ranges.sort((a, b) => a.end - a.start - (b.end - b.start))) {
     const size = range.end - range.start;
     const share = Math.min(size, budget, Math.ceil((budget * size) / backlog));
-    (end[range.topic] as number[])[range.partition] = range.start + share;
+    end[range.topic]![range.partition] = range.start + share;
     budget -= share;
     backlog -= size;
   }

@@ -42,9 +42,9 @@ function joinLogic(settings: JoinSettings, watermark: number): StateLogic<unknow
   function* matches(left: readonly BufferedRow[], right: readonly BufferedRow[]) {
     let first = 0;
     for (const leftRow of left) {
-      while (first < right.length && (right[first] as BufferedRow).time < leftRow.time - beforeMs) first++;
+      while (first < right.length && right[first]!.time < leftRow.time - beforeMs) first++;
       for (let index = first; index < right.length; index++) {
-        const rightRow = right[index] as BufferedRow;
+        const rightRow = right[index]!;
         if (rightRow.time > leftRow.time + afterMs) break;
         leftRow.hasMatched = true;
         yield [leftRow.row, rightRow.row];

@@ -118,7 +118,7 @@ export class BatchRunner {
       case "watermark": {
         const meter = running.meters.create(`eventTime ${this.#parts.stream.watermarks.indexOf(node)}`);
         const assign = assignEventTime.bind(undefined, node.eventTime, meter);
-        return (parents[0] as RDD<unknown>).mapPartitionsWithIndex(assign) as RDD<unknown>;
+        return parents[0]!.mapPartitionsWithIndex(assign) as RDD<unknown>;
       }
       case "stateful":
         return this.#materialize(this.#updateState(node, parents, running));
@@ -130,7 +130,7 @@ export class BatchRunner {
     const index = stream.sources.indexOf(node);
     const [start, end] = [plan.start[index], plan.end[index]];
     if (sameOffset(start, end)) return context.emptyRDD();
-    const rows = await (readers[index] as SourceReader<unknown>).read(start, end);
+    const rows = await readers[index]!.read(start, end);
     return rows.mapPartitionsWithIndex(countRows.bind(undefined, meters.create("inputRows")) as never);
   }
 

@@ -56,7 +56,7 @@ class TranscriptRunner {
   }
 
   #execute(lines: readonly string[]): string[] {
-    const command = parse(lines[0] as string);
+    const command = parse(lines[0]!);
     if (command.name === "limits") {
       const limits = Object.fromEntries(Object.entries(command.options).map(([name, value]) => [name, valueOf(value)]));
       this.#core = new DriverCore(limits as Partial<CoreLimits>);
@@ -69,7 +69,7 @@ class TranscriptRunner {
     }
     if (command.name === "left") return [JSON.stringify(this.#core.snapshot())];
     const events = this.#events(command, lines.slice(1).map(parse));
-    const instructions = this.#core.step(events.length === 1 ? (events[0] as CoreEvent) : { type: "batch", events });
+    const instructions = this.#core.step(events.length === 1 ? events[0]! : { type: "batch", events });
     this.#core.validate();
     return instructions.flatMap((instruction) => this.#show(instruction));
   }
@@ -280,7 +280,7 @@ function stageOf({ words, options }: Command): StageShape {
     parentShuffleIds: options["reads"] === undefined ? [] : options["reads"].split(",").map(Number),
     partitions: options["only"] === undefined ? partitions : options["only"].split(",").map(Number),
     cachedBlocks: (partition) => (options["cached"] === undefined ? [] : [`rdd_${options["cached"]}_${partition}`]),
-    ...(options["hosts"] === undefined ? {} : { hosts: () => (options["hosts"] as string).split(",") }),
+    ...(options["hosts"] === undefined ? {} : { hosts: () => options["hosts"]!.split(",") }),
     barrier: words.includes("barrier"),
   };
 }

@@ -314,7 +314,7 @@ export class LocalContext implements RddContext {
       // `partitions` reads the prepared value, so it is stored first.
       this.#preparedNodes.set(node, { numPartitions: Number.NaN, prepared });
       const numPartitions =
-        operator.partitions?.(node, this.#metadata) ?? this.#metadata.numPartitions(node.inputs[0] as RddNode);
+        operator.partitions?.(node, this.#metadata) ?? this.#metadata.numPartitions(node.inputs[0]!);
       this.#preparedNodes.set(node, { numPartitions, prepared });
     }
   }
@@ -365,7 +365,7 @@ export class LocalContext implements RddContext {
         optimizations: this.optimizations,
         describe: (owner, index) => {
           const { roots, root } = locate(owner, index);
-          return roots[root] as ValueInfo;
+          return roots[root]!;
         },
       },
       plannedStage: () => undefined,

@@ -13,6 +13,6 @@ type Script = (
 ) => TaskOutcome | Promise<TaskOutcome>;
 
 startSlot((spec, envelope, host) => {
-  const script = host.compile(spec.sources[0] as string, "/user/script.js", 0, 0) as Script;
+  const script = host.compile(spec.sources[0]!, "/user/script.js", 0, 0) as Script;
   return { run: (task, io) => script(task, io, envelope, host) };
 });

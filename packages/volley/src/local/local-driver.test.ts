@@ -142,7 +142,7 @@ describe("a local driver", () => {
     const { driver, source } = await start();
     const running = collect(driver, job(HANGS_ONCE));
     await waitForEvent(driver, (event) => event.kind === "taskStart");
-    process.kill(source.pids()[0] as number, "SIGKILL");
+    process.kill(source.pids()[0]!, "SIGKILL");
     expect(await running).toEqual(["1", "1"]);
     const removed = await waitForEvent(driver, (event) => event.kind === "executorRemoved");
     expect(removed).toMatchObject({ executorId: "0", reason: "exited", detail: "signal SIGKILL" });
@@ -152,7 +152,7 @@ describe("a local driver", () => {
     const { driver, source } = await start({ heartbeatTimeoutMs: 1000 });
     const running = collect(driver, job(HANGS_ONCE));
     await waitForEvent(driver, (event) => event.kind === "taskStart");
-    process.kill(source.pids()[0] as number, "SIGSTOP");
+    process.kill(source.pids()[0]!, "SIGSTOP");
     expect(await running).toEqual(["1", "1"]);
     expect(source.pids()).toHaveLength(1);
   });

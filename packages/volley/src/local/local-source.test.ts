@@ -106,7 +106,7 @@ describe("executor processes", () => {
       },
       1,
     );
-    const { pid } = { pid: source.pids()[0] as number };
+    const { pid } = { pid: source.pids()[0]! };
     const first = watched();
     process.kill(pid, "SIGKILL");
     source.start(startRequest("0"), first.watch);

@@ -70,8 +70,8 @@ export function executorEnvironment(env: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
 function allowed(args: readonly string[]): string[] {
   const kept: string[] = [];
   for (let index = 0; index < args.length; index++) {
-    const arg = args[index] as string;
-    const name = arg.split("=", 1)[0] as string;
+    const arg = args[index]!;
+    const name = arg.split("=", 1)[0]!;
     if (FLAGS.includes(arg) || (arg !== name && FLAGS_WITH_VALUE.includes(name))) {
       kept.push(arg);
     } else if (arg === "--require" && PLUG_AND_PLAY.test(args[index + 1] ?? "")) {

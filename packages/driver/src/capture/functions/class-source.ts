@@ -233,8 +233,8 @@ function constructorEdits(node: ClassNode, base: number, outline: ClassOutline):
   );
   if (isSimple) return [{ start: open, end: open, text: quiet }];
   // Default values and destructuring would run before the early return, so they are moved after it.
-  const first = value.params[0] as AnyNode;
-  const last = value.params[value.params.length - 1] as AnyNode;
+  const first = value.params[0]!;
+  const last = value.params[value.params.length - 1]!;
   return [
     { start: first.start - base, end: first.start - base, text: "...$a){" + quiet + "var [" },
     { start: last.end - base, end: open, text: "]=$a;" },

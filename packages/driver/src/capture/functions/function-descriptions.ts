@@ -89,7 +89,7 @@ function bindingOf(capture: FunctionCapture, name: string): Binding | undefined 
 function keyFromName(name: string): string | symbol {
   const plain = name.replace(/^(get|set) /, "");
   const found = /^\[Symbol\.(\w+)\]$/.exec(plain);
-  const symbol = found === null ? undefined : (Symbol as unknown as Record<string, unknown>)[found[1] as string];
+  const symbol = found === null ? undefined : (Symbol as unknown as Record<string, unknown>)[found[1]!];
   return typeof symbol === "symbol" ? symbol : plain;
 }
 

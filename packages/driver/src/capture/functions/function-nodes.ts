@@ -241,7 +241,7 @@ export class FunctionCapturer {
       (name) => fields.find((field) => field.name === name)?.value,
     );
     for (const [index, value] of staticPrivates.entries()) {
-      graph.reach(value, node, { kind: "property", key: outline.staticPrivateFields[index] as string });
+      graph.reach(value, node, { kind: "property", key: outline.staticPrivateFields[index]! });
     }
     return { outline, members, staticPrivates, nested: [] };
   }

@@ -193,7 +193,7 @@ function writeMarkers(accesses: readonly (Access | undefined)[]): (object | unde
 }
 
 function createCell(group: readonly Use[], graph: CaptureGraph): void {
-  const { node, binding } = group[0] as Use;
+  const { node, binding } = group[0]!;
   const { value } = binding;
   const cell = graph.addSynthetic({ kind: NODE.cell, slots: [value] }, node, { kind: "variable", name: binding.name });
   for (const use of group) {

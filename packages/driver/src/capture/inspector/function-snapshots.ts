@@ -36,7 +36,7 @@ export class FunctionSnapshots {
     }
     this.#batchSize = Math.min(2 * this.#batchSize, BATCH_SIZE_MAX);
     const snapshots = fns.length === 1 ? [inspector.functionSnapshot(fn)] : inspector.functionSnapshots(fns);
-    for (const [index, snapshot] of snapshots.entries()) this.#snapshots.set(fns[index] as Function, snapshot);
-    return snapshots[0] as FunctionSnapshot;
+    for (const [index, snapshot] of snapshots.entries()) this.#snapshots.set(fns[index]!, snapshot);
+    return snapshots[0]!;
   }
 }

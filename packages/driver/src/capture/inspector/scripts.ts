@@ -87,8 +87,8 @@ export class Script {
     const offset = this.source.lastIndexOf(text, inside);
     if (offset < 0 || offset + text.length <= inside) return undefined;
     let row = line;
-    while (row > 0 && (starts[row] as number) > offset) row--;
-    return { offset, line: row, column: offset - (starts[row] as number) };
+    while (row > 0 && starts[row]! > offset) row--;
+    return { offset, line: row, column: offset - starts[row]! };
   }
 
   #starts(): number[] {

@@ -54,7 +54,7 @@ function addViteImports(source: string, found: Map<string, ImportedName>): void 
   for (const match of source.matchAll(
     /const (__vite_ssr_import_\d+__) = await __vite_ssr_import__\(("(?:[^"\\]|\\.)*")/g,
   )) {
-    found.set(match[1] as string, { specifier: JSON.parse(match[2] as string) as string, path: [], isModule: true });
+    found.set(match[1]!, { specifier: JSON.parse(match[2]!) as string, path: [], isModule: true });
   }
 }
 

@@ -84,7 +84,7 @@ interface Found {
 function addExports(refs: Map<object, ModuleRef>, exported: unknown, base: ModuleRef): void {
   const pending: Found[] = [{ value: exported, path: base.path, owner: {} }];
   for (let at = 0; at < pending.length; at++) {
-    const { value, path, owner } = pending[at] as Found;
+    const { value, path, owner } = pending[at]!;
     if ((typeof value !== "object" && typeof value !== "function") || value === null || refs.has(value)) continue;
     refs.set(value, { ...base, path, ...owner });
     const below = typeof value === "function" ? { owner: value } : owner;

@@ -74,7 +74,7 @@ it("finds an unexported class without inspecting all of the package's exports", 
 it("serializes lazily initialized classes by value without restarting the capture", () => {
   type Kind = new (n: number) => Readonly<Record<string, string>>;
   const kinds = createRequire(join(folder, "script.js"))("finished") as Readonly<Record<string, Kind>>;
-  const made = ["A", "B", "C", "D"].map((kind, index) => new (kinds[kind] as Kind)(index));
+  const made = ["A", "B", "C", "D"].map((kind, index) => new kinds[kind]!(index));
   expect(recordInspections(() => made.map(({ m1 }) => m1)).runs).toBe(1);
   expect(captureRoundTrip(() => made.map(({ m1 }) => m1))()).toEqual(["m10", "m11", "m12", "m13"]);
 });

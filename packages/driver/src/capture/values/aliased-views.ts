@@ -51,11 +51,11 @@ function linkSlices(graph: CaptureGraph, buffer: ArrayBufferLike, nodes: GraphNo
   const endOf = (node: GraphNode): number => startOf(node) + (node.value as Buffer).byteLength;
   const pending = nodes.sort((a, b) => startOf(a) - startOf(b));
   for (let at = 0; at < pending.length; ) {
-    const start = startOf(pending[at] as GraphNode);
-    let end = endOf(pending[at] as GraphNode);
+    const start = startOf(pending[at]!);
+    let end = endOf(pending[at]!);
     let next = at + 1;
-    for (; next < pending.length && startOf(pending[next] as GraphNode) < end; next++)
-      end = Math.max(end, endOf(pending[next] as GraphNode));
+    for (; next < pending.length && startOf(pending[next]!) < end; next++)
+      end = Math.max(end, endOf(pending[next]!));
     const overlapping = pending.slice(at, next);
     at = next;
     if (overlapping.length < 2) continue;

@@ -117,7 +117,7 @@ function viewKind(view: ArrayBufferView, reach: Reach, namedProperties: (value: 
   }
   reach(buffer, { kind: "silent" });
   const length = name === "DataView" ? view.byteLength : (view as Uint8Array).length;
-  const constructor = (globalThis as unknown as Record<string, { prototype: object }>)[name] as { prototype: object };
+  const constructor = (globalThis as unknown as Record<string, { prototype: object }>)[name]!;
   return {
     own: { kind: NODE.view, strings: [isBuffer ? "Buffer" : name], numbers: [byteOffset, length], slots: [buffer] },
     prototype: isBuffer ? Buffer.prototype : constructor.prototype,

@@ -93,7 +93,7 @@ export class PlainSubgraphs {
     graph.node(placeholder).description = () => {
       const { roots, isTree } = subgraph;
       const values = roots.map((root) => root.value as object);
-      const bytes = values.length === 1 ? encodePlain(values[0] as object, isTree) : encodePlain(values, false);
+      const bytes = values.length === 1 ? encodePlain(values[0]!, isTree) : encodePlain(values, false);
       return { kind: NODE.plain, bytes };
     };
     this.#subgraphs.add(subgraph);

@@ -64,7 +64,7 @@ function unserializableClass(value: object): CaptureProblem | undefined {
     const constructor: unknown = Object.getOwnPropertyDescriptor(prototype, "constructor")?.value;
     const path = typeof constructor === "function" ? globalRoot(constructor) : globalPath(prototype, false);
     if (path === undefined) continue;
-    const name = path[0] as string;
+    const name = path[0]!;
     if (name.includes("Iterator")) return undefined;
     if (COPIED.has(name) || name.endsWith("Array")) return undefined;
     return instanceOf(name);

@@ -72,7 +72,7 @@ function matchesByDefinition(tokens: readonly string[], name: string): boolean {
   if (name === "") return false;
   const fits =
     token === "?" ||
-    (token === "[ab]" ? "ab".includes(name[0] as string) : token === "[!a]" ? name[0] !== "a" : token === name[0]);
+    (token === "[ab]" ? "ab".includes(name[0]!) : token === "[!a]" ? name[0] !== "a" : token === name[0]);
   return fits && matchesByDefinition(rest, name.slice(1));
 }
 

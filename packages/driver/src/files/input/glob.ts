@@ -133,7 +133,7 @@ function characterSet(inside: string, pattern: string): CharacterSet {
   for (let index = 0; index < points.length; index++) {
     const escaped = points[index] === 0x5c && index + 1 < points.length;
     if (escaped) index++;
-    members.push({ point: points[index] as number, plain: !escaped });
+    members.push({ point: points[index]!, plain: !escaped });
   }
   const ranges: (readonly [number, number])[] = [];
   for (let index = 0; index < members.length; index++) {
@@ -158,7 +158,7 @@ function matchTokens(tokens: readonly Token[], name: readonly number[]): boolean
     if (token === "*") {
       afterStar = ++at;
       runEnd = position;
-    } else if (token !== undefined && matchOne(token, name[position] as number)) {
+    } else if (token !== undefined && matchOne(token, name[position]!)) {
       at++;
       position++;
     } else if (afterStar >= 0) {

@@ -88,6 +88,6 @@ function withEmptyFilesCounted(groups: InputFile[][], hasRest: boolean): InputFi
   if (hasRest || groups.at(-1)?.every(isEmpty)) return groups;
   const at = groups.findIndex((group) => group.some(isEmpty));
   if (at < 0) return groups;
-  const group = groups[at] as InputFile[];
+  const group = groups[at]!;
   return [...groups.slice(0, at), group.slice(0, -1), group.slice(-1), ...groups.slice(at + 1)];
 }

@@ -132,7 +132,7 @@ describe("a save", () => {
       "/data/out/saved/part-00001",
       "/data/out/saved/part-00002",
     ]);
-    const manifest = decodeManifest(Buffer.from(found[`${TARGET}/_SUCCESS`] as string), "");
+    const manifest = decodeManifest(Buffer.from(found[`${TARGET}/_SUCCESS`]!), "");
     expect(manifest).toEqual({
       rows: 3,
       bytes: 17,

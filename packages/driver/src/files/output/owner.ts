@@ -30,7 +30,7 @@ export function newOwnerName(): OwnerName {
 export function parseOwnerName(name: string): Owner | undefined {
   const found = OWNER_NAME.exec(name);
   if (found === null) return undefined;
-  return { pid: Number(found[1]), start: found[2] as string, host: found[3] as string };
+  return { pid: Number(found[1]), start: found[2]!, host: found[3]! };
 }
 
 /** Returns false only if the process has certainly exited. A process on another host is assumed to be alive. */

@@ -33,7 +33,7 @@ async function save(store: CrashFileStore, mode: Mode, label: number): Promise<v
 /** Listing also validates the folder against its manifest. */
 async function contents(store: CrashFileStore): Promise<string[]> {
   const files = await findFiles([TARGET], { subdirectories: "partitions" }, store, store);
-  return files.map(({ path }) => store.dump()[path] as string).sort();
+  return files.map(({ path }) => store.dump()[path]!).sort();
 }
 
 async function savedOnce(): Promise<CrashFileStore> {

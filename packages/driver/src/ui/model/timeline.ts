@@ -55,7 +55,7 @@ export class Lanes {
     const slot = lanes.running.findIndex((task) => task?.taskId === taskId);
     if (slot < 0) return bar;
     bar.slot = slot;
-    bar.startMs = (lanes.running[slot] as Launch).timeMs;
+    bar.startMs = lanes.running[slot]!.timeMs;
     const [next] = lanes.queued.values();
     lanes.running[slot] = next && { ...next, timeMs };
     if (next !== undefined) lanes.queued.delete(next.taskId);

@@ -101,7 +101,7 @@ export class ColumnBuffers {
 
   /** Returns a list column's offsets and total item count. */
   listOf(location: ColumnLocation, count: number): { offsets: Int32Array; total: number } {
-    const child = location.children[0] as ColumnLocation;
+    const child = location.children[0]!;
     const total = this.source.nodeLength(child.node);
     this.#checkItems(child, total);
     return { offsets: this.offsets(location.buffer + 1, count, total), total };
@@ -128,11 +128,11 @@ function isUnbounded(type: ColumnType): boolean {
 
 /** Reads a Date's int64 timestamp. Returns NaN for an invalid Date. */
 export function timeAt(words: Int32Array, index: number): number {
-  const low = (words[index * 2] as number) >>> 0;
-  const high = words[index * 2 + 1] as number;
+  const low = words[index * 2]! >>> 0;
+  const high = words[index * 2 + 1]!;
   return high === INT64_MIN_HIGH && low === 0 ? Number.NaN : high * 4294967296 + low;
 }
 
 export function isSet(bits: Uint8Array, index: number): boolean {
-  return ((bits[index >> 3] as number) & (1 << (index & 7))) !== 0;
+  return (bits[index >> 3]! & (1 << (index & 7))) !== 0;
 }

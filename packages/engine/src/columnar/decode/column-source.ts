@@ -88,7 +88,7 @@ export class BlockSource implements ColumnSource {
   }
 
   #physicalIndexOf(buffer: number): number {
-    return this.#coded === undefined ? buffer : (this.#coded.physicalIndices[buffer] as number);
+    return this.#coded === undefined ? buffer : this.#coded.physicalIndices[buffer]!;
   }
 
   array<T>(constructor: ArrayOf<T>, buffer: number, count: number): T {
@@ -153,7 +153,7 @@ export class InMemorySource implements ColumnSource {
 
   #node(node: number, part: 0 | 1): number {
     const column = this.#lazyColumns.findLastIndex((maker) => maker.node <= node);
-    const value = this.#column(column).nodes[(node - (this.#lazyColumns[column] as LazyColumn).node) * 2 + part];
+    const value = this.#column(column).nodes[(node - this.#lazyColumns[column]!.node) * 2 + part];
     assert(value !== undefined, "the node belongs to a column of the batch");
     return value;
   }
@@ -161,7 +161,7 @@ export class InMemorySource implements ColumnSource {
   #buffer(buffer: number): ArrayBufferView {
     // A column without buffers has the same start index as the next column.
     const column = this.#lazyColumns.findLastIndex((maker) => maker.buffer <= buffer);
-    const view = this.#column(column).buffers[buffer - (this.#lazyColumns[column] as LazyColumn).buffer];
+    const view = this.#column(column).buffers[buffer - this.#lazyColumns[column]!.buffer];
     assert(view !== undefined, "the buffer belongs to a column of the batch");
     return view;
   }
@@ -170,7 +170,7 @@ export class InMemorySource implements ColumnSource {
     const cached = this.#built[index];
     if (cached !== undefined) return cached;
     const made = { nodes: [], buffers: [] };
-    (this.#lazyColumns[index] as LazyColumn).make(made);
+    this.#lazyColumns[index]!.make(made);
     this.#built[index] = made;
     return made;
   }

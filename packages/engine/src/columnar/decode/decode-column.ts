@@ -92,7 +92,7 @@ export class ColumnDecoder {
   }
 
   #flatList(location: ColumnLocation, count: number): FlatVectors | undefined {
-    const child = location.children[0] as ColumnLocation;
+    const child = location.children[0]!;
     if (!isNumbers(child.type) || this.parts.hasNulls(child)) return undefined;
     const { offsets, total } = this.parts.listOf(location, count);
     return { kind: "flat", data: this.decode(child, total) as Float64Array, offsets, width: 0, made: undefined };
@@ -163,7 +163,7 @@ export class ColumnDecoder {
   #dates(location: ColumnLocation, count: number): Date[] {
     const times = this.parts.timesOf(location, count);
     const values = new Array<Date>(count);
-    for (let i = 0; i < count; i++) values[i] = new Date(times[i] as number);
+    for (let i = 0; i < count; i++) values[i] = new Date(times[i]!);
     return values;
   }
 
@@ -177,7 +177,7 @@ export class ColumnDecoder {
       values[i] =
         bits !== undefined && !isSet(bits, i)
           ? undefined
-          : decoder.decode(offsets[i] as number, offsets[i + 1] as number);
+          : decoder.decode(offsets[i]!, offsets[i + 1]!);
     }
     return values;
   }
@@ -202,7 +202,7 @@ export class ColumnDecoder {
   }
 
   #lists(location: ColumnLocation, count: number): unknown[][] {
-    const child = location.children[0] as ColumnLocation;
+    const child = location.children[0]!;
     const { offsets, total } = this.parts.listOf(location, count);
     const decoded = this.decode(child, total);
     if (decoded instanceof Float64Array || decoded instanceof Int32Array) return splitNumbers(decoded, offsets, count);
@@ -210,8 +210,8 @@ export class ColumnDecoder {
     const present = this.#presence(child, total);
     const lists = new Array<unknown[]>(count);
     for (let i = 0; i < count; i++) {
-      const start = offsets[i] as number;
-      const end = offsets[i + 1] as number;
+      const start = offsets[i]!;
+      const end = offsets[i + 1]!;
       lists[i] = present === undefined ? items.slice(start, end) : withHoles(items, present, start, end);
     }
     return lists;
@@ -219,7 +219,7 @@ export class ColumnDecoder {
 
   #vectors(location: ColumnLocation, type: VectorType, count: number): unknown[] {
     const { data, offsets, width, made } = this.#flatVectors(location, type, count);
-    const offsetOf = offsets === undefined ? (i: number) => i * width : (i: number) => offsets[i] as number;
+    const offsetOf = offsets === undefined ? (i: number) => i * width : (i: number) => offsets[i]!;
     if (this.#zeroCopy) return Array.from({ length: count }, (_, i) => data.subarray(offsetOf(i), offsetOf(i + 1)));
     return splitVectors(made, data, count, offsetOf);
   }
@@ -242,8 +242,8 @@ export class ColumnDecoder {
     if (this.#zeroCopy && type.form !== "ArrayBuffer") {
       return Array.from({ length: count }, (_, i) => {
         const [start, length] = [
-          data.byteOffset + (offsets[i] as number),
-          (offsets[i + 1] as number) - (offsets[i] as number),
+          data.byteOffset + offsets[i]!,
+          offsets[i + 1]! - offsets[i]!,
         ];
         return type.form === "Buffer"
           ? Buffer.from(data.buffer, start, length)
@@ -252,7 +252,7 @@ export class ColumnDecoder {
     }
     const values = new Array<unknown>(count);
     for (let i = 0; i < count; i++) {
-      const copy = new Uint8Array((offsets[i + 1] as number) - (offsets[i] as number));
+      const copy = new Uint8Array(offsets[i + 1]! - offsets[i]!);
       copy.set(data.subarray(offsets[i], offsets[i + 1]));
       values[i] = type.form === "Uint8Array" ? copy : type.form === "Buffer" ? Buffer.from(copy.buffer) : copy.buffer;
     }
@@ -286,7 +286,7 @@ function splitVectors(
     const start = offsetOf(i);
     const length = offsetOf(i + 1) - start;
     const copy = new constructor(length);
-    if (length < SPLIT_LOOP_MAX) for (let j = 0; j < length; j++) copy[j] = data[start + j] as number;
+    if (length < SPLIT_LOOP_MAX) for (let j = 0; j < length; j++) copy[j] = data[start + j]!;
     else copy.set(data.subarray(start, start + length));
     values[i] = copy;
   }

@@ -15,7 +15,7 @@ const VALUES: Record<string, (i: number) => unknown> = {
 };
 
 it.each(Object.keys(VALUES))("values of pairs become rows by copying columns: %s", async (kind) => {
-  const valueOf = VALUES[kind] as (i: number) => unknown;
+  const valueOf = VALUES[kind]!;
   const sorted = new LocalContext(2)
     .range(0, ROWS, 1, 3)
     .map((i) => [(i * 7) % ROWS, valueOf(i)] as [number, unknown])

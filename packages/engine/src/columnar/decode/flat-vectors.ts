@@ -85,7 +85,7 @@ function layoutOf(flat: FlatVectors): string {
 function unrolledLength({ data, offsets, width }: FlatVectors & { kind: "flat" }): number {
   if (offsets === undefined) return width <= UNROLLED_MAX ? width : 0;
   const count = offsets.length - 1;
-  const length = count < 1 ? 0 : (offsets[1] as number) - (offsets[0] as number);
+  const length = count < 1 ? 0 : offsets[1]! - offsets[0]!;
   return length <= UNROLLED_MAX && length * count === data.length ? length : 0;
 }
 

@@ -11,10 +11,10 @@ export function splitNumbers(data: Numbers, offsets: Int32Array, count: number):
   const lists = new Array<number[]>(count);
   const scratch: number[] = [];
   for (let i = 0; i < count; i++) {
-    const start = offsets[i] as number;
-    const length = (offsets[i + 1] as number) - start;
-    while (scratch.length < length) scratch.push(data[start + scratch.length] as number);
-    for (let j = 0; j < length; j++) scratch[j] = data[start + j] as number;
+    const start = offsets[i]!;
+    const length = offsets[i + 1]! - start;
+    while (scratch.length < length) scratch.push(data[start + scratch.length]!);
+    for (let j = 0; j < length; j++) scratch[j] = data[start + j]!;
     lists[i] = scratch.slice(0, length);
   }
   return lists;
@@ -31,5 +31,5 @@ export function asArray(values: ArrayLike<unknown>): unknown[] {
 
 /** A separate function, to keep the loop monomorphic. */
 function fillDoubles(array: number[], values: Float64Array): void {
-  for (let i = 0; i < values.length; i++) array[i] = values[i] as number;
+  for (let i = 0; i < values.length; i++) array[i] = values[i]!;
 }

@@ -69,7 +69,7 @@ function valuesOf(decoder: ColumnDecoder, location: ColumnLocation, count: numbe
       const read = readerOf(partOf(decoder, child, total));
       return (index) => {
         const list: unknown[] = [];
-        for (let at = offsets[index] as number; at < (offsets[index + 1] as number); at++) list.push(read(at));
+        for (let at = offsets[index]!; at < offsets[index + 1]!; at++) list.push(read(at));
         return list;
       };
     }

@@ -116,8 +116,8 @@ it("strings added as raw file bytes are dictionary-encoded too", () => {
       for (const [row, one] of indices.entries()) {
         const strings = records.strings[0];
         if (one < 0) strings?.addValue("\ud800");
-        else strings?.add(view, ends[one - 1] ?? 0, ends[one] as number);
-        (records.values[1] as unknown[])[records.count] = row;
+        else strings?.add(view, ends[one - 1] ?? 0, ends[one]!);
+        records.values[1]![records.count] = row;
         records.added();
       }
       expectRows(

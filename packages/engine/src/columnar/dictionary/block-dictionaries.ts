@@ -32,7 +32,7 @@ export class BlockStringColumn {
   }
 
   countIn(columns: Columns): number {
-    return columns.nodes[this.node * 2] as number;
+    return columns.nodes[this.node * 2]!;
   }
 
   /** Returns the byte size of a new batch's strings without dictionary encoding. */

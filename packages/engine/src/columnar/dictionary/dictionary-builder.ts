@@ -73,7 +73,7 @@ export class StringDictionaryBuilder {
         return undefined;
       }
       indices[row] = this.#count;
-      this.#add(source, offsets[row] as number, offsets[row + 1] as number);
+      this.#add(source, offsets[row]!, offsets[row + 1]!);
     }
     this.#rows += indices.length;
     return indices;
@@ -88,7 +88,7 @@ export class StringDictionaryBuilder {
   #add(source: DataView, start: number, end: number): void {
     missed[NUMBER] = this.#count + 1;
     copyBucket(missed, 0, this.#buckets, missedAt);
-    const at = this.#offsets[this.#count] as number;
+    const at = this.#offsets[this.#count]!;
     const until = at + end - start;
     // Strings are accessed in whole words, so keep one word of padding.
     if (until + WORD_BYTES > this.#bytes.length) {
@@ -131,12 +131,12 @@ function bucketOf(first: number, last: number, second: number, third: number, le
 
 /** Like `bucketOf`, for the entry stored in a bucket. */
 function bucketOfEntry(buckets: Int32Array, at: number): number {
-  const [first, last] = [buckets[at] as number, buckets[at + 1] as number];
-  return bucketOf(first, last, buckets[at + 2] as number, buckets[at + 3] as number, buckets[at + LENGTH] as number);
+  const [first, last] = [buckets[at]!, buckets[at + 1]!];
+  return bucketOf(first, last, buckets[at + 2]!, buckets[at + 3]!, buckets[at + LENGTH]!);
 }
 
 function copyBucket(from: Int32Array, at: number, to: Int32Array, toOffset: number): void {
-  for (let word = 0; word < BUCKET_WORDS; word++) to[toOffset + word] = from[at + word] as number;
+  for (let word = 0; word < BUCKET_WORDS; word++) to[toOffset + word] = from[at + word]!;
 }
 
 /**
@@ -153,9 +153,9 @@ function findIndices(
   starts: Int32Array,
 ): number {
   const mask = buckets.length - 1;
-  let start = offsets[from] as number;
+  let start = offsets[from]!;
   for (let row = from; row < indices.length; row++) {
-    const end = offsets[row + 1] as number;
+    const end = offsets[row + 1]!;
     const length = end - start;
     let first = source.getInt32(start, true);
     let last = 0;
@@ -169,18 +169,18 @@ function findIndices(
       if (length > INLINE_BYTES) third = hashOfMiddle(source, start, end);
     }
     let at = bucketOf(first, last, second, third, length) & mask;
-    let entry = buckets[at + NUMBER] as number;
+    let entry = buckets[at + NUMBER]!;
     while (
       entry !== 0 &&
-      ((buckets[at] as number) !== first ||
-        (buckets[at + 1] as number) !== last ||
-        (buckets[at + 2] as number) !== second ||
-        (buckets[at + 3] as number) !== third ||
-        (buckets[at + LENGTH] as number) !== length ||
-        (length > INLINE_BYTES && !isSame(source, start, length, own, starts[entry - 1] as number)))
+      (buckets[at]! !== first ||
+        buckets[at + 1]! !== last ||
+        buckets[at + 2]! !== second ||
+        buckets[at + 3]! !== third ||
+        buckets[at + LENGTH]! !== length ||
+        (length > INLINE_BYTES && !isSame(source, start, length, own, starts[entry - 1]!)))
     ) {
       at = (at + BUCKET_WORDS) & mask;
-      entry = buckets[at + NUMBER] as number;
+      entry = buckets[at + NUMBER]!;
     }
     if (entry === 0) {
       missed[0] = first;

@@ -42,9 +42,9 @@ export class DictionaryLayout {
     const buffers: BatchBuffer[] = [];
     let next = 0;
     for (const [id, column] of this.#columns.entries()) {
-      const indexBytes = this.indexBytes[id] as number;
+      const indexBytes = this.indexBytes[id]!;
       if (indexBytes === 0) continue;
-      const at = this.#buffers[id] as number;
+      const at = this.#buffers[id]!;
       const count = batch.variant === column.variant ? column.countIn(batch.columns) : 0;
       const [own, bytes] = columns.buffers.slice(at + 1) as [Uint16Array, Uint8Array];
       const dictionary = column.coded.get(batch.columns);
@@ -54,7 +54,7 @@ export class DictionaryLayout {
       } else if (this.#read[id] === undefined || (dictionary !== undefined && dictionary !== this.#read[id])) {
         // Other Arrow implementations expect every dictionary before the first batch, even if that batch does not use
         // it.
-        const needed = dictionary ?? ([...column.coded.values()][0] as StringDictionaryBuilder);
+        const needed = dictionary ?? [...column.coded.values()][0]!;
         messages.push(dictionaryOf(id, needed.offsets, needed.bytes));
         this.#read[id] = needed;
       }

@@ -26,14 +26,14 @@ export class DictionaryStrings implements StringColumn {
     this.#strings ??= decodeStrings(this.bytes, this.offsets, this.count);
     const strings = this.#strings;
     const values = new Array<string>(codes.length);
-    for (let i = 0; i < codes.length; i++) values[i] = strings[codes[i] as number] as string;
+    for (let i = 0; i < codes.length; i++) values[i] = strings[codes[i]!]!;
     return values;
   }
 
   /** Returns the string of one row. */
   at(codes: DictionaryIndices, row: number): string {
     this.#strings ??= decodeStrings(this.bytes, this.offsets, this.count);
-    return this.#strings[codes[row] as number] as string;
+    return this.#strings[codes[row]!]!;
   }
 
   /** Returns the group id of each dictionary entry in a key table, with -1 for those not looked up yet. */
@@ -47,8 +47,8 @@ export class DictionaryStrings implements StringColumn {
 export function byteLengthOf(offsets: Int32Array, codes: DictionaryIndices): number {
   let total = 0;
   for (let i = 0; i < codes.length; i++) {
-    const code = codes[i] as number;
-    total += (offsets[code + 1] as number) - (offsets[code] as number);
+    const code = codes[i]!;
+    total += offsets[code + 1]! - offsets[code]!;
   }
   return total;
 }
@@ -62,9 +62,9 @@ export function expandDictionary(
   const bytes = new Uint8Array(byteLengthOf(entryOffsets, codes));
   let to = 0;
   for (let i = 0; i < codes.length; i++) {
-    const code = codes[i] as number;
-    for (let at = entryOffsets[code] as number; at < (entryOffsets[code + 1] as number); at++)
-      bytes[to++] = from[at] as number;
+    const code = codes[i]!;
+    for (let at = entryOffsets[code]!; at < entryOffsets[code + 1]!; at++)
+      bytes[to++] = from[at]!;
     offsets[i + 1] = to;
   }
   return { bytes, offsets };

@@ -26,7 +26,7 @@ export function areBelow(codes: DictionaryIndices, count: number): boolean {
     if (count > 0 && !areWordsBelow(wordsOf(codes), count, width === 1 ? BYTES : PAIRS, width * 8)) return false;
     from = count > 0 ? codes.length - (codes.length % (4 / width)) : 0;
   }
-  for (let i = from; i < codes.length; i++) if ((codes[i] as number) >= count) return false;
+  for (let i = from; i < codes.length; i++) if (codes[i]! >= count) return false;
   return true;
 }
 
@@ -41,13 +41,13 @@ function areWordsBelow(words: Int32Array, count: number, { ones, low }: Lanes, b
   if (count <= half) {
     const more = Math.imul(half - count, ones);
     for (let i = 0; i < words.length; i++) {
-      const word = words[i] as number;
+      const word = words[i]!;
       found |= ((word & low) + more) | word;
     }
   } else {
     const more = Math.imul(2 * half - count, ones);
     for (let i = 0; i < words.length; i++) {
-      const word = words[i] as number;
+      const word = words[i]!;
       found |= ((word & low) + more) & word;
     }
   }

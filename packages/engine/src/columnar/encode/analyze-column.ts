@@ -165,7 +165,7 @@ class Analyzer {
     if (someHaveHiddenProperties(values, count)) return undefined;
     const children = this.#elements(gathered.columns, objects);
     const fields = gathered.names.map(
-      (name, index): StructField => ({ name, type: (children[index] as ColumnPlan).type }),
+      (name, index): StructField => ({ name, type: children[index]!.type }),
     );
     const form = isPlain ? "object" : "instance";
     return plan({ kind: "struct", form, classId, fields, nulls }, values, count, { nullCount, children });

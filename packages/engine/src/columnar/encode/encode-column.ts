@@ -37,11 +37,11 @@ function encode(plan: ColumnPlan, type: ColumnType, out: EncodedColumns, classes
   switch (type.kind) {
     case "struct":
       for (const [index, child] of plan.children.entries())
-        encode(child, (type.fields[index] as StructField).type, out, classes);
+        encode(child, type.fields[index]!.type, out, classes);
       return;
     case "list":
       out.buffers.push(plan.offsets as Int32Array);
-      return encode(plan.children[0] as ColumnPlan, type.item, out, classes);
+      return encode(plan.children[0]!, type.item, out, classes);
     case "vector":
       return encodeVector(plan, type, out);
     case "utf8":
@@ -66,7 +66,7 @@ function validity(plan: ColumnPlan): Uint8Array {
   for (let i = 0; i < plan.count; i++) {
     const value = plan.values[i];
     if (value !== null && value !== undefined && value !== MISSING)
-      bits[i >> 3] = (bits[i >> 3] as number) | (1 << (i & 7));
+      bits[i >> 3] = bits[i >> 3]! | (1 << (i & 7));
   }
   return bits;
 }
@@ -108,7 +108,7 @@ function encodeAny(plan: ColumnPlan, out: EncodedColumns, classes: ClassRegistry
 function presence(plan: ColumnPlan): Uint8Array {
   const bits = new Uint8Array(Math.ceil(plan.count / 8));
   for (let i = 0; i < plan.count; i++) {
-    if (plan.values[i] !== MISSING) bits[i >> 3] = (bits[i >> 3] as number) | (1 << (i & 7));
+    if (plan.values[i] !== MISSING) bits[i >> 3] = bits[i >> 3]! | (1 << (i & 7));
   }
   return bits;
 }

@@ -31,7 +31,7 @@ export class EncodedBlock {
     batches: readonly WrittenBatch[],
     dictionaries: BlockDictionaries | undefined,
   ) {
-    const isFlat = types.length === 1 && isFlatType(types[0] as ColumnType);
+    const isFlat = types.length === 1 && isFlatType(types[0]!);
     const coded = dictionaries?.layout(types, isFlat, batches);
     this.#schema = schemaBytes(types, isFlat, coded?.indexBytes);
     this.#batches = batches.map((batch) => {

@@ -101,10 +101,10 @@ function visit(plan: ColumnPlan, index: number, seen: Set<object>): boolean {
   if (seen.has(value)) return true;
   seen.add(value);
   if (plan.type.kind === "list") {
-    const item = plan.children[0] as ColumnPlan;
+    const item = plan.children[0]!;
     if (!holdsObjects(item)) return false;
     const offsets = plan.offsets as Int32Array;
-    for (let j = offsets[index] as number; j < (offsets[index + 1] as number); j++) {
+    for (let j = offsets[index]!; j < offsets[index + 1]!; j++) {
       if (visit(item, j, seen)) return true;
     }
     return false;

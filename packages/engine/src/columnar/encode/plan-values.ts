@@ -24,10 +24,10 @@ function doublesOf(values: readonly unknown[], count: number): Float64Array | un
 /** The first `count` numbers; undefined unless all of them are int32. */
 export function intsOf(doubles: Float64Array, count: number): Int32Array | undefined {
   // The first or last value is enough to reject most columns of doubles.
-  if (count > 0 && !(isInt(doubles[0] as number) && isInt(doubles[count - 1] as number))) return undefined;
+  if (count > 0 && !(isInt(doubles[0]!) && isInt(doubles[count - 1]!))) return undefined;
   const ints = new Int32Array(count);
   for (let i = 0; i < count; i++) {
-    const value = doubles[i] as number;
+    const value = doubles[i]!;
     if (!isInt(value)) return undefined;
     ints[i] = value;
   }
@@ -80,7 +80,7 @@ export function planStrings(values: readonly unknown[], count: number, nulls: Nu
 export function planBooleans(values: readonly unknown[], count: number, nulls: NullKind): ColumnPlan {
   const bits = new Uint8Array(Math.ceil(count / 8));
   for (let i = 0; i < count; i++) {
-    if (values[i] === true) bits[i >> 3] = (bits[i >> 3] as number) | (1 << (i & 7));
+    if (values[i] === true) bits[i >> 3] = bits[i >> 3]! | (1 << (i & 7));
   }
   return plan({ kind: "bool", nulls }, values, count, {
     data: bits,

@@ -51,7 +51,7 @@ it("rows written field by field decode like materialized rows, in order among ot
           return [first, second];
         }
         const { place, rowOf } = SHAPES[kind as keyof typeof SHAPES];
-        const record = records[kind] as RecordColumns;
+        const record = records[kind]!;
         for (const [at, values] of record.values.entries())
           if (at !== place) values[record.count] = at === 3 ? 1 : first;
         const bytes = new DataView(new TextEncoder().encode(`,${second}    `).buffer);

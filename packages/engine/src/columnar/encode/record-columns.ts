@@ -71,14 +71,14 @@ export class RecordColumns {
   }
 
   #valuesAt(leafIndex: number): readonly unknown[] {
-    const values = this.strings[leafIndex]?.values() ?? (this.values[leafIndex] as unknown[]);
+    const values = this.strings[leafIndex]?.values() ?? this.values[leafIndex]!;
     return values.length === this.count ? values : values.slice(0, this.count);
   }
 
   /** Preallocates the arrays, because V8 is slow at a store site that occasionally grows its array. */
   #reserve(): void {
     for (const [leafIndex, strings] of this.strings.entries()) {
-      const values = this.values[leafIndex] as unknown[];
+      const values = this.values[leafIndex]!;
       if (strings !== undefined) strings.reserve(this.#room);
       else if (values.length < this.#room) this.values[leafIndex] = grow(values, this.count, this.#room);
     }

@@ -90,7 +90,7 @@ export function writeBatchHeader(target: DataView, at: number, layout: BatchLayo
 }
 
 function writeTemplate(target: DataView, at: number, template: Uint16Array): void {
-  for (let i = 0; i < template.length; i++) target.setUint16(at + i * 2, template[i] as number, true);
+  for (let i = 0; i < template.length; i++) target.setUint16(at + i * 2, template[i]!, true);
 }
 
 function setLong(target: DataView, at: number, value: number): void {

@@ -21,7 +21,7 @@ function parseDecimal(bytes: Uint8Array, start: number, end: number): number {
   let value = 0;
   let at = first;
   for (; at < end; at++) {
-    const digit = (bytes[at] as number) - ZERO;
+    const digit = bytes[at]! - ZERO;
     if (digit < 0 || digit > 9) break;
     value = value * 10 + digit;
   }
@@ -30,11 +30,11 @@ function parseDecimal(bytes: Uint8Array, start: number, end: number): number {
     if (bytes[at] !== POINT || at + 1 === end) return Number.NaN;
     const fraction = at + 1;
     for (at = fraction; at < end; at++) {
-      const digit = (bytes[at] as number) - ZERO;
+      const digit = bytes[at]! - ZERO;
       if (digit < 0 || digit > 9) return Number.NaN;
       value = value * 10 + digit;
     }
-    value /= POWERS[end - fraction] as number;
+    value /= POWERS[end - fraction]!;
   } else if (end - first > DIGITS_MAX) return Number.NaN;
   return isNegative ? -value : value;
 }

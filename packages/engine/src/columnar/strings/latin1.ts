@@ -31,13 +31,13 @@ export function decodeLatin1(
     return undefined;
   }
   const count = cuts.length;
-  const length = (ends[count - 1] as number) - start;
+  const length = ends[count - 1]! - start;
   if (length > BYTES_MAX) return undefined;
   reserve(length);
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   let [from, to] = [start, 0];
   for (let i = 0; i < count; i++) {
-    const end = ends[i] as number;
+    const end = ends[i]!;
     to = narrow(bytes, view, from, end, to);
     if (to < 0) {
       callsToSkip = SKIPPED_CALLS;
@@ -66,12 +66,12 @@ function narrow(bytes: Uint8Array, view: DataView, from: number, end: number, to
         continue;
       }
     }
-    const byte = bytes[at++] as number;
+    const byte = bytes[at++]!;
     if (byte < 0x80) {
       characters[next++] = byte;
       continue;
     }
-    const second = at < end ? (bytes[at++] as number) : 0;
+    const second = at < end ? bytes[at++]! : 0;
     if ((byte !== 0xc2 && byte !== 0xc3) || (second & 0xc0) !== 0x80) return -1;
     characters[next++] = ((byte & 3) << 6) | (second & 0x3f);
   }

@@ -36,34 +36,34 @@ export class LineFields {
 
   /** The whole line. */
   line(index: number): string {
-    return this.#stringOf(this.#startOf(index), this.ends[(this.firsts[index + 1] as number) - 1] as number);
+    return this.#stringOf(this.#startOf(index), this.ends[this.firsts[index + 1]! - 1]!);
   }
 
   /** `line.split(separator)[field]` */
   at(index: number, field: number): string | undefined {
-    const end = (this.firsts[index] as number) + field;
-    if (end >= (this.firsts[index + 1] as number)) return undefined;
-    return this.#stringOf((this.ends[end - 1] as number) + 1, this.ends[end] as number);
+    const end = this.firsts[index]! + field;
+    if (end >= this.firsts[index + 1]!) return undefined;
+    return this.#stringOf(this.ends[end - 1]! + 1, this.ends[end]!);
   }
 
   /** Appends a field to a string column. */
   copy(index: number, field: number, into: StringColumnBuilder): void {
-    const end = (this.firsts[index] as number) + field;
-    if (end < (this.firsts[index + 1] as number) && (this.isAscii || this.#isValidUtf8()))
-      into.add(this.view, (this.ends[end - 1] as number) + 1, this.ends[end] as number);
+    const end = this.firsts[index]! + field;
+    if (end < this.firsts[index + 1]! && (this.isAscii || this.#isValidUtf8()))
+      into.add(this.view, this.ends[end - 1]! + 1, this.ends[end]!);
     else into.addValue(this.at(index, field));
   }
 
   /** How many fields the line has. */
   lengthAt(index: number): number {
-    return (this.firsts[index + 1] as number) - (this.firsts[index] as number);
+    return this.firsts[index + 1]! - this.firsts[index]!;
   }
 
   /** Applies `Number`, `parseFloat` or `parseInt` to a field, without creating a string if it is a plain decimal. */
   number(index: number, field: number, toNumber: ToNumber = builtinNumber, radix?: number): number {
-    const end = (this.firsts[index] as number) + field;
-    if (end < (this.firsts[index + 1] as number)) {
-      const value = parseNumber(this.bytes, (this.ends[end - 1] as number) + 1, this.ends[end] as number, toNumber);
+    const end = this.firsts[index]! + field;
+    if (end < this.firsts[index + 1]!) {
+      const value = parseNumber(this.bytes, this.ends[end - 1]! + 1, this.ends[end]!, toNumber);
       if (value === value) return value;
     }
     return toNumber(this.at(index, field), radix);
@@ -71,10 +71,10 @@ export class LineFields {
 
   /** Whether a field is `value`. */
   equals(index: number, field: number, value: string): boolean {
-    const end = (this.firsts[index] as number) + field;
-    if (end >= (this.firsts[index + 1] as number)) return false;
-    const start = (this.ends[end - 1] as number) + 1;
-    return bytesEqualString(this.bytes, start, this.ends[end] as number, value) ?? this.at(index, field) === value;
+    const end = this.firsts[index]! + field;
+    if (end >= this.firsts[index + 1]!) return false;
+    const start = this.ends[end - 1]! + 1;
+    return bytesEqualString(this.bytes, start, this.ends[end]!, value) ?? this.at(index, field) === value;
   }
 
   /** Whether the bytes are valid UTF-8. */
@@ -84,7 +84,7 @@ export class LineFields {
   }
 
   #startOf(index: number): number {
-    return (this.ends[(this.firsts[index] as number) - 1] as number) + 1;
+    return this.ends[this.firsts[index]! - 1]! + 1;
   }
 
   #stringOf(start: number, end: number): string {
@@ -96,7 +96,7 @@ export class LineFields {
   }
 
   #isAsciiIn(start: number, end: number): boolean {
-    for (let at = start; at < end; at++) if ((this.bytes[at] as number) > 127) return false;
+    for (let at = start; at < end; at++) if (this.bytes[at]! > 127) return false;
     return true;
   }
 }

@@ -29,7 +29,7 @@ it("distinguishes a small set of strings at any byte alignment", () => {
       const { bytes, offsets, count } = columnOf(strings, before);
       const { codes, firstRows: firsts } = findRepeatedStrings(bytes, offsets, count) ?? { codes: [], firstRows: [] };
       expect(firsts).toHaveLength(new Set(strings).size);
-      expect(Array.from(codes, (code) => strings[firsts[code] as number])).toEqual(strings);
+      expect(Array.from(codes, (code) => strings[firsts[code]!])).toEqual(strings);
       expect(decodeStrings(bytes, offsets, count)).toEqual(strings);
     }),
     { seed: 3 },

@@ -33,7 +33,7 @@ export function findRepeatedStrings(
   count: number,
 ): RepeatedStrings | undefined {
   if (count < ROWS_MIN) return undefined;
-  const words = wordsOf(bytes, offsets[count] as number);
+  const words = wordsOf(bytes, offsets[count]!);
   const indices = new Uint16Array(count);
   const firstRows: number[] = [];
   buckets.fill(-1);
@@ -55,9 +55,9 @@ function number(
   indices: Uint16Array,
   firstRows: number[],
 ): boolean {
-  let start = offsets[from] as number;
+  let start = offsets[from]!;
   for (let i = from; i < to; i++) {
-    const end = offsets[i + 1] as number;
+    const end = offsets[i + 1]!;
     const length = end - start;
     let first = view.getInt32(base + start, true);
     let last = 0;
@@ -68,7 +68,7 @@ function number(
     let at = (hash ^ (hash >>> 13)) & (BUCKETS - 1);
     for (;;) {
       const bucket = at * BUCKET_WORDS;
-      const storedLength = buckets[bucket + 2] as number;
+      const storedLength = buckets[bucket + 2]!;
       if (storedLength === -1) {
         if (firstRows.length === STRINGS_MAX || firstRows.length > NEW_FIRST + i / NEW_SHARE) return false;
         buckets[bucket] = first;
@@ -80,12 +80,12 @@ function number(
         break;
       }
       if (storedLength === length && buckets[bucket] === first && buckets[bucket + 1] === last) {
-        if (length <= 2 * WORD_BYTES || isSame(view, base + start, base + (buckets[bucket + 3] as number), length))
+        if (length <= 2 * WORD_BYTES || isSame(view, base + start, base + buckets[bucket + 3]!, length))
           break;
       }
       at = (at + 1) & (BUCKETS - 1);
     }
-    indices[i] = numbers[at] as number;
+    indices[i] = numbers[at]!;
     start = end;
   }
   return true;

@@ -50,7 +50,7 @@ export class StringViews {
   }
 
   at(index: number): string {
-    const [start, end] = [this.starts[index] as number, this.ends[index] as number];
+    const [start, end] = [this.starts[index]!, this.ends[index]!];
     return this.isAscii
       ? nodeBuffer.latin1Slice.call(this.bytes as never, start, end)
       : nodeBuffer.utf8Slice.call(this.bytes as never, start, end);
@@ -62,11 +62,11 @@ export class StringViews {
 
   /** The string's `length`. */
   lengthAt(index: number): number {
-    const [start, end] = [this.starts[index] as number, this.ends[index] as number];
+    const [start, end] = [this.starts[index]!, this.ends[index]!];
     if (this.isAscii) return end - start;
     let units = 0;
     for (let at = start; at < end; at++) {
-      const byte = this.bytes[at] as number;
+      const byte = this.bytes[at]!;
       // Continuation bytes do not count, and a four-byte character is two code units.
       if ((byte & 0xc0) !== 0x80) units += byte < 0xf0 ? 1 : 2;
     }
@@ -75,7 +75,7 @@ export class StringViews {
 
   /** Whether the string equals `value`. */
   equals(index: number, value: string): boolean {
-    const [start, end] = [this.starts[index] as number, this.ends[index] as number];
+    const [start, end] = [this.starts[index]!, this.ends[index]!];
     return bytesEqualString(this.bytes, start, end, value) ?? this.at(index) === value;
   }
 }

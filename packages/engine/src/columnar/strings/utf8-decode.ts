@@ -21,7 +21,7 @@ export function checkOffsets(offsets: Int32Array, count: number, byteLength: num
   // overflow.
   let [last, signs] = [0, 0];
   for (let i = 0; i <= count; i++) {
-    const offset = offsets[i] as number;
+    const offset = offsets[i]!;
     signs |= offset | (offset - last);
     last = offset;
   }
@@ -34,14 +34,14 @@ export function decodeStrings(bytes: Uint8Array, offsets: Int32Array, count: num
   const repeated = findRepeatedStrings(bytes, offsets, count);
   if (repeated !== undefined) return decodeRepeated(bytes, offsets, repeated);
   const strings = new Array<string>(count);
-  const start = offsets[0] as number;
-  const end = offsets[count] as number;
+  const start = offsets[0]!;
+  const end = offsets[count]!;
   if (end - start > WHOLE_BYTES_MAX) return decodeEach(bytes, offsets, count, strings);
   if (!isAscii(bytes, start, end)) return decodeWide(bytes, offsets, count, strings);
   const whole = nodeBuffer.latin1Slice.call(bytes as never, start, end);
   let from = 0;
   for (let i = 0; i < count; i++) {
-    const to = (offsets[i + 1] as number) - start;
+    const to = offsets[i + 1]! - start;
     strings[i] = whole.substring(from, to);
     from = to;
   }
@@ -51,7 +51,7 @@ export function decodeStrings(bytes: Uint8Array, offsets: Int32Array, count: num
 /** Like `decodeStrings`, but decodes individual strings on demand. */
 export function stringReader(bytes: Uint8Array, offsets: Int32Array, count: number): (index: number) => string {
   let [reads, whole]: [number, string | undefined] = [0, undefined];
-  const [start, end] = [offsets[0] as number, offsets[count] as number];
+  const [start, end] = [offsets[0]!, offsets[count]!];
   return (index) => {
     if (
       reads <= SINGLE_READS &&
@@ -60,7 +60,7 @@ export function stringReader(bytes: Uint8Array, offsets: Int32Array, count: numb
       isAscii(bytes, start, end)
     )
       whole = nodeBuffer.latin1Slice.call(bytes as never, start, end);
-    const [from, to] = [offsets[index] as number, offsets[index + 1] as number];
+    const [from, to] = [offsets[index]!, offsets[index + 1]!];
     return whole === undefined
       ? nodeBuffer.utf8Slice.call(bytes as never, from, to)
       : whole.substring(from - start, to - start);
@@ -69,7 +69,7 @@ export function stringReader(bytes: Uint8Array, offsets: Int32Array, count: numb
 
 function decodeEach(bytes: Uint8Array, offsets: Int32Array, count: number, strings: string[]): string[] {
   for (let i = 0; i < count; i++)
-    strings[i] = nodeBuffer.utf8Slice.call(bytes as never, offsets[i] as number, offsets[i + 1] as number);
+    strings[i] = nodeBuffer.utf8Slice.call(bytes as never, offsets[i]!, offsets[i + 1]!);
   return strings;
 }
 
@@ -80,14 +80,14 @@ function decodeRepeated(
 ): string[] {
   const distinct = stringsOfRows(bytes, offsets, firsts);
   const strings = new Array<string>(codes.length);
-  for (let i = 0; i < codes.length; i++) strings[i] = distinct[codes[i] as number] as string;
+  for (let i = 0; i < codes.length; i++) strings[i] = distinct[codes[i]!]!;
   return strings;
 }
 
 /** Decodes the strings of the given rows. */
 function stringsOfRows(bytes: Uint8Array, offsets: Int32Array, rows: readonly number[]): string[] {
   return rows.map((row) =>
-    nodeBuffer.utf8Slice.call(bytes as never, offsets[row] as number, offsets[row + 1] as number),
+    nodeBuffer.utf8Slice.call(bytes as never, offsets[row]!, offsets[row + 1]!),
   );
 }
 
@@ -96,21 +96,21 @@ function stringsOfRows(bytes: Uint8Array, offsets: Int32Array, rows: readonly nu
  * two code units.
  */
 function decodeWide(bytes: Uint8Array, offsets: Int32Array, count: number, strings: string[]): string[] {
-  const start = offsets[0] as number;
+  const start = offsets[0]!;
   const cuts = new Int32Array(count);
   const narrow = decodeLatin1(bytes, start, offsets.subarray(1), cuts);
   if (narrow !== undefined) {
-    for (let i = 0; i < count; i++) strings[i] = narrow.substring(i === 0 ? 0 : (cuts[i - 1] as number), cuts[i]);
+    for (let i = 0; i < count; i++) strings[i] = narrow.substring(i === 0 ? 0 : cuts[i - 1]!, cuts[i]);
     return strings;
   }
-  const whole = nodeBuffer.utf8Slice.call(bytes as never, start, offsets[count] as number);
+  const whole = nodeBuffer.utf8Slice.call(bytes as never, start, offsets[count]!);
   let at = start;
   let from = 0;
   for (let i = 0; i < count; i++) {
-    const end = offsets[i + 1] as number;
+    const end = offsets[i + 1]!;
     let to = from;
     for (; at < end; at++) {
-      const byte = bytes[at] as number;
+      const byte = bytes[at]!;
       if ((byte & 0xc0) !== 0x80) to += byte >= 0xf0 ? 2 : 1;
     }
     strings[i] = whole.substring(from, to);
@@ -127,11 +127,11 @@ function isAscii(bytes: Uint8Array, start: number, end: number): boolean {
   let high = 0;
   if (lastWord > firstWord) {
     const words = new Int32Array(buffer, firstWord * 4, lastWord - firstWord);
-    for (let i = 0; i < words.length; i++) high |= words[i] as number;
-    for (let i = start; i < firstWord * 4 - byteOffset; i++) high |= bytes[i] as number;
-    for (let i = lastWord * 4 - byteOffset; i < end; i++) high |= bytes[i] as number;
+    for (let i = 0; i < words.length; i++) high |= words[i]!;
+    for (let i = start; i < firstWord * 4 - byteOffset; i++) high |= bytes[i]!;
+    for (let i = lastWord * 4 - byteOffset; i < end; i++) high |= bytes[i]!;
   } else {
-    for (let i = start; i < end; i++) high |= bytes[i] as number;
+    for (let i = start; i < end; i++) high |= bytes[i]!;
   }
   return (high & 0x80808080) === 0;
 }

@@ -68,7 +68,7 @@ class StringsEncoder {
     let units = CHUNK_UNITS_MIN;
     let from = 0;
     while (from < count) {
-      const start = offsets[from] as number;
+      const start = offsets[from]!;
       let text = "";
       let until = from;
       for (; until < count && text.length < units; until++) {
@@ -85,7 +85,7 @@ class StringsEncoder {
       }
       this.#unitsLeft -= text.length;
       // Multi-byte characters have used up space reserved for the remaining strings.
-      this.#reserve(offsets[until] as number, 0);
+      this.#reserve(offsets[until]!, 0);
       units = Math.min(units * 4, CHUNK_UNITS_MAX);
       from = until;
     }
@@ -108,7 +108,7 @@ class StringsEncoder {
   #findEnds(values: readonly unknown[], from: number, until: number, offsets: Int32Array): boolean {
     const buffer = this.#buffer;
     const view = new DataView(buffer.buffer, buffer.byteOffset, buffer.byteLength);
-    let at = offsets[from] as number;
+    let at = offsets[from]!;
     for (let i = from; i < until; i++) {
       const value = values[i];
       let left = typeof value === "string" ? value.length : 0;
@@ -118,7 +118,7 @@ class StringsEncoder {
           left -= 4;
           continue;
         }
-        const byte = buffer[at] as number;
+        const byte = buffer[at]!;
         at += byte < 0x80 ? 1 : byte < 0xe0 ? 2 : byte < 0xf0 ? 3 : 4;
         left -= byte < 0xf0 ? 1 : 2;
       }
@@ -129,7 +129,7 @@ class StringsEncoder {
   }
 
   #oneByOne(values: readonly unknown[], from: number, offsets: Int32Array): boolean {
-    let at = offsets[from] as number;
+    let at = offsets[from]!;
     for (let i = from; i < offsets.length - 1; i++) {
       const value = values[i];
       if (typeof value === "string") {

@@ -38,8 +38,8 @@ export function encodeWtf8(text: string, bytes: Uint8Array, start: number): numb
 export function decodeWtf8(bytes: Uint8Array, start: number, end: number): string {
   let text = "";
   for (let at = start; at < end; ) {
-    const first = bytes[at] as number;
-    const next = (index: number): number => (bytes[at + index] as number) & 63;
+    const first = bytes[at]!;
+    const next = (index: number): number => bytes[at + index]! & 63;
     if (first < 0x80) {
       text += String.fromCharCode(first);
       at++;

@@ -31,7 +31,7 @@ export function isEmpty({ location }: ColumnPiece): boolean {
 
 export function childrenOf(pieces: readonly ColumnPiece[], index: number): ColumnPiece[] {
   return pieces.map((piece) =>
-    isEmpty(piece) ? piece : { ...piece, location: piece.location.children[index] as ColumnLocation },
+    isEmpty(piece) ? piece : { ...piece, location: piece.location.children[index]! },
   );
 }
 

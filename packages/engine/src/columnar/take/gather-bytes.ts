@@ -48,7 +48,7 @@ export function joinBytes(pieces: readonly ColumnPiece[]): JoinedBytes {
   let byteLength = 0;
   eachPiece(pieces, ({ parts, location, count }, start) => {
     const { bytes, offsets } = parts.bytesOf(location, count);
-    byteLength += (offsets[count] as number) - (offsets[0] as number);
+    byteLength += offsets[count]! - offsets[0]!;
     columns.push({ bytes, offsets, count, start });
   });
   const rowCount = rowsOf(pieces);
@@ -58,10 +58,10 @@ export function joinBytes(pieces: readonly ColumnPiece[]): JoinedBytes {
   for (const { bytes, offsets, count, start } of columns) {
     // The rows of any all-null pieces in between have no bytes.
     ends.fill(at, filled, start + 1);
-    const first = offsets[0] as number;
+    const first = offsets[0]!;
     all.set(bytes.subarray(first, offsets[count]), at);
-    for (let i = 1; i <= count; i++) ends[start + i] = (offsets[i] as number) - first + at;
-    at = ends[start + count] as number;
+    for (let i = 1; i <= count; i++) ends[start + i] = offsets[i]! - first + at;
+    at = ends[start + count]!;
     filled = start + count;
   }
   ends.fill(at, filled, rowCount + 1);
@@ -75,16 +75,16 @@ export function bytesGather({ bytes, offsets: all }: JoinedBytes): ColumnGather 
     const offsets = new Int32Array(count + 1);
     let total = 0;
     for (let i = 0; i < count; i++) {
-      const row = rows[i] as number;
-      total += (all[row + 1] as number) - (all[row] as number);
+      const row = rows[i]!;
+      total += all[row + 1]! - all[row]!;
       offsets[i + 1] = total;
     }
     const target = new DataView(new ArrayBuffer(total + WORD_BYTES));
     for (let i = 0; i < count; i++) {
       // The next row overwrites any excess bytes of the last word.
-      let from = all[rows[i] as number] as number;
-      const end = offsets[i + 1] as number;
-      for (let at = offsets[i] as number; at < end; at += WORD_BYTES, from += WORD_BYTES)
+      let from = all[rows[i]!]!;
+      const end = offsets[i + 1]!;
+      for (let at = offsets[i]!; at < end; at += WORD_BYTES, from += WORD_BYTES)
         target.setInt32(at, source.getInt32(from, true), true);
     }
     out.buffers.push(offsets, new Uint8Array(target.buffer, 0, total));
@@ -101,12 +101,12 @@ export function bytesInOrder(pieces: readonly ColumnPiece[], { order, spare = []
   eachPiece(pieces, ({ parts, location, count }, start) => {
     const { bytes, offsets } = parts.bytesOf(location, count);
     columns.push({ bytes, offsets: offsets.subarray(0, count + 1), start });
-    for (let i = 0; i < count; i++) positions[start + i] = (offsets[i + 1] as number) - (offsets[i] as number);
+    for (let i = 0; i < count; i++) positions[start + i] = offsets[i + 1]! - offsets[i]!;
   });
   const ends = new Uint32Array(order.length + 1);
   for (let i = 0, total = 0; i < order.length; i++) {
-    const row = order[i] as number;
-    const length = positions[row] as number;
+    const row = order[i]!;
+    const length = positions[row]!;
     positions[row] = total;
     total += length;
     ends[i + 1] = total;
@@ -116,9 +116,9 @@ export function bytesInOrder(pieces: readonly ColumnPiece[], { order, spare = []
   const all = (spare.splice(room, room < 0 ? 0 : 1)[0] ?? new Uint8Array(byteLength)).subarray(0, byteLength);
   for (const { bytes, offsets, start } of columns) scatterBytes(bytes, offsets, positions.subarray(start), all);
   return (rows, out, start) => {
-    const first = ends[start] as number;
+    const first = ends[start]!;
     const offsets = new Int32Array(rows.length + 1);
-    for (let i = 0; i <= rows.length; i++) offsets[i] = (ends[start + i] as number) - first;
+    for (let i = 0; i <= rows.length; i++) offsets[i] = ends[start + i]! - first;
     out.buffers.push(offsets, all.subarray(first, ends[start + rows.length]));
   };
 }
@@ -128,9 +128,9 @@ function scatterBytes(bytes: Uint8Array, offsets: Int32Array, positions: Uint32A
   const source = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   const target = new DataView(all.buffer);
   for (let i = 0; i + 1 < offsets.length; i++) {
-    let from = offsets[i] as number;
-    const end = offsets[i + 1] as number;
-    let at = positions[i] as number;
+    let from = offsets[i]!;
+    const end = offsets[i + 1]!;
+    let at = positions[i]!;
     for (; from + WORD_BYTES <= end; from += WORD_BYTES, at += WORD_BYTES)
       target.setInt32(at, source.getInt32(from, true), true);
     for (; from < end; from++, at++) target.setInt8(at, source.getInt8(from));

@@ -92,8 +92,8 @@ function gatherValidity(pieces: readonly ColumnPiece[]): (rows: Uint32Array) => 
     const bytes = new Uint8Array(Math.ceil(rows.length / 8));
     let nulls = 0;
     for (let i = 0; i < rows.length; i++) {
-      if (present[rows[i] as number] === 0) nulls++;
-      else bytes[i >> 3] = (bytes[i >> 3] as number) | (1 << (i & 7));
+      if (present[rows[i]!] === 0) nulls++;
+      else bytes[i >> 3] = bytes[i >> 3]! | (1 << (i & 7));
     }
     return nulls === 0 ? none : { nulls, bytes };
   };
@@ -132,7 +132,7 @@ export function joinTimes(pieces: readonly ColumnPiece[]): Float64Array {
 function numbersGather(all: Numbers, ArrayClass: new (length: number) => Numbers): ColumnGather {
   return (rows, out) => {
     const data = new ArrayClass(rows.length);
-    for (let i = 0; i < rows.length; i++) data[i] = all[rows[i] as number] as number;
+    for (let i = 0; i < rows.length; i++) data[i] = all[rows[i]!]!;
     out.buffers.push(data);
   };
 }
@@ -146,9 +146,9 @@ function wordsGather(pieces: readonly ColumnPiece[]): ColumnGather {
   return (rows, out) => {
     const words = new Int32Array(rows.length * 2);
     for (let i = 0; i < rows.length; i++) {
-      const from = (rows[i] as number) * 2;
-      words[i * 2] = all[from] as number;
-      words[i * 2 + 1] = all[from + 1] as number;
+      const from = rows[i]! * 2;
+      words[i * 2] = all[from]!;
+      words[i * 2 + 1] = all[from + 1]!;
     }
     out.buffers.push(words);
   };
@@ -169,7 +169,7 @@ function bitsGather(pieces: readonly ColumnPiece[]): ColumnGather {
   return (rows, out) => {
     const data = new Uint8Array(Math.ceil(rows.length / 8));
     for (let i = 0; i < rows.length; i++) {
-      if (all[rows[i] as number] === 1) data[i >> 3] = (data[i >> 3] as number) | (1 << (i & 7));
+      if (all[rows[i]!] === 1) data[i >> 3] = data[i >> 3]! | (1 << (i & 7));
     }
     out.buffers.push(data);
   };
@@ -180,7 +180,7 @@ function listGather(pieces: readonly ColumnPiece[], item: ColumnType): ColumnGat
   const children: ColumnPiece[] = [];
   let [row, total] = [0, 0];
   for (const [index, child] of childrenOf(pieces, 0).entries()) {
-    const piece = pieces[index] as ColumnPiece;
+    const piece = pieces[index]!;
     const list = isEmpty(piece) ? undefined : piece.parts.listOf(piece.location, piece.count);
     if (list !== undefined && (list.offsets[0] !== 0 || list.offsets[piece.count] !== list.total))
       throw corruptBlock("some items do not belong to any list");
@@ -193,13 +193,13 @@ function listGather(pieces: readonly ColumnPiece[], item: ColumnType): ColumnGat
   return (rows, out) => {
     const offsets = new Int32Array(rows.length + 1);
     for (let i = 0; i < rows.length; i++) {
-      const at = rows[i] as number;
-      offsets[i + 1] = (offsets[i] as number) + (starts[at + 1] as number) - (starts[at] as number);
+      const at = rows[i]!;
+      offsets[i + 1] = offsets[i]! + starts[at + 1]! - starts[at]!;
     }
-    const itemRows = new Uint32Array(offsets[rows.length] as number);
+    const itemRows = new Uint32Array(offsets[rows.length]!);
     for (let i = 0; i < rows.length; i++) {
-      let from = starts[rows[i] as number] as number;
-      for (let at = offsets[i] as number; at < (offsets[i + 1] as number); at++) itemRows[at] = from++;
+      let from = starts[rows[i]!]!;
+      for (let at = offsets[i]!; at < offsets[i + 1]!; at++) itemRows[at] = from++;
     }
     out.buffers.push(offsets);
     items(itemRows, out, 0);
@@ -235,9 +235,9 @@ function vectorsOf(
   if (width !== undefined)
     return { data: parts.array(ArrayClass, location.buffer + 2, width * count), startOf: (row) => row * width };
   const offsets = parts.offsets(location.buffer + 1, count, parts.source.nodeLength(location.node + 1));
-  const [first, end] = [offsets[0] as number, offsets[count] as number];
+  const [first, end] = [offsets[0]!, offsets[count]!];
   const all = parts.array(ArrayClass, location.buffer + 3, end);
-  return { data: all.subarray(first), startOf: (row) => (offsets[row] as number) - first };
+  return { data: all.subarray(first), startOf: (row) => offsets[row]! - first };
 }
 
 function vectorGather(
@@ -249,12 +249,12 @@ function vectorGather(
   return (rows, out) => {
     const offsets = new Int32Array(rows.length + 1);
     for (let i = 0; i < rows.length; i++) {
-      const row = rows[i] as number;
-      offsets[i + 1] = (offsets[i] as number) + (width ?? (starts[row + 1] as number) - (starts[row] as number));
+      const row = rows[i]!;
+      offsets[i + 1] = offsets[i]! + (width ?? starts[row + 1]! - starts[row]!);
     }
-    const data = new ArrayClass(offsets[rows.length] as number);
+    const data = new ArrayClass(offsets[rows.length]!);
     for (let i = 0; i < rows.length; i++) {
-      const row = rows[i] as number;
+      const row = rows[i]!;
       // A null occupies space in a fixed-width column, even if it had none in its source.
       data.set(all.subarray(starts[row], starts[row + 1]), offsets[i]);
     }

@@ -36,7 +36,7 @@ export class ByteSource {
   /** Returns the next byte without consuming it. */
   peek(): number {
     if (this.at >= this.#end) throw corrupt("it is truncated");
-    return this.#bytes[this.at] as number;
+    return this.#bytes[this.at]!;
   }
 
   byte(): number {
@@ -102,7 +102,7 @@ export class ByteSource {
     const start = this.consume(length);
     if (length > SHORT_STRING_MAX) return nodeBuffer.latin1Slice.call(this.#bytes as never, start, start + length);
     let text = "";
-    for (let i = start; i < start + length; i++) text += String.fromCharCode(this.#bytes[i] as number);
+    for (let i = start; i < start + length; i++) text += String.fromCharCode(this.#bytes[i]!);
     return text;
   }
 
@@ -120,8 +120,8 @@ export class ByteSource {
     const start = this.consume(length);
     const end = start + length;
     const bucket =
-      (length * 31 + (this.#bytes[start] as number) * 7 + (this.#bytes[end - 1] as number)) % NAME_CACHE_SIZE;
-    const cached = latestNames[bucket] as string;
+      (length * 31 + this.#bytes[start]! * 7 + this.#bytes[end - 1]!) % NAME_CACHE_SIZE;
+    const cached = latestNames[bucket]!;
     if (cached.length === length && this.#isAt(cached, start)) return cached;
     this.at = start;
     const name = this.latin1(length);

@@ -246,7 +246,7 @@ describe("value codec", () => {
     for (let at = 0; at < bytes.length; at++) {
       for (const flip of [1, 128, 255]) {
         const damaged = bytes.slice();
-        damaged[at] = (damaged[at] as number) ^ flip;
+        damaged[at] = damaged[at]! ^ flip;
         attempt(damaged);
       }
     }

@@ -50,7 +50,7 @@ export class ValueDecoder {
     this.#source.select(start, end);
     try {
       const value = this.#value();
-      while (this.#stack.length > 0) this.#step(this.#stack[this.#stack.length - 1] as Frame);
+      while (this.#stack.length > 0) this.#step(this.#stack[this.#stack.length - 1]!);
       if (this.#source.at !== end) throw corrupt("unexpected trailing bytes");
       return value;
     } catch (error) {

@@ -67,7 +67,7 @@ export class ValueEncoder {
   #drain(): void {
     const stack = this.#stack;
     while (stack.length > 0) {
-      const frame = stack[stack.length - 1] as Frame;
+      const frame = stack[stack.length - 1]!;
       if (frame.at === EXTRA_PENDING) {
         this.sink.varint(frame.count);
         frame.at = 0;
@@ -76,7 +76,7 @@ export class ValueEncoder {
       } else if (frame.names === undefined) {
         this.#writeElement(frame);
       } else {
-        const name = frame.names[frame.at++] as string;
+        const name = frame.names[frame.at++]!;
         this.sink.string(name);
         if (frame.kind === "extra") this.sink.byte(enumerability(frame.items, name));
         this.#write(frame.items[name]);
@@ -201,7 +201,7 @@ export class ValueEncoder {
     const count = names.length;
     let at = 0;
     for (; at < count; at++) {
-      const name = names[at] as string;
+      const name = names[at]!;
       const item = items[name];
       if (!isLeaf(item)) break;
       this.sink.string(name);
@@ -251,11 +251,11 @@ export class ValueEncoder {
     const { sink } = this;
     const { length } = value;
     let ints = 0;
-    while (ints < length && isInt32(value[ints] as number)) ints++;
+    while (ints < length && isInt32(value[ints]!)) ints++;
     sink.byte(ints === length ? TAG.INTS : TAG.DOUBLES);
     sink.varint(length);
-    if (ints === length) for (let i = 0; i < length; i++) sink.varint(zigzag(value[i] as number));
-    else for (let i = 0; i < length; i++) sink.double(value[i] as number);
+    if (ints === length) for (let i = 0; i < length; i++) sink.varint(zigzag(value[i]!));
+    else for (let i = 0; i < length; i++) sink.double(value[i]!);
   }
 
   #sparseArray(value: readonly unknown[], indices: readonly string[]): void {
@@ -352,7 +352,7 @@ export class ValueEncoder {
 
   #error(value: Error, prototype: object): void {
     const index = ERROR_CLASSES.findLastIndex((one) => value instanceof one);
-    this.#extra(value, prototype, (ERROR_CLASSES[index] as ErrorConstructor).prototype);
+    this.#extra(value, prototype, ERROR_CLASSES[index]!.prototype);
     this.sink.byte(TAG.ERROR);
     this.sink.byte(index);
   }

@@ -93,7 +93,7 @@ export class OperatorEmitter<P> {
   apply(index: number, values: readonly Expression[], record?: Expression): Variable {
     const args = values.map((value) => this.materialize(value));
     const result = newVariable(this.#fn);
-    emitCall(this.#fn, { owner: this.#owner, binding: index, args, result, record: record ?? (args[0] as Variable) });
+    emitCall(this.#fn, { owner: this.#owner, binding: index, args, result, record: record ?? args[0]! });
     return result;
   }
 

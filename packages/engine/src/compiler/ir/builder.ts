@@ -38,7 +38,7 @@ export class PipelineStepBuilder implements StepBuilder {
       callee,
       args,
       result,
-      record: record ?? (args[0] as Variable),
+      record: record ?? args[0]!,
     });
     return result;
   }

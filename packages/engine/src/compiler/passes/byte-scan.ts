@@ -39,7 +39,7 @@ class Rewriter {
   rewrite(): Pipeline | undefined {
     const { steps, output, sinkCapabilities } = this.#pipeline;
     let index = 0;
-    while (index < steps.length && (this.#evaluate(steps[index] as Step) || this.#keep(steps[index] as Step))) index++;
+    while (index < steps.length && (this.#evaluate(steps[index]!) || this.#keep(steps[index]!))) index++;
     const rest = steps.slice(index);
     const read = [...rest.flatMap(inputsOf), output].flatMap(variablesIn).map(({ name }) => name);
     const needed = [...new Set(read)].filter((name) => this.#values.has(name));
@@ -87,8 +87,8 @@ class Rewriter {
       case "unpair":
         if (input.kind !== "tuple" || input.items.length !== 2) return false;
         this.#values
-          .set(step.key.name, input.items[0] as Expression)
-          .set(step.value.name, input.items[1] as Expression);
+          .set(step.key.name, input.items[0]!)
+          .set(step.value.name, input.items[1]!);
         return true;
       case "unnest":
         // A word scan has no lines, so no earlier step may remain and no later step may read the line.
@@ -118,7 +118,7 @@ class Rewriter {
       .filter((name) => this.#values.has(name));
     const values = names.map((name) => asExpression(this.#values.get(name)));
     if (values.some((value) => value === undefined || isLiteral(value))) return false;
-    for (const [at, name] of names.entries()) this.#materialize(name, values[at] as Expression);
+    for (const [at, name] of names.entries()) this.#materialize(name, values[at]!);
     this.#steps.push(this.#withRecord(step));
     return true;
   }

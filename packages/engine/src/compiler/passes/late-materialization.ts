@@ -33,7 +33,7 @@ function copyColumns(pipeline: Pipeline, scan: BatchScan): Pipeline | undefined 
   const isPairValue = steps.some((step) => step.kind === "unpair" && step.row === scan.row && step.value === copied);
   if (copied !== scan.row && !isPairValue) return undefined;
   const stored: Expression = { kind: "stored", path: isPairValue ? [1] : [] };
-  const rewritten = isKeyed ? tuple(output.items[0] as Expression, stored) : stored;
+  const rewritten = isKeyed ? tuple(output.items[0]!, stored) : stored;
   const use = useOfRow(scan.row, steps, rewritten);
   return needsWholeValue(use) ? undefined : { ...pipeline, scan: projected(scan, use), output: rewritten };
 }

@@ -25,7 +25,7 @@ export class Float64Table {
     const bucketKeys = this.#bucketKeys;
     const mask = buckets.length - 1;
     let at = bucketOf(hashDouble(key), this.#shift);
-    for (let groupId = buckets[at] as number; groupId !== 0; groupId = buckets[at] as number) {
+    for (let groupId = buckets[at]!; groupId !== 0; groupId = buckets[at]!) {
       if (bucketKeys[at] === key) return groupId - 1;
       at = (at + 1) & mask;
     }
@@ -39,7 +39,7 @@ export class Float64Table {
     const bucketKeys = this.#bucketKeys;
     const mask = buckets.length - 1;
     let at = bucketOf(hashDouble(key), this.#shift);
-    for (let groupId = buckets[at] as number; groupId !== 0; groupId = buckets[at] as number) {
+    for (let groupId = buckets[at]!; groupId !== 0; groupId = buckets[at]!) {
       if (bucketKeys[at] === key) return groupId - 1;
       at = (at + 1) & mask;
     }
@@ -47,7 +47,7 @@ export class Float64Table {
   }
 
   keyAt(groupId: number): number {
-    return this.#keys[groupId] as number;
+    return this.#keys[groupId]!;
   }
 
   /** Returns the keys in group id order, as a view that later insertions do not change. */
@@ -89,10 +89,10 @@ export class Float64Table {
     // Rehash in bucket order, as Int32Table does.
     for (let from = 0; from < old.length; from++) {
       if (old[from] === 0) continue;
-      const key = oldKeys[from] as number;
+      const key = oldKeys[from]!;
       let at = bucketOf(hashDouble(key), this.#shift);
       while (buckets[at] !== 0) at = (at + 1) & mask;
-      buckets[at] = old[from] as number;
+      buckets[at] = old[from]!;
       bucketKeys[at] = key;
     }
     this.#buckets = buckets;

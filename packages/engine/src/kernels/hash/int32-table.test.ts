@@ -22,7 +22,7 @@ it.each<[string, (i: number, random: Prng) => number]>([
   atOnce.groupIdsOf(keys, slots, true);
   expect(keys.find((key, i) => slots[i] !== oracle.get(key) || oneByOne.groupIdOf(key) !== slots[i])).toBeUndefined();
 
-  const others = keys.map((key, i) => key + ([1, -COUNT, 2 ** 31][i % 3] as number));
+  const others = keys.map((key, i) => key + [1, -COUNT, 2 ** 31][i % 3]!);
   atOnce.groupIdsOf(others, slots, false);
   expect(others.find((key, i) => slots[i] !== (oracle.get(key) ?? -1))).toBeUndefined();
   expect(atOnce.keys().join()).toBe([...oracle.keys()].join());

@@ -59,8 +59,8 @@ export class Int32Table {
       if (this.#buckets.length + this.#window.length > SMALL_TABLE_WORDS)
         this.#read = this.#prefetch(keys, from, until);
       for (let i = from; i < until; i++) {
-        const groupId = this.find(keys[i] as number);
-        groupIds[i] = groupId < 0 && insert ? this.#insert(keys[i] as number) : groupId;
+        const groupId = this.find(keys[i]!);
+        groupIds[i] = groupId < 0 && insert ? this.#insert(keys[i]!) : groupId;
       }
     }
   }
@@ -71,7 +71,7 @@ export class Int32Table {
     const buckets = this.#buckets;
     let read = 0;
     for (let i = from; i < until; i++) {
-      const key = keys[i] as number;
+      const key = keys[i]!;
       const at = (key - this.#windowStart) | 0;
       read |= (at >= 0 && at < window.length ? window[at] : buckets[bucketOf(key, this.#shift) << 1]) as number;
     }
@@ -86,7 +86,7 @@ export class Int32Table {
   }
 
   keyAt(groupId: number): number {
-    return this.#keys[groupId] as number;
+    return this.#keys[groupId]!;
   }
 
   /** Returns the keys in group id order, as a view that later insertions do not change. */
@@ -134,7 +134,7 @@ export class Int32Table {
     // Rehash in bucket order, not group id order. Buckets come from the high bits of the hash, so both tables are
     // accessed sequentially.
     for (let from = 0; from < old.length; from += 2)
-      if (old[from + 1] !== 0) this.#put(old[from] as number, old[from + 1] as number);
+      if (old[from + 1] !== 0) this.#put(old[from]!, old[from + 1]!);
   }
 
   /** Widens the window to cover all keys. Returns false if they are too sparse. */

@@ -76,12 +76,12 @@ export class KeyBytes {
 
   /** Returns a string's byte offset. */
   startOf(groupId: number): number {
-    return (this.#starts[groupId] as number) * 4;
+    return this.#starts[groupId]! * 4;
   }
 
   /** Returns a string's length in bytes. */
   lengthOf(groupId: number): number {
-    return this.#lengths[groupId] as number;
+    return this.#lengths[groupId]!;
   }
 
   /** Returns the same hash as `hashString` does for the decoded string. */
@@ -100,14 +100,14 @@ export class KeyBytes {
     const view = new DataView(target.buffer, target.byteOffset, target.byteLength);
     let at = 0;
     for (let i = 0; i < groupIds.length; i++) {
-      const groupId = groupIds[i] as number;
-      const first = this.#starts[groupId] as number;
-      const length = this.#lengths[groupId] as number;
+      const groupId = groupIds[i]!;
+      const first = this.#starts[groupId]!;
+      const length = this.#lengths[groupId]!;
       if (length > COPY_LOOP_MAX) target.set(this.#bytes.subarray(first * 4, first * 4 + length), at);
       // The next string overwrites any excess bytes of the last word.
       else
         for (let done = 0; done < length; done += 4)
-          view.setInt32(at + done, words[first + (done >> 2)] as number, true);
+          view.setInt32(at + done, words[first + (done >> 2)]!, true);
       at += length;
       offsets[i + 1] = at;
     }
@@ -142,7 +142,7 @@ export class KeyBytes {
     if (index < until) {
       let word = 0;
       if (length >= 4) word = view.getInt32(until - 4, true) >>> ((index + 4 - until) << 3);
-      else for (let shift = 0; index < until; shift += 8) word |= (source[index++] as number) << shift;
+      else for (let shift = 0; index < until; shift += 8) word |= source[index++]! << shift;
       high |= word;
       words[at] = word;
     }
@@ -170,11 +170,11 @@ export class KeyBytes {
   stringAt(groupId: number): string {
     const at = groupId - this.#decodedFrom;
     const count = this.#decoded.length;
-    if (at >= 0 && at < count) return this.#decoded[at] as string;
-    if (at !== count && groupId !== 0) return this.strings(groupId, groupId + 1)[0] as string;
+    if (at >= 0 && at < count) return this.#decoded[at]!;
+    if (at !== count && groupId !== 0) return this.strings(groupId, groupId + 1)[0]!;
     this.#decoded = this.strings(groupId, this.#endOfDecoded(groupId));
     this.#decodedFrom = groupId;
-    return this.#decoded[0] as string;
+    return this.#decoded[0]!;
   }
 
   /** Decodes the strings in [from, until). */
@@ -185,8 +185,8 @@ export class KeyBytes {
     const whole = this.#bytes.latin1Slice(base, this.startOf(until - 1) + this.lengthOf(until - 1));
     const [starts, lengths, kinds] = [this.#starts, this.#lengths, this.#kinds];
     for (let groupId = from; groupId < until; groupId++) {
-      const start = (starts[groupId] as number) * 4;
-      const length = lengths[groupId] as number;
+      const start = starts[groupId]! * 4;
+      const length = lengths[groupId]!;
       strings[groupId - from] =
         kinds[groupId] === ASCII ? whole.substring(start - base, start - base + length) : this.#decodeNonAscii(groupId);
     }

@@ -289,7 +289,7 @@ export class KeyIndex {
     const hashes = new Uint32Array(this.size);
     for (let groupId = 0; groupId < hashes.length; groupId++)
       hashes[groupId] =
-        strings === undefined ? hashDouble((numbers as Int32Array)[groupId] as number) : strings.hashAt(groupId);
+        strings === undefined ? hashDouble((numbers as Int32Array)[groupId]!) : strings.hashAt(groupId);
     return hashes;
   }
 

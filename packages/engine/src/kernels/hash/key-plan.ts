@@ -33,7 +33,7 @@ export function* keyPlans(
   for (let from = 0; from < groupIds.length; ) {
     let [until, byteLength] = [from, 0];
     while (until < groupIds.length && until - from < rowsMax && (byteLength < bytesMax || until === from))
-      byteLength += bytesAt(groupIds[until++] as number);
+      byteLength += bytesAt(groupIds[until++]!);
     yield planKeys(keys, groupIds.subarray(from, until));
     from = until;
   }
@@ -56,14 +56,14 @@ function planKeys(keys: KeyIndex, groupIds: Uint32Array): ColumnPlan {
 
 function planNumbers(numbers: Int32Array | Float64Array, groupIds: Uint32Array): ColumnPlan {
   const own = numbers instanceof Int32Array ? new Int32Array(groupIds.length) : new Float64Array(groupIds.length);
-  for (let i = 0; i < groupIds.length; i++) own[i] = numbers[groupIds[i] as number] as number;
+  for (let i = 0; i < groupIds.length; i++) own[i] = numbers[groupIds[i]!]!;
   return planTyped(own) as ColumnPlan;
 }
 
 /** The strings must not contain lone surrogates. */
 function planStringKeys(strings: KeyBytes, groupIds: Uint32Array): ColumnPlan {
   let byteLength = 0;
-  for (let i = 0; i < groupIds.length; i++) byteLength += strings.lengthOf(groupIds[i] as number);
+  for (let i = 0; i < groupIds.length; i++) byteLength += strings.lengthOf(groupIds[i]!);
   const [data, offsets] = [new Uint8Array(byteLength + WORD_BYTES), new Int32Array(groupIds.length + 1)];
   strings.copyStrings(groupIds, data, offsets);
   const column = plan({ kind: "utf8", nulls: "none" }, [], groupIds.length, {
@@ -76,7 +76,7 @@ function planStringKeys(strings: KeyBytes, groupIds: Uint32Array): ColumnPlan {
 function planTuples(tuples: TupleTable, groupIds: Uint32Array): ColumnPlan {
   const children = tuples.indices.map((index, position) => {
     const codes = new Uint32Array(groupIds.length);
-    for (let i = 0; i < groupIds.length; i++) codes[i] = tuples.codeAt(groupIds[i] as number, position);
+    for (let i = 0; i < groupIds.length; i++) codes[i] = tuples.codeAt(groupIds[i]!, position);
     return index === undefined ? (planTyped(new Int32Array(codes.buffer)) as ColumnPlan) : planKeys(index, codes);
   });
   return planStruct(tuples.names, children, groupIds.length);

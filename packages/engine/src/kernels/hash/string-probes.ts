@@ -13,13 +13,13 @@ for (let length = 0; length <= SHORT_LENGTH_MAX; length++) {
 /** Fills `probes` and `areShort`. */
 export function computeProbes({ view, starts, ends, count, probes, areShort }: StringViews): void {
   for (let i = 0, at = 0; i < count; i++, at += 4) {
-    const start = starts[i] as number;
-    const length = (ends[i] as number) - start;
+    const start = starts[i]!;
+    const length = ends[i]! - start;
     if (length <= SHORT_LENGTH_MAX) {
       const mask = length << 2;
-      const m0 = MASKS[mask] as number;
-      const m1 = MASKS[mask + 1] as number;
-      const m2 = MASKS[mask + 2] as number;
+      const m0 = MASKS[mask]!;
+      const m1 = MASKS[mask + 1]!;
+      const m2 = MASKS[mask + 2]!;
       const first = view.getInt32(start, true) & m0;
       const second = view.getInt32(start + 4, true) & m1;
       const third = view.getInt32(start + 8, true) & m2;
@@ -64,7 +64,7 @@ export function hashOfWords(first: number, second: number, third: number): numbe
 export function hashWords(words: Int32Array, start: number, length: number): number {
   let hash = length;
   const end = start + ((length + 3) >>> 2);
-  for (let i = start; i < end; i++) hash = mix(hash, words[i] as number);
+  for (let i = start; i < end; i++) hash = mix(hash, words[i]!);
   return finalize(hash);
 }
 
@@ -73,7 +73,7 @@ function hashBytes(view: DataView, start: number, length: number): number {
   let hash = length;
   const last = start + ((length - 1) & ~3);
   for (let at = start; at < last; at += 4) hash = mix(hash, view.getInt32(at, true));
-  return finalize(mix(hash, view.getInt32(last, true) & (MASKS[(start + length - last) << 2] as number)));
+  return finalize(mix(hash, view.getInt32(last, true) & MASKS[(start + length - last) << 2]!));
 }
 
 function mix(hash: number, word: number): number {

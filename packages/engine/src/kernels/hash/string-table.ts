@@ -74,7 +74,7 @@ export class StringTable {
     let row = 0;
     // Whole-word reads can overrun a string, so the last strings in the buffer are handled separately.
     let located = count;
-    while (located > 0 && (offsets[located] as number) + PADDING_BYTES > bytes.byteLength) located--;
+    while (located > 0 && offsets[located]! + PADDING_BYTES > bytes.byteLength) located--;
     if (located >= LOCATED_MIN) {
       this.#views ??= new StringViews();
       for (; row < located; row += this.#views.count) {
@@ -84,7 +84,7 @@ export class StringTable {
       this.#views.clear();
     }
     for (; row < count; row++)
-      groupIds[row] = this.#groupIdOfBytes(bytes, view, offsets[row] as number, offsets[row + 1] as number, insert);
+      groupIds[row] = this.#groupIdOfBytes(bytes, view, offsets[row]!, offsets[row + 1]!, insert);
   }
 
   #groupIdsOfViews(strings: StringViews, groupIds: Int32Array, insert: boolean): void {
@@ -100,10 +100,10 @@ export class StringTable {
     const cached = insert ? strings.slotsIn(this) : new Int32Array(count).fill(-1);
     const missing = insert ? undefined : new Uint8Array(count);
     for (let i = 0; i < codes.length; i++) {
-      const code = codes[i] as number;
-      let groupId = cached[code] as number;
+      const code = codes[i]!;
+      let groupId = cached[code]!;
       if (groupId < 0 && missing?.[code] !== 1) {
-        groupId = this.#groupIdOfBytes(bytes, view, offsets[code] as number, offsets[code + 1] as number, insert);
+        groupId = this.#groupIdOfBytes(bytes, view, offsets[code]!, offsets[code + 1]!, insert);
         cached[code] = groupId;
         if (missing !== undefined) missing[code] = 1;
       }
@@ -113,7 +113,7 @@ export class StringTable {
 
   /** Returns the group id of one row's string, assigning the next id to a new key. */
   groupIdOfRow({ bytes, view, offsets }: StringRows, row: number): number {
-    return this.#groupIdOfBytes(bytes, view, offsets[row] as number, offsets[row + 1] as number, true);
+    return this.#groupIdOfBytes(bytes, view, offsets[row]!, offsets[row + 1]!, true);
   }
 
   #groupIdOfBytes(bytes: Uint8Array, view: DataView, start: number, end: number, insert: boolean): number {
@@ -144,7 +144,7 @@ export class StringTable {
     const buckets = this.#buckets;
     const shift = this.#shift;
     let read = 0;
-    for (let at = 3; at < count * 4; at += 4) read |= buckets[(((probes[at] as number) >>> shift) << 2) + 3] as number;
+    for (let at = 3; at < count * 4; at += 4) read |= buckets[((probes[at]! >>> shift) << 2) + 3]!;
     return read;
   }
 
@@ -157,8 +157,8 @@ export class StringTable {
     const { words } = this.#keys;
     let read = 0;
     for (let at = 3; at < count * 4; at += 4) {
-      const bucket = ((probes[at] as number) >>> shift) << 2;
-      read |= words[(buckets[bucket + 1] as number) & ((buckets[bucket + 3] as number) >> 31)] as number;
+      const bucket = (probes[at]! >>> shift) << 2;
+      read |= words[buckets[bucket + 1]! & (buckets[bucket + 3]! >> 31)]!;
     }
     return read;
   }
@@ -169,17 +169,17 @@ export class StringTable {
    */
   groupIdOfView(strings: StringViews, index: number, insert = true): number {
     const { probes } = strings;
-    const start = strings.starts[index] as number;
-    const end = strings.ends[index] as number;
+    const start = strings.starts[index]!;
+    const end = strings.ends[index]!;
     const at = index << 2;
-    const hash = probes[at + 3] as number;
+    const hash = probes[at + 3]!;
     if (strings.areShort[index] !== 1)
       return this.#hashedSlot(hash, this.#keys.writeBytes(strings.bytes, strings.view, start, end), insert);
     return this.#shortSlot(
       hash,
-      probes[at] as number,
-      probes[at + 1] as number,
-      probes[at + 2] as number,
+      probes[at]!,
+      probes[at + 1]!,
+      probes[at + 2]!,
       end - start,
       insert,
     );
@@ -188,9 +188,9 @@ export class StringTable {
   /** Returns `LONG` for non-ASCII or zero bytes, which `#groupIdOf` does not treat as short strings either. */
   #shortSlotIn(view: DataView, start: number, length: number, insert: boolean): number {
     const mask = length << 2;
-    const m0 = MASKS[mask] as number;
-    const m1 = MASKS[mask + 1] as number;
-    const m2 = MASKS[mask + 2] as number;
+    const m0 = MASKS[mask]!;
+    const m1 = MASKS[mask + 1]!;
+    const m2 = MASKS[mask + 2]!;
     const first = view.getInt32(start, true) & m0;
     const second = view.getInt32(start + 4, true) & m1;
     const third = view.getInt32(start + 8, true) & m2;
@@ -221,7 +221,7 @@ export class StringTable {
     const buckets = this.#buckets;
     const mask = buckets.length - 1;
     let at = (hash >>> this.#shift) << 2;
-    for (let groupId = buckets[at + 3] as number; groupId !== 0; groupId = buckets[at + 3] as number) {
+    for (let groupId = buckets[at + 3]!; groupId !== 0; groupId = buckets[at + 3]!) {
       if (buckets[at] === first && buckets[at + 1] === second && buckets[at + 2] === third && groupId > 0)
         return groupId - 1;
       at = (at + BUCKET_WORDS) & mask;
@@ -248,9 +248,9 @@ export class StringTable {
     const buckets = this.#buckets;
     const mask = buckets.length - 1;
     let at = (hash >>> this.#shift) << 2;
-    for (let groupId = buckets[at + 3] as number; groupId !== 0; groupId = buckets[at + 3] as number) {
+    for (let groupId = buckets[at + 3]!; groupId !== 0; groupId = buckets[at + 3]!) {
       const agrees = buckets[at] === hash && buckets[at + 2] === length && groupId < 0;
-      if (agrees && areEqual(words, buckets[at + 1] as number, top, count)) return -groupId - 1;
+      if (agrees && areEqual(words, buckets[at + 1]!, top, count)) return -groupId - 1;
       at = (at + BUCKET_WORDS) & mask;
     }
     if (!insert) return -1;
@@ -270,11 +270,11 @@ export class StringTable {
     this.#shift--;
     // Rehash in bucket order. Buckets come from the high bits of the hash, so both tables are accessed sequentially.
     for (let from = 0; from < old.length; from += BUCKET_WORDS) {
-      const groupId = old[from + 3] as number;
+      const groupId = old[from + 3]!;
       if (groupId === 0) continue;
-      const first = old[from] as number;
-      const second = old[from + 1] as number;
-      const third = old[from + 2] as number;
+      const first = old[from]!;
+      const second = old[from + 1]!;
+      const third = old[from + 2]!;
       let at = ((groupId < 0 ? first : hashOfWords(first, second, third)) >>> this.#shift) << 2;
       while (buckets[at + 3] !== 0) at = (at + BUCKET_WORDS) & mask;
       buckets[at] = first;

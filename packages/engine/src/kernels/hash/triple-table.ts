@@ -23,7 +23,7 @@ export class TripleTable {
 
   /** Returns one component of a key. */
   componentAt(groupId: number, component: number): number {
-    return this.#keys[groupId * 4 + component] as number;
+    return this.#keys[groupId * 4 + component]!;
   }
 
   /** Returns a key's group id. A new key gets the next id, or -1 if `insert` is false. */
@@ -31,7 +31,7 @@ export class TripleTable {
     const buckets = this.#buckets;
     const mask = buckets.length - 1;
     let at = (hashOfWords(first, second, third) >>> this.#shift) << 2;
-    for (let groupId = buckets[at + 3] as number; groupId !== 0; groupId = buckets[at + 3] as number) {
+    for (let groupId = buckets[at + 3]!; groupId !== 0; groupId = buckets[at + 3]!) {
       if (buckets[at] === first && buckets[at + 1] === second && buckets[at + 2] === third) return groupId - 1;
       at = (at + 4) & mask;
     }
@@ -47,9 +47,9 @@ export class TripleTable {
     insert: boolean,
   ): void {
     for (let i = 0; i < groupIds.length; i++) {
-      const second = seconds === undefined ? 0 : (seconds[i] as number);
-      const third = thirds === undefined ? 0 : (thirds[i] as number);
-      groupIds[i] = this.groupIdOf(firsts[i] as number, second, third, insert);
+      const second = seconds === undefined ? 0 : seconds[i]!;
+      const third = thirds === undefined ? 0 : thirds[i]!;
+      groupIds[i] = this.groupIdOf(firsts[i]!, second, third, insert);
     }
   }
 
@@ -57,17 +57,17 @@ export class TripleTable {
   parts(component: number): Int32Array {
     const components = new Int32Array(this.#size);
     for (let groupId = 0; groupId < components.length; groupId++)
-      components[groupId] = this.#keys[groupId * 4 + component] as number;
+      components[groupId] = this.#keys[groupId * 4 + component]!;
     return components;
   }
 
   /** Replaces one component of each key with `codes[slot]`. The keys must remain distinct. */
   recode(component: number, codes: Int32Array): void {
     const [keys, buckets] = [this.#keys, this.#buckets];
-    for (let groupId = 0; groupId < this.#size; groupId++) keys[groupId * 4 + component] = codes[groupId] as number;
+    for (let groupId = 0; groupId < this.#size; groupId++) keys[groupId * 4 + component] = codes[groupId]!;
     for (let at = 0; at < buckets.length; at += 4) {
-      const groupId = buckets[at + 3] as number;
-      if (groupId > 0) buckets[at + component] = codes[groupId - 1] as number;
+      const groupId = buckets[at + 3]!;
+      if (groupId > 0) buckets[at + component] = codes[groupId - 1]!;
     }
     this.#rehash(buckets.length);
   }
@@ -99,9 +99,9 @@ export class TripleTable {
     const buckets = allocateBuckets(length);
     const mask = length - 1;
     for (let from = 0; from < old.length; from += 4) {
-      const groupId = old[from + 3] as number;
+      const groupId = old[from + 3]!;
       if (groupId === 0) continue;
-      const [first, second, third] = [old[from] as number, old[from + 1] as number, old[from + 2] as number];
+      const [first, second, third] = [old[from]!, old[from + 1]!, old[from + 2]!];
       let at = (hashOfWords(first, second, third) >>> this.#shift) << 2;
       while (buckets[at + 3] !== 0) at = (at + 4) & mask;
       put(buckets, at, first, second, third, groupId);

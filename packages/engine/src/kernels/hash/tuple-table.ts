@@ -118,7 +118,7 @@ export class TupleTable {
     );
     for (let position = 3, at = 0; position < width; position += POSITIONS_PER_TABLE, at++) {
       const next = position + 1 < width ? this.#codeOf(position + 1, key[position + 1], insert) : 0;
-      groupId = (this.#further[at] as TripleTable).groupIdOf(
+      groupId = this.#further[at]!.groupIdOf(
         groupId,
         this.#codeOf(position, key[position], insert),
         next,
@@ -145,7 +145,7 @@ export class TupleTable {
       if (own === undefined) return false;
       codes.push(own);
     }
-    this.#first.groupIdsOf(codes[0] as Int32Array, codes[1], codes[2], groupIds, insert);
+    this.#first.groupIdsOf(codes[0]!, codes[1], codes[2], groupIds, insert);
     for (const [at, table] of this.#further.entries()) {
       const position = 3 + at * POSITIONS_PER_TABLE;
       table.groupIdsOf(groupIds, codes[position], codes[position + 1], groupIds, insert);
@@ -170,7 +170,7 @@ export class TupleTable {
     const { at, table, part } = this.#holderOf(position);
     let before = groupId;
     for (let later = this.#further.length - 1; later > at; later--)
-      before = (this.#further[later] as TripleTable).componentAt(before, 0);
+      before = this.#further[later]!.componentAt(before, 0);
     return table.componentAt(before, part);
   }
 
@@ -182,7 +182,7 @@ export class TupleTable {
       const hashes = new Uint32Array(size);
       for (let groupId = 0; groupId < size; groupId++) {
         const code = this.codeAt(groupId, position);
-        hashes[groupId] = known === undefined ? hashInt32(code) : (known[code] as number);
+        hashes[groupId] = known === undefined ? hashInt32(code) : known[code]!;
       }
       return hashes;
     });
@@ -202,7 +202,7 @@ export class TupleTable {
   #holderOf(position: number): { readonly at: number; readonly table: TripleTable; readonly part: number } {
     if (position < 3) return { at: -1, table: this.#first, part: position };
     const at = Math.floor((position - 3) / POSITIONS_PER_TABLE);
-    return { at, table: this.#further[at] as TripleTable, part: 1 + ((position - 3) % POSITIONS_PER_TABLE) };
+    return { at, table: this.#further[at]!, part: 1 + ((position - 3) % POSITIONS_PER_TABLE) };
   }
 
   /** Returns -1 for an absent element. No stored key has that code at an indexed position. */

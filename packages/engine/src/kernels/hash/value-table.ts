@@ -26,7 +26,7 @@ export class ValueTable {
     const keys = this.#keys;
     const mask = buckets.length - 1;
     let at = bucketOf(hash, this.#shift) << 1;
-    for (let groupId = buckets[at + 1] as number; groupId !== 0; groupId = buckets[at + 1] as number) {
+    for (let groupId = buckets[at + 1]!; groupId !== 0; groupId = buckets[at + 1]!) {
       if (buckets[at] === hash && (keys[groupId - 1] === key || hashedKeysEqual(keys[groupId - 1], key)))
         return groupId - 1;
       at = (at + 2) & mask;
@@ -41,7 +41,7 @@ export class ValueTable {
     const keys = this.#keys;
     const mask = buckets.length - 1;
     let at = bucketOf(hash, this.#shift) << 1;
-    for (let groupId = buckets[at + 1] as number; groupId !== 0; groupId = buckets[at + 1] as number) {
+    for (let groupId = buckets[at + 1]!; groupId !== 0; groupId = buckets[at + 1]!) {
       if (buckets[at] === hash && (keys[groupId - 1] === key || hashedKeysEqual(keys[groupId - 1], key)))
         return groupId - 1;
       at = (at + 2) & mask;
@@ -80,9 +80,9 @@ export class ValueTable {
     const mask = buckets.length - 1;
     this.#shift--;
     for (let from = 0; from < old.length; from += 2) {
-      const groupId = old[from + 1] as number;
+      const groupId = old[from + 1]!;
       if (groupId === 0) continue;
-      const hash = old[from] as number;
+      const hash = old[from]!;
       let at = bucketOf(hash, this.#shift) << 1;
       while (buckets[at + 1] !== 0) at = (at + 2) & mask;
       buckets[at] = hash;

@@ -26,10 +26,10 @@ function sortPart(indices: Uint32Array, start: number, end: number, spare: Uint3
 
 function insertionSort(indices: Uint32Array, start: number, end: number, compare: CompareIndices): void {
   for (let i = start + 1; i < end; i++) {
-    const index = indices[i] as number;
+    const index = indices[i]!;
     let at = i;
-    while (at > start && compare(indices[at - 1] as number, index) > 0) {
-      indices[at] = indices[at - 1] as number;
+    while (at > start && compare(indices[at - 1]!, index) > 0) {
+      indices[at] = indices[at - 1]!;
       at--;
     }
     indices[at] = index;
@@ -44,15 +44,15 @@ function merge(
   spare: Uint32Array,
   compare: CompareIndices,
 ): void {
-  if (!(compare(indices[middle - 1] as number, indices[middle] as number) > 0)) return;
+  if (!(compare(indices[middle - 1]!, indices[middle]!) > 0)) return;
   const leftCount = middle - start;
-  for (let i = 0; i < leftCount; i++) spare[i] = indices[start + i] as number;
+  for (let i = 0; i < leftCount; i++) spare[i] = indices[start + i]!;
   let left = 0;
   let right = middle;
   let at = start;
   while (left < leftCount && right < end) {
-    const fromRight = compare(spare[left] as number, indices[right] as number) > 0;
+    const fromRight = compare(spare[left]!, indices[right]!) > 0;
     indices[at++] = (fromRight ? indices[right++] : spare[left++]) as number;
   }
-  while (left < leftCount) indices[at++] = spare[left++] as number;
+  while (left < leftCount) indices[at++] = spare[left++]!;
 }

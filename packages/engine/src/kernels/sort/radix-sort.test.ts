@@ -4,7 +4,7 @@ import { invertKeys, type RadixKeys, radixSort } from "./radix-sort.js";
 
 /** The expected order, computed with Array.prototype.sort, which is also stable. */
 function expected({ low, high = low }: RadixKeys, indices: Uint32Array): number[] {
-  const difference = (word: Uint32Array, a: number, b: number) => (word[a] as number) - (word[b] as number);
+  const difference = (word: Uint32Array, a: number, b: number) => word[a]! - word[b]!;
   return Array.from(indices).sort((a, b) => difference(high, a, b) || difference(low, a, b));
 }
 

@@ -37,7 +37,7 @@ function areMostlyDistinct(high: Uint32Array, indices: Uint32Array): boolean {
   const count = indices.length;
   if (count < SAMPLE * 2) return false;
   const step = Math.floor(count / SAMPLE);
-  const sample = Uint32Array.from({ length: SAMPLE }, (_, i) => high[indices[i * step] as number] as number).sort();
+  const sample = Uint32Array.from({ length: SAMPLE }, (_, i) => high[indices[i * step]!]!).sort();
   let pairs = 0;
   for (let i = 1; i < SAMPLE; i++) if (sample[i] === sample[i - 1]) pairs++;
   // With d equally frequent words, the sample is expected to contain SAMPLE * SAMPLE / 2d equal pairs.
@@ -56,7 +56,7 @@ function sortByWord(word: Uint32Array, indices: Uint32Array): Uint32Array {
     const histogram = sizes.subarray(digit * DIGIT_COUNT, (digit + 1) * DIGIT_COUNT);
     const shift = digit * DIGIT_BITS;
     // Nothing moves when all keys have the same digit.
-    if (histogram[((keys[0] as number) >>> shift) & DIGIT_MASK] === count) continue;
+    if (histogram[(keys[0]! >>> shift) & DIGIT_MASK] === count) continue;
     scatter({ keys, from, keysTo, to }, shift, histogram);
     [keys, keysTo, from, to] = [keysTo, keys, to, from];
   }
@@ -68,13 +68,13 @@ function sortByWord(word: Uint32Array, indices: Uint32Array): Uint32Array {
 function countDigits(word: Uint32Array, indices: Uint32Array, keys: Uint32Array): Uint32Array {
   const sizes = new Uint32Array(DIGITS * DIGIT_COUNT);
   for (let i = 0; i < indices.length; i++) {
-    const key = word[indices[i] as number] as number;
+    const key = word[indices[i]!]!;
     keys[i] = key;
     const second = DIGIT_COUNT + ((key >>> DIGIT_BITS) & DIGIT_MASK);
     const third = 2 * DIGIT_COUNT + (key >>> (2 * DIGIT_BITS));
-    sizes[key & DIGIT_MASK] = (sizes[key & DIGIT_MASK] as number) + 1;
-    sizes[second] = (sizes[second] as number) + 1;
-    sizes[third] = (sizes[third] as number) + 1;
+    sizes[key & DIGIT_MASK] = sizes[key & DIGIT_MASK]! + 1;
+    sizes[second] = sizes[second]! + 1;
+    sizes[third] = sizes[third]! + 1;
   }
   return sizes;
 }
@@ -90,17 +90,17 @@ interface Pass {
 function scatter({ keys, from, keysTo, to }: Pass, shift: number, histogram: Uint32Array): void {
   let start = 0;
   for (let value = 0; value < DIGIT_COUNT; value++) {
-    const size = histogram[value] as number;
+    const size = histogram[value]!;
     histogram[value] = start;
     start += size;
   }
   for (let i = 0; i < from.length; i++) {
-    const key = keys[i] as number;
+    const key = keys[i]!;
     const value = (key >>> shift) & DIGIT_MASK;
-    const at = histogram[value] as number;
+    const at = histogram[value]!;
     histogram[value] = at + 1;
     keysTo[at] = key;
-    to[at] = from[i] as number;
+    to[at] = from[i]!;
   }
 }
 
@@ -117,17 +117,17 @@ function sortRuns(keys: Uint32Array, low: Uint32Array, indices: Uint32Array): vo
 
 function insertionSort(low: Uint32Array, indices: Uint32Array, start: number, end: number): void {
   for (let i = start + 1; i < end; i++) {
-    const index = indices[i] as number;
-    const key = low[index] as number;
+    const index = indices[i]!;
+    const key = low[index]!;
     let at = i;
-    for (; at > start && (low[indices[at - 1] as number] as number) > key; at--)
-      indices[at] = indices[at - 1] as number;
+    for (; at > start && low[indices[at - 1]!]! > key; at--)
+      indices[at] = indices[at - 1]!;
     indices[at] = index;
   }
 }
 
 /** Inverts the keys to reverse their sort order. */
 export function invertKeys({ low, high }: RadixKeys): void {
-  for (let i = 0; i < low.length; i++) low[i] = ~(low[i] as number);
-  if (high !== undefined) for (let i = 0; i < high.length; i++) high[i] = ~(high[i] as number);
+  for (let i = 0; i < low.length; i++) low[i] = ~low[i]!;
+  if (high !== undefined) for (let i = 0; i < high.length; i++) high[i] = ~high[i]!;
 }

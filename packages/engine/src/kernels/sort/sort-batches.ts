@@ -87,7 +87,7 @@ export class PairBatches {
     for (let from = 0; from < order.length; from += step) {
       const rows = order.subarray(from, from + step);
       const columns = gathers.map((gather, element): LazyColumn => {
-        const { node, buffer } = children[element] as ColumnLocation;
+        const { node, buffer } = children[element]!;
         return { node, buffer, make: (to) => gather(rows, to, from) };
       });
       yield { rowCount: rows.length, columns };
@@ -115,7 +115,7 @@ export class PairBatches {
 
   #pieces(element: number): ColumnPiece[] {
     return this.#batches.map(({ location, decoder, rowCount }) => {
-      return { parts: decoder.parts, location: location.children[element] as ColumnLocation, count: rowCount };
+      return { parts: decoder.parts, location: location.children[element]!, count: rowCount };
     });
   }
 }
@@ -166,7 +166,7 @@ function sortableColumns(pieces: readonly ColumnPiece[], type: ColumnType): Sort
 function tupleColumns(pieces: readonly ColumnPiece[], type: StructType): SortColumn[] | undefined {
   const columns: SortColumn[] = [];
   for (const [index, field] of type.fields.entries()) {
-    const own = pieces.map((piece) => ({ ...piece, location: piece.location.children[index] as ColumnLocation }));
+    const own = pieces.map((piece) => ({ ...piece, location: piece.location.children[index]! }));
     const parts = field.type.kind === "struct" ? undefined : sortableColumns(own, field.type);
     if (parts === undefined) return undefined;
     columns.push(...parts);

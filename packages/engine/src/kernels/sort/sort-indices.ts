@@ -84,7 +84,7 @@ function tupleColumns(keys: ArrayLike<unknown>): unknown[][] | undefined {
   for (let i = 0; i < keys.length; i++) {
     const key = keys[i];
     if (!Array.isArray(key) || key.length !== width) return undefined;
-    for (let k = 0; k < width; k++) (columns[k] as unknown[])[i] = key[k];
+    for (let k = 0; k < width; k++) columns[k]![i] = key[k];
   }
   return columns;
 }
@@ -112,14 +112,14 @@ function sortNumbers(numbers: Float64Array | Int32Array, indices: Uint32Array, a
 }
 
 function areInt32(numbers: Float64Array): boolean {
-  for (let i = 0; i < numbers.length; i++) if (((numbers[i] as number) | 0) !== numbers[i]) return false;
+  for (let i = 0; i < numbers.length; i++) if ((numbers[i]! | 0) !== numbers[i]) return false;
   return true;
 }
 
 /** Maps int32s to unsigned words with the same order. */
 function intKeys(numbers: ArrayLike<number>): RadixKeys {
   const low = new Uint32Array(numbers.length);
-  for (let i = 0; i < low.length; i++) low[i] = (numbers[i] as number) ^ 0x80000000;
+  for (let i = 0; i < low.length; i++) low[i] = numbers[i]! ^ 0x80000000;
   return { low };
 }
 
@@ -136,15 +136,15 @@ function doubleKeys(numbers: Float64Array): RadixKeys {
   double[0] = 1;
   const lowWord = words[0] === 0 ? 0 : 1;
   for (let i = 0; i < count; i++) {
-    const value = numbers[i] as number;
+    const value = numbers[i]!;
     if (value !== value) {
       low[i] = 0xffffffff;
       high[i] = 0xffffffff;
       continue;
     }
     double[0] = value + 0; // -0 + 0 is 0
-    const lowBits = words[lowWord] as number;
-    const highBits = words[1 - lowWord] as number;
+    const lowBits = words[lowWord]!;
+    const highBits = words[1 - lowWord]!;
     const isNegative = highBits >>> 31 === 1;
     low[i] = isNegative ? ~lowBits : lowBits;
     high[i] = isNegative ? ~highBits : highBits | 0x80000000;

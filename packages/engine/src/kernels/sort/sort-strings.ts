@@ -35,13 +35,13 @@ export function toSortableStrings(bytes: Uint8Array, offsets: Uint32Array): Sort
   let [hasZeros, hasFour] = [false, false];
   if (!areAsciiWithoutZeros(bytes)) {
     for (let i = 0; i < bytes.length; i++) {
-      const byte = bytes[i] as number;
+      const byte = bytes[i]!;
       if (byte === 0) hasZeros = true;
       else if (byte >= FOUR_BYTES_FROM) hasFour = true;
     }
     if (hasFour) {
       for (let i = 0; i < bytes.length; i++) {
-        const byte = bytes[i] as number;
+        const byte = bytes[i]!;
         if (byte >= LATE_FROM && byte < FOUR_BYTES_FROM) bytes[i] = byte + LATE_SHIFT;
       }
     }
@@ -54,10 +54,10 @@ function areAsciiWithoutZeros(bytes: Uint8Array): boolean {
   const words = new Int32Array(bytes.buffer, bytes.byteOffset, bytes.length >> 2);
   let bad = 0;
   for (let i = 0; i < words.length; i++) {
-    const word = words[i] as number;
+    const word = words[i]!;
     bad |= word | ((word - 0x01010101) & ~word);
   }
-  for (let i = words.length * 4; i < bytes.length; i++) bad |= bytes[i] === 0 ? 0x80 : (bytes[i] as number);
+  for (let i = words.length * 4; i < bytes.length; i++) bad |= bytes[i] === 0 ? 0x80 : bytes[i]!;
   return (bad & 0x80808080) === 0;
 }
 
@@ -92,7 +92,7 @@ function sortPart(keys: RadixKeys, part: Uint32Array): Uint32Array {
   for (let i = 0; i < permutation.length; i++) permutation[i] = i;
   radixSort(keys, permutation);
   const sorted = new Uint32Array(part.length);
-  for (let i = 0; i < permutation.length; i++) sorted[i] = part[permutation[i] as number] as number;
+  for (let i = 0; i < permutation.length; i++) sorted[i] = part[permutation[i]!]!;
   part.set(sorted);
   return permutation;
 }
@@ -107,8 +107,8 @@ function pushRuns(
 ): void {
   let runStart = 0;
   for (let i = 1; i <= permutation.length; i++) {
-    const first = permutation[runStart] as number;
-    const next = i < permutation.length ? (permutation[i] as number) : -1;
+    const first = permutation[runStart]!;
+    const next = i < permutation.length ? permutation[i]! : -1;
     if (next >= 0 && low[first] === low[next] && high[first] === high[next]) continue;
     if (i - runStart > 1) runs.push([start + runStart, start + i, from + PREFIX_BYTES]);
     runStart = i;
@@ -129,9 +129,9 @@ function prefixKeys(
   const high = new Uint32Array(count);
   let hasMore = false;
   for (let i = 0; i < count; i++) {
-    const index = indices[i] as number;
-    const start = (offsets[index] as number) + from;
-    const end = offsets[index + 1] as number;
+    const index = indices[i]!;
+    const start = offsets[index]! + from;
+    const end = offsets[index + 1]!;
     if (start >= end) continue;
     hasMore = true;
     let first = 0;
@@ -141,8 +141,8 @@ function prefixKeys(
       second = wordAt(bytes, start + 4);
     } else {
       for (let at = start, shift = 56; at < end; at++, shift -= 8) {
-        if (shift >= 32) first |= (bytes[at] as number) << (shift - 32);
-        else second |= (bytes[at] as number) << shift;
+        if (shift >= 32) first |= bytes[at]! << (shift - 32);
+        else second |= bytes[at]! << shift;
       }
     }
     high[i] = first;
@@ -153,20 +153,20 @@ function prefixKeys(
 
 function wordAt(bytes: Uint8Array, at: number): number {
   return (
-    ((bytes[at] as number) << 24) |
-    ((bytes[at + 1] as number) << 16) |
-    ((bytes[at + 2] as number) << 8) |
-    (bytes[at + 3] as number)
+    (bytes[at]! << 24) |
+    (bytes[at + 1]! << 16) |
+    (bytes[at + 2]! << 8) |
+    bytes[at + 3]!
   );
 }
 
 /** Returns the length in bytes of the prefix shared by all strings. */
 function commonPrefix({ bytes, offsets }: SortableStrings): number {
   const count = offsets.length - 1;
-  let length = count === 0 ? 0 : (offsets[1] as number);
+  let length = count === 0 ? 0 : offsets[1]!;
   for (let i = 1; i < count && length > 0; i++) {
-    const start = offsets[i] as number;
-    const most = Math.min(length, (offsets[i + 1] as number) - start);
+    const start = offsets[i]!;
+    const most = Math.min(length, offsets[i + 1]! - start);
     let same = 0;
     while (same < most && bytes[start + same] === bytes[same]) same++;
     length = same;
@@ -175,13 +175,13 @@ function commonPrefix({ bytes, offsets }: SortableStrings): number {
 }
 
 function compareStrings({ bytes, offsets }: SortableStrings, a: number, b: number, from: number): number {
-  const aStart = offsets[a] as number;
-  const bStart = offsets[b] as number;
-  const aLength = (offsets[a + 1] as number) - aStart;
-  const bLength = (offsets[b + 1] as number) - bStart;
+  const aStart = offsets[a]!;
+  const bStart = offsets[b]!;
+  const aLength = offsets[a + 1]! - aStart;
+  const bLength = offsets[b + 1]! - bStart;
   const shared = Math.min(aLength, bLength);
   for (let i = from; i < shared; i++) {
-    const difference = (bytes[aStart + i] as number) - (bytes[bStart + i] as number);
+    const difference = bytes[aStart + i]! - bytes[bStart + i]!;
     if (difference !== 0) return difference;
   }
   return aLength - bLength;

@@ -7,9 +7,9 @@ const cartesianOperator = defineOperator<object>({
   label: "CartesianRDD",
   shape: "cut",
   partitions: (node, metadata) =>
-    metadata.numPartitions(node.inputs[0] as RddNode) * metadata.numPartitions(node.inputs[1] as RddNode),
+    metadata.numPartitions(node.inputs[0]!) * metadata.numPartitions(node.inputs[1]!),
   ports(node, partition, metadata) {
-    const right = metadata.numPartitions(node.inputs[1] as RddNode);
+    const right = metadata.numPartitions(node.inputs[1]!);
     return [[{ input: 0, partition: Math.floor(partition / right) }], [{ input: 1, partition: partition % right }]];
   },
   emit(e, next) {

@@ -10,9 +10,9 @@ const coalesceOperator = defineOperator<CoalesceParams>({
   label: "CoalescedRDD",
   shape: "cut",
   partitions: (node, metadata) =>
-    Math.min(node.params.numPartitions, metadata.numPartitions(node.inputs[0] as RddNode)),
+    Math.min(node.params.numPartitions, metadata.numPartitions(node.inputs[0]!)),
   ports(node, partition, metadata) {
-    const parents = metadata.numPartitions(node.inputs[0] as RddNode);
+    const parents = metadata.numPartitions(node.inputs[0]!);
     const own = Math.min(node.params.numPartitions, parents);
     const from = Math.floor((partition * parents) / own);
     const until = Math.floor(((partition + 1) * parents) / own);

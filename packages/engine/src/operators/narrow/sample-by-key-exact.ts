@@ -26,7 +26,7 @@ const sampleByKeyExactOperator = defineOperator<SampleByKeyExactParams>({
   shape: "row",
   bindings: ({ seed }) => [seed],
   async prepare(node, tools) {
-    const parent = node.inputs[0] as RddNode;
+    const parent = node.inputs[0]!;
     await tools.prepared(parent);
     const counts = (await tools.run(parent, countByKey())) as readonly (readonly (readonly [unknown, number])[])[];
     return drawQuotas(counts, node.params);

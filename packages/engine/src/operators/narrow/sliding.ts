@@ -23,7 +23,7 @@ const slidingOperator = defineOperator<SlidingParams>({
   shape: "cut",
   bindings: ({ size, step }) => [size, step],
   async prepare(node, tools): Promise<readonly WindowPartition[]> {
-    const parent = node.inputs[0] as RddNode;
+    const parent = node.inputs[0]!;
     const parts = await tools.prepared(parent);
     if (parts <= 1) return parts === 0 ? [] : [{ parent: 0, offset: 0, tail: [] }];
     const { size, step } = node.params;
@@ -41,7 +41,7 @@ const slidingOperator = defineOperator<SlidingParams>({
     [
       {
         input: 0,
-        partition: (metadata.prepared<readonly WindowPartition[]>(node)[partition] as WindowPartition).parent,
+        partition: metadata.prepared<readonly WindowPartition[]>(node)[partition]!.parent,
       },
     ],
   ],
@@ -74,7 +74,7 @@ function windowPartitions(heads: readonly Head[], { size, step }: SlidingParams)
 function rowsAfter(heads: readonly Head[], partition: number, n: number): readonly unknown[] {
   const rows: unknown[] = [];
   for (let next = partition + 1; next < heads.length && rows.length < n; next++) {
-    for (const row of (heads[next] as Head)[1]) if (rows.length < n) rows.push(row);
+    for (const row of heads[next]![1]) if (rows.length < n) rows.push(row);
   }
   return rows;
 }

@@ -17,7 +17,7 @@ export function sharedPartitions(node: RddNode, metadata: PlanMetadata): number 
       `${node.site}: cannot zip RDDs with unequal numbers of partitions (${counts.join(", ")}); repartition one of them, or join by zipWithIndex`,
     );
   }
-  return counts[0] as number;
+  return counts[0]!;
 }
 
 /** Spark has a class for each number of parents. */

@@ -9,7 +9,7 @@ const zipWithIndexOperator = defineOperator<object>({
   shape: "row",
   /** Counts every partition but the last to find each partition's starting index. */
   async prepare(node, tools) {
-    const parent = node.inputs[0] as RddNode;
+    const parent = node.inputs[0]!;
     const parts = await tools.prepared(parent);
     const starts = [0];
     if (parts > 1) {

@@ -29,7 +29,7 @@ function filesSource<P extends FilesParams>(
     partitions: (node, metadata) => metadata.prepared<FileSplit[][]>(node).length,
     input: (node, partition, metadata) => ({
       kind: "splits",
-      splits: metadata.prepared<FileSplit[][]>(node)[partition] as FileSplit[],
+      splits: metadata.prepared<FileSplit[][]>(node)[partition]!,
     }),
   };
 }

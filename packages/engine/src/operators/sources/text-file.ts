@@ -18,7 +18,7 @@ const COMMON = {
   partitions: (node, metadata) => metadata.prepared<FileSplit[][]>(node).length,
   input: (node, partition, metadata) => ({
     kind: "splits",
-    splits: metadata.prepared<FileSplit[][]>(node)[partition] as FileSplit[],
+    splits: metadata.prepared<FileSplit[][]>(node)[partition]!,
   }),
 } satisfies Partial<SourceOperator<TextFileParams>>;
 

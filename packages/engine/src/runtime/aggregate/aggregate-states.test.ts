@@ -13,7 +13,7 @@ function filled(values: readonly unknown[]): AggregateStates {
 
 describe("aggregate states of a key table", () => {
   test("are stored in a typed array while all are numbers", () => {
-    const numbers = Array.from({ length: 1000 }, (_, i) => [i / 3, -0, Number.NaN, -1 / 0][i % 4] as number);
+    const numbers = Array.from({ length: 1000 }, (_, i) => [i / 3, -0, Number.NaN, -1 / 0][i % 4]!);
     const entries = filled(numbers);
     expect(entries).toBeInstanceOf(Float64Array);
     expect(Array.from(entries.slice(0, 1000))).toEqual(numbers);

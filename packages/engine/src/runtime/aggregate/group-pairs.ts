@@ -60,16 +60,16 @@ function* mergeSpilledGroups(batches: Iterable<BatchView>): Generator<Groups> {
     const values = valuesOf(batch);
     for (let i = 0; i < values.length; i++) {
       const part = values[i] as unknown[];
-      const known = parts[groupIds[i] as number];
+      const known = parts[groupIds[i]!];
       if (known === undefined) parts.push([part]);
       else known.push(part);
     }
   }
   // Concatenate the parts only at the end, because a growing array is copied repeatedly.
   yield* chunks(index, (groupId) => {
-    const own = parts[groupId] as unknown[][];
+    const own = parts[groupId]!;
     parts[groupId] = [];
-    return own.length === 1 ? (own[0] as unknown[]) : joinArrays(own);
+    return own.length === 1 ? own[0]! : joinArrays(own);
   });
 }
 

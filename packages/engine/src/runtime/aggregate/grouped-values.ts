@@ -48,7 +48,7 @@ export class GroupedValues {
     const count = isBatch(values) ? values.rowCount : values.length;
     const own = size === 1 ? zeroGroupIds(count) : groupIds.slice(0, count);
     const counts = this.#counts;
-    for (let i = 0; i < own.length; i++) (counts[own[i] as number] as number)++;
+    for (let i = 0; i < own.length; i++) counts[own[i]!]!++;
     this.#groupIds.push(own);
     this.#values.push(values);
     this.#rows += count;
@@ -67,12 +67,12 @@ export class GroupedValues {
     const next = this.#starts(size);
     let row = 0;
     for (const groupIds of this.#groupIds)
-      for (let i = 0; i < groupIds.length; i++) order[(next[groupIds[i] as number] as number)++] = row++;
+      for (let i = 0; i < groupIds.length; i++) order[next[groupIds[i]!]!++] = row++;
     this.#groupIds = [];
     this.#values = [];
     const values = new ColumnValues(pairs.inOrder(order));
     let groupId = 0;
-    return () => values.take(this.#counts[groupId++] as number);
+    return () => values.take(this.#counts[groupId++]!);
   }
 
   /** Returns the start offset of each group's values in the grouped order. */
@@ -81,7 +81,7 @@ export class GroupedValues {
     let end = 0;
     for (let groupId = 0; groupId < size; groupId++) {
       starts[groupId] = end;
-      end += this.#counts[groupId] as number;
+      end += this.#counts[groupId]!;
     }
     return starts;
   }
@@ -119,18 +119,18 @@ export class GroupedValues {
   ranges(groupIds: Int32Array, count: number, from: Int32Array, until: Int32Array): void {
     const [counts, ends] = [this.#counts, this.#ends];
     for (let i = 0; i < count; i++) {
-      const groupId = groupIds[i] as number;
-      const end = groupId < 0 ? 0 : (ends[groupId] as number);
+      const groupId = groupIds[i]!;
+      const end = groupId < 0 ? 0 : ends[groupId]!;
       until[i] = end;
-      from[i] = groupId < 0 ? 0 : end - (counts[groupId] as number);
+      from[i] = groupId < 0 ? 0 : end - counts[groupId]!;
     }
   }
 
   /** Returns a new array with a group's values in input order. */
   at(groupId: number): unknown[] {
     const flat = this.#flat as ArrayLike<unknown>;
-    const count = this.#counts[groupId] as number;
-    const start = (this.#ends[groupId] as number) - count;
+    const count = this.#counts[groupId]!;
+    const start = this.#ends[groupId]! - count;
     const values = new Array<unknown>(count);
     for (let i = 0; i < count; i++) values[i] = flat[start + i];
     return values;
@@ -140,20 +140,20 @@ export class GroupedValues {
     if (columns.every((values) => values instanceof Int32Array)) {
       const flat = new Int32Array(this.#rows);
       columns.forEach((values, at) => {
-        scatterInts(flat, next, this.#groupIds[at] as Int32Array, values as Int32Array);
+        scatterInts(flat, next, this.#groupIds[at]!, values as Int32Array);
       });
       return flat;
     }
     if (columns.every(isNumbers)) {
       const flat = new Float64Array(this.#rows);
       columns.forEach((values, at) => {
-        scatterNumbers(flat, next, this.#groupIds[at] as Int32Array, values as Numbers);
+        scatterNumbers(flat, next, this.#groupIds[at]!, values as Numbers);
       });
       return flat;
     }
     const flat = new Array<unknown>(this.#rows);
     columns.forEach((values, at) => {
-      scatterAny(flat, next, this.#groupIds[at] as Int32Array, values);
+      scatterAny(flat, next, this.#groupIds[at]!, values);
     });
     return flat;
   }
@@ -202,13 +202,13 @@ function isNumbers(values: ArrayLike<unknown> | BatchView): values is Numbers {
 // Three identical loops, so that V8 specializes each for one kind of array.
 
 function scatterInts(flat: Int32Array, next: Int32Array, groupIds: Int32Array, values: Int32Array): void {
-  for (let i = 0; i < groupIds.length; i++) flat[(next[groupIds[i] as number] as number)++] = values[i] as number;
+  for (let i = 0; i < groupIds.length; i++) flat[next[groupIds[i]!]!++] = values[i]!;
 }
 
 function scatterNumbers(flat: Float64Array, next: Int32Array, groupIds: Int32Array, values: Numbers): void {
-  for (let i = 0; i < groupIds.length; i++) flat[(next[groupIds[i] as number] as number)++] = values[i] as number;
+  for (let i = 0; i < groupIds.length; i++) flat[next[groupIds[i]!]!++] = values[i]!;
 }
 
 function scatterAny(flat: unknown[], next: Int32Array, groupIds: Int32Array, values: ArrayLike<unknown>): void {
-  for (let i = 0; i < groupIds.length; i++) flat[(next[groupIds[i] as number] as number)++] = values[i];
+  for (let i = 0; i < groupIds.length; i++) flat[next[groupIds[i]!]!++] = values[i];
 }

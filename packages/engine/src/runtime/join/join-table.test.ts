@@ -37,7 +37,7 @@ function task(hasMemory: boolean): { io: TaskIo; reserved: () => number; files: 
           chunks.push(bytes.slice());
           io.metrics.spilledBytes += bytes.byteLength;
         },
-        read: (wanted) => (wanted === undefined ? chunks : wanted.map((index) => chunks[index] as Uint8Array)),
+        read: (wanted) => (wanted === undefined ? chunks : wanted.map((index) => chunks[index]!)),
         remove: () => void files--,
       };
     },
@@ -82,7 +82,7 @@ const batches = Array.from({ length: 40 }, (_, batch) => {
 function matchesOf(table: JoinTable, batch: BatchView, into: string[]): void {
   const [keys, values] = [batch.column(0), batch.column(1)];
   for (let index = 0; index < batch.rowCount; index++) {
-    for (let row = table.from[index] as number; row < (table.until[index] as number); row++) {
+    for (let row = table.from[index]!; row < table.until[index]!; row++) {
       into.push(`${keys[index]}: ${values[index]}, ${String(table.values[row]).split(" ")[0]}`);
     }
   }
@@ -177,8 +177,8 @@ const probeKeys = [
 it.each(Object.keys(kinds).flatMap((kind) => Object.keys(forms).map((form) => [kind, form] as const)))(
   "finds keys by value: %s, as %s",
   (kind, form) => {
-    const keys = kinds[kind] as readonly unknown[];
-    const batchesOf = forms[form] as (typeof forms)[string];
+    const keys = kinds[kind]!;
+    const batchesOf = forms[form]!;
     const oracle = new KeyMap<unknown, number[]>();
     keys.forEach((key, value) => {
       const known = oracle.get(key);

@@ -58,7 +58,7 @@ export class JoinTable {
 
   /** For a table without values, returns true if the key of row `index` is present, but only once per key. */
   takeKey(index: number): boolean {
-    const groupId = this.#from[index] as number;
+    const groupId = this.#from[index]!;
     if (groupId === this.#until[index] || this.#taken[groupId] === 1) return false;
     this.#taken[groupId] = 1;
     return true;
@@ -100,7 +100,7 @@ export class JoinTable {
     if (this.#hasValues) this.#buildSide.values.ranges(groupIds, count, this.#from, this.#until);
     else {
       for (let i = 0; i < count; i++) {
-        const groupId = groupIds[i] as number;
+        const groupId = groupIds[i]!;
         this.#from[i] = groupId;
         this.#until[i] = groupId < 0 ? groupId : groupId + 1;
       }
@@ -132,7 +132,7 @@ export class JoinTable {
     this.#spilled ??= new SpilledPairs(this.#io, this.#classes);
     if (this.#hasValues) {
       const [groupIds, flat] = [values.slots(), values.values];
-      const keyAt = (row: number) => keys.keyAt(groupIds[row] as number);
+      const keyAt = (row: number) => keys.keyAt(groupIds[row]!);
       this.#spilled.add({ count: groupIds.length, keyAt, valueAt: (row) => flat[row] });
     } else
       this.#spilled.add({

@@ -24,7 +24,7 @@ export class TaskInputs {
         return this.#openPipeline(input) as Iterable<unknown> | AsyncIterable<unknown>;
       case "list": {
         const parts = this.parts(input);
-        return parts.length === 1 ? this.open(parts[0] as TaskInput) : this.#concat(parts);
+        return parts.length === 1 ? this.open(parts[0]!) : this.#concat(parts);
       }
       default:
         return assert(false, `an input of kind ${input.kind} has no rows`) as never;

@@ -45,7 +45,7 @@ interface Exchange {
 /** Returns the contents of each partition when rows are routed by index and every seventh row is dropped. */
 function exchanged(batches: readonly BatchView[], { partitions = 3, separateKeys = true, path = [], keyOf }: Exchange) {
   const writers = Array.from({ length: partitions }, () => new BlockWriter(classes, { separateKeys }));
-  const writerOf = (partition: number) => writers[partition] as BlockWriter;
+  const writerOf = (partition: number) => writers[partition]!;
   const held = new BufferedPairs({ numPartitions: partitions, batchBytes: 1 << 14, separateKeys, writerOf }, classes);
   let id = 0;
   for (const batch of batches) {

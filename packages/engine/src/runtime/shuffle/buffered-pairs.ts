@@ -141,9 +141,9 @@ export class BufferedPairs {
     this.#clear();
     const read = batch.rowReader();
     for (let at = from; at < keys.length; at++) {
-      const row = read((rows[at] as number) - base);
+      const row = read(rows[at]! - base);
       const value = path.length === 0 ? row : (row as Record<number | string, unknown>)[path[0]];
-      this.#sink.writerOf(partitions[at] as number).pushPair(keys[at], value);
+      this.#sink.writerOf(partitions[at]!).pushPair(keys[at], value);
     }
   }
 
@@ -151,7 +151,7 @@ export class BufferedPairs {
     const { numPartitions, batchBytes } = this.#sink;
     const { slots, ends } = sortByPartition(this.#partitions.subarray(0, count), numPartitions);
     const rows = new Uint32Array(count);
-    for (let at = 0; at < count; at++) rows[at] = this.#rows[slots[at] as number] as number;
+    for (let at = 0; at < count; at++) rows[at] = this.#rows[slots[at]!]!;
     const values = new BufferedValues(this.#pieces, this.#type as ColumnType, rows, this.#pieceRows);
     const isWorthIt = count >= ROWS_PER_PARTITION_MIN * numPartitions;
     const step = Math.min(BATCH_ROWS, Math.max(1, Math.floor((batchBytes * this.#pieceRows) / (this.#bytes + 1))));
@@ -160,7 +160,7 @@ export class BufferedPairs {
       while (from < end) {
         const until = Math.min(end, from + step);
         const keys = new Array<unknown>(until - from);
-        for (let at = from; at < until; at++) keys[at - from] = this.#keys[slots[at] as number];
+        for (let at = from; at < until; at++) keys[at - from] = this.#keys[slots[at]!];
         const writer = this.#sink.writerOf(partition);
         if (!isWorthIt || !this.#pushColumns(writer, keys, values, from)) {
           const decoded = values.decode(from, until, this.#classes);

@@ -7,7 +7,7 @@ export function segmentOf(partitions: ArrayLike<number> | undefined, reduceParti
   let [low, high] = [0, partitions.length];
   while (low < high) {
     const middle = (low + high) >>> 1;
-    if ((partitions[middle] as number) < reducePartition) low = middle + 1;
+    if (partitions[middle]! < reducePartition) low = middle + 1;
     else high = middle;
   }
   return partitions[low] === reducePartition ? low : -1;

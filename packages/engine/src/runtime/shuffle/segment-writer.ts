@@ -258,9 +258,9 @@ export class SegmentWriter {
     const chunkChecksums: number[] = [];
     for (let segment = 0; segment < count; segment++) {
       const first = chunkChecksums.length;
-      let end = offsets[segment] as number;
-      for (const writer of this.#chunksOf(partitions === undefined ? segment : (partitions[segment] as number))) {
-        rows[segment] = (rows[segment] as number) + writer.rowCount;
+      let end = offsets[segment]!;
+      for (const writer of this.#chunksOf(partitions === undefined ? segment : partitions[segment]!)) {
+        rows[segment] = rows[segment]! + writer.rowCount;
         const { byteLength, checksum } = write(writer);
         if (byteLength > CHUNK_BYTES_MAX) throw new VolleyError("RECORD_TOO_LARGE", "a record takes more than 4 GiB");
         end += byteLength;

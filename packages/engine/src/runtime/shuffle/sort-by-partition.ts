@@ -12,14 +12,14 @@ export function sortByPartition(
 
 function sizesOf(partitions: Uint32Array, numPartitions: number): Uint32Array {
   const sizes = new Uint32Array(numPartitions);
-  for (let slot = 0; slot < partitions.length; slot++) (sizes[partitions[slot] as number] as number)++;
+  for (let slot = 0; slot < partitions.length; slot++) sizes[partitions[slot]!]!++;
   return sizes;
 }
 
 /** Converts sizes to start offsets in place. */
 function startsOf(sizes: Uint32Array): Uint32Array {
   for (let partition = 0, start = 0; partition < sizes.length; partition++) {
-    const size = sizes[partition] as number;
+    const size = sizes[partition]!;
     sizes[partition] = start;
     start += size;
   }
@@ -29,6 +29,6 @@ function startsOf(sizes: Uint32Array): Uint32Array {
 /** Scatters the slots by partition, advancing `next` from each partition's start offset to its end offset. */
 function scatter(partitions: Uint32Array, next: Uint32Array): Uint32Array {
   const slots = new Uint32Array(partitions.length);
-  for (let slot = 0; slot < slots.length; slot++) slots[(next[partitions[slot] as number] as number)++] = slot;
+  for (let slot = 0; slot < slots.length; slot++) slots[next[partitions[slot]!]!++] = slot;
   return slots;
 }

@@ -37,13 +37,13 @@ export function writeTable(
 function statesAt(states: AggregateStates, slots: Uint32Array): ArrayLike<unknown> {
   if (states instanceof Float64Array) return numbersAt(states, slots);
   const own = new Array<unknown>(slots.length);
-  for (let i = 0; i < slots.length; i++) own[i] = states[slots[i] as number];
+  for (let i = 0; i < slots.length; i++) own[i] = states[slots[i]!];
   return own;
 }
 
 function numbersAt(numbers: Float64Array, slots: Uint32Array): Float64Array {
   const picked = new Float64Array(slots.length);
-  for (let i = 0; i < slots.length; i++) picked[i] = numbers[slots[i] as number] as number;
+  for (let i = 0; i < slots.length; i++) picked[i] = numbers[slots[i]!]!;
   return picked;
 }
 
@@ -65,7 +65,7 @@ function partitionsOf(keys: KeyIndex, numPartitions: number, digest: KeyDigest):
   const hashes = keys.hashes();
   const partitions = new Uint32Array(hashes.length);
   for (let groupId = 0; groupId < hashes.length; groupId++) {
-    const hash = hashes[groupId] as number;
+    const hash = hashes[groupId]!;
     digest.add(hash);
     partitions[groupId] = partitionOfHash(hash, numPartitions);
   }

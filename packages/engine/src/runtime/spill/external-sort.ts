@@ -104,7 +104,7 @@ function inOrder(keys: readonly unknown[], values: readonly unknown[], order: Ar
   const sortedKeys = new Array<unknown>(size);
   const sortedValues = new Array<unknown>(size);
   for (let index = 0; index < size; index++) {
-    const from = order[index] as number;
+    const from = order[index]!;
     sortedKeys[index] = keys[from];
     sortedValues[index] = values[from];
   }

@@ -51,7 +51,7 @@ function takeLeast(heap: RunCursor[], isAfter: IsAfter): BatchView {
   const keys: unknown[] = [];
   const values: unknown[] = [];
   while (keys.length < MERGED_ROWS) {
-    const least = heap[0] as RunCursor;
+    const least = heap[0]!;
     keys.push(least.key);
     values.push(least.value);
     if (!least.advance()) {
@@ -65,12 +65,12 @@ function takeLeast(heap: RunCursor[], isAfter: IsAfter): BatchView {
 }
 
 function siftDown(heap: RunCursor[], from: number, isAfter: IsAfter): void {
-  const cursor = heap[from] as RunCursor;
+  const cursor = heap[from]!;
   let at = from;
   for (let child = 2 * at + 1; child < heap.length; child = 2 * at + 1) {
-    if (child + 1 < heap.length && isBefore(heap[child + 1] as RunCursor, heap[child] as RunCursor, isAfter)) child++;
-    if (!isBefore(heap[child] as RunCursor, cursor, isAfter)) break;
-    heap[at] = heap[child] as RunCursor;
+    if (child + 1 < heap.length && isBefore(heap[child + 1]!, heap[child]!, isAfter)) child++;
+    if (!isBefore(heap[child]!, cursor, isAfter)) break;
+    heap[at] = heap[child]!;
     at = child;
   }
   heap[at] = cursor;

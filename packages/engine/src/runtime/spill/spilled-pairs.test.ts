@@ -17,7 +17,7 @@ function host() {
         seen.largest = Math.max(seen.largest, bytes.byteLength);
         chunks.push(bytes.slice());
       },
-      read: (wanted) => (wanted ?? [...chunks.keys()]).map((index) => chunks[index] as Uint8Array),
+      read: (wanted) => (wanted ?? [...chunks.keys()]).map((index) => chunks[index]!),
       remove: () => void seen.files--,
     };
   };

@@ -49,7 +49,7 @@ export class SpilledPairs {
     const buckets = new Uint32Array(pairs.count);
     const hashes = pairs.table?.hashes();
     for (let index = 0; index < buckets.length; index++)
-      buckets[index] = bucketOf(hashes === undefined ? hashKey(pairs.keyAt(index)) : (hashes[index] as number));
+      buckets[index] = bucketOf(hashes === undefined ? hashKey(pairs.keyAt(index)) : hashes[index]!);
     const { slots, ends } = sortByPartition(buckets, this.bucketCount);
     let from = 0;
     for (const [bucket, until] of ends.entries()) {

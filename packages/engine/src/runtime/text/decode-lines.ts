@@ -48,7 +48,7 @@ export function isAscii(bytes: Uint8Array): boolean {
 }
 
 function areAsciiBytes(bytes: Uint8Array, from: number, until: number): boolean {
-  for (let index = from; index < until; index++) if ((bytes[index] as number) > 127) return false;
+  for (let index = from; index < until; index++) if (bytes[index]! > 127) return false;
   return true;
 }
 
@@ -56,17 +56,17 @@ function areAsciiWords(words: Uint32Array): boolean {
   let index = 0;
   for (const eightsEnd = words.length - 7; index < eightsEnd; index += 8) {
     const first =
-      (words[index] as number) |
-      (words[index + 1] as number) |
-      (words[index + 2] as number) |
-      (words[index + 3] as number);
+      words[index]! |
+      words[index + 1]! |
+      words[index + 2]! |
+      words[index + 3]!;
     const last =
-      (words[index + 4] as number) |
-      (words[index + 5] as number) |
-      (words[index + 6] as number) |
-      (words[index + 7] as number);
+      words[index + 4]! |
+      words[index + 5]! |
+      words[index + 6]! |
+      words[index + 7]!;
     if (((first | last) & 0x80808080) !== 0) return false;
   }
-  for (; index < words.length; index++) if (((words[index] as number) & 0x80808080) !== 0) return false;
+  for (; index < words.length; index++) if ((words[index]! & 0x80808080) !== 0) return false;
   return true;
 }

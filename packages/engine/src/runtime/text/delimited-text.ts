@@ -131,7 +131,7 @@ function* splitLines(pieces: Iterable<string>, lineSep: string | undefined, path
     const text = endedWithCarriageReturn && piece.startsWith("\n") ? piece.slice(1) : tail + piece;
     endedWithCarriageReturn = lineSep === undefined && piece.endsWith("\r");
     const lines = text.split(lineSep ?? /\r\n?|\n/);
-    if (searched.length + (lines[0] as string).length > LINE_CHARACTERS_MAX) {
+    if (searched.length + lines[0]!.length > LINE_CHARACTERS_MAX) {
       const message = `${path} has a line of more than ${LINE_CHARACTERS_MAX} characters, the most that a string can hold`;
       throw new VolleyError("RECORD_TOO_LARGE", message, { details: { path } });
     }

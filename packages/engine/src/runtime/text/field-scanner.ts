@@ -75,7 +75,7 @@ class FieldScanner {
     // Mask out the bytes of the first word that precede the first line.
     let validMask = -1 << ((from & 3) * 8);
     for (let at = from >> 2; at < wordsEnd; at++) {
-      const word = words[at] as number;
+      const word = words[at]!;
       const s = word ^ separators;
       const l = word ^ lineFeeds;
       seen |= word;
@@ -98,7 +98,7 @@ class FieldScanner {
     fields.count = line;
     fields.isAscii = (seen & highest) === 0;
     // A line that was incomplete when the space ran out is scanned again from its start.
-    this.#at = (ends[(firsts[line] as number) - 1] as number) + 1;
+    this.#at = ends[firsts[line]! - 1]! + 1;
     if (line > 0) return true;
     fields.ends = new Int32Array(ends.length * 2);
     return this.next(fields);
@@ -110,7 +110,7 @@ function withoutCarriageReturns(bytes: Uint8Array, length: number): number {
   let to = Buffer.from(bytes.buffer, 0, length).indexOf(CR);
   if (to < 0) return length;
   for (let from = to; from < length; from++) {
-    const byte = bytes[from] as number;
+    const byte = bytes[from]!;
     if (byte !== CR) bytes[to++] = byte;
     else if (bytes[from + 1] !== LF || from + 1 === length) bytes[to++] = LF;
   }

@@ -18,7 +18,7 @@ export function formatRow(row: unknown): string {
     return json;
   } catch (cause) {
     // Also reached by circular rows, rows nested deeper than the stack, and `toJSON` methods that throw.
-    const why = cause instanceof Error ? (cause.message.split("\n")[0] as string) : String(cause);
+    const why = cause instanceof Error ? cause.message.split("\n")[0]! : String(cause);
     throw new VolleyError(
       "ROW_NOT_TRANSFERABLE",
       `a row cannot be converted to JSON (${why}); map it to a string first`,

@@ -18,7 +18,7 @@ function ioOf(bytes: Uint8Array, chunks: readonly number[], touched: (bytes: num
   function* readFile({ start }: FileSplit): Generator<Uint8Array> {
     for (let at = start, turn = 0; at < bytes.byteLength; turn++) {
       // Each chunk has its own buffer, as on a real host.
-      const chunk = bytes.slice(at, at + (chunks[turn % chunks.length] as number));
+      const chunk = bytes.slice(at, at + chunks[turn % chunks.length]!);
       at += chunk.byteLength;
       touched(chunk.byteLength);
       yield chunk;
@@ -53,7 +53,7 @@ function oracle(text: string): { readonly line: string; readonly start: number }
   let [line, start, at] = ["", 0, 0];
   const characters = Array.from(text);
   for (let index = 0; index < characters.length; index++) {
-    const character = characters[index] as string;
+    const character = characters[index]!;
     at += utf8(character).byteLength;
     if (character !== "\n" && character !== "\r") {
       line += character;

@@ -93,7 +93,7 @@ export class WordScanner {
     views.count = 0;
     while (views.count === 0 && this.#at < this.#end) {
       const marks = mark(this.#bytes, this.#at, this.#end, this.#kinds, views.ends);
-      this.#at = marks < STRING_VIEWS_MAX ? this.#end : (views.ends[marks - 1] as number) + 1;
+      this.#at = marks < STRING_VIEWS_MAX ? this.#end : views.ends[marks - 1]! + 1;
       views.count = this.#toWordBounds(views, marks);
     }
     return views.count > 0;
@@ -106,9 +106,9 @@ export class WordScanner {
     const { runs, keepsEmpty } = this.#separators;
     let count = 0;
     for (let index = 0; index < marks; index++) {
-      const at = ends[index] as number;
+      const at = ends[index]!;
       const start = this.#start;
-      const kind = kinds[bytes[at] as number] as number;
+      const kind = kinds[bytes[at]!]!;
       const width = kind === NON_ASCII ? this.#widthOfSeparator(at) : 1;
       if (width === 0 || at < start) continue;
       if (keepsEmpty || at > start) {
@@ -123,7 +123,7 @@ export class WordScanner {
 
   #afterRun(from: number): number {
     for (let at = from; ; ) {
-      const kind = this.#kinds[this.#bytes[at] as number] as number;
+      const kind = this.#kinds[this.#bytes[at]!]!;
       const width = kind === SEPARATOR ? 1 : kind === NON_ASCII ? this.#widthOfSeparator(at) : 0;
       if (width === 0) return at;
       at += width;
@@ -133,9 +133,9 @@ export class WordScanner {
   /** Returns the byte length of the non-ASCII character at `at` if it is a separator, and 0 otherwise. */
   #widthOfSeparator(at: number): number {
     const bytes = this.#bytes;
-    const width = widthOf(bytes[at] as number);
-    let codePoint = (bytes[at] as number) & (0xff >> (width + 1));
-    for (let next = 1; next < width; next++) codePoint = (codePoint << 6) | ((bytes[at + next] as number) & 0x3f);
+    const width = widthOf(bytes[at]!);
+    let codePoint = bytes[at]! & (0xff >> (width + 1));
+    for (let next = 1; next < width; next++) codePoint = (codePoint << 6) | (bytes[at + next]! & 0x3f);
     return this.#separators.hasNonAscii(codePoint) ? width : 0;
   }
 }
@@ -150,17 +150,17 @@ function mark(bytes: Uint8Array, from: number, end: number, kinds: Uint8Array, m
   // Unrolled four times, because V8's per-iteration checks cost more than processing a byte.
   for (; at + 4 <= end && count + 4 <= marks.length; at += 4) {
     marks[count] = at;
-    count += (kinds[bytes[at] as number] as number) & 1;
+    count += kinds[bytes[at]!]! & 1;
     marks[count] = at + 1;
-    count += (kinds[bytes[at + 1] as number] as number) & 1;
+    count += kinds[bytes[at + 1]!]! & 1;
     marks[count] = at + 2;
-    count += (kinds[bytes[at + 2] as number] as number) & 1;
+    count += kinds[bytes[at + 2]!]! & 1;
     marks[count] = at + 3;
-    count += (kinds[bytes[at + 3] as number] as number) & 1;
+    count += kinds[bytes[at + 3]!]! & 1;
   }
   for (; at < end && count < marks.length; at++) {
     marks[count] = at;
-    count += (kinds[bytes[at] as number] as number) & 1;
+    count += kinds[bytes[at]!]! & 1;
   }
   return count;
 }

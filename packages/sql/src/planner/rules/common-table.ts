@@ -10,7 +10,7 @@ export function planCommonTable({ id, plan, bindings }: CommonTableNode, context
   const names = positionalNames(plan.outputs.length);
   const table = planAs(plan, names, context);
   const hashedBy = table.hashedBy?.map((equal) =>
-    namesOf(bindings.filter(({ index }) => equal.includes(names[index] as string))),
+    namesOf(bindings.filter(({ index }) => equal.includes(names[index]!))),
   );
   return readStage(store(table), context, { renamed: { name: id, bindings }, hashedBy });
 }

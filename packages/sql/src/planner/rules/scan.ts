@@ -29,7 +29,7 @@ function planRepartition(node: ScanNode, source: ScanSource & { kind: "repartiti
   if (keys.length > 0) {
     const stage = hashStage(
       input,
-      keys.map((index) => names[index] as string),
+      keys.map((index) => names[index]!),
       count,
     );
     const hashedBy = keys.map((key) => namesOf(node.bindings.filter(({ index }) => index === key)));
