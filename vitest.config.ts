@@ -97,7 +97,7 @@ function slowProjects(): TestProjectInlineConfiguration[] {
   });
 }
 
-/** The tests of `npm run test:cluster`, which need namespaces of their own and are in neither tier. */
+/** The tests of `npm run stress backends`, which need namespaces of their own and are in neither tier. */
 function backendsProject(): TestProjectInlineConfiguration {
   const { vite, server } = GROUPS.find(({ name }) => name === "programs")!;
   const timeouts = { testTimeout: 600_000, hookTimeout: 600_000 };

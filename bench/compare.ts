@@ -1,10 +1,10 @@
 /**
- * `npm run bench -- --workloads w2,w4` compares Volley with Apache Spark (Scala, local[2]), PySpark and plain Node. For
+ * `npm run bench core -- --workloads w2,w4` compares Volley with Apache Spark (Scala, local[2]), PySpark and plain Node. For
  * each workload, the engines alternate (A B A B) and their results are checked against each other. Select workloads by
  * id or name; the default is all of them.
  *
  * - `--engines volley,spark,node`: also accepts `tuned` (hand-tuned Node, if available), `pyspark`, `duckdb` and
- *   `skale`. Install the engines other than Volley and Node with `npm run bench:peers`.
+ *   `skale`. Install the engines other than Volley and Node with `npm run bench peers`.
  * - `--runs 3`: processes per engine
  * - `--repeat 4`: runs per process (the first is a warm-up and is discarded)
  * - `--scale 0.1`: multiplier for data sizes
@@ -230,7 +230,7 @@ function writeResults(lines: readonly string[], loadBefore: number): void {
   mkdirSync(join(HERE, "results"), { recursive: true });
   writeFileSync(
     join(HERE, `results/compare-${scale}.md`),
-    `# Volley, Spark and Node\n\n<!-- Written by \`npm run bench:compare -- --write\`. -->\n\n${machine}. ${how} ${loadText(loadBefore)}.\n\n${[lines.join("\n"), ...peerFailures].join("\n\n")}\n`,
+    `# Volley, Spark and Node\n\n<!-- Written by \`npm run bench compare -- --write\`. -->\n\n${machine}. ${how} ${loadText(loadBefore)}.\n\n${[lines.join("\n"), ...peerFailures].join("\n\n")}\n`,
   );
 }
 

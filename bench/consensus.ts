@@ -1,5 +1,5 @@
 /**
- * npm run bench:consensus -- [--seconds=5] [--kills=5]
+ * npm run bench consensus -- [--seconds=5] [--kills=5]
  *
  * Measures commits per second and failover time of three replicas, next to a three-member etcd on the same disk. The
  * etcd binary is taken from the ETCD variable or the PATH. Both stores get the same load: 100-byte values, sent to the

@@ -1,5 +1,5 @@
 /**
- * Measures the two commands of docs/getting-started.md, from the tarball to a first answer, and the installed size. The
+ * Measures the two commands of docs/guide/getting-started.md, from the tarball to a first answer, and the installed size. The
  * goals are 15 seconds and 45 MB. The baseline installs the same tarball with npm and counts words in plain Node, so the
  * ratio depends little on the machine. Each measurement starts with an empty npm cache.
  */
@@ -40,6 +40,7 @@ function installedSize(): string {
 
 try {
   const tarball = `volley-${readJson<{ version: string }>("packages/volley/package.json").version}.tgz`;
+  execFileSync("npm", ["run", "--silent", "build"], { cwd: ROOT });
   execFileSync("npm", ["pack", "--silent", "-w", "packages/volley", "--pack-destination", root], { cwd: ROOT });
   writeFileSync(join(root, "words.txt"), TEXT);
 

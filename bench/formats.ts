@@ -1,5 +1,5 @@
 /**
- * npm run bench:formats -- [--mebibytes=100] [--convert-mebibytes=2048] [--no-spark]
+ * npm run bench formats -- [--mebibytes=100] [--convert-mebibytes=2048] [--no-spark]
  *
  * Measures the CPU time to read CSV as typed rows, next to Spark and DuckDB, and to read 2 or all 19 columns of a
  * Parquet file. Then converts a large CSV file to Parquet on one executor of 512 MiB and reports its peak memory.

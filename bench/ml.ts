@@ -1,5 +1,5 @@
 /**
- * npm run bench:ml -- [--rows=500000] [--only=logisticRegression,kMeans]
+ * npm run bench ml -- [--rows=500000] [--only=logisticRegression,kMeans]
  *
  * Measures the CPU time of a whole `fit` in all processes, next to Spark on the same cached rows of 20 features. Both
  * engines have two slots, and each fit is measured after a first one that warms the engine up. Needs Python and Java 17.

@@ -1,6 +1,6 @@
 /**
- * `npm run bench` measures the engine against its performance goals, running each script in `bench/figures/` in a new
- * process. Arguments select scripts by name: `npm run bench -- first-answer empty-jobs`. Prints a table, and `--write`
+ * `npm run bench core` measures the engine against its performance goals, running each script in `bench/figures/` in a new
+ * process. Arguments select scripts by name: `npm run bench core -- first-answer empty-jobs`. Prints a table, and `--write`
  * also saves it to `bench/results/figures.md`. With `--workloads`, it compares engines instead; see compare.ts.
  */
 import { execFile } from "node:child_process";
@@ -49,7 +49,7 @@ async function main(): Promise<void> {
   if (!words.includes("--write")) return;
   mkdirSync(join(HERE, "results"), { recursive: true });
   const machine = `${cpus().length} cores (${cpus()[0]?.model ?? "unknown"}), ${Math.round(totalmem() / 2 ** 30)} GiB, Node ${process.version}`;
-  const head = `# Figures\n\n<!-- Written by \`npm run bench -- --write\`. -->\n\n${machine}\n\n`;
+  const head = `# Figures\n\n<!-- Written by \`npm run bench core -- --write\`. -->\n\n${machine}\n\n`;
   writeFileSync(join(HERE, "results/figures.md"), `${head}${lines.join("\n")}\n`);
 }
 

@@ -1,5 +1,5 @@
 /**
- * npm run bench:sql -- [--scale=1] [--spark] [--shuffle]
+ * npm run bench sql -- [--scale=1] [--spark] [--shuffle]
  *
  * Measures the CPU time, in all processes, of the 22 TPC-H queries over Parquet files: on `local-cluster[2,1,2048]`, in
  * DuckDB alone with two threads, and with `--spark` in the second pass of Spark's `local[2]`. `--shuffle` turns broadcast

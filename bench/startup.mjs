@@ -1,9 +1,9 @@
 /**
- * `npm run bench:startup` measures startup time relative to an empty Node process: importing each dependency, both as
+ * `npm run bench startup` measures startup time relative to an empty Node process: importing each dependency, both as
  * installed (many files) and bundled (one file), importing Volley, and running whole scripts from start to exit. Runs
  * are interleaved so that machine load affects all of them equally. Prints the minimum and the median.
  *
- * Use `npm run bench:startup -- --runs 21` to reduce noise.
+ * Use `npm run bench startup -- --runs 21` to reduce noise.
  */
 import { spawnSync } from "node:child_process";
 import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";

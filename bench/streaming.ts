@@ -1,5 +1,5 @@
 /**
- * `npm run bench:streaming`: the CPU time of one batch of counts by key with a checkpoint, next to Spark's Structured
+ * `npm run bench streaming`: the CPU time of one batch of counts by key with a checkpoint, next to Spark's Structured
  * Streaming. The target is at most 0.6 times Spark. Options: `--batches 20 --warmup 30`. Needs Python and Java 17.
  */
 
@@ -30,7 +30,7 @@ const [batches, warmup] = [Number(values.batches), Number(values.warmup)];
 /** Returns CPU milliseconds per batch, given the CPU seconds before and after the measured batches. */
 const perBatch = ([before = 0, after = 0]: number[]) => ((after - before) * 1000) / batches;
 
-async function measureVolley(folder: string): Promise<number[]> {
+async function measureVolley(directory: string): Promise<number[]> {
   const vc = await VolleyContext.create({ master: `local[${PARTITIONS}]`, progress: false });
   const results: number[] = [];
   for (const [index, { rows, keys }] of WORKLOADS.entries()) {
@@ -43,7 +43,7 @@ async function measureVolley(folder: string): Promise<number[]> {
     const sink = foreachBatch((_rdd, batchId) => {
       if (batchId === warmup || batchId === warmup + batches) cpuSeconds.push(usageOfTree(process.pid).cpuSeconds);
     });
-    const checkpointLocation = join(folder, `volley-${index}`);
+    const checkpointLocation = join(directory, `volley-${index}`);
     const query = await readStream(vc, source)
       .groupByKey((value) => value % keys)
       .count()
@@ -55,10 +55,10 @@ async function measureVolley(folder: string): Promise<number[]> {
   return results;
 }
 
-async function measureSpark(folder: string): Promise<number[]> {
+async function measureSpark(directory: string): Promise<number[]> {
   const python = join(installPython("pyspark", "pyspark==4.3.0", "numpy", "scikit-learn"), "python");
   const script = fileURLToPath(new URL("peers/streaming.py", import.meta.url));
-  const settings = JSON.stringify({ workloads: WORKLOADS, partitions: PARTITIONS, batches, warmup, folder });
+  const settings = JSON.stringify({ workloads: WORKLOADS, partitions: PARTITIONS, batches, warmup, directory });
   const spark = spawn(python, [script, settings], { stdio: ["ignore", "pipe", "inherit"] });
   const cpuSeconds: number[] = [];
   createInterface({ input: spark.stdout }).on("line", (line) => {
@@ -69,10 +69,10 @@ async function measureSpark(folder: string): Promise<number[]> {
   return WORKLOADS.map((_, index) => perBatch(cpuSeconds.slice(2 * index)));
 }
 
-const folder = mkdtempSync(join(tmpdir(), "volley-bench-"));
+const directory = mkdtempSync(join(tmpdir(), "volley-bench-"));
 try {
-  const volley = await measureVolley(folder);
-  const spark = await measureSpark(folder);
+  const volley = await measureVolley(directory);
+  const spark = await measureSpark(directory);
   console.table(
     WORKLOADS.map((workload, index) => {
       const [volleyMs, sparkMs] = [volley[index]!, spark[index]!];
@@ -81,5 +81,5 @@ try {
     }),
   );
 } finally {
-  rmSync(folder, { recursive: true });
+  rmSync(directory, { recursive: true });
 }

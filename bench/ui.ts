@@ -1,7 +1,7 @@
 /**
  * Measures the web UI on one large job: the time that it adds, and how long pages take to paint.
  *
- * Usage: npm run bench:ui -- [tasks] [rounds]
+ * Usage: npm run bench ui -- [tasks] [rounds]
  */
 
 import { mkdtempSync, rmSync, statSync } from "node:fs";

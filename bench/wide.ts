@@ -1,8 +1,8 @@
 /**
- * `npm run bench:wide` compares short programs, scans of cached rows and shuffles with plain loops that use a Map. It
+ * `npm run bench wide` compares short programs, scans of cached rows and shuffles with plain loops that use a Map. It
  * covers keys, values and closures that `workloads/` does not, and lists the worst results first.
  *
- * - Arguments select jobs by a substring of their names: `npm run bench:wide -- join sort`
+ * - Arguments select jobs by a substring of their names: `npm run bench wide -- join sort`
  * - `--repeat 5`: runs per process. Reports the first run and the fastest of the others.
  * - `--scale 5`: multiplier for data sizes
  */

@@ -1,4 +1,4 @@
-/** Draws the README's benchmark chart from the table that `npm run bench:compare -- --write` saves. */
+/** Draws the README's benchmark chart from the table that `npm run bench compare -- --write` saves. */
 
 import { scaleLog } from "d3-scale";
 

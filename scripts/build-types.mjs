@@ -38,7 +38,7 @@ export function buildTypes(dist = DIST) {
   const { status } = spawnSync(process.execPath, [tsc, "-b", ...projects], { cwd: ROOT, stdio: "inherit" });
   if (status !== 0) throw new Error("types: the workspaces do not compile");
   const modules = reachableModules();
-  for (const folder of ["types", "src"]) rmSync(join(dist, folder), { recursive: true, force: true });
+  for (const directory of ["types", "src"]) rmSync(join(dist, directory), { recursive: true, force: true });
   for (const module of modules.values()) writeModule(module, dist);
   // The declarations are CommonJS, like the code. The ES module entries re-export them, so each class has one type.
   for (const { owner } of ENTRIES) writeFileSync(join(dist, "types", owner, "index.d.mts"), MODULE_ENTRY);

@@ -1,7 +1,7 @@
 /**
  * Bundles everything that runs, including most dependencies: importing fastify, undici, zod and acorn file by file takes
  * three times as long as loading one bundle, and both the driver and the executor would pay for it. See
- * docs/decisions/0001-start-up.md.
+ * docs/internals/decisions/0001-start-up.md.
  *
  * The output, in `packages/volley/dist`:
  * - `code/<name>.cjs`: one bundle per program or library, which `loader/load-code.ts` runs through V8's code cache
@@ -167,12 +167,12 @@ function shareModules(library, libraries) {
   return { name: "share-modules", setup: (build) => build.onResolve({ filter: /^(volley$|@?volley\/)/ }, resolve) };
 }
 
-/** Cluster hosts download everything in `entries`, so a program that they do not need goes to another `folder`. */
-async function bundleProgram(out, name, source, plugins, folder = "entries") {
+/** Cluster hosts download everything in `entries`, so a program that they do not need goes to another `directory`. */
+async function bundleProgram(out, name, source, plugins, directory = "entries") {
   const code = await bundleCode(out, name, { entryPoints: [source] }, plugins);
   // CommonJS, because a process or thread whose first file is an ES module starts 10 ms later.
-  const bundle = posix.relative(folder, `code/${name}.cjs`);
-  await writeEntry(join(out, folder, `${name}.cjs`), "cjs", [
+  const bundle = posix.relative(directory, `code/${name}.cjs`);
+  await writeEntry(join(out, directory, `${name}.cjs`), "cjs", [
     `import { entryMeta } from "./scripts/loader/entry-meta.ts";`,
     `import { loadCode } from "./scripts/loader/load-code.ts";`,
     `const code = loadCode(entryMeta(__filename), "./${bundle}", "${code.hash}");`,

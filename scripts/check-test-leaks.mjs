@@ -14,15 +14,17 @@ const TOOL_CACHES = /^(tsx-\d+|node-compile-cache)(\/|$)/;
 
 export default function setup() {
   const before = process.env.TMPDIR;
-  removeAbandonedFolders(tmpdir());
-  const folder = mkdtempSync(join(tmpdir(), `volley-tests-${process.pid}-`));
-  process.env.TMPDIR = folder;
+  removeAbandonedDirectories(tmpdir());
+  const directory = mkdtempSync(join(tmpdir(), `volley-tests-${process.pid}-`));
+  process.env.TMPDIR = directory;
   return async () => {
     if (before === undefined) delete process.env.TMPDIR;
     else process.env.TMPDIR = before;
-    const processes = await leakedProcesses(folder);
-    const files = readdirSync(folder, { recursive: true, encoding: "utf8" }).filter((path) => !TOOL_CACHES.test(path));
-    rmSync(folder, { recursive: true, force: true });
+    const processes = await leakedProcesses(directory);
+    const files = readdirSync(directory, { recursive: true, encoding: "utf8" }).filter(
+      (path) => !TOOL_CACHES.test(path),
+    );
+    rmSync(directory, { recursive: true, force: true });
     if (files.length === 0 && processes.length === 0) return;
     // Vitest prints an error thrown by a teardown, but still exits with status 0.
     process.exitCode = 1;
@@ -31,7 +33,7 @@ export default function setup() {
 }
 
 /** Removes the directories of earlier runs that were killed before their teardown. */
-function removeAbandonedFolders(parent) {
+function removeAbandonedDirectories(parent) {
   for (const name of readdirSync(parent)) {
     const pid = /^volley-tests-(\d+)-/.exec(name)?.[1];
     if (pid !== undefined && !isAlive(Number(pid))) rmSync(join(parent, name), { recursive: true, force: true });
@@ -48,21 +50,21 @@ function isAlive(pid) {
 }
 
 /** Finds the processes whose TMPDIR is this directory or one inside it. */
-async function leakedProcesses(folder) {
+async function leakedProcesses(directory) {
   if (process.platform !== "linux") return [];
   const until = performance.now() + GRACE_PERIOD_MS;
   for (;;) {
-    const left = readdirSync("/proc").flatMap((name) => describe(name, folder));
+    const left = readdirSync("/proc").flatMap((name) => describe(name, directory));
     if (left.length === 0 || performance.now() > until) return left;
     await new Promise((resolve) => setTimeout(resolve, 50));
   }
 }
 
-function describe(name, folder) {
+function describe(name, directory) {
   if (!/^\d+$/.test(name) || Number(name) === process.pid) return [];
   try {
     const environment = readFileSync(`/proc/${name}/environ`, "latin1").split("\0");
-    if (!environment.some((entry) => entry.startsWith(`TMPDIR=${folder}`))) return [];
+    if (!environment.some((entry) => entry.startsWith(`TMPDIR=${directory}`))) return [];
     // This throws for a zombie. The test runner stops its own processes later.
     readlinkSync(`/proc/${name}/exe`);
     const command = readFileSync(`/proc/${name}/cmdline`, "latin1").split("\0").join(" ").trim();

@@ -1,9 +1,11 @@
 /**
  * `node scripts/run-tool.mjs <tool> [arguments]`: installs and builds if necessary, then runs a tool and exits with its
- * status. Every npm script goes through this, so that all of them work in a fresh clone.
+ * status. In place of a tool, it takes a script and a name from commands.mjs. Every npm script goes through this, so that
+ * all of them work in a fresh clone.
  */
 import { spawn } from "node:child_process";
 import { join } from "node:path";
+import { COMMANDS, DEFAULTS } from "./commands.mjs";
 import { ensureReady } from "./setup.mjs";
 import { LIBRARIES, ROOT, readJson } from "./workspace.mjs";
 
@@ -16,6 +18,7 @@ const TOOLS = {
   biome: { start: () => [commandOf("@biomejs/biome", "biome")], bundle: false },
   knip: { start: () => [commandOf("knip", "knip")], bundle: false },
   run: { start: () => ["--import", "tsx"], bundle: true },
+  node: { start: () => [], bundle: true },
   // The libraries are listed here, so that adding one needs no reference in the root tsconfig.json.
   typecheck: {
     start: () => [commandOf("typescript", "tsc"), "-b", ".", ...LIBRARIES.map((name) => `packages/${name}`)],
@@ -27,21 +30,41 @@ const TOOLS = {
   },
 };
 
-const [name, ...args] = process.argv.slice(2);
-const tool = TOOLS[name];
-if (tool === undefined) throw new Error(`Unknown tool "${name}". Use one of: ${Object.keys(TOOLS).join(", ")}`);
-await ensureReady({ build: tool.bundle });
-process.exitCode = await run([...tool.start(), ...args]);
+const [first, ...rest] = process.argv.slice(2);
+process.exitCode = Object.hasOwn(COMMANDS, first) ? await runCommands(first, rest) : await runTool([first, ...rest]);
+
+/** Runs the named command of a script, or all of its default commands even if one fails. Returns the exit status. */
+async function runCommands(script, [name, ...args]) {
+  const commands = COMMANDS[script];
+  const names = name === undefined ? DEFAULTS[script] : [name];
+  if (names === undefined || !Object.hasOwn(commands, names[0])) {
+    if (name !== undefined) console.error(`There is no command "${name}".`);
+    console.error(`Usage: npm run ${script} <name> [-- options]\n`);
+    for (const [known, { about }] of Object.entries(commands)) console.error(`  ${known.padEnd(22)}${about}`);
+    return name === undefined ? 0 : 2;
+  }
+  let status = 0;
+  for (const { argv, env } of names.map((each) => commands[each]))
+    status = (await runTool([...argv, ...args], env)) || status;
+  return status;
+}
+
+async function runTool([name, ...args], env = {}) {
+  const tool = TOOLS[name];
+  if (tool === undefined) throw new Error(`Unknown tool "${name}". Use one of: ${Object.keys(TOOLS).join(", ")}`);
+  await ensureReady({ build: tool.bundle });
+  return run([...tool.start(), ...args], env);
+}
 
 function commandOf(owner, command) {
-  const folder = join(ROOT, "node_modules", owner);
-  const { bin } = readJson(join(folder, "package.json"));
-  return join(folder, typeof bin === "string" ? bin : bin[command]);
+  const directory = join(ROOT, "node_modules", owner);
+  const { bin } = readJson(join(directory, "package.json"));
+  return join(directory, typeof bin === "string" ? bin : bin[command]);
 }
 
 /** Resolves with the exit status. Ctrl-C reaches the whole process group, so this process just waits for the tool. */
-async function run(argv) {
-  const child = spawn(process.execPath, argv, { stdio: "inherit", cwd: ROOT });
+async function run(argv, env) {
+  const child = spawn(process.execPath, argv, { stdio: "inherit", cwd: ROOT, env: { ...env, ...process.env } });
   process.on("SIGINT", () => {});
   process.on("SIGTERM", () => child.kill("SIGTERM"));
   return new Promise((done, fail) => {

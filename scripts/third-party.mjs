@@ -6,21 +6,21 @@ import { ROOT, readJson } from "./workspace.mjs";
 
 /** Returns the packages that the given files belong to. Throws if one of them declares no license. */
 export function bundledPackages(files) {
-  const folders = files.flatMap((file) => /^(.*node_modules\/(?:@[^/]+\/)?[^/]+)\//.exec(file)?.[1] ?? []);
+  const directories = files.flatMap((file) => /^(.*node_modules\/(?:@[^/]+\/)?[^/]+)\//.exec(file)?.[1] ?? []);
   const lock = readJson("package-lock.json").packages;
   const packages = new Map();
-  for (const folder of [...new Set(folders)].sort()) {
-    const { name, version, license } = readJson(join(folder, "package.json"));
-    if (typeof license !== "string") throw new Error(`${folder} declares no license, so it cannot be bundled`);
-    packages.set(`${name}@${version}`, { name, version, license, folder, integrity: lock[folder].integrity });
+  for (const directory of [...new Set(directories)].sort()) {
+    const { name, version, license } = readJson(join(directory, "package.json"));
+    if (typeof license !== "string") throw new Error(`${directory} declares no license, so it cannot be bundled`);
+    packages.set(`${name}@${version}`, { name, version, license, directory, integrity: lock[directory].integrity });
   }
   return [...packages.values()];
 }
 
 export function licenseTexts(packages) {
-  const sections = packages.map(({ name, version, license, folder }) => {
-    const files = readdirSync(join(ROOT, folder)).filter((file) => /^(licen[cs]e|notice|copying)/i.test(file));
-    const body = files.map((file) => readFileSync(join(ROOT, folder, file), "utf8").trim()).join("\n\n");
+  const sections = packages.map(({ name, version, license, directory }) => {
+    const files = readdirSync(join(ROOT, directory)).filter((file) => /^(licen[cs]e|notice|copying)/i.test(file));
+    const body = files.map((file) => readFileSync(join(ROOT, directory, file), "utf8").trim()).join("\n\n");
     return `${name} ${version} (${license})\n\n${body}\n`;
   });
   return `Volley's built files contain code of the packages below.\n\n${sections.join(`\n${"-".repeat(80)}\n\n`)}`;

@@ -1,6 +1,6 @@
 /**
  * Checks the project's own style rules: import direction, purity, leftovers, the lock file and documented scripts.
- * `npm run tidy` prints the findings, and `test/tidy.test.ts` fails if there are any.
+ * `npm run lint tidy` prints the findings, and `test/tidy.test.ts` fails if there are any.
  */
 import { readFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
@@ -66,7 +66,7 @@ export function tidy(root: string = ROOT): Finding[] {
   }
   findings.push(...checkCycles(sources.filter((file) => file.path.startsWith("packages/") && !file.isTest)));
   findings.push(...checkLock(read("package-lock.json")));
-  findings.push(...checkScriptsDocumented(readJson("package.json"), read("docs/HACKING.md")));
+  findings.push(...checkScriptsDocumented(readJson("package.json"), read("docs/internals/HACKING.md")));
   return findings;
 }
 

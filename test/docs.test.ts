@@ -1,6 +1,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { describe, expect, it } from "vitest";
+import { COMMANDS } from "../scripts/commands.mjs";
 import { generatedDocs } from "../scripts/gen-docs.ts";
 import { listRepositoryFiles } from "../scripts/tidy/source-file.ts";
 import { ROOT } from "../scripts/tidy.ts";
@@ -27,13 +28,12 @@ describe("docs", () => {
   it("the pages on reliability name tests that exist", () => {
     const tests = listRepositoryFiles(ROOT).filter((path) => path.endsWith(".test.ts"));
     const named: string[] = [];
-    for (const [, words = ""] of readFileSync(join(ROOT, "docs/reliability.md"), "utf8").matchAll(
+    for (const [, words = ""] of readFileSync(join(ROOT, "docs/clusters/reliability.md"), "utf8").matchAll(
       /`(?:\w+=\S+ )?npm test -- ([^`]+)`/g,
     ))
       named.push(...words.split(" "));
-    for (const row of readFileSync(join(ROOT, "docs/faults.md"), "utf8").matchAll(/^\|.*\| (.*) \|$/gm))
-      for (const [, word = ""] of row[1]!.matchAll(/`([^`]+)`/g))
-        if (!word.startsWith("npm run ")) named.push(word);
+    for (const row of readFileSync(join(ROOT, "docs/internals/faults.md"), "utf8").matchAll(/^\|.*\| (.*) \|$/gm))
+      for (const [, word = ""] of row[1]!.matchAll(/`([^`]+)`/g)) if (!word.startsWith("npm run ")) named.push(word);
     expect(named.length).toBeGreaterThan(100);
     expect(named.filter((word) => !tests.some((path) => path.includes(word)))).toEqual([]);
   });
@@ -42,26 +42,42 @@ describe("docs", () => {
     const { scripts } = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8")) as {
       scripts: Record<string, string>;
     };
-    const page = readFileSync(join(ROOT, "docs/HACKING.md"), "utf8");
-    const named = [...page.matchAll(/^\| `npm (?:run )?([\w:-]+)`/gm)].map((match) => match[1] ?? "");
-    expect(named.sort()).toEqual(Object.keys(scripts).sort());
+    const page = readFileSync(join(ROOT, "docs/internals/HACKING.md"), "utf8");
+    const named = [...page.matchAll(/^\| (`npm [^|]*)/gm)].flatMap(([, cell]) =>
+      [...cell!.matchAll(/`npm (?:run )?([^`]+)`/g)].map((match) => match[1]),
+    );
+    const commands = Object.entries(COMMANDS).flatMap(([script, names]) =>
+      Object.keys(names).map((name) => `${script} ${name}`),
+    );
+    const plain = Object.keys(scripts).filter((script) => !["bench", "stress", "record"].includes(script));
+    expect(named.sort()).toEqual([...plain, ...commands].sort());
   });
 
-  it("ARCHITECTURE.md's table of folders names every folder of code", () => {
-    const page = readFileSync(join(ROOT, "docs/ARCHITECTURE.md"), "utf8");
-    const folders = new Set<string>();
+  it("ARCHITECTURE.md names every package, and the READMEs name exactly the directories of code", () => {
+    const architecture = readFileSync(join(ROOT, "docs/internals/ARCHITECTURE.md"), "utf8");
+    const rootToDirectories = new Map<string, Set<string>>();
     for (const path of listRepositoryFiles(ROOT)) {
-      const folder = /^(?:packages\/\w+\/src\/(?:[\w-]+\/)?|test\/[\w-]+\/)(?=[^/]+\.test\.ts$|.*\.ts$)/.exec(
-        path,
-      )?.[0];
-      if (folder !== undefined && !/\/(?:testing|testdata|kit|fixtures)\/$/.test(folder)) folders.add(folder);
+      const [, root, directory] =
+        /^(packages\/\w+)\/(src\/(?:[\w-]+\/)?).*\.tsx?$/.exec(path) ?? /^(test)\/([\w-]+\/).*\.ts$/.exec(path) ?? [];
+      if (root !== undefined) rootToDirectories.set(root, (rootToDirectories.get(root) ?? new Set()).add(directory!));
     }
-    expect(folders.size).toBeGreaterThan(25);
-    expect([...folders].filter((folder) => !page.includes(`\`${folder}\``))).toEqual([]);
+    expect(rootToDirectories.size).toBeGreaterThan(15);
+    const problems: string[] = [];
+    for (const [root, directories] of rootToDirectories) {
+      if (!architecture.includes(`\`${root}/\``)) problems.push(`ARCHITECTURE.md lacks ${root}/`);
+      const readme = readFileSync(join(ROOT, root, root === "packages/volley" ? "src" : "", "README.md"), "utf8");
+      const named = [...readme.matchAll(/^\| \[?`([\w/-]+\/)`/gm)].map((match) => match[1]!);
+      for (const directory of directories)
+        if (directory !== "src/" && !named.includes(directory))
+          problems.push(`the README of ${root} lacks ${directory}`);
+      for (const directory of named)
+        if (!existsSync(join(ROOT, root, directory))) problems.push(`the README of ${root} names ${directory}`);
+    }
+    expect(problems).toEqual([]);
   });
 
-  it("ARCHITECTURE.md's table names folders and files that exist", () => {
-    const page = readFileSync(join(ROOT, "docs/ARCHITECTURE.md"), "utf8");
+  it("ARCHITECTURE.md's table names directories and files that exist", () => {
+    const page = readFileSync(join(ROOT, "docs/internals/ARCHITECTURE.md"), "utf8");
     const named = [...page.matchAll(/`((?:packages|examples|test|scripts|bench|docs)\/[\w./-]*)`/g)].map(
       (match) => match[1] ?? "",
     );

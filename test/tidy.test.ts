@@ -83,7 +83,7 @@ describe("tidy's rules", () => {
     ]) {
       expect(purityMessages(path, text), text).toEqual([]);
     }
-    expect(purityMessages("packages/driver/src/shell/driver.ts", "const t = Date.now();")).toEqual([]);
+    expect(purityMessages("packages/driver/src/runtime/driver.ts", "const t = Date.now();")).toEqual([]);
   });
 
   it("report an allowance that is not needed", () => {

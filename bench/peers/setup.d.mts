@@ -19,5 +19,5 @@ export function nodePeerCommand(peer: "duckdb" | "skale", run: SparkRun): { comm
 /** Flags with which Spark starts a JVM of its own. */
 export const JVM_FLAGS: readonly string[];
 
-/** The folder of Spark's jars, or undefined when the peers are not set up. */
+/** The directory of Spark's jars, or undefined when the peers are not set up. */
 export function sparkJars(): string | undefined;

@@ -1,5 +1,5 @@
 /**
- * `npm run bench:peers` installs the engines that Volley is compared with into `bench/.peers/` (ignored by git). Apache
+ * `npm run bench peers` installs the engines that Volley is compared with into `bench/.peers/` (ignored by git). Apache
  * Spark comes from the PySpark package on PyPI, whose jars include a Scala compiler. DuckDB and skale come from npm.
  * Requires Python 3 with venv, and Java 17 or later. Engines that are already installed are skipped.
  */

@@ -14,7 +14,7 @@ spark = builder.config("spark.ui.enabled", "false").config("spark.ui.showConsole
 spark.sparkContext.setLogLevel("OFF")
 
 for index, workload in enumerate(settings["workloads"]):
-    checkpoint = f"{settings['folder']}/spark-{index}"
+    checkpoint = f"{settings['directory']}/spark-{index}"
     source = spark.readStream.format("rate-micro-batch").options(rowsPerBatch=workload["rows"], numPartitions=partitions)
     counts = source.load().selectExpr(f"value % {workload['keys']} AS key").groupBy("key").count()
     query = counts.writeStream.format("noop").outputMode("update").option("checkpointLocation", checkpoint).start()

@@ -1,4 +1,4 @@
-/** `npm run docs:api`: writes the API reference to `docs/api`, which Git ignores. Fails if TypeDoc reports a problem. */
+/** `npm run docs api`: writes the API reference to `docs/api`, which Git ignores. Fails if TypeDoc reports a problem. */
 import { convert } from "./model.ts";
 
 const { app, project } = await convert();

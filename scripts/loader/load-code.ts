@@ -39,7 +39,7 @@ type Program = (
   require: NodeJS.Require,
   module: { exports: object },
   file: string,
-  folder: string,
+  directory: string,
   /** The entry's `import.meta`, which the code uses to find the other entries. */
   entryMeta: ImportMeta,
   /** The source of `setTimeout` and the other timers, so that fake timers in a user's test do not stall jobs. */
@@ -66,12 +66,12 @@ export function loadCode(entryMeta: ImportMeta, path: string, hash: string, shar
   // Some test runners (jest) run each test file in its own context, with its own `Array` and `Error`. The code must run
   // in that context, or its results would not be arrays to the test. `Function` compiles it there, without the cache.
   if (main.Array !== Array) return run(new Function(`return ${source}\n//# sourceURL=${file}`)());
-  const cacheFolder = join(dirname(file), "../.code-cache");
+  const cacheDirectory = join(dirname(file), "../.code-cache");
   const name = basename(file, ".cjs");
   const tag = cachedDataVersionTag();
   const enabled = process.env["VOLLEY_CODE_CACHE"] !== "off" && zlib.crc32 !== undefined;
   // Cached code remembers its file name, so stack traces would show the old path after an installation has moved.
-  const cacheFile = join(cacheFolder, `${name}-${hash}-${tag}-${enabled ? zlib.crc32(file) : 0}.bin`);
+  const cacheFile = join(cacheDirectory, `${name}-${hash}-${tag}-${enabled ? zlib.crc32(file) : 0}.bin`);
   const cachedData = enabled ? readCache(cacheFile) : undefined;
   const script = new Script(source, {
     filename: file,
@@ -81,7 +81,7 @@ export function loadCode(entryMeta: ImportMeta, path: string, hash: string, shar
   if (missed && enabled) {
     const write = (): void => {
       // A cache is only valid under the flags that it was created with.
-      if (cachedDataVersionTag() === tag) writeCache(cacheFolder, name, cacheFile, script);
+      if (cachedDataVersionTag() === tag) writeCache(cacheDirectory, name, cacheFile, script);
     };
     // Written late, so that the cache includes lazily compiled functions. A terminated worker has no exit event.
     if (isMainThread) runAtExit(write);
@@ -124,12 +124,12 @@ function readCache(path: string): Buffer | undefined {
   return checksum(data).equals(bytes.subarray(0, CHECKSUM_BYTES)) ? data : undefined;
 }
 
-function writeCache(folder: string, name: string, path: string, script: Script): void {
+function writeCache(directory: string, name: string, path: string, script: Script): void {
   try {
     const data = script.createCachedData();
     // Not recursive, because a cluster host removes its copy of the program before its processes exit.
-    if (!existsSync(folder)) mkdirSync(folder);
-    removeOld(folder, name);
+    if (!existsSync(directory)) mkdirSync(directory);
+    removeOld(directory, name);
     const scratch = `${path}.${process.pid}-${process.hrtime.bigint()}`;
     writeFileSync(scratch, Buffer.concat([checksum(data), data]), { mode: 0o600 });
     renameSync(scratch, path);
@@ -138,10 +138,10 @@ function writeCache(folder: string, name: string, path: string, script: Script):
   }
 }
 
-function removeOld(folder: string, name: string): void {
-  const own = readdirSync(folder).filter((file) => file.startsWith(`${name}-`));
+function removeOld(directory: string, name: string): void {
+  const own = readdirSync(directory).filter((file) => file.startsWith(`${name}-`));
   if (own.length < CACHES_KEPT_MAX) return;
-  for (const file of own) rmSync(join(folder, file), { force: true });
+  for (const file of own) rmSync(join(directory, file), { force: true });
 }
 
 function checksum(data: Uint8Array): Buffer {

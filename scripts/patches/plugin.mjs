@@ -1,6 +1,6 @@
 /**
  * The only two places where the bundles differ from a dependency as published. Both concern undici, and each saves at
- * least 50 ms of start-up; docs/decisions/0001-start-up.md has the measurements. Do not add a patch that saves less.
+ * least 50 ms of start-up; docs/internals/decisions/0001-start-up.md has the measurements. Do not add a patch that saves less.
  */
 import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";

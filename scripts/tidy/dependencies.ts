@@ -41,12 +41,12 @@ export function checkLock(lockText: string): Finding[] {
   return findings;
 }
 
-/** Checks that docs/HACKING.md mentions every npm script, and that every script it mentions exists. */
+/** Checks that docs/internals/HACKING.md mentions every npm script, and that every script it mentions exists. */
 export function checkScriptsDocumented(
   manifest: Manifest & { scripts?: Record<string, string> },
   hacking: string,
 ): Finding[] {
-  const file = "docs/HACKING.md";
+  const file = "docs/internals/HACKING.md";
   const scripts = new Set(Object.keys(manifest.scripts ?? {}));
   const named = new Set(
     [...hacking.matchAll(/`npm (?:run ([\w:-]+)|(start|test)\b)/g)].map((match) => match[1] ?? match[2] ?? ""),

@@ -16,18 +16,19 @@ export interface ImportSite {
  */
 const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   "packages/engine": [],
-  "packages/storage": ["@volley/engine", "@volley/extend"],
+  "packages/storage": ["@volley/engine"],
   "packages/driver": ["@volley/engine", "@volley/storage"],
   "packages/executor": ["@volley/engine", "@volley/storage", "@volley/extend"],
-  "packages/testkit": ["@volley/engine", "@volley/driver", "@volley/executor"],
-  "packages/volley": ["@volley/engine", "@volley/driver", "@volley/executor"],
+  "packages/testkit": ["@volley/engine", "@volley/storage", "@volley/driver", "@volley/executor"],
+  "packages/volley": ["@volley/engine", "@volley/storage", "@volley/driver", "@volley/executor"],
   ...Object.fromEntries(LIBRARIES.map((name) => [`packages/${name}`, ["volley"]])),
   "packages/consensus": ["@volley/engine", "@volley/storage"],
-  "packages/extend": ["@volley/engine"],
+  "packages/extend": ["@volley/engine", "@volley/storage"],
   "packages/cluster": ["@volley/engine", "@volley/driver", "volley"],
   examples: ["volley"],
   "packages/cli": ["@volley/engine", "@volley/driver", "volley", ...LIBRARIES.map((name) => `@volley/${name}`)],
   test: [
+    "@volley/storage",
     "@volley/engine",
     "@volley/driver",
     "@volley/executor",

@@ -3,8 +3,8 @@ import { importSites, resolveInside } from "./imports.ts";
 import type { SourceFile } from "./source-file.ts";
 
 /**
- * The top-level folders of each core package, lowest layer first. A folder may import only from the folders before it.
- * Files directly in `src` are entry points, which may import from every folder.
+ * The top-level directories of each core package, lowest layer first. A directory may import only from the directories before it.
+ * Files directly in `src` are entry points, which may import from every directory.
  */
 const LAYERS: Readonly<Record<string, readonly string[]>> = {
   engine: "lib schema wire columnar kernels closure lineage runtime analysis compiler operators plan rdd".split(" "),
@@ -16,24 +16,24 @@ const LAYERS: Readonly<Record<string, readonly string[]>> = {
   sql: "base types logical planner task analysis sources execution api".split(" "),
 };
 
-/** Checks that imports between the folders of a package, including type imports, run in one direction. */
+/** Checks that imports between the directories of a package, including type imports, run in one direction. */
 export function checkLayers(file: SourceFile): Finding[] {
-  const { workspace, folder } = locate(file.path);
+  const { workspace, directory } = locate(file.path);
   const layers = LAYERS[workspace];
-  if (file.isTest || layers === undefined || folder === undefined) return [];
-  if (!layers.includes(folder)) {
-    return [{ rule: "imports", file: file.path, message: `add the folder ${folder} to scripts/tidy/layers.ts` }];
+  if (file.isTest || layers === undefined || directory === undefined) return [];
+  if (!layers.includes(directory)) {
+    return [{ rule: "imports", file: file.path, message: `add the directory ${directory} to scripts/tidy/layers.ts` }];
   }
-  const allowed = layers.slice(0, layers.indexOf(folder) + 1);
+  const allowed = layers.slice(0, layers.indexOf(directory) + 1);
   return importSites(file).flatMap((site): Finding[] => {
     const target = locate(resolveInside(file.path, site.specifier) ?? "");
-    if (target.workspace !== workspace || allowed.includes(target.folder ?? "")) return [];
-    const message = `${folder}/ may not import ${site.specifier}, which is in a higher layer`;
+    if (target.workspace !== workspace || allowed.includes(target.directory ?? "")) return [];
+    const message = `${directory}/ may not import ${site.specifier}, which is in a higher layer`;
     return [{ rule: "imports", file: file.path, line: file.lineOf(site.offset), message }];
   });
 }
 
-function locate(path: string): { workspace: string; folder: string | undefined } {
-  const [, workspace = "", folder] = /^packages\/([^/]+)\/src\/(?:([^/]+)\/)?/.exec(path) ?? [];
-  return { workspace, folder };
+function locate(path: string): { workspace: string; directory: string | undefined } {
+  const [, workspace = "", directory] = /^packages\/([^/]+)\/src\/(?:([^/]+)\/)?/.exec(path) ?? [];
+  return { workspace, directory };
 }

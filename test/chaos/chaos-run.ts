@@ -45,36 +45,36 @@ function expectedDigest(workload: WorkloadName): string {
   return digest;
 }
 
-/** `script` is the bundled victim. `folder` is created and then removed. */
+/** `script` is the bundled victim. `directory` is created and then removed. */
 export async function chaosRun(
   script: string,
-  folder: string,
+  directory: string,
   seed: number,
   faults: readonly Fault[] = drawFaults(seed),
   workload: WorkloadName = ROTATION[seed % ROTATION.length]!,
 ): Promise<ChaosRun> {
   const master = MASTERS[Math.floor(seed / ROTATION.length) % MASTERS.length]!;
-  mkdirSync(folder);
+  mkdirSync(directory);
   const options: VictimOptions = {
     workload,
     master,
-    folder,
+    directory,
     executorLossTimeoutMs: LOSS_TIMEOUT_MS,
     heartbeatIntervalMs: HEARTBEAT_MS,
     decommissionTimeoutMs: DECOMMISSION_MS,
   };
   const injector = new FaultInjector(faults, WORKLOADS[workload].ticks);
-  const victim = new ScriptProcess(script, [JSON.stringify(options)], folder, LIMIT_MS, (line) =>
+  const victim = new ScriptProcess(script, [JSON.stringify(options)], directory, LIMIT_MS, (line) =>
     injector.onLine(JSON.parse(line) as VictimLine, victim),
   );
   const end = await victim.ended;
   injector.end();
   const violations = [
-    ...violationsOf(injector, end, workload, folder, faults),
+    ...violationsOf(injector, end, workload, directory, faults),
     ...victim.left().map((path) => `left the file ${path}`),
     ...(await lingering(injector.pids)).map((pid) => `left the process ${pid}`),
   ];
-  rmSync(folder, { recursive: true });
+  rmSync(directory, { recursive: true });
   const outcome = injector.outcome ?? "driver died";
   const { injected, lost } = injector;
   return { seed, workload, master, faults, injected, lost, outcome, violations, tookMs: end.tookMs };
@@ -176,7 +176,7 @@ function violationsOf(
   injector: FaultInjector,
   end: ScriptEnd,
   workload: WorkloadName,
-  folder: string,
+  directory: string,
   faults: readonly Fault[],
 ): string[] {
   const found: string[] = [];
@@ -196,17 +196,17 @@ function violationsOf(
   const [only] = faults;
   if (faults.length === 1 && only?.kind === "leave" && injector.outputsLost > 0)
     found.push(`${injector.outputsLost} map outputs were lost although the executor had time to migrate them`);
-  if (workload === "saveAsTextFile" && hasSuccessMarker(folder) && !isSaveComplete(folder)) {
+  if (workload === "saveAsTextFile" && hasSuccessMarker(directory) && !isSaveComplete(directory)) {
     found.push("an incomplete save is marked as complete");
   }
   return found;
 }
 
 /** Readers treat a save without _SUCCESS as incomplete. */
-function hasSuccessMarker(folder: string): boolean {
-  return existsSync(`${folder}/saved/_SUCCESS`);
+function hasSuccessMarker(directory: string): boolean {
+  return existsSync(`${directory}/saved/_SUCCESS`);
 }
 
-function isSaveComplete(folder: string): boolean {
-  return isDeepStrictEqual(linesOfSaved(`${folder}/saved`), WORKLOADS.saveAsTextFile.expected());
+function isSaveComplete(directory: string): boolean {
+  return isDeepStrictEqual(linesOfSaved(`${directory}/saved`), WORKLOADS.saveAsTextFile.expected());
 }

@@ -67,11 +67,11 @@ ${
 }
 `;
 
-/** `folder` is created and then removed. */
-export async function endRun(ending: Ending, folder: string, seed: number): Promise<EndRun> {
+/** `directory` is created and then removed. */
+export async function endRun(ending: Ending, directory: string, seed: number): Promise<EndRun> {
   const afterMs = Math.floor(new Prng(seed).nextDouble() * SPAN_MS);
-  mkdirSync(folder);
-  const path = join(folder, "script.mjs");
+  mkdirSync(directory);
+  const path = join(directory, "script.mjs");
   writeFileSync(path, scriptOf(ending, afterMs));
   const pids = new Set<number>();
   /** Keyed by socket, because another process can take a port as soon as it is free. */
@@ -80,7 +80,7 @@ export async function endRun(ending: Ending, folder: string, seed: number): Prom
     const socket = listeningSockets().get(port);
     if (socket !== undefined) sockets.set(socket, port);
   };
-  const script: ScriptProcess = new ScriptProcess(path, [], folder, LIMIT_MS, (line) => {
+  const script: ScriptProcess = new ScriptProcess(path, [], directory, LIMIT_MS, (line) => {
     const [word, ...numbers] = line.split(" ");
     if (word === "port") notePort(Number(numbers[0]));
     if (word === "executor") {
@@ -100,7 +100,7 @@ export async function endRun(ending: Ending, folder: string, seed: number): Prom
     ...[...sockets].filter(([socket]) => listening.has(socket)).map(([, port]) => `left the port ${port}`),
     ...wrongStatus(ending, end),
   ];
-  rmSync(folder, { recursive: true });
+  rmSync(directory, { recursive: true });
   return { ending, afterMs, lingeredMs: end.lingeredMs, violations };
 }
 

@@ -15,10 +15,10 @@ export interface MixedRun {
   readonly violations: readonly string[];
 }
 
-/** `folder` is created and then removed. */
-export async function mixedRun(script: string, folder: string, seed: number): Promise<MixedRun> {
-  mkdirSync(folder);
-  const victim = new ScriptProcess(script, [String(seed), String(ACTIONS)], folder, LIMIT_MS, () => {});
+/** `directory` is created and then removed. */
+export async function mixedRun(script: string, directory: string, seed: number): Promise<MixedRun> {
+  mkdirSync(directory);
+  const victim = new ScriptProcess(script, [String(seed), String(ACTIONS)], directory, LIMIT_MS, () => {});
   const { code, lines, stderr, hung } = await victim.ended;
   const reports = lines.map((line) => JSON.parse(line) as { problem?: string; counts?: Record<string, number> });
   const violations = reports.flatMap(({ problem }) => problem ?? []);
@@ -26,6 +26,6 @@ export async function mixedRun(script: string, folder: string, seed: number): Pr
   else if (code !== 0 || stderr !== "") violations.push(`it exited with ${code} and printed ${stderr}`);
   const left = victim.left();
   if (left.length > 0) violations.push(`it left ${left.join(", ")}`);
-  rmSync(folder, { recursive: true });
+  rmSync(directory, { recursive: true });
   return { counts: reports.at(-1)?.counts ?? {}, violations };
 }

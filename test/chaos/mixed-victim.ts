@@ -127,19 +127,19 @@ class Script {
 
 async function main(seed: number, actions: number): Promise<void> {
   const random = new Prng(seed);
-  const folder = mkdtempSync(join(tmpdir(), "mixed-"));
+  const directory = mkdtempSync(join(tmpdir(), "mixed-"));
   const vc = await VolleyContext.create({
     master: pick(MASTERS, random),
     progress: false,
     logLevel: "error",
     speculation: random.nextDouble() < 0.3,
   });
-  vc.setCheckpointDir(folder);
+  vc.setCheckpointDir(directory);
   const script = new Script(vc, random);
   while (script.acted < actions && script.problems.length === 0) await script.step();
   await script.finish();
   await vc.stop();
-  rmSync(folder, { recursive: true });
+  rmSync(directory, { recursive: true });
   for (const problem of script.problems) console.log(JSON.stringify({ problem }));
   console.log(JSON.stringify({ counts: Object.fromEntries(script.counts) }));
 }

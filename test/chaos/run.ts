@@ -1,5 +1,5 @@
 /**
- * npm run chaos -- [--suite=kills] [--runs=200] [--seed=first] [--at-once=2] [--blocked=60]
+ * npm run stress chaos -- [--suite=kills] [--runs=200] [--seed=first] [--at-once=2] [--blocked=60]
  *
  * Kills, stops and blocks executors and drivers. Suites (suites.ts):
  *
@@ -39,10 +39,10 @@ if (suite === undefined)
   throw new Error(`unknown suite "${values.suite}"; use one of ${Object.keys(SUITES).join(", ")}`);
 const first = Number(values.seed);
 const last = first + Number(values.runs ?? suite.runs) - 1;
-const folder = mkdtempSync(join(tmpdir(), "chaos-"));
-process.once("exit", () => rmSync(folder, { recursive: true, force: true }));
+const directory = mkdtempSync(join(tmpdir(), "chaos-"));
+process.once("exit", () => rmSync(directory, { recursive: true, force: true }));
 for (const signal of ["SIGINT", "SIGTERM"] as const) process.once(signal, () => process.exit(1));
-const script = join(folder, "victim.mjs");
+const script = join(directory, "victim.mjs");
 if (suite.victim !== undefined)
   await bundleScript(fileURLToPath(new URL(`./${suite.victim}`, import.meta.url)), script);
 
@@ -51,7 +51,7 @@ let next = first;
 async function work(chosen: Suite): Promise<void> {
   while (next <= last) {
     const seed = next++;
-    const run = await chosen.run(script, join(folder, `run-${seed}`), seed);
+    const run = await chosen.run(script, join(directory, `run-${seed}`), seed);
     runs.push(run);
     const wrong = run.violations.map((text) => `\n    VIOLATION: ${text}`).join("");
     console.log(`seed ${seed} ${run.summary}${wrong}`);
@@ -76,7 +76,7 @@ process.exitCode = bad.length === 0 && survivedBlocking ? 0 : 1;
 async function survivesBlocking(seconds: number): Promise<boolean> {
   if (seconds === 0) return true;
   const between = `const job = vc.range(0, 8, 1, 8).map(slowly).sum(); setImmediate(() => block(${seconds * 1000})); if ((await job) !== 28) throw new Error("wrong");`;
-  const own = join(folder, "blocked");
+  const own = join(directory, "blocked");
   mkdirSync(own);
   const path = join(own, "script.mjs");
   writeFileSync(path, busyDriverScript("", between));

@@ -7,7 +7,7 @@ export const lineOf = (index: number): string => `${index} ${"abcdefghij".repeat
 
 export interface SaveOptions {
   readonly kind: "text" | "checkpoint";
-  readonly folder: string;
+  readonly directory: string;
   /** Whether the first attempt of the first task is slow, so that speculation starts another. */
   readonly slow: boolean;
   /** Checkpoints of earlier applications to read as well. */

@@ -28,7 +28,7 @@ export interface SaveRun {
 /** When to kill the process. */
 type Moment = { readonly afterMs: number } | { readonly afterFirstPartMs: number };
 
-export async function saveRun(script: string, folder: string, seed: number): Promise<SaveRun> {
+export async function saveRun(script: string, directory: string, seed: number): Promise<SaveRun> {
   const random = new Prng(seed);
   const kind = seed % 2 === 0 ? "text" : "checkpoint";
   const slow = random.nextDouble() < 0.4;
@@ -37,32 +37,37 @@ export async function saveRun(script: string, folder: string, seed: number): Pro
     random.nextDouble() < 0.5
       ? { afterMs: random.nextDouble() * (slow ? SLOW_SAVE_MS : SAVE_MS) }
       : { afterFirstPartMs: random.nextDouble() * 4 };
-  mkdirSync(folder);
-  const saved = join(folder, "saved");
-  const first = await runOnce(script, join(folder, "first"), { kind, folder, slow, alsoRead: [] }, (pids, script_) => {
-    const strike = () => {
-      const pid = victim === "driver" ? script_.child.pid : pids.filter(isRunning)[0];
-      if (pid !== undefined && isRunning(pid)) process.kill(pid, "SIGKILL");
-    };
-    if ("afterMs" in moment) setTimeout(strike, moment.afterMs);
-    else onFirstPartFile(saved, script_, () => setTimeout(strike, moment.afterFirstPartMs));
-  });
+  mkdirSync(directory);
+  const saved = join(directory, "saved");
+  const first = await runOnce(
+    script,
+    join(directory, "first"),
+    { kind, directory, slow, alsoRead: [] },
+    (pids, script_) => {
+      const strike = () => {
+        const pid = victim === "driver" ? script_.child.pid : pids.filter(isRunning)[0];
+        if (pid !== undefined && isRunning(pid)) process.kill(pid, "SIGKILL");
+      };
+      if ("afterMs" in moment) setTimeout(strike, moment.afterMs);
+      else onFirstPartFile(saved, script_, () => setTimeout(strike, moment.afterFirstPartMs));
+    },
+  );
   const violations = [...first.violations];
   const outcome = first.saved ? "saved" : (first.error ?? "killed");
   if (victim === "executor" && outcome !== "saved") violations.push(`the loss of one executor: ${outcome}`);
   const completed = completeTargets(saved, kind);
   const second = await runOnce(
     script,
-    join(folder, "second"),
-    { kind, folder, slow: false, alsoRead: kind === "checkpoint" ? completed : [] },
+    join(directory, "second"),
+    { kind, directory, slow: false, alsoRead: kind === "checkpoint" ? completed : [] },
     () => undefined,
   );
   violations.push(...second.violations);
   const expected = kind === "text" && completed.length > 0 ? "OUTPUT_EXISTS" : "saved";
   const secondOutcome = second.saved ? "saved" : second.error;
   if (secondOutcome !== expected) violations.push(`the second save: ${secondOutcome}, not ${expected}`);
-  violations.push(...unexpectedFiles(folder, saved), ...wrongLines(kind, saved, [...first.read, ...second.read]));
-  rmSync(folder, { recursive: true });
+  violations.push(...unexpectedFiles(directory, saved), ...wrongLines(kind, saved, [...first.read, ...second.read]));
+  rmSync(directory, { recursive: true });
   return { seed, what: `${kind}${slow ? " with speculation" : ""}, ${victim} killed`, outcome, violations };
 }
 
@@ -95,7 +100,7 @@ async function runOnce(
   const end = await process_.ended;
   const violations = [
     ...(end.hung ? ["did not end"] : []),
-    ...process_.left().map((path) => `left the file ${path} in the temporary folder`),
+    ...process_.left().map((path) => `left the file ${path} in the temporary directory`),
     ...(await lingering(pids)).map((pid) => `left the process ${pid}`),
     ...(saved || error !== undefined || end.signal === "SIGKILL" ? [] : [`ended with ${end.code}: ${end.stderr}`]),
   ];
@@ -113,11 +118,11 @@ function onFirstPartFile(saved: string, { child }: ScriptProcess, then: () => vo
   poll();
 }
 
-function filesUnder(folder: string): readonly string[] {
+function filesUnder(directory: string): readonly string[] {
   try {
-    return readdirSync(folder, { recursive: true, encoding: "utf8" });
+    return readdirSync(directory, { recursive: true, encoding: "utf8" });
   } catch (error) {
-    // The folder does not exist yet, or an entry was removed during the listing.
+    // The directory does not exist yet, or an entry was removed during the listing.
     if ((error as NodeJS.ErrnoException).code === "ENOENT") return [];
     throw error;
   }
@@ -132,12 +137,12 @@ function completeTargets(saved: string, kind: SaveOptions["kind"]): readonly str
 }
 
 /**
- * Lists everything except part files and _SUCCESS. This includes checkpoint folders, except that of an application that
+ * Lists everything except part files and _SUCCESS. This includes checkpoint directories, except that of an application that
  * died before writing anything.
  */
-function unexpectedFiles(folder: string, saved: string): readonly string[] {
+function unexpectedFiles(directory: string, saved: string): readonly string[] {
   const own = /^(first|second|saved|first-try-\d+)$/;
-  const beside = readdirSync(folder).filter((name) => !own.test(name));
+  const beside = readdirSync(directory).filter((name) => !own.test(name));
   const inside = filesUnder(saved).filter(
     (path) => !/^(app-[a-z0-9-]+(\/rdd-\d+(\/(_SUCCESS|part-\d{5}))?)?|_SUCCESS|part-\d{5})$/.test(path),
   );

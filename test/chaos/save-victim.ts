@@ -12,7 +12,7 @@ function report(line: SaveLine): void {
   process.stdout.write(`${JSON.stringify(line)}\n`);
 }
 
-async function main({ kind, folder, slow, alsoRead }: SaveOptions): Promise<void> {
+async function main({ kind, directory, slow, alsoRead }: SaveOptions): Promise<void> {
   const vc = await VolleyContext.create({
     master: "local-cluster[2,2,256]",
     progress: false,
@@ -22,7 +22,7 @@ async function main({ kind, folder, slow, alsoRead }: SaveOptions): Promise<void
   vc.addListener({
     onExecutorAdded: () => report({ kind: "executors", pids: vc.driver.executors().map(({ pid }) => pid) }),
   });
-  const marker = `${folder}/first-try-${process.pid}`;
+  const marker = `${directory}/first-try-${process.pid}`;
   const lines = vc.range(0, ROWS, 1, PARTITIONS).map((index) => {
     if (slow && index === 0) {
       let isFirst = true;
@@ -41,9 +41,9 @@ async function main({ kind, folder, slow, alsoRead }: SaveOptions): Promise<void
   for (const path of alsoRead) report({ kind: "read", lines: await vc.objectFile<string>(path).collect(), path });
   report({ kind: "saving" });
   try {
-    if (kind === "text") await lines.saveAsTextFile(`${folder}/saved`);
+    if (kind === "text") await lines.saveAsTextFile(`${directory}/saved`);
     else {
-      vc.setCheckpointDir(`${folder}/saved`);
+      vc.setCheckpointDir(`${directory}/saved`);
       lines.checkpoint();
       await lines.count();
       report({ kind: "read", lines: await lines.collect(), path: lines.getCheckpointFile() });

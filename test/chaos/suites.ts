@@ -2,7 +2,7 @@
 
 import { Prng } from "@volley/engine/lib/prng.js";
 import { type ChaosRun, chaosRun } from "./chaos-run.js";
-import { ENDINGS, type Ending, endRun } from "./ends.js";
+import { ENDINGS, endRun } from "./ends.js";
 import { drawDecommissions } from "./faults.js";
 import { mixedRun } from "./mixed-run.js";
 import { saveRun } from "./save-run.js";
@@ -18,19 +18,19 @@ export interface SuiteRun {
 }
 
 export interface Suite {
-  /** The script's source file in this folder, or undefined if each run writes its own. */
+  /** The script's source file in this directory, or undefined if each run writes its own. */
   readonly victim: string | undefined;
   readonly runs: number;
-  /** `script` is the bundled victim. `folder` is created and then removed. */
-  run(script: string, folder: string, seed: number): Promise<SuiteRun>;
+  /** `script` is the bundled victim. `directory` is created and then removed. */
+  run(script: string, directory: string, seed: number): Promise<SuiteRun>;
 }
 
 export const SUITES = {
   kills: {
     victim: "victim.ts",
     runs: 200,
-    async run(script, folder, seed) {
-      const run = await chaosRun(script, folder, seed);
+    async run(script, directory, seed) {
+      const run = await chaosRun(script, directory, seed);
       const { outcome, violations } = run;
       return {
         ...{ outcome, violations, summary: summarize(run) },
@@ -41,8 +41,8 @@ export const SUITES = {
   leaves: {
     victim: "victim.ts",
     runs: 100,
-    async run(script, folder, seed) {
-      const run = await chaosRun(script, folder, seed, drawDecommissions(seed));
+    async run(script, directory, seed) {
+      const run = await chaosRun(script, directory, seed, drawDecommissions(seed));
       const others = run.lost.filter((reason) => reason !== "decommissioned");
       const violations =
         others.length === 0
@@ -57,12 +57,12 @@ export const SUITES = {
   places: {
     victim: "victim.ts",
     runs: 100,
-    async run(script, folder, seed) {
+    async run(script, directory, seed) {
       // Reducers have started, so part of the lost executor's output has already been read.
       const random = new Prng(seed);
       const [at, delayMs, victim] = [0.62 + 0.36 * random.nextDouble(), random.nextInt(20), random.nextInt(64)];
       const workload = seed % 2 === 0 ? "randomPlaces" : "clockPlaces";
-      const run = await chaosRun(script, folder, seed, [{ kind: "kill", at, delayMs, victim }], workload);
+      const run = await chaosRun(script, directory, seed, [{ kind: "kill", at, delayMs, victim }], workload);
       const { outcome, violations } = run;
       return {
         ...{ outcome: `${workload} ${outcome}`, violations, summary: summarize(run) },
@@ -73,16 +73,16 @@ export const SUITES = {
   saves: {
     victim: "save-victim.ts",
     runs: 200,
-    async run(script, folder, seed) {
-      const { what, outcome, violations } = await saveRun(script, folder, seed);
+    async run(script, directory, seed) {
+      const { what, outcome, violations } = await saveRun(script, directory, seed);
       return { outcome, summary: `${what} -> ${outcome}`, violations, counts: {} };
     },
   },
   mixed: {
     victim: "mixed-victim.ts",
     runs: 50,
-    async run(script, folder, seed) {
-      const { counts, violations } = await mixedRun(script, folder, seed);
+    async run(script, directory, seed) {
+      const { counts, violations } = await mixedRun(script, directory, seed);
       const summary = Object.entries(counts).map(([what, count]) => `${what} ${count}`);
       return { outcome: violations.length === 0 ? "right" : "wrong", summary: summary.join(", "), violations, counts };
     },
@@ -90,9 +90,9 @@ export const SUITES = {
   ends: {
     victim: undefined,
     runs: 50 * ENDINGS.length,
-    async run(_script, folder, seed) {
+    async run(_script, directory, seed) {
       const ending = ENDINGS[seed % ENDINGS.length]!;
-      const { afterMs, lingeredMs, violations } = await endRun(ending, folder, seed);
+      const { afterMs, lingeredMs, violations } = await endRun(ending, directory, seed);
       const summary = `${ending} after ${afterMs} ms -> all gone ${Math.round(lingeredMs)} ms later`;
       return { outcome: ending, summary, violations, counts: {} };
     },

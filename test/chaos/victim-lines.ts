@@ -6,7 +6,7 @@ import type { WorkloadName } from "./workloads.js";
 export interface VictimOptions {
   readonly workload: WorkloadName;
   readonly master: string;
-  readonly folder: string;
+  readonly directory: string;
   readonly executorLossTimeoutMs: number;
   readonly heartbeatIntervalMs: number;
   readonly decommissionTimeoutMs: number;

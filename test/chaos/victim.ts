@@ -12,7 +12,7 @@ function report(line: VictimLine): void {
 }
 
 async function main(options: VictimOptions): Promise<void> {
-  const { workload, folder, ...rest } = options;
+  const { workload, directory, ...rest } = options;
   const vc = await VolleyContext.create({ ...rest, progress: false, logLevel: "error" });
   let executors = 0;
   const wanted = Number(/\[(\d+)/.exec(options.master)?.[1]);
@@ -32,7 +32,7 @@ async function main(options: VictimOptions): Promise<void> {
   });
   clearInterval(keepAlive);
   try {
-    report({ kind: "answer", digest: digestOf(await WORKLOADS[workload].run(vc, folder)) });
+    report({ kind: "answer", digest: digestOf(await WORKLOADS[workload].run(vc, directory)) });
   } catch (error) {
     report({
       kind: "error",

@@ -10,8 +10,8 @@ import { StorageLevel, type VolleyContext } from "volley";
 export interface Workload {
   /** The approximate number of task starts and ends in a run without failures. Faults are scheduled on this scale. */
   readonly ticks: number;
-  /** The run may write to `folder`. */
-  run(vc: VolleyContext, folder: string): Promise<unknown>;
+  /** The run may write to `directory`. */
+  run(vc: VolleyContext, directory: string): Promise<unknown>;
   expected(): unknown;
 }
 
@@ -130,8 +130,8 @@ const groupByKey: Workload = {
 
 const saveAsTextFile: Workload = {
   ticks: 16,
-  async run(vc, folder) {
-    const target = join(folder, "saved");
+  async run(vc, directory) {
+    const target = join(directory, "saved");
     await vc.range(0, ROWS, 1, PARTITIONS).map(wordOf).saveAsTextFile(target);
     return linesOfSaved(target);
   },
@@ -190,7 +190,7 @@ const iterator: Workload = {
   expected: () => [(ROWS * (ROWS - 1)) / 2, new Set(indices().map((index) => slowly(index) % 997)).size],
 };
 
-/** The lines of a folder of saved text, read without Volley. */
+/** The lines of a directory of saved text, read without Volley. */
 export function linesOfSaved(target: string): string[] {
   const parts = readdirSync(target).filter((name) => name.startsWith("part-"));
   const text = parts.sort().map((name) => readFileSync(join(target, name), "utf8"));

@@ -4,11 +4,11 @@ import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
 import { runVolley } from "../kit/volley-command.js";
 
-const folder = mkdtempSync(join(tmpdir(), "cli-"));
-afterAll(() => rmSync(folder, { recursive: true }));
+const directory = mkdtempSync(join(tmpdir(), "cli-"));
+afterAll(() => rmSync(directory, { recursive: true }));
 
 it("creates a private secret file and never overwrites it", async () => {
-  const file = join(folder, "secret");
+  const file = join(directory, "secret");
   expect(await runVolley(["secret", file])).toEqual({ status: 0, stdout: "", stderr: "" });
   const secret = readFileSync(file, "utf8");
   expect(secret).toMatch(/^[\w-]{43}\n$/);

@@ -6,12 +6,12 @@ import { afterAll, describe, expect, it } from "vitest";
 import { freePort } from "../kit/free-port.ts";
 import { runVolley, startVolley } from "../kit/volley-command.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "submit-"));
-afterAll(() => rmSync(folder, { recursive: true }));
+const root = mkdtempSync(join(tmpdir(), "submit-"));
+afterAll(() => rmSync(root, { recursive: true }));
 
 /** Creates a project that has the given packages of this repository. */
 function project(name: string, packages: string[], files: Record<string, string>): string {
-  const directory = join(folder, name);
+  const directory = join(root, name);
   mkdirSync(join(directory, "node_modules"), { recursive: true });
   for (const dependency of packages) {
     const installed = fileURLToPath(new URL(`../../node_modules/${dependency}`, import.meta.url));
@@ -99,7 +99,7 @@ describe("volley submit", () => {
 });
 
 it("volley executor gives up on a driver that does not appear", async () => {
-  const secretFile = join(folder, "secret");
+  const secretFile = join(root, "secret");
   writeFileSync(secretFile, "a secret of more than thirty-two characters", { mode: 0o600 });
   const args = ["executor", "--driver", `127.0.0.1:${await freePort()}`, "--secret-file", secretFile, "--wait", "1"];
   expect(await runVolley(args)).toMatchObject({

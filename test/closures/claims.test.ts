@@ -1,5 +1,5 @@
 /**
- * Checks with real executors what docs/closures.md says about when values are read, which copies functions use, and
+ * Checks with real executors what docs/guide/closures.md says about when values are read, which copies functions use, and
  * class instances as rows.
  */
 

@@ -38,11 +38,11 @@ interface Report {
 }
 
 it("V8 coverage reports the lines that ran on the driver only", () => {
-  const folder = mkdtempSync(join(tmpdir(), "volley-coverage-"));
+  const directory = mkdtempSync(join(tmpdir(), "volley-coverage-"));
   try {
-    writeFileSync(join(folder, "main.mjs"), PROGRAM);
-    const env = { ...process.env, NODE_V8_COVERAGE: join(folder, "counts") };
-    const ran = spawnSync(process.execPath, [join(folder, "main.mjs")], { encoding: "utf8", env });
+    writeFileSync(join(directory, "main.mjs"), PROGRAM);
+    const env = { ...process.env, NODE_V8_COVERAGE: join(directory, "counts") };
+    const ran = spawnSync(process.execPath, [join(directory, "main.mjs")], { encoding: "utf8", env });
     expect(ran.stdout, ran.stderr).toBe("6,11\n");
     const reports = readdirSync(env.NODE_V8_COVERAGE).map(
       (name) => JSON.parse(readFileSync(join(env.NODE_V8_COVERAGE, name), "utf8")) as Report,
@@ -55,6 +55,6 @@ it("V8 coverage reports the lines that ran on the driver only", () => {
       "{\n  never();\n}",
     ]);
   } finally {
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(directory, { recursive: true, force: true });
   }
 });

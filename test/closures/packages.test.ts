@@ -252,15 +252,15 @@ const FILES: Readonly<Record<string, string>> = {
 
 /** Writes the files and runs their main.mjs. */
 function runMain(files: Readonly<Record<string, string>>, flags: readonly string[] = []) {
-  const folder = mkdtempSync(join(tmpdir(), "volley-packages-"));
+  const directory = mkdtempSync(join(tmpdir(), "volley-packages-"));
   for (const [name, text] of Object.entries(files)) {
-    mkdirSync(dirname(join(folder, name)), { recursive: true });
-    writeFileSync(join(folder, name), text);
+    mkdirSync(dirname(join(directory, name)), { recursive: true });
+    writeFileSync(join(directory, name), text);
   }
-  symlinkSync(dirname(createRequire(import.meta.url).resolve("zod/package.json")), join(folder, "node_modules/zod"));
+  symlinkSync(dirname(createRequire(import.meta.url).resolve("zod/package.json")), join(directory, "node_modules/zod"));
   const { NODE_OPTIONS: _options, VITEST: _vitest, ...env } = process.env;
-  const ran = spawnSync(process.execPath, [...flags, join(folder, "main.mjs")], { encoding: "utf8", env });
-  rmSync(folder, { recursive: true });
+  const ran = spawnSync(process.execPath, [...flags, join(directory, "main.mjs")], { encoding: "utf8", env });
+  rmSync(directory, { recursive: true });
   return ran;
 }
 

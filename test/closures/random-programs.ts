@@ -22,12 +22,12 @@ await captureAll(cases, captureEnvelope, process.argv[2]);
 `;
 
 export async function runPrograms(seeds: readonly number[]): Promise<Outcome[]> {
-  const folder = join(out, "random");
-  mkdirSync(folder, { recursive: true });
-  const write = (name: string, text: string): void => writeFileSync(join(folder, name), text);
+  const directory = join(out, "random");
+  mkdirSync(directory, { recursive: true });
+  const write = (name: string, text: string): void => writeFileSync(join(directory, name), text);
   write("package.json", `{ "type": "module" }`);
   write("capture-all.js", transformSync(readFileSync(join(fixtures, "capture-all.ts"), "utf8"), { loader: "ts" }).code);
   for (const seed of seeds) write(`${seed}.js`, randomProgram(seed));
   write("main.js", MAIN.replace("SEEDS", JSON.stringify(seeds)));
-  return runCases({ name: "random programs", prepare: () => [join(folder, "main.js")] });
+  return runCases({ name: "random programs", prepare: () => [join(directory, "main.js")] });
 }

@@ -93,7 +93,7 @@ function cleanEnv(): NodeJS.ProcessEnv {
 
 const sources = readdirSync(fixtures).filter((name) => name.endsWith(".ts") && name !== "child.ts");
 
-function folder(name: string, type: "module" | "commonjs"): string {
+function directory(name: string, type: "module" | "commonjs"): string {
   const path = join(out, name);
   mkdirSync(path, { recursive: true });
   writeFileSync(join(path, "package.json"), JSON.stringify({ type }));
@@ -106,7 +106,7 @@ function transpiled(
   type: "module" | "commonjs",
   options: Parameters<typeof transformSync>[1],
 ): readonly string[] {
-  const path = folder(name, type);
+  const path = directory(name, type);
   for (const source of sources) {
     const { code } = transformSync(readFileSync(join(fixtures, source), "utf8"), {
       loader: "ts",
@@ -120,7 +120,7 @@ function transpiled(
 
 /** TypeScript's own compiler. */
 function compiled(name: string, type: "module" | "commonjs", args: readonly string[]): readonly string[] {
-  const path = folder(name, type);
+  const path = directory(name, type);
   const tsc = join(dirname(require.resolve("typescript/package.json")), "bin/tsc");
   copied(name, type);
   const given = sources.map((source) => join(path, source));
@@ -141,7 +141,7 @@ function compiled(name: string, type: "module" | "commonjs", args: readonly stri
 }
 
 async function bundled(name: string, file: string, options: object): Promise<readonly string[]> {
-  const outfile = join(folder(name, "module"), file);
+  const outfile = join(directory(name, "module"), file);
   await build({ ...bundleOptions, entryPoints: [join(fixtures, "main.ts")], outfile, ...options });
   return [outfile];
 }
@@ -164,9 +164,9 @@ async function builtWithVite(name: string): Promise<readonly string[]> {
 
 const tsxCli = join(dirname(require.resolve("tsx/package.json")), "dist/cli.mjs");
 
-/** Copies the fixtures to a folder whose package.json sets the module type. */
+/** Copies the fixtures to a directory whose package.json sets the module type. */
 function copied(name: string, type: "module" | "commonjs"): string {
-  const path = folder(name, type);
+  const path = directory(name, type);
   for (const source of sources) writeFileSync(join(path, source), readFileSync(join(fixtures, source)));
   return join(path, "main.ts");
 }

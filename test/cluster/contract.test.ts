@@ -5,14 +5,14 @@ import { afterAll } from "vitest";
 import { type BootProcess, boot } from "./boot-process.js";
 import { clusterContract } from "./contract.js";
 
-const folder = mkdtempSync(join(tmpdir(), "cluster-"));
-const secretFile = join(folder, "secret");
-const dir = join(folder, "hosts");
+const directory = mkdtempSync(join(tmpdir(), "cluster-"));
+const secretFile = join(directory, "secret");
+const dir = join(directory, "hosts");
 const executors: BootProcess[] = [];
 writeFileSync(secretFile, "a secret of more than thirty-two characters\n", { mode: 0o600 });
 afterAll(() => {
   for (const { child } of executors) child.kill("SIGKILL");
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 });
 
 clusterContract("external", {

@@ -25,18 +25,18 @@ export function clusterContract(name: string, backend: BackendUnderTest): void {
 
   describe(`the cluster contract on ${name}`, { timeout: 2 * timeout }, () => {
     let vc: VolleyContext;
-    let folder: string;
+    let directory: string;
     const executorIds = () => vc.statusTracker.getExecutorInfos().map(({ executorId }) => executorId);
     const waitForExecutors = (count: number) => expect.poll(() => executorIds().length, polling).toBe(count);
 
     beforeAll(async () => {
-      folder = mkdtempSync(join(tmpdir(), "cluster-contract-"));
+      directory = mkdtempSync(join(tmpdir(), "cluster-contract-"));
       vc = await VolleyContext.create({ progress: false, noExecutorsTimeoutMs: timeout, ...(await backend.options()) });
       await backend.startExecutors?.(vc);
     }, timeout);
     afterAll(async () => {
       await vc?.stop();
-      rmSync(folder, { recursive: true, force: true });
+      rmSync(directory, { recursive: true, force: true });
     }, timeout);
 
     it("starts the requested executors", () => waitForExecutors(2));
@@ -61,7 +61,7 @@ export function clusterContract(name: string, backend: BackendUnderTest): void {
     });
 
     it("saves to the driver's disk and reads from it", async () => {
-      const output = join(folder, "numbers");
+      const output = join(directory, "numbers");
       await vc.range(0, 1000, 1, 3).saveAsTextFile(output);
       const parts = readdirSync(output).filter((file) => file.startsWith("part-"));
       const text = parts.map((file) => readFileSync(join(output, file), "utf8")).join("");

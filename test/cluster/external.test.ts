@@ -18,8 +18,8 @@ import { type BootProcess, boot } from "./boot-process.js";
 
 const SECRET = "a secret of more than thirty-two characters".replaceAll(" ", "-");
 const POLLING = { timeout: 30_000 };
-const folder = mkdtempSync(join(tmpdir(), "cluster-external-"));
-const dir = join(folder, "work");
+const directory = mkdtempSync(join(tmpdir(), "cluster-external-"));
+const dir = join(directory, "work");
 const secretFile = fileWith("secret", `${SECRET}\n`);
 const processes: BootProcess[] = [];
 const servers: Server[] = [];
@@ -33,12 +33,12 @@ afterEach(async () => {
   for (const { child } of processes) child.kill("SIGINT");
   await Promise.all(processes.splice(0).map(({ ended }) => ended));
 });
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 function fileWith(name: string, text: string, mode = 0o600): string {
-  writeFileSync(join(folder, name), text);
-  chmodSync(join(folder, name), mode);
-  return join(folder, name);
+  writeFileSync(join(directory, name), text);
+  chmodSync(join(directory, name), mode);
+  return join(directory, name);
 }
 
 function startDriver(options: VolleyOptions = {}): Promise<VolleyContext> {
@@ -62,7 +62,7 @@ const failsWith = (code: string) => ({ code: 1, stderr: expect.stringContaining(
 
 describe("the secret", () => {
   it.each([
-    ["is missing", () => join(folder, "missing"), /cannot read the secret file/],
+    ["is missing", () => join(directory, "missing"), /cannot read the secret file/],
     ["is too short", () => fileWith("short", "short"), /at least 32 characters/],
     ["can be read by everyone", () => fileWith("public", SECRET, 0o644), /chmod 600/],
   ])("is rejected if its file %s", async (_problem, file, message) => {
@@ -125,8 +125,8 @@ describe("an executor", () => {
   ])("rejects a program with %s", async (_problem, fields, code) => {
     const program = gzipSync(JSON.stringify({ format: 1, node: "20.0", launcher: "/a", files: {}, ...fields }));
     const driver = createHttpsServer({ ...PROTOCOL, pskCallback: () => psk }, (_, response) => response.end(program));
-    expect(await startExecutor(await listen(driver), { dir: folder }).ended).toEqual(failsWith(code));
-    expect(readdirSync(folder).filter((name) => /^volley-|^escaped/.test(name))).toEqual([]);
+    expect(await startExecutor(await listen(driver), { dir: directory }).ended).toEqual(failsWith(code));
+    expect(readdirSync(directory).filter((name) => /^volley-|^escaped/.test(name))).toEqual([]);
   });
 
   it("dials any name, encrypts its traffic, hides the secret, and leaves at once if it is the last", async () => {
@@ -167,7 +167,7 @@ describe("an executor", () => {
   it("is restarted after a task has crashed it, and works without TLS if both sides ask for that", async () => {
     await using vc = await startDriver({ insecure: true, logLevel: "silent" });
     startExecutor(vc.driverAddress, { insecure: true });
-    const marker = join(folder, "crashed");
+    const marker = join(directory, "crashed");
     const attempts = vc.parallelize([1], 1).map(() => {
       const { existsSync, writeFileSync } = process.getBuiltinModule("node:fs");
       if (existsSync(marker)) return "second";

@@ -59,7 +59,7 @@ async function runInSandbox({ skip }: TestContext): Promise<void> {
 
 function hostSuite(): void {
   let hosts: Hosts;
-  let folder: string;
+  let directory: string;
   let shared: string;
   let secretFile: string;
   const executors: BootProcess[] = [];
@@ -72,8 +72,8 @@ function hostSuite(): void {
 
   beforeAll(() => {
     hosts = new Hosts(2);
-    folder = mkdtempSync(join(tmpdir(), "cluster-hosts-"));
-    shared = join(folder, "shared");
+    directory = mkdtempSync(join(tmpdir(), "cluster-hosts-"));
+    shared = join(directory, "shared");
     secretFile = join(shared, "secret");
     mkdirSync(shared);
     writeFileSync(secretFile, "a secret of more than thirty-two characters", { mode: 0o600 });
@@ -81,7 +81,7 @@ function hostSuite(): void {
   afterAll(async () => {
     for (const { child } of executors) child.kill("SIGINT");
     await Promise.all(executors.map(({ ended }) => ended));
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(directory, { recursive: true, force: true });
   });
 
   clusterContract("external", {
@@ -96,7 +96,7 @@ function hostSuite(): void {
     const results = new Map<string, unknown>();
 
     beforeAll(async () => {
-      const project = join(folder, "project");
+      const project = join(directory, "project");
       for (const [path, content] of Object.entries(PROJECT_FILES)) {
         mkdirSync(dirname(join(project, path)), { recursive: true });
         writeFileSync(join(project, path), content);
@@ -132,7 +132,7 @@ function hostSuite(): void {
       ["an imported module arrives with its own imports", "ownModule", 10],
       ["an added package can be imported by a computed name", "addedPackage", "computed"],
       ["an added file is read from the executor's copy", "addedFile", { a: 1 }],
-      ["an added folder is copied", "addedFolder", "rule a"],
+      ["an added directory is copied", "addedDirectory", "rule a"],
       ["Volley's optional peers arrive on first use", "peer", 2],
       ["libraries run", "library", 1],
       ["tasks use the driver's time zone", "hours", 9],

@@ -9,14 +9,14 @@ import { SqlSession } from "volley/sql";
 import { fileSink, fileSource, readStream } from "volley/streaming";
 import { boot } from "./boot-process.js";
 
-const folder = mkdtempSync(join(tmpdir(), "cluster-libraries-"));
-const secretFile = join(folder, "secret");
+const directory = mkdtempSync(join(tmpdir(), "cluster-libraries-"));
+const secretFile = join(directory, "secret");
 writeFileSync(secretFile, "a-secret-of-more-than-thirty-two-characters", { mode: 0o600 });
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 async function onCluster<T>(use: (vc: VolleyContext) => Promise<T>): Promise<T> {
   const vc = await VolleyContext.create({ master: "external", driverHost: "127.0.0.1", secretFile, progress: false });
-  const executor = boot({ driver: vc.driverAddress, secretFile, dir: join(folder, "work") });
+  const executor = boot({ driver: vc.driverAddress, secretFile, dir: join(directory, "work") });
   try {
     return await use(vc);
   } finally {
@@ -27,7 +27,7 @@ async function onCluster<T>(use: (vc: VolleyContext) => Promise<T>): Promise<T> 
 
 it("runs SQL over CSV and Parquet files", { timeout: 180_000 }, async () => {
   const rows = Array.from({ length: 3000 }, (_, id) => ({ id, key: id % 3 }));
-  const [csv, parquet] = [join(folder, "rows.csv"), join(folder, "parquet")];
+  const [csv, parquet] = [join(directory, "rows.csv"), join(directory, "parquet")];
   writeFileSync(csv, `id,key\n${rows.map(({ id, key }) => `${id},${key}\n`).join("")}`);
   const sums = await onCluster(async (vc) => {
     const session = await SqlSession.create(vc);
@@ -39,7 +39,11 @@ it("runs SQL over CSV and Parquet files", { timeout: 180_000 }, async () => {
 });
 
 it("resumes a streaming query from the checkpoint of an earlier application", { timeout: 180_000 }, async () => {
-  const [input, output, checkpointLocation] = [join(folder, "in"), join(folder, "out"), join(folder, "checkpoint")];
+  const [input, output, checkpointLocation] = [
+    join(directory, "in"),
+    join(directory, "out"),
+    join(directory, "checkpoint"),
+  ];
   mkdirSync(input);
   const deduplicate = (name: string, lines: string) =>
     onCluster(async (vc) => {

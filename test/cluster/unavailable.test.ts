@@ -1,11 +1,11 @@
-/** The errors of the Kubernetes and Spark backends that need no cluster. `npm run test:cluster` covers the others. */
+/** The errors of the Kubernetes and Spark backends that need no cluster. `npm run stress backends` covers the others. */
 
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, expect, it, vi } from "vitest";
 import { VolleyContext, type VolleyOptions } from "volley";
 import { freePort } from "../kit/free-port.ts";
-import { temporaryFolder } from "../kit/marker-files.ts";
+import { temporaryDirectory } from "../kit/marker-files.ts";
 
 afterEach(() => vi.unstubAllEnvs());
 
@@ -14,7 +14,7 @@ async function expectFailure(options: VolleyOptions, code: string, message: RegE
 }
 
 it("reports an unreachable Kubernetes and an unknown context", async () => {
-  const kubeconfig = join(temporaryFolder(), "config");
+  const kubeconfig = join(temporaryDirectory(), "config");
   const clusters = [{ name: "c", cluster: { server: "https://127.0.0.1:1" } }];
   const contexts = [{ name: "main", context: { cluster: "c", user: "u" } }];
   const users = [{ name: "u", user: { token: "t" } }];
@@ -39,7 +39,7 @@ it("reports an unreachable Spark master and a missing spark-submit", async () =>
 });
 
 it("passes yarn and Spark properties to spark-submit, and quotes its output if it fails", async () => {
-  const submit = join(temporaryFolder(), "spark-submit");
+  const submit = join(temporaryDirectory(), "spark-submit");
   writeFileSync(submit, '#!/bin/sh\necho "$1 $2"\nprintf "%s\\n" "$@" | grep -e queue -e maxFailures\nexit 3', {
     mode: 0o755,
   });

@@ -1,5 +1,5 @@
 /**
- * npm run consensus:tables -- <checkout of github.com/etcd-io/raft>
+ * npm run stress consensus-tables -- <checkout of github.com/etcd-io/raft>
  *
  * Checks quorum arithmetic and membership changes against the data-driven tests of etcd's Raft library. The directory
  * can also be given as ETCD_RAFT_DIR. Each record in the tables is a command, a line "----", and the expected output.
@@ -89,11 +89,11 @@ if (root === undefined) throw new Error("pass a checkout of github.com/etcd-io/r
 
 const counts = { agree: 0, differ: 0, notApplicable: 0 };
 for (const area of ["quorum", "confchange"]) {
-  const folder = [join(root, area, "testdata"), join(root, area)].find(existsSync);
-  if (folder === undefined) throw new Error(`${root} has no folder ${area}`);
-  for (const name of readdirSync(folder).filter((file) => file.endsWith(".txt"))) {
+  const directory = [join(root, area, "testdata"), join(root, area)].find(existsSync);
+  if (directory === undefined) throw new Error(`${root} has no directory ${area}`);
+  for (const name of readdirSync(directory).filter((file) => file.endsWith(".txt"))) {
     const compare = area === "quorum" ? compareQuorum : membershipComparer();
-    for (const record of readRecords(join(folder, name))) {
+    for (const record of readRecords(join(directory, name))) {
       const result = compare(record);
       const verdict = result === undefined ? "notApplicable" : result.actual === result.expected ? "agree" : "differ";
       counts[verdict]++;

@@ -2,7 +2,7 @@
 
 import { inspect, isDeepStrictEqual } from "node:util";
 import { createContext, Script } from "node:vm";
-import { functionInfo } from "@volley/engine/analysis/function-facts.js";
+import { functionInfo } from "@volley/engine/analysis/function-analysis.js";
 import type { RDD } from "@volley/engine/rdd/rdd.js";
 import { LocalContext } from "@volley/testkit/engine/local-context.js";
 import { rowsFor } from "./rows-for.ts";

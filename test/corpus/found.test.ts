@@ -1,4 +1,4 @@
-/** Regression tests for functions that exposed a bug in `npm run corpus`. */
+/** Regression tests for functions that exposed a bug in `npm run stress corpus`. */
 
 import { expect, it } from "vitest";
 import { checkFunction } from "./check-function.ts";

@@ -1,5 +1,5 @@
 /**
- * Finds the functions with one or two parameters in the files under some folders, both as written and as tsx transforms
+ * Finds the functions with one or two parameters in the files under some directories, both as written and as tsx transforms
  * them.
  */
 
@@ -12,10 +12,10 @@ import { transformSync } from "esbuild";
 const FILE_BYTES_MAX = 1 << 20;
 const SOURCE_LENGTH_MAX = 1500;
 
-export function functionsIn(folders: readonly string[]): { texts: Set<string>; unreadFiles: number } {
+export function functionsIn(directories: readonly string[]): { texts: Set<string>; unreadFiles: number } {
   const found = { texts: new Set<string>(), unreadFiles: 0 };
-  const paths = folders.flatMap((folder) =>
-    readdirSync(folder, { recursive: true }).map((name) => join(folder, String(name))),
+  const paths = directories.flatMap((directory) =>
+    readdirSync(directory, { recursive: true }).map((name) => join(directory, String(name))),
   );
   for (const path of paths.filter(isSource)) {
     try {

@@ -1,6 +1,6 @@
 /**
- * `npm run corpus -- [folder...]`: passes arbitrary third-party functions to operators and compares the results with arrays. A grammar generates only
- * the cases that its author thought of. The default folder is `node_modules`. The functions are executed, so use only folders that you trust.
+ * `npm run stress corpus -- [directory...]`: passes arbitrary third-party functions to operators and compares the results with arrays. A grammar generates only
+ * the cases that its author thought of. The default directory is `node_modules`. The functions are executed, so use only directories that you trust.
  *
  * - `--count 1000` functions, sampled with `--seed 1`; a thousand take a few minutes
  */

@@ -22,24 +22,24 @@ const items = await apiItems();
 const examplesOf = (module: string) => docExamples(items.filter((item) => item.module === module));
 const examples = [...examplesOf("volley")].sort((a, b) => Number(a.name === LAST) - Number(b.name === LAST));
 const start = process.cwd();
-const folder = mkdtempSync(join(tmpdir(), "volley-docs-"));
+const directory = mkdtempSync(join(tmpdir(), "volley-docs-"));
 let vc: VolleyContext;
 let world: Record<string, unknown>;
 let run: Readonly<Record<string, (world: Record<string, unknown>) => Promise<unknown>>>;
 
 beforeAll(async () => {
-  process.chdir(folder);
+  process.chdir(directory);
   writeFiles();
   vc = await VolleyContext.create({ master: "local[2]", appName: "docs", logLevel: "silent" });
   world = await createWorld(vc);
-  const path = join(folder, "examples.mjs");
+  const path = join(directory, "examples.mjs");
   writeFileSync(path, exampleModule(examples, Object.keys(world)));
   ({ run } = (await import(/* @vite-ignore */ pathToFileURL(path).href)) as { run: typeof run });
 });
 afterAll(async () => {
   await vc.stop();
   process.chdir(start);
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 });
 
 for (const { name, stated } of examples) {
@@ -58,7 +58,7 @@ for (const { name, stated } of examples) {
 }
 
 it.each(examplesOf("volley/consensus"))("volley/consensus: $name", async (example) => {
-  const path = join(folder, `consensus-${example.name}.mjs`);
+  const path = join(directory, `consensus-${example.name}.mjs`);
   writeFileSync(path, exampleModule([example], CONSENSUS_NAMES));
   const loaded = (await import(/* @vite-ignore */ pathToFileURL(path).href)) as { run: typeof run };
   const value = await inConsensusWorld(example.text, loaded.run[example.name]!);
@@ -81,7 +81,7 @@ it("every RDD and context method has a summary, an example and its source in Spa
 it("every export and each of its members has a summary", () => {
   // A type and a constant with the same name share one comment.
   const documented = new Set(items.filter(({ summary }) => summary !== "").map(({ name }) => name));
-  // An error code is documented by its `doc` field, from which docs/ERRORS.md is generated.
+  // An error code is documented by its `doc` field, from which docs/guide/ERRORS.md is generated.
   const needsSummary = items.filter(({ name, kind }) => kind !== "constructor" && !name.startsWith("ERROR_CODES."));
   const missing = needsSummary.filter(({ name }) => !documented.has(name));
   expect(missing.map(({ name }) => name)).toEqual([]);

@@ -4,13 +4,13 @@ import { mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished } from "vitest";
 import { ROOT } from "../../scripts/workspace.mjs";
-import { temporaryFolder } from "../kit/marker-files.ts";
+import { temporaryDirectory } from "../kit/marker-files.ts";
 import { type CommandResult, type RunningCommand, startVolley } from "../kit/volley-command.ts";
 import { matchesStated, type Program } from "./guide.ts";
 
 /** A temporary directory with the built package and the input files that pages name. It lasts for the current test. */
 export class GuideProject {
-  readonly directory = temporaryFolder();
+  readonly directory = temporaryDirectory();
 
   constructor() {
     symlinkSync(join(ROOT, "node_modules"), join(this.directory, "node_modules"));
@@ -33,7 +33,7 @@ export class GuideProject {
     return command;
   }
 
-  /** Saves the source and starts it with `volley run`, as docs/getting-started.md tells readers to. */
+  /** Saves the source and starts it with `volley run`, as docs/guide/getting-started.md tells readers to. */
   run(source: string, env: NodeJS.ProcessEnv = {}): RunningCommand {
     this.write("main.ts", source);
     return this.volley(["run", "main.ts"], env);

@@ -1,4 +1,4 @@
-/** Reads the code blocks of the pages in docs/. "Testing the guide" in docs/HACKING.md describes the conventions. */
+/** Reads the code blocks of the pages in docs/. "Testing the guide" in docs/internals/HACKING.md describes the conventions. */
 
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -19,7 +19,7 @@ export interface Block {
 
 /** Consecutive code blocks of a page that run together. */
 export interface Program {
-  /** The page and the line of the first block, as in `docs/caching.md:5`. */
+  /** The page and the line of the first block, as in `docs/guide/caching.md:5`. */
   readonly name: string;
   readonly page: string;
   /** The name of the entry in `SETUPS` that runs the program. */
@@ -31,7 +31,7 @@ export interface Program {
 }
 
 /** The pages whose programs are in the fast tier. */
-export const FAST_PAGES = ["docs/caching.md", "docs/from-spark.md", "docs/tuning.md"];
+export const FAST_PAGES = ["docs/guide/caching.md", "docs/guide/from-spark.md", "docs/guide/tuning.md"];
 
 const FENCED_BLOCK = /^( *)```(\S*)([^\n]*)\n(.*?)^\1```$/gms;
 const CODE_LANGUAGE = /^([cm]?[jt]s|[jt]sx|javascript|typescript)$/;

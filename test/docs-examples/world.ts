@@ -28,7 +28,7 @@ class ByUser extends Partitioner {
   }
 }
 
-/** The files that examples read, in the working folder. */
+/** The files that examples read, in the working directory. */
 export function writeFiles(): void {
   const files: Record<string, string | Uint8Array> = {
     "logs/2026-01.gz": gzipSync("old\n"),

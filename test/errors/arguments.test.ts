@@ -305,7 +305,7 @@ errorSuite(
       { code: "INVALID_ARGUMENT", says: /codec must be "gzip" or omitted, not zip/ },
       (vc) => vc.range(0, 9).saveAsTextFile("x", { codec: wrong("zip") }),
     );
-    rejects("saveAsTextFile without a path", { code: "INVALID_ARGUMENT", says: /path of a folder/ }, (vc) =>
+    rejects("saveAsTextFile without a path", { code: "INVALID_ARGUMENT", says: /path of a directory/ }, (vc) =>
       vc.range(0, 9).saveAsTextFile(""),
     );
     rejects(
@@ -345,7 +345,7 @@ errorSuite(
     );
     rejects("addJobTag with an empty string", { code: "INVALID_ARGUMENT", says: /tag/ }, (vc) => vc.addJobTag(""));
     rejects("addJobTag with a comma", { code: "INVALID_ARGUMENT", says: /tag/ }, (vc) => vc.addJobTag("a,b"));
-    rejects("setCheckpointDir with an empty path", { code: "INVALID_ARGUMENT", says: /folder's path/ }, (vc) =>
+    rejects("setCheckpointDir with an empty path", { code: "INVALID_ARGUMENT", says: /directory's path/ }, (vc) =>
       vc.setCheckpointDir(""),
     );
     rejects("addListener of a function", { code: "INVALID_ARGUMENT", says: /object with methods/ }, (vc) =>
@@ -364,7 +364,7 @@ errorSuite(
       { code: "STORAGE_LEVEL_SET", says: /storage level MEMORY_ONLY; await unpersist\(\) before setting DISK_ONLY/ },
       (vc) => vc.range(0, 9).cache().persist(StorageLevel.DISK_ONLY),
     );
-    rejects("checkpoint without a folder", { code: "CHECKPOINT_DIR_UNSET", says: /setCheckpointDir/ }, (vc) =>
+    rejects("checkpoint without a directory", { code: "CHECKPOINT_DIR_UNSET", says: /setCheckpointDir/ }, (vc) =>
       vc.range(0, 9).checkpoint(),
     );
   },

@@ -18,8 +18,8 @@ import { afterAll, expect } from "vitest";
 import { errorSuite } from "./kit.ts";
 
 const FILE = fileURLToPath(import.meta.url);
-const FOLDER = mkdtempSync(join(tmpdir(), "volley-refusals-"));
-const at = (name: string) => join(FOLDER, name);
+const DIRECTORY = mkdtempSync(join(tmpdir(), "volley-refusals-"));
+const at = (name: string) => join(DIRECTORY, name);
 const isRoot = process.getuid?.() === 0;
 
 writeFileSync(at("good.txt"), "one\ntwo\n");
@@ -34,7 +34,7 @@ writeFileSync(join(at("unfinished"), "part-00000"), "half");
 mkdirSync(at("taken"));
 writeFileSync(join(at("taken"), "mine.txt"), "keep me");
 
-afterAll(() => rmSync(FOLDER, { recursive: true, force: true }));
+afterAll(() => rmSync(DIRECTORY, { recursive: true, force: true }));
 
 errorSuite("files", FILE, (rejects) => {
   rejects("a missing file", { code: "FILE_NOT_FOUND", says: /nothing\.txt/ }, (vc) =>
@@ -89,7 +89,7 @@ errorSuite("files", FILE, (rejects) => {
   );
 
   for (const method of ["saveAsTextFile", "saveAsObjectFile"] as const) {
-    rejects(`${method} onto a folder that exists`, { code: "OUTPUT_EXISTS", says: /taken.*exists/s }, async (vc) => {
+    rejects(`${method} onto a directory that exists`, { code: "OUTPUT_EXISTS", says: /taken.*exists/s }, async (vc) => {
       try {
         await vc.range(0, 9)[method](at("taken"));
       } finally {
@@ -110,7 +110,7 @@ errorSuite("files", FILE, (rejects) => {
     );
   }
   rejects(
-    "a save whose function throws leaves no folder",
+    "a save whose function throws leaves no directory",
     { code: "USER_FUNCTION_FAILED", says: /no row 5/, points: "place" },
     async (vc) => {
       try {

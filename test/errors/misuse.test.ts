@@ -12,8 +12,8 @@ import { Accumulator, Partitioner, type RDD, type VolleyContext } from "volley";
 import { errorSuite } from "./kit.ts";
 
 const FILE = fileURLToPath(import.meta.url);
-const FOLDER = mkdtempSync(join(tmpdir(), "volley-misuse-"));
-afterAll(() => rmSync(FOLDER, { recursive: true, force: true }));
+const DIRECTORY = mkdtempSync(join(tmpdir(), "volley-misuse-"));
+afterAll(() => rmSync(DIRECTORY, { recursive: true, force: true }));
 
 const wrong = (value: unknown) => value as never;
 
@@ -186,7 +186,7 @@ errorSuite("misuse", FILE, (rejects, context) => {
       vc
         .range(0, 4)
         .map(() => new Row())
-        .saveAsObjectFile(join(FOLDER, "rows")),
+        .saveAsObjectFile(join(DIRECTORY, "rows")),
   );
   rejects(
     "a circular row into a text file",
@@ -203,10 +203,10 @@ errorSuite("misuse", FILE, (rejects, context) => {
           row.self = row;
           return row;
         })
-        .saveAsTextFile(join(FOLDER, "circles")),
+        .saveAsTextFile(join(DIRECTORY, "circles")),
   );
   rejects("a file that was deleted after it was listed", { code: "FILE_NOT_FOUND", says: /gone\.txt/ }, async (vc) => {
-    const path = join(FOLDER, "gone.txt");
+    const path = join(DIRECTORY, "gone.txt");
     writeFileSync(path, "one\ntwo\n");
     const lines = vc.textFile(path);
     expect(await lines.count()).toBe(2);

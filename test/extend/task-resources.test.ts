@@ -7,9 +7,9 @@ import { TaskContext } from "volley";
 import { startCluster } from "../kit/local-cluster.ts";
 
 it("a resource is shared by the tasks and jobs of a slot, and disposed of when it is released or at stop", async () => {
-  const folder = mkdtempSync(join(tmpdir(), "volley-resources-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
-  const log = join(folder, "log");
+  const directory = mkdtempSync(join(tmpdir(), "volley-resources-"));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const log = join(directory, "log");
   const vc = await startCluster({}, 1);
   const use = async () => {
     const dispose = async ({ uses }: { uses: number }) => appendFileSync(log, `${uses};`);

@@ -55,11 +55,11 @@ it("unpersist: tasks that have not started cache nothing", async () => {
 }, 40_000);
 
 it("unpersist: blocks that running tasks cache afterwards are removed", async () => {
-  const folder = mkdtempSync(join(tmpdir(), "changed-while-running-"));
+  const directory = mkdtempSync(join(tmpdir(), "changed-while-running-"));
   try {
     const vc = await cluster();
-    const begun = join(folder, "begun");
-    const mayEnd = join(folder, "may-end");
+    const begun = join(directory, "begun");
+    const mayEnd = join(directory, "may-end");
     const rows = vc
       .range(0, 1, 1, 1)
       .map((x) => {
@@ -78,15 +78,15 @@ it("unpersist: blocks that running tasks cache afterwards are removed", async ()
     await expect.poll(() => kept).toEqual(["memory", "gone"]);
     expect(vc.driver.cachedBlocks(rows.id)).toEqual([]);
   } finally {
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(directory, { recursive: true, force: true });
   }
 }, 40_000);
 
 it("checkpoint, by another job, with an executor lost meanwhile", async () => {
-  const folder = mkdtempSync(join(tmpdir(), "changed-while-running-"));
+  const directory = mkdtempSync(join(tmpdir(), "changed-while-running-"));
   try {
     const vc = await cluster();
-    vc.setCheckpointDir(folder);
+    vc.setCheckpointDir(directory);
     const few = vc.range(0, 200, 1, 4).filter((x) => x < PARTITIONS);
     const slow = few
       .map((x) => {
@@ -107,7 +107,7 @@ it("checkpoint, by another job, with an executor lost meanwhile", async () => {
     expect(await job).toBe((PARTITIONS * (PARTITIONS - 1)) / 2 + 4);
     await loss;
   } finally {
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(directory, { recursive: true, force: true });
   }
 }, 40_000);
 

@@ -1,4 +1,4 @@
-/** A subset of `npm run chaos` that is part of every test run. */
+/** A subset of `npm run stress chaos` that is part of every test run. */
 
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -12,22 +12,22 @@ import { bundleScript } from "../kit/script-process.js";
 /** Concurrent runs. They spend more time waiting than computing. */
 const CONCURRENCY = 3;
 
-let folder: string;
+let directory: string;
 beforeAll(() => {
-  folder = mkdtempSync(join(tmpdir(), "chaos-test-"));
+  directory = mkdtempSync(join(tmpdir(), "chaos-test-"));
 });
-afterAll(() => rmSync(folder, { recursive: true }));
+afterAll(() => rmSync(directory, { recursive: true }));
 
 async function runs(name: SuiteName, count: number): Promise<readonly SuiteRun[]> {
   const suite: Suite = SUITES[name];
-  const script = join(folder, `${name}.mjs`);
+  const script = join(directory, `${name}.mjs`);
   if (suite.victim !== undefined)
     await bundleScript(fileURLToPath(new URL(`../chaos/${suite.victim}`, import.meta.url)), script);
   const seeds = Array.from({ length: count }, (_, index) => index + 1);
   const done: SuiteRun[] = [];
   const work = async () => {
     for (let seed = seeds.shift(); seed !== undefined; seed = seeds.shift())
-      done.push(await suite.run(script, join(folder, `${name}-${seed}`), seed));
+      done.push(await suite.run(script, join(directory, `${name}-${seed}`), seed));
   };
   await Promise.all(Array.from({ length: CONCURRENCY }, work));
   expect(done.filter(({ violations }) => violations.length > 0)).toEqual([]);

@@ -26,29 +26,29 @@ import { StorageLevel, VolleyContext } from "volley";
 const crc32 = zlibCrc32 as (bytes: Uint8Array) => number;
 const FLIPS = 1_000;
 
-let folder: string;
+let directory: string;
 let contexts: VolleyContext[];
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "damaged-"));
+  directory = mkdtempSync(join(tmpdir(), "damaged-"));
   contexts = [];
 });
 afterEach(async () => {
   for (const vc of contexts) await vc.stop();
   // The contexts have removed their files.
-  expect(readdirSync(folder)).toEqual([]);
-  rmSync(folder, { recursive: true });
+  expect(readdirSync(directory)).toEqual([]);
+  rmSync(directory, { recursive: true });
 });
 
 /** Disables speculation, which leaves extra copies of blocks on a slow machine. */
 async function start(master: string): Promise<VolleyContext> {
-  const vc = await VolleyContext.create({ master, localDir: folder, progress: false, speculation: false });
+  const vc = await VolleyContext.create({ master, localDir: directory, progress: false, speculation: false });
   contexts.push(vc);
   return vc;
 }
 
 /** Blocks on disk of this kind. */
 function filesOf(kind: string): readonly string[] {
-  const paths = readdirSync(folder, { recursive: true, encoding: "utf8" }).map((path) => join(folder, path));
+  const paths = readdirSync(directory, { recursive: true, encoding: "utf8" }).map((path) => join(directory, path));
   return paths.filter((path) => path.includes(`/blocks/`) && path.includes(`${kind}_`) && statSync(path).size > 0);
 }
 
@@ -62,7 +62,7 @@ function flipBit(path: string, random: Prng): void {
 it("each of a thousand flipped bits is detected", () => {
   const rows = Array.from({ length: 500 }, (_, index) => ({ index, text: `row ${index}`, half: index / 2 }));
   const block = encodeRows(rows, { idOf: () => undefined, constructorOf: () => undefined } as never);
-  const path = join(folder, "block");
+  const path = join(directory, "block");
   const location = { at: "disk", path, offset: 0, length: block.byteLength, crc32: crc32(block) } as const;
   const allocate = (length: number) => new Uint8Array(length);
   const random = new Prng(8);

@@ -10,14 +10,14 @@ import { afterAll, beforeAll, it } from "vitest";
 import { busyDriverScript } from "../kit/busy-driver.js";
 import { isRunning, PACKAGE_ENTRY, ScriptProcess } from "../kit/script-process.js";
 
-let folder: string;
+let directory: string;
 beforeAll(() => {
-  folder = mkdtempSync(join(tmpdir(), "driver-busy-"));
+  directory = mkdtempSync(join(tmpdir(), "driver-busy-"));
 });
-afterAll(() => rmSync(folder, { recursive: true }));
+afterAll(() => rmSync(directory, { recursive: true }));
 
 async function run(name: string, script: string, onLine: (line: string, script: ScriptProcess) => void = () => {}) {
-  const own = join(folder, name);
+  const own = join(directory, name);
   mkdirSync(own);
   const path = join(own, "script.mjs");
   writeFileSync(path, script);

@@ -15,8 +15,8 @@ import { VolleyContext } from "volley";
 import { Authority } from "../kit/certificates.js";
 
 const authority = new Authority("a company's own authority");
-const folder = mkdtempSync(join(tmpdir(), "volley-authorities-"));
-const file = join(folder, "authorities.pem");
+const directory = mkdtempSync(join(tmpdir(), "volley-authorities-"));
+const file = join(directory, "authorities.pem");
 const server = createServer(authority.issue({ names: ["localhost"] }), (_request, answer) => answer.end("hello"));
 let url: string;
 
@@ -27,7 +27,7 @@ beforeAll(async () => {
 });
 afterAll(() => {
   server.close();
-  rmSync(folder, { recursive: true });
+  rmSync(directory, { recursive: true });
 });
 
 const got = (address: string) =>
@@ -74,10 +74,10 @@ describe("functions on executors", () => {
   });
 
   it("trust no other authority, and keep working if the file is missing", async () => {
-    vi.stubEnv("NODE_EXTRA_CA_CERTS", join(folder, "missing.pem"));
+    vi.stubEnv("NODE_EXTRA_CA_CERTS", join(directory, "missing.pem"));
     try {
       const [first, second, third, variable] = await answers();
-      expect(variable).toBe(join(folder, "missing.pem"));
+      expect(variable).toBe(join(directory, "missing.pem"));
       for (const answer of [first, second, third]) expect(answer).toMatch(/fetch failed|unable to verify|certificate/);
     } finally {
       vi.unstubAllEnvs();

@@ -13,11 +13,11 @@ import { pidsOf, removed, sharedCluster, startCluster } from "../kit/local-clust
 
 const cluster = sharedCluster();
 
-let folder: string;
+let directory: string;
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "failed-jobs-"));
+  directory = mkdtempSync(join(tmpdir(), "failed-jobs-"));
 });
-afterEach(() => rmSync(folder, { recursive: true, force: true }));
+afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
 const codeOf = (job: Promise<unknown>) =>
   job.then(
@@ -26,10 +26,10 @@ const codeOf = (job: Promise<unknown>) =>
   );
 
 /** Executors of 4 MiB, so that map outputs go to disk. */
-const startSmall = () => startCluster({ master: "local-cluster[2,1,4]", localDir: folder });
+const startSmall = () => startCluster({ master: "local-cluster[2,1,4]", localDir: directory });
 
 const blocksOnDisk = () =>
-  readdirSync(folder, { recursive: true, withFileTypes: true }).filter(
+  readdirSync(directory, { recursive: true, withFileTypes: true }).filter(
     (entry) => entry.isFile() && entry.parentPath.endsWith("blocks"),
   ).length;
 
@@ -116,7 +116,7 @@ it("a completed shuffle is recomputed with the originally captured values, by an
 
 it("an existing shuffle is read and recovered even if its parent has been checkpointed since", async () => {
   const vc = await cluster();
-  vc.setCheckpointDir(folder);
+  vc.setCheckpointDir(directory);
   const reduced = vc
     .range(0, 100, 1, 4)
     .map((x) => [x % 7, x] as [number, number])

@@ -17,19 +17,19 @@ console.log(vc.summary().spilledBytes > 0 ? "spilled" : "not spilled");
 await vc.stop();
 `;
 
-let folder: string;
+let directory: string;
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "few-files-"));
+  directory = mkdtempSync(join(tmpdir(), "few-files-"));
 });
-afterEach(() => rmSync(folder, { recursive: true }));
+afterEach(() => rmSync(directory, { recursive: true }));
 
 it("a job spills and shuffles with 64 open files", async () => {
-  writeFileSync(join(folder, "script.mjs"), SCRIPT);
+  writeFileSync(join(directory, "script.mjs"), SCRIPT);
   const { stdout } = await promisify(execFile)(
     "sh",
-    ["-c", 'ulimit -n 64 && exec "$0" "$1"', process.execPath, join(folder, "script.mjs")],
-    { env: { ...process.env, TMPDIR: folder } },
+    ["-c", 'ulimit -n 64 && exec "$0" "$1"', process.execPath, join(directory, "script.mjs")],
+    { env: { ...process.env, TMPDIR: directory } },
   );
   expect(stdout).toBe("20000\n600000\nspilled\n");
-  expect(readdirSync(folder)).toEqual(["script.mjs"]);
+  expect(readdirSync(directory)).toEqual(["script.mjs"]);
 }, 90_000);

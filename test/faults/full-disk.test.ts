@@ -15,33 +15,33 @@ import { PACKAGE_ENTRY } from "../kit/script-process.js";
 const UNSHARE = ["-rm", "sh", "-c"];
 const canMount = spawnSync("unshare", [...UNSHARE, "mount -t tmpfs tmpfs /tmp && umount /tmp"]).status === 0;
 
-let folder: string;
+let directory: string;
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "full-disk-"));
+  directory = mkdtempSync(join(tmpdir(), "full-disk-"));
 });
-afterEach(() => rmSync(folder, { recursive: true }));
+afterEach(() => rmSync(directory, { recursive: true }));
 
 /**
- * Runs a script with these disks (name to mount options) in its folder. Returns its output, one JSON value per line.
+ * Runs a script with these disks (name to mount options) in its directory. Returns its output, one JSON value per line.
  */
 async function onDisks(disks: Readonly<Record<string, string>>, body: string): Promise<unknown[]> {
   const script = `
 import { readdirSync, existsSync, statfsSync, writeFileSync, rmSync, readFileSync } from "node:fs";
 import { StorageLevel, VolleyContext, VolleyError } from ${JSON.stringify(PACKAGE_ENTRY)};
 const say = (...what) => console.log(JSON.stringify(what));
-const disk = (name) => ${JSON.stringify(folder)} + "/" + name;
+const disk = (name) => ${JSON.stringify(directory)} + "/" + name;
 const outcome = (job) => job.then((value) => value ?? "done", (error) => VolleyError.is(error) ? error.code + (/ENOSPC|EROFS/.test(error.message) ? " named" : " " + error.message) : String(error));
 const start = (options) => VolleyContext.create({ master: "local-cluster[1,1,16]", progress: false, ...options });
 const text = (x) => x + "-" + "abcdefghij".repeat(20);
 ${body}`;
-  writeFileSync(join(folder, "script.mjs"), script);
-  for (const name of Object.keys(disks)) mkdirSync(join(folder, name));
+  writeFileSync(join(directory, "script.mjs"), script);
+  for (const name of Object.keys(disks)) mkdirSync(join(directory, name));
   const mounts = Object.entries(disks).map(
-    ([name, options]) => `mount -t tmpfs -o ${options} tmpfs ${join(folder, name)}`,
+    ([name, options]) => `mount -t tmpfs -o ${options} tmpfs ${join(directory, name)}`,
   );
-  const command = [...mounts, `exec "$0" ${join(folder, "script.mjs")}`].join(" && ");
+  const command = [...mounts, `exec "$0" ${join(directory, "script.mjs")}`].join(" && ");
   const { stdout } = await promisify(execFile)("unshare", [...UNSHARE, command, process.execPath], {
-    env: { ...process.env, TMPDIR: folder },
+    env: { ...process.env, TMPDIR: directory },
   });
   return stdout
     .trim()

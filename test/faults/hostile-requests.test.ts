@@ -1,6 +1,6 @@
 /**
  * Hostile requests that need a running application with blocks on disk: slow bodies, paths as block names, planted
- * links, ranges, numbers and addresses. docs/hostile-requests.md maps each request to its test.
+ * links, ranges, numbers and addresses. docs/internals/hostile-requests.md maps each request to its test.
  */
 
 import { linkSync, mkdtempSync, readdirSync, renameSync, rmSync, symlinkSync, unlinkSync } from "node:fs";
@@ -19,15 +19,15 @@ import { type RawResponse, requestText, sendRaw } from "../kit/raw-http.js";
 const ROWS = 2_000;
 
 let vc: VolleyContext;
-let folder: string;
+let directory: string;
 let cached: RDD<string>;
 let secret: string;
 let driverPort: number;
 /** Started first, since they last half a minute. */
 let trickles: Promise<readonly Trickle[]>;
 beforeAll(async () => {
-  folder = mkdtempSync(join(tmpdir(), "hostile-"));
-  vc = await VolleyContext.create({ master: "local-cluster[1,2,256]", progress: false, localDir: folder });
+  directory = mkdtempSync(join(tmpdir(), "hostile-"));
+  vc = await VolleyContext.create({ master: "local-cluster[1,2,256]", progress: false, localDir: directory });
   cached = vc
     .range(0, ROWS, 1, 2)
     .map((index) => `${index}`)
@@ -46,8 +46,8 @@ beforeAll(async () => {
 });
 afterAll(async () => {
   await vc.stop();
-  const left = readdirSync(folder);
-  rmSync(folder, { recursive: true });
+  const left = readdirSync(directory);
+  rmSync(directory, { recursive: true });
   expect(left).toEqual([]);
 });
 
@@ -114,21 +114,21 @@ let seqs = 0;
 /** The file of a cached partition. */
 function fileOf(partition: number): string {
   const name = `rdd_${cached.id}_${partition}`;
-  const path = readdirSync(folder, { recursive: true, encoding: "utf8" }).find((each) => each.endsWith(name));
+  const path = readdirSync(directory, { recursive: true, encoding: "utf8" }).find((each) => each.endsWith(name));
   if (path === undefined) throw new Error(`${name} is not on disk`);
-  return join(folder, path);
+  return join(directory, path);
 }
 
 /** All blocks on the executor's disk. */
 const blocks = () =>
-  readdirSync(folder, { recursive: true, encoding: "utf8" }).filter((path) => path.includes("blocks/"));
+  readdirSync(directory, { recursive: true, encoding: "utf8" }).filter((path) => path.includes("blocks/"));
 
-describe("a link in the block folder", () => {
+describe("a link in the block directory", () => {
   it("is not followed: the block counts as missing and is recomputed", async () => {
     const path = fileOf(0);
     const name = `/v1/blocks/rdd_${cached.id}_0`;
     expect((await get(name)).status).toBe(200);
-    const secretFile = join(folder, "secret");
+    const secretFile = join(directory, "secret");
     renameSync(path, secretFile);
     for (const plant of [
       () => symlinkSync(secretFile, path),
@@ -152,11 +152,11 @@ describe("a link in the block folder", () => {
 
   it("that is a hard link to another block does not return the wrong bytes", async () => {
     const [first, second] = [fileOf(0), fileOf(1)];
-    renameSync(first, join(folder, "kept"));
+    renameSync(first, join(directory, "kept"));
     linkSync(second, first);
     // The checksum or the length on the wire is that of the block as originally written.
     expect(await cached.collect()).toEqual(Array.from({ length: ROWS }, (_, index) => `${index}`));
-    unlinkSync(join(folder, "kept"));
+    unlinkSync(join(directory, "kept"));
     await stillWorks();
   });
 });

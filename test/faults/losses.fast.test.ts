@@ -101,12 +101,12 @@ it("repeated loss of all executors fails with EXECUTOR_LOST and the source locat
 }, 60_000);
 
 it("a task that always kills its executor fails its own job, but not a job running on the same executor", async () => {
-  const folder = mkdtempSync(join(tmpdir(), "losses-"));
+  const directory = mkdtempSync(join(tmpdir(), "losses-"));
   try {
     const vc = await startCluster({ master: "local-cluster[1,2,256]" }, 1);
-    const ended = join(folder, "ended");
+    const ended = join(directory, "ended");
     const bystander = vc.range(0, 1, 1, 1).map((x) => {
-      writeFileSync(join(folder, `begun-${process.pid}`), "");
+      writeFileSync(join(directory, `begun-${process.pid}`), "");
       const until = performance.now() + 300;
       while (performance.now() < until);
       writeFileSync(ended, "");
@@ -115,12 +115,12 @@ it("a task that always kills its executor fails its own job, but not a job runni
     const deadly = vc.range(0, 1, 1, 1).map(() => {
       // Waits until the other task runs on this executor, which may never happen.
       const until = performance.now() + 1_000;
-      while (!existsSync(join(folder, `begun-${process.pid}`)) && !existsSync(ended) && performance.now() < until);
+      while (!existsSync(join(directory, `begun-${process.pid}`)) && !existsSync(ended) && performance.now() < until);
       return process.kill(process.pid, "SIGKILL");
     });
     const outcomes = await Promise.allSettled([bystander.count(), deadly.count()]);
     expect(outcomes).toMatchObject([{ value: 1 }, { reason: { code: "EXECUTOR_LOST" } }]);
   } finally {
-    rmSync(folder, { recursive: true });
+    rmSync(directory, { recursive: true });
   }
 }, 60_000);

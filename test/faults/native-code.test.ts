@@ -10,11 +10,11 @@ import { brotliCompressSync, constants } from "node:zlib";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { VolleyContext, type VolleyError } from "volley";
 
-let folder: string;
+let directory: string;
 beforeAll(() => {
-  folder = mkdtempSync(join(tmpdir(), "native-"));
+  directory = mkdtempSync(join(tmpdir(), "native-"));
 });
-afterAll(() => rmSync(folder, { recursive: true }));
+afterAll(() => rmSync(directory, { recursive: true }));
 
 /** Each function creates a file just before it enters native code. */
 const NATIVE: readonly (readonly [string, (entered: string) => (x: number) => number])[] = [
@@ -55,7 +55,7 @@ it("native code is cancelled immediately, and stopped within six seconds", async
   // The cases run concurrently, each in its own process.
   const runs = NATIVE.map(async ([what, make], index) => {
     const vc = await VolleyContext.create({ master: "local-cluster[1,1,256]", progress: false });
-    const entered = join(folder, `entered-${index}`);
+    const entered = join(directory, `entered-${index}`);
     const control = new AbortController();
     const outcome = vc
       .parallelize([1], 1)

@@ -9,7 +9,7 @@ import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it } from "vitest";
 import { VolleyContext, VolleyError } from "volley";
 
-let folder: string;
+let directory: string;
 let contexts: readonly VolleyContext[];
 beforeAll(async () => {
   contexts = await Promise.all(
@@ -20,9 +20,9 @@ afterAll(async () => {
   for (const vc of contexts) await vc.stop();
 });
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "outputs-"));
+  directory = mkdtempSync(join(tmpdir(), "outputs-"));
 });
-afterEach(() => rmSync(folder, { recursive: true }));
+afterEach(() => rmSync(directory, { recursive: true }));
 
 const outcomeOf = (job: Promise<void>): Promise<string> =>
   job.then(
@@ -45,50 +45,50 @@ const started = (vc: VolleyContext) => new Promise<void>((resolve) => vc.addList
 
 it("when two applications save to one target concurrently, one writes it completely and the other is rejected", async () => {
   for (let round = 0; round < 5; round++) {
-    const target = join(folder, `saved-${round}`);
+    const target = join(directory, `saved-${round}`);
     const outcomes = await Promise.all(
       contexts.map((vc, writer) => outcomeOf(slowLines(vc, `w${writer}`).saveAsTextFile(target))),
     );
     expect([...outcomes].sort()).toEqual(["OUTPUT_EXISTS", "done"]);
     const winner = outcomes.indexOf("done");
     expect(linesIn(target)).toEqual(Array.from({ length: 40 }, (_, index) => `w${winner} ${index}`));
-    expect(readdirSync(folder).filter((name) => name.startsWith("."))).toEqual([]);
+    expect(readdirSync(directory).filter((name) => name.startsWith("."))).toEqual([]);
   }
 }, 60_000);
 
 it("a target that is removed while tasks write is an error, and the next save there works", async () => {
   const [vc] = contexts as [VolleyContext];
-  const target = join(folder, "saved");
+  const target = join(directory, "saved");
   const hasStarted = started(vc);
   const outcome = outcomeOf(slowLines(vc, "first").saveAsTextFile(target));
   await hasStarted;
   rmSync(target, { recursive: true });
   expect(await outcome).toBe("OUTPUT_FAILED");
-  expect(readdirSync(folder)).toEqual([]);
+  expect(readdirSync(directory)).toEqual([]);
   expect(await outcomeOf(slowLines(vc, "second").saveAsTextFile(target))).toBe("done");
   expect(linesIn(target)).toHaveLength(40);
 }, 60_000);
 
 it("a target that is moved and replaced while tasks write is an error, and the replacement is left alone", async () => {
   const [vc] = contexts as [VolleyContext];
-  const target = join(folder, "saved");
+  const target = join(directory, "saved");
   const hasStarted = started(vc);
   const outcome = outcomeOf(slowLines(vc, "first").saveAsTextFile(target));
   await hasStarted;
-  renameSync(target, join(folder, "away"));
+  renameSync(target, join(directory, "away"));
   mkdirSync(target);
   writeFileSync(join(target, "mine"), "not yours");
   expect(await outcome).toBe("OUTPUT_FAILED");
   expect(readdirSync(target)).toEqual(["mine"]);
 }, 60_000);
 
-it("a file where a folder should be is an error before any task runs", async () => {
+it("a file where a directory should be is an error before any task runs", async () => {
   const [vc] = contexts as [VolleyContext];
-  writeFileSync(join(folder, "file"), "x");
+  writeFileSync(join(directory, "file"), "x");
   let tasks = 0;
   vc.addListener({ onTaskStart: () => tasks++ });
-  expect(await outcomeOf(slowLines(vc, "x").saveAsTextFile(join(folder, "file")))).toBe("OUTPUT_EXISTS");
-  expect(await outcomeOf(slowLines(vc, "x").saveAsTextFile(join(folder, "file/saved")))).toBe("OUTPUT_FAILED");
+  expect(await outcomeOf(slowLines(vc, "x").saveAsTextFile(join(directory, "file")))).toBe("OUTPUT_EXISTS");
+  expect(await outcomeOf(slowLines(vc, "x").saveAsTextFile(join(directory, "file/saved")))).toBe("OUTPUT_FAILED");
   expect(tasks).toBe(0);
-  expect(readdirSync(folder)).toEqual(["file"]);
+  expect(readdirSync(directory)).toEqual(["file"]);
 });

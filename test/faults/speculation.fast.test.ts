@@ -13,11 +13,11 @@ import { pidsOf, startCluster } from "../kit/local-cluster.js";
 const TASKS = 12;
 const ALL = Array.from({ length: TASKS }, (_, index) => index);
 
-let folder: string;
+let directory: string;
 beforeAll(() => {
-  folder = mkdtempSync(join(tmpdir(), "speculation-"));
+  directory = mkdtempSync(join(tmpdir(), "speculation-"));
 });
-afterAll(() => rmSync(folder, { recursive: true }));
+afterAll(() => rmSync(directory, { recursive: true }));
 
 /** Rows of a stage whose tasks never end on one of the two executors, and how many of them ended. */
 function slowOnOne(vc: VolleyContext) {
@@ -44,7 +44,7 @@ it("a result, a shuffle and files have each row once", async () => {
     .reduceByKey((a, b) => a + b)
     .collectAsMap();
   expect([sums.get(0), sums.get(1)]).toEqual([30, 36]);
-  const target = join(folder, "out");
+  const target = join(directory, "out");
   await rows.saveAsTextFile(target);
   const parts = readdirSync(target).filter((name) => name.startsWith("part-"));
   expect(parts.sort().map((name) => Number(readFileSync(join(target, name), "utf8")))).toEqual(ALL);

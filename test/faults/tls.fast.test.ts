@@ -66,10 +66,10 @@ describe("executors over TLS", () => {
   }, 60_000);
 
   it("accept files as well as PEM strings, and a host name", async () => {
-    const folder = mkdtempSync(join(tmpdir(), "volley-tls-test-"));
+    const directory = mkdtempSync(join(tmpdir(), "volley-tls-test-"));
     try {
       const files = Object.entries(withCa(good)).map(([name, text]) => {
-        const path = join(folder, `${name}.pem`);
+        const path = join(directory, `${name}.pem`);
         writeFileSync(path, text, { mode: 0o600 });
         return [name, path] as const;
       });
@@ -78,7 +78,7 @@ describe("executors over TLS", () => {
       expect(vc.driver.url).toMatch(/^https:\/\/localhost:/);
       expect(await vc.range(0, 100, 1, 4).sum()).toBe(4_950);
     } finally {
-      rmSync(folder, { recursive: true });
+      rmSync(directory, { recursive: true });
     }
   });
 });

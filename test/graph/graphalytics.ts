@@ -1,7 +1,7 @@
 /**
  * Runs the 24 validation cases of LDBC Graphalytics: six algorithms on four graphs each.
  *
- *     npm run graphalytics -- <directory>
+ *     npm run stress graphalytics -- <directory>
  *
  * The directory is `validation-graphs` of https://github.com/ldbc/ldbc_graphalytics.
  */
@@ -80,7 +80,8 @@ function findDifferences(algorithm: string, actual: Map<number, number>, rows: [
 }
 
 const directory = process.argv[2];
-if (directory === undefined) throw new Error("Usage: npm run graphalytics -- <directory of the validation graphs>");
+if (directory === undefined)
+  throw new Error("Usage: npm run stress graphalytics -- <directory of the validation graphs>");
 
 const vc = await VolleyContext.create({ master: "local[2]", progress: false });
 let [passed, failed] = [0, 0];

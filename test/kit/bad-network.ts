@@ -3,8 +3,8 @@
  * ports.
  */
 
-import { Driver } from "@volley/driver/shell/driver.js";
-import type { ClusterManager } from "@volley/driver/shell/executors/cluster-manager.js";
+import { Driver } from "@volley/driver/runtime/driver.js";
+import type { ClusterManager } from "@volley/driver/runtime/executors/cluster-manager.js";
 import { VolleyContext, type VolleyOptions } from "volley";
 import { HttpProxy, type ProxyRules } from "./http-proxy.js";
 

@@ -57,5 +57,5 @@ function runLocked(name: string, script: string, args: string[], env: Record<str
   const result = spawnSync("flock", command, { env: { ...process.env, ...env }, encoding: "utf8", maxBuffer: 1 << 28 });
   if (result.status === 0) return;
   const output = result.error?.message ?? `${result.stdout}${result.stderr}`.slice(-2_000);
-  throw new Error(`Could not install ${args.join(" ") || name}. See "Tests" in docs/HACKING.md.\n${output}`);
+  throw new Error(`Could not install ${args.join(" ") || name}. See "Tests" in docs/internals/HACKING.md.\n${output}`);
 }

@@ -6,10 +6,10 @@ import { join } from "node:path";
 import { onTestFinished, vi } from "vitest";
 
 /** A directory that is removed after the current test. */
-export function temporaryFolder(): string {
-  const folder = mkdtempSync(join(tmpdir(), "markers-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
-  return folder;
+export function temporaryDirectory(): string {
+  const directory = mkdtempSync(join(tmpdir(), "markers-"));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  return directory;
 }
 
 /** Resolves when a task has created the file. */

@@ -4,8 +4,8 @@ import type { VolleyContext } from "volley";
 
 /** The first executor's peak of resident memory since the last call, in MiB. */
 export function takePeakMiB(vc: VolleyContext): number {
-  const folder = `/proc/${vc.driver.executors()[0]?.pid}`;
-  const peak = Number(/VmHWM:\s+(\d+) kB/.exec(readFileSync(`${folder}/status`, "utf8"))?.[1]) / 1024;
-  writeFileSync(`${folder}/clear_refs`, "5");
+  const directory = `/proc/${vc.driver.executors()[0]?.pid}`;
+  const peak = Number(/VmHWM:\s+(\d+) kB/.exec(readFileSync(`${directory}/status`, "utf8"))?.[1]) / 1024;
+  writeFileSync(`${directory}/clear_refs`, "5");
   return peak;
 }

@@ -1,5 +1,5 @@
 /**
- * Runs a script as a user would, in its own process with its own temporary folder. Reports its output line by line, its
+ * Runs a script as a user would, in its own process with its own temporary directory. Reports its output line by line, its
  * executors, and anything that it leaves behind.
  */
 
@@ -51,15 +51,15 @@ export class ScriptProcess {
   readonly temporary: string;
   readonly ended: Promise<ScriptEnd>;
 
-  /** `folder` must exist. The script's temporary folder is `folder/tmp`. */
+  /** `directory` must exist. The script's temporary directory is `directory/tmp`. */
   constructor(
     script: string,
     args: readonly string[],
-    folder: string,
+    directory: string,
     limitMs: number,
     onLine: (line: string) => void,
   ) {
-    this.temporary = `${folder}/tmp`;
+    this.temporary = `${directory}/tmp`;
     mkdirSync(this.temporary);
     const startedAt = performance.now();
     const child = spawn(process.execPath, [script, ...args], {
@@ -96,7 +96,7 @@ export class ScriptProcess {
     });
   }
 
-  /** Files under its temporary folder. */
+  /** Files under its temporary directory. */
   left(): readonly string[] {
     return readdirSync(this.temporary, { recursive: true, encoding: "utf8" });
   }

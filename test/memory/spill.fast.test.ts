@@ -1,6 +1,6 @@
 /**
  * Shuffles, sorts and caches that exceed memory spill to disk and return the same results, as
- * docs/shuffle-and-memory.md describes.
+ * docs/guide/shuffle-and-memory.md describes.
  */
 
 import { afterAll, beforeAll, expect, it } from "vitest";

@@ -1,4 +1,4 @@
-/** Seeded data sets. The recorded answers depend on them, so run `npm run ml:answers` after a change. */
+/** Seeded data sets. The recorded answers depend on them, so run `npm run record ml` after a change. */
 
 import { gaussian, seededRandom } from "../../examples/data/seeded-random.ts";
 

@@ -21,7 +21,7 @@ export function useContext(master = "local[2]"): () => VolleyContext {
 export function answer<T = unknown>(name: string): T {
   const text = readFileSync(new URL("oracle/answers.json", import.meta.url), "utf8");
   const answers = JSON.parse(text, (_, value) => (value === "nan" ? Number.NaN : value));
-  if (!(name in answers)) throw new Error(`no answer is recorded for ${name}; run npm run ml:answers`);
+  if (!(name in answers)) throw new Error(`no answer is recorded for ${name}; run npm run record ml`);
   return answers[name];
 }
 

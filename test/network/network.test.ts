@@ -1,4 +1,4 @@
-/** Runs a subset of `npm run network`, and checks that each kind of dropped message is detected within its timeout. */
+/** Runs a subset of `npm run stress network`, and checks that each kind of dropped message is detected within its timeout. */
 
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { VolleyContext } from "volley";

@@ -1,5 +1,5 @@
 /**
- * npm run network -- [--runs=40] [--seed=first] [--share=0.05]
+ * npm run stress network -- [--runs=40] [--seed=first] [--share=0.05]
  *
  * Runs jobs whose messages are delayed, duplicated, truncated and dropped. Prints one line per run and a summary, and
  * fails if there is any violation. To repeat one run, pass --seed=N --runs=1.

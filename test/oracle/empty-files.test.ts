@@ -9,11 +9,11 @@ import { afterAll, expect, it } from "vitest";
 import type { RDD } from "volley";
 import { onEveryMaster } from "../kit/masters.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "volley-empty-"));
-const [emptyPath, fullPath] = [join(folder, "empty.txt"), join(folder, "full.txt")];
+const directory = mkdtempSync(join(tmpdir(), "volley-empty-"));
+const [emptyPath, fullPath] = [join(directory, "empty.txt"), join(directory, "full.txt")];
 writeFileSync(emptyPath, "");
 writeFileSync(fullPath, Array.from({ length: 50 }, (_, i) => `word${i % 20}`).join("\n"));
-afterAll(() => rmSync(folder, { recursive: true }));
+afterAll(() => rmSync(directory, { recursive: true }));
 
 type Counts = RDD<[string, number]>;
 

@@ -11,10 +11,10 @@ import { onEveryMaster } from "../kit/masters.ts";
 const root = mkdtempSync(join(tmpdir(), "volley-formats-"));
 afterAll(() => rmSync(root, { recursive: true }));
 
-const newFolder = () => mkdtempSync(join(root, "case-"));
+const newDirectory = () => mkdtempSync(join(root, "case-"));
 
 function file(name: string, bytes: Uint8Array | string): string {
-  const path = join(newFolder(), name);
+  const path = join(newDirectory(), name);
   writeFileSync(path, bytes);
   return path;
 }
@@ -31,14 +31,14 @@ onEveryMaster("file formats", (context) => {
     expect(await context().wholeTextFiles(path).collect()).toEqual([[path, `${lines.join("\n")}\n`]]);
   });
 
-  it.runIf(process.platform === "linux")("reads files and folders whose names are not UTF-8", async () => {
-    const folder = newFolder();
-    const latin1 = (name: string) => Buffer.concat([Buffer.from(folder), Buffer.from(`/${name}`, "latin1")]);
+  it.runIf(process.platform === "linux")("reads files and directories whose names are not UTF-8", async () => {
+    const directory = newDirectory();
+    const latin1 = (name: string) => Buffer.concat([Buffer.from(directory), Buffer.from(`/${name}`, "latin1")]);
     mkdirSync(latin1("é"));
     writeFileSync(latin1("é/ä.txt"), "1\n");
     writeFileSync(latin1("é/ö.gz"), gzipSync("2\n"));
-    expect(await context().textFile(join(folder, "*")).collect()).toEqual(["1", "2"]);
-    const paths = await context().binaryFiles(join(folder, "**")).keys().collect();
+    expect(await context().textFile(join(directory, "*")).collect()).toEqual(["1", "2"]);
+    const paths = await context().binaryFiles(join(directory, "**")).keys().collect();
     expect(await context().wholeTextFiles(paths).values().collect()).toEqual(["1\n", "2\n"]);
   });
 
@@ -105,7 +105,7 @@ onEveryMaster("file formats", (context) => {
   it("saves and pipes the contents of Sets and Maps", async () => {
     const rows = context().parallelize([{ pages: new Set(["a"]), ratios: new Map([[1, Number.NaN]]) }], 1);
     const line = '{"pages":["a"],"ratios":[[1,"NaN"]]}';
-    const out = join(newFolder(), "out");
+    const out = join(newDirectory(), "out");
     await rows.saveAsTextFile(out);
     expect(readFileSync(join(out, "part-00000"), "utf8")).toBe(`${line}\n`);
     expect(await rows.pipe("cat").collect()).toEqual([line]);

@@ -8,10 +8,10 @@ import { onEveryMaster } from "../kit/masters.ts";
 
 const LINES = 36_000;
 const KEYS = 7;
-const folder = mkdtempSync(join(tmpdir(), "volley-shared-"));
-const path = join(folder, "long.txt");
+const directory = mkdtempSync(join(tmpdir(), "volley-shared-"));
+const path = join(directory, "long.txt");
 writeFileSync(path, Array.from({ length: LINES }, (_, i) => `${i} ${"é".repeat(480 + (i % 40))}\n`).join(""));
-afterAll(() => rmSync(folder, { recursive: true }));
+afterAll(() => rmSync(directory, { recursive: true }));
 
 const numbers = Array.from({ length: LINES }, (_, i) => i);
 const groups = Array.from({ length: KEYS }, (_, key) => [key, numbers.filter((i) => i % KEYS === key)]);

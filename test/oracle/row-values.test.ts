@@ -100,15 +100,15 @@ class Rows extends Accumulator<unknown, unknown[]> {
 describe("programs", () => {
   const [BATCHES, ROWS] = [40, 6];
   let vc: VolleyContext;
-  let folder: string;
+  let directory: string;
   beforeAll(async () => {
-    folder = await mkdtemp(join(tmpdir(), "row-values-"));
+    directory = await mkdtemp(join(tmpdir(), "row-values-"));
     vc = await VolleyContext.create({ master: "local[2]", executorMemoryMiB: 8 });
-    vc.setCheckpointDir(folder);
+    vc.setCheckpointDir(directory);
   });
   afterAll(async () => {
     await vc.stop();
-    await rm(folder, { recursive: true });
+    await rm(directory, { recursive: true });
   });
 
   type Keyed = [number, unknown];
@@ -180,9 +180,9 @@ describe("programs", () => {
   it("rows survive object files, which hold no instances of classes", async () => {
     const batches = seeds(2 * BATCHES).filter((seed) => !/Point|Path/.test(print(unusualRows(seed, ROWS))));
     const rows = vc.parallelize(batches, batches.length).flatMap((seed) => unusualRows(seed, ROWS));
-    await rows.saveAsObjectFile(join(folder, "objects"));
+    await rows.saveAsObjectFile(join(directory, "objects"));
     const expected = batches.flatMap((seed) => unusualRows(seed, ROWS));
-    expect(await printed(vc.objectFile(join(folder, "objects")))).toEqual(expected.map(print));
+    expect(await printed(vc.objectFile(join(directory, "objects")))).toEqual(expected.map(print));
   });
 
   it("rows survive a spill", async () => {

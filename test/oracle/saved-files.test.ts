@@ -7,9 +7,9 @@ import { pathToFileURL } from "node:url";
 import { afterAll, expect, it } from "vitest";
 import { onEveryMaster } from "../kit/masters.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "volley saved-"));
-afterAll(() => rmSync(folder, { recursive: true }));
-const at = (name: string) => pathToFileURL(join(folder, name));
+const directory = mkdtempSync(join(tmpdir(), "volley saved-"));
+afterAll(() => rmSync(directory, { recursive: true }));
+const at = (name: string) => pathToFileURL(join(directory, name));
 
 onEveryMaster("saved files", (context) => {
   it("are read by URL", async () => {

@@ -22,8 +22,7 @@ function squared(a: ArrayLike<number>, b: ArrayLike<number>): number {
 
 function closest(x: Vector, centers: readonly Vector[]): number {
   let best = 0;
-  for (let c = 1; c < centers.length; c++)
-    if (squared(x, centers[c]!) < squared(x, centers[best]!)) best = c;
+  for (let c = 1; c < centers.length; c++) if (squared(x, centers[c]!) < squared(x, centers[best]!)) best = c;
   return best;
 }
 

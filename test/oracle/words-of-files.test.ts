@@ -10,13 +10,13 @@ import { afterAll, expect, it } from "vitest";
 import type { RDD } from "volley";
 import { onEveryMaster } from "../kit/masters.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "volley-words-"));
-const path = join(folder, "text.txt");
+const directory = mkdtempSync(join(tmpdir(), "volley-words-"));
+const path = join(directory, "text.txt");
 const lines = Array.from({ length: 3000 }, (_, i) =>
   i % 7 === 0 ? "" : `The ${i % 50}  fox's, Straße ${i % 3 === 0 ? "ΟΔΟΣ" : "and"} incomprehensibilities${i % 11} `,
 );
 writeFileSync(path, lines.join("\n"));
-afterAll(() => rmSync(folder, { recursive: true }));
+afterAll(() => rmSync(directory, { recursive: true }));
 
 type Rows<T> = Pick<T[], "map" | "filter" | "flatMap">;
 

@@ -10,9 +10,11 @@ const CODE = join(DIST, "code");
 function packagesIn(bundle: string): string[] {
   const map = bundle === "ui" ? join(DIST, "ui/ui.js.map") : join(CODE, `${bundle}.cjs.map`);
   const { sources } = readJson<{ sources: string[] }>(map);
-  const folders = sources.flatMap((source) => /^.*node_modules\/(?:@[^/]+\/)?[^/]+/.exec(source)?.[0] ?? []);
+  const directories = sources.flatMap((source) => /^.*node_modules\/(?:@[^/]+\/)?[^/]+/.exec(source)?.[0] ?? []);
   // The source map of dagre names its inlined copy of graphlib, which npm installs at the top level.
-  return [...new Set(folders)].map((folder) => join(CODE, folder.replace("@dagrejs/dagre/node_modules/", "")));
+  return [...new Set(directories)].map((directory) =>
+    join(CODE, directory.replace("@dagrejs/dagre/node_modules/", "")),
+  );
 }
 
 /** Runs an ES module against the built package and returns the JSON that it prints. */
@@ -27,13 +29,13 @@ describe("the bundled programs", () => {
   });
 
   it("the web UI's browser code is not part of the main bundle", () => {
-    const hasPreact = (bundle: string) => packagesIn(bundle).some((folder) => folder.endsWith("/preact"));
+    const hasPreact = (bundle: string) => packagesIn(bundle).some((directory) => directory.endsWith("/preact"));
     expect([hasPreact("ui"), hasPreact("volley")]).toEqual([true, false]);
   });
 
   it("fastify is bundled with its logger, schema compilers and request injection", () => {
     for (const program of ["volley", "executor"]) {
-      const names = packagesIn(program).map((folder) => folder.split("/").at(-1));
+      const names = packagesIn(program).map((directory) => directory.split("/").at(-1));
       expect(names).toEqual(
         expect.arrayContaining(["pino", "ajv", "fast-json-stringify", "semver", "light-my-request"]),
       );
@@ -43,7 +45,9 @@ describe("the bundled programs", () => {
   it("the SBOM and the license file list exactly the bundled packages", () => {
     const bundles = ["ui", ...readdirSync(CODE).flatMap((file) => /^(.*)\.cjs$/.exec(file)?.[1] ?? [])];
     const label = ({ name, version }: { name: string; version: string }) => `${name} ${version}`;
-    const bundled = new Set(bundles.flatMap(packagesIn).map((folder) => label(readJson(join(folder, "package.json")))));
+    const bundled = new Set(
+      bundles.flatMap(packagesIn).map((directory) => label(readJson(join(directory, "package.json")))),
+    );
     const sbom = readJson<{ components: { name: string; version: string }[] }>(join(DIST, "sbom.cdx.json"));
     expect(sbom).toMatchObject({ bomFormat: "CycloneDX", metadata: { component: { name: "volley" } } });
     expect(sbom.components.map(label).sort()).toEqual([...bundled].sort());

@@ -19,33 +19,34 @@ import { afterAll, beforeAll, beforeEach, describe, expect, it } from "vitest";
 import { DIST } from "../../scripts/workspace.mjs";
 
 /** A copy of the main entry, so that no other process reads or writes its cache. */
-let folder = "";
-let cacheFolder = "";
+let directory = "";
+let cacheDirectory = "";
 
-/** Runs in a hook, because `afterAll` would not remove the folder if every test of this file were filtered out. */
+/** Runs in a hook, because `afterAll` would not remove the directory if every test of this file were filtered out. */
 function copyMainEntry(): void {
-  folder = mkdtempSync(join(tmpdir(), "volley-cache-"));
-  cacheFolder = join(folder, ".code-cache");
-  mkdirSync(join(folder, "code"));
-  writeFileSync(join(folder, "package.json"), JSON.stringify({ type: "module" }));
-  for (const file of ["index.js", "index.cjs", "code/volley.cjs"]) copyFileSync(join(DIST, file), join(folder, file));
+  directory = mkdtempSync(join(tmpdir(), "volley-cache-"));
+  cacheDirectory = join(directory, ".code-cache");
+  mkdirSync(join(directory, "code"));
+  writeFileSync(join(directory, "package.json"), JSON.stringify({ type: "module" }));
+  for (const file of ["index.js", "index.cjs", "code/volley.cjs"])
+    copyFileSync(join(DIST, file), join(directory, file));
 }
 
 /** Imports the copy in a fresh process; returns its output. */
 function importIt(env: Record<string, string> = {}): string {
   const script = `import { VolleyContext } from "./index.js"; console.log(typeof VolleyContext.create);`;
-  const options = { cwd: folder, encoding: "utf8", env: { ...process.env, ...env } } as const;
+  const options = { cwd: directory, encoding: "utf8", env: { ...process.env, ...env } } as const;
   return execFileSync(process.execPath, ["--input-type=module", "--eval", script], options).trim();
 }
 
 function caches(): string[] {
-  return existsSync(cacheFolder) ? readdirSync(cacheFolder).map((name) => join(cacheFolder, name)) : [];
+  return existsSync(cacheDirectory) ? readdirSync(cacheDirectory).map((name) => join(cacheDirectory, name)) : [];
 }
 
 describe("the code cache", () => {
   beforeAll(copyMainEntry);
-  beforeEach(() => rmSync(cacheFolder, { recursive: true, force: true }));
-  afterAll(() => rmSync(folder, { recursive: true, force: true }));
+  beforeEach(() => rmSync(cacheDirectory, { recursive: true, force: true }));
+  afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
   it("is written when the first run exits and used by the second", () => {
     expect(importIt()).toBe("function");
@@ -83,22 +84,22 @@ describe("the code cache", () => {
 
   it("is not reused after the installation moves, so stack traces show the new path", () => {
     importIt();
-    const old = folder;
-    folder = `${old}-moved`;
-    renameSync(old, folder);
+    const old = directory;
+    directory = `${old}-moved`;
+    renameSync(old, directory);
     try {
       const script = `import { VolleyContext } from "./index.js";
         const options = { get master() { console.log(new Error().stack); return "?"; } };
         await VolleyContext.create(options).catch(() => {});`;
       const stack = execFileSync(process.execPath, ["--input-type=module", "--eval", script], {
-        cwd: folder,
+        cwd: directory,
         encoding: "utf8",
       });
-      expect(stack).toContain(realpathSync(folder));
-      expect(stack.replaceAll(folder, "")).not.toContain(old);
+      expect(stack).toContain(realpathSync(directory));
+      expect(stack.replaceAll(directory, "")).not.toContain(old);
     } finally {
-      renameSync(folder, old);
-      folder = old;
+      renameSync(directory, old);
+      directory = old;
     }
   });
 
@@ -108,7 +109,7 @@ describe("the code cache", () => {
   });
 
   it("is skipped if its directory cannot be created", () => {
-    writeFileSync(cacheFolder, "a file");
+    writeFileSync(cacheDirectory, "a file");
     expect(importIt()).toBe("function");
   });
 });

@@ -40,7 +40,7 @@ async function pack(packages: readonly string[], ...flags: readonly string[]): P
   return packed;
 }
 
-const folder = mkdtempSync(join(tmpdir(), "volley-package-"));
+const directory = mkdtempSync(join(tmpdir(), "volley-package-"));
 let installed: string;
 let packed: Packed;
 let installWarnings: string;
@@ -51,8 +51,8 @@ beforeAll(async () => {
       throw new Error(`the build failed:\n${error.stdout}${error.stderr}`);
     },
   );
-  [packed] = (await pack(["volley"], "--pack-destination", folder)) as [Packed];
-  const project = join(folder, "project");
+  [packed] = (await pack(["volley"], "--pack-destination", directory)) as [Packed];
+  const project = join(directory, "project");
   mkdirSync(project);
   writeFileSync(join(project, "package.json"), JSON.stringify({ name: "consumer", private: true, type: "module" }));
   installWarnings = await install(project);
@@ -60,18 +60,18 @@ beforeAll(async () => {
   installed = join(project, "node_modules/volley");
 }, 300_000);
 
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 /** Installs the tarball and returns npm's warnings. Dependencies are linked from the workspace, so no registry is needed. */
 async function install(cwd: string): Promise<string> {
   const flags = ["--offline", "--no-audit", "--no-fund", "--no-bin-links"];
   const arrow = join(ROOT, "node_modules/apache-arrow");
-  return (await npm(["install", ...flags, join(folder, packed.filename), arrow], cwd)).stderr;
+  return (await npm(["install", ...flags, join(directory, packed.filename), arrow], cwd)).stderr;
 }
 
-const project = (): string => join(folder, "project");
+const project = (): string => join(directory, "project");
 
-describe("volley, packed and installed into an empty folder", () => {
+describe("volley, packed and installed into an empty directory", () => {
   it("is small, depends only on apache-arrow, and installs without warnings or scripts", () => {
     expect(installWarnings).toBe("");
     expect(packed.unpackedSize).toBeLessThan(INSTALLED_BYTES_MAX);
@@ -106,13 +106,13 @@ describe("volley, packed and installed into an empty folder", () => {
   });
 
   it("passes publint", async () => {
-    const tarball = readFileSync(join(folder, packed.filename));
+    const tarball = readFileSync(join(directory, packed.filename));
     const { messages, pkg } = await publint({ pack: { tarball: new Uint8Array(tarball).buffer }, level: "warning" });
     expect(messages.map((message) => formatMessage(message, pkg))).toEqual([]);
   });
 
   it("passes Are the Types Wrong, for every subpath and module resolution", { timeout: 300_000 }, async () => {
-    const tarball = createPackageFromTarballData(readFileSync(join(folder, packed.filename)));
+    const tarball = createPackageFromTarballData(readFileSync(join(directory, packed.filename)));
     const entrypoints = [".", ...LIBRARIES.map((name) => `./${name}`)];
     expect(await checkPackage(tarball, { entrypoints })).toMatchObject({ types: { kind: "included" }, problems: [] });
   });
@@ -197,7 +197,7 @@ describe("volley, packed and installed into an empty folder", () => {
   it.each(["esm", "cjs"] as const)("asks to be marked as external when a user bundles it to %s", async (format) => {
     const entry = join(project(), "bundled.mjs");
     writeFileSync(entry, `import { VolleyContext } from "volley"; console.log(typeof VolleyContext);`);
-    const outfile = join(folder, `bundled.${format === "esm" ? "mjs" : "cjs"}`);
+    const outfile = join(directory, `bundled.${format === "esm" ? "mjs" : "cjs"}`);
     await build({ entryPoints: [entry], outfile, bundle: true, platform: "node", format, logLevel: "silent" });
     await expect(run(process.execPath, [outfile])).rejects.toThrow(/Mark "volley" as external/);
   });
@@ -252,7 +252,7 @@ describe("the README's example, in a project created with npm init", () => {
   const section = readme.slice(readme.indexOf("## As a library"));
   const block = (language: string): string =>
     new RegExp(`\`\`\`${language}\\n(.*?)\`\`\``, "s").exec(section)?.[1] ?? "";
-  const cwd = join(folder, "word-count");
+  const cwd = join(directory, "word-count");
 
   beforeAll(async () => {
     mkdirSync(cwd);
@@ -266,7 +266,7 @@ describe("the README's example, in a project created with npm init", () => {
   });
 
   it("makes a project from volley init depend on the tarball", async () => {
-    const app = join(folder, "my-app");
+    const app = join(directory, "my-app");
     // With this directory in place, init does not run npm install, which would need the registry.
     mkdirSync(join(app, "node_modules/volley"), { recursive: true });
     await run(process.execPath, [join(cwd, "node_modules/volley/bin/volley.js"), "init", app]);

@@ -13,7 +13,7 @@ import { z } from "zod";
 import { exportNorthernAirports } from "../../examples/airports-in-postgres.ts";
 import { datasetFile } from "../../examples/data/vega.ts";
 import { INSTALL_TIMEOUT_MS } from "../kit/install.ts";
-import { appears, blockUntil, temporaryFolder } from "../kit/marker-files.ts";
+import { appears, blockUntil, temporaryDirectory } from "../kit/marker-files.ts";
 import { type Postgres, startPostgres } from "../kit/postgres.ts";
 import { PACKAGE_ENTRY } from "../kit/script-process.ts";
 
@@ -228,7 +228,7 @@ describe("writing", () => {
   });
 
   it("overwrites the table that it reads from, and shows the old rows until then", async () => {
-    const [table, markers] = [await newTable(), temporaryFolder()];
+    const [table, markers] = [await newTable(), temporaryDirectory()];
     const rows = postgresTable(vc, { url, table }).map(({ n }) => {
       writeFileSync(join(markers, "started"), "");
       blockUntil(join(markers, "go"));
@@ -325,16 +325,16 @@ describe("writing", () => {
   });
 
   it("leaves the table unchanged if the driver is killed, and the next save cleans up", async () => {
-    const [table, folder] = [await newTable(), temporaryFolder()];
+    const [table, directory] = [await newTable(), temporaryDirectory()];
     const script = `
       import { VolleyContext } from ${JSON.stringify(PACKAGE_ENTRY)};
       import { saveToPostgres } from ${JSON.stringify(join(dirname(PACKAGE_ENTRY), "libraries/postgres.js"))};
       const vc = await VolleyContext.create({ master: "local[1]" });
       vc.addListener({ onTaskEnd: () => process.kill(process.pid, "SIGKILL") });
       await saveToPostgres(vc.parallelize([{ n: 1 }, { n: 2 }], 2), { url: process.argv[2], table: "${table}", mode: "overwrite" });`;
-    writeFileSync(join(folder, "victim.mjs"), script);
-    const victim = spawn(process.execPath, [join(folder, "victim.mjs"), url], {
-      env: { ...process.env, TMPDIR: folder },
+    writeFileSync(join(directory, "victim.mjs"), script);
+    const victim = spawn(process.execPath, [join(directory, "victim.mjs"), url], {
+      env: { ...process.env, TMPDIR: directory },
     });
     victim.stderr.pipe(process.stderr, { end: false });
     expect(await once(victim, "close")).toEqual([null, "SIGKILL"]);
@@ -348,7 +348,7 @@ it("runs the example, and loads the same rows as PostgreSQL's own CSV reader", a
   await sql(`CREATE TABLE airports (iata text PRIMARY KEY, name text, state text, latitude double precision);
     CREATE TABLE expected (iata text, name text, city text, state text, country text, latitude float8, longitude float8)`);
   await sql(`\\copy expected FROM '${datasetFile("airports.csv")}' (FORMAT csv, HEADER, NULL 'NA')`);
-  const exported = await exportNorthernAirports(vc, url, join(temporaryFolder(), "north"));
+  const exported = await exportNorthernAirports(vc, url, join(temporaryDirectory(), "north"));
   expect(String(exported)).toBe(await sql("SELECT count(*) FROM expected WHERE latitude > 45"));
   const rowsOf = (table: string) => sql(`SELECT iata, name, state, latitude FROM ${table} ORDER BY iata`);
   expect(await rowsOf("airports")).toBe(await rowsOf("expected"));

@@ -1,4 +1,4 @@
-/** A worker process of `npm run programs`. It checks a range of seeds and sends each result to its parent. */
+/** A worker process of `npm run stress programs`. It checks a range of seeds and sends each result to its parent. */
 
 import { readFileSync } from "node:fs";
 import { OPTIMIZATION_NAMES } from "@volley/engine/lib/optimizations.js";

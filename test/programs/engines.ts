@@ -4,13 +4,13 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSyn
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { captureEnvelope } from "@volley/driver/internal/capture/capture.js";
-import { splitFiles } from "@volley/driver/internal/files/input/splits.js";
 import { ClassTable } from "@volley/driver/internal/job/class-table.js";
 import { registerValue } from "@volley/engine/closure/known-values.js";
 import type { OptimizeOption } from "@volley/engine/lib/optimizations.js";
 import { registeredNameOf } from "@volley/engine/runtime/known-classes.js";
 import { blockName } from "@volley/engine/wire/block-id.js";
 import { createCodeHost } from "@volley/executor/internal/slot/code-host.js";
+import { splitFiles } from "@volley/storage/listing/splits.js";
 import { LocalContext } from "@volley/testkit/engine/local-context.js";
 import { VolleyContext } from "volley";
 import { type Environment, fileContents, generate, type Outcome, type Program, runActions } from "./program.ts";
@@ -95,8 +95,8 @@ export function inProcess(optimize: OptimizeOption): Engine {
 }
 
 /** Appends each event to a file of the calling thread. */
-const traceInto = (folder: string) => (tag: string, value: unknown) => {
-  const path = `${folder}/${process.pid}-${process.getBuiltinModule("node:worker_threads").threadId}`;
+const traceInto = (directory: string) => (tag: string, value: unknown) => {
+  const path = `${directory}/${process.pid}-${process.getBuiltinModule("node:worker_threads").threadId}`;
   process
     .getBuiltinModule("node:fs")
     .appendFileSync(path, `${tag} ${typeof value === "number" ? value : typeof value}\n`);
@@ -115,19 +115,19 @@ export async function onMaster(master: string, optimize: OptimizeOption): Promis
   const root = mkdtempSync(join(tmpdir(), "volley-programs-"));
   let runs = 0;
   const run = async (program: Program): Promise<EngineOutcome> => {
-    // The tasks of a failed job may still be running, so each program has its own folder.
-    const traceFolder = join(root, `traces-${runs++}`);
-    mkdirSync(traceFolder);
+    // The tasks of a failed job may still be running, so each program has its own directory.
+    const traceDirectory = join(root, `traces-${runs++}`);
+    mkdirSync(traceDirectory);
     const path = join(root, `lines-${runs}`);
     const file: Environment["file"] = (...args) => {
       writeFileSync(path, fileContents(...args));
       return path;
     };
-    const outcome = await outcomeOf(program, { vc, generate, file, trace: traceInto(traceFolder) });
+    const outcome = await outcomeOf(program, { vc, generate, file, trace: traceInto(traceDirectory) });
     await Promise.all([...vc.getPersistentRDDs().values()].map((rdd) => rdd.unpersist()));
     rmSync(path, { force: true });
-    const linesOf = (name: string) => readFileSync(join(traceFolder, name), "utf8").split("\n").slice(0, -1);
-    return { ...outcome, traces: readdirSync(traceFolder).map(linesOf) };
+    const linesOf = (name: string) => readFileSync(join(traceDirectory, name), "utf8").split("\n").slice(0, -1);
+    return { ...outcome, traces: readdirSync(traceDirectory).map(linesOf) };
   };
   const stop = async (): Promise<void> => {
     await vc.stop();

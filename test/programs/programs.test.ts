@@ -16,7 +16,7 @@ async function firstFailure(generator: Generator, engines: typeof IN_PROCESS, fi
   for (let seed = first; seed < first + count; seed++) {
     const { report } = await fuzz(seed, generator, engines, { shrinks: false });
     if (report !== undefined)
-      return `${report}\nShrink it with: npm run programs -- --seed ${seed} --count 1 --every 1`;
+      return `${report}\nShrink it with: npm run stress programs -- --seed ${seed} --count 1 --every 1`;
   }
   return undefined;
 }

@@ -1,4 +1,4 @@
-/** `npm run programs`: the differential fuzzer. docs/fuzzing.md describes the options. */
+/** `npm run stress programs`: the differential fuzzer. docs/internals/fuzzing.md describes the options. */
 
 import { fork } from "node:child_process";
 import { once } from "node:events";
@@ -44,10 +44,10 @@ const { values } = parseArgs({
 // The bundle starts faster and runs faster than the sources do under tsx. It must be able to resolve `volley`.
 const cache = fileURLToPath(new URL("../../node_modules/.cache/", import.meta.url));
 mkdirSync(cache, { recursive: true });
-const folder = mkdtempSync(join(cache, "programs-"));
-process.on("exit", () => rmSync(folder, { recursive: true }));
+const directory = mkdtempSync(join(cache, "programs-"));
+process.on("exit", () => rmSync(directory, { recursive: true }));
 for (const signal of ["SIGINT", "SIGTERM"]) process.on(signal, () => process.exit(1));
-const worker = join(folder, "batch.mjs");
+const worker = join(directory, "batch.mjs");
 await build({
   entryPoints: [fileURLToPath(new URL("batch.ts", import.meta.url))],
   outfile: worker,

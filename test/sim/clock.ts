@@ -1,6 +1,6 @@
 /** Virtual time in ticks of 100 ms. Actions that are due at the same tick run in scheduling order. */
 
-import { LagFreeClock } from "@volley/driver/shell/lag-free-clock.js";
+import { LagFreeClock } from "@volley/driver/runtime/lag-free-clock.js";
 
 const TICK_MS = 100;
 /** The same value as in the driver. */

@@ -50,7 +50,7 @@ export function runSeeds({ first, end, step, isLarge, without, isLogged }: Seeds
     const { needed, dropped } = shrink(seed, size, excluded);
     const flags = `${isLarge ? " --large" : ""}${dropped.length > 0 ? ` --without=${dropped.join(",")}` : ""}`;
     console.log(
-      `seed ${seed} FAILED: ${result.error.message}\n  needs: ${needed.join(", ")}\n  reproduce: npm run sim -- --seed=${seed}${flags} --log`,
+      `seed ${seed} FAILED: ${result.error.message}\n  needs: ${needed.join(", ")}\n  reproduce: npm run stress sim -- --seed=${seed}${flags} --log`,
     );
     if (isLogged) console.log(result.error.stack);
   }

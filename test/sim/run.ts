@@ -1,5 +1,5 @@
 /**
- * npm run sim -- --seeds=10000 [--seed=first] [--large] [--without=crash,loss] [--log] [--processes=2]
+ * npm run stress sim -- --seeds=10000 [--seed=first] [--large] [--without=crash,loss] [--log] [--processes=2]
  *
  * Runs seeds, on all cores by default. Prints each failing seed, with the command that reproduces it and the minimal set of fault
  * kinds. With 10,000 seeds or more it also fails if a transition was never taken under some kind of fault.
@@ -37,9 +37,9 @@ const processes = values.log
   ? 1
   : Math.max(1, Math.min(Number(values.processes), Math.floor(count / PROCESS_SEEDS_MIN)));
 const startedAt = performance.now();
-const folder = await mkdtemp(join(tmpdir(), "volley-sim-"));
-const program = join(folder, "seeds-process.mjs");
-const parts = await runParts().finally(() => rm(folder, { recursive: true }));
+const directory = await mkdtemp(join(tmpdir(), "volley-sim-"));
+const program = join(directory, "seeds-process.mjs");
+const parts = await runParts().finally(() => rm(directory, { recursive: true }));
 const seconds = (performance.now() - startedAt) / 1e3;
 
 const failures = parts.reduce((sum, part) => sum + part.failures, 0);

@@ -1,4 +1,4 @@
-/** A child process of `npm run sim` that runs a share of the seeds. */
+/** A child process of `npm run stress sim` that runs a share of the seeds. */
 
 import { runSeeds, type SeedsRequest } from "./run-seeds.js";
 

@@ -1,5 +1,5 @@
 /**
- * Runs the simulator on 500 seeds, each the whole lifetime of a small cluster. `npm run sim -- --seeds=10000` runs
+ * Runs the simulator on 500 seeds, each the whole lifetime of a small cluster. `npm run stress sim -- --seeds=10000` runs
  * more.
  */
 
@@ -13,7 +13,7 @@ it(`${SEEDS} seeds: every job ends correctly under any faults`, { timeout: 120_0
   const failed: string[] = [];
   for (let seed = 0; seed < SEEDS; seed++) {
     const { error } = runSeed(drawOptions(seed, SMALL));
-    if (error !== undefined) failed.push(`npm run sim -- --seed=${seed} --log   # ${error.message}`);
+    if (error !== undefined) failed.push(`npm run stress sim -- --seed=${seed} --log   # ${error.message}`);
   }
   expect(failed).toEqual([]);
 });
@@ -22,7 +22,7 @@ it("a larger cluster", { timeout: 120_000 }, () => {
   const failed: string[] = [];
   for (let seed = 0; seed < 40; seed++) {
     const { error } = runSeed(drawOptions(seed, LARGE));
-    if (error !== undefined) failed.push(`npm run sim -- --large --seed=${seed} --log   # ${error.message}`);
+    if (error !== undefined) failed.push(`npm run stress sim -- --large --seed=${seed} --log   # ${error.message}`);
   }
   expect(failed).toEqual([]);
 });

@@ -1,5 +1,5 @@
 /**
- * A whole cluster in one thread: the driver core under test, a shell that performs its instructions, executors, a
+ * A whole cluster in one thread: the driver core under test, a runtime that performs its instructions, executors, a
  * network and a clock.
  */
 
@@ -113,7 +113,7 @@ export class World implements ProcessWorld {
     for (const instruction of instructions) this.#perform(instruction);
   }
 
-  // --- shell ---------------------------------------------------------------------------------------------------------------------
+  // --- runtime ---------------------------------------------------------------------------------------------------------------------
 
   #perform(instruction: Instruction): void {
     if (this.log !== undefined && instruction.type !== "notification")
@@ -255,7 +255,7 @@ export class World implements ProcessWorld {
 
   receiveReport(process: VirtualProcess, report: Report): void {
     const { executorId, incarnation } = process;
-    // A real shell would not forward messages from a fenced incarnation, but the core must ignore them anyway.
+    // A real runtime would not forward messages from a fenced incarnation, but the core must ignore them anyway.
     const isRejected = this.#rejectIfFenced(process);
     const last = this.#lastSequence.get(incarnation) ?? -1;
     // A newer report repeats everything in an older one.

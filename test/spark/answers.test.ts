@@ -33,7 +33,7 @@ for (const area of new Set(ALL_PROGRAMS.map((program) => program.area))) {
 
 async function check(program: Program, answer: Answer | undefined): Promise<void> {
   if (answer?.asked !== sourceHash(program))
-    throw new Error("No Spark answer is recorded for this source. Run npm run spark:answers");
+    throw new Error("No Spark answer is recorded for this source. Run npm run record spark");
   const toolbox = new Toolbox();
   try {
     if (answer.throws !== undefined) {

@@ -1,5 +1,5 @@
 /**
- * `npm run spark:answers [area...]` runs the programs in `cases/` on Apache Spark and writes `answers/`. Run `npm run
+ * `npm run record spark [area...]` runs the programs in `cases/` on Apache Spark and writes `answers/`. Run `npm run
  * bench:peers` first to install Spark and its Scala compiler.
  */
 
@@ -42,10 +42,10 @@ function idOf({ area, name }: Program): string {
 
 function runOnSpark(programs: readonly Program[]): Record<string, { value?: never; throws?: string }> {
   const jars = sparkJars();
-  if (jars === undefined) throw new Error("Spark is not installed here: npm run bench:peers");
-  const folder = mkdtempSync(join(tmpdir(), "volley-ask-"));
+  if (jars === undefined) throw new Error("Spark is not installed here: npm run bench peers");
+  const directory = mkdtempSync(join(tmpdir(), "volley-ask-"));
   try {
-    const [source, answers] = [join(folder, "Programs.scala"), join(folder, "answers.json")];
+    const [source, answers] = [join(directory, "Programs.scala"), join(directory, "answers.json")];
     writeFileSync(source, sourceOf(programs));
     const java = (args: readonly string[]) => execFileSync("java", args, { stdio: "pipe" });
     java([
@@ -55,14 +55,14 @@ function runOnSpark(programs: readonly Program[]): Record<string, { value?: neve
       "-nowarn",
       "-usejavacp",
       "-d",
-      folder,
+      directory,
       join(HERE, "kit/Answers.scala"),
       source,
     ]);
-    java([...JVM_FLAGS, "-cp", `${folder}:${jars}/*`, "Programs", answers]);
+    java([...JVM_FLAGS, "-cp", `${directory}:${jars}/*`, "Programs", answers]);
     return JSON.parse(readFileSync(answers, "utf8"));
   } finally {
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(directory, { recursive: true, force: true });
   }
 }
 

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { describe, expect, it, vi } from "vitest";
 import { count, expr, SqlSession, sum, udf } from "volley/sql";
 import { pidsOf, removed } from "../kit/local-cluster.ts";
-import { appears, blockUntil, temporaryFolder } from "../kit/marker-files.ts";
+import { appears, blockUntil, temporaryDirectory } from "../kit/marker-files.ts";
 import { cpuTimeMs } from "../kit/processor-time.ts";
 import { errorOf, startFixture } from "./fixture.ts";
 
@@ -12,8 +12,8 @@ const session = await SqlSession.create(vc, { shufflePartitions: 4 });
 
 /** Returns the identity as a udf, which creates the file `started` and then waits for the file `resume`. */
 function gate() {
-  const folder = temporaryFolder();
-  const [started, resume] = [join(folder, "started"), join(folder, "resume")];
+  const directory = temporaryDirectory();
+  const [started, resume] = [join(directory, "started"), join(directory, "resume")];
   const pass = udf(
     (value) => {
       if (!existsSync(resume)) writeFileSync(started, String(process.pid));

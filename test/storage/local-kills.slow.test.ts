@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterAll, expect, it } from "vitest";
 import { type SaveMode, VolleyContext } from "volley";
-import { temporaryFolder } from "../kit/marker-files.ts";
+import { temporaryDirectory } from "../kit/marker-files.ts";
 import { bundleScript } from "../kit/script-process.ts";
 
 const OLD = ["old 1", "old 2", "old 3"];
@@ -32,7 +32,7 @@ it.each<[SaveMode, number, string[] | undefined]>([
 ])(
   "an %s that is killed after %i renames leaves a whole state",
   async (mode, renames, visible) => {
-    const [scratch, parent] = [temporaryFolder(), realpathSync(temporaryFolder())];
+    const [scratch, parent] = [temporaryDirectory(), realpathSync(temporaryDirectory())];
     const [script, target] = [join(scratch, "victim.mjs"), join(parent, "out")];
     await bundleScript(fileURLToPath(new URL("fixtures/local-save-victim.ts", import.meta.url)), script);
     await vc.parallelize(OLD, OLD.length).saveAsTextFile(target);

@@ -3,7 +3,7 @@ import { cpSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { promisify } from "node:util";
 import { expect, it } from "vitest";
-import { temporaryFolder } from "../kit/marker-files.ts";
+import { temporaryDirectory } from "../kit/marker-files.ts";
 import { PACKAGE_ENTRY } from "../kit/script-process.ts";
 
 const SCRIPT = `
@@ -15,7 +15,7 @@ const SCRIPT = `
   await vc.stop();`;
 
 it("names the install command of an optional package that is missing", async () => {
-  const project = temporaryFolder();
+  const project = temporaryDirectory();
   const dist = dirname(PACKAGE_ENTRY);
   cpSync(dist, join(project, "node_modules/volley/dist"), {
     recursive: true,

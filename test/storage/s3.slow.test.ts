@@ -13,7 +13,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished } 
 import { type SaveMode, TaskContext, VolleyContext } from "volley";
 import { fileSystem, readObject, writeObject } from "volley/extend";
 import { INSTALL_TIMEOUT_MS } from "../kit/install.ts";
-import { appears, blockUntil, temporaryFolder } from "../kit/marker-files.ts";
+import { appears, blockUntil, temporaryDirectory } from "../kit/marker-files.ts";
 import { type Minio, startMinio } from "../kit/minio.ts";
 import { bundleScript } from "../kit/script-process.ts";
 import { testSaveModes } from "./save-modes.ts";
@@ -111,7 +111,7 @@ describe("saving", () => {
   });
 
   it("lets one save own a target, which is incomplete until then", async () => {
-    const [target, markers] = [newTarget(), temporaryFolder()];
+    const [target, markers] = [newTarget(), temporaryDirectory()];
     const slow = vc.parallelize(["first"], 1).map((row) => {
       writeFileSync(join(markers, "started"), "");
       blockUntil(join(markers, "go"));
@@ -156,8 +156,8 @@ describe("a driver that is killed", () => {
 
   /** Runs a save in another process, behind a proxy that kills the process instead of forwarding a matching request. */
   async function saveUntil(fatalRequest: RegExp, target: string, mode: SaveMode): Promise<void> {
-    const folder = temporaryFolder();
-    const script = join(folder, "victim.mjs");
+    const directory = temporaryDirectory();
+    const script = join(directory, "victim.mjs");
     await bundleScript(fileURLToPath(new URL("fixtures/save-victim.ts", import.meta.url)), script);
     const proxy = createServer((incoming, response) => {
       const { method, url, headers } = incoming;
@@ -169,7 +169,7 @@ describe("a driver that is killed", () => {
     });
     await once(proxy.listen(0, "127.0.0.1"), "listening");
     const AWS_ENDPOINT_URL = `http://127.0.0.1:${(proxy.address() as AddressInfo).port}`;
-    const env = { ...process.env, ...minio.env, AWS_ENDPOINT_URL, TMPDIR: folder };
+    const env = { ...process.env, ...minio.env, AWS_ENDPOINT_URL, TMPDIR: directory };
     const victim: ChildProcess = spawn(process.execPath, [script, target, mode], { env });
     let stderr = "";
     victim.stderr?.on("data", (chunk) => {

@@ -3,10 +3,10 @@
 import { expect, it, vi } from "vitest";
 import { fileSystem, type StorageDirectory } from "volley/extend";
 import { fileSink, fileSource, readStream } from "volley/streaming";
-import { AVAILABLE_NOW, addFile, savedLines, sharedContext, temporaryFolders } from "./kit.ts";
+import { AVAILABLE_NOW, addFile, savedLines, sharedContext, temporaryDirectories } from "./kit.ts";
 
 const context = sharedContext();
-const newFolder = temporaryFolders();
+const newDirectory = temporaryDirectories();
 
 /** Makes the given crash point and all later writes fail, as if the process had died there. */
 function crashAt(point: number): { readonly hasCrashed: () => boolean; readonly restore: () => void } {
@@ -37,7 +37,7 @@ function crashAt(point: number): { readonly hasCrashed: () => boolean; readonly 
 }
 
 it("a crash after any write loses and repeats nothing in the file sink", { timeout: 240_000 }, async () => {
-  const input = newFolder();
+  const input = newDirectory();
   addFile(input, "0", [1, 2, 11]);
   addFile(input, "1", [12, 13, 25]);
   const counts = readStream(context(), fileSource(input, { maxFilesPerTrigger: 1 }))
@@ -49,10 +49,10 @@ it("a crash after any write loses and repeats nothing in the file sink", { timeo
 
   let point = 0;
   for (let hasCrashed = true; hasCrashed; point++) {
-    const output = newFolder();
+    const output = newDirectory();
     const options = {
       sink: fileSink(output),
-      checkpointLocation: newFolder(),
+      checkpointLocation: newDirectory(),
       trigger: AVAILABLE_NOW,
       numPartitions: 1,
     };

@@ -1,11 +1,11 @@
-/** A query with bounded state uses bounded resources. `npm run streaming:endurance` runs 10,000 batches. */
+/** A query with bounded state uses bounded resources. `npm run stress streaming-endurance` runs 10,000 batches. */
 
 import { readdirSync, readFileSync } from "node:fs";
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import { expect, it } from "vitest";
 import { foreachBatch, iterableSource, readStream } from "volley/streaming";
-import { sharedContext, temporaryFolders } from "./kit.ts";
+import { sharedContext, temporaryDirectories } from "./kit.ts";
 
 const BATCHES = Number(process.env.STREAMING_BATCHES ?? 240);
 const ROWS_PER_BATCH = 100;
@@ -13,7 +13,7 @@ const ROWS_PER_BATCH = 100;
 const HISTORY_BATCHES = 5000;
 
 const context = sharedContext();
-const newFolder = temporaryFolders();
+const newDirectory = temporaryDirectories();
 setFlagsFromString("--expose-gc");
 const collectGarbage = runInNewContext("gc") as () => void;
 
@@ -27,7 +27,7 @@ function residentBytes(pid: number): number {
 
 it(`resources level off over ${BATCHES} batches`, { timeout: BATCHES * 2000 }, async () => {
   const vc = context();
-  const checkpointLocation = newFolder();
+  const checkpointLocation = newDirectory();
   const samples: Record<"batchId" | "files" | "lineage" | "persisted" | "heapBytes" | "executorBytes", number>[] = [];
   const sink = foreachBatch(async (rdd, batchId) => {
     if (batchId < 100 || batchId % (BATCHES < 1000 ? 20 : 500) !== 19) return;

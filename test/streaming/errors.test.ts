@@ -12,10 +12,10 @@ import {
   readStream,
   type WriteStreamOptions,
 } from "volley/streaming";
-import { AVAILABLE_NOW, allRows, feed, sharedContext, temporaryFolders } from "./kit.ts";
+import { AVAILABLE_NOW, allRows, feed, sharedContext, temporaryDirectories } from "./kit.ts";
 
 const context = sharedContext();
-const newFolder = temporaryFolders();
+const newDirectory = temporaryDirectories();
 
 type Numbers = DataStream<number>;
 type Options = Partial<WriteStreamOptions<unknown>>;
@@ -75,8 +75,8 @@ it.each<[number, (row: number) => unknown, object]>([
   await expect(runToEnd(totals)).rejects.toMatchObject(expected);
 });
 
-it("writeStream rejects a folder that does not exist", async () => {
-  const lines = readStream(context(), fileSource(join(newFolder(), "typo")));
+it("writeStream rejects a directory that does not exist", async () => {
+  const lines = readStream(context(), fileSource(join(newDirectory(), "typo")));
   await expect(runToEnd(lines)).rejects.toMatchObject(error("FILE_NOT_FOUND", "typo"));
 });
 
@@ -84,7 +84,7 @@ it("an invalid event time fails the query, and a corrected query repeats the bat
   const source = memorySource<unknown>();
   source.addData([1, "yesterday"]);
   const rows = readStream(context(), source);
-  const options = { checkpointLocation: newFolder(), sink: memorySink() };
+  const options = { checkpointLocation: newDirectory(), sink: memorySink() };
   await expect(runToEnd(timed(rows as Numbers), options)).rejects.toMatchObject(error("INVALID_DATA", '"yesterday"'));
   await runToEnd(timed(rows.filter((row) => typeof row === "number")), options);
   expect(options.sink.batches).toEqual([{ batchId: 0, rows: [1] }]);
@@ -94,7 +94,7 @@ it("a sink's error rejects every waiting call, and a restart does not count the 
   const source = memorySource<number>();
   const counts = keyed(readStream(context(), source)).count();
   const cause = new Error("database is down");
-  const options = { checkpointLocation: newFolder(), outputMode: "update" } as const;
+  const options = { checkpointLocation: newDirectory(), outputMode: "update" } as const;
   const query = await counts.writeStream({ ...options, sink: foreachBatch(() => Promise.reject(cause)) });
   const failure = { code: "USER_FUNCTION_FAILED", cause };
   await expect(feed(query, source, [1, 2])).rejects.toMatchObject(failure);
@@ -123,7 +123,7 @@ describe("a checkpoint", () => {
     const source = memorySource<number>();
     source.addData([1]);
     const numbers = timed(readStream(context(), source));
-    const options = { checkpointLocation: newFolder(), sink: memorySink() };
+    const options = { checkpointLocation: newDirectory(), sink: memorySink() };
     const stream = keyed(numbers).window(10).count();
     await runToEnd(stream, options);
     source.addData([2, 100]);

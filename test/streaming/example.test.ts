@@ -2,16 +2,16 @@ import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
 import { FLIGHTS, type Flight, followLog, replayFlights } from "../../examples/follow-log.ts";
 import { countOf } from "../examples/kit.ts";
-import { sharedContext, temporaryFolders } from "./kit.ts";
+import { sharedContext, temporaryDirectories } from "./kit.ts";
 
 const context = sharedContext();
-const newFolder = temporaryFolders();
+const newDirectory = temporaryDirectories();
 
 it("follow-log prints the counts of every finished week", async () => {
-  const folder = newFolder();
+  const directory = newDirectory();
   const printed: string[] = [];
-  await using query = await followLog(context(), folder, (line) => printed.push(line));
-  await replayFlights(folder, 20);
+  await using query = await followLog(context(), directory, (line) => printed.push(line));
+  await replayFlights(directory, 20);
   await query.processAllAvailable();
 
   const groups = (JSON.parse(readFileSync(FLIGHTS, "utf8")) as Flight[]).map(({ date, delay }) => {

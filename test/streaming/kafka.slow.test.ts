@@ -6,10 +6,10 @@ import { freePort } from "../kit/free-port.ts";
 import { INSTALL_TIMEOUT_MS } from "../kit/install.ts";
 import { type Broker, startBroker } from "./kafka/broker.ts";
 import { expectExactlyOnce, KILLS, KILLS_TIMEOUT_MS } from "./kills/kill-loop.ts";
-import { AVAILABLE_NOW, allRows, sharedContext, sorted, temporaryFolders } from "./kit.ts";
+import { AVAILABLE_NOW, allRows, sharedContext, sorted, temporaryDirectories } from "./kit.ts";
 
 const context = sharedContext({ taskAttemptsMax: 1 });
-const newFolder = temporaryFolders();
+const newDirectory = temporaryDirectories();
 const PATIENTLY = { timeout: 50_000, interval: 100 };
 let broker: Broker;
 beforeAll(async () => {
@@ -33,7 +33,7 @@ it("reads committed records only, within the limit, and continues after a restar
   const source = { bootstrapServers: broker.address, subscribe: "mixed", startingOffsets: "earliest" } as const;
   const records = readStream(context(), kafkaSource({ ...source, maxOffsetsPerTrigger: 25 }));
   const sink = memorySink<KafkaRecord>();
-  const options = { sink, checkpointLocation: newFolder() };
+  const options = { sink, checkpointLocation: newDirectory() };
   await (await records.writeStream({ ...options, trigger: AVAILABLE_NOW })).awaitTermination();
   const committed = [...range(0, 10), ...range(20, 30), ...range(50, 60)];
   expect(numbersOf(allRows(sink))).toEqual(committed);
@@ -52,7 +52,7 @@ it("fixes the latest offsets at the first start, and reports records that were d
   await broker.run("read", "latest", "read_committed");
   const records = readStream(context(), kafkaSource({ bootstrapServers: [broker.address], subscribe: ["latest"] }));
   const sink = memorySink<KafkaRecord>();
-  const options = { sink, checkpointLocation: newFolder(), trigger: AVAILABLE_NOW };
+  const options = { sink, checkpointLocation: newDirectory(), trigger: AVAILABLE_NOW };
   const run = async () => (await records.writeStream(options)).awaitTermination();
   await run();
   await transaction("latest", 10, 20, "commit");
@@ -72,7 +72,7 @@ it("writes a repeated batch once, partitions keys as Java does, and starts over 
   source.addData(range(0, 20));
   const messages = readStream(context(), source).map((n) => ({ key: String(n), value: Buffer.from(String(n)) }));
   const sink = kafkaSink({ bootstrapServers: broker.address, topic: "by-volley", transactionalId: "writer" });
-  const options = { sink, checkpointLocation: newFolder(), trigger: AVAILABLE_NOW };
+  const options = { sink, checkpointLocation: newDirectory(), trigger: AVAILABLE_NOW };
   const failingAfterWrite: typeof sink = {
     async addBatch(...parameters) {
       await sink.addBatch(...parameters);
@@ -85,7 +85,7 @@ it("writes a repeated batch once, partitions keys as Java does, and starts over 
   const expected = await broker.run("read", "by-java", "read_committed");
   expect(sorted(await broker.run("read", "by-volley", "read_committed"))).toEqual(sorted(expected));
 
-  await (await messages.writeStream({ ...options, checkpointLocation: newFolder() })).awaitTermination();
+  await (await messages.writeStream({ ...options, checkpointLocation: newDirectory() })).awaitTermination();
   expect(await broker.run("read", "by-volley", "read_committed")).toHaveLength(40);
 });
 
@@ -117,8 +117,8 @@ it(`the output topic has every committed row once after ${KILLS} kills`, { timeo
   await broker.run("create", "output");
   const topics = { input: "input", output: "output", kafka: broker.address };
   await expectExactlyOnce({
-    settings: { ...topics, checkpointLocation: newFolder(), rowsPerBatch: 50 },
-    env: { TMPDIR: newFolder() },
+    settings: { ...topics, checkpointLocation: newDirectory(), rowsPerBatch: 50 },
+    env: { TMPDIR: newDirectory() },
     async addRows(from, to) {
       await transaction("input", from, from + 3, "abort");
       await transaction("input", from, to, "commit");

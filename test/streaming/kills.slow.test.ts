@@ -1,14 +1,14 @@
 import { it } from "vitest";
 import { expectExactlyOnce, KILLS, KILLS_TIMEOUT_MS } from "./kills/kill-loop.ts";
-import { addFile, savedLines, temporaryFolders } from "./kit.ts";
+import { addFile, savedLines, temporaryDirectories } from "./kit.ts";
 
-const newFolder = temporaryFolders();
+const newDirectory = temporaryDirectories();
 
 it(`the file sink has every row once after ${KILLS} kills`, { timeout: KILLS_TIMEOUT_MS }, async () => {
-  const [input, output] = [newFolder(), newFolder()];
+  const [input, output] = [newDirectory(), newDirectory()];
   await expectExactlyOnce({
-    settings: { input, output, checkpointLocation: newFolder(), rowsPerBatch: 50 },
-    env: { TMPDIR: newFolder() },
+    settings: { input, output, checkpointLocation: newDirectory(), rowsPerBatch: 50 },
+    env: { TMPDIR: newDirectory() },
     addRows: (from, to) =>
       addFile(
         input,

@@ -17,11 +17,11 @@ export function sharedContext(options: VolleyOptions = {}): () => VolleyContext 
   return () => vc;
 }
 
-/** Returns a function that creates empty folders, which are removed after the tests of the file. */
-export function temporaryFolders(): () => string {
+/** Returns a function that creates empty directories, which are removed after the tests of the file. */
+export function temporaryDirectories(): () => string {
   const root = mkdtempSync(join(tmpdir(), "volley-streaming-"));
   afterAll(() => rmSync(root, { recursive: true, force: true }));
-  return () => mkdtempSync(join(root, "folder-"));
+  return () => mkdtempSync(join(root, "directory-"));
 }
 
 /** Adds each array as a batch of its own. */
@@ -41,17 +41,17 @@ export function allRows<T>(sink: MemorySink<T>): T[] {
   return sink.batches.flatMap((batch) => batch.rows);
 }
 
-export function addFile(folder: string, name: string, lines: readonly unknown[]): void {
-  writeFileSync(join(folder, ".draft"), lines.map((line) => `${line}\n`).join(""));
-  renameSync(join(folder, ".draft"), join(folder, name));
+export function addFile(directory: string, name: string, lines: readonly unknown[]): void {
+  writeFileSync(join(directory, ".draft"), lines.map((line) => `${line}\n`).join(""));
+  renameSync(join(directory, ".draft"), join(directory, name));
 }
 
 /** Returns the lines of all batches that a file sink has written. */
-export function savedLines(folder: string): string[] {
-  return readdirSync(folder, { recursive: true, encoding: "utf8" })
+export function savedLines(directory: string): string[] {
+  return readdirSync(directory, { recursive: true, encoding: "utf8" })
     .filter((path) => /^batch-\d{8}\/part-\d+$/.test(path))
     .sort()
-    .flatMap((path) => readFileSync(join(folder, path), "utf8").split("\n").slice(0, -1));
+    .flatMap((path) => readFileSync(join(directory, path), "utf8").split("\n").slice(0, -1));
 }
 
 /** A promise that the test resolves. */

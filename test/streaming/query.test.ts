@@ -3,10 +3,10 @@
 import { expect, it, vi } from "vitest";
 import { VolleyContext } from "volley";
 import { foreachBatch, memorySink, memorySource, readStream } from "volley/streaming";
-import { AVAILABLE_NOW, allRows, feed, gate, sharedContext, sorted, temporaryFolders } from "./kit.ts";
+import { AVAILABLE_NOW, allRows, feed, gate, sharedContext, sorted, temporaryDirectories } from "./kit.ts";
 
 const context = sharedContext();
-const newFolder = temporaryFolders();
+const newDirectory = temporaryDirectories();
 const PATIENTLY = { timeout: 30_000, interval: 50 };
 
 it("fires an event-time timeout once the watermark is past it, also after a restart", async () => {
@@ -24,7 +24,7 @@ it("fires an event-time timeout once the watermark is past it, also after a rest
       state.update((state.value ?? 0) + rows.length);
       if (key !== "clock") state.setTimeoutTimestamp(Math.max(...rows.map(([, time]) => time)) + 10);
     });
-  const options = { sink, checkpointLocation: newFolder() };
+  const options = { sink, checkpointLocation: newDirectory() };
   const first = await stream.writeStream(options);
   await feed(first, source, [["a", 100]], [["a", 105]], [["clock", 115]]);
   await first.stop();
@@ -110,7 +110,7 @@ it("keeps state that is larger than a chunk through deltas, a snapshot and a res
   const batches = Array.from({ length: 13 }, (_, batch) =>
     Array.from({ length: batch % 4 === 0 ? 6000 : 3 }, (_, index) => (batch * 700 + index * 3) % 20_000),
   );
-  const checkpointLocation = newFolder();
+  const checkpointLocation = newDirectory();
   const first = await stream.writeStream({ sink: foreachBatch(() => {}), outputMode: "update", checkpointLocation });
   await feed(first, source, ...batches.slice(0, -1));
   await first.stop();
@@ -161,7 +161,7 @@ it("stop cancels the running job, and a restart repeats the batch", async () => 
   const vc = context();
   const source = memorySource<number>();
   source.addData([1, 2]);
-  const checkpointLocation = newFolder();
+  const checkpointLocation = newDirectory();
   const started = gate();
   const hanging = foreachBatch<number>(async (rdd) => {
     const job = rdd.foreachAsync(() => new Promise(() => {}));

@@ -6,9 +6,9 @@ import { fileSink, fileSource, foreachBatch, memorySink, memorySource, readStrea
 import { INSTALL_TIMEOUT_MS } from "../kit/install.ts";
 import { type Minio, startMinio } from "../kit/minio.ts";
 import { expectExactlyOnce, KILLS, KILLS_TIMEOUT_MS } from "./kills/kill-loop.ts";
-import { AVAILABLE_NOW, allRows, feed, gate, temporaryFolders } from "./kit.ts";
+import { AVAILABLE_NOW, allRows, feed, gate, temporaryDirectories } from "./kit.ts";
 
-const newFolder = temporaryFolders();
+const newDirectory = temporaryDirectories();
 let minio: Minio;
 let vc: VolleyContext;
 beforeAll(async () => {
@@ -65,7 +65,7 @@ it("a query that is fenced in the middle of a batch cannot commit it", async () 
 });
 
 it("fileSource reads objects oldest first", async () => {
-  for (const name of ["z", "a", "sub/folder"])
+  for (const name of ["z", "a", "sub/directory"])
     await minio.client.putObject({ Bucket: "test", Key: `ordered/${name}`, Body: name });
   const lines = readStream(vc, fileSource("s3://test/ordered", { maxFilesPerTrigger: 1 }));
   await (await lines.writeStream({ sink: fileSink("s3://test/copy"), trigger: AVAILABLE_NOW })).awaitTermination();
@@ -73,10 +73,10 @@ it("fileSource reads objects oldest first", async () => {
 });
 
 it(`the file sink has every row once after ${KILLS} kills`, { timeout: KILLS_TIMEOUT_MS }, async () => {
-  const folders = { input: "s3://test/input", output: "s3://test/output", checkpointLocation: "s3://test/state" };
+  const directories = { input: "s3://test/input", output: "s3://test/output", checkpointLocation: "s3://test/state" };
   await expectExactlyOnce({
-    settings: { ...folders, rowsPerBatch: 50 },
-    env: { ...minio.env, TMPDIR: newFolder(), NODE_NO_WARNINGS: "1" },
+    settings: { ...directories, rowsPerBatch: 50 },
+    env: { ...minio.env, TMPDIR: newDirectory(), NODE_NO_WARNINGS: "1" },
     addRows(from, to) {
       const Body = Array.from({ length: to - from }, (_, index) => `${from + index}\n`).join("");
       return minio.client.putObject({ Bucket: "test", Key: `input/${from}`, Body });

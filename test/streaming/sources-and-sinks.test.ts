@@ -13,10 +13,10 @@ import {
   memorySource,
   readStream,
 } from "volley/streaming";
-import { AVAILABLE_NOW, addFile, allRows, savedLines, sharedContext, temporaryFolders } from "./kit.ts";
+import { AVAILABLE_NOW, addFile, allRows, savedLines, sharedContext, temporaryDirectories } from "./kit.ts";
 
 const context = sharedContext();
-const newFolder = temporaryFolders();
+const newDirectory = temporaryDirectories();
 
 async function* numbers(from: number, to: number, onRead = (_: number) => {}) {
   for (let number = from; number < to; number++) {
@@ -26,10 +26,10 @@ async function* numbers(from: number, to: number, onRead = (_: number) => {}) {
 }
 
 it("fileSource reads visible files oldest first, within its limit", async () => {
-  const input = newFolder();
-  mkdirSync(join(input, "subfolder"));
+  const input = newDirectory();
+  mkdirSync(join(input, "subdirectory"));
   const files = { "z.txt": "1\n2\n", "a,b [1].txt": "3", "m.gz": gzipSync("4\n"), "*.txt": "5", ".x": "0", _y: "0" };
-  for (const [index, [name, contents]] of Object.entries({ ...files, "subfolder/file": "0" }).entries()) {
+  for (const [index, [name, contents]] of Object.entries({ ...files, "subdirectory/file": "0" }).entries()) {
     writeFileSync(join(input, name), contents);
     utimesSync(join(input, name), 1000 + index, 1000 + index);
   }
@@ -40,7 +40,7 @@ it("fileSource reads visible files oldest first, within its limit", async () => 
 });
 
 it("fileSource remembers files across restarts and log compaction, and fileSink writes each batch once", async () => {
-  const [input, output, checkpointLocation] = [newFolder(), newFolder(), newFolder()];
+  const [input, output, checkpointLocation] = [newDirectory(), newDirectory(), newDirectory()];
   const lines = readStream(context(), fileSource(input, { maxFilesPerTrigger: 1 }));
   let count = 0;
   for (const total of [19, 22, 22, 23]) {
@@ -88,7 +88,7 @@ it("a slow loop over iterableSink holds iterableSource at most two batches ahead
 });
 
 it("leaving the loop stops the query, and a restart repeats the open batch from the log", async () => {
-  const checkpointLocation = newFolder();
+  const checkpointLocation = newDirectory();
   const first = iterableSink<number>();
   const endless = iterableSource(numbers(0, Number.POSITIVE_INFINITY), { maxRowsPerTrigger: 2 });
   const query = await readStream(context(), endless).writeStream({ sink: first, checkpointLocation });

@@ -1,14 +1,14 @@
-/** Every batch of each script must equal the batch that Spark produced. `npm run streaming:answers` records them. */
+/** Every batch of each script must equal the batch that Spark produced. `npm run record streaming` records them. */
 
 import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
 import { memorySink, memorySource, readStream, type StreamingQueryProgress } from "volley/streaming";
 import type { Event } from "./events.ts";
-import { feed, sharedContext, sorted, temporaryFolders } from "./kit.ts";
+import { feed, sharedContext, sorted, temporaryDirectories } from "./kit.ts";
 import { type RecordedBatch, SCRIPTS, stepsOf } from "./spark/scripts.ts";
 
 const context = sharedContext();
-const newFolder = temporaryFolders();
+const newDirectory = temporaryDirectories();
 const answersFile = new URL("spark/answers.json", import.meta.url);
 const answers = JSON.parse(readFileSync(answersFile, "utf8")) as Record<string, RecordedBatch[]>;
 
@@ -17,7 +17,7 @@ it.each(Object.entries(SCRIPTS))("%s", async (name, { query: build, outputMode, 
   const source = memorySource<Event>();
   const sink = memorySink<unknown[]>();
   const stream = build(readStream(context(), source));
-  const options = { sink, outputMode, checkpointLocation: newFolder() };
+  const options = { sink, outputMode, checkpointLocation: newDirectory() };
   const reports: StreamingQueryProgress[] = [];
   for (const run of restartBefore === null ? [steps] : [steps.slice(0, restartBefore), steps.slice(restartBefore)]) {
     const query = await stream.writeStream(options);

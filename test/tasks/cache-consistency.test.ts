@@ -7,7 +7,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { expect, it, vi } from "vitest";
 import { StorageLevel, TaskContext, type VolleyContext } from "volley";
 import { startCluster } from "../kit/local-cluster.js";
-import { appears, blockUntil, temporaryFolder } from "../kit/marker-files.js";
+import { appears, blockUntil, temporaryDirectory } from "../kit/marker-files.js";
 import { onEveryMaster } from "../kit/masters.js";
 
 /** Slow enough for concurrent jobs to overlap. */
@@ -66,7 +66,7 @@ onEveryMaster("concurrent actions on a persisted RDD", (context) => {
   });
 
   it("agree with a reliable checkpoint", async () => {
-    context().setCheckpointDir(temporaryFolder());
+    context().setCheckpointDir(temporaryDirectory());
     const rows = ids(context(), 3).cache();
     rows.checkpoint();
     const [, all] = await Promise.all([rows.take(1), rows.collect()]);
@@ -75,7 +75,7 @@ onEveryMaster("concurrent actions on a persisted RDD", (context) => {
   });
 
   it("take over from a cancelled task, and never see its incomplete partition", async () => {
-    const started = join(temporaryFolder(), "started");
+    const started = join(temporaryDirectory(), "started");
     const rows = context()
       .range(0, 3, 1, 1)
       .mapPartitionsAsync(async (numbers, { signal }) => {
@@ -94,18 +94,18 @@ onEveryMaster("concurrent actions on a persisted RDD", (context) => {
   });
 
   it.each(["thread", "process"])("take over when the computing %s dies", async (victim) => {
-    const folder = temporaryFolder();
+    const directory = temporaryDirectory();
     const rows = ids(context())
       .map((id) => {
-        if (!isFirst(join(folder, "started"))) return id;
-        blockUntil(join(folder, "waiting"));
+        if (!isFirst(join(directory, "started"))) return id;
+        blockUntil(join(directory, "waiting"));
         return victim === "thread" ? process.exit(1) : String(process.kill(process.pid, "SIGKILL"));
       })
       .cache();
     const first = rows.collect();
-    await appears(join(folder, "started"));
+    await appears(join(directory, "started"));
     const second = rows.mapPartitions((all) => {
-      writeFileSync(join(folder, "waiting"), "");
+      writeFileSync(join(directory, "waiting"), "");
       return all;
     });
     expect(await second.collect()).toEqual(await first);
@@ -114,32 +114,32 @@ onEveryMaster("concurrent actions on a persisted RDD", (context) => {
 
 it("a speculative attempt overtakes the owner of a partition, which then uses the stored rows", async () => {
   const vc = await startCluster({ speculation: true });
-  const folder = temporaryFolder();
+  const directory = temporaryDirectory();
   const isLastPartition = () => TaskContext.get()?.partitionId === 3;
   const rows = vc
     .range(0, 4, 1, 4)
     .map(() => {
-      if (isLastPartition() && TaskContext.get()?.attemptNumber === 0) blockUntil(join(folder, "stored"));
+      if (isLastPartition() && TaskContext.get()?.attemptNumber === 0) blockUntil(join(directory, "stored"));
       return randomUUID();
     })
     .cache();
   const seen = await rows
     .map((id) => {
       if (isLastPartition() && TaskContext.get()?.attemptNumber === 1) {
-        writeFileSync(join(folder, "stored"), "");
-        writeFileSync(join(folder, id), "");
-        blockUntil(join(folder, "finished"));
+        writeFileSync(join(directory, "stored"), "");
+        writeFileSync(join(directory, id), "");
+        blockUntil(join(directory, "finished"));
       }
       return id;
     })
     .collect();
-  writeFileSync(join(folder, "finished"), "");
-  expect(existsSync(join(folder, seen[3] as string))).toBe(true);
+  writeFileSync(join(directory, "finished"), "");
+  expect(existsSync(join(directory, seen[3] as string))).toBe(true);
   expect(await rows.collect()).toEqual(seen);
 });
 
 it("a copy that cannot be read is removed when another executor computes the partition again", async () => {
-  const localDir = temporaryFolder();
+  const localDir = temporaryDirectory();
   const vc = await startCluster({ localDir });
   const rows = ids(vc).persist(StorageLevel.DISK_ONLY);
   await rows.count();

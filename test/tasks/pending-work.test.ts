@@ -5,7 +5,7 @@ import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
 import { VolleyContext, type VolleyOptions } from "volley";
-import { appears, temporaryFolder } from "../kit/marker-files.js";
+import { appears, temporaryDirectory } from "../kit/marker-files.js";
 import { MASTERS } from "../kit/masters.js";
 import { runScript } from "../server/run-script.js";
 
@@ -22,13 +22,13 @@ async function warningsOf(options: VolleyOptions, job: (vc: VolleyContext) => Pr
 }
 
 it.each(MASTERS)("stop() lets timers and streams finish on %s", async (master) => {
-  const folder = temporaryFolder();
+  const directory = temporaryDirectory();
   const warnings = await warningsOf({ master }, (vc) =>
     vc.range(0, 2, 1, 2).foreach((id) => {
-      setTimeout(() => createWriteStream(join(folder, `${id}`)).end(`row ${id}`), 1200);
+      setTimeout(() => createWriteStream(join(directory, `${id}`)).end(`row ${id}`), 1200);
     }),
   );
-  expect([0, 1].map((id) => readFileSync(join(folder, `${id}`), "utf8"))).toEqual(["row 0", "row 1"]);
+  expect([0, 1].map((id) => readFileSync(join(directory, `${id}`), "utf8"))).toEqual(["row 0", "row 1"]);
   expect(warnings).toEqual([]);
 });
 
@@ -64,16 +64,16 @@ it.each(unfinished)("stop() warns when it cuts off %s", async (_, leave, expecte
 });
 
 it("stop() runs the completion listeners of tasks that are still running", async () => {
-  const folder = temporaryFolder();
+  const directory = temporaryDirectory();
   const vc = await VolleyContext.create({ master: "local[1]" });
   const job = vc.range(0, 1, 1, 1).foreachPartitionAsync(async (_rows, task) => {
-    task.addTaskCompletionListener(() => writeFileSync(join(folder, "closed"), ""));
-    writeFileSync(join(folder, "started"), "");
+    task.addTaskCompletionListener(() => writeFileSync(join(directory, "closed"), ""));
+    writeFileSync(join(directory, "started"), "");
     await once(task.signal, "abort");
   });
-  await appears(join(folder, "started"));
+  await appears(join(directory, "started"));
   await Promise.all([expect(job).rejects.toMatchObject({ code: "CANCELLED" }), vc.stop()]);
-  expect(existsSync(join(folder, "closed"))).toBe(true);
+  expect(existsSync(join(directory, "closed"))).toBe(true);
 });
 
 it("the end of a script waits for pending work, but Ctrl-C does not", async () => {

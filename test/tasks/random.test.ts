@@ -2,7 +2,7 @@ import { appendFileSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { TaskContext, VolleyContext } from "volley";
-import { temporaryFolder } from "../kit/marker-files.js";
+import { temporaryDirectory } from "../kit/marker-files.js";
 
 async function draws(seed?: number) {
   await using vc = await VolleyContext.create({ master: "local[2]", seed });
@@ -27,7 +27,7 @@ it("applications draw different numbers and samples unless they have the same se
 
 it.each(["computed", "cached"])("a retry draws the same numbers when its input is %s", async (input) => {
   await using vc = await VolleyContext.create({ master: "local[1]" });
-  const log = join(temporaryFolder(), "log");
+  const log = join(temporaryDirectory(), "log");
   const { random } = Math;
   const rows = vc.range(0, 3, 1, 1).map(() => Math.random());
   if (input === "cached") rows.cache();

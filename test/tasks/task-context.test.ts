@@ -6,7 +6,7 @@ import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { expect, it } from "vitest";
 import { HashPartitioner, TaskContext } from "volley";
-import { appears, temporaryFolder } from "../kit/marker-files.js";
+import { appears, temporaryDirectory } from "../kit/marker-files.js";
 import { onEveryMaster } from "../kit/masters.js";
 
 const running = () => TaskContext.get() as TaskContext;
@@ -38,7 +38,7 @@ onEveryMaster(
     });
 
     it("listeners run for every failed attempt, and the task's own error is reported", async () => {
-      const log = join(temporaryFolder(), "log");
+      const log = join(temporaryDirectory(), "log");
       const job = context()
         .range(0, 1, 1, 1)
         .foreachPartition(() => {
@@ -65,24 +65,24 @@ onEveryMaster(
       },
     };
     it.each(Object.entries(waits))("cancelling a task that %s aborts it and runs its listeners", async (_, wait) => {
-      const folder = temporaryFolder();
+      const directory = temporaryDirectory();
       const controller = new AbortController();
       const job = context()
         .range(0, 1, 1, 1)
         .foreachPartitionAsync(
           async (_rows, task) => {
-            task.signal.addEventListener("abort", () => writeFileSync(join(folder, "aborted"), ""));
-            task.addTaskCompletionListener(() => writeFileSync(join(folder, "completed"), ""));
-            writeFileSync(join(folder, "started"), "");
+            task.signal.addEventListener("abort", () => writeFileSync(join(directory, "aborted"), ""));
+            task.addTaskCompletionListener(() => writeFileSync(join(directory, "completed"), ""));
+            writeFileSync(join(directory, "started"), "");
             await wait(task.signal);
           },
           { signal: controller.signal },
         );
-      await appears(join(folder, "started"));
+      await appears(join(directory, "started"));
       controller.abort();
       await expect(job).rejects.toMatchObject({ code: "CANCELLED" });
-      await appears(join(folder, "completed"));
-      expect(existsSync(join(folder, "aborted"))).toBe(true);
+      await appears(join(directory, "completed"));
+      expect(existsSync(join(directory, "aborted"))).toBe(true);
     });
 
     it.each(["synchronous", "asynchronous"])("mapPartitionsAsync reads %s input with either loop", async (input) => {
@@ -100,7 +100,7 @@ onEveryMaster(
     });
 
     it("streams an endless asynchronous partition, and closes it when take stops", async () => {
-      const closed = join(temporaryFolder(), "closed");
+      const closed = join(temporaryDirectory(), "closed");
       const rows = context()
         .range(0, 1, 1, 1)
         .mapPartitionsAsync(async function* () {

@@ -7,13 +7,13 @@ import type { ExecutorProcess } from "@volley/testkit/executor/executor-process.
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 
 const executors = useExecutors();
-let folder: string;
+let directory: string;
 let executor: ExecutorProcess | undefined;
 beforeEach(() => {
   executor = undefined;
-  folder = mkdtempSync(join(tmpdir(), "volley-files-test-"));
+  directory = mkdtempSync(join(tmpdir(), "volley-files-test-"));
 });
-afterEach(() => rmSync(folder, { recursive: true }));
+afterEach(() => rmSync(directory, { recursive: true }));
 
 /** Runs one task and returns its result or failure. */
 async function runTask(body: string, task: object = {}): Promise<unknown> {
@@ -41,28 +41,28 @@ function noise(length: number): Buffer {
 describe("reading files", () => {
   test("returns the bytes from an offset", async () => {
     const bytes = noise(3_000_000);
-    const path = join(folder, "plain");
+    const path = join(directory, "plain");
     writeFileSync(path, bytes);
     expect(await runTask(readAll(path, undefined, 5))).toEqual([2_999_995, sha(bytes.subarray(5)), true]);
   });
 
   test("decompresses gzip, all members of a file, in bounded chunks", async () => {
     const parts = [noise(4_000_000), Buffer.alloc(20_000_000), noise(10)];
-    const path = join(folder, "parts.gz");
+    const path = join(directory, "parts.gz");
     writeFileSync(path, Buffer.concat(parts.map((part) => gzipSync(part))));
     const whole = Buffer.concat(parts);
     expect(await runTask(readAll(path, "gzip"))).toEqual([whole.length, sha(whole), true]);
   });
 
   test("may stop early, and the file is closed", async () => {
-    const path = join(folder, "long.gz");
+    const path = join(directory, "long.gz");
     writeFileSync(path, gzipSync(noise(40_000_000)));
     const body = `const chunks = []; for (const chunk of io.readFile(${split(path, "gzip")})) { chunks.push(chunk.length); break; } return chunks.length`;
     expect(await runTask(body)).toBe(1);
   });
 
   test("names a damaged file", async () => {
-    const path = join(folder, "short.gz");
+    const path = join(directory, "short.gz");
     writeFileSync(path, gzipSync(noise(100_000)).subarray(0, -20));
     expect(await runTask(readAll(path, "gzip"))).toMatchObject({
       code: "FILE_DAMAGED",
@@ -71,24 +71,24 @@ describe("reading files", () => {
   });
 
   test("names a missing file", async () => {
-    const path = join(folder, "nowhere");
+    const path = join(directory, "nowhere");
     expect(await runTask(readAll(path))).toMatchObject({ code: "FILE_NOT_FOUND" });
     expect(await runTask(readAll(path, "gzip"))).toMatchObject({ code: "FILE_NOT_FOUND" });
-    expect(await runTask(readAll(folder))).toMatchObject({ code: "FILE_UNREADABLE" });
+    expect(await runTask(readAll(directory))).toMatchObject({ code: "FILE_UNREADABLE" });
   });
 });
 
 describe("output files", () => {
   const write = (name: string, codec: string) => `
-    const output = io.createOutput(${JSON.stringify(join(folder, "out"))}, '${name}', ${codec});
+    const output = io.createOutput(${JSON.stringify(join(directory, "out"))}, '${name}', ${codec});
     for (let line = 0; line < 1000; line++) output.write(Buffer.from('line ' + line + '\\n'));`;
   const text = Array.from({ length: 1000 }, (_, line) => `line ${line}\n`).join("");
 
-  beforeEach(() => mkdirSync(join(folder, "out"), { recursive: true }));
+  beforeEach(() => mkdirSync(join(directory, "out"), { recursive: true }));
 
   test("are written under the attempt's name, and report their size and checksum", async () => {
     const closed = await runTask(`${write("part-00000", "undefined")} return output.close()`, { taskId: 42 });
-    const path = join(folder, "out", "part-00000.task-42");
+    const path = join(directory, "out", "part-00000.task-42");
     expect(readFileSync(path, "utf8")).toBe(text);
     expect(closed).toEqual({ bytes: text.length, crc32: crc32(text) });
     expect(statSync(path).mode & 0o777).toBe(0o644);
@@ -96,26 +96,26 @@ describe("output files", () => {
 
   test("may be gzip", async () => {
     await runTask(`${write("part-00000.gz", "'gzip'")} return output.close()`, { taskId: 42 });
-    expect(gunzipSync(readFileSync(join(folder, "out", "part-00000.gz.task-42"))).toString()).toBe(text);
+    expect(gunzipSync(readFileSync(join(directory, "out", "part-00000.gz.task-42"))).toString()).toBe(text);
   });
 
   test("are valid gzip files even when empty", async () => {
-    await runTask(`return io.createOutput(${JSON.stringify(folder)}, 'part.gz', 'gzip').close()`, { taskId: 42 });
-    expect(gunzipSync(readFileSync(join(folder, "part.gz.task-42"))).length).toBe(0);
+    await runTask(`return io.createOutput(${JSON.stringify(directory)}, 'part.gz', 'gzip').close()`, { taskId: 42 });
+    expect(gunzipSync(readFileSync(join(directory, "part.gz.task-42"))).length).toBe(0);
   });
 
   test("are removed when their task fails before it has closed them", async () => {
     const failed = await runTask(`${write("part-00000", "undefined")} throw new Error('no')`);
     expect(failed).toMatchObject({ message: "no" });
-    expect(readdirSync(join(folder, "out"))).toEqual([]);
+    expect(readdirSync(join(directory, "out"))).toEqual([]);
   });
 
   test("are not created in a directory that the driver has removed, and tolerate its removal during the write", async () => {
-    rmSync(join(folder, "out"), { recursive: true });
+    rmSync(join(directory, "out"), { recursive: true });
     expect(await runTask(write("part-00000", "undefined"))).toMatchObject({ code: "OUTPUT_FAILED" });
-    expect(readdirSync(folder)).not.toContain("out");
-    mkdirSync(join(folder, "out"));
-    const removed = `process.getBuiltinModule('node:fs').rmSync(${JSON.stringify(join(folder, "out"))}, { recursive: true });`;
+    expect(readdirSync(directory)).not.toContain("out");
+    mkdirSync(join(directory, "out"));
+    const removed = `process.getBuiltinModule('node:fs').rmSync(${JSON.stringify(join(directory, "out"))}, { recursive: true });`;
     const failed = await runTask(`${write("part-00000", "undefined")} ${removed} throw new Error('no')`);
     expect(failed).toMatchObject({ message: "no" });
   });
@@ -186,9 +186,9 @@ describe("subprocesses", () => {
 
 describe("user code", () => {
   test("resolves modules from its own file", async () => {
-    const from = JSON.stringify(join(folder, "user.js"));
-    writeFileSync(join(folder, "package.json"), "{}");
-    const packages = join(folder, "node_modules");
+    const from = JSON.stringify(join(directory, "user.js"));
+    writeFileSync(join(directory, "package.json"), "{}");
+    const packages = join(directory, "node_modules");
     const { mkdirSync } = await import("node:fs");
     for (const [name, fields, file, code] of [
       ["common", { main: "index.js" }, "index.js", "module.exports = { kind: 'common' }"],

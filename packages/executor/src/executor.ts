@@ -216,7 +216,7 @@ export class Executor {
     const closed = Promise.all([this.#server?.close(), this.#driver.close(), this.#blockClient.close()]);
     const threadsEnded = await Promise.race([threads, limit]);
     await Promise.race([closed, limit]);
-    // Synchronous, so that no pending write creates the folder again before the process exits.
+    // Synchronous, so that no pending write creates the directory again before the process exits.
     rmSync(this.#config.localDir, { recursive: true, force: true, maxRetries: 2 });
     try {
       rmdirSync(this.#config.applicationDir);

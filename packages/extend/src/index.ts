@@ -1,4 +1,4 @@
-/** The extension API, on which libraries such as `volley/sql` are built. See docs/extending.md. */
+/** The extension API, on which libraries such as `volley/sql` are built. See docs/libraries/extending.md. */
 
 export { CallSite } from "@volley/engine/lib/call-site.js";
 export { withCallSite } from "@volley/engine/lib/call-site-errors.js";

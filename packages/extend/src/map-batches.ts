@@ -31,9 +31,9 @@ interface Params {
 
 const COMMON = {
   label: "MapPartitionsRDD",
-  shape: "cut",
+  shape: "partition",
   partitions: sharedPartitions,
-  ports: (node, partition) => node.inputs.map((_, input) => [{ input, partition }]),
+  inputs: (node, partition) => node.inputs.map((_, input) => [{ input, partition }]),
 } satisfies Partial<PartitionOperator<Params>>;
 
 const syncOperator = defineOperator<Params, PartitionOperator<Params>>({
@@ -52,7 +52,7 @@ const asyncOperator = defineOperator<Params, PartitionOperator<Params>>({
 });
 
 function callCode(e: OperatorEmitter<Params>, runner: string): string {
-  const parents = e.node.inputs.map((_, port) => e.blockPort(port));
+  const parents = e.node.inputs.map((_, input) => e.blockInput(input));
   return `${runner}(t, ${e.binding(0)}, [${parents.join(", ")}], ${e.partition()})`;
 }
 

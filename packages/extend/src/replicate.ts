@@ -1,6 +1,5 @@
 import { defineOperator } from "@volley/engine/compiler/operator-registry.js";
 import { CallSite } from "@volley/engine/lib/call-site.js";
-import type { RddNode } from "@volley/engine/lineage/node.js";
 import { requirePartitions, requireRdd } from "@volley/engine/rdd/arguments.js";
 import type { RDD } from "@volley/engine/rdd/rdd.js";
 import { derive } from "@volley/engine/rdd/rdd-base.js";
@@ -12,14 +11,14 @@ interface Params {
 const replicateOperator = defineOperator<Params>({
   kind: "extend.replicate",
   label: "ReplicatedRDD",
-  shape: "cut",
+  shape: "partition",
   codeParams: () => undefined,
   partitions: (node) => node.params.numPartitions,
-  ports(node, _, metadata) {
+  inputs(node, _, metadata) {
     const length = metadata.numPartitions(node.inputs[0]!);
     return [Array.from({ length }, (_, partition) => ({ input: 0, partition }))];
   },
-  emit: (e, next) => e.scanPort(0, next),
+  emit: (e, next) => e.scanInput(0, next),
 });
 
 /**

@@ -23,22 +23,22 @@ export interface SaveFilesOptions<P = undefined> extends SaveOptions {
 
 interface Params {
   readonly write: unknown;
-  readonly folder: string;
+  readonly directory: string;
   readonly prepare: SaveFilesOptions<unknown>["prepare"];
 }
 
 const writeOperator = defineOperator<Params, PartitionOperator<Params>>({
   kind: "extend.writeFiles",
   label: "MapPartitionsRDD",
-  shape: "cut",
+  shape: "partition",
   async: true,
-  bindings: ({ write, folder }) => [write, folder, writePartition],
+  bindings: ({ write, directory }) => [write, directory, writePartition],
   codeParams: () => undefined,
   prepare: async (node, tools) => node.params.prepare?.(plannerOf(tools)),
   lateBindings: (node, metadata) => [metadata.prepared(node)],
   emit(e, next) {
     e.mark();
-    const args = ["t", e.binding(0), e.blockPort(0), e.binding(1), e.late(0)];
+    const args = ["t", e.binding(0), e.blockInput(0), e.binding(1), e.late(0)];
     next(e.assign(`await ${e.binding(2)}(${args.join(", ")})`));
   },
 });
@@ -72,7 +72,7 @@ export async function saveFiles<T, R, P = undefined>(
   const site = new CallSite(name);
   const results: R[] = [];
   await context.saveOutput({
-    node: (folder) => context.nodeFactoryAt(site)(writeOperator.kind, [node], { write, folder, prepare }),
+    node: (directory) => context.nodeFactoryAt(site)(writeOperator.kind, [node], { write, directory, prepare }),
     path: target,
     mode,
     sink: () => collect(),

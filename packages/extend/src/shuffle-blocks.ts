@@ -55,7 +55,7 @@ const exchangeOperator = defineOperator<Params, ExchangeOperator<Params>>({
   },
   emitRead(e, next) {
     const batch = e.fresh("batch");
-    e.w.block(`for (const ${batch} of t.shuffle.segments(${e.input()}, true))`, () =>
+    e.w.block(`for (const ${batch} of t.shuffle.segments(${e.taskInput()}, true))`, () =>
       e.iterate(`${batch}.rows()`, next),
     );
   },
@@ -73,8 +73,8 @@ const readOperator = defineOperator<object>({
 const awaitOperator = defineOperator<object, PartitionOperator<object>>({
   kind: "extend.awaitMapStage",
   label: "MapPartitionsRDD",
-  shape: "cut",
-  emit: (e) => void e.port(0),
+  shape: "partition",
+  emit: (e) => void e.input(0),
 });
 
 /**

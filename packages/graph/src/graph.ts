@@ -42,7 +42,7 @@ export interface SubgraphOptions<Id, V, E> {
  * parallel edges are allowed. Represent an undirected graph by listing each edge in both directions.
  *
  * Operators are lazy, like RDD transformations. Algorithms run at once, and resolve with a graph that has the same edges
- * and new vertex attributes. Functions must not modify the attributes that they receive. See docs/graph.md.
+ * and new vertex attributes. Functions must not modify the attributes that they receive. See docs/libraries/graph.md.
  *
  * @example
  * const ranks = await Graph.edgeListFile(vc, "follows.tsv").pageRank(1e-4);

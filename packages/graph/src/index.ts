@@ -1,4 +1,4 @@
-/** Property graphs, Pregel and graph algorithms, modeled on GraphX. See docs/graph.md. */
+/** Property graphs, Pregel and graph algorithms, modeled on GraphX. See docs/libraries/graph.md. */
 
 export type { PageRankOptions, StaticPageRankOptions } from "./algorithms/page-rank.js";
 export type { PregelOptions, VertexProgram } from "./algorithms/pregel.js";

@@ -1,4 +1,4 @@
-/** Hadoop's MapReduce contract on RDDs: map, combine, partition, sort, group and reduce. See docs/mapreduce.md. */
+/** Hadoop's MapReduce contract on RDDs: map, combine, partition, sort, group and reduce. See docs/libraries/mapreduce.md. */
 
 export type { LinePosition } from "volley/extend";
 export type { Counter, Counters, TaskCounterName } from "./counters.js";

@@ -52,7 +52,7 @@ export interface Job<KIn, VIn, KOut, VOut> {
 }
 
 /**
- * Defines a MapReduce job. See docs/mapreduce.md.
+ * Defines a MapReduce job. See docs/libraries/mapreduce.md.
  *
  * @example
  * const wordCount = mapReduce({

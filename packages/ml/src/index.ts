@@ -1,4 +1,4 @@
-/** Machine learning on RDDs of row objects, with the formulas of Spark's spark.ml. See docs/ml.md. */
+/** Machine learning on RDDs of row objects, with the formulas of Spark's spark.ml. See docs/libraries/ml.md. */
 
 export { type NaiveBayesModel, type NaiveBayesParams, naiveBayes } from "./bayes/naive-bayes.js";
 export { type KMeansModel, type KMeansParams, type KMeansSummary, kMeans } from "./clustering/k-means.js";

@@ -8,9 +8,7 @@ const COPY_ESCAPES: Readonly<Record<string, string>> = { "\\": "\\\\", "\t": "\\
 export function copyFormatter(type: string): (value: unknown) => string {
   const format = formatterOf(type);
   return (value) =>
-    value === null || value === undefined
-      ? "\\N"
-      : format(value).replace(/[\\\t\n\r]/g, (c) => COPY_ESCAPES[c]!);
+    value === null || value === undefined ? "\\N" : format(value).replace(/[\\\t\n\r]/g, (c) => COPY_ESCAPES[c]!);
 }
 
 /** Replaces Dates, which `pg` would format in the local time zone, and leaves other parameters to `pg`. */

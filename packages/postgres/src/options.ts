@@ -3,7 +3,7 @@
 import { type RowSchema, VolleyError } from "volley";
 import { checkOptions, isZodSchema, type OptionRule } from "volley/extend";
 
-/** A row without a schema: the values by column name. docs/postgres.md lists their types. */
+/** A row without a schema: the values by column name. docs/libraries/postgres.md lists their types. */
 export type PostgresRow = Record<string, unknown>;
 
 /** The options of `postgresTable`. */

@@ -1,4 +1,4 @@
-/** `volley/sql`: typed DataFrames and SQL, distributed by Volley and computed by DuckDB. See docs/sql.md. */
+/** `volley/sql`: typed DataFrames and SQL, distributed by Volley and computed by DuckDB. See docs/libraries/sql.md. */
 
 import { defineErrors } from "volley/extend";
 import { ERROR_CODES } from "./error-codes.js";

@@ -10,7 +10,8 @@ export function inputError(path: string, cause: unknown): VolleyError {
   if (code === "ENOENT" || code === "ENOTDIR") {
     return new VolleyError("FILE_NOT_FOUND", `there is no file ${path}`, { cause });
   }
-  const why = code === "EISDIR" ? "it is a folder" : code === "EACCES" ? "permission denied" : (cause as Error).message;
+  const why =
+    code === "EISDIR" ? "it is a directory" : code === "EACCES" ? "permission denied" : (cause as Error).message;
   return new VolleyError("FILE_UNREADABLE", `cannot read ${path}: ${why}`, { cause });
 }
 

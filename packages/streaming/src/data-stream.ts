@@ -50,7 +50,7 @@ function adapt(source: unknown): BuiltInSource<unknown> {
   if (typeof custom?.latestOffset === "function" && typeof custom.getBatch === "function")
     return new CustomSourceAdapter(custom);
   throw invalidArgument(
-    `readStream takes a source, such as fileSource(folder) or { latestOffset, getBatch }, not ${showValue(source)}`,
+    `readStream takes a source, such as fileSource(directory) or { latestOffset, getBatch }, not ${showValue(source)}`,
   );
 }
 

@@ -1,4 +1,4 @@
-/** Stream processing in micro-batches, with the semantics of Spark's Structured Streaming. See docs/streaming.md. */
+/** Stream processing in micro-batches, with the semantics of Spark's Structured Streaming. See docs/libraries/streaming.md. */
 
 import { defineErrors } from "volley/extend";
 import { ERROR_CODES } from "./error-codes.js";

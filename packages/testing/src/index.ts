@@ -1,3 +1,3 @@
-/** Helpers for testing programs that use Volley, with any test runner. See docs/testing.md. */
+/** Helpers for testing programs that use Volley, with any test runner. See docs/guide/testing.md. */
 
 export { type ContextHooks, type SharedContext, sharedContext } from "./shared-context.js";

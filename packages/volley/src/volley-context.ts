@@ -7,8 +7,8 @@ import { type ResolvedOptions, resolveOptions } from "@volley/driver/config/opti
 import type { VolleyOptions } from "@volley/driver/config/volley-options.js";
 import { type ContextParts, DriverContext } from "@volley/driver/context/driver-context.js";
 import { DriverCore } from "@volley/driver/core/driver-core.js";
-import { coreLimits } from "@volley/driver/shell/core-limits.js";
-import { Driver } from "@volley/driver/shell/driver.js";
+import { coreLimits } from "@volley/driver/runtime/core-limits.js";
+import { Driver } from "@volley/driver/runtime/driver.js";
 import { rejectSurplusArguments } from "@volley/engine/lib/argument-count.js";
 import { type UserPlace, VolleyError } from "@volley/engine/lib/errors.js";
 import { formatsLoader, importArrow } from "./lazy-modules.js";

@@ -1,5 +1,5 @@
 /**
- * `npm run test:cluster [-- kubernetes spark slurm standalone]`: tests the backends against the real systems. It needs
+ * `npm run stress backends [-- kubernetes spark slurm standalone]`: tests the backends against the real systems. It needs
  * Linux and root. The systems are installed first, because the tests then run in a network namespace of their own,
  * where they can use fixed addresses and ports without touching the machine's network.
  */

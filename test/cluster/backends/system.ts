@@ -1,4 +1,4 @@
-/** Installs, starts and stops the real systems of `npm run test:cluster`. */
+/** Installs, starts and stops the real systems of `npm run stress backends`. */
 
 import { spawn } from "node:child_process";
 import { once } from "node:events";
@@ -44,7 +44,7 @@ export class System {
   #stop: (() => Promise<unknown>) | undefined;
 
   constructor(name: keyof typeof INSTALLERS) {
-    if (process.env.VOLLEY_TEST_SANDBOX !== "1") throw new Error("run these tests with `npm run test:cluster`");
+    if (process.env.VOLLEY_TEST_SANDBOX !== "1") throw new Error("run these tests with `npm run stress backends`");
     this.#name = name;
     this.directory = mkdtempSync(join(tmpdir(), `${name}-`));
     const PATH = [...INSTALLERS[name](), process.env.PATH].join(":");

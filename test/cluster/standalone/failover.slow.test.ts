@@ -49,7 +49,7 @@ it.each<[Store, number]>([
     const [doomedWorker] = await Promise.all([cluster.startWorker(2), cluster.startWorker(2)]);
     await using vc = await VolleyContext.create({ ...cluster.options, logLevel: "silent" });
 
-    const first = await startBlockedJob(vc, join(cluster.folder, "first"));
+    const first = await startBlockedJob(vc, join(cluster.directory, "first"));
     const before = await cluster.status();
     expect(before.workers.map(({ coresUsed }) => coresUsed)).toEqual([1, 1]);
     await cluster.killMaster(before.leader);
@@ -64,7 +64,7 @@ it.each<[Store, number]>([
     expect(await next.range(0, 100).sum()).toBe(4950);
     await next.stop();
 
-    const second = await startBlockedJob(vc, join(cluster.folder, "second"));
+    const second = await startBlockedJob(vc, join(cluster.directory, "second"));
     doomedWorker.child.kill("SIGKILL");
     const workerStates = async () => (await cluster.status()).workers.map(({ state }) => state).sort();
     await expect.poll(workerStates, POLLING).toEqual(["alive", "lost"]);
@@ -89,7 +89,7 @@ it("rejects the orders of a master with an older epoch", { timeout: 2 * POLLING.
   const worker = await cluster.startWorker(2);
   expect((await cluster.status()).epoch).toBeGreaterThan(1);
   await cluster.killMaster(newer);
-  rmSync(join(cluster.folder, `m${older.split(":")[1]}`), { recursive: true });
+  rmSync(join(cluster.directory, `m${older.split(":")[1]}`), { recursive: true });
   await cluster.startMaster(older);
 
   await using vc = await VolleyContext.create({ ...cluster.options, logLevel: "silent" });

@@ -63,7 +63,7 @@ describe("the standalone cluster", () => {
   });
 
   it("marks an application as failed when its driver dies, and frees its cores", async () => {
-    const script = join(cluster.folder, "crash.mjs");
+    const script = join(cluster.directory, "crash.mjs");
     writeFileSync(
       script,
       `import { VolleyContext } from ${JSON.stringify(PACKAGE_ENTRY)};
@@ -112,14 +112,14 @@ describe("the standalone cluster", () => {
 
   it.each<[string, (port: number) => Partial<MasterOptions>]>([
     ["LISTEN_FAILED", (port) => ({ port })],
-    ["DATA_DIR_IN_USE", (port) => ({ dir: join(cluster.folder, `m${port}`) })],
+    ["DATA_DIR_IN_USE", (port) => ({ dir: join(cluster.directory, `m${port}`) })],
     ["INVALID_OPTION", () => ({ store: "raft" })],
     ["INVALID_OPTION", () => ({ store: "paxos", id: "a", peers: { b: "127.0.0.1:1" } })],
     ["INVALID_OPTION", () => ({ peers: { a: "127.0.0.1:1" } })],
     ["INVALID_OPTION", () => ({ store: "etcd" })],
     ["INVALID_OPTION", () => ({ secret: "short" })],
   ])("does not start a master: %s (%#)", async (code, change) => {
-    const options = { secret: cluster.secret, dir: join(cluster.folder, "other"), port: 0 };
+    const options = { secret: cluster.secret, dir: join(cluster.directory, "other"), port: 0 };
     const port = Number(onlyMaster()[0].split(":")[1]);
     await expect(startMaster({ ...options, ...change(port) })).rejects.toMatchObject({ code });
   });

@@ -15,9 +15,9 @@ export const POLLING = { timeout: 60_000, interval: 100 };
 export type Store = "file" | "raft" | "paxos" | "etcd";
 
 export class TestCluster {
-  readonly folder = mkdtempSync(join(tmpdir(), "standalone-"));
-  readonly secretFile = join(this.folder, "secret");
-  readonly workerDir = join(this.folder, "workers");
+  readonly directory = mkdtempSync(join(tmpdir(), "standalone-"));
+  readonly secretFile = join(this.directory, "secret");
+  readonly workerDir = join(this.directory, "workers");
   readonly secret = randomBytes(24).toString("hex");
   /** By address. */
   readonly masters = new Map<string, RunningCommand>();
@@ -41,10 +41,10 @@ export class TestCluster {
     const ports: number[] = [];
     while (ports.length < count) ports.push(await freePort());
     const peers = ports.map((port) => `m${port}=127.0.0.1:${port}`).join(",");
-    const etcd = store === "etcd" ? await startEtcd(join(this.folder, "etcd")) : undefined;
+    const etcd = store === "etcd" ? await startEtcd(join(this.directory, "etcd")) : undefined;
     this.#stopEtcd = etcd?.stop;
     for (const port of ports) {
-      const args = ["master", "--store", store, "--port", String(port), "--dir", join(this.folder, `m${port}`)];
+      const args = ["master", "--store", store, "--port", String(port), "--dir", join(this.directory, `m${port}`)];
       // Nothing listens on the first endpoint.
       if (etcd !== undefined) args.push("--etcd", `http://127.0.0.1:${await freePort()},${etcd.url}`);
       else if (store !== "file") args.push("--id", `m${port}`, "--peers", peers);
@@ -91,6 +91,6 @@ export class TestCluster {
     for (const { child } of this.#commands) if (child.kill("SIGTERM")) child.kill("SIGCONT");
     await Promise.all(this.#commands.map(({ ended }) => ended));
     await this.#stopEtcd?.();
-    rmSync(this.folder, { recursive: true, maxRetries: 5 });
+    rmSync(this.directory, { recursive: true, maxRetries: 5 });
   }
 }

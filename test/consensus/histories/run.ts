@@ -1,5 +1,5 @@
 /**
- * npm run consensus:histories -- [--runs=5] [--seconds=20] [--seed=0] [--protocol=raft|paxos]
+ * npm run stress consensus-histories -- [--runs=5] [--seconds=20] [--seed=0] [--protocol=raft|paxos]
  *
  * Records what clients of a replicated key-value store observe while its processes are killed, suspended and cut off,
  * and has Porcupine check that each history is linearizable. It needs Go. The seed fixes the sequence of faults, but

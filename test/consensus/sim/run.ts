@@ -1,5 +1,5 @@
 /**
- * npm run consensus:sim -- [--seeds=10000] [--seed=0] [--protocol=raft|paxos]
+ * npm run stress consensus-sim -- [--seeds=10000] [--seed=0] [--protocol=raft|paxos]
  *
  * Runs the consensus simulator and prints the command that replays each failing seed.
  */
@@ -25,7 +25,7 @@ for (const protocol of values.protocol as Protocol[]) {
       for (const [name, value] of Object.entries(simulate(protocol, seed))) totals[name] = (totals[name] ?? 0) + value;
     } catch (error) {
       failures++;
-      console.log(`npm run consensus:sim -- --protocol=${protocol} --seed=${seed} --seeds=1`);
+      console.log(`npm run stress consensus-sim -- --protocol=${protocol} --seed=${seed} --seeds=1`);
       console.log(count === 1 ? error : `  ${error}`);
     }
   }

@@ -7,7 +7,7 @@ import type { Protocol } from "./cluster.js";
 import type { simulate } from "./simulate.js";
 
 interface Mutation {
-  /** Relative to the package's `core` folder. */
+  /** Relative to the package's `core` directory. */
   readonly file: string;
   readonly from: string;
   readonly to: string;
@@ -41,7 +41,7 @@ it.each(["raft", "paxos"] as const)("%s keeps its invariants and recovers in 50 
     try {
       return run(protocol, seed);
     } catch (cause) {
-      throw new Error(`replay with: npm run consensus:sim -- --protocol=${protocol} --seed=${seed} --seeds=1`, {
+      throw new Error(`replay with: npm run stress consensus-sim -- --protocol=${protocol} --seed=${seed} --seeds=1`, {
         cause,
       });
     }

@@ -1,4 +1,4 @@
-/** Runs Jobs.java on Hadoop's local runner and records its files and counters: `npm run hadoop:answers`. Needs a JDK. */
+/** Runs Jobs.java on Hadoop's local runner and records its files and counters: `npm run record hadoop`. Needs a JDK. */
 import { execFileSync } from "node:child_process";
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

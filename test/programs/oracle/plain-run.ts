@@ -72,9 +72,7 @@ export class PlainRun {
 
   #build() {
     const source = (partitions: Any[][]) =>
-      new PlainRdd(this, partitions.length, { isOrdered: true }, (index) =>
-        partitions[index]!.map(this.copy),
-      );
+      new PlainRdd(this, partitions.length, { isOrdered: true }, (index) => partitions[index]!.map(this.copy));
     const vc = {
       parallelize: (rows: Any[], count: number) => source(slices(rows, count)),
       range: (_start: 0, end: number, _step: 1, count: number) =>

@@ -66,17 +66,17 @@ program(
   },
 );
 
-const folder = (t: Toolbox): string => {
+const directory = (t: Toolbox): string => {
   for (const name of ["in/b.txt", "in/a.txt", "in/c.log", "in/_hidden.txt", "in/.dot.txt", "in/sub/d.txt"])
     t.file(name, `${name.slice(3)}\n`);
   return t.path("in");
 };
-const SCALA_FOLDER = `Seq("in/b.txt", "in/a.txt", "in/c.log", "in/_hidden.txt", "in/.dot.txt").foreach(n => t.file(n, n.drop(3) + "\\n")); val in = t.path("in")`;
+const SCALA_DIRECTORY = `Seq("in/b.txt", "in/a.txt", "in/c.log", "in/_hidden.txt", "in/.dot.txt").foreach(n => t.file(n, n.drop(3) + "\\n")); val in = t.path("in")`;
 
 for (const glob of ["*.txt", "?.log", "[ab].txt", "{a,c}.*", "*", "[^a].txt", "a.txt", "[a-b].txt"]) {
   program(
     `textFile of the glob ${glob}`,
-    `${SCALA_FOLDER}; sc.textFile(in + "/${glob}").collect()`,
+    `${SCALA_DIRECTORY}; sc.textFile(in + "/${glob}").collect()`,
     (vc, t) => {
       for (const name of ["in/b.txt", "in/a.txt", "in/c.log", "in/_hidden.txt", "in/.dot.txt"])
         t.file(name, `${name.slice(3)}\n`);
@@ -87,12 +87,12 @@ for (const glob of ["*.txt", "?.log", "[ab].txt", "{a,c}.*", "*", "[^a].txt", "a
 }
 
 program(
-  "textFile of a folder with a folder in it is an error",
-  `${SCALA_FOLDER}; t.file("in/sub/d.txt", "d\\n"); sc.textFile(in).collect()`,
-  (vc, t) => vc.textFile(folder(t)).collect(),
+  "textFile of a directory with a directory in it is an error",
+  `${SCALA_DIRECTORY}; t.file("in/sub/d.txt", "d\\n"); sc.textFile(in).collect()`,
+  (vc, t) => vc.textFile(directory(t)).collect(),
 );
 
-program("textFile of an empty folder", `t.file("in/_x", ""); sc.textFile(t.path("in")).collect()`, (vc, t) => {
+program("textFile of an empty directory", `t.file("in/_x", ""); sc.textFile(t.path("in")).collect()`, (vc, t) => {
   t.file("in/_x", "");
   return vc.textFile(t.path("in")).collect();
 });

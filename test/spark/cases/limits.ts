@@ -175,7 +175,7 @@ for (const [what, scalaEmpty, empty] of [
       return found;
     },
   );
-  // `stats` of no partitions at all is an error in Spark, and empty here: docs/decisions/0015.
+  // `stats` of no partitions at all is an error in Spark, and empty here: docs/internals/decisions/0015.
   if (what === "without partitions") continue;
   program(
     `actions on an RDD ${what}`,

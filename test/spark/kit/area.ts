@@ -1,6 +1,6 @@
 /**
  * Programs with recorded answers from Apache Spark. Each is written twice: as a Scala expression over `sc` and `t`, and
- * for Volley. `npm run spark:answers` runs Spark and writes `answers/<area>.json`, and the test compares Volley's
+ * for Volley. `npm run record spark` runs Spark and writes `answers/<area>.json`, and the test compares Volley's
  * result with that file.
  */
 

@@ -11,14 +11,14 @@ import { VolleyError } from "volley";
 import { encode } from "./encode.ts";
 
 export class Toolbox {
-  readonly #folder = mkdtempSync(join(tmpdir(), "volley-spark-"));
+  readonly #directory = mkdtempSync(join(tmpdir(), "volley-spark-"));
 
-  /** A path in the program's own folder. */
+  /** A path in the program's own directory. */
   path(name: string): string {
-    return join(this.#folder, name);
+    return join(this.#directory, name);
   }
 
-  /** Writes a file into that folder; returns its path. */
+  /** Writes a file into that directory; returns its path. */
   file(name: string, content: string | Uint8Array): string {
     const path = this.path(name);
     mkdirSync(dirname(path), { recursive: true });
@@ -43,7 +43,7 @@ export class Toolbox {
     return readFileSync(path, "utf8");
   }
 
-  /** Names in a folder, sorted, without Hadoop's checksums. */
+  /** Names in a directory, sorted, without Hadoop's checksums. */
   list(path: string): string[] {
     return readdirSync(path).sort();
   }
@@ -73,6 +73,6 @@ export class Toolbox {
   }
 
   cleanUp(): void {
-    rmSync(this.#folder, { recursive: true, force: true });
+    rmSync(this.#directory, { recursive: true, force: true });
   }
 }

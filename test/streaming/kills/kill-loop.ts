@@ -9,7 +9,7 @@ import { expect } from "vitest";
 import { isRunning } from "../../kit/script-process.ts";
 
 export interface VictimSettings {
-  /** Folders, or topics if `kafka` is the address of a broker. */
+  /** Directories, or topics if `kafka` is the address of a broker. */
   readonly input: string;
   readonly output: string;
   readonly kafka?: string;
@@ -17,7 +17,7 @@ export interface VictimSettings {
   readonly rowsPerBatch: number;
 }
 
-/** `npm run streaming:kills` sets a larger number. */
+/** `npm run stress streaming-kills` sets a larger number. */
 export const KILLS = Number(process.env.STREAMING_KILLS ?? 4);
 export const KILLS_TIMEOUT_MS = 120_000 + KILLS * 30_000;
 const VICTIM = fileURLToPath(new URL("victim.ts", import.meta.url));

@@ -109,14 +109,14 @@ def watermark_of(progress):
     return round(datetime.fromisoformat(text.replace("Z", "+00:00")).timestamp() * 1000) or None
 
 
-def run(spark, script, folder):
-    os.mkdir(f"{folder}/input")
-    events = spark.readStream.schema("id long, key string, side string, time long").json(f"{folder}/input")
+def run(spark, script, directory):
+    os.mkdir(f"{directory}/input")
+    events = spark.readStream.schema("id long, key string, side string, time long").json(f"{directory}/input")
     stream = QUERIES[script["name"]](events.withColumn("at", F.timestamp_millis("time")))
     rows, reports = {}, {}
 
     def start():
-        writer = stream.writeStream.outputMode(script["outputMode"]).option("checkpointLocation", f"{folder}/state")
+        writer = stream.writeStream.outputMode(script["outputMode"]).option("checkpointLocation", f"{directory}/state")
         return writer.foreachBatch(lambda batch, id: rows.update({id: [list(row) for row in batch.collect()]})).start()
 
     def stop(query):
@@ -130,9 +130,9 @@ def run(spark, script, folder):
         if index == script["restartBefore"]:
             stop(query)
             query = start()
-        with open(f"{folder}/draft", "w") as draft:
+        with open(f"{directory}/draft", "w") as draft:
             draft.writelines(json.dumps(event) + "\n" for event in step)
-        os.rename(f"{folder}/draft", f"{folder}/input/{index}.json")
+        os.rename(f"{directory}/draft", f"{directory}/input/{index}.json")
         # The first call can be answered by a listing that began before the file appeared.
         query.processAllAvailable()
         query.processAllAvailable()
@@ -158,8 +158,8 @@ def main():
     with open(sys.argv[1]) as recorded:
         answers = json.load(recorded)
     for script in json.load(sys.stdin):
-        with tempfile.TemporaryDirectory() as folder:
-            answers[script["name"]] = run(spark, script, folder)
+        with tempfile.TemporaryDirectory() as directory:
+            answers[script["name"]] = run(spark, script, directory)
         print(script["name"], flush=True)
     with open(sys.argv[1], "w") as output:
         json.dump(answers, output)

@@ -1,5 +1,5 @@
 /**
- * `npm run streaming:answers [-- name...]`: runs the named scripts, or all of them, on Spark and updates `answers.json`.
+ * `npm run record streaming [-- name...]`: runs the named scripts, or all of them, on Spark and updates `answers.json`.
  * Needs Python and Java 17.
  */
 

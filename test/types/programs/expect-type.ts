@@ -1,4 +1,4 @@
-/** Types as facts: `expectType<RDD<number>>(rdd)` compiles only if the value's type is that very type. */
+/** Assertions on types: `expectType<RDD<number>>(rdd)` compiles only if the value's type is that very type. */
 
 type Same<A, B> = (<T>() => T extends A ? 1 : 2) extends <T>() => T extends B ? 1 : 2 ? true : false;
 

@@ -11,7 +11,7 @@ import type {
   ExecutorExit,
   ExecutorListener,
   ExecutorStartOptions,
-} from "@volley/driver/shell/executors/cluster-manager.js";
+} from "@volley/driver/runtime/executors/cluster-manager.js";
 import { deleteAbandonedApplications, driverPod, prepareDeletionAtExit } from "./cleanup.js";
 import { type Connection, openConnection, reasonOf, startupError, statusOf } from "./connection.js";
 import { APPLICATION_LABEL, type PodSettings, podManifest, podName, secretManifest, secretName } from "./manifests.js";

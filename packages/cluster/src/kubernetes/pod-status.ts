@@ -1,7 +1,7 @@
 /** Interprets the status of an executor's pod. */
 
 import type { V1Pod } from "@kubernetes/client-node";
-import type { ExecutorExit } from "@volley/driver/shell/executors/cluster-manager.js";
+import type { ExecutorExit } from "@volley/driver/runtime/executors/cluster-manager.js";
 import { describeExit } from "../boot-failure.js";
 import { EXECUTOR_CONTAINER } from "./manifests.js";
 

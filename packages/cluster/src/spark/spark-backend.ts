@@ -5,7 +5,7 @@ import { connect } from "node:net";
 import type { ClusterApplication, ClusterBackend } from "@volley/driver/cluster/backend.js";
 import { bootArguments } from "@volley/driver/cluster/program.js";
 import type { Address, Master } from "@volley/driver/config/master.js";
-import type { ExecutorListener } from "@volley/driver/shell/executors/cluster-manager.js";
+import type { ExecutorListener } from "@volley/driver/runtime/executors/cluster-manager.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { describeExit } from "../boot-failure.js";
 import { type HostListener, SparkHost } from "./spark-host.js";

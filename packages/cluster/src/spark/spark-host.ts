@@ -46,11 +46,11 @@ export class SparkHost {
     listener: HostListener,
     timeoutMs: number,
   ): Promise<SparkHost> {
-    const folder = mkdtempSync(join(tmpdir(), "volley-spark-"));
+    const directory = mkdtempSync(join(tmpdir(), "volley-spark-"));
     const server = createServer();
     let timer: NodeJS.Timeout | undefined;
     try {
-      const socketPath = join(folder, "socket");
+      const socketPath = join(directory, "socket");
       await once(server.listen(socketPath), "listening");
       const host = new SparkHost(command(socketPath), listener);
       const outcome = await new Promise<Socket | string>((resolve) => {
@@ -64,7 +64,7 @@ export class SparkHost {
     } finally {
       clearTimeout(timer);
       server.close();
-      rmSync(folder, { recursive: true, force: true });
+      rmSync(directory, { recursive: true, force: true });
     }
   }
 

@@ -2,8 +2,8 @@
 
 import { join } from "node:path";
 import type { ClusterApplication } from "@volley/driver/cluster/backend.js";
-import { distFolder } from "@volley/driver/cluster/program.js";
-import { initialExecutors } from "@volley/driver/shell/core-limits.js";
+import { distDirectory } from "@volley/driver/cluster/program.js";
+import { initialExecutors } from "@volley/driver/runtime/core-limits.js";
 import { memoryLimitMiB } from "../memory-limit.js";
 
 /** Returns the program and its arguments. `socket` is where the host script finds the driver. */
@@ -12,7 +12,7 @@ export function submitCommand(application: ClusterApplication, master: string, s
   const home = process.env.SPARK_HOME;
   const program = spark?.submit ?? (home ? join(home, "bin/spark-submit") : "spark-submit");
   const conf = Object.entries(sparkProperties(application)).flatMap(([key, value]) => ["--conf", `${key}=${value}`]);
-  const script = join(distFolder(), "../deploy/spark/host.py");
+  const script = join(distDirectory(), "../deploy/spark/host.py");
   return [program, "--master", master, "--deploy-mode", "client", "--name", appName, ...conf, script, socket];
 }
 

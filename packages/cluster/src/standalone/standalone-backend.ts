@@ -3,7 +3,7 @@
 import type { ClusterApplication, ClusterBackend } from "@volley/driver/cluster/backend.js";
 import type { Address } from "@volley/driver/config/master.js";
 import { checkSecret, readSecretFile } from "@volley/driver/net/shared-secret.js";
-import type { ExecutorListener, ExecutorStartOptions } from "@volley/driver/shell/executors/cluster-manager.js";
+import type { ExecutorListener, ExecutorStartOptions } from "@volley/driver/runtime/executors/cluster-manager.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { encryptCredentials } from "./credentials.js";
 import { HeartbeatLoop } from "./heartbeat-loop.js";

@@ -100,10 +100,10 @@ export function hintOf(node: GraphNode): string | undefined {
 /** A function that only reads `req.id` captures all of `req`, unless the member is first copied to a variable. */
 function memberAccessHint({ owner, variable, path, within }: CapturePath): string | undefined {
   if (variable === undefined || within !== undefined || path.length === variable.length) return undefined;
-  const { free, info: facts } = owner?.fn?.analysis ?? {};
+  const { free, info } = owner?.fn?.analysis ?? {};
   const read =
     variable === "this"
-      ? facts?.thisMembers
+      ? info?.thisMembers
       : free?.names.get(variable)?.map((use) => (use.memberCalled ? undefined : use.member));
   const culprit = /^\.([\p{L}_$#][\p{L}\p{N}_$]*)/u.exec(path.slice(variable.length))?.[1];
   if (read === undefined || read.length === 0 || culprit === undefined) return undefined;

@@ -182,9 +182,9 @@ describe("unserializable values", () => {
   });
 
   it("rejects an instance of an unexported class of an unserializable package, naming the user's variable", () => {
-    const folder = mkdtempSync(join(tmpdir(), "volley-inner-"));
+    const directory = mkdtempSync(join(tmpdir(), "volley-inner-"));
     try {
-      const root = join(folder, "node_modules", "wraps");
+      const root = join(directory, "node_modules", "wraps");
       mkdirSync(root, { recursive: true });
       writeFileSync(
         join(root, "index.js"),
@@ -195,7 +195,7 @@ describe("unserializable values", () => {
         wraps.open = function (value) { return value instanceof inner.Wrapper ? value.held : undefined; };
         module.exports = wraps;`,
       );
-      const wraps = createRequire(join(folder, "script.js"))("wraps") as {
+      const wraps = createRequire(join(directory, "script.js"))("wraps") as {
         (value: number): object;
         later(value: number): () => number;
       };
@@ -208,7 +208,7 @@ describe("unserializable values", () => {
         /captures `later`, whose `own` \(at .*wraps\/index\.js:4:\d+\) is an instance of Wrapper/,
       );
     } finally {
-      rmSync(folder, { recursive: true });
+      rmSync(directory, { recursive: true });
     }
   });
 

@@ -12,7 +12,7 @@ import { CaptureGraph, isReferent } from "./graph.js";
 import { Inspector } from "./inspector/inspector.js";
 import { scriptPath } from "./inspector/scripts.js";
 import type { ModuleRef } from "./modules/module-refs.js";
-import { folderOf } from "./modules/module-refs.js";
+import { directoryOf } from "./modules/module-refs.js";
 import { isClass } from "./packages/package-classes.js";
 import { type Addition, currentAdditions } from "./values/builtin-additions.js";
 
@@ -107,8 +107,8 @@ export class CaptureRun {
   }
 
   moduleDescription({ specifier, file, path }: ModuleRef, classId = -1): NodeDescription {
-    const folder = folderOf(specifier, scriptPath(file));
-    const packageId = folder === undefined ? -1 : (this.options.packageId?.(folder) ?? -1);
+    const directory = directoryOf(specifier, scriptPath(file));
+    const packageId = directory === undefined ? -1 : (this.options.packageId?.(directory) ?? -1);
     return { kind: NODE.module, strings: [specifier, file, ...path], numbers: [classId, packageId] };
   }
 }

@@ -1,6 +1,6 @@
 /** Warnings about closures that run without errors but probably not as intended. */
 
-import { isMutation } from "@volley/engine/analysis/function-facts.js";
+import { isMutation } from "@volley/engine/analysis/function-analysis.js";
 import type { NameUse } from "@volley/engine/analysis/name-use.js";
 import type { CaptureOptions } from "@volley/engine/closure/types.js";
 import type { UserPlace } from "@volley/engine/lib/errors.js";

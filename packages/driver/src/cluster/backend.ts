@@ -2,7 +2,7 @@
 
 import type { ClusterMaster } from "../config/master.js";
 import type { ResolvedOptions } from "../config/options.js";
-import type { ClusterManager, ExecutorStartOptions } from "../shell/executors/cluster-manager.js";
+import type { ClusterManager, ExecutorStartOptions } from "../runtime/executors/cluster-manager.js";
 import type { BootOptions } from "./boot-options.js";
 
 /** The application that a backend starts executors for. */

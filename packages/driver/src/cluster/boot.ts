@@ -13,10 +13,10 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { gunzipSync } from "node:zlib";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import {
-  applicationFolderName,
-  createApplicationFolder,
-  removeApplicationFolder,
-} from "../files/application-directory.js";
+  applicationDirectoryName,
+  createApplicationDirectory,
+  removeApplicationDirectory,
+} from "@volley/storage/application-directory.js";
 import { checkSecret, readSecretFile } from "../net/shared-secret.js";
 import type { BootOptions } from "./boot-options.js";
 import { DriverConnection } from "./driver-connection.js";
@@ -42,8 +42,8 @@ export interface Launch {
   readonly options: BootOptions;
   readonly secret: string;
   /** The temporary directory. The boot script removes it afterwards. */
-  readonly folder: string;
-  /** The directory in `folder` that represents the root of the driver's file system. */
+  readonly directory: string;
+  /** The directory in `directory` that represents the root of the driver's file system. */
   readonly root: string;
   /** Aborted to stop the executor immediately. */
   readonly signal: AbortSignal;
@@ -63,12 +63,12 @@ export async function runExecutor(options: BootOptions): Promise<void> {
   const program = await download(new DriverConnection(options, secret), options.waitMs ?? WAIT_MS, stop.signal);
   if (program === undefined) return;
   checkCompatible(program);
-  const folder = resolve(options.dir ?? tmpdir(), applicationFolderName());
+  const directory = resolve(options.dir ?? tmpdir(), applicationDirectoryName());
   if (options.dir !== undefined) mkdirSync(options.dir, { recursive: true });
-  createApplicationFolder(folder);
+  createApplicationDirectory(directory);
   try {
     // Node reports real paths for loaded modules, and they must start with the root.
-    const root = join(realpathSync(folder), "root");
+    const root = join(realpathSync(directory), "root");
     for (const [path, content] of Object.entries(program.files)) {
       const file = inside(root, path);
       mkdirSync(dirname(file), { recursive: true });
@@ -76,9 +76,9 @@ export async function runExecutor(options: BootOptions): Promise<void> {
     }
     const entry = inside(root, program.launcher);
     const launcher = createRequire(entry)(entry) as { launch(launch: Launch): Promise<void> };
-    await launcher.launch({ options, secret, folder, root, signal: stop.signal });
+    await launcher.launch({ options, secret, directory, root, signal: stop.signal });
   } finally {
-    removeApplicationFolder(folder);
+    removeApplicationDirectory(directory);
   }
 }
 

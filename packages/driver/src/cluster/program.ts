@@ -15,9 +15,9 @@ const NODE_MIN = "20.19";
 const DIST_CANDIDATES = ["./", "../../../volley/dist/"];
 
 /** Returns the directory that contains the built bundles. */
-export function distFolder(): string {
-  const folders = DIST_CANDIDATES.map((candidate) => fileURLToPath(new URL(candidate, import.meta.url)));
-  const found = folders.find((folder) => existsSync(join(folder, "entries/boot.cjs")));
+export function distDirectory(): string {
+  const directories = DIST_CANDIDATES.map((candidate) => fileURLToPath(new URL(candidate, import.meta.url)));
+  const found = directories.find((directory) => existsSync(join(directory, "entries/boot.cjs")));
   if (found !== undefined) return found;
   throw new VolleyError("NO_EXECUTORS", "the built file entries/boot.cjs is missing: run `npm run build`");
 }
@@ -34,12 +34,12 @@ export function bootArguments(options: BootOptions): string[] {
 
 /** Returns the boot script. Saved as a `.cjs` file, it runs as `node FILE OPTIONS_AS_JSON`. */
 export function bootScript(): string {
-  return readFileSync(join(distFolder(), "entries/boot.cjs"), "utf8");
+  return readFileSync(join(distDirectory(), "entries/boot.cjs"), "utf8");
 }
 
 /** Returns the response to GET /v1/program: every entry, and the bundles that entries load on an executor. */
 export async function packProgram(): Promise<Buffer> {
-  const dist = distFolder();
+  const dist = distDirectory();
   const entries = readdirSync(join(dist, "entries")).filter((name) => name !== "boot.cjs");
   const bundles = entries.map((name) => `code/${name.replace(/^library-/, "")}`);
   const names = [...entries.map((name) => `entries/${name}`), ...bundles, "code/module.wasm"];

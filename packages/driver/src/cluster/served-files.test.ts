@@ -4,15 +4,15 @@ import { join } from "node:path";
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import type { FileRequest } from "@volley/engine/wire/cluster.js";
+import { DriverFileSystem } from "@volley/storage/driver-file-system.js";
 import { Stores } from "@volley/storage/stores.js";
 import { afterAll, expect, it } from "vitest";
-import { DriverFileSystem } from "../files/driver-file-system.js";
 import { ServedFiles } from "./served-files.js";
 
-const folder = mkdtempSync(join(tmpdir(), "volley-served-"));
-const [listed, unlisted] = [join(folder, "listed"), join(folder, "unlisted")];
+const directory = mkdtempSync(join(tmpdir(), "volley-served-"));
+const [listed, unlisted] = [join(directory, "listed"), join(directory, "unlisted")];
 for (const path of [listed, unlisted]) writeFileSync(path, "abc");
-afterAll(() => rmSync(folder, { recursive: true }));
+afterAll(() => rmSync(directory, { recursive: true }));
 
 const served = new ServedFiles();
 const fileSystem = new DriverFileSystem(new Stores(() => Promise.reject(new Error("S3 is not used"))), served);
@@ -33,7 +33,7 @@ it("serves a listed file only with the signature that this driver issued for its
 });
 
 it("serves the objects in a storage directory, and nothing outside it", async () => {
-  const { path, signature } = fileSystem.directory(join(folder, "state")).handle;
+  const { path, signature } = fileSystem.directory(join(directory, "state")).handle;
   await serve({ op: "writeObject", path: `${path}/a/b`, signature });
   expect(await serve({ op: "readObject", path: `${path}/a/b`, signature })).toEqual(Buffer.of(7));
 

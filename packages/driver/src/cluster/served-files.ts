@@ -1,6 +1,6 @@
 /**
  * Serves the driver's local files to executors that cannot see them. An executor can read only files that a job has
- * listed, and write only into the folder of a running save or a storage directory that the program has opened.
+ * listed, and write only into the directory of a running save or a storage directory that the program has opened.
  *
  * A long-running application can list any number of files, so the driver does not remember them. It signs each path
  * with a key that never leaves this process, sends the signature to tasks with the path, and checks it in each request.
@@ -12,9 +12,9 @@ import { open, rm } from "node:fs/promises";
 import { dirname, resolve } from "node:path";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import type { FileRequest } from "@volley/engine/wire/cluster.js";
+import type { FileGrants, PathKind } from "@volley/storage/driver-file-system.js";
 import { outputError } from "@volley/storage/file-errors.js";
 import { localStore } from "@volley/storage/local-store.js";
-import type { FileGrants, PathKind } from "../files/driver-file-system.js";
 
 const WARNING_BYTES = 1 << 30;
 const FILE_MODE = 0o644;
@@ -22,7 +22,7 @@ const SIGNATURE_BYTES = 16;
 
 export class ServedFiles implements FileGrants {
   readonly #key = generateKeySync("hmac", { length: 256 });
-  readonly #outputFolders = new Set<string>();
+  readonly #outputDirectories = new Set<string>();
   #servedBytes = 0;
 
   sign(kind: PathKind, path: string): string {
@@ -31,9 +31,9 @@ export class ServedFiles implements FileGrants {
     return digest.toString("base64url", 0, SIGNATURE_BYTES);
   }
 
-  allowOutput(folder: string): () => void {
-    this.#outputFolders.add(folder);
-    return () => this.#outputFolders.delete(folder);
+  allowOutput(directory: string): () => void {
+    this.#outputDirectories.add(directory);
+    return () => this.#outputDirectories.delete(directory);
   }
 
   /** Returns the bytes that were read, if any. Rejects with the storage's errors, or UNAUTHORIZED for other paths. */
@@ -57,9 +57,9 @@ export class ServedFiles implements FileGrants {
     const { op, path } = request;
     if (op === "read") return this.#verify("input", path, request.signature);
     if (resolve(path) !== path) return false;
-    if (op === "write" || op === "discard") return this.#outputFolders.has(dirname(path));
-    for (let folder = dirname(path); folder !== dirname(folder); folder = dirname(folder))
-      if (this.#verify("directory", folder, request.signature)) return true;
+    if (op === "write" || op === "discard") return this.#outputDirectories.has(dirname(path));
+    for (let directory = dirname(path); directory !== dirname(directory); directory = dirname(directory))
+      if (this.#verify("directory", directory, request.signature)) return true;
     return false;
   }
 

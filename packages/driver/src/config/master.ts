@@ -1,6 +1,6 @@
 import { availableParallelism } from "node:os";
+import { editDistance } from "@volley/engine/lib/edit-distance.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
-import { editDistance } from "./edit-distance.js";
 
 /** The maximum length of a master string quoted in an error message. */
 const TEXT_MAX = 80;

@@ -1,14 +1,14 @@
 /**
- * The table of all `VolleyContext.create` options, from which `docs/CONFIG.md` is generated. A value passed in the call
+ * The table of all `VolleyContext.create` options, from which `docs/guide/CONFIG.md` is generated. A value passed in the call
  * takes precedence over the environment variable, which takes precedence over the default. Unknown names are errors.
  */
 
+import { editDistance } from "@volley/engine/lib/edit-distance.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { OPTIMIZATION_NAMES } from "@volley/engine/lib/optimizations.js";
 import { S3OptionsSchema } from "@volley/engine/wire/s3-settings.js";
 import { CertificatesSchema } from "@volley/engine/wire/tls.js";
 import { z } from "zod";
-import { editDistance } from "./edit-distance.js";
 import type { VolleyOptions } from "./volley-options.js";
 
 interface OptionRow<S extends z.ZodType, D> {

@@ -29,16 +29,16 @@ import {
   type SaveRequest,
 } from "@volley/engine/rdd/rdd-context.js";
 import { registeredNameOf } from "@volley/engine/runtime/known-classes.js";
+import { saveOutput } from "@volley/storage/commit/save-output.js";
+import { sweepCheckpoints } from "@volley/storage/commit/sweep-checkpoints.js";
+import { DriverFileSystem } from "@volley/storage/driver-file-system.js";
+import { absolutePath, joinPath } from "@volley/storage/listing/input-paths.js";
 import { Stores } from "@volley/storage/stores.js";
 import type { Schema, Table } from "apache-arrow";
 import { type Arrow, applicationArrow } from "../arrow/load-arrow.js";
 import { tableBuilder } from "../arrow/rows-to-table.js";
 import { type CapturedEnvelope, captureEnvelope } from "../capture/capture.js";
 import type { CaptureWarning } from "../capture/capture-warnings.js";
-import { DriverFileSystem } from "../files/driver-file-system.js";
-import { absolutePath, joinPath } from "../files/input/input-paths.js";
-import { saveOutput } from "../files/output/save-output.js";
-import { sweepCheckpoints } from "../files/output/sweep-checkpoints.js";
 import { Checkpoints } from "../job/checkpoints.js";
 import { ClassTable } from "../job/class-table.js";
 import { Cleaner } from "../job/cleaner.js";
@@ -52,8 +52,8 @@ import { ResultDecoder } from "../job/result-decoder.js";
 import { type BroadcastStore, SharedVariables } from "../job/shared-variables.js";
 import { LARGE_CLOSURE_BYTES, largeClosureAdvice } from "../observe/advice/code-advice.js";
 import { formatBytes } from "../observe/units.js";
-import { LargeValues } from "../shell/blocks/large-values.js";
-import type { Driver } from "../shell/driver.js";
+import { LargeValues } from "../runtime/blocks/large-values.js";
+import type { Driver } from "../runtime/driver.js";
 
 /** The modules that are loaded on first use. */
 export interface LazyModules {
@@ -143,7 +143,7 @@ export class ContextServices implements RddContext {
     driver.onStopping = () => this.#warnIfNoActionRan();
     driver.isPersisted = (rddId) => this.#persisted.has(rddId);
     this.#checkpoints = new Checkpoints({
-      folder: () =>
+      directory: () =>
         this.checkpointDir === undefined ? undefined : joinPath(this.checkpointDir, driver.config.applicationId),
       settingsOf: (node) => this.settingsOf(node),
       nodeFactoryAt: (site) => this.nodeFactoryAt(site),
@@ -227,7 +227,7 @@ export class ContextServices implements RddContext {
       known: registeredNameOf,
       handle: (value) => this.#handle(value, broadcasts),
       classId: (constructor) => this.#classes.idOfCaptured(constructor),
-      packageId: (folder) => this.#classes.idOfPackage(folder),
+      packageId: (directory) => this.#classes.idOfPackage(directory),
       storeAsBlock: storeAsBlock,
       rewritesSpread: this.optimizations.has("spreadRewrite"),
     });
@@ -239,7 +239,7 @@ export class ContextServices implements RddContext {
   /** Warns about a common mistake with lazy evaluation: a script that has transformations but never calls an action. */
   #warnIfNoActionRan(): void {
     if (this.jobs.wasUsed || this.#lastTransformation === undefined) return;
-    const message = `nothing has run: ${this.#lastTransformation} only says what is to be done; an action does it, such as collect(), count() or saveAsTextFile()`;
+    const message = `no job has run, because ${this.#lastTransformation} is a lazy transformation. Call an action, such as collect(), count() or saveAsTextFile()`;
     this.driver.events.append({ kind: "log", level: "warn", message });
   }
 
@@ -420,7 +420,7 @@ export class ContextServices implements RddContext {
         this.assertRunning();
         if (request.options?.signal?.aborted) throw new VolleyError("CANCELLED", "the save was cancelled");
       });
-      const withdraw = this.driver.config.cluster?.files.allowOutput(output.folder);
+      const withdraw = this.driver.config.cluster?.files.allowOutput(output.directory);
       await saveOutput(request, (job) => this.runJob(job), output).finally(withdraw);
     } catch (error) {
       throw withCallSite(error, request.site);

@@ -70,7 +70,7 @@ import { LOG_LEVELS, type LogLevel } from "../observe/observers.js";
 import type { RunSummary } from "../observe/run-summary.js";
 import { SPARK_LOG_LEVELS, type SparkLogLevel } from "../observe/spark-log-levels.js";
 import type { StatusTracker } from "../observe/status-tracker.js";
-import type { Driver } from "../shell/driver.js";
+import type { Driver } from "../runtime/driver.js";
 import { ContextServices, type LazyModules } from "./context-services.js";
 import { type Paths, pathList, type TextFileOptions, textFormat } from "./source-arguments.js";
 
@@ -236,10 +236,10 @@ export class DriverContext implements RddContext {
   }
 
   /**
-   * Returns the lines of text files. `paths` is a path, a glob (`* ? [ab] {a,b}`, and `**` for any depth), a folder, or
+   * Returns the lines of text files. `paths` is a path, a glob (`* ? [ab] {a,b}`, and `**` for any depth), a directory, or
    * a list of these. Files are read in the order of their names and split into at least about `minPartitions`
    * partitions. Compressed files (.gz, .bz2, .deflate, .br, .zst) are not split, and empty files have no partition.
-   * The second argument is `minPartitions` or `{ minPartitions, encoding, lineSep }`; see docs/files.md.
+   * The second argument is `minPartitions` or `{ minPartitions, encoding, lineSep }`; see docs/guide/files.md.
    *
    * @example vc.textFile(["logs/2026-*.gz", "logs/today.log"])
    * @example vc.textFile("logs/today.log", { encoding: "latin1", lineSep: "\n\n" })
@@ -262,7 +262,7 @@ export class DriverContext implements RddContext {
   /**
    * Returns the records of CSV files as objects. Without a schema, every field is a string or null. `paths` is as in
    * `textFile`, and `key=value` directories add fields. Large files are split exactly, even if quoted fields contain
-   * line breaks. See docs/formats.md.
+   * line breaks. See docs/guide/formats.md.
    *
    * @example vc.csvFile("flights/*.csv", { schema: z.object({ delay: z.number().nullable() }), nullValue: "NA" })
    * @throws INVALID_DATA from the action, for a bad record, an unclosed quote or a missing column
@@ -274,7 +274,7 @@ export class DriverContext implements RddContext {
 
   /**
    * Returns the values of JSON Lines files, which have one value per line. `paths` is as in `csvFile`. A schema converts
-   * strings to bigints and Dates. See docs/formats.md.
+   * strings to bigints and Dates. See docs/guide/formats.md.
    *
    * @example vc.jsonFile("events/", { schema: z.object({ id: z.bigint(), at: z.date() }), badRecords: "skip" })
    * @throws INVALID_DATA from the action, for a line that is not valid JSON or that the schema rejects
@@ -287,7 +287,7 @@ export class DriverContext implements RddContext {
   /**
    * Returns the rows of Parquet files as objects, reading only the columns that `columns` or the schema names. `paths`
    * is as in `csvFile`, and files are split between row groups. An int64 is a bigint, a decimal is a string, and a date
-   * or timestamp is a Date. See docs/formats.md.
+   * or timestamp is a Date. See docs/guide/formats.md.
    *
    * @example vc.parquetFile("sales/", { columns: ["year", "total"] })
    * @throws FILE_DAMAGED from the action, for a truncated file
@@ -418,7 +418,7 @@ export class DriverContext implements RddContext {
    * about equal size. Rows are converted when a job needs them, so do not modify the table afterwards. Not in Spark.
    *
    * 64-bit integers become bigints, decimals exact strings, dates and timestamps Dates (rounded down to a millisecond),
-   * binary values Uint8Arrays, lists arrays, structs objects and maps Maps. Nulls are `null`. See docs/arrow.md.
+   * binary values Uint8Arrays, lists arrays, structs objects and maps Maps. Nulls are `null`. See docs/guide/arrow.md.
    *
    * @typeParam T the type of the rows, which is not checked against the table's schema
    * @example vc.fromArrow<{ id: number }>(tableFromArrays({ id: Int32Array.of(1, 2, 3) }), 2).map((row) => row.id)
@@ -685,7 +685,7 @@ export class DriverContext implements RddContext {
    * @see Spark's SparkContext.setCheckpointDir
    */
   setCheckpointDir(path: string): void {
-    if (typeof path !== "string" || path === "") throwInvalid("setCheckpointDir takes a folder's path");
+    if (typeof path !== "string" || path === "") throwInvalid("setCheckpointDir takes a directory's path");
     this.#services.checkpointDir = path;
   }
 

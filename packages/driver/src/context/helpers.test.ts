@@ -1,15 +1,15 @@
 import { existsSync, mkdirSync, mkdtempSync, rmSync, statSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterEach, describe, expect, it } from "vitest";
 import {
-  applicationFolderName,
-  createApplicationFolder,
-  removeApplicationFolder,
-  removeStaleFolders,
-} from "../files/application-directory.js";
-import { LagFreeClock } from "../shell/lag-free-clock.js";
-import { onceAborted } from "../shell/signal-fan-out.js";
+  applicationDirectoryName,
+  createApplicationDirectory,
+  removeApplicationDirectory,
+  removeStaleDirectories,
+} from "@volley/storage/application-directory.js";
+import { afterEach, describe, expect, it } from "vitest";
+import { LagFreeClock } from "../runtime/lag-free-clock.js";
+import { onceAborted } from "../runtime/signal-fan-out.js";
 
 describe("LagFreeClock", () => {
   it("excludes long gaps between reads", () => {
@@ -52,23 +52,23 @@ describe("the application directory", () => {
     for (const parent of parents.splice(0)) rmSync(parent, { recursive: true });
   });
   const parent = () => {
-    const path = mkdtempSync(join(tmpdir(), "folders-"));
+    const path = mkdtempSync(join(tmpdir(), "directories-"));
     parents.push(path);
     return path;
   };
 
   it("is accessible only to its owner", () => {
-    const path = join(parent(), applicationFolderName());
-    createApplicationFolder(path);
+    const path = join(parent(), applicationDirectoryName());
+    createApplicationDirectory(path);
     expect(statSync(path).mode & 0o777).toBe(0o700);
-    removeApplicationFolder(path);
+    removeApplicationDirectory(path);
     expect(existsSync(path)).toBe(false);
   });
 
   it("is removed only when its owner process has exited", () => {
     const root = parent();
-    const alive = join(root, applicationFolderName());
-    createApplicationFolder(alive);
+    const alive = join(root, applicationDirectoryName());
+    createApplicationDirectory(alive);
     // The same pid with a different start time is a different process.
     const dead = join(root, `volley-${process.pid}-1-0123456789ab`);
     const gone = join(root, "volley-999999999-5-0123456789ab");
@@ -77,7 +77,7 @@ describe("the application directory", () => {
     const outside = join(parent(), "precious");
     mkdirSync(outside);
     symlinkSync(outside, join(root, "volley-999999999-6-0123456789ab"));
-    expect([...removeStaleFolders(root)].sort()).toEqual([dead, gone].sort());
+    expect([...removeStaleDirectories(root)].sort()).toEqual([dead, gone].sort());
     expect([alive, foreign, outside].map((path) => existsSync(path))).toEqual([true, true, true]);
   });
 });

@@ -6,19 +6,19 @@ import { fileURLToPath } from "node:url";
 import { build } from "esbuild";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 
-let folder: string;
+let directory: string;
 beforeAll(async () => {
-  folder = mkdtempSync(join(tmpdir(), "guard-"));
+  directory = mkdtempSync(join(tmpdir(), "guard-"));
   await build({
     entryPoints: [fileURLToPath(new URL("./process-guard.ts", import.meta.url))],
-    outfile: join(folder, "guard.mjs"),
+    outfile: join(directory, "guard.mjs"),
     format: "esm",
     platform: "node",
     bundle: true,
     conditions: ["volley-source"],
   });
 });
-afterAll(() => rmSync(folder, { recursive: true }));
+afterAll(() => rmSync(directory, { recursive: true }));
 
 /** A script with one guarded context that logs its method calls to stdout. */
 const HEAD = `
@@ -39,7 +39,7 @@ interface ProcessResult {
 
 /** Runs a script and calls `onLine` for each line of its output. */
 function run(body: string, onLine: (line: string, child: ChildProcess) => void = () => {}): Promise<ProcessResult> {
-  const path = join(folder, `script-${Math.random().toString(36).slice(2)}.mjs`);
+  const path = join(directory, `script-${Math.random().toString(36).slice(2)}.mjs`);
   writeFileSync(path, HEAD + body);
   const child = spawn(process.execPath, [path], { stdio: ["ignore", "pipe", "pipe"] });
   const out: string[] = [];

@@ -2,7 +2,7 @@ import { throwInvalid } from "@volley/engine/rdd/arguments.js";
 import type { TextFormat } from "@volley/engine/runtime/text/delimited-text.js";
 import { canonicalEncoding } from "@volley/engine/runtime/text/text-encodings.js";
 
-/** A path, a glob, a folder, the `file:` URL of one, or several of these. */
+/** A path, a glob, a directory, the `file:` URL of one, or several of these. */
 export type Paths = string | URL | readonly (string | URL)[];
 
 /** How `textFile` reads its files. */
@@ -32,6 +32,6 @@ export function pathList(paths: Paths, method: string): readonly string[] {
   const list: unknown = typeof paths === "string" || paths instanceof URL ? [paths] : paths;
   const strings = Array.isArray(list) ? list.map((path) => (path instanceof URL ? path.href : (path as unknown))) : [];
   if (strings.length === 0 || !strings.every((path) => typeof path === "string" && path !== ""))
-    throwInvalid(`${method} takes a path, a glob, a folder, or an array of these`);
+    throwInvalid(`${method} takes a path, a glob, a directory, or an array of these`);
   return strings as string[];
 }

@@ -1,6 +1,6 @@
 /**
  * The driver's scheduler, a pure state machine (architecture, D4). `step(event)` updates the state and returns
- * instructions, which the shell executes and reports back on. Events may be late, duplicated or lost. An event that
+ * instructions, which the runtime executes and reports back on. Events may be late, duplicated or lost. An event that
  * does not match the current state is ignored.
  *
  * `stages.ts` decides which stages are needed and runnable, `task-ends.ts` handles task outcomes, and `placement.ts`

@@ -1,6 +1,6 @@
 /**
  * The input events and output instructions of the scheduler core. The core is a pure state machine (architecture, D4):
- * `core.step(event)` returns instructions, and the shell (`driver.ts`) executes them and feeds the results back. The
+ * `core.step(event)` returns instructions, and the runtime (`driver.ts`) executes them and feeds the results back. The
  * core uses no clock, randomness or I/O. Time is passed in with `tick`, in monotonic milliseconds.
  */
 
@@ -8,7 +8,7 @@ import type { Failure } from "@volley/engine/lib/errors.js";
 import type { CrashReport } from "@volley/engine/wire/crash-report.js";
 import type { MapOutputData } from "./map-outputs.js";
 
-/** The core's view of a stage: ids and dependencies. The shell holds the stage's programs and inputs. */
+/** The core's view of a stage: ids and dependencies. The runtime holds the stage's programs and inputs. */
 export interface StageShape {
   /**
    * Unique within the application. Two plans may assign different ids to the stage of one shuffle. While both jobs are
@@ -162,7 +162,7 @@ export type CoreEvent =
   | { readonly type: "rddReleased"; readonly rddId: number }
   /** The RDD's lineage was truncated by a local checkpoint, so its cached partitions are the only copy. */
   | { readonly type: "rddCut"; readonly rddId: number }
-  /** The shell could not deliver a launch request, so its tasks did not start. */
+  /** The runtime could not deliver a launch request, so its tasks did not start. */
   | {
       readonly type: "launchFailed";
       readonly executorId: string;
@@ -218,7 +218,7 @@ export type Instruction =
    * Accepts an attempt: its result is delivered to the job, its accumulator updates are applied, and its output file
    * may be committed. Emitted once per (stage, partition, run); `run` is incremented when accepted results are
    * invalidated. `stageId` is the id in the attempt's task description. Attempts are usually accepted immediately, but
-   * those of a barrier stage are accepted when its last task succeeds, so the shell must hold results until `accept` or
+   * those of a barrier stage are accepted when its last task succeeds, so the runtime must hold results until `accept` or
    * `discard`.
    */
   | {

@@ -58,7 +58,7 @@ export interface CoreLimits {
   /** Jobs fail after this long without any executor, instead of waiting forever. */
   readonly noExecutorsMs: number;
   /**
-   * The initial target number of executors. The shell starts the first ones. 0 means that executors
+   * The initial target number of executors. The runtime starts the first ones. 0 means that executors
    * are managed externally.
    */
   readonly localExecutors: number;

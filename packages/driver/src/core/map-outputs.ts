@@ -234,8 +234,7 @@ export class Shuffle {
   /** Returns the map partitions whose output is on the executor, in no particular order. */
   heldBy(executorIndex: number): number[] {
     const held: number[] = [];
-    for (let at = this.#firstByHolder.get(executorIndex) ?? NONE; at !== NONE; at = this.#next[at]!)
-      held.push(at);
+    for (let at = this.#firstByHolder.get(executorIndex) ?? NONE; at !== NONE; at = this.#next[at]!) held.push(at);
     return held;
   }
 
@@ -267,10 +266,7 @@ export class Shuffle {
       if (this.has(index)) available++;
       if (this.has(index)) assert(this.#hasDigest[index] === 1, "an accepted output has a digest");
       if (this.#hasDigest[index] === 1) digests++;
-      assert(
-        this.#attempt[index]! <= this.#nextAttempt[index]!,
-        "the number of an accepted attempt was issued",
-      );
+      assert(this.#attempt[index]! <= this.#nextAttempt[index]!, "the number of an accepted attempt was issued");
     }
     assert(available === this.availableCount, "available outputs are counted");
     assert(digests === this.digestCount, "digests are counted");

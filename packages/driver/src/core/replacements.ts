@@ -24,7 +24,7 @@ export class Replacements {
   constructor(state: CoreState) {
     this.#state = state;
     this.#wanted = state.limits.localExecutors;
-    // The shell starts the first ones.
+    // The runtime starts the first ones.
     this.#starting = this.#wanted;
   }
 

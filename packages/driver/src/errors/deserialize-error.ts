@@ -40,9 +40,7 @@ export function deserializeError(
 }
 
 function deserializeOne(serialized: SerializedError, mapStack: (stack: string) => string): Error {
-  const Class = Object.hasOwn(BUILTIN_CLASSES, serialized.name)
-    ? BUILTIN_CLASSES[serialized.name]!
-    : Error;
+  const Class = Object.hasOwn(BUILTIN_CLASSES, serialized.name) ? BUILTIN_CLASSES[serialized.name]! : Error;
   const error = new Class(serialized.message);
   const hidden = (value: unknown) => ({ value, enumerable: false, configurable: true, writable: true });
   if (error.name !== serialized.name) Object.defineProperty(error, "name", hidden(serialized.name));

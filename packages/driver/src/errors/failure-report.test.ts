@@ -6,17 +6,17 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { failureReport } from "./failure-report.js";
 import { REPORT_LINES_MAX } from "./print-failure.js";
 
-let folder: string;
+let directory: string;
 let file: string;
 beforeAll(() => {
-  folder = mkdtempSync(join(tmpdir(), "report-"));
-  file = join(folder, "words.ts");
+  directory = mkdtempSync(join(tmpdir(), "report-"));
+  file = join(directory, "words.ts");
   writeFileSync(
     file,
     "const rdd = words\n  .map((word) => word.length)\n  .map((n) => n.toFixed(200))\n  .collect();\n",
   );
 });
-afterAll(() => rmSync(folder, { recursive: true }));
+afterAll(() => rmSync(directory, { recursive: true }));
 
 function failure(): Failure {
   return {
@@ -43,7 +43,7 @@ const context = {
 describe("a failure report", () => {
   it("describes the error and its location, with a code frame", () => {
     const error = failureReport(failure(), context);
-    expect(error.message.replaceAll(folder, "")).toMatchInlineSnapshot(`
+    expect(error.message.replaceAll(directory, "")).toMatchInlineSnapshot(`
       "the function passed to map threw RangeError: toFixed() digits argument must be between 0 and 100
         in stage 3 (map at words.ts:3), partition 2, attempt 4, executor 0
         during collect at words.ts:4

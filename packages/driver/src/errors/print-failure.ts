@@ -52,7 +52,7 @@ function withoutRepeatedSites(lines: readonly string[], failedSite: string | und
   });
 }
 
-/** Returns the facts about the cause that the message lacks, most useful first: properties, root cause and callers. */
+/** Returns the details of the cause that the message lacks, most useful first: properties, root cause and callers. */
 function causeNotes({ cause, message }: VolleyError): string[] {
   if (!(cause instanceof Error)) return [];
   const notes: string[] = [];

@@ -35,8 +35,8 @@ export class AddedCode {
       throw new VolleyError("INVALID_ARGUMENT", "addPackage takes a package's name");
     }
     const require = createRequire(join(process.cwd(), "volley-resolves-from-here.js"));
-    const folders = require.resolve.paths(specifier) ?? [];
-    const found = folders.some((folder) => exists(join(folder, specifier, "package.json")));
+    const directories = require.resolve.paths(specifier) ?? [];
+    const found = directories.some((directory) => exists(join(directory, specifier, "package.json")));
     if (!found) {
       throw new VolleyError(
         "INVALID_ARGUMENT",

@@ -14,12 +14,12 @@ import { saveObjects } from "@volley/engine/operators/actions/save-objects.js";
 import { cachedOnly } from "@volley/engine/operators/narrow/cached-only.js";
 import { checkpointFile } from "@volley/engine/operators/sources/files.js";
 import type { JobRequest, RddSettings, SaveRequest } from "@volley/engine/rdd/rdd-context.js";
-import { joinPath } from "../files/input/input-paths.js";
+import { joinPath } from "@volley/storage/listing/input-paths.js";
 import type { LineageTruncator } from "./lineage-truncator.js";
 
 export interface CheckpointHost {
-  /** `<folder>/<application>`; undefined when no folder is set. */
-  readonly folder: () => string | undefined;
+  /** `<directory>/<application>`; undefined when no directory is set. */
+  readonly directory: () => string | undefined;
   settingsOf(node: RddNode): RddSettings;
   nodeFactoryAt(site: CallSite): NodeFactory;
   numPartitions(node: RddNode): Promise<number>;
@@ -92,10 +92,10 @@ export class Checkpoints {
   }
 
   async #reliable(node: RddNode, site: CallSite): Promise<{ replacement: RddNode; path: string }> {
-    const folder = this.#host.folder();
-    assert(folder !== undefined, "checkpoint() requires a checkpoint folder");
-    await this.#sweepOnce(dirname(folder));
-    const path = joinPath(folder, `rdd-${node.id}`);
+    const directory = this.#host.directory();
+    assert(directory !== undefined, "checkpoint() requires a checkpoint directory");
+    await this.#sweepOnce(dirname(directory));
+    const path = joinPath(directory, `rdd-${node.id}`);
     await this.#host.save({ node, path, sink: (temporary) => saveObjects(temporary, true), site });
     return { replacement: checkpointFile(this.#host.nodeFactoryAt(site), path), path };
   }

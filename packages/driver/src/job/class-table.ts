@@ -17,7 +17,7 @@ type Publish = (classId: number, define: () => unknown, isLate: boolean) => void
 export class ClassTable implements ClassRegistry {
   readonly #classToId = new Map<Function, number>();
   readonly #idToClass: Function[] = [];
-  readonly #folderToId = new Map<string, number>();
+  readonly #directoryToId = new Map<string, number>();
   readonly #publish: Publish;
 
   constructor(publish: Publish) {
@@ -48,12 +48,12 @@ export class ClassTable implements ClassRegistry {
   }
 
   /** Returns the id under which executors can request the classes of a package. */
-  idOfPackage(folder: string): number {
-    let id = this.#folderToId.get(folder);
+  idOfPackage(directory: string): number {
+    let id = this.#directoryToId.get(directory);
     if (id === undefined) {
       id = this.#idToClass.push(ClassTable) - 1;
-      this.#folderToId.set(folder, id);
-      this.#publish(id, () => classesOf(folder), true);
+      this.#directoryToId.set(directory, id);
+      this.#publish(id, () => classesOf(directory), true);
     }
     return id;
   }

@@ -3,7 +3,7 @@
 import type { PlannedStage } from "@volley/engine/plan/planned-job.js";
 import type { StageEnvironment } from "@volley/engine/runtime/task-spec.js";
 import { executorVariables } from "../config/executor-variables.js";
-import type { DriverConfig } from "../shell/driver.js";
+import type { DriverConfig } from "../runtime/driver.js";
 
 let latest: StageEnvironment | undefined;
 

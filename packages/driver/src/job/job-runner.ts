@@ -19,7 +19,7 @@ import type { PlannedJob, PlannedStage } from "@volley/engine/plan/planned-job.j
 import type { JobRequest } from "@volley/engine/rdd/rdd-context.js";
 import { cancelledError } from "../errors/job-errors.js";
 import { groupThenReduceAdvice } from "../observe/advice/code-advice.js";
-import type { Driver } from "../shell/driver.js";
+import type { Driver } from "../runtime/driver.js";
 import type { ClassTable } from "./class-table.js";
 import { type CaptureValues, JobCapture } from "./job-capture.js";
 import { JobDescriptions } from "./job-descriptions.js";
@@ -215,7 +215,7 @@ export class JobRunner {
   #prepareTools(capture: JobCapture, outer: JobRequest, labels: JobLabels): PrepareTools {
     const { metadata } = this.#dependencies;
     const tools: PrepareTools = {
-      facts: metadata,
+      metadata,
       listFiles: this.#dependencies.listFiles,
       prepared: async (node) => {
         await metadata.prepareAll(node, tools);

@@ -3,7 +3,7 @@ import { encodeRows } from "@volley/engine/columnar/block-writer.js";
 import type { ClassRegistry } from "@volley/engine/columnar/types.js";
 import { Accumulator, LongAccumulator } from "@volley/engine/lineage/accumulator.js";
 import { expect, it, vi } from "vitest";
-import type { Driver } from "../shell/driver.js";
+import type { Driver } from "../runtime/driver.js";
 import { SharedVariables } from "./shared-variables.js";
 
 const classes: ClassRegistry = {

@@ -1,4 +1,4 @@
-/** Publishes job and stage events on `node:diagnostics_channel`. See docs/monitoring.md. */
+/** Publishes job and stage events on `node:diagnostics_channel`. See docs/guide/monitoring.md. */
 
 import { type Channel, channel } from "node:diagnostics_channel";
 import type { VolleyEvent } from "./events.js";

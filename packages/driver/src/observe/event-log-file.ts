@@ -45,17 +45,17 @@ export class EventLogFile {
   /** The number of events that were not written. */
   dropped = 0;
 
-  constructor(folder: string, applicationId: string, onDefect: (error: unknown) => void, rotation = NO_ROTATION) {
+  constructor(directory: string, applicationId: string, onDefect: (error: unknown) => void, rotation = NO_ROTATION) {
     this.#onDefect = onDefect;
     this.#rotation = rotation;
     try {
-      mkdirSync(folder, { recursive: true });
+      mkdirSync(directory, { recursive: true });
     } catch (error) {
-      throw new VolleyError("INVALID_OPTION", `cannot create the event log folder: ${(error as Error).message}`, {
+      throw new VolleyError("INVALID_OPTION", `cannot create the event log directory: ${(error as Error).message}`, {
         cause: error,
       });
     }
-    this.path = join(folder, `${applicationId.replaceAll(/[^a-z0-9-]/gi, "_")}.jsonl`);
+    this.path = join(directory, `${applicationId.replaceAll(/[^a-z0-9-]/gi, "_")}.jsonl`);
     this.#stream = this.#open();
     process.on("exit", this.#flushAtExit);
   }

@@ -12,8 +12,8 @@ import { summarize } from "./run-summary.js";
 import { StatusTracker } from "./status-tracker.js";
 
 const unexpected = (error: unknown) => expect.unreachable(String(error));
-const folder = mkdtempSync(join(tmpdir(), "observe-"));
-afterAll(() => rmSync(folder, { recursive: true }));
+const directory = mkdtempSync(join(tmpdir(), "observe-"));
+afterAll(() => rmSync(directory, { recursive: true }));
 
 const task = (taskId: number) => ({
   taskId,
@@ -179,16 +179,16 @@ describe("event consumers", () => {
 
 describe("the event log file", () => {
   it("stores every event, is private to its owner, and can be read back", async () => {
-    const file = new EventLogFile(folder, "app-1/../x", unexpected);
+    const file = new EventLogFile(directory, "app-1/../x", unexpected);
     const { events } = replay();
     for (const event of events) file.add(event);
     await file.close();
-    expect(file.path).toBe(join(folder, "app-1____x.jsonl"));
+    expect(file.path).toBe(join(directory, "app-1____x.jsonl"));
     expect(await readEventLog(file.path)).toEqual({ events, skipped: 0 });
   });
 
   it("skips invalid lines", async () => {
-    const path = join(folder, "hostile.jsonl");
+    const path = join(directory, "hostile.jsonl");
     const { events } = replay();
     const good = JSON.stringify(events[0]);
     writeFileSync(
@@ -208,7 +208,7 @@ describe("the event log file", () => {
   });
 
   it("skips a line longer than any string without reading it into memory", async () => {
-    const path = join(folder, "long.jsonl");
+    const path = join(directory, "long.jsonl");
     const good = `${JSON.stringify(replay().events[0])}\n`;
     writeFileSync(path, good);
     // Creates a sparse file, so the zeros use no disk space.
@@ -222,9 +222,9 @@ describe("the event log file", () => {
 
   it("drops events instead of failing jobs if it cannot be written", async () => {
     const defects: unknown[] = [];
-    const file = new EventLogFile(folder, "twice", (error) => defects.push(error));
+    const file = new EventLogFile(directory, "twice", (error) => defects.push(error));
     await file.close();
-    const second = new EventLogFile(folder, "twice", (error) => defects.push(error));
+    const second = new EventLogFile(directory, "twice", (error) => defects.push(error));
     for (const event of replay().events) second.add(event);
     await second.close();
     expect(defects).toHaveLength(1);

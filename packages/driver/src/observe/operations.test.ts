@@ -8,9 +8,9 @@ import { ProgressLine } from "./progress-line.js";
 import { readEventLog } from "./read-event-log.js";
 
 async function writeRotated(filesMax: number) {
-  const folder = mkdtempSync(join(tmpdir(), "rotation-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
-  const file = new EventLogFile(folder, "app", (error) => expect.unreachable(String(error)), {
+  const directory = mkdtempSync(join(tmpdir(), "rotation-"));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const file = new EventLogFile(directory, "app", (error) => expect.unreachable(String(error)), {
     fileBytesMax: 1_000,
     filesMax,
   });
@@ -19,7 +19,7 @@ async function writeRotated(filesMax: number) {
     events.push({ kind: "log", level: "info", message: "é".repeat(20), seq, timeMs: 0 });
   for (const event of events) file.add(event);
   await file.close();
-  const sizes = readdirSync(folder).map((name) => statSync(join(folder, name)).size);
+  const sizes = readdirSync(directory).map((name) => statSync(join(directory, name)).size);
   return { events, sizes, read: await readEventLog(file.path) };
 }
 

@@ -26,10 +26,10 @@ function* eventsOfJob(id: number): Generator<EventBody> {
 }
 
 async function writeRotated(filesMax: number) {
-  const folder = mkdtempSync(join(tmpdir(), "volley-history-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const directory = mkdtempSync(join(tmpdir(), "volley-history-"));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
   const rotation = { fileBytesMax: 2_000, filesMax };
-  const file = new EventLogFile(folder, "app", (error) => expect.unreachable(String(error)), rotation);
+  const file = new EventLogFile(directory, "app", (error) => expect.unreachable(String(error)), rotation);
   const application = { applicationId: "app", appName: "rotated", master: "local", nodeVersion: "20" };
   const bodies: EventBody[] = [
     { kind: "applicationStart", version: EVENT_LOG_VERSION, ...application },
@@ -42,12 +42,12 @@ async function writeRotated(filesMax: number) {
     const event = { kind: "applicationEnd", seq: bodies.length, timeMs: bodies.length };
     appendFileSync(`${file.path}.${2 * JOBS}`, `${JSON.stringify(event)}\n`);
   };
-  return { folder, logs: new LogDirectory(folder), end };
+  return { directory, logs: new LogDirectory(directory), end };
 }
 
 it("shows the parts of a rotated log as one run, and notices when the last part grows", async () => {
-  const { folder, logs, end } = await writeRotated(100);
-  const bytes = readdirSync(folder).reduce((sum, name) => sum + statSync(join(folder, name)).size, 0);
+  const { directory, logs, end } = await writeRotated(100);
+  const bytes = readdirSync(directory).reduce((sum, name) => sum + statSync(join(directory, name)).size, 0);
   expect(await logs.list()).toMatchObject([{ file: "app.jsonl", appName: "rotated", bytes }]);
   const before = (await logs.view("app.jsonl"))?.overview();
   expect(before?.jobs.map(({ state }) => state)).toEqual(Array(JOBS).fill("succeeded"));

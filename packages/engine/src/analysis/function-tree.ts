@@ -10,7 +10,7 @@ import type {
   Property,
 } from "acorn";
 import type { Variable } from "eslint-scope";
-import { analyzeFunction } from "./function-facts.js";
+import { analyzeFunction } from "./function-analysis.js";
 import { analyzeScopes, blockFunctionsOf } from "./scopes.js";
 import { childrenOf } from "./syntax.js";
 

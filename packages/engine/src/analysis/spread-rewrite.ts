@@ -8,7 +8,7 @@
  * Precondition: the literal is the whole body of an arrow function with plain parameters and begins on its first line.
  * Nothing before the insertion can throw, so moving the function's start column keeps every stack trace exact.
  *
- * Gain: 5.5x on adding a field to a million cached records (`npm run bench:passes`).
+ * Gain: 5.5x on adding a field to a million cached records (`npm run bench passes`).
  */
 
 import type { AnyNode, Function as FunctionNode } from "acorn";

@@ -13,7 +13,7 @@ import { createBuiltin } from "./deserialize-builtins.js";
 import { createInstance, registerDeserializedClass, resolveClassMember } from "./deserialize-classes.js";
 import { addElement, applyIntegrityLevel, define, importMeta, setEntry } from "./deserialize-members.js";
 import { memberFrom, moduleMember } from "./deserialize-modules.js";
-import type { DeserializedClass, Template } from "./envelope-format.js";
+import type { DeserializedClass } from "./envelope-format.js";
 import { ATTRIBUTE, ATTRIBUTE_PLAIN, BLOCK_HANDLE, NODE } from "./envelope-format.js";
 import type { NodeRecord, Slot, SpecialProperty } from "./envelope-reader.js";
 import { EnvelopeReader, HOLE, NodeRef } from "./envelope-reader.js";

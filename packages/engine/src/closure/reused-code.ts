@@ -119,9 +119,7 @@ function isUnchanged({ object, prototype, keys, properties }: ObjectSnapshot): b
   return (
     present.length === keys.length &&
     present.every(
-      (key, index) =>
-        key === keys[index] &&
-        isSame(Object.getOwnPropertyDescriptor(object, key), properties[index]!),
+      (key, index) => key === keys[index] && isSame(Object.getOwnPropertyDescriptor(object, key), properties[index]!),
     )
   );
 }

@@ -36,10 +36,10 @@ export interface CaptureOptions {
   /** Returns the id of a class, used to encode its instances in rows. */
   readonly classId: (constructor: Function) => number;
   /**
-   * Returns the id under which the classes of the package in `folder` can be requested, because rows may be instances
+   * Returns the id under which the classes of the package in `directory` can be requested, because rows may be instances
    * of any of them.
    */
-  readonly packageId?: (folder: string) => number;
+  readonly packageId?: (directory: string) => number;
 }
 
 /** The services that deserialization needs from its host. */

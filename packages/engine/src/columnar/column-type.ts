@@ -138,8 +138,7 @@ function mergeVectors(a: VectorType, b: VectorType, nulls: NullKind): ColumnType
 export function widenNulls(type: ColumnType, other: ColumnType): void {
   if (other.nulls !== "none" && (type.kind !== "any" || other.nulls === "missing")) type.nulls = other.nulls;
   if (type.kind === "struct" && other.kind === "struct") {
-    for (let i = 0; i < type.fields.length; i++)
-      widenNulls(type.fields[i]!.type, other.fields[i]!.type);
+    for (let i = 0; i < type.fields.length; i++) widenNulls(type.fields[i]!.type, other.fields[i]!.type);
   } else if (type.kind === "list" && other.kind === "list") {
     widenNulls(type.item, other.item);
   }

@@ -198,10 +198,10 @@ class PipelineCompiler {
     };
     const [e, operator] = [new OperatorEmitter(fn, head.node, scanner), operatorOf(head.node)];
     if (head.kind === "cached") e.scanBatches(cachedBatches(e));
-    else if (head.kind === "continued") e.iterate(e.port(0), next);
+    else if (head.kind === "continued") e.iterate(e.input(0), next);
     else if (operator.shape === "exchange") operator.emitRead(e, next);
     else {
-      assert(operator.shape === "source" || operator.shape === "cut", `${head.node.kind} can start a pipeline`);
+      assert(operator.shape === "source" || operator.shape === "partition", `${head.node.kind} can start a pipeline`);
       operator.emit(e, next);
     }
   }

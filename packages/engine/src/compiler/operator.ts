@@ -5,7 +5,7 @@
  * There are five shapes:
  * - `source` produces rows from a task input.
  * - `row` processes one row at a time (map, filter, flatMap).
- * - `cut` reads whole partitions of its parents as iterables (mapPartitions, zip, coalesce, cogroup).
+ * - `partition` reads whole partitions of its parents as iterables (mapPartitions, zip, coalesce, cogroup).
  * - `alias` passes on one partition of one parent unchanged (union).
  * - `exchange` is a shuffle: one stage writes it and the next stage reads it.
  */
@@ -84,12 +84,12 @@ export interface ParentPartition {
 }
 
 export interface PartitionOperator<P> extends OperatorBase<P> {
-  readonly shape: "cut";
+  readonly shape: "partition";
   /**
-   * Returns, for each port, the parent partitions that are concatenated into it. A port is an input iterable that the
-   * generated code reads with `e.port(index)`. The default is one port with the same partition of the first parent.
+   * Returns, for each input, the parent partitions that are concatenated into it. An input is an iterable that the
+   * generated code reads with `e.input(index)`. The default is one input with the same partition of the first parent.
    */
-  ports?(node: RddNode<P>, partition: number, metadata: PlanMetadata): readonly (readonly ParentPartition[])[];
+  inputs?(node: RddNode<P>, partition: number, metadata: PlanMetadata): readonly (readonly ParentPartition[])[];
   /** True when `emit` writes `await`: the pipeline becomes asynchronous. */
   readonly async?: boolean;
   readonly barrier?: boolean;
@@ -148,7 +148,7 @@ export interface SinkFragments {
 
 /**
  * The argument of `defineOperator`. `shape` determines the members other than `kind`, `label` and `emit`: `source`
- * produces rows from a task input, `row` processes one row at a time, `cut` reads whole partitions as iterables,
+ * produces rows from a task input, `row` processes one row at a time, `partition` reads whole partitions as iterables,
  * `alias` passes on a parent's partition, and `exchange` is a shuffle.
  */
 export type Operator<P> =

@@ -22,7 +22,7 @@ export interface ListOptions {
 }
 
 export interface PrepareTools {
-  readonly facts: PlanMetadata;
+  readonly metadata: PlanMetadata;
   /** Prepares a node, which need not be in the current lineage, and returns its number of partitions. */
   prepared(node: RddNode): Promise<number>;
   /**

@@ -67,8 +67,7 @@ export class BoundedHeap<T, K = T> {
     for (let at = 0; ; ) {
       let largest = at;
       for (let child = 2 * at + 1; child <= 2 * at + 2; child++) {
-        if (child < entries.length && this.#order(entries[child]!, entries[largest]!) > 0)
-          largest = child;
+        if (child < entries.length && this.#order(entries[child]!, entries[largest]!) > 0) largest = child;
       }
       if (largest === at) return;
       this.#swap(at, largest);

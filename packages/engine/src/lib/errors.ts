@@ -1,13 +1,13 @@
 /**
  * The table of all error codes. Code must compare error codes, never messages.
  *
- * `blame` identifies the source of the error, and `retry` is whether the scheduler may retry the task. `docs/ERRORS.md`
+ * `blame` identifies the source of the error, and `retry` is whether the scheduler may retry the task. `docs/guide/ERRORS.md`
  * is generated from this table. When adding a row, also add a test that triggers the error.
  */
 
 import { userFrames } from "./user-frames.js";
 
-/** The description of an error code, as listed in docs/ERRORS.md. */
+/** The description of an error code, as listed in docs/guide/ERRORS.md. */
 export interface ErrorRow {
   /** The source of the error. */
   readonly blame: "user" | "data" | "engine" | "environment";
@@ -206,7 +206,7 @@ declare global {
   interface VolleyLibraryErrorCodes {}
 }
 
-/** One of the codes of docs/ERRORS.md. */
+/** One of the codes of docs/guide/ERRORS.md. */
 export type ErrorCode = keyof typeof ERRORS | keyof VolleyLibraryErrorCodes;
 
 /** The form of every error code. Executors forward the codes of libraries without knowing them. */

@@ -64,9 +64,7 @@ export function hashDouble(value: number): number {
   if ((value | 0) === value) return finalize(value | 0) >>> 0;
   if (value !== value) return HASH_NAN;
   scratchDouble[0] = value;
-  return (
-    finalize(mixWord(mixWord(SEED_DOUBLE, scratchWords[LOW_WORD]!), scratchWords[HIGH_WORD]!)) >>> 0
-  );
+  return finalize(mixWord(mixWord(SEED_DOUBLE, scratchWords[LOW_WORD]!), scratchWords[HIGH_WORD]!)) >>> 0;
 }
 
 /** Hash of a Date with this timestamp. */
@@ -103,8 +101,7 @@ export function hashTuples(columns: readonly Uint32Array[], count: number): Uint
   const hashes = new Uint32Array(count);
   for (let i = 0; i < count; i++) {
     let hash = SEED_ARRAY;
-    for (let position = 0; position < columns.length; position++)
-      hash = mixWord(hash, columns[position]![i]!);
+    for (let position = 0; position < columns.length; position++) hash = mixWord(hash, columns[position]![i]!);
     hashes[i] = finalize(hash ^ columns.length);
   }
   return hashes;

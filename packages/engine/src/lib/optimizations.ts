@@ -1,4 +1,4 @@
-/** The optimizations that the `optimize` option can switch off. `docs/stage-compiler.md` describes each of them. */
+/** The optimizations that the `optimize` option can switch off. `docs/internals/stage-compiler.md` describes each of them. */
 export const OPTIMIZATION_NAMES = [
   "byteScan",
   "lateMaterialization",

@@ -1,6 +1,6 @@
 /**
  * Finds the own properties that a loop over elements or over `Object.keys` would miss. These checks run for every row
- * that is written to a block; docs/decisions/0003-blocks.md lists what they cost.
+ * that is written to a block; docs/internals/decisions/0003-blocks.md lists what they cost.
  */
 import { inspect } from "node:util";
 import { hasDescriptiveHiddenClass, hasHiddenClassOf } from "./hidden-class.js";
@@ -50,8 +50,7 @@ export function extraKeys(value: Indexed): readonly OwnKey[] {
 }
 
 function findExtraKeys(value: Indexed, examples: readonly Indexed[] | undefined): readonly OwnKey[] {
-  if (value.length > LISTED_LENGTH_MAX && examples !== undefined && printsLike(value, examples[0]!))
-    return NO_KEYS;
+  if (value.length > LISTED_LENGTH_MAX && examples !== undefined && printsLike(value, examples[0]!)) return NO_KEYS;
   // The language lists indices first, then other keys in the order of their creation. An array's first is `length`.
   const keys = Reflect.ownKeys(value);
   let start = keys.length;

@@ -121,7 +121,7 @@ function planStage(
 
 function isBarrier(node: RddNode): boolean {
   const operator = operatorOf(node);
-  return operator.shape === "cut" && operator.barrier === true;
+  return operator.shape === "partition" && operator.barrier === true;
 }
 
 /** Barrier tasks may wait for each other, so running only some of them, or two in one task, would deadlock. */

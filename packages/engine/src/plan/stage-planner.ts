@@ -275,10 +275,10 @@ export class StagePlanner {
           compute: rows(node, partition, { kind: "fill", node }),
         });
       }
-      case "port": {
+      case "input": {
         if (head.kind === "continued" && head.node === node) return rows(node, partition);
-        const parents = portsOf(node, partition, this.#metadata)[what.port];
-        assert(parents !== undefined, `port ${what.port} of ${node.kind}`);
+        const parents = inputsOf(node, partition, this.#metadata)[what.input];
+        assert(parents !== undefined, `input ${what.input} of ${node.kind}`);
         const end: PipelineRequest["end"] = what.pairs === true ? { kind: "pairs", consumer: node } : { kind: "rows" };
         const items = parents.map(({ input, partition: at }) => {
           const parent = node.inputs[input]!;
@@ -290,7 +290,7 @@ export class StagePlanner {
         });
         return items.length === 1 ? items[0]! : add({ kind: "list", items });
       }
-      case "input": {
+      case "own": {
         const operator = operatorOf(node);
         if (operator.shape === "exchange") return add({ kind: "shuffle", shuffleId: node.id, partition });
         assert(operator.shape === "source", `${node.kind} has no input of its own`);
@@ -306,9 +306,9 @@ function endKey(end: PipelineRequest["end"]): string {
   return end.kind;
 }
 
-function portsOf(node: RddNode, partition: number, metadata: PlanMetadata) {
+function inputsOf(node: RddNode, partition: number, metadata: PlanMetadata) {
   const operator = operatorOf(node) as PartitionOperator<unknown>;
-  return operator.ports?.(node, partition, metadata) ?? [[{ input: 0, partition }]];
+  return operator.inputs?.(node, partition, metadata) ?? [[{ input: 0, partition }]];
 }
 
 /**
@@ -321,7 +321,7 @@ function asyncNodes(
   const found = new Set<RddNode>();
   for (const node of parentsFirst) {
     const operator = operatorOf(node);
-    const isAsync = operator.shape === "cut" && operator.async === true;
+    const isAsync = operator.shape === "partition" && operator.async === true;
     if (isAsync || narrowParents(node, replaced).some((parent) => found.has(parent))) found.add(node);
   }
   return found;

@@ -1,7 +1,7 @@
 /** Validates arguments at call time, so that mistakes are reported at the user's call site rather than by a task. */
 
-import { analyzeFunction } from "../analysis/function-facts.js";
-import type { AnyNode, FunctionNode } from "../analysis/syntax.js";
+import { analyzeFunction } from "../analysis/function-analysis.js";
+import type { FunctionNode } from "../analysis/syntax.js";
 import type { CallSite } from "../lib/call-site.js";
 import { withCallSite } from "../lib/call-site-errors.js";
 import { checkOptions, SIGNAL_RULE } from "../lib/check-options.js";
@@ -79,11 +79,11 @@ interface RequiredParameter {
 function requiredParameter(f: Function, position: number): RequiredParameter | undefined {
   if (f.length <= position) return undefined;
   const text = Function.prototype.toString.call(f);
-  const { info: facts, parsed, free } = analyzeFunction(text);
-  if (parsed === undefined || facts.kind === "class" || facts.usesArguments) return undefined;
+  const { info, parsed, free } = analyzeFunction(text);
+  if (parsed === undefined || info.kind === "class" || info.usesArguments) return undefined;
   const param = (parsed.node as FunctionNode).params[position]!;
   const source = parsed.text.slice(param.start - parsed.base, param.end - parsed.base);
-  const name = facts.params[position];
+  const name = info.params[position];
   if (name === undefined) return { source, isAlwaysOperand: true };
   const uses = free?.parameterUses.get(name) ?? [];
   const isOptional = uses.some(
@@ -201,8 +201,8 @@ export function requireCompare(compare: unknown, method: string): void {
   if (compare === undefined) return;
   requireFunction(compare, method, "a comparator (a, b) => number");
   if ((compare as Function).length !== 1) return;
-  const { info: facts, parsed } = analyzeFunction(Function.prototype.toString.call(compare));
-  if (parsed === undefined || facts.params.length !== 1 || facts.usesArguments) return;
+  const { info, parsed } = analyzeFunction(Function.prototype.toString.call(compare));
+  if (parsed === undefined || info.params.length !== 1 || info.usesArguments) return;
   throwInvalid(
     `${method} takes a comparator (a, b) => number, not a one-argument function; to order by a key: (a, b) => key(a) - key(b)`,
   );

@@ -255,7 +255,7 @@ export abstract class Collecting<T> extends RddBase {
    * The fields of objects become columns, the elements of tuples become the columns "0", "1" and so on, and any other
    * row becomes the column "value". Without a schema, numbers are Float64, bigints Int64, strings Utf8, Dates UTC
    * timestamps in milliseconds, and Uint8Arrays Binary. `null`, `undefined` and missing fields are null. Values are never
-   * rounded or truncated to fit. See docs/arrow.md for nested values and the other types.
+   * rounded or truncated to fit. See docs/guide/arrow.md for nested values and the other types.
    *
    * @example const names = (await rows.toArrow()).getChild("name")?.toArray()
    * @throws INVALID_DATA, naming the field and the value, if a value does not fit the schema or a field has mixed types

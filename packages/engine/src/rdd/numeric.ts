@@ -246,8 +246,7 @@ async function countBuckets(
 ): Promise<number[]> {
   const counts = new Array<number>(boundaries.length - 1).fill(0);
   for (const [part] of await context.runJob({ node, sink: histogram(boundaries, even), site, options, action })) {
-    for (const [index, count] of (part as readonly number[]).entries())
-      counts[index] = counts[index]! + count;
+    for (const [index, count] of (part as readonly number[]).entries()) counts[index] = counts[index]! + count;
   }
   return counts;
 }

@@ -1,4 +1,4 @@
-/** Methods that depend on an ordering of rows: sorting, top-k, minimum and maximum. */
+/** Methods that depend on an ordering of rows or keys: sorting, key ranges, top-k, minimum and maximum. */
 
 import { CallSite } from "../lib/call-site.js";
 import { checkOptions } from "../lib/check-options.js";
@@ -8,6 +8,7 @@ import { comparatorOnDriver } from "../lineage/on-driver.js";
 import { type Compare, RangePartitioner } from "../lineage/partitioner.js";
 import { extreme } from "../operators/actions/extreme.js";
 import { smallest } from "../operators/actions/smallest.js";
+import { filterByRange, rangePartitions } from "../operators/narrow/filter-by-range.js";
 import { keyBy, values } from "../operators/narrow/keys-values.js";
 import { partitionBy } from "../operators/shuffle/partition-by.js";
 import {
@@ -20,11 +21,11 @@ import {
   throwInvalidAt,
 } from "./arguments.js";
 import { concat } from "./collecting.js";
-import { estimatedPartitions } from "./default-partitioner.js";
+import { estimatedPartitions, type Partitioning, requirePartitioning } from "./default-partitioner.js";
 import type { RDD } from "./rdd.js";
-import { derive, RddBase } from "./rdd-base.js";
+import { baseOf, derive, RddBase } from "./rdd-base.js";
 import type { ActionOptions } from "./rdd-context.js";
-import type { Row } from "./row-types.js";
+import type { KeyOf, PairsOnly, Row } from "./row-types.js";
 
 /** Options for sorting by keys of type K. */
 export interface SortOptions<K> {
@@ -40,7 +41,7 @@ export interface SortOptions<K> {
 }
 
 /** Checks the options of a sort; `names` are the options that the method accepts. */
-export function requireSortOptions(
+function requireSortOptions(
   options: SortOptions<never>,
   method: string,
   names: readonly (keyof SortOptions<never>)[] = ["ascending", "numPartitions", "compare"],
@@ -56,7 +57,7 @@ export function requireSortOptions(
 }
 
 /** Creates the range partitioner for sorting the pairs of `node`. Its bounds are sampled when an action needs them. */
-export function createSortPartitioner(
+function createSortPartitioner(
   rdd: RddBase,
   node: RddNode,
   options: SortOptions<never>,
@@ -128,6 +129,57 @@ export abstract class Ordering<T> extends RddBase {
    */
   async min(compare?: (a: T, b: T) => number, options?: ActionOptions): Promise<T> {
     return findExtreme<T>(this, compare, -1, new CallSite("min"), options);
+  }
+
+  /**
+   * Sorts the pairs by key, so that each partition holds a sorted range of keys. The ranges are determined by sampling
+   * when an action runs. If there are few keys, the result may have fewer partitions than requested.
+   *
+   * @example pairs.sortByKey({ ascending: false })
+   * @throws INVALID_ARGUMENT; UNSUPPORTED_KEY (from the task) for keys without a default order
+   * @see Spark's OrderedRDDFunctions.sortByKey
+   */
+  sortByKey(this: PairsOnly<T>, options: SortOptions<KeyOf<T>> = {}): RDD<T> {
+    const order = requireSortOptions(options, "sortByKey");
+    const rdd = baseOf(this);
+    const partitioner = createSortPartitioner(rdd, rdd.node, options, order.ascending);
+    return derive(this, new CallSite("sortByKey"), (make, parent) => partitionBy(make, parent, partitioner, { order }));
+  }
+
+  /**
+   * Partitions the pairs by key and sorts each partition by key. This is cheaper than sorting after `partitionBy`.
+   *
+   * @param by a Partitioner, or a number of hash partitions
+   * @param options the order within each partition: `ascending` and `compare`, as in `sortByKey`
+   * @example events.repartitionAndSortWithinPartitions(new ByUser(8)) // keys [user, time]: a secondary sort
+   * @see Spark's OrderedRDDFunctions.repartitionAndSortWithinPartitions
+   */
+  repartitionAndSortWithinPartitions(
+    this: PairsOnly<T>,
+    by: Partitioning,
+    options: Omit<SortOptions<KeyOf<T>>, "numPartitions"> = {},
+  ): RDD<T> {
+    const partitioner = requirePartitioning([baseOf(this)], by, "repartitionAndSortWithinPartitions");
+    const order = requireSortOptions(options, "repartitionAndSortWithinPartitions", ["ascending", "compare"]);
+    return derive(this, new CallSite("repartitionAndSortWithinPartitions"), (make, parent) =>
+      partitionBy(make, parent, partitioner, { order }),
+    );
+  }
+
+  /**
+   * Returns the pairs whose keys are between `lower` and `upper`, inclusive. If the RDD has a RangePartitioner, as it
+   * does after `sortByKey`, only the partitions that may contain such keys are computed.
+   *
+   * @example sorted.filterByRange("k", "m")
+   * @see Spark's OrderedRDDFunctions.filterByRange
+   */
+  filterByRange(this: PairsOnly<T>, lower: KeyOf<T>, upper: KeyOf<T>): RDD<T> {
+    return derive(this, new CallSite("filterByRange"), (make, parent) => {
+      const { partitioner } = parent;
+      const ranges = partitioner instanceof RangePartitioner ? partitioner : undefined;
+      const pruned = ranges === undefined ? parent : rangePartitions(make, parent, ranges, lower, upper);
+      return filterByRange(make, pruned, { lower, upper, compare: ranges?.compare });
+    });
   }
 }
 

@@ -160,7 +160,7 @@ export interface RddContext {
   /** Returns `volley/formats`, which is loaded on first use. */
   formats(): Formats;
   postEvent(event: LibraryEvent): void;
-  /** Folder for reliable checkpoints; undefined when unset. */
+  /** Directory for reliable checkpoints; undefined when unset. */
   readonly checkpointDir: string | undefined;
   /**
    * Runs the output tasks for `sink` and commits their files to `path` with the two-phase commit protocol. Rejects with
@@ -175,14 +175,14 @@ export interface RddContext {
 
 export interface SaveRequest {
   /** A function receives the directory that tasks write to. */
-  readonly node: RddNode | ((folder: string) => RddNode);
+  readonly node: RddNode | ((directory: string) => RddNode);
   readonly path: string;
   readonly mode?: SaveMode | undefined;
   /**
    * Creates the sink for the directory that tasks write to. Each task returns one row, `[file name, bytes, crc32,
    * rows]`, with the file name from `attemptOutputName`.
    */
-  readonly sink: (folder: string) => Sink;
+  readonly sink: (directory: string) => Sink;
   /**
    * Extracts the rows that describe files from a task's result, for tasks that write any number of files. Such a row has
    * a fifth element, the file's path in the target.

@@ -18,7 +18,6 @@ import { Joining } from "./joining.js";
 import { KeySampling } from "./key-sampling.js";
 import { KeyValue } from "./key-value.js";
 import { Numeric } from "./numeric.js";
-import { Ordered } from "./ordered.js";
 import { Ordering } from "./ordering.js";
 import { Persistence } from "./persistence.js";
 import { mixIn, RddBase } from "./rdd-base.js";
@@ -57,7 +56,6 @@ export interface RDD<out T>
     Tree<T>,
     Zipping<T>,
     Sampling<T>,
-    Ordered<T>,
     Numeric<T>,
     Async<T>,
     Approximate<T>,
@@ -79,7 +77,6 @@ mixIn(RDD, [
   Tree,
   Zipping,
   Sampling,
-  Ordered,
   Numeric,
   Async,
   Approximate,

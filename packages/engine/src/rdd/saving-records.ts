@@ -1,4 +1,4 @@
-/** Actions that write CSV, JSON, Parquet and Arrow files. See docs/formats.md. */
+/** Actions that write CSV, JSON, Parquet and Arrow files. See docs/guide/formats.md. */
 
 import { checkOptions } from "../lib/check-options.js";
 import { requireActionOptions, throwInvalid } from "./arguments.js";
@@ -19,7 +19,7 @@ function save(rdd: RddBase, method: string, format: FileFormat, path: string | U
 export abstract class SavingRecords extends RddBase {
   /**
    * Writes objects as CSV files (part-00000.csv, ...) in the directory `path`. The columns are those of the schema or
-   * of the first rows. Dates become ISO strings, and bytes become base64. See docs/formats.md.
+   * of the first rows. Dates become ISO strings, and bytes become base64. See docs/guide/formats.md.
    *
    * @example await vc.parallelize([{ city: "Paris, TX", people: 24476 }]).saveAsCsvFile("out/cities", { sep: ";" })
    * @throws OUTPUT_EXISTS if `path` exists and `mode` is "errorIfExists"
@@ -32,7 +32,7 @@ export abstract class SavingRecords extends RddBase {
 
   /**
    * Writes one JSON value per line (part-00000.json, ...) in the directory `path`. Bigints, Dates, bytes (base64) and
-   * numbers that are not finite become strings. See docs/formats.md.
+   * numbers that are not finite become strings. See docs/guide/formats.md.
    *
    * @example await vc.parallelize([{ id: 1n, tags: ["a"] }]).saveAsJsonFile("out/events", { codec: "gzip" })
    * @throws OUTPUT_EXISTS if `path` exists and `mode` is "errorIfExists"
@@ -45,7 +45,7 @@ export abstract class SavingRecords extends RddBase {
 
   /**
    * Writes objects as Parquet files (part-00000.parquet, ...) in the directory `path`, one row group at a time. The
-   * column types are those of the schema or of the first rows, in which numbers are doubles. See docs/formats.md.
+   * column types are those of the schema or of the first rows, in which numbers are doubles. See docs/guide/formats.md.
    *
    * @example await vc.parallelize([{ year: 2026, sum: 9 }]).saveAsParquetFile("out/sales", { partitionBy: ["year"] })
    * @throws OUTPUT_EXISTS if `path` exists and `mode` is "errorIfExists"
@@ -58,7 +58,7 @@ export abstract class SavingRecords extends RddBase {
 
   /**
    * Writes objects as Arrow IPC files (part-00000.arrow, ...) in the directory `path`, with the same column types as
-   * `saveAsParquetFile`. See docs/formats.md. Not in Spark.
+   * `saveAsParquetFile`. See docs/guide/formats.md. Not in Spark.
    *
    * @example await vc.parallelize([{ x: 1.5, label: "a" }]).saveAsArrowFile("out/points")
    * @throws OUTPUT_EXISTS if `path` exists and `mode` is "errorIfExists"

@@ -14,9 +14,9 @@ export interface SaveTextOptions extends SaveOptions {
   readonly codec?: "gzip" | undefined;
 }
 
-function folderPath(path: string | URL, method: string): string {
+function directoryPath(path: string | URL, method: string): string {
   const text: unknown = path instanceof URL ? path.href : path;
-  if (typeof text !== "string" || text === "") throwInvalid(`${method} takes the path of a folder`);
+  if (typeof text !== "string" || text === "") throwInvalid(`${method} takes the path of a directory`);
   return text;
 }
 
@@ -25,15 +25,15 @@ export abstract class Saving extends RddBase {
    * Writes each partition, including empty ones, as a text file in the directory `path` (part-00000, ...), with one row
    * per line. Strings are written as is; numbers, booleans and bigints are converted with `String`; Dates become ISO
    * strings; arrays and objects become JSON. Sets, Maps (as `[key, value]` pairs) and typed arrays become JSON arrays.
-   * See docs/files.md for all conversions, and docs/storage.md for `s3://` URLs and save modes.
+   * See docs/guide/files.md for all conversions, and docs/guide/storage.md for `s3://` URLs and save modes.
    *
    * @example await counts.saveAsTextFile("out/strings", { codec: "gzip" })
-   * @throws OUTPUT_EXISTS when the folder exists and `mode` is "errorIfExists", the default
+   * @throws OUTPUT_EXISTS when the directory exists and `mode` is "errorIfExists", the default
    * @throws ROW_NOT_TRANSFERABLE when a row contains a value that JSON would lose, such as a function
    * @see Spark's RDD.saveAsTextFile
    */
   async saveAsTextFile(path: string | URL, options: SaveTextOptions = {}): Promise<void> {
-    const folder = folderPath(path, "saveAsTextFile");
+    const directory = directoryPath(path, "saveAsTextFile");
     checkOptions(options, "saveAsTextFile", ["codec", "mode", "signal"]);
     const { codec, mode, signal } = options;
     requireActionOptions({ signal }, "saveAsTextFile");
@@ -42,7 +42,7 @@ export abstract class Saving extends RddBase {
     const site = new CallSite("saveAsTextFile");
     await this.context.saveOutput({
       node: this.node,
-      path: folder,
+      path: directory,
       mode,
       sink: (output) => saveText(output, codec),
       site,
@@ -55,18 +55,18 @@ export abstract class Saving extends RddBase {
    * are rejected with ROW_NOT_TRANSFERABLE, because another application would not have their classes.
    *
    * @example await rows.saveAsObjectFile("out/rows"); const again = vc.objectFile("out/rows")
-   * @throws OUTPUT_EXISTS when the folder exists and `mode` is "errorIfExists", the default
+   * @throws OUTPUT_EXISTS when the directory exists and `mode` is "errorIfExists", the default
    * @see Spark's RDD.saveAsObjectFile
    */
   async saveAsObjectFile(path: string | URL, options: SaveOptions = {}): Promise<void> {
-    const folder = folderPath(path, "saveAsObjectFile");
+    const directory = directoryPath(path, "saveAsObjectFile");
     checkOptions(options, "saveAsObjectFile", ["mode", "signal"]);
     const { mode, signal } = options;
     requireActionOptions({ signal }, "saveAsObjectFile");
     const site = new CallSite("saveAsObjectFile");
     await this.context.saveOutput({
       node: this.node,
-      path: folder,
+      path: directory,
       mode,
       sink: (output) => saveObjects(output),
       site,

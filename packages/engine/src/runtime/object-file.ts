@@ -44,12 +44,12 @@ export class ObjectOutput {
   #framed = 0;
   #rows = 0;
 
-  constructor(io: TaskIo, folder: string, keepsClasses: boolean, classes: ClassRegistry) {
+  constructor(io: TaskIo, directory: string, keepsClasses: boolean, classes: ClassRegistry) {
     this.#io = io;
     this.#classes = classesFor(keepsClasses, classes);
     this.#writer = new BlockWriter(this.#classes);
     this.#name = attemptOutputName(partName(io.partition), io.taskId);
-    this.#file = io.createOutput(folder, partName(io.partition));
+    this.#file = io.createOutput(directory, partName(io.partition));
     this.#file.write(MAGIC);
   }
 

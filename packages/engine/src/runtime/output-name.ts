@@ -8,16 +8,16 @@ export function acceptedOutputName(attemptName: string): string {
   return attemptName.replace(/\.task-\d+$/, "");
 }
 
-/** Returns the name of the folder that the tasks of an append write to. `tag` consists of digits and lower-case letters. */
-export function appendFolderName(tag: string): string {
+/** Returns the name of the directory that the tasks of an append write to. `tag` consists of digits and lower-case letters. */
+export function appendDirectoryName(tag: string): string {
   return `append-${tag}`;
 }
 
 /**
  * Returns the name that a file gets in the target. An append adds its tag, as in `part-00000-<tag>.csv`, so that the
- * names differ from those of earlier saves. `folder` is the one that the save's tasks write to.
+ * names differ from those of earlier saves. `directory` is the one that the save's tasks write to.
  */
-export function committedName(folder: string, name: string): string {
-  const tag = /[\\/]append-([a-z0-9]+)$/.exec(folder)?.[1];
+export function committedName(directory: string, name: string): string {
+  const tag = /[\\/]append-([a-z0-9]+)$/.exec(directory)?.[1];
   return tag === undefined ? name : name.replace(/(?<=^|\/)part-\d+(?=[^/]*$)/, `$&-${tag}`);
 }

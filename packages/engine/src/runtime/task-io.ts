@@ -188,10 +188,10 @@ export interface TaskIo {
    */
   readFile(split: FileSplit): Iterable<Uint8Array>;
   /**
-   * Creates an output file in `folder` for this attempt. `name` consists of [a-z0-9.-]. Pass `nameInTarget` if the file
+   * Creates an output file in `directory` for this attempt. `name` consists of [a-z0-9.-]. Pass `nameInTarget` if the file
    * will be committed under another name than `name`.
    */
-  createOutput(folder: string, name: string, codec?: "gzip", nameInTarget?: string): OutputFile;
+  createOutput(directory: string, name: string, codec?: "gzip", nameInTarget?: string): OutputFile;
   /** Returns undefined if the object does not exist. */
   readObject?(directory: DirectoryHandle, name: string): Uint8Array | undefined;
   /** Creates or replaces an object, atomically and durably. */

@@ -77,7 +77,7 @@ export const FileRequestSchema = z.discriminatedUnion("op", [
     start: offset,
     length: offset.max(FILE_RANGE_BYTES_MAX),
   }),
-  /** Writes a range of an attempt's file in the folder of a running save. The last range makes the file durable. */
+  /** Writes a range of an attempt's file in the directory of a running save. The last range makes the file durable. */
   z.strictObject({ op: z.literal("write"), path, start: offset, isLast: z.boolean() }),
   z.strictObject({ op: z.literal("discard"), path }),
   /** Reads or replaces an object in a storage directory. There is no frame for a missing object. */

@@ -82,7 +82,7 @@ export const ExecutorConfigSchema = z.strictObject({
     .max(24 * 3600 * 1000),
   /** This executor's private directory, which it creates with mode 0700 and removes on exit. */
   localDir: text,
-  /** The application's folder, parent of `localDir`. */
+  /** The application's directory, parent of `localDir`. */
   applicationDir: text,
 });
 export type ExecutorConfig = z.infer<typeof ExecutorConfigSchema>;

@@ -13,14 +13,14 @@ import { DiskStore } from "./disk-store.js";
 import { MemoryStore } from "./memory-store.js";
 
 const KIB = 1024;
-let folder: string;
+let directory: string;
 let changes: BlockChange[];
 let memory: MemoryStore;
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "volley-blocks-test-"));
+  directory = mkdtempSync(join(tmpdir(), "volley-blocks-test-"));
   changes = [];
 });
-afterEach(() => rmSync(folder, { recursive: true }));
+afterEach(() => rmSync(directory, { recursive: true }));
 
 /** A disk that is full after a given number of writes. */
 class FullDisk extends DiskStore {
@@ -38,7 +38,7 @@ class FullDisk extends DiskStore {
   }
 }
 
-function manager(budgetKib: number, disk = new DiskStore(folder)): BlockManager {
+function manager(budgetKib: number, disk = new DiskStore(directory)): BlockManager {
   memory = new MemoryStore(new Int32Array(new SharedArrayBuffer(MEMORY_BYTES)), budgetKib * KIB);
   return new BlockManager(memory, disk, {
     cachedChanged: (change) => changes.push(change),
@@ -80,11 +80,11 @@ describe("BlockManager", () => {
     blocks.remove("rdd_1_0");
     expect(await put).toBe(false);
     expect(blocks.locate("rdd_1_0")).toBeUndefined();
-    expect(readdirSync(folder)).toEqual([]);
+    expect(readdirSync(directory)).toEqual([]);
   });
 
   test("a full disk loses cached partitions but no stored map output", async () => {
-    const blocks = manager(4, new FullDisk(folder, 0));
+    const blocks = manager(4, new FullDisk(directory, 0));
     const offsets = Float64Array.of(0, 3 * KIB);
     await blocks.putMapOutput(
       { kind: "shuffle", shuffleId: 1, mapPartition: 0, attempt: 0 },
@@ -97,7 +97,7 @@ describe("BlockManager", () => {
       { bytes: bytes(3, 8), offsets, checksums: new Uint32Array(1) },
     );
     await expect(second).rejects.toThrow("no space left");
-    expect(readdirSync(folder)).toEqual([]);
+    expect(readdirSync(directory)).toEqual([]);
   });
 
   test("map outputs evict cached partitions from a full disk", async () => {
@@ -108,14 +108,14 @@ describe("BlockManager", () => {
         await super.write(name, bytes);
       }
     }
-    const blocks = manager(4, new SmallDisk(folder));
+    const blocks = manager(4, new SmallDisk(directory));
     const put = (partition: number) => blocks.putCached(rdd(1, partition), bytes(3, partition), StorageLevel.DISK_ONLY);
     expect([await put(0), await put(1), await put(2)]).toEqual([true, true, false]);
     const id = { kind: "shuffle", shuffleId: 1, mapPartition: 0, attempt: 0 } as const;
     const index = { offsets: new Float64Array([0, 1]), checksums: new Uint32Array(1) };
     await blocks.putMapOutput(id, { bytes: bytes(5, 9), ...index });
     expect(contentOf(blocks, "shuffle_1_0_0")).toBe(9);
-    expect(readdirSync(folder)).toEqual(["shuffle_1_0_0"]);
+    expect(readdirSync(directory)).toEqual(["shuffle_1_0_0"]);
     expect(changes.map(({ block, where }) => [(block as { partition: number }).partition, where])).toEqual([
       [0, "disk"],
       [1, "disk"],
@@ -148,7 +148,7 @@ describe("BlockManager", () => {
     await fc.assert(
       fc.asyncProperty(fc.array(step, { maxLength: 25 }), async (steps) => {
         changes = [];
-        const path = mkdtempSync(join(folder, "run-"));
+        const path = mkdtempSync(join(directory, "run-"));
         const blocks = manager(10, new DiskStore(path));
         const running: Promise<unknown>[] = [];
         for (const { what, rddId, partition, kib, level, wait } of steps) {

@@ -13,12 +13,12 @@ import type { FileRange } from "../io/read-block-file.js";
 const crc32 = zlibCrc32 as (bytes: Uint8Array, before?: number) => number;
 
 export class DiskStore {
-  readonly #folder: string;
+  readonly #directory: string;
   readonly #files = new Map<string, FileRange>();
   #writes = 0;
 
-  constructor(folder: string) {
-    this.#folder = folder;
+  constructor(directory: string) {
+    this.#directory = directory;
   }
 
   /** Does not fsync, because data lost with the machine is recomputed. A failed write leaves no file behind. */
@@ -29,8 +29,8 @@ export class DiskStore {
   /** Like `write`, for a block that arrives in chunks. Leaves no file behind if `pieces` throws. */
   async writePieces(name: string, pieces: Iterable<Uint8Array> | AsyncIterable<Uint8Array>): Promise<void> {
     assert(parseBlockName(name) !== undefined, "files are named by block ids only");
-    this.#createFolder();
-    const path = join(this.#folder, name);
+    this.#createDirectory();
+    const path = join(this.#directory, name);
     // Write and then rename, so that readers of a replaced file can keep reading the old one.
     const scratch = `${path}.${++this.#writes}`;
     const flags = constants.O_WRONLY | constants.O_CREAT | constants.O_EXCL | constants.O_NOFOLLOW;
@@ -53,16 +53,16 @@ export class DiskStore {
     this.#files.set(name, { path, offset: 0, length, crc32: checksum });
   }
 
-  /** Called before every write, because a cleaner of temporary files may have deleted the folder. */
-  #createFolder(): void {
-    mkdirSync(this.#folder, { recursive: true, mode: 0o700 });
+  /** Called before every write, because a cleaner of temporary files may have deleted the directory. */
+  #createDirectory(): void {
+    mkdirSync(this.#directory, { recursive: true, mode: 0o700 });
   }
 
   /** Takes ownership of a complete file, which must be on the same file system as the store. */
   adopt(name: string, file: MapOutputFile): void {
     assert(parseBlockName(name) !== undefined, "files are named by block ids only");
-    this.#createFolder();
-    const path = join(this.#folder, name);
+    this.#createDirectory();
+    const path = join(this.#directory, name);
     renameSync(file.path, path);
     this.#files.set(name, { path, offset: 0, length: file.byteLength, crc32: file.crc32 });
   }

@@ -57,14 +57,14 @@ vi.mock("node:fs/promises", async (original) => {
   };
 });
 
-let folder: string;
+let directory: string;
 beforeEach(() => {
   Object.assign(faults, { failAt: -1, persists: false });
-  folder = mkdtempSync(join(tmpdir(), "failing-writes-"));
+  directory = mkdtempSync(join(tmpdir(), "failing-writes-"));
 });
 afterEach(() => {
   faults.failAt = -1;
-  rmSync(folder, { recursive: true });
+  rmSync(directory, { recursive: true });
 });
 
 const filledBytes = (length: number, fill: number) => new Uint8Array(length).fill(fill);
@@ -98,7 +98,7 @@ describe.each(codes)("%s at each call", (code) => {
   it("of a spill: OUTPUT_FAILED, and no file is visible", async () => {
     const calls = await eachCall(code, () => {
       const outcome = codeOf(() => {
-        const spill = new TaskSpill(folder, metrics());
+        const spill = new TaskSpill(directory, metrics());
         try {
           for (const fill of [1, 2, 3]) spill.write(filledBytes(20, fill));
           expect([...spill.read()].map((chunk) => [chunk.byteLength, chunk[19]])).toEqual([
@@ -111,7 +111,7 @@ describe.each(codes)("%s at each call", (code) => {
         }
       });
       expect(outcome).toBe(faults.calls > faults.failAt ? "OUTPUT_FAILED" : "none");
-      expect(readdirSync(folder)).toEqual([]);
+      expect(readdirSync(directory)).toEqual([]);
     });
     expect(calls).toBeGreaterThan(10);
   });
@@ -120,14 +120,14 @@ describe.each(codes)("%s at each call", (code) => {
     const calls = await eachCall(code, () => {
       let output: TaskMapOutput | undefined;
       const outcome = codeOf(() => {
-        output = new TaskMapOutput(folder, 7);
+        output = new TaskMapOutput(directory, 7);
         for (const fill of [1, 2, 3]) output.write(filledBytes(20, fill));
         expect(output.close()).toMatchObject({ byteLength: 60 });
         output.keep();
       });
       output?.dispose();
       expect(outcome).toBe(faults.calls > faults.failAt ? "OUTPUT_FAILED" : "none");
-      expect(readdirSync(folder)).toEqual(outcome === "none" ? ["map-output-7"] : []);
+      expect(readdirSync(directory)).toEqual(outcome === "none" ? ["map-output-7"] : []);
     });
     expect(calls).toBeGreaterThan(10);
   });
@@ -136,13 +136,13 @@ describe.each(codes)("%s at each call", (code) => {
     const calls = await eachCall(code, () => {
       let output: AttemptOutput | undefined;
       const outcome = codeOf(() => {
-        output = new AttemptOutput(new LocalDestination(join(folder, "part-00000")), undefined);
+        output = new AttemptOutput(new LocalDestination(join(directory, "part-00000")), undefined);
         for (const fill of [1, 2]) output.write(filledBytes(20, fill));
         expect(output.close().bytes).toBe(40);
       });
       output?.dispose();
       expect(outcome).toBe(faults.calls > faults.failAt ? "OUTPUT_FAILED" : "none");
-      const left = readdirSync(folder);
+      const left = readdirSync(directory);
       expect(left).toHaveLength(outcome === "none" ? 1 : 0);
       output?.abort();
     });
@@ -151,7 +151,7 @@ describe.each(codes)("%s at each call", (code) => {
 
   it("of a block: an error, no partial block, and no index entry", async () => {
     const calls = await eachCall(code, async () => {
-      const own = mkdtempSync(join(folder, "store-"));
+      const own = mkdtempSync(join(directory, "store-"));
       const store = new DiskStore(join(own, "blocks"));
       const outcome = await store.write("rdd_1_0", filledBytes(40, 1)).then(
         () => "none",
@@ -173,13 +173,13 @@ describe.each(codes)("%s at each call", (code) => {
 it("a spill on a full disk requests space and continues once it is available", () => {
   Object.assign(faults, { calls: 0, failAt: 4, code: "ENOSPC", persists: false });
   let asked = 0;
-  const spill = new TaskSpill(folder, metrics(), () => ++asked > 0);
+  const spill = new TaskSpill(directory, metrics(), () => ++asked > 0);
   for (const fill of [1, 2, 3]) spill.write(filledBytes(20, fill));
   expect(asked).toBe(1);
   expect([...spill.read()].map((chunk) => chunk[0])).toEqual([1, 2, 3]);
   spill.remove();
   Object.assign(faults, { calls: 0, failAt: 2, code: "EIO", persists: false });
-  const broken = new TaskSpill(folder, metrics(), () => ++asked > 0);
+  const broken = new TaskSpill(directory, metrics(), () => ++asked > 0);
   expect(codeOf(() => broken.write(filledBytes(20, 1)))).toBe("OUTPUT_FAILED");
   expect(asked).toBe(1);
   broken.remove();

@@ -9,11 +9,11 @@ import { InflatedFile } from "./inflate-file.js";
 import { READ_CHUNK_BYTES } from "./read-file.js";
 import { StoredFile } from "./stored-file.js";
 
-const folder = mkdtempSync(join(tmpdir(), "volley-inflate-test-"));
-afterAll(() => rmSync(folder, { recursive: true }));
+const directory = mkdtempSync(join(tmpdir(), "volley-inflate-test-"));
+afterAll(() => rmSync(directory, { recursive: true }));
 
 async function read(codec: string, ...pieces: Uint8Array[]): Promise<string> {
-  const path = join(folder, "file");
+  const path = join(directory, "file");
   writeFileSync(path, Buffer.concat(pieces));
   const file = new InflatedFile(path, codec, new StoredFile(localStore, { path, start: 0, length: 0, fileLength: 0 }));
   const chunks: Uint8Array[] = [];

@@ -19,13 +19,13 @@ const crc32 = zlibCrc32 as (bytes: Uint8Array, before?: number) => number;
 const BUFFER_BYTES = 1 << 20;
 
 /** Returns the temporary path of a task's map output, used until it becomes a block. */
-function mapOutputPath(folder: string, taskId: number): string {
-  return join(folder, `map-output-${taskId}`);
+function mapOutputPath(directory: string, taskId: number): string {
+  return join(directory, `map-output-${taskId}`);
 }
 
 /** Deletes any partial map output left by a thread that died. */
-export function removeMapOutput(folder: string, taskId: number): void {
-  rm(mapOutputPath(folder, taskId), { force: true }).catch(() => {
+export function removeMapOutput(directory: string, taskId: number): void {
+  rm(mapOutputPath(directory, taskId), { force: true }).catch(() => {
     // The directory is deleted anyway when the executor stops.
   });
 }
@@ -41,9 +41,9 @@ export class TaskMapOutput implements MapOutputSink {
   #state: "open" | "closed" | "kept" | "removed" = "open";
 
   /** `freeMemory` is called when the disk is full and returns true to retry. */
-  constructor(folder: string, taskId: number, freeMemory: () => boolean = () => false) {
+  constructor(directory: string, taskId: number, freeMemory: () => boolean = () => false) {
     this.#freeMemory = freeMemory;
-    this.#path = mapOutputPath(folder, taskId);
+    this.#path = mapOutputPath(directory, taskId);
     // Discard any file left by an earlier run of this task in a thread that died.
     rmSync(this.#path, { force: true });
     this.#descriptor = this.#step(() => createTemporaryFile(this.#path));

@@ -111,7 +111,7 @@ export class LocalDestination implements OutputDestination {
   abort(): void {
     if (this.#isOpen) closeSync(this.#descriptor);
     this.#isOpen = false;
-    // The driver may have removed the whole folder already.
+    // The driver may have removed the whole directory already.
     rmSync(this.path, { force: true });
   }
 }

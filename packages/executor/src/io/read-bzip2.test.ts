@@ -15,17 +15,17 @@ beforeAll(async () => {
   addedHandlers = handlerCount() - before;
 });
 
-let folder: string;
+let directory: string;
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "volley-bzip2-test-"));
+  directory = mkdtempSync(join(tmpdir(), "volley-bzip2-test-"));
 });
-afterEach(() => rmSync(folder, { recursive: true }));
+afterEach(() => rmSync(directory, { recursive: true }));
 
 const compress = (bytes: Uint8Array, level = 9) =>
   execFileSync("bzip2", [`-${level}`, "-c"], { input: bytes, maxBuffer: 1 << 28 });
 
 function read(bytes: Uint8Array): Buffer {
-  const path = join(folder, "file.bz2");
+  const path = join(directory, "file.bz2");
   writeFileSync(path, bytes);
   return Buffer.concat([...readBzip2File(path)]);
 }

@@ -4,14 +4,14 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { readPlainFile } from "./read-file.js";
 
-let folder: string;
+let directory: string;
 beforeAll(() => {
-  folder = mkdtempSync(join(tmpdir(), "volley-read-"));
+  directory = mkdtempSync(join(tmpdir(), "volley-read-"));
 });
-afterAll(() => rmSync(folder, { recursive: true }));
+afterAll(() => rmSync(directory, { recursive: true }));
 
 test("small files take little memory", () => {
-  const path = join(folder, "small");
+  const path = join(directory, "small");
   writeFileSync(path, "a few bytes");
   const chunks = [...readPlainFile({ path, start: 2 })];
   expect(chunks.map(String)).toEqual(["few bytes"]);
@@ -19,7 +19,7 @@ test("small files take little memory", () => {
 });
 
 test("files of several chunks are read completely", () => {
-  const path = join(folder, "large");
+  const path = join(directory, "large");
   const bytes = Buffer.from(Array.from({ length: 30_000 }, (_, index) => index % 251));
   writeFileSync(path, bytes);
   const chunks = [...readPlainFile({ path, start: 0, chunkBytes: 7_000 })];

@@ -13,9 +13,9 @@ const PART_BYTES = 8 << 20;
 const PARTS_PER_SIZE = 1000;
 
 export interface S3OutputNames {
-  /** The job's folder. */
-  readonly folder: string;
-  /** The attempt's name for the file, in that folder. */
+  /** The job's directory. */
+  readonly directory: string;
+  /** The attempt's name for the file, in that directory. */
   readonly file: string;
   /** The file's path in the target. */
   readonly name: string;

@@ -24,10 +24,10 @@ export class TaskSpill implements SpillFile {
   #end = 0;
 
   /** `freeMemory` is called when the disk is full and returns true to retry. */
-  constructor(folder: string, metrics: TaskMetrics, freeMemory: () => boolean = () => false) {
+  constructor(directory: string, metrics: TaskMetrics, freeMemory: () => boolean = () => false) {
     this.#metrics = metrics;
     this.#freeMemory = freeMemory;
-    const path = join(folder, `spill-${process.pid}-${process.hrtime.bigint()}-${++spills}`);
+    const path = join(directory, `spill-${process.pid}-${process.hrtime.bigint()}-${++spills}`);
     this.#descriptor = this.#step(() => createTemporaryFile(path));
     rmSync(path, { force: true });
   }

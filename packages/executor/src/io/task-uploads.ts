@@ -36,14 +36,18 @@ export class TaskUploads {
     await Promise.allSettled(Array.from(this.#open.values(), (upload) => abortUpload(this.#store, upload)));
   }
 
-  async #upload({ folder, file, name, partPath, isLast }: PartRequest): Promise<void> {
-    const upload = this.#open.get(file) ?? { ...(await startUpload(this.#store, folder, name)), parts: [], bytes: 0 };
+  async #upload({ directory, file, name, partPath, isLast }: PartRequest): Promise<void> {
+    const upload = this.#open.get(file) ?? {
+      ...(await startUpload(this.#store, directory, name)),
+      parts: [],
+      bytes: 0,
+    };
     this.#open.set(file, upload);
     const bytes = await takeFile(partPath);
     upload.parts.push(await uploadPart(this.#store, upload, upload.parts.length + 1, bytes));
     upload.bytes += bytes.length;
     if (!isLast) return;
-    await recordUpload(this.#store, folder, file, upload);
+    await recordUpload(this.#store, directory, file, upload);
     this.#open.delete(file);
   }
 }

@@ -6,23 +6,23 @@ import { afterEach, beforeEach, expect, it } from "vitest";
 import { createFile, createLink, unpackArchive } from "./unpack-archive.js";
 
 const BLOCK_BYTES = 512;
-let folder: string;
+let directory: string;
 let root: string;
 
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "unpack-"));
-  root = join(folder, "root");
+  directory = mkdtempSync(join(tmpdir(), "unpack-"));
+  root = join(directory, "root");
   mkdirSync(root);
 });
-afterEach(() => rmSync(folder, { recursive: true }));
+afterEach(() => rmSync(directory, { recursive: true }));
 
 /** Writes an archive of empty entries by hand, because tar itself refuses to create hostile ones. */
 function archiveOf(...entries: HeaderData[]): string {
   const bytes = Buffer.alloc((entries.length + 2) * BLOCK_BYTES);
   for (const [index, entry] of entries.entries())
     new Header({ type: "File", size: 0, mode: 0o644, mtime: new Date(0), ...entry }).encode(bytes, index * BLOCK_BYTES);
-  writeFileSync(join(folder, "archive"), bytes);
-  return join(folder, "archive");
+  writeFileSync(join(directory, "archive"), bytes);
+  return join(directory, "archive");
 }
 
 it.each<HeaderData>([
@@ -36,7 +36,7 @@ it.each<HeaderData>([
   await expect(unpackArchive(archiveOf({ path: "fine" }, entry), root, true)).rejects.toMatchObject({
     code: "PROTOCOL",
   });
-  expect(readdirSync(folder, { recursive: true }).sort()).toEqual(["archive", "root"]);
+  expect(readdirSync(directory, { recursive: true }).sort()).toEqual(["archive", "root"]);
 });
 
 it.each([
@@ -49,9 +49,9 @@ it.each([
 });
 
 it("rejects links and files that leave the root", () => {
-  symlinkSync(folder, join(root, "exit"));
+  symlinkSync(directory, join(root, "exit"));
   expect(() => createLink(root, "/link", "/../archive")).toThrow(/refusing/);
   expect(() => createLink(root, "/../link", "/target")).toThrow(/refusing/);
   expect(() => createFile(root, "/exit/package.json", "")).toThrow(/refusing/);
-  expect(readdirSync(folder)).toEqual(["root"]);
+  expect(readdirSync(directory)).toEqual(["root"]);
 });

@@ -23,7 +23,7 @@ export class CodeFetcher {
   readonly #driver: DriverClient;
   readonly #root: string;
   /** Next to the root, where other executors on this host can find it. */
-  readonly #archiveFolder: string;
+  readonly #archiveDirectory: string;
   readonly #unpacked = new Set<string>();
   /** Requests run one at a time, so that no slot loads a file that is still being written. */
   #previous: Promise<unknown> = Promise.resolve();
@@ -31,7 +31,7 @@ export class CodeFetcher {
   constructor(driver: DriverClient, root: string) {
     this.#driver = driver;
     this.#root = root;
-    this.#archiveFolder = join(dirname(root), "archives");
+    this.#archiveDirectory = join(dirname(root), "archives");
   }
 
   /** Resolves when the files are under the root. */
@@ -67,8 +67,8 @@ export class CodeFetcher {
 
   /** Returns the path of a verified copy of an archive. It is downloaded only if this host does not have it yet. */
   async #obtain(hash: string): Promise<string> {
-    mkdirSync(this.#archiveFolder, { recursive: true });
-    const path = join(this.#archiveFolder, hash);
+    mkdirSync(this.#archiveDirectory, { recursive: true });
+    const path = join(this.#archiveDirectory, hash);
     rmSync(path, { force: true });
     if (this.#linkFromNeighbor(hash, path) && (await hashOf(path)) === hash) return path;
     rmSync(path, { force: true });
@@ -78,7 +78,7 @@ export class CodeFetcher {
   }
 
   #linkFromNeighbor(hash: string, path: string): boolean {
-    const parent = dirname(dirname(this.#archiveFolder));
+    const parent = dirname(dirname(this.#archiveDirectory));
     try {
       const neighbors = readdirSync(parent).filter((name) => name.startsWith("volley-"));
       const copy = neighbors.map((name) => join(parent, name, "archives", hash)).find(isOwnFile);

@@ -31,7 +31,7 @@ export class DriverStore implements FileReader {
     try {
       return await this.#driver.file({ ...request, path }, bytes);
     } catch (cause) {
-      // The save that owned the file has ended, or will remove the file with its folder.
+      // The save that owned the file has ended, or will remove the file with its directory.
       if (request.op === "discard") return undefined;
       // The scheduler would interpret FETCH_FAILED as a lost map output.
       if (!VolleyError.is(cause, "FETCH_FAILED")) throw cause;

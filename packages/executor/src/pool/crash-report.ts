@@ -76,7 +76,7 @@ export class CrashReportWriter {
       CRASH_REPORT_BYTES,
     );
     try {
-      // The folder may have been deleted. An idle executor does not create it again, which would make the deletion fail.
+      // The directory may have been deleted. An idle executor does not create it again, which would make the deletion fail.
       if (slots.length > 0 && fstatSync(this.#descriptor).nlink === 0) {
         const deleted = this.#descriptor;
         this.#descriptor = createTemporaryFile(this.#path);

@@ -51,7 +51,7 @@ export class SlotFiles {
   }
 
   async uploadPart(slotId: number, request: SlotRequest & { op: "uploadPart" }): Promise<undefined> {
-    const uploads = this.#uploads.get(slotId) ?? new TaskUploads(this.#storesFor(request.folder).s3);
+    const uploads = this.#uploads.get(slotId) ?? new TaskUploads(this.#storesFor(request.directory).s3);
     this.#uploads.set(slotId, uploads);
     await uploads.add(request);
   }

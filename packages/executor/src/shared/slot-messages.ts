@@ -206,7 +206,7 @@ export type SlotRequest =
   /** Hands over the next part of an output file in S3. The main thread uploads the file `partPath` and deletes it. */
   | {
       readonly op: "uploadPart";
-      readonly folder: string;
+      readonly directory: string;
       readonly file: string;
       readonly name: string;
       readonly partPath: string;

@@ -158,12 +158,12 @@ export class SlotIo implements TaskIo {
     return this.#readOnMainThread(whole);
   }
 
-  createOutput(folder: string, name: string, codec?: "gzip", nameInTarget = name): OutputFile {
+  createOutput(directory: string, name: string, codec?: "gzip", nameInTarget = name): OutputFile {
     assert(/^[A-Za-z0-9_][A-Za-z0-9._-]*$/.test(name), `${name} is a plain file name`);
     const file = attemptOutputName(name, this.taskId);
-    const destination = isS3Url(folder)
-      ? new S3Destination(this.#channel, { folder, file, name: nameInTarget }, this.scratchDirectory("task"))
-      : this.#localDestination(folder, file);
+    const destination = isS3Url(directory)
+      ? new S3Destination(this.#channel, { directory, file, name: nameInTarget }, this.scratchDirectory("task"))
+      : this.#localDestination(directory, file);
     return this.#owned(new AttemptOutput(destination, codec));
   }
 
@@ -240,10 +240,10 @@ export class SlotIo implements TaskIo {
     return isElsewhere ? this.#readOnMainThread(split) : readPlainFile(split);
   }
 
-  /** The name of a save's folder is unique, so a host that has it shares the driver's file system. */
-  #localDestination(folder: string, file: string): OutputDestination {
-    const path = join(folder, file);
-    return this.#isClusterHost && !existsSync(folder)
+  /** The name of a save's directory is unique, so a host that has it shares the driver's file system. */
+  #localDestination(directory: string, file: string): OutputDestination {
+    const path = join(directory, file);
+    return this.#isClusterHost && !existsSync(directory)
       ? new DriverDestination(this.#channel, path)
       : new LocalDestination(path);
   }

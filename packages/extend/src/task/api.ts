@@ -30,7 +30,6 @@ import {
 import { readFile, readFileRange, readObject, writeObject } from "./files.js";
 import { partitionDirectory } from "./partition-directory.js";
 import { discardAccumulatorUpdates } from "./preview.js";
-import { requirePeer } from "./require-peer.js";
 import { userFunctionError } from "./user-function-error.js";
 import { deserialize, partitionOfKey, serialize } from "./values.js";
 

@@ -59,10 +59,10 @@ export async function writePartition(
   t: TaskRuntime,
   write: WritePartition<unknown, unknown>,
   parts: readonly TaskInput[],
-  folder: string,
+  jobDirectory: string,
   prepared: unknown,
 ): Promise<WrittenPartition<unknown>> {
-  const output = new AttemptFiles(t.io, folder);
+  const output = new AttemptFiles(t.io, jobDirectory);
   const batches = readBatchesAsync(t, parts);
   try {
     const result = await write(batches, output, prepared);
@@ -76,13 +76,13 @@ class AttemptFiles implements TaskOutput {
   readonly partition: number;
   readonly writers: FileWriter[] = [];
   readonly #io: TaskIo;
-  readonly #folder: string;
+  readonly #jobDirectory: string;
   readonly #countByDirectory = new Map<string, number>();
 
-  constructor(io: TaskIo, folder: string) {
+  constructor(io: TaskIo, jobDirectory: string) {
     this.partition = io.partition;
     this.#io = io;
-    this.#folder = folder;
+    this.#jobDirectory = jobDirectory;
   }
 
   create({ directory = "", extension = "", codec }: OutputFileOptions = {}): OutputWriter {
@@ -103,9 +103,9 @@ class AttemptFiles implements TaskOutput {
     const temporary = `${part}.${this.writers.length}`;
     const name = directory === "" ? base : `${directory}/${base}`;
     const writer = new FileWriter(
-      committedName(this.#folder, name),
+      committedName(this.#jobDirectory, name),
       attemptOutputName(temporary, this.#io.taskId),
-      this.#io.createOutput(this.#folder, temporary, codec, name),
+      this.#io.createOutput(this.#jobDirectory, temporary, codec, name),
     );
     this.writers.push(writer);
     return writer;

@@ -45,7 +45,7 @@ type Build = (input: Resolved, builder: QueryBuilder) => Resolved | Promise<Reso
 
 /**
  * An immutable, lazy table with rows of type `T`. Transformations return a new DataFrame. Only actions read files and
- * report errors of SQL. Results are those that one DuckDB would return; see docs/sql.md.
+ * report errors of SQL. Results are those that one DuckDB would return; see docs/libraries/sql.md.
  *
  * @example await orders.where((c) => c.total.gt(10)).groupBy("country").agg((c) => ({ revenue: sum(c.total) })).show()
  * @see Spark's Dataset

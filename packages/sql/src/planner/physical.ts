@@ -85,7 +85,7 @@ export interface KeySample {
   readonly weight: number;
 }
 
-/** The facts about a finished stage that planning uses. */
+/** The information about a finished stage that planning uses. */
 export interface Measurement {
   readonly bytes: number;
   readonly samples?: readonly KeySample[];

@@ -15,7 +15,7 @@ const MIN_SPLIT_BYTES = 4 * 2 ** 20;
 /** A split has at most about this many files, however small they are. */
 const FILES_PER_SPLIT = 200;
 
-/** The facts about one listing of the files. They are kept until a file changes. */
+/** The information about one listing of the files. It is kept until a file changes. */
 interface Listing {
   readonly fingerprint: string;
   readonly files: readonly InputFile[];

@@ -3,7 +3,7 @@
 import type { S3, S3ClientConfig } from "@aws-sdk/client-s3";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import type { S3Options, S3Settings } from "@volley/engine/wire/s3-settings.js";
-import { requirePeer } from "@volley/extend/task/require-peer.js";
+import { requirePeer } from "../require-peer.js";
 
 export type Sdk = typeof import("@aws-sdk/client-s3");
 

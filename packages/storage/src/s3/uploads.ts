@@ -1,15 +1,15 @@
 /**
  * Multipart uploads, which are invisible until they are completed. A task uploads the parts and records the upload in
- * the job's folder, and the driver completes the uploads of the accepted attempts.
+ * the job's directory, and the driver completes the uploads of the accepted attempts.
  */
 
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { committedName } from "@volley/engine/runtime/output-name.js";
 import type { S3Store } from "./s3-store.js";
 
-/** The directory in a target that holds the state of saves. Each job has a folder in it. */
+/** The directory in a target that holds the state of saves. Each job has a directory in it. */
 export const SAVE_STATE = "_temporary/volley";
-/** The object in a job's folder that exists for as long as the job accepts files. */
+/** The object in a job's directory that exists for as long as the job accepts files. */
 export const JOB_OPEN = "open";
 
 export interface OpenUpload {
@@ -25,10 +25,10 @@ export interface PendingUpload extends OpenUpload {
   readonly bytes: number;
 }
 
-/** `name` is the file's path in the target of the job that writes to `folder`. */
-export async function startUpload(store: S3Store, folder: string, name: string): Promise<OpenUpload> {
-  const path = `${folder.slice(0, folder.lastIndexOf(`/${SAVE_STATE}/`))}/${committedName(folder, name)}`;
-  const Metadata = { "volley-job": jobName(folder) };
+/** `name` is the file's path in the target of the job that writes to `directory`. */
+export async function startUpload(store: S3Store, directory: string, name: string): Promise<OpenUpload> {
+  const path = `${directory.slice(0, directory.lastIndexOf(`/${SAVE_STATE}/`))}/${committedName(directory, name)}`;
+  const Metadata = { "volley-job": jobName(directory) };
   const { UploadId = "" } = await store.connection.request({
     path,
     isWrite: true,
@@ -47,22 +47,27 @@ export async function uploadPart(store: S3Store, upload: OpenUpload, PartNumber:
   return ETag;
 }
 
-/** Stores an upload as `file` in the job's folder. Rejects if the job has ended, and then leaves no record. */
-export async function recordUpload(store: S3Store, folder: string, file: string, upload: PendingUpload): Promise<void> {
-  await store.write(`${folder}/${file}`, Buffer.from(JSON.stringify(upload)));
+/** Stores an upload as `file` in the job's directory. Rejects if the job has ended, and then leaves no record. */
+export async function recordUpload(
+  store: S3Store,
+  directory: string,
+  file: string,
+  upload: PendingUpload,
+): Promise<void> {
+  await store.write(`${directory}/${file}`, Buffer.from(JSON.stringify(upload)));
   // The driver removes this marker before it cleans up, so either it sees the record or this task sees no marker.
-  if ((await store.head(`${folder}/${JOB_OPEN}`)) !== undefined) return;
-  await store.removeObjects([`${folder}/${file}`]);
+  if ((await store.head(`${directory}/${JOB_OPEN}`)) !== undefined) return;
+  await store.removeObjects([`${directory}/${file}`]);
   throw new VolleyError("OUTPUT_FAILED", `cannot write ${upload.path}: the save has already ended`);
 }
 
-export async function readUpload(store: S3Store, folder: string, file: string): Promise<PendingUpload | undefined> {
-  const bytes = await store.read(`${folder}/${file}`);
+export async function readUpload(store: S3Store, directory: string, file: string): Promise<PendingUpload | undefined> {
+  const bytes = await store.read(`${directory}/${file}`);
   return bytes === undefined ? undefined : (JSON.parse(Buffer.from(bytes).toString()) as PendingUpload);
 }
 
-/** Makes the object visible. It succeeds again if the job that writes to `folder` has already completed the upload. */
-export async function completeUpload(store: S3Store, folder: string, { path, uploadId, parts }: PendingUpload) {
+/** Makes the object visible. It succeeds again if the job that writes to `directory` has already completed the upload. */
+export async function completeUpload(store: S3Store, directory: string, { path, uploadId, parts }: PendingUpload) {
   const MultipartUpload = { Parts: parts.map((ETag, index) => ({ ETag, PartNumber: index + 1 })) };
   const completed = await store.connection.request({
     path,
@@ -70,7 +75,7 @@ export async function completeUpload(store: S3Store, folder: string, { path, upl
     send: (s3, object) => s3.completeMultipartUpload({ ...object, UploadId: uploadId, MultipartUpload }),
     onStatus: { 404: undefined },
   });
-  if (completed !== undefined || (await store.head(path))?.Metadata?.["volley-job"] === jobName(folder)) return;
+  if (completed !== undefined || (await store.head(path))?.Metadata?.["volley-job"] === jobName(directory)) return;
   throw new VolleyError("OUTPUT_FAILED", `cannot write ${path}: its upload has been aborted or has expired`);
 }
 
@@ -102,6 +107,6 @@ export function listOpenUploads({ connection }: S3Store, directory: string): Pro
   });
 }
 
-function jobName(folder: string): string {
-  return folder.slice(folder.lastIndexOf("/") + 1);
+function jobName(directory: string): string {
+  return directory.slice(directory.lastIndexOf("/") + 1);
 }

@@ -23,7 +23,7 @@ export function reducer(f: Combine): Aggregator {
   return { name: "reduce", create: copyOf, add: f, merge: f };
 }
 
-export function folder(zero: unknown, seqOp: Combine, combOp: Combine): Aggregator {
+export function directory(zero: unknown, seqOp: Combine, combOp: Combine): Aggregator {
   return { name: "aggregate", create: (row) => seqOp(copyOf(zero), row), add: seqOp, merge: combOp };
 }
 

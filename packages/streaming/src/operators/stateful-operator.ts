@@ -10,7 +10,7 @@ import type { StateLogic } from "../state/state-tasks.js";
  */
 export type OutputMode = "append" | "update" | "complete";
 
-/** The facts about a batch that tasks need. */
+/** The information about a batch that tasks need. */
 export interface BatchInfo {
   readonly outputMode: OutputMode;
   /** W(n), which closes windows and fires timeouts. */

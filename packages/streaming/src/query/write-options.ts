@@ -18,7 +18,7 @@ export interface WriteStreamOptions<T> {
   readonly sink: Sink<T>;
   /** The default is "append". */
   readonly outputMode?: OutputMode | undefined;
-  /** A local folder or an `s3://` URL, from which a restarted query continues. Without it, nothing outlives the query. */
+  /** A local directory or an `s3://` URL, from which a restarted query continues. Without it, nothing outlives the query. */
   readonly checkpointLocation?: string | URL | undefined;
   /** By default, a batch starts as soon as there is data. */
   readonly trigger?: Trigger | undefined;
@@ -37,7 +37,7 @@ export function parseWriteOptions(options: WriteStreamOptions<unknown>): QuerySe
   const { sink, outputMode = "append", checkpointLocation, trigger = { processingTime: 0 }, numPartitions } = options;
   if (typeof sink?.addBatch !== "function")
     throw invalidArgument(
-      `writeStream needs a sink, such as fileSink(folder) or foreachBatch(f), not ${showValue(sink)}`,
+      `writeStream needs a sink, such as fileSink(directory) or foreachBatch(f), not ${showValue(sink)}`,
     );
   requireOneOf(outputMode, "writeStream: outputMode", ["append", "update", "complete"]);
   if (checkpointLocation !== undefined) requirePath(checkpointLocation, "writeStream: checkpointLocation");

@@ -5,20 +5,20 @@ import { requirePath } from "../core/arguments.js";
 import type { Sink } from "./sink.js";
 
 /**
- * Creates a sink that saves each batch with `saveAsTextFile`, as the subfolder `batch-00000000`, `batch-00000001` and so
- * on. Every row is written exactly once, because a batch that is already there is skipped. Use one folder per
+ * Creates a sink that saves each batch with `saveAsTextFile`, as the subdirectory `batch-00000000`, `batch-00000001` and so
+ * on. Every row is written exactly once, because a batch that is already there is skipped. Use one directory per
  * checkpoint.
  *
- * On a local disk, a batch is saved under a hidden name and then renamed, so a `batch-` folder is always complete. S3
+ * On a local disk, a batch is saved under a hidden name and then renamed, so a `batch-` directory is always complete. S3
  * cannot rename, so there a batch is complete once its `_SUCCESS` object exists.
  *
  * @example await counts.writeStream({ sink: fileSink("views"), checkpointLocation: "state" })
  */
-export function fileSink(folder: string | URL): Sink<unknown> {
-  requirePath(folder, "fileSink: the folder");
+export function fileSink(path: string | URL): Sink<unknown> {
+  requirePath(path, "fileSink: the directory");
   return {
     async addBatch(rdd, batchId) {
-      const directory = fileSystem(rdd.context).directory(folder);
+      const directory = fileSystem(rdd.context).directory(path);
       const name = `batch-${String(batchId).padStart(8, "0")}`;
       if (directory.rename === undefined) await saveInPlace(rdd, directory, name);
       else await saveAndRename(rdd, directory, name, directory.rename);

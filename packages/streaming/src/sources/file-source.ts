@@ -22,48 +22,48 @@ interface FileEntry {
 const COMPACTION_INTERVAL = 20;
 
 /**
- * Creates a source of the lines of each new file in a folder, oldest file first. Each file is read once, so write it
- * under another name and rename it when it is complete. Subfolders, empty files and names that start with `.` or `_`
+ * Creates a source of the lines of each new file in a directory, oldest file first. Each file is read once, so write it
+ * under another name and rename it when it is complete. Subdirectories, empty files and names that start with `.` or `_`
  * are ignored. Compressed files are decompressed as in `textFile`.
  *
- * @param folder a local folder, an `s3://` URL or a glob
- * @throws FILE_NOT_FOUND from `writeStream`, if a local folder does not exist
+ * @param path a local directory, an `s3://` URL or a glob
+ * @throws FILE_NOT_FOUND from `writeStream`, if a local directory does not exist
  * @example readStream(vc, fileSource("logs", { maxFilesPerTrigger: 10 }))
  * @see Spark's FileStreamSource
  */
-export function fileSource(folder: string | URL, options: FileSourceOptions = {}): BuiltInSource<string> {
-  requirePath(folder, "fileSource: the folder");
+export function fileSource(path: string | URL, options: FileSourceOptions = {}): BuiltInSource<string> {
+  requirePath(path, "fileSource: the directory");
   checkOptions(options, "fileSource", ["maxFilesPerTrigger"]);
   requireCount(options.maxFilesPerTrigger, "fileSource: maxFilesPerTrigger");
-  return new FileSource(String(folder), options.maxFilesPerTrigger ?? Number.POSITIVE_INFINITY);
+  return new FileSource(String(path), options.maxFilesPerTrigger ?? Number.POSITIVE_INFINITY);
 }
 
 class FileSource extends BuiltInSource<string> {
   readonly kind = "fileSource";
-  readonly #folder: string;
+  readonly #path: string;
   readonly #maxFiles: number;
 
-  constructor(folder: string, maxFiles: number) {
+  constructor(path: string, maxFiles: number) {
     super();
-    this.#folder = folder;
+    this.#path = path;
     this.#maxFiles = maxFiles;
   }
 
   override async initialOffset(context: VolleyContext): Promise<Offset> {
-    // A glob may match files later, and a folder in an object store exists only once it has an object.
-    const mayBeMissing = /[*?[{]|^s3a?:/.test(this.#folder);
-    await listFolder(context, this.#folder, mayBeMissing);
+    // A glob may match files later, and a directory in an object store exists only once it has an object.
+    const mayBeMissing = /[*?[{]|^s3a?:/.test(this.#path);
+    await listDirectory(context, this.#path, mayBeMissing);
     return null;
   }
 
   open(context: ReaderContext): SourceReader<string> {
-    return new FileReader(context, this.#folder, this.#maxFiles);
+    return new FileReader(context, this.#path, this.#maxFiles);
   }
 }
 
 class FileReader implements SourceReader<string> {
   readonly #query: ReaderContext;
-  readonly #folder: string;
+  readonly #path: string;
   readonly #maxFiles: number;
   /** The files that were read up to the offset `#position`. */
   #seen = new Set<string>();
@@ -72,19 +72,19 @@ class FileReader implements SourceReader<string> {
   #frozenListing: readonly InputFile[] | undefined;
   #pending: { readonly name: string; readonly entry: FileEntry } | undefined;
 
-  constructor(query: ReaderContext, folder: string, maxFiles: number) {
+  constructor(query: ReaderContext, path: string, maxFiles: number) {
     this.#query = query;
-    this.#folder = folder;
+    this.#path = path;
     this.#maxFiles = maxFiles;
   }
 
   async limitToAvailable(): Promise<void> {
-    this.#frozenListing = await listFolder(this.#query.context, this.#folder, true);
+    this.#frozenListing = await listDirectory(this.#query.context, this.#path, true);
   }
 
   async poll(start: Offset): Promise<Offset> {
     await this.#seekTo(start);
-    const listing = this.#frozenListing ?? (await listFolder(this.#query.context, this.#folder, true));
+    const listing = this.#frozenListing ?? (await listDirectory(this.#query.context, this.#path, true));
     // A file that is written in place is empty at first, and reading it then would lose all its lines.
     const files = listing
       .filter(({ path, size }) => size > 0 && !this.#seen.has(path))
@@ -93,7 +93,7 @@ class FileReader implements SourceReader<string> {
       .map(({ path }) => path);
     if (files.length === 0) return start;
     const sequence = start === null ? 0 : sequenceOf(start as string) + 1;
-    // Compaction forgets the files that no longer exist, so the log is never much larger than the folder's listing.
+    // Compaction forgets the files that no longer exist, so the log is never much larger than the directory's listing.
     const earlier =
       sequence % COMPACTION_INTERVAL === 0
         ? listing.map(({ path }) => path).filter((path) => this.#seen.has(path))
@@ -138,9 +138,9 @@ class FileReader implements SourceReader<string> {
 }
 
 /** Returns the files sorted by path. */
-async function listFolder(context: VolleyContext, folder: string, mayBeMissing: boolean): Promise<InputFile[]> {
+async function listDirectory(context: VolleyContext, path: string, mayBeMissing: boolean): Promise<InputFile[]> {
   try {
-    return await fileSystem(context).listFiles(folder, { subdirectories: "skip" });
+    return await fileSystem(context).listFiles(path, { subdirectories: "skip" });
   } catch (error) {
     if (mayBeMissing && VolleyError.is(error, "FILE_NOT_FOUND")) return [];
     throw error;

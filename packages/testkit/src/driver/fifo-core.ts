@@ -1,9 +1,9 @@
 /**
- * A minimal scheduler for tests of the driver shell. Stages run in sequence, tasks go to the first free slot, and there
+ * A minimal scheduler for tests of the driver runtime. Stages run in sequence, tasks go to the first free slot, and there
  * are no retries: any failure fails the job. The real core has its own tests.
  */
 import type { CoreEvent, Instruction, JobShape, TaskDescription } from "@volley/driver/internal/core/events.js";
-import type { MapOutputLocation, SchedulerCore } from "@volley/driver/shell/scheduler-core.js";
+import type { MapOutputLocation, SchedulerCore } from "@volley/driver/runtime/scheduler-core.js";
 
 interface Running {
   readonly order: TaskDescription;

@@ -3,7 +3,7 @@
  * other values are passed by reference.
  */
 
-import { functionInfo } from "@volley/engine/analysis/function-facts.js";
+import { functionInfo } from "@volley/engine/analysis/function-analysis.js";
 import { DATA, FunctionInfo, UNKNOWN, type ValueInfo } from "@volley/engine/analysis/function-info.js";
 import { NODE } from "@volley/engine/closure/envelope-format.js";
 import { EnvelopeWriter, HOLE_MARK, type NodeDescription } from "@volley/engine/closure/envelope-writer.js";

@@ -298,7 +298,7 @@ export class LocalContext implements RddContext {
 
   async #prepare(root: RddNode): Promise<void> {
     const tools: PrepareTools = {
-      facts: this.#metadata,
+      metadata: this.#metadata,
       prepared: (node) => this.numPartitions(node),
       listFiles: async (paths, options) => this.store.list(paths, options),
       run: (node, sink, partitions) => this.runJob({ node, sink, partitions, site: new CallSite("prepare") }),

@@ -117,7 +117,7 @@ export function localTaskIo(
         store.openReads--;
       }
     },
-    createOutput: (folder, name) => localOutput(store, `${folder}/${name}`),
+    createOutput: (directory, name) => localOutput(store, `${directory}/${name}`),
     createSpill: () => {
       throw new Error("should not be reached: memory is unlimited");
     },

@@ -21,13 +21,13 @@ const META = `const entryMeta = {
 export const BUILT_EXECUTOR = join(DIST, "entries/executor.cjs");
 
 /** Copies the executor to a temporary directory with scripted slots. The caller must remove the directory. */
-export async function buildScripted(): Promise<{ folder: string; entry: string }> {
-  const folder = mkdtempSync(join(tmpdir(), "volley-executor-test-"));
-  const entries = join(folder, "entries");
+export async function buildScripted(): Promise<{ directory: string; entry: string }> {
+  const directory = mkdtempSync(join(tmpdir(), "volley-executor-test-"));
+  const entries = join(directory, "entries");
   mkdirSync(entries);
-  writeFileSync(join(folder, "package.json"), '{ "type": "module" }');
+  writeFileSync(join(directory, "package.json"), '{ "type": "module" }');
   mkdirSync(join(DIST, ".code-cache"), { recursive: true });
-  for (const name of ["code", ".code-cache"]) symlinkSync(join(DIST, name), join(folder, name));
+  for (const name of ["code", ".code-cache"]) symlinkSync(join(DIST, name), join(directory, name));
   const entry = join(entries, "executor.cjs");
   copyFileSync(BUILT_EXECUTOR, entry);
   copyFileSync(join(DIST, "entries/import-meta.js"), join(entries, "import-meta.js"));
@@ -46,5 +46,5 @@ export async function buildScripted(): Promise<{ folder: string; entry: string }
     logLevel: "silent",
     banner: { js: META },
   });
-  return { folder, entry };
+  return { directory, entry };
 }

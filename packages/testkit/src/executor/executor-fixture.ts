@@ -17,7 +17,7 @@ export interface ExecutorFixture {
 }
 
 export function useExecutors(): ExecutorFixture {
-  let folder = "";
+  let directory = "";
   const processes: ExecutorProcess[] = [];
   const fixture = {
     async start(options: Partial<ExecutorConfig> = {}) {
@@ -33,10 +33,10 @@ export function useExecutors(): ExecutorFixture {
   } as ExecutorFixture;
   beforeAll(async () => {
     const built = await buildScripted();
-    folder = built.folder;
+    directory = built.directory;
     fixture.entry = built.entry;
   });
-  afterAll(() => rmSync(folder, { recursive: true }));
+  afterAll(() => rmSync(directory, { recursive: true }));
   beforeEach(async () => {
     fixture.driver = await FakeDriver.start();
   });

@@ -9,12 +9,12 @@ import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { Launch } from "@volley/driver/cluster/boot.js";
 import { DriverConnection } from "@volley/driver/cluster/driver-connection.js";
-import { removeApplicationFolder, removeStaleFolders } from "@volley/driver/files/application-directory.js";
-import type { ExecutorExit } from "@volley/driver/shell/executors/cluster-manager.js";
+import type { ExecutorExit } from "@volley/driver/runtime/executors/cluster-manager.js";
 import { type ErrorCode, VolleyError } from "@volley/engine/lib/errors.js";
 import { type ExitRequest, type JoinReply, JoinReplySchema } from "@volley/engine/wire/cluster.js";
 import type { ExecutorConfig } from "@volley/engine/wire/executor-config.js";
 import { isWildcard } from "@volley/engine/wire/loopback.js";
+import { removeApplicationDirectory, removeStaleDirectories } from "@volley/storage/application-directory.js";
 import { ExecutorProcess } from "../local/executor-process.js";
 import { lateCertificates } from "../local/node-flags.js";
 
@@ -33,13 +33,13 @@ interface Ending extends ExecutorExit {
 export async function launch(launch: Launch): Promise<void> {
   const driver = new DriverConnection(launch.options, launch.secret);
   // A given directory may be shared between hosts, whose processes would all look dead from here.
-  if (launch.options.dir === undefined) removeStaleFolders(dirname(launch.folder));
+  if (launch.options.dir === undefined) removeStaleDirectories(dirname(launch.directory));
   while (!launch.signal.aborted) {
     const joined = await joinApplication(driver, launch);
     if (joined === undefined) return;
     const { failure, wasRequested, ...exit } = await supervise(launch, joined.config, joined.variables);
     const { executorId, incarnation, localDir } = joined.config;
-    removeApplicationFolder(localDir);
+    removeApplicationDirectory(localDir);
     const detail = failure === undefined ? exit.detail : `${failure.code}: ${failure.message}`;
     await reportExit(driver, { ...exit, executorId, incarnation, detail: detail.slice(0, 4096) });
     const hasEnded = failure === undefined ? exit.detail === "exit code 0" : failure.code === "CONTEXT_STOPPED";
@@ -51,7 +51,7 @@ export async function launch(launch: Launch): Promise<void> {
 }
 
 /** Returns undefined if the application has ended. */
-async function joinApplication(driver: DriverConnection, { options, folder, root }: Launch) {
+async function joinApplication(driver: DriverConnection, { options, directory, root }: Launch) {
   let reply: JoinReply;
   let localAddress: string;
   try {
@@ -79,8 +79,8 @@ async function joinApplication(driver: DriverConnection, { options, folder, root
     extraCertificates: lateCertificates(),
     decommissionMs: reply.decommissionMs,
     remote: { driverSilenceMs: reply.driverSilenceMs, root },
-    localDir: join(folder, `executor-${reply.executorId}`),
-    applicationDir: folder,
+    localDir: join(directory, `executor-${reply.executorId}`),
+    applicationDir: directory,
   };
   return { config, variables: reply.variables };
 }

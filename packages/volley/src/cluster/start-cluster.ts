@@ -5,7 +5,7 @@ import { hostname } from "node:os";
 import { join } from "node:path";
 import { localAddressTowards } from "@volley/driver/cluster/addresses.js";
 import type { ClusterApplication, ClusterBackend, CreateClusterBackend } from "@volley/driver/cluster/backend.js";
-import { distFolder } from "@volley/driver/cluster/program.js";
+import { distDirectory } from "@volley/driver/cluster/program.js";
 import { RemoteHosts } from "@volley/driver/cluster/remote-hosts.js";
 import type { ClusterMaster } from "@volley/driver/config/master.js";
 import type { ResolvedOptions } from "@volley/driver/config/options.js";
@@ -13,8 +13,8 @@ import { guardProcess } from "@volley/driver/context/process-guard.js";
 import { readTls } from "@volley/driver/net/read-tls.js";
 import { createSecrets, randomSecret } from "@volley/driver/net/secrets.js";
 import { bearerOf, checkSecret, pskOf, readSecretFile } from "@volley/driver/net/shared-secret.js";
-import { initialExecutors } from "@volley/driver/shell/core-limits.js";
-import type { DriverConfig } from "@volley/driver/shell/driver.js";
+import { initialExecutors } from "@volley/driver/runtime/core-limits.js";
+import type { DriverConfig } from "@volley/driver/runtime/driver.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { isWildcard } from "@volley/engine/wire/loopback.js";
 import type { Tls } from "@volley/engine/wire/tls.js";
@@ -121,6 +121,6 @@ async function advertisedHostOf(options: ResolvedOptions, backend: ClusterBacken
 
 /** The backends are a separate bundle, so that local applications do not pay for loading them. */
 function loadBackends(): CreateClusterBackend {
-  const library = createRequire(import.meta.url)(join(distFolder(), "libraries/cluster.cjs"));
+  const library = createRequire(import.meta.url)(join(distDirectory(), "libraries/cluster.cjs"));
   return (library as { createClusterBackend: CreateClusterBackend }).createClusterBackend;
 }

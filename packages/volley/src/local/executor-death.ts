@@ -3,7 +3,7 @@
 import { closeSync, constants, openSync, readFileSync } from "node:fs";
 import { totalmem } from "node:os";
 import { join } from "node:path";
-import type { ExecutorExit } from "@volley/driver/shell/executors/cluster-manager.js";
+import type { ExecutorExit } from "@volley/driver/runtime/executors/cluster-manager.js";
 import { CRASH_REPORT_FILE, type CrashReport, CrashReportSchema } from "@volley/engine/wire/crash-report.js";
 
 /** The signals with which V8 and Node end a process that is out of memory: an abort or a trap instruction. */

@@ -4,7 +4,7 @@
  */
 
 import { type ChildProcess, spawn } from "node:child_process";
-import type { ExecutorExit, ExecutorListener } from "@volley/driver/shell/executors/cluster-manager.js";
+import type { ExecutorExit, ExecutorListener } from "@volley/driver/runtime/executors/cluster-manager.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { type ExecutorConfig, FromExecutorSchema, type ToExecutor } from "@volley/engine/wire/executor-config.js";
 import { executorDeath } from "./executor-death.js";

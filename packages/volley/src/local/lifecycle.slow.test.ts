@@ -13,11 +13,11 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 
 const PUBLIC_ENTRY = fileURLToPath(new URL("../../dist/index.js", import.meta.url));
 
-let folder: string;
+let directory: string;
 beforeAll(() => {
-  folder = mkdtempSync(join(tmpdir(), "life-"));
+  directory = mkdtempSync(join(tmpdir(), "life-"));
 });
-afterAll(() => rmSync(folder, { recursive: true }));
+afterAll(() => rmSync(directory, { recursive: true }));
 
 interface Ended {
   readonly code: number | null;
@@ -26,7 +26,7 @@ interface Ended {
   readonly err: string;
   /** Between the script's own end and that of its last executor, in milliseconds. */
   readonly lingeredMs: number;
-  /** Files left in its temporary folder. */
+  /** Files left in its temporary directory. */
   readonly left: readonly string[];
   readonly pids: readonly number[];
 }
@@ -42,7 +42,7 @@ async function run(
   onLine: (line: string, child: ChildProcess) => void = () => {},
   detached = false,
 ): Promise<Ended> {
-  const own = join(folder, `script-${scripts++}`);
+  const own = join(directory, `script-${scripts++}`);
   mkdirSync(own);
   const path = join(own, "script.mjs");
   writeFileSync(
@@ -111,9 +111,13 @@ describe("a script", () => {
     expect(await run(`${plan} await vc.stop();`)).toMatchObject({
       code: 0,
       out: "",
-      err: expect.stringMatching(/^volley: warn: nothing has run: map at \S+:\d+ only says[^\n]*collect\(\)[^\n]*\n$/),
+      err: expect.stringMatching(
+        /^volley: warn: no job has run, because map at \S+:\d+ is a lazy transformation[^\n]*collect\(\)[^\n]*\n$/,
+      ),
     });
-    expect((await run(plan)).err).toMatch(/^volley: the script ended while.*\nvolley: warn: nothing has run: map at/);
+    expect((await run(plan)).err).toMatch(
+      /^volley: the script ended while.*\nvolley: warn: no job has run, because map at/,
+    );
   });
 
   it("that ends before its first executor has registered leaves nothing", async () => {

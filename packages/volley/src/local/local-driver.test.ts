@@ -1,4 +1,4 @@
-/** The driver's shell with its real core and real executor processes. Stage programs are written by hand: what the engine emits is tested elsewhere. */
+/** The driver's runtime with its real core and real executor processes. Stage programs are written by hand: what the engine emits is tested elsewhere. */
 
 import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -6,8 +6,8 @@ import { join } from "node:path";
 import { DriverCore } from "@volley/driver/core/driver-core.js";
 import type { CoreLimits } from "@volley/driver/internal/core/limits.js";
 import type { VolleyEvent } from "@volley/driver/observe/events.js";
-import { Driver } from "@volley/driver/shell/driver.js";
-import type { RunJobOptions } from "@volley/driver/shell/running-job.js";
+import { Driver } from "@volley/driver/runtime/driver.js";
+import type { RunJobOptions } from "@volley/driver/runtime/running-job.js";
 import { decodeRows } from "@volley/engine/columnar/block-reader.js";
 import type { PlannedJob } from "@volley/engine/plan/planned-job.js";
 import { BUILT_EXECUTOR } from "@volley/testkit/executor/build-entries.js";
@@ -190,7 +190,7 @@ describe("a local driver", () => {
     await driver.stop();
     expect(performance.now() - started).toBeLessThan(2000);
     await rejected;
-    expect([source.pids(), existsSync(source.folder)]).toEqual([[], false]);
+    expect([source.pids(), existsSync(source.directory)]).toEqual([[], false]);
   });
 
   it("reports why no executor could be started", async () => {

@@ -6,15 +6,15 @@ import type { ProcessListener } from "./executor-process.js";
 import { LocalSource } from "./local-source.js";
 import { executorEnvironment, executorNodeFlags } from "./node-flags.js";
 
-let folder: string;
+let directory: string;
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "local-source-"));
+  directory = mkdtempSync(join(tmpdir(), "local-source-"));
 });
-afterEach(() => rmSync(folder, { recursive: true, force: true }));
+afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
 /** Writes a stand-in executor program and returns its path. */
 function program(body: string): string {
-  const path = join(folder, "program.mjs");
+  const path = join(directory, "program.mjs");
   writeFileSync(path, body);
   return path;
 }
@@ -52,12 +52,12 @@ function isGone(pid: number): boolean {
 
 describe("executor processes", () => {
   it("receive their configuration over IPC, with directories below the application's", async () => {
-    const out = join(folder, "config.json");
+    const out = join(directory, "config.json");
     const entry = program(
       `import { writeFileSync } from "node:fs"; process.once("message", (m) => { writeFileSync(${JSON.stringify(out)}, JSON.stringify({ m, argv: process.argv, env: process.env })); process.exit(0); });`,
     );
     const source = new LocalSource(
-      { entry, slots: 3, memoryMiB: 64, decommissionMs: 0, host: "127.0.0.1", parentDir: folder },
+      { entry, slots: 3, memoryMiB: 64, decommissionMs: 0, host: "127.0.0.1", parentDir: directory },
       1,
     );
     const { watch, exited } = watched();
@@ -72,12 +72,12 @@ describe("executor processes", () => {
       executorId: "0",
       slots: 3,
       memoryBytes: 64 << 20,
-      localDir: join(source.folder, "executor-0"),
-      applicationDir: source.folder,
+      localDir: join(source.directory, "executor-0"),
+      applicationDir: source.directory,
     });
     expect(JSON.stringify([argv, env])).not.toContain("s".repeat(32));
     await source.stopAll("test");
-    expect(existsSync(source.folder)).toBe(false);
+    expect(existsSync(source.directory)).toBe(false);
   });
 
   it("that cannot start are reported with their own error message", async () => {
@@ -85,7 +85,7 @@ describe("executor processes", () => {
       `process.once("message", () => process.send({ type: "failed", code: "VERSION_MISMATCH", message: "too old" }, () => process.exit(7)));`,
     );
     const source = new LocalSource(
-      { entry, slots: 1, memoryMiB: 64, decommissionMs: 0, host: "127.0.0.1", parentDir: folder },
+      { entry, slots: 1, memoryMiB: 64, decommissionMs: 0, host: "127.0.0.1", parentDir: directory },
       0,
     );
     const { watch, exited, failures } = watched();
@@ -97,12 +97,12 @@ describe("executor processes", () => {
   it("that died before they were configured are reported too", async () => {
     const source = new LocalSource(
       {
-        entry: join(folder, "missing.mjs"),
+        entry: join(directory, "missing.mjs"),
         slots: 1,
         memoryMiB: 64,
         decommissionMs: 0,
         host: "127.0.0.1",
-        parentDir: folder,
+        parentDir: directory,
       },
       1,
     );
@@ -121,20 +121,20 @@ describe("executor processes", () => {
       memoryMiB: 64,
       decommissionMs: 0,
       host: "127.0.0.1",
-      parentDir: join(folder, "missing"),
+      parentDir: join(directory, "missing"),
     };
     expect(() => new LocalSource(options, 1)).toThrow(expect.objectContaining({ code: "INVALID_OPTION" }));
   });
 
   it("and their children end within two seconds even if they ignore stop requests and signals", async () => {
-    const pidFile = join(folder, "grandchild");
+    const pidFile = join(directory, "grandchild");
     const entry = program(`
       import { spawn } from "node:child_process"; import { writeFileSync } from "node:fs";
       for (const signal of ["SIGTERM", "SIGINT", "SIGHUP"]) process.on(signal, () => {});
       process.on("message", (m) => { if (m.type === "config") { writeFileSync(${JSON.stringify(pidFile)}, String(spawn("sleep", ["600"]).pid)); process.send({ type: "failed", code: "INTERNAL", message: "ready" }); } });
       setInterval(() => {}, 1000);`);
     const source = new LocalSource(
-      { entry, slots: 1, memoryMiB: 64, decommissionMs: 0, host: "127.0.0.1", parentDir: folder },
+      { entry, slots: 1, memoryMiB: 64, decommissionMs: 0, host: "127.0.0.1", parentDir: directory },
       1,
     );
     const [pid] = source.pids() as [number];
@@ -143,17 +143,17 @@ describe("executor processes", () => {
     );
     const grandchild = Number(readFileSync(pidFile, "utf8"));
     expect([isGone(pid), isGone(grandchild)]).toEqual([false, false]);
-    mkdirSync(join(source.folder, "executor-0"));
+    mkdirSync(join(source.directory, "executor-0"));
     const started = performance.now();
     await source.stopAll("test");
     expect(performance.now() - started).toBeLessThan(2000);
-    expect([isGone(pid), isGone(grandchild), existsSync(source.folder)]).toEqual([true, true, false]);
+    expect([isGone(pid), isGone(grandchild), existsSync(source.directory)]).toEqual([true, true, false]);
   });
 
   it("are killed at once when they hang", async () => {
     const entry = program(`setInterval(() => {}, 1000);`);
     const source = new LocalSource(
-      { entry, slots: 1, memoryMiB: 64, decommissionMs: 0, host: "127.0.0.1", parentDir: folder },
+      { entry, slots: 1, memoryMiB: 64, decommissionMs: 0, host: "127.0.0.1", parentDir: directory },
       1,
     );
     const { watch, exited } = watched();

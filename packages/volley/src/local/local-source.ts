@@ -1,15 +1,15 @@
 /** Runs the executors of a local master as processes that share one application directory, and cleans up both. */
 
 import { join } from "node:path";
-import {
-  applicationFolderName,
-  createApplicationFolder,
-  removeApplicationFolder,
-  removeStaleFolders,
-} from "@volley/driver/files/application-directory.js";
-import type { ClusterManager, ExecutorStartOptions } from "@volley/driver/shell/executors/cluster-manager.js";
-import { pendingWorkWarning } from "@volley/driver/shell/executors/stop-executors.js";
+import type { ClusterManager, ExecutorStartOptions } from "@volley/driver/runtime/executors/cluster-manager.js";
+import { pendingWorkWarning } from "@volley/driver/runtime/executors/stop-executors.js";
 import type { Certificates } from "@volley/engine/wire/tls.js";
+import {
+  applicationDirectoryName,
+  createApplicationDirectory,
+  removeApplicationDirectory,
+  removeStaleDirectories,
+} from "@volley/storage/application-directory.js";
 import { ExecutorProcess, type ProcessListener } from "./executor-process.js";
 import { lateCertificates } from "./node-flags.js";
 
@@ -39,7 +39,7 @@ export interface LocalSourceOptions {
 }
 
 export class LocalSource implements ClusterManager {
-  readonly folder: string;
+  readonly directory: string;
   readonly #options: LocalSourceOptions;
   readonly #running = new Map<string, ExecutorProcess>();
   /** Prestarted processes that have not been configured yet. */
@@ -49,13 +49,13 @@ export class LocalSource implements ClusterManager {
   /** Starts `prestarted` processes immediately, so that they load in parallel with the driver's server. */
   constructor(options: LocalSourceOptions, prestarted: number) {
     this.#options = options;
-    this.folder = join(options.parentDir, applicationFolderName());
+    this.directory = join(options.parentDir, applicationDirectoryName());
     try {
       for (let index = 0; index < prestarted; index++)
-        this.#waiting.push(new ExecutorProcess(options.entry, this.folder, options.memoryMiB));
-      removeStaleFolders(options.parentDir);
+        this.#waiting.push(new ExecutorProcess(options.entry, this.directory, options.memoryMiB));
+      removeStaleDirectories(options.parentDir);
       // Created last: the executors already know the path, so they can remove it if this process is killed.
-      createApplicationFolder(this.folder);
+      createApplicationDirectory(this.directory);
     } catch (error) {
       for (const each of this.#waiting) each.killGroup();
       throw error;
@@ -65,7 +65,7 @@ export class LocalSource implements ClusterManager {
   start(request: ExecutorStartOptions, watch: ProcessListener): void {
     const { entry, slots, memoryMiB, decommissionMs, host, tls } = this.#options;
     const extraCertificates = lateCertificates();
-    const started = this.#waiting.shift() ?? new ExecutorProcess(entry, this.folder, memoryMiB);
+    const started = this.#waiting.shift() ?? new ExecutorProcess(entry, this.directory, memoryMiB);
     this.#running.set(request.executorId, started);
     void started.ended.then(() => {
       if (this.#running.get(request.executorId) === started) this.#running.delete(request.executorId);
@@ -83,8 +83,8 @@ export class LocalSource implements ClusterManager {
         ...(tls === undefined ? {} : { tls }),
         ...(extraCertificates === undefined ? {} : { extraCertificates }),
         decommissionMs,
-        localDir: join(this.folder, `executor-${request.executorId}`),
-        applicationDir: this.folder,
+        localDir: join(this.directory, `executor-${request.executorId}`),
+        applicationDir: this.directory,
       },
       watch,
     );
@@ -123,7 +123,7 @@ export class LocalSource implements ClusterManager {
         await within(gone, KILL_MS);
       }
     }
-    removeApplicationFolder(this.folder);
+    removeApplicationDirectory(this.directory);
     const warnings = all.flatMap((each) => each.warnings);
     if (warnings.length > 0) this.#options.warn?.(pendingWorkWarning(warnings, timeoutMs));
   }
@@ -131,7 +131,7 @@ export class LocalSource implements ClusterManager {
   /** Synchronously kills the executors and removes the directory, for use at process exit. */
   killNow(): void {
     for (const each of this.#all()) each.killGroup();
-    removeApplicationFolder(this.folder);
+    removeApplicationDirectory(this.directory);
   }
 
   /** Process ids of the executors, for tests and `volley doctor`. */

@@ -26,7 +26,7 @@ export function rejectOtherRuntimes(versions: Readonly<Record<string, string | u
 export function nodeProgram(isPacked = isSingleExecutable(), path = process.env["PATH"] ?? ""): string {
   if (!isPacked) return process.execPath;
   const name = process.platform === "win32" ? "node.exe" : "node";
-  const found = path.split(delimiter).find((folder) => folder !== "" && existsSync(join(folder, name)));
+  const found = path.split(delimiter).find((directory) => directory !== "" && existsSync(join(directory, name)));
   if (found !== undefined) return join(found, name);
   throw new VolleyError(
     "NO_EXECUTORS",

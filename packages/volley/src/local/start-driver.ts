@@ -5,7 +5,7 @@ import type { ResolvedOptions } from "@volley/driver/config/options.js";
 import { readSecretFile } from "@volley/driver/net/shared-secret.js";
 import { Observers } from "@volley/driver/observe/observers.js";
 import { writeStderr } from "@volley/driver/observe/write-stderr.js";
-import { Driver, type DriverConfig } from "@volley/driver/shell/driver.js";
+import { Driver, type DriverConfig } from "@volley/driver/runtime/driver.js";
 import type { UiServer } from "@volley/driver/ui/server.js";
 
 export interface StartedDriver {

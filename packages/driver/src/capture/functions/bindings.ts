@@ -271,7 +271,7 @@ function importMeta(run: CaptureRun, node: GraphNode, file: string, env?: unknow
 }
 
 function bindPlaceholders(run: CaptureRun, node: GraphNode, capture: FunctionCapture): void {
-  const { free, info: facts } = capture.analysis;
+  const { free, info } = capture.analysis;
   if (free === undefined) return;
   const add = (name: string, value: unknown): void => {
     capture.bindings.push({ name, value, scope: undefined, isAssigned: false, isCell: false } satisfies Binding);
@@ -283,7 +283,7 @@ function bindPlaceholders(run: CaptureRun, node: GraphNode, capture: FunctionCap
       run.graph.addSynthetic({ kind: NODE.importer, strings: [file, typeScriptLoader()] }, node, { kind: "silent" }),
     );
   if (free.importMetas.length > 0) add(PLACEHOLDER.importMeta, importMeta(run, node, file));
-  if (facts.kind !== "arrow") return;
+  if (info.kind !== "arrow") return;
   const needsThis = free.thisUses.length > 0 || free.superUses.length > 0;
   const needsArguments = free.argumentsUses.length > 0;
   if (!needsThis && !needsArguments && free.newTargetUses.length === 0) return;
@@ -300,7 +300,7 @@ function bindPlaceholders(run: CaptureRun, node: GraphNode, capture: FunctionCap
   }
   const reach = (name: string, shown: string, value: unknown): void => {
     const step = { kind: "variable", name: shown } as const;
-    const members = name === PLACEHOLDER.this ? facts.thisMembers : undefined;
+    const members = name === PLACEHOLDER.this ? info.thisMembers : undefined;
     if (!capturePartially(run, node, step, value, members)) run.graph.reach(value, node, step);
     add(name, value);
   };

@@ -6,7 +6,7 @@
  * setter and a getter, and a constructor that returns immediately while instances are being deserialized.
  */
 
-import type { FunctionAnalysis } from "@volley/engine/analysis/function-facts.js";
+import type { FunctionAnalysis } from "@volley/engine/analysis/function-analysis.js";
 import type { AnyNode, ClassNode, FunctionNode } from "@volley/engine/analysis/syntax.js";
 import type { FactoryRequest, FactorySource } from "./factory-source.js";
 import { assemble, commonEdits, PLACEHOLDER } from "./factory-source.js";

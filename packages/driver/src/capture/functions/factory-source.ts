@@ -7,7 +7,7 @@
  * identifiers of the same length.
  */
 
-import type { FunctionAnalysis } from "@volley/engine/analysis/function-facts.js";
+import type { FunctionAnalysis } from "@volley/engine/analysis/function-analysis.js";
 import type { NameUse, Span } from "@volley/engine/analysis/name-use.js";
 import { SPREAD_PREFIX, spreadRewriteOffset } from "@volley/engine/analysis/spread-rewrite.js";
 import type { Template } from "@volley/engine/closure/envelope-format.js";
@@ -84,16 +84,13 @@ export function assemble(
   return finish(`${params}{${strict}let ${declared.join(",")};const $volleyMade=${selves}`, `;return ${result}}`);
 }
 
-function wrapFunction(
-  request: FactoryRequest,
-  { parsed, free, info: facts }: FunctionAnalysis,
-): readonly [string, string] {
+function wrapFunction(request: FactoryRequest, { parsed, free, info }: FunctionAnalysis): readonly [string, string] {
   if (parsed === undefined || free === undefined) return ["(", ")"];
   if (parsed.form !== "expression") return wrapMethod(parsed, free.superUses.length > 0, request.text);
   const isAnonymous = parsed.node.id === null || parsed.node.id === undefined || request.dropOwnName;
   // The comma operator prevents the function's name from being inferred from the variable.
   const [open, close] = !isAnonymous ? ["(", ")"] : request.name === "" ? ["(0,", ")"] : named(request.name);
-  if (facts.kind === "arrow" && free.superUses.length > 0) {
+  if (info.kind === "arrow" && free.superUses.length > 0) {
     return [`({__proto__:${PLACEHOLDER.home},$m(){return ${open}`, `${close}}}).$m.call(${PLACEHOLDER.this})`];
   }
   return [open, close];
@@ -127,10 +124,10 @@ function keySource(type: string, source: string): string {
 }
 
 function functionEdits(request: FactoryRequest): Edit[] {
-  const { free, parsed, info: facts } = request.analysis;
+  const { free, parsed, info } = request.analysis;
   if (free === undefined || parsed === undefined) return [];
   const edits = commonEdits(request.analysis, request.cells);
-  const keepThis = facts.kind === "arrow" && free.superUses.length > 0;
+  const keepThis = info.kind === "arrow" && free.superUses.length > 0;
   if (!keepThis) edits.push(...free.thisUses.map((span) => replaced(span, PLACEHOLDER.this)));
   edits.push(...free.argumentsUses.map((span) => replaced(span, PLACEHOLDER.arguments)));
   edits.push(...free.newTargetUses.map((span) => replaced(span, PLACEHOLDER.newTarget)));

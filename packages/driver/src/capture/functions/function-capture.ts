@@ -1,6 +1,6 @@
 /** The information collected about a function or class that is serialized by value. */
 
-import type { FunctionAnalysis } from "@volley/engine/analysis/function-facts.js";
+import type { FunctionAnalysis } from "@volley/engine/analysis/function-analysis.js";
 import type { SpecialDescription } from "@volley/engine/closure/envelope-writer.js";
 import type { GraphNode } from "../graph.js";
 import type { FunctionSnapshot, ScopeSnapshot } from "../inspector/inspector.js";

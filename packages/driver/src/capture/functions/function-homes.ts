@@ -1,6 +1,6 @@
 /** Finds the original class or object of a detached function that uses `super` or private names. */
 
-import { analyzeFunction } from "@volley/engine/analysis/function-facts.js";
+import { analyzeFunction } from "@volley/engine/analysis/function-analysis.js";
 import type { CaptureRun } from "../capture-run.js";
 import { isReferent } from "../graph.js";
 import { isNative } from "../values/unserializable.js";
@@ -31,8 +31,8 @@ function homeOfReplaced(run: CaptureRun, { analysis, text }: FunctionCapture): o
 
 /** An arrow function that uses `super` is inside a method of some object in the prototype chain of its `this`. */
 function homeOfArrow(capture: FunctionCapture): object | undefined {
-  const { info: facts, free } = capture.analysis;
-  if (facts.kind !== "arrow" || free === undefined || free.superUses.length === 0) return undefined;
+  const { info, free } = capture.analysis;
+  if (info.kind !== "arrow" || free === undefined || free.superUses.length === 0) return undefined;
   const self = capture.bindings.find((binding) => binding.name === "$ths")?.value;
   for (let at = self as object | null; isReferent(at); at = Object.getPrototypeOf(at) as object | null) {
     if (homeContains(at, capture.text)) return at;

@@ -1,7 +1,7 @@
 /** Finds a function's source location and whether it is strict, with as few inspector calls as possible. */
 
 import { types } from "node:util";
-import type { FunctionAnalysis } from "@volley/engine/analysis/function-facts.js";
+import type { FunctionAnalysis } from "@volley/engine/analysis/function-analysis.js";
 import { memoizePerCapture } from "../capture-memo.js";
 import type { CaptureRun } from "../capture-run.js";
 import { FunctionSnapshots } from "../inspector/function-snapshots.js";

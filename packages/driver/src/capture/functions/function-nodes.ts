@@ -3,7 +3,7 @@
  * value.
  */
 
-import { analyzeFunction, inSloppyCode } from "@volley/engine/analysis/function-facts.js";
+import { analyzeFunction, inSloppyCode } from "@volley/engine/analysis/function-analysis.js";
 import { NODE } from "@volley/engine/closure/envelope-format.js";
 import type { EnvelopeWriter, NodeDescription, SpecialDescription } from "@volley/engine/closure/envelope-writer.js";
 import { ownPrivateMemberOf } from "@volley/engine/columnar/values/row-classes.js";
@@ -357,8 +357,8 @@ export class FunctionCapturer {
       if (typeof fn !== "function" || this.#homes.has(fn) || isNative(fn)) continue;
       const text = functionToString.call(fn);
       if (!text.includes("super")) continue;
-      const { info: facts } = analyzeFunction(text);
-      if (!facts.usesSuper || facts.kind === "arrow") continue;
+      const { info } = analyzeFunction(text);
+      if (!info.usesSuper || info.kind === "arrow") continue;
       this.#homes.set(fn, home);
       const node = this.#run.graph.get(home);
       if (node !== undefined) this.#run.graph.reach(Object.getPrototypeOf(home), node, { kind: "silent" });

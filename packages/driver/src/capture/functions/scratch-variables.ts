@@ -3,7 +3,7 @@
  * them, and it does not matter that the driver never sees them change.
  */
 
-import type { FunctionAnalysis } from "@volley/engine/analysis/function-facts.js";
+import type { FunctionAnalysis } from "@volley/engine/analysis/function-analysis.js";
 import type { AnyNode } from "@volley/engine/analysis/syntax.js";
 import { nodesOf } from "@volley/engine/analysis/syntax.js";
 

@@ -3,7 +3,7 @@
  * parameter values.
  */
 
-import { analyzeFunction } from "@volley/engine/analysis/function-facts.js";
+import { analyzeFunction } from "@volley/engine/analysis/function-analysis.js";
 import type { ParsedFunction } from "@volley/engine/analysis/parse-function.js";
 import type { FunctionNode } from "@volley/engine/analysis/syntax.js";
 
@@ -20,11 +20,11 @@ export interface FrameEntry {
 
 /** Computes the entry from a function's source. Not applicable to classes. */
 export function frameEntry(text: string): FrameEntry {
-  const { info: facts, parsed } = analyzeFunction(text);
-  const rest = facts.isGenerator ? ".next()" : "";
-  if (parsed === undefined || !facts.params.includes(undefined)) return { args: [], rest, untilBody: undefined };
+  const { info, parsed } = analyzeFunction(text);
+  const rest = info.isGenerator ? ".next()" : "";
+  if (parsed === undefined || !info.params.includes(undefined)) return { args: [], rest, untilBody: undefined };
   // Passing every argument suppresses default values, and this proxy satisfies any destructuring pattern.
-  return { args: facts.params.map(() => ANYTHING), rest, untilBody: untilBody(parsed) };
+  return { args: info.params.map(() => ANYTHING), rest, untilBody: untilBody(parsed) };
 }
 
 /** More elements than any array pattern consumes. */

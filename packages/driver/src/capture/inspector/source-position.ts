@@ -19,7 +19,7 @@ export interface SourcePosition {
 
 interface LoadedMap {
   readonly map: SourceMap;
-  readonly baseFolder: string;
+  readonly baseDirectory: string;
 }
 
 const maps = new Map<string, LoadedMap | undefined>();
@@ -37,7 +37,7 @@ export function mapPosition(file: string, line: number, column: number): SourceP
     return { file: scriptPath(file) || file, line, column };
   }
   return {
-    file: sourceFile(entry.originalSource, loaded.baseFolder),
+    file: sourceFile(entry.originalSource, loaded.baseDirectory),
     line: entry.originalLine + 1,
     column: entry.originalColumn + 1,
   };
@@ -70,20 +70,20 @@ function mapOf(file: string): LoadedMap | undefined {
 
 function loadMap(file: string): LoadedMap | undefined {
   const path = scriptPath(file);
-  const baseFolder = dirname(path);
+  const baseDirectory = dirname(path);
   const known = findSourceMap(file) ?? findSourceMap(path);
-  if (known !== undefined) return { map: known, baseFolder };
+  if (known !== undefined) return { map: known, baseDirectory };
   const script = scriptByUrl(file) ?? scriptByUrl(path) ?? scriptByUrl(`file://${path}`);
   const link =
     script === undefined ? sourceMapLink(readText(path) ?? "") : script.sourceMapURL || sourceMapLink(script.source);
   if (link === "") return undefined;
-  const payload = link.startsWith("data:") ? inlineMap(link) : readText(resolve(baseFolder, decodeURI(link)));
+  const payload = link.startsWith("data:") ? inlineMap(link) : readText(resolve(baseDirectory, decodeURI(link)));
   if (payload === undefined) return undefined;
-  const folder = link.startsWith("data:") ? baseFolder : dirname(resolve(baseFolder, decodeURI(link)));
+  const directory = link.startsWith("data:") ? baseDirectory : dirname(resolve(baseDirectory, decodeURI(link)));
   try {
     return {
       map: new SourceMap(JSON.parse(payload) as ConstructorParameters<typeof SourceMap>[0]),
-      baseFolder: folder,
+      baseDirectory: directory,
     };
   } catch (error) {
     if (error instanceof SyntaxError) return undefined; // corrupt source map: positions stay unmapped
@@ -109,7 +109,7 @@ function readText(path: string): string | undefined {
   }
 }
 
-function sourceFile(source: string, baseFolder: string): string {
+function sourceFile(source: string, baseDirectory: string): string {
   if (source.startsWith("file:")) return fileURLToPath(source);
-  return isAbsolute(source) ? source : resolve(baseFolder, source);
+  return isAbsolute(source) ? source : resolve(baseDirectory, source);
 }

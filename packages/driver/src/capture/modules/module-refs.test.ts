@@ -1,9 +1,9 @@
 import { createRequire } from "node:module";
 import { expect, it } from "vitest";
-import { packageFolder, requirableSpecifier } from "./module-refs.js";
+import { packageDirectory, requirableSpecifier } from "./module-refs.js";
 
 it("resolves Vite's /@fs paths for files outside its root to packages", () => {
   const file = createRequire(import.meta.url).resolve("semver");
   expect(requirableSpecifier(`/@fs${file}`, import.meta.url)).toBe(file);
-  expect(packageFolder(`/@fs${file}`, file)).toMatch(/semver\/$/);
+  expect(packageDirectory(`/@fs${file}`, file)).toMatch(/semver\/$/);
 });

@@ -237,10 +237,10 @@ export function loadedExports(specifier: string, from: string): object | undefin
 }
 
 /** Returns the exports of all loaded files of a package. */
-export function exportsOf(folder: string): Map<object, ModuleRef> {
+export function exportsOf(directory: string): Map<object, ModuleRef> {
   const found = new Map<object, ModuleRef>();
   const files = [...Object.keys(ownRequire.cache), ...entries, ...packageRefs.keys()];
-  for (const file of new Set(files.filter((one) => one.startsWith(folder)))) {
+  for (const file of new Set(files.filter((one) => one.startsWith(directory)))) {
     for (const [value, ref] of refsOfFile(file) ?? refsOfEsm(file) ?? []) if (!found.has(value)) found.set(value, ref);
   }
   return found;
@@ -288,7 +288,7 @@ function isEsm(file: string): boolean {
 
 const roots = new Map<string, string>();
 
-/** Returns the `<...>/node_modules/<name>/` folder that contains a file. */
+/** Returns the `<...>/node_modules/<name>/` directory that contains a file. */
 export function packageRoot(file: string): string {
   const known = roots.get(file);
   if (known !== undefined) return known;
@@ -313,10 +313,10 @@ export function nearestPackage(file: string): Record<string, unknown> | undefine
 }
 
 function findPackage(start: string): Record<string, unknown> | undefined {
-  for (let folder = start; ; folder = dirname(folder)) {
-    const path = join(folder, "package.json");
+  for (let directory = start; ; directory = dirname(directory)) {
+    const path = join(directory, "package.json");
     if (existsSync(path)) return JSON.parse(readFileSync(path, "utf8")) as Record<string, unknown>;
-    if (folder === dirname(folder)) return undefined;
+    if (directory === dirname(directory)) return undefined;
   }
 }
 
@@ -335,23 +335,23 @@ export function requirableSpecifier(specifier: string, fromUrl: string): string 
   return resolved.get(key);
 }
 
-/** Returns the folder of the package that a module reference points into. */
-export function folderOf(specifier: string, from: string): string | undefined {
-  return isAbsolute(specifier) ? packageRoot(specifier) : packageFolder(specifier, from);
+/** Returns the directory of the package that a module reference points into. */
+export function directoryOf(specifier: string, from: string): string | undefined {
+  return isAbsolute(specifier) ? packageRoot(specifier) : packageDirectory(specifier, from);
 }
 
-const folders = new Map<string, string | undefined>();
+const directories = new Map<string, string | undefined>();
 
-/** The folder of the package that a specifier names in a user's file; undefined for builtins and the user's own modules. */
-export function packageFolder(specifier: string, from: string): string | undefined {
+/** The directory of the package that a specifier names in a user's file; undefined for builtins and the user's own modules. */
+export function packageDirectory(specifier: string, from: string): string | undefined {
   if (isBuiltin(specifier) || specifier === "" || from === "") return undefined;
   const key = `${specifier}\n${dirname(from)}`;
-  if (!folders.has(key)) {
+  if (!directories.has(key)) {
     const found = resolvePackage(specifier, from);
     const file = found === undefined || isAbsolute(found) ? found : createRequire(from).resolve(found);
-    folders.set(key, file === undefined ? undefined : packageRoot(realpathSync(file)));
+    directories.set(key, file === undefined ? undefined : packageRoot(realpathSync(file)));
   }
-  return folders.get(key);
+  return directories.get(key);
 }
 
 function resolvePackage(specifier: string, from: string): string | undefined {
@@ -377,13 +377,13 @@ function importOnly(specifier: string, from: string): string | undefined {
   const parts = specifier.split("/");
   const name = parts.slice(0, specifier.startsWith("@") ? 2 : 1).join("/");
   const subpath = `.${specifier.slice(name.length)}`;
-  for (let folder = dirname(from); ; folder = dirname(folder)) {
-    const root = join(folder, "node_modules", name);
+  for (let directory = dirname(from); ; directory = dirname(directory)) {
+    const root = join(directory, "node_modules", name);
     if (existsSync(join(root, "package.json"))) {
       const target = conditionTarget(subpathOf(nearestPackage(join(root, "package.json"))?.["exports"], subpath));
       return target === undefined ? undefined : join(root, target);
     }
-    if (folder === dirname(folder)) return undefined;
+    if (directory === dirname(directory)) return undefined;
   }
 }
 

@@ -4,7 +4,7 @@
  * (`dayjs.extend(plugin)`). It analyzes the functions themselves rather than using a list of known packages.
  */
 
-import { analyzeFunction, type FunctionAnalysis, isMutation } from "@volley/engine/analysis/function-facts.js";
+import { analyzeFunction, type FunctionAnalysis, isMutation } from "@volley/engine/analysis/function-analysis.js";
 import { memberName } from "@volley/engine/analysis/member-names.js";
 import type { NameUse } from "@volley/engine/analysis/name-use.js";
 import type { AnyNode } from "@volley/engine/analysis/syntax.js";
@@ -14,7 +14,7 @@ import { isScratch } from "../functions/scratch-variables.js";
 import { urlOf } from "../inspector/function-urls.js";
 import type { Inspector, ScopeSnapshot } from "../inspector/inspector.js";
 import { scriptPath } from "../inspector/scripts.js";
-import { isPackageFile, loadedExports, packageFolder, packageRoot } from "../modules/module-refs.js";
+import { isPackageFile, loadedExports, packageDirectory, packageRoot } from "../modules/module-refs.js";
 import { readMember } from "../modules/module-values.js";
 import { isGlobalName } from "../values/globals.js";
 import { type PackageAccess, packageAccesses, type SourceWords, sourceWords } from "./package-accesses.js";
@@ -32,11 +32,11 @@ const sources = new Set<string>();
 const words: SourceWords[] = [];
 
 export function recordPackageAccesses(source: string, path: string): void {
-  const { touches, escaping } = packageAccesses(source, (specifier) => packageFolder(specifier, path) !== undefined);
+  const { touches, escaping } = packageAccesses(source, (specifier) => packageDirectory(specifier, path) !== undefined);
   const uses = touches.map((touch): Use => ({ specifier: touch.specifier, path, touch }));
   for (const specifier of escaping) uses.push({ specifier, path });
   for (const use of uses) {
-    const root = packageFolder(use.specifier, path) ?? "";
+    const root = packageDirectory(use.specifier, path) ?? "";
     const known = rootToUses.get(root);
     if (known === undefined) rootToUses.set(root, [use]);
     else known.push(use);
@@ -174,10 +174,10 @@ class Changes {
   }
 
   /** `defaults(options) { return this.add("defaults", options); }`, `registerClass(made) { this.classes.register(made); }` */
-  #callsOwnWriter(self: object | undefined, { info: facts, parsed }: FunctionAnalysis, depth: number): boolean {
-    if (self === undefined || facts.kind === "arrow" || parsed === undefined) return false;
+  #callsOwnWriter(self: object | undefined, { info, parsed }: FunctionAnalysis, depth: number): boolean {
+    if (self === undefined || info.kind === "arrow" || parsed === undefined) return false;
     const paths = [
-      ...(facts.thisMembers ?? []).map((name) => [name]),
+      ...(info.thisMembers ?? []).map((name) => [name]),
       ...[...nodesOf(parsed.node)].flatMap(calledOnThis),
     ];
     return paths.some((path) => this.#writesBelow(self, path, depth));
@@ -270,9 +270,9 @@ const WRITES_TO_THIS = new RegExp(`\\bthis${MEMBER_WRITTEN}`);
 
 /** Whether a function assigns to or mutates an outer variable, or passes one to a callback parameter. */
 function writesOutside(text: string, analysis: FunctionAnalysis): boolean {
-  const { free, parsed, info: facts } = analysis;
+  const { free, parsed, info } = analysis;
   if (free === undefined || parsed === undefined) return false;
-  if (facts.kind !== "arrow" && WRITES_TO_THIS.test(text)) return true;
+  if (info.kind !== "arrow" && WRITES_TO_THIS.test(text)) return true;
   const own = parsed.node.id?.name;
   if (own !== undefined && new RegExp(`\\b${own.replaceAll("$", "\\$")}${MEMBER_WRITTEN}`).test(text)) return true;
   for (const [name, uses] of free.names) {

@@ -19,7 +19,7 @@ const NEIGHBOURS_MAX = 8;
 
 const innerRefs = new WeakMap<object, ModuleRef>();
 const unnamed = new WeakSet<object>();
-const folderToClasses = new Map<string, readonly Function[]>();
+const directoryToClasses = new Map<string, readonly Function[]>();
 
 /** Whether a function is meant to create instances: it is written as a class, or its prototype has methods. */
 export function isClass(value: unknown): value is Function {
@@ -37,11 +37,11 @@ function isPlain(prototype: object): boolean {
 }
 
 /** Returns all classes in the loaded files of a package. */
-export function classesOf(folder: string): readonly Function[] {
-  let classes = folderToClasses.get(folder);
+export function classesOf(directory: string): readonly Function[] {
+  let classes = directoryToClasses.get(directory);
   if (classes === undefined) {
-    classes = findClasses(folder);
-    folderToClasses.set(folder, classes);
+    classes = findClasses(directory);
+    directoryToClasses.set(directory, classes);
   }
   return classes;
 }
@@ -126,8 +126,8 @@ function valueOf(object: Readonly<Record<string, unknown>>, name: string): unkno
   return Object.getOwnPropertyDescriptor(object, name)?.value;
 }
 
-function findClasses(folder: string): readonly Function[] {
-  const refs = exportsOf(folder);
+function findClasses(directory: string): readonly Function[] {
+  const refs = exportsOf(directory);
   const classes = new Set<Function>([...refs.keys()].filter(isClass));
   const seen = new Set<unknown>();
   let inspections = 0;

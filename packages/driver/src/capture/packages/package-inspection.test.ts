@@ -33,18 +33,18 @@ const FILES: Readonly<Record<string, string>> = {
     }`,
 };
 
-let folder: string;
+let directory: string;
 
 beforeAll(() => {
-  folder = mkdtempSync(join(tmpdir(), "volley-looks-"));
+  directory = mkdtempSync(join(tmpdir(), "volley-looks-"));
   for (const [name, text] of Object.entries(FILES)) {
-    const path = join(folder, "node_modules", name);
+    const path = join(directory, "node_modules", name);
     mkdirSync(join(path, ".."), { recursive: true });
     writeFileSync(path, text);
   }
 });
 
-afterAll(() => rmSync(folder, { recursive: true }));
+afterAll(() => rmSync(directory, { recursive: true }));
 
 /** Returns the functions that a capture inspected, and how many times the capture started. */
 function recordInspections(root: unknown): { readonly looks: readonly Function[]; readonly runs: number } {
@@ -62,7 +62,7 @@ function recordInspections(root: unknown): { readonly looks: readonly Function[]
 }
 
 it("finds an unexported class without inspecting all of the package's exports", () => {
-  const { make, isInner } = createRequire(join(folder, "script.js"))("many") as {
+  const { make, isInner } = createRequire(join(directory, "script.js"))("many") as {
     make: (n: number) => { twice: () => number };
     isInner: (value: unknown) => boolean;
   };
@@ -73,14 +73,14 @@ it("finds an unexported class without inspecting all of the package's exports", 
 
 it("serializes lazily initialized classes by value without restarting the capture", () => {
   type Kind = new (n: number) => Readonly<Record<string, string>>;
-  const kinds = createRequire(join(folder, "script.js"))("finished") as Readonly<Record<string, Kind>>;
+  const kinds = createRequire(join(directory, "script.js"))("finished") as Readonly<Record<string, Kind>>;
   const made = ["A", "B", "C", "D"].map((kind, index) => new kinds[kind]!(index));
   expect(recordInspections(() => made.map(({ m1 }) => m1)).runs).toBe(1);
   expect(captureRoundTrip(() => made.map(({ m1 }) => m1))()).toEqual(["m10", "m11", "m12", "m13"]);
 });
 
 it("does not inspect the user's function again when a capture restarts to serialize a package by value", () => {
-  const { Hidden } = createRequire(join(folder, "script.js"))("hidden") as { Hidden: new () => { n: number } };
+  const { Hidden } = createRequire(join(directory, "script.js"))("hidden") as { Hidden: new () => { n: number } };
   const hidden = new Hidden();
   const readN = () => hidden.n;
   const { looks, runs } = recordInspections(readN);
@@ -90,7 +90,7 @@ it("does not inspect the user's function again when a capture restarts to serial
 });
 
 it("inspects only a few of a bundle's hundreds of functions on the next capture", () => {
-  const path = join(folder, "bundle.js");
+  const path = join(directory, "bundle.js");
   writeFileSync(path, `const made = (n) => () => n; exports.all = Array.from({ length: 300 }, (_, n) => made(n));`);
   const { all } = createRequire(path)(path) as { all: (() => number)[] };
   const lastOf = () => all.at(-1)?.();

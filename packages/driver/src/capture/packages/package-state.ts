@@ -21,7 +21,7 @@ import {
   entryRef,
   isPackageFile,
   nearestPackage,
-  packageFolder,
+  packageDirectory,
   packageRef,
   packageRoot,
   recordEntryFile,
@@ -33,7 +33,7 @@ import { packageChangesOf, recordPackageAccesses } from "./package-changes.js";
 import { innerClassRef } from "./package-classes.js";
 import { configuredPackages } from "./package-setup.js";
 
-/** A package, identified by its folder, or one of its classes. */
+/** A package, identified by its directory, or one of its classes. */
 type PackageOrClass = string | Function;
 
 /** Thrown to restart a capture with a package or class serialized by value. */
@@ -60,7 +60,7 @@ const analyzed = new Set<string>();
 const changed = new Set<string>();
 const changedButByName = new Set<string>();
 let scriptCountAtLastScan = -1;
-const ownFolder = dirname(scriptPath(import.meta.url));
+const ownDirectory = dirname(scriptPath(import.meta.url));
 
 /**
  * Whether a function is serialized by name: it belongs to a package, and neither it nor the package needs to be copied.
@@ -100,7 +100,7 @@ export function nameOfModule(specifier: string, fromUrl: string, inspector: Insp
   const name = requirableSpecifier(specifier, fromUrl);
   if (name === undefined || isBuiltin(name)) return name;
   scanPackageConfiguration(inspector);
-  const root = packageFolder(specifier, scriptPath(fromUrl));
+  const root = packageDirectory(specifier, scriptPath(fromUrl));
   return root !== undefined && isPackageByValue(root, inspector) ? undefined : name;
 }
 
@@ -225,15 +225,15 @@ function scanPackageConfiguration(inspector: Inspector): void {
   scriptCountAtLastScan = userScriptCount();
   for (const { scriptId, url } of scriptNames()) {
     const path = scriptPath(url);
-    if (scannedScripts.has(scriptId) || path === "" || isPackageFile(url) || path.startsWith(ownFolder)) continue;
+    if (scannedScripts.has(scriptId) || path === "" || isPackageFile(url) || path.startsWith(ownDirectory)) continue;
     scannedScripts.add(scriptId);
     const source = /\.[cm]?js$/.test(path) ? readSource(path) : inspector.scriptSource(scriptId);
     recordImports(source, path);
     recordPackageAccesses(source, path);
     analyzed.clear();
-    for (const specifier of configuredPackages(source, (name) => packageFolder(name, path) !== undefined)) {
-      const root = packageFolder(specifier, path);
-      for (const one of root === undefined ? [] : foldersOfDependencies(root))
+    for (const specifier of configuredPackages(source, (name) => packageDirectory(name, path) !== undefined)) {
+      const root = packageDirectory(specifier, path);
+      for (const one of root === undefined ? [] : directoriesOfDependencies(root))
         if (!states.has(one)) states.set(one, "tried");
     }
   }
@@ -243,12 +243,12 @@ function scanPackageConfiguration(inspector: Inspector): void {
  * Includes transitive dependencies: `import "moment-timezone"` modifies moment, and inversify's decorators modify
  * packages three levels down.
  */
-function foldersOfDependencies(root: string): ReadonlySet<string> {
+function directoriesOfDependencies(root: string): ReadonlySet<string> {
   const found = new Set([root]);
-  for (const folder of found) {
-    const { dependencies, peerDependencies } = nearestPackage(`${folder}x`) ?? {};
+  for (const directory of found) {
+    const { dependencies, peerDependencies } = nearestPackage(`${directory}x`) ?? {};
     for (const name of Object.keys({ ...(dependencies as object), ...(peerDependencies as object) })) {
-      const below = packageFolder(name, `${folder}x`);
+      const below = packageDirectory(name, `${directory}x`);
       if (below !== undefined) found.add(below);
     }
   }

@@ -54,8 +54,7 @@ function linkSlices(graph: CaptureGraph, buffer: ArrayBufferLike, nodes: GraphNo
     const start = startOf(pending[at]!);
     let end = endOf(pending[at]!);
     let next = at + 1;
-    for (; next < pending.length && startOf(pending[next]!) < end; next++)
-      end = Math.max(end, endOf(pending[next]!));
+    for (; next < pending.length && startOf(pending[next]!) < end; next++) end = Math.max(end, endOf(pending[next]!));
     const overlapping = pending.slice(at, next);
     at = next;
     if (overlapping.length < 2) continue;

@@ -9,7 +9,7 @@
  */
 
 import { types } from "node:util";
-import { analyzeFunction } from "@volley/engine/analysis/function-facts.js";
+import { analyzeFunction } from "@volley/engine/analysis/function-analysis.js";
 import { NODE } from "@volley/engine/closure/envelope-format.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import type { CaptureRun } from "../capture-run.js";
@@ -143,10 +143,10 @@ function membersOf(
       return undefined;
     members.set(name, member);
     if (typeof member !== "function") continue;
-    const { info: facts, free } = analyzeFunction(sourceOf(member));
-    if (facts.kind === "arrow") continue;
+    const { info, free } = analyzeFunction(sourceOf(member));
+    if (info.kind === "arrow") continue;
     const url = isNative(member) ? "node:" : urlOf(run, member);
-    if (url.startsWith("node:") || isPackageFile(url) || facts.usesSuper) return undefined;
+    if (url.startsWith("node:") || isPackageFile(url) || info.usesSuper) return undefined;
     needsClass ||= free?.privateNames.size !== 0;
     pending.push(...accessedThisMembers(sourceOf(member)));
   }

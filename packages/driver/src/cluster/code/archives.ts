@@ -5,28 +5,28 @@ import { createWriteStream } from "node:fs";
 import { readdir, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { pipeline } from "node:stream/promises";
+import {
+  applicationDirectoryName,
+  createApplicationDirectory,
+  removeApplicationDirectory,
+} from "@volley/storage/application-directory.js";
 // The default entry is a bundle, which would hide its dependencies from our license list.
 import { create } from "tar/raw";
-import {
-  applicationFolderName,
-  createApplicationFolder,
-  removeApplicationFolder,
-} from "../../files/application-directory.js";
 
 export class Archives {
-  readonly #folder: string;
+  readonly #directory: string;
   readonly #hashToPath = new Map<string, string>();
   #count = 0;
 
   /** The temporary directory is created in `parent` when the first archive is. */
   constructor(parent: string) {
-    this.#folder = join(parent, applicationFolderName());
+    this.#directory = join(parent, applicationDirectoryName());
   }
 
   /** Packs files under their absolute paths, following links. Resolves with the archive's hash. */
   async pack(files: readonly string[]): Promise<string> {
-    if (this.#count === 0) createApplicationFolder(this.#folder);
-    const path = join(this.#folder, `${this.#count++}.tgz`);
+    if (this.#count === 0) createApplicationDirectory(this.#directory);
+    const path = join(this.#directory, `${this.#count++}.tgz`);
     const hash = createHash("sha256");
     const names = files.map((file) => `.${file}`);
     const archive = create({ cwd: "/", gzip: { level: 1 }, portable: true, follow: true, strict: true }, names);
@@ -47,7 +47,7 @@ export class Archives {
   }
 
   remove(): void {
-    if (this.#count > 0) removeApplicationFolder(this.#folder);
+    if (this.#count > 0) removeApplicationDirectory(this.#directory);
   }
 }
 

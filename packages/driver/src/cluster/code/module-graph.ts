@@ -55,28 +55,28 @@ export class ModuleGraph {
     if (SOURCE_FILE.test(file)) for (const each of importsIn(readFileSync(file, "utf8"))) this.addModule(each, file);
   }
 
-  /** Looks for a package in the node_modules directories above `folder`, as Node does. Returns whether it exists. */
-  #addDependency(specifier: string, folder: string): boolean {
+  /** Looks for a package in the node_modules directories above `directory`, as Node does. Returns whether it exists. */
+  #addDependency(specifier: string, directory: string): boolean {
     const name = PACKAGE_NAME.exec(specifier)?.[0] ?? specifier;
-    const location = ancestors(folder)
+    const location = ancestors(directory)
       .map((ancestor) => join(ancestor, "node_modules", name))
       .find((path) => existsSync(path));
     if (location !== undefined) this.#addPackage(this.#realPath(location));
     return location !== undefined;
   }
 
-  #addPackage(folder: string): void {
-    if (this.packages.has(folder)) return;
-    this.packages.add(folder);
-    const manifest = readManifest(folder) ?? {};
+  #addPackage(directory: string): void {
+    if (this.packages.has(directory)) return;
+    this.packages.add(directory);
+    const manifest = readManifest(directory) ?? {};
     // Volley's own peers are large, and are sent only when a task loads them.
     const peers = manifest.name === "volley" ? [] : ["peerDependencies"];
     for (const field of ["dependencies", "optionalDependencies", ...peers])
-      for (const name of Object.keys(manifest[field] ?? {})) this.#addDependency(name, folder);
+      for (const name of Object.keys(manifest[field] ?? {})) this.#addDependency(name, directory);
   }
 
-  #addManifest(folder: string): void {
-    const scope = ancestors(folder).find((ancestor) => existsSync(join(ancestor, "package.json")));
+  #addManifest(directory: string): void {
+    const scope = ancestors(directory).find((ancestor) => existsSync(join(ancestor, "package.json")));
     if (scope === undefined) return;
     const { name, type, main, imports, exports } = readManifest(scope) ?? {};
     this.manifests[join(scope, "package.json")] = JSON.stringify({ name, type, main, imports, exports });
@@ -89,8 +89,8 @@ export class ModuleGraph {
   }
 }
 
-export function readManifest(folder: string): Manifest | undefined {
-  const path = join(folder, "package.json");
+export function readManifest(directory: string): Manifest | undefined {
+  const path = join(directory, "package.json");
   return existsSync(path) ? (JSON.parse(readFileSync(path, "utf8")) as Manifest) : undefined;
 }
 
@@ -115,6 +115,6 @@ function tryResolve(specifier: string, from: string): string | undefined {
   }
 }
 
-function ancestors(folder: string): string[] {
-  return dirname(folder) === folder ? [folder] : [folder, ...ancestors(dirname(folder))];
+function ancestors(directory: string): string[] {
+  return dirname(directory) === directory ? [directory] : [directory, ...ancestors(dirname(directory))];
 }

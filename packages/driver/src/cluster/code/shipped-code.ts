@@ -7,7 +7,7 @@ import { existsSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { CodeReply, CodeRequest } from "@volley/engine/wire/cluster.js";
-import { distFolder } from "../program.js";
+import { distDirectory } from "../program.js";
 import { Archives, listTree } from "./archives.js";
 import { ModuleGraph, readManifest } from "./module-graph.js";
 import type { ModuleReference } from "./references.js";
@@ -79,7 +79,7 @@ export class ShippedCode {
   #isAllowed(from: string, specifier: string): boolean {
     if (this.#named.has(keyOf(from, specifier))) return true;
     // Volley's own code loads its optional peers.
-    const manifest = from.startsWith(distFolder()) ? readManifest(join(distFolder(), "..")) : undefined;
+    const manifest = from.startsWith(distDirectory()) ? readManifest(join(distDirectory(), "..")) : undefined;
     const own = Object.keys({
       ...(manifest?.["dependencies"] as object),
       ...(manifest?.["peerDependencies"] as object),
@@ -99,21 +99,22 @@ export class ShippedCode {
     const archives = files.size === 0 ? [] : [{ hash: await this.archives.pack([...files]), replaces }];
     const parts: Shipment[] = [{ archives, links, manifests, nativePackages: [] }];
     // One at a time, to limit the open files and the load on the driver's thread.
-    for (const folder of packages) parts.push(await once(this.#packages, folder, () => this.#packPackage(folder)));
+    for (const directory of packages)
+      parts.push(await once(this.#packages, directory, () => this.#packPackage(directory)));
     return merge(parts);
   }
 
-  async #packPackage(folder: string): Promise<Shipment> {
+  async #packPackage(directory: string): Promise<Shipment> {
     // A linked package is a working directory, whose hidden files may hold credentials.
-    const isLinked = !folder.includes("node_modules");
-    const files = await listTree(folder, (name) => NOT_PACKED.test(name) || (isLinked && name.startsWith(".")));
-    const manifest = readManifest(folder);
+    const isLinked = !directory.includes("node_modules");
+    const files = await listTree(directory, (name) => NOT_PACKED.test(name) || (isLinked && name.startsWith(".")));
+    const manifest = readManifest(directory);
     const isNative = manifest?.["cpu"] !== undefined || files.some((file) => NATIVE_FILE.test(file));
     return {
       archives: files.length === 0 ? [] : [{ hash: await this.archives.pack(files), replaces: false }],
       links: {},
       manifests: {},
-      nativePackages: isNative ? [manifest?.name ?? folder] : [],
+      nativePackages: isNative ? [manifest?.name ?? directory] : [],
     };
   }
 }

@@ -1,4 +1,4 @@
-/** A recommendation about performance. The rules are listed in docs/monitoring.md. */
+/** A recommendation about performance. The rules are listed in docs/guide/monitoring.md. */
 export interface Advice {
   /** The name of the rule, such as `skewed-key`. */
   readonly rule: string;

@@ -174,10 +174,7 @@ export class ColumnDecoder {
     decoder.attach(bytes);
     const values = new Array<unknown>(count);
     for (let i = 0; i < count; i++) {
-      values[i] =
-        bits !== undefined && !isSet(bits, i)
-          ? undefined
-          : decoder.decode(offsets[i]!, offsets[i + 1]!);
+      values[i] = bits !== undefined && !isSet(bits, i) ? undefined : decoder.decode(offsets[i]!, offsets[i + 1]!);
     }
     return values;
   }
@@ -241,10 +238,7 @@ export class ColumnDecoder {
     const { data, offsets } = this.#flatBytes(location, count);
     if (this.#zeroCopy && type.form !== "ArrayBuffer") {
       return Array.from({ length: count }, (_, i) => {
-        const [start, length] = [
-          data.byteOffset + offsets[i]!,
-          offsets[i + 1]! - offsets[i]!,
-        ];
+        const [start, length] = [data.byteOffset + offsets[i]!, offsets[i + 1]! - offsets[i]!];
         return type.form === "Buffer"
           ? Buffer.from(data.buffer, start, length)
           : new Uint8Array(data.buffer, start, length);

@@ -63,8 +63,7 @@ export function expandDictionary(
   let to = 0;
   for (let i = 0; i < codes.length; i++) {
     const code = codes[i]!;
-    for (let at = entryOffsets[code]!; at < entryOffsets[code + 1]!; at++)
-      bytes[to++] = from[at]!;
+    for (let at = entryOffsets[code]!; at < entryOffsets[code + 1]!; at++) bytes[to++] = from[at]!;
     offsets[i + 1] = to;
   }
   return { bytes, offsets };

@@ -164,9 +164,7 @@ class Analyzer {
     if (inList && gathered.names.length === 0) return undefined;
     if (someHaveHiddenProperties(values, count)) return undefined;
     const children = this.#elements(gathered.columns, objects);
-    const fields = gathered.names.map(
-      (name, index): StructField => ({ name, type: children[index]!.type }),
-    );
+    const fields = gathered.names.map((name, index): StructField => ({ name, type: children[index]!.type }));
     const form = isPlain ? "object" : "instance";
     return plan({ kind: "struct", form, classId, fields, nulls }, values, count, { nullCount, children });
   }

@@ -1,6 +1,6 @@
 /** Encodes a column plan as Arrow buffers of its own type or a wider one (see mergeTypes). */
 
-import type { ColumnType, StructField, VectorType } from "../column-type.js";
+import type { ColumnType, VectorType } from "../column-type.js";
 import type { ClassRegistry } from "../types.js";
 import { ValueEncoder } from "../values/value-encoder.js";
 import { BatchTooLarge } from "./batch-too-large.js";
@@ -36,8 +36,7 @@ function encode(plan: ColumnPlan, type: ColumnType, out: EncodedColumns, classes
   out.buffers.push(validity(plan));
   switch (type.kind) {
     case "struct":
-      for (const [index, child] of plan.children.entries())
-        encode(child, type.fields[index]!.type, out, classes);
+      for (const [index, child] of plan.children.entries()) encode(child, type.fields[index]!.type, out, classes);
       return;
     case "list":
       out.buffers.push(plan.offsets as Int32Array);
@@ -65,8 +64,7 @@ function validity(plan: ColumnPlan): Uint8Array {
   const bits = new Uint8Array(Math.ceil(plan.count / 8));
   for (let i = 0; i < plan.count; i++) {
     const value = plan.values[i];
-    if (value !== null && value !== undefined && value !== MISSING)
-      bits[i >> 3] = bits[i >> 3]! | (1 << (i & 7));
+    if (value !== null && value !== undefined && value !== MISSING) bits[i >> 3] = bits[i >> 3]! | (1 << (i & 7));
   }
   return bits;
 }

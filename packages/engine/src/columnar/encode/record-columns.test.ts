@@ -3,7 +3,6 @@ import { expect, it } from "vitest";
 import { decodeRows } from "../block-reader.js";
 import { BlockWriter, encodeRows } from "../block-writer.js";
 import type { ClassRegistry } from "../types.js";
-import type { RecordColumns } from "./record-columns.js";
 
 const classes: ClassRegistry = { idOf: () => undefined, byId: () => Object };
 const shared = { of: "two" };

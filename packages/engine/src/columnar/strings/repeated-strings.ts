@@ -80,8 +80,7 @@ function number(
         break;
       }
       if (storedLength === length && buckets[bucket] === first && buckets[bucket + 1] === last) {
-        if (length <= 2 * WORD_BYTES || isSame(view, base + start, base + buckets[bucket + 3]!, length))
-          break;
+        if (length <= 2 * WORD_BYTES || isSame(view, base + start, base + buckets[bucket + 3]!, length)) break;
       }
       at = (at + 1) & (BUCKETS - 1);
     }

@@ -68,8 +68,7 @@ export function stringReader(bytes: Uint8Array, offsets: Int32Array, count: numb
 }
 
 function decodeEach(bytes: Uint8Array, offsets: Int32Array, count: number, strings: string[]): string[] {
-  for (let i = 0; i < count; i++)
-    strings[i] = nodeBuffer.utf8Slice.call(bytes as never, offsets[i]!, offsets[i + 1]!);
+  for (let i = 0; i < count; i++) strings[i] = nodeBuffer.utf8Slice.call(bytes as never, offsets[i]!, offsets[i + 1]!);
   return strings;
 }
 
@@ -86,9 +85,7 @@ function decodeRepeated(
 
 /** Decodes the strings of the given rows. */
 function stringsOfRows(bytes: Uint8Array, offsets: Int32Array, rows: readonly number[]): string[] {
-  return rows.map((row) =>
-    nodeBuffer.utf8Slice.call(bytes as never, offsets[row]!, offsets[row + 1]!),
-  );
+  return rows.map((row) => nodeBuffer.utf8Slice.call(bytes as never, offsets[row]!, offsets[row + 1]!));
 }
 
 /**

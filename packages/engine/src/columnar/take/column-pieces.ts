@@ -30,9 +30,7 @@ export function isEmpty({ location }: ColumnPiece): boolean {
 }
 
 export function childrenOf(pieces: readonly ColumnPiece[], index: number): ColumnPiece[] {
-  return pieces.map((piece) =>
-    isEmpty(piece) ? piece : { ...piece, location: piece.location.children[index]! },
-  );
+  return pieces.map((piece) => (isEmpty(piece) ? piece : { ...piece, location: piece.location.children[index]! }));
 }
 
 export function rowsOf(pieces: readonly ColumnPiece[]): number {

@@ -119,8 +119,7 @@ export class ByteSource {
     if (length === 0 || length > SHORT_NAME_MAX) return this.latin1(length);
     const start = this.consume(length);
     const end = start + length;
-    const bucket =
-      (length * 31 + this.#bytes[start]! * 7 + this.#bytes[end - 1]!) % NAME_CACHE_SIZE;
+    const bucket = (length * 31 + this.#bytes[start]! * 7 + this.#bytes[end - 1]!) % NAME_CACHE_SIZE;
     const cached = latestNames[bucket]!;
     if (cached.length === length && this.#isAt(cached, start)) return cached;
     this.at = start;

@@ -23,10 +23,10 @@ export interface BindingRef {
 export interface InputRef {
   readonly node: RddNode;
   readonly what:
-    | { readonly kind: "input" | "partition" | "cached" }
+    | { readonly kind: "own" | "partition" | "cached" }
     | {
-        readonly kind: "port";
-        readonly port: number;
+        readonly kind: "input";
+        readonly input: number;
         /** The rows arrive as batches of pairs. */
         readonly pairs?: boolean;
         /** Cached partitions arrive as blocks instead of rows. */

@@ -124,8 +124,8 @@ export class OperatorEmitter<P> {
   }
 
   /** Returns code for the task input of a source or a shuffle. */
-  input(): string {
-    return this.#input({ kind: "input" });
+  taskInput(): string {
+    return this.#input({ kind: "own" });
   }
 
   /** Returns code for the task input of a persisted node. */
@@ -133,38 +133,38 @@ export class OperatorEmitter<P> {
     return this.#input({ kind: "cached" });
   }
 
-  /** Returns code for an iterable over the rows of a port. It is asynchronous if the pipeline is. */
-  port(port: number): string {
-    return `t.inputs.open(${this.#input({ kind: "port", port })})`;
+  /** Returns code for an iterable over the rows of an input. It is asynchronous if the pipeline is. */
+  input(input: number): string {
+    return `t.inputs.open(${this.#input({ kind: "input", input })})`;
   }
 
-  /** Like `port`, but the iterable yields batches of pairs. */
-  pairPort(port: number): string {
-    return `t.inputs.open(${this.#input({ kind: "port", port, pairs: true })})`;
+  /** Like `input`, but the iterable yields batches of pairs. */
+  pairInput(input: number): string {
+    return `t.inputs.open(${this.#input({ kind: "input", input, pairs: true })})`;
   }
 
-  /** @internal Returns code for the task inputs of a port. Cached partitions among them have the kind "cached". */
-  blockPort(port: number): string {
-    return `t.inputs.parts(${this.#input({ kind: "port", port, blocks: true })})`;
+  /** @internal Returns code for the task inputs of an input. Cached partitions among them have the kind "cached". */
+  blockInput(input: number): string {
+    return `t.inputs.parts(${this.#input({ kind: "input", input, blocks: true })})`;
   }
 
-  /** Returns code for a synchronous iterator over the rows of a port. Asynchronous rows are buffered first. */
-  syncPort(port: number): string {
-    const rows = this.port(port);
+  /** Returns code for a synchronous iterator over the rows of an input. Asynchronous rows are buffered first. */
+  syncInput(input: number): string {
+    const rows = this.input(input);
     return this.#fn.isAsync ? `(await t.rows.gather(${rows}))[Symbol.iterator]()` : `${rows}[Symbol.iterator]()`;
   }
 
   /**
-   * Returns the name of an iterator over a port for a user function, which may stop reading it or resume after a
+   * Returns the name of an iterator over an input for a user function, which may stop reading it or resume after a
    * `break`. The iterator is closed by `release` or at the end of the task.
    */
-  borrowPort(port: number): string {
+  borrowInput(input: number): string {
     const rows = this.fresh("rows");
-    this.w.line(`const ${rows} = t.rows.borrowed.lend(${this.syncPort(port)});`);
+    this.w.line(`const ${rows} = t.rows.borrowed.lend(${this.syncInput(input)});`);
     return rows;
   }
 
-  /** Closes iterators that `borrowPort` returned. */
+  /** Closes iterators that `borrowInput` returned. */
   release(...iterators: readonly string[]): void {
     this.w.line(`t.rows.borrowed.release(${iterators.join(", ")});`);
   }
@@ -187,14 +187,14 @@ export class OperatorEmitter<P> {
 
   /** Scans the lines of the text file splits that are this source's input. */
   scanLines(): void {
-    this.#scan().lines(this.input());
+    this.#scan().lines(this.taskInput());
   }
 
-  /** Scans the rows of a port. Cached partitions are read as batches. */
-  scanPort(port: number, next: EmitNext): void {
-    if (this.#fn.isAsync) return this.iterate(this.port(port), next);
+  /** Scans the rows of an input. Cached partitions are read as batches. */
+  scanInput(input: number, next: EmitNext): void {
+    if (this.#fn.isAsync) return this.iterate(this.input(input), next);
     const part = this.fresh("part");
-    this.w.block(`for (const ${part} of ${this.blockPort(port)})`, () =>
+    this.w.block(`for (const ${part} of ${this.blockInput(input)})`, () =>
       this.w.branch(
         `${part}.kind === "cached"`,
         () => this.scanBatches(`t.blocks.cachedBatches(${part})`),

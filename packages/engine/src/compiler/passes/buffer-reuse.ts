@@ -7,7 +7,7 @@ import { projectionOf, useOfRow } from "./row-use.js";
  * Precondition: the vector is only read, and no reference to it outlives the call. If it is read through array
  * methods, `for...of` or a closure, the pipeline must also be pure, because other code could retain it otherwise.
  *
- * Gain: 11.8x on the norms of a million cached vectors of 16 numbers (`npm run bench:passes`).
+ * Gain: 11.8x on the norms of a million cached vectors of 16 numbers (`npm run bench passes`).
  */
 export const bufferReuse: Pass = {
   name: "bufferReuse",

@@ -11,7 +11,7 @@ import { asExpression, SymbolicEvaluator, type SymbolicValue, sharesLiteral } fr
  * has no side effects. The rest of the pipeline is pure, so that nothing can replace `split` or `Number` during the
  * scan. If a built-in has been replaced before the task starts, the task takes the unoptimized loop.
  *
- * Gain: 2.3x on a word count over 100 MB (`npm run bench:passes`).
+ * Gain: 2.3x on a word count over 100 MB (`npm run bench passes`).
  */
 export const byteScan: Pass = {
   name: "byteScan",
@@ -86,9 +86,7 @@ class Rewriter {
       }
       case "unpair":
         if (input.kind !== "tuple" || input.items.length !== 2) return false;
-        this.#values
-          .set(step.key.name, input.items[0]!)
-          .set(step.value.name, input.items[1]!);
+        this.#values.set(step.key.name, input.items[0]!).set(step.value.name, input.items[1]!);
         return true;
       case "unnest":
         // A word scan has no lines, so no earlier step may remain and no later step may read the line.

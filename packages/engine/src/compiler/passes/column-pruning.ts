@@ -7,7 +7,7 @@ import { needsWholeValue, projectionOf, useOfRow } from "./row-use.js";
  * Precondition: every use of the row is a read of a fixed property, so no function can tell that others are missing.
  * A batch whose rows have another shape takes the unoptimized loop.
  *
- * Gain: 8.5x on summing one of five fields of a million cached records (`npm run bench:passes`).
+ * Gain: 8.5x on summing one of five fields of a million cached records (`npm run bench passes`).
  */
 export const columnPruning: Pass = {
   name: "columnPruning",

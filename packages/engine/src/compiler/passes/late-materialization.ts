@@ -13,7 +13,7 @@ type BatchScan = Scan & { readonly kind: "batches" };
  * Precondition: until the row is decoded, functions only read fixed properties of it, and those hold primitives. The
  * functions therefore cannot modify the row or keep a reference into it.
  *
- * Gain: 3.8x on collecting 0.1% of a million cached records (`npm run bench:passes`).
+ * Gain: 3.8x on collecting 0.1% of a million cached records (`npm run bench passes`).
  */
 export const lateMaterialization: Pass = {
   name: "lateMaterialization",

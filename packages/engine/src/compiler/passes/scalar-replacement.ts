@@ -12,7 +12,7 @@ import type { Pass } from "./pass.js";
  * Precondition: the last function of the pipeline has one `return`, of an array or object literal with fixed keys.
  * Nothing else can hold a reference to that object, and reading its properties runs no code.
  *
- * Gain: 1.4x to 2.0x between runs on caching four million records; none on shuffling pairs (`npm run bench:passes`).
+ * Gain: 1.4x to 2.0x between runs on caching four million records; none on shuffling pairs (`npm run bench passes`).
  */
 export const scalarReplacement: Pass = {
   name: "scalarReplacement",

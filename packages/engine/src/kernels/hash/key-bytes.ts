@@ -105,9 +105,7 @@ export class KeyBytes {
       const length = this.#lengths[groupId]!;
       if (length > COPY_LOOP_MAX) target.set(this.#bytes.subarray(first * 4, first * 4 + length), at);
       // The next string overwrites any excess bytes of the last word.
-      else
-        for (let done = 0; done < length; done += 4)
-          view.setInt32(at + done, words[first + (done >> 2)]!, true);
+      else for (let done = 0; done < length; done += 4) view.setInt32(at + done, words[first + (done >> 2)]!, true);
       at += length;
       offsets[i + 1] = at;
     }

@@ -288,8 +288,7 @@ export class KeyIndex {
     const { strings, numbers } = this;
     const hashes = new Uint32Array(this.size);
     for (let groupId = 0; groupId < hashes.length; groupId++)
-      hashes[groupId] =
-        strings === undefined ? hashDouble((numbers as Int32Array)[groupId]!) : strings.hashAt(groupId);
+      hashes[groupId] = strings === undefined ? hashDouble((numbers as Int32Array)[groupId]!) : strings.hashAt(groupId);
     return hashes;
   }
 

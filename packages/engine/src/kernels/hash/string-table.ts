@@ -175,14 +175,7 @@ export class StringTable {
     const hash = probes[at + 3]!;
     if (strings.areShort[index] !== 1)
       return this.#hashedSlot(hash, this.#keys.writeBytes(strings.bytes, strings.view, start, end), insert);
-    return this.#shortSlot(
-      hash,
-      probes[at]!,
-      probes[at + 1]!,
-      probes[at + 2]!,
-      end - start,
-      insert,
-    );
+    return this.#shortSlot(hash, probes[at]!, probes[at + 1]!, probes[at + 2]!, end - start, insert);
   }
 
   /** Returns `LONG` for non-ASCII or zero bytes, which `#groupIdOf` does not treat as short strings either. */

@@ -118,12 +118,7 @@ export class TupleTable {
     );
     for (let position = 3, at = 0; position < width; position += POSITIONS_PER_TABLE, at++) {
       const next = position + 1 < width ? this.#codeOf(position + 1, key[position + 1], insert) : 0;
-      groupId = this.#further[at]!.groupIdOf(
-        groupId,
-        this.#codeOf(position, key[position], insert),
-        next,
-        insert,
-      );
+      groupId = this.#further[at]!.groupIdOf(groupId, this.#codeOf(position, key[position], insert), next, insert);
     }
     return groupId;
   }

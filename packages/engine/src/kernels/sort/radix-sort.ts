@@ -120,8 +120,7 @@ function insertionSort(low: Uint32Array, indices: Uint32Array, start: number, en
     const index = indices[i]!;
     const key = low[index]!;
     let at = i;
-    for (; at > start && low[indices[at - 1]!]! > key; at--)
-      indices[at] = indices[at - 1]!;
+    for (; at > start && low[indices[at - 1]!]! > key; at--) indices[at] = indices[at - 1]!;
     indices[at] = index;
   }
 }

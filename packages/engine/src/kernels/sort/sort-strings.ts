@@ -152,12 +152,7 @@ function prefixKeys(
 }
 
 function wordAt(bytes: Uint8Array, at: number): number {
-  return (
-    (bytes[at]! << 24) |
-    (bytes[at + 1]! << 16) |
-    (bytes[at + 2]! << 8) |
-    bytes[at + 3]!
-  );
+  return (bytes[at]! << 24) | (bytes[at + 1]! << 16) | (bytes[at + 2]! << 8) | bytes[at + 3]!;
 }
 
 /** Returns the length in bytes of the prefix shared by all strings. */

@@ -1,14 +1,14 @@
 import type { Sink, SinkOperator } from "../../compiler/operator.js";
 
 interface SaveObjectsParams {
-  readonly folder: string;
+  readonly directory: string;
   readonly keepsClasses: boolean;
 }
 
 const saveObjectsOperator: SinkOperator<SaveObjectsParams> = {
   kind: "saveObjects",
   shape: "sink",
-  bindings: ({ folder }) => [folder],
+  bindings: ({ directory }) => [directory],
   emit(e) {
     const writer = e.let("writer");
     e.w.line(`${writer} = t.files.objectOutput(${e.binding(0)}, ${e.params.keepsClasses});`);
@@ -26,6 +26,6 @@ const saveObjectsOperator: SinkOperator<SaveObjectsParams> = {
  * Writes a partition as a file of blocks and returns one row: `[file name, bytes, crc32, rows]`. Checkpoints set
  * `keepsClasses` to allow class instances.
  */
-export function saveObjects(folder: string, keepsClasses = false): Sink<SaveObjectsParams> {
-  return { operator: saveObjectsOperator, params: { folder, keepsClasses } };
+export function saveObjects(directory: string, keepsClasses = false): Sink<SaveObjectsParams> {
+  return { operator: saveObjectsOperator, params: { directory, keepsClasses } };
 }

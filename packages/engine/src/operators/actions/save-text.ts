@@ -1,14 +1,14 @@
 import type { Sink, SinkOperator } from "../../compiler/operator.js";
 
 interface SaveTextParams {
-  readonly folder: string;
+  readonly directory: string;
   readonly codec: "gzip" | undefined;
 }
 
 const saveTextOperator: SinkOperator<SaveTextParams> = {
   kind: "saveText",
   shape: "sink",
-  bindings: ({ folder, codec }) => [folder, codec],
+  bindings: ({ directory, codec }) => [directory, codec],
   emit(e) {
     const writer = e.let("writer");
     e.w.line(`${writer} = t.files.textOutput(${e.binding(0)}, ${e.binding(1)});`);
@@ -24,6 +24,6 @@ const saveTextOperator: SinkOperator<SaveTextParams> = {
 };
 
 /** Writes a partition as lines of text and returns one row: `[file name, bytes, crc32, rows]`. */
-export function saveText(folder: string, codec: "gzip" | undefined): Sink<SaveTextParams> {
-  return { operator: saveTextOperator, params: { folder, codec } };
+export function saveText(directory: string, codec: "gzip" | undefined): Sink<SaveTextParams> {
+  return { operator: saveTextOperator, params: { directory, codec } };
 }

@@ -11,11 +11,11 @@ interface BarrierParams {
 const barrierOperator = defineOperator<BarrierParams, PartitionOperator<BarrierParams>>({
   kind: "barrierMapPartitions",
   label: "MapPartitionsRDD",
-  shape: "cut",
+  shape: "partition",
   barrier: true,
   bindings: ({ f }) => [f],
   emit(e, next) {
-    const rows = e.borrowPort(0);
+    const rows = e.borrowInput(0);
     e.mark();
     const index = e.params.withIndex ? `${e.partition()}, ` : "";
     e.iterate(`t.checks.iterable(${e.binding(0)}(${index}${rows}))`, next);

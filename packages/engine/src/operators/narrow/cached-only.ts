@@ -13,9 +13,9 @@ const cachedOnlyOperator = defineOperator<CachedOnlyParams>({
   mayRunAhead: true,
   partitions: (node) => node.params.numPartitions,
   input: (node, partition) => ({ kind: "block", block: { kind: "rdd", rddId: node.params.rddId, partition } }),
-  emit: (e) => e.scanBatches(`t.blocks.blockBatches(${e.input()})`),
-  emitCount: (e) => `t.blocks.blockCount(${e.input()})`,
-  emitBlock: (e) => `t.blocks.wholeBlock(${e.input()})`,
+  emit: (e) => e.scanBatches(`t.blocks.blockBatches(${e.taskInput()})`),
+  emitCount: (e) => `t.blocks.blockCount(${e.taskInput()})`,
+  emitBlock: (e) => `t.blocks.wholeBlock(${e.taskInput()})`,
 });
 
 /**

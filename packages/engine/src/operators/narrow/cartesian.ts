@@ -5,18 +5,17 @@ import type { NodeFactory, RddNode } from "../../lineage/node.js";
 const cartesianOperator = defineOperator<object>({
   kind: "cartesian",
   label: "CartesianRDD",
-  shape: "cut",
-  partitions: (node, metadata) =>
-    metadata.numPartitions(node.inputs[0]!) * metadata.numPartitions(node.inputs[1]!),
-  ports(node, partition, metadata) {
+  shape: "partition",
+  partitions: (node, metadata) => metadata.numPartitions(node.inputs[0]!) * metadata.numPartitions(node.inputs[1]!),
+  inputs(node, partition, metadata) {
     const right = metadata.numPartitions(node.inputs[1]!);
     return [[{ input: 0, partition: Math.floor(partition / right) }], [{ input: 1, partition: partition % right }]];
   },
   emit(e, next) {
     const [right, rows, index, item] = [e.fresh("right"), e.fresh("rows"), e.fresh("i"), e.let("v")];
     // Buffer the right side, because recomputing it for each left row would rerun the user's functions.
-    e.w.line(`const ${right} = t.rows.keepRows(${e.syncPort(1)}, ${e.site()});`);
-    e.iterate(e.syncPort(0), (row) => {
+    e.w.line(`const ${right} = t.rows.keepRows(${e.syncInput(1)}, ${e.site()});`);
+    e.iterate(e.syncInput(0), (row) => {
       e.w.block(`for (const ${rows} of ${right}.chunks())`, () => {
         e.loop(`for (let ${index} = 0; ${index} < ${rows}.length; ${index}++)`, () => {
           e.w.line(`${item} = ${rows}[${index}];`);

@@ -8,17 +8,16 @@ interface CoalesceParams {
 const coalesceOperator = defineOperator<CoalesceParams>({
   kind: "coalesce",
   label: "CoalescedRDD",
-  shape: "cut",
-  partitions: (node, metadata) =>
-    Math.min(node.params.numPartitions, metadata.numPartitions(node.inputs[0]!)),
-  ports(node, partition, metadata) {
+  shape: "partition",
+  partitions: (node, metadata) => Math.min(node.params.numPartitions, metadata.numPartitions(node.inputs[0]!)),
+  inputs(node, partition, metadata) {
     const parents = metadata.numPartitions(node.inputs[0]!);
     const own = Math.min(node.params.numPartitions, parents);
     const from = Math.floor((partition * parents) / own);
     const until = Math.floor(((partition + 1) * parents) / own);
     return [Array.from({ length: until - from }, (_, index) => ({ input: 0, partition: from + index }))];
   },
-  emit: (e, next) => e.scanPort(0, next),
+  emit: (e, next) => e.scanInput(0, next),
 });
 
 /** Merges contiguous ranges of the parent's partitions. Never increases the number of partitions. */

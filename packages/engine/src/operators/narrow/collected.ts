@@ -24,8 +24,8 @@ const collectedOperator = defineOperator<CollectedParams>({
     );
   },
   input: (node, partition) => ({ kind: "block", block: { kind: "source", rddId: node.id, partition } }),
-  emit: (e) => e.scanBatches(`t.blocks.blockBatches(${e.input()})`),
-  emitCount: (e) => `t.blocks.blockCount(${e.input()})`,
+  emit: (e) => e.scanBatches(`t.blocks.blockBatches(${e.taskInput()})`),
+  emitCount: (e) => `t.blocks.blockCount(${e.taskInput()})`,
 });
 
 export function collected(make: NodeFactory, gather: () => Promise<readonly unknown[]>, numSlices: number): RddNode {

@@ -10,7 +10,7 @@ interface MapAsyncParams {
 
 const common = {
   label: "MapPartitionsRDD",
-  shape: "cut",
+  shape: "partition",
   async: true,
   bindings: ({ f, concurrency }: MapAsyncParams) => [f, concurrency],
 } as const;
@@ -18,7 +18,8 @@ const common = {
 const mapAsyncOperator = defineOperator<MapAsyncParams, PartitionOperator<MapAsyncParams>>({
   ...common,
   kind: "mapAsync",
-  emit: (e, next) => e.iterate(`t.rows.mapAsync(${e.port(0)}, ${e.binding(0)}, ${e.binding(1)}, ($p, $r) => $p)`, next),
+  emit: (e, next) =>
+    e.iterate(`t.rows.mapAsync(${e.input(0)}, ${e.binding(0)}, ${e.binding(1)}, ($p, $r) => $p)`, next),
 });
 
 const flatMapAsyncOperator = defineOperator<MapAsyncParams, PartitionOperator<MapAsyncParams>>({
@@ -27,7 +28,7 @@ const flatMapAsyncOperator = defineOperator<MapAsyncParams, PartitionOperator<Ma
   emit(e, next) {
     // Drain an async generator inside its call, so that the generators of several rows run concurrently.
     const gathered = `async ($r) => { const $a = await ${e.binding(0)}($r); return $a?.[Symbol.asyncIterator] === undefined ? $a : t.rows.gather($a); }`;
-    e.iterate(`t.rows.mapAsync(${e.port(0)}, ${gathered}, ${e.binding(1)}, ($p, $r) => $p)`, (row) =>
+    e.iterate(`t.rows.mapAsync(${e.input(0)}, ${gathered}, ${e.binding(1)}, ($p, $r) => $p)`, (row) =>
       e.unnest(e.materialize(row), next),
     );
   },
@@ -37,7 +38,7 @@ const filterAsyncOperator = defineOperator<MapAsyncParams, PartitionOperator<Map
   ...common,
   kind: "filterAsync",
   emit: (e, next) =>
-    e.iterate(`t.rows.mapAsync(${e.port(0)}, ${e.binding(0)}, ${e.binding(1)}, ($p, $r) => [$p, $r])`, (row) => {
+    e.iterate(`t.rows.mapAsync(${e.input(0)}, ${e.binding(0)}, ${e.binding(1)}, ($p, $r) => [$p, $r])`, (row) => {
       e.w.block(`if (${e.code(row)}[0])`, () => next(e.assign(`${e.code(row)}[1]`)));
     }),
 });

@@ -15,10 +15,10 @@ interface Params {
 const operator = defineOperator<Params, PartitionOperator<Params>>({
   kind: "mapPartitionsAsync",
   label: "MapPartitionsRDD",
-  shape: "cut",
+  shape: "partition",
   async: true,
   bindings: ({ f, options }) => [f, options],
-  emit: (e, next) => e.iterate(`t.rows.mapPartitionAsync(${e.port(0)}, ${e.binding(0)}, ${e.binding(1)}, t.io)`, next),
+  emit: (e, next) => e.iterate(`t.rows.mapPartitionAsync(${e.input(0)}, ${e.binding(0)}, ${e.binding(1)}, t.io)`, next),
 });
 
 /** The rows that an asynchronous function produces from the rows of each partition. */

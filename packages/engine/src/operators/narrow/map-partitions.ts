@@ -8,10 +8,10 @@ interface MapPartitionsParams {
 const mapPartitionsOperator = defineOperator<MapPartitionsParams>({
   kind: "mapPartitions",
   label: "MapPartitionsRDD",
-  shape: "cut",
+  shape: "partition",
   bindings: ({ f }) => [f],
   emit(e, next) {
-    const rows = e.borrowPort(0);
+    const rows = e.borrowInput(0);
     e.mark();
     e.iterate(`t.checks.iterable(${e.binding(0)}(${rows}))`, next);
     e.release(rows);
@@ -21,10 +21,10 @@ const mapPartitionsOperator = defineOperator<MapPartitionsParams>({
 const mapPartitionsWithIndexOperator = defineOperator<MapPartitionsParams>({
   kind: "mapPartitionsWithIndex",
   label: "MapPartitionsRDD",
-  shape: "cut",
+  shape: "partition",
   bindings: ({ f }) => [f],
   emit(e, next) {
-    const rows = e.borrowPort(0);
+    const rows = e.borrowInput(0);
     e.mark();
     e.iterate(`t.checks.iterable(${e.binding(0)}(${e.partition()}, ${rows}))`, next);
     e.release(rows);
@@ -34,17 +34,17 @@ const mapPartitionsWithIndexOperator = defineOperator<MapPartitionsParams>({
 const glomOperator = defineOperator<object>({
   kind: "glom",
   label: "MapPartitionsRDD",
-  shape: "cut",
-  emit: (e, next) => next(e.assign(`[...${e.syncPort(0)}]`)),
+  shape: "partition",
+  emit: (e, next) => next(e.assign(`[...${e.syncInput(0)}]`)),
 });
 
 const onePerPartitionOperator = defineOperator<MapPartitionsParams>({
   kind: "onePerPartition",
   label: "MapPartitionsRDD",
-  shape: "cut",
+  shape: "partition",
   bindings: ({ f }) => [f],
   emit(e, next) {
-    const rows = e.borrowPort(0);
+    const rows = e.borrowInput(0);
     e.mark();
     const result = e.assign(`${e.binding(0)}(${rows})`);
     e.w.line(`t.checks.noPromise(${result.name});`);

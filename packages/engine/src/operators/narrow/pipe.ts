@@ -9,10 +9,10 @@ export interface PipeParams {
 const pipeOperator = defineOperator<PipeParams>({
   kind: "pipe",
   label: "PipedRDD",
-  shape: "cut",
+  shape: "partition",
   bindings: ({ command, env }) => [command, env],
   emit(e, next) {
-    e.iterate(`t.files.pipe(${e.syncPort(0)}, ${e.binding(0)}, ${e.binding(1)})`, next);
+    e.iterate(`t.files.pipe(${e.syncInput(0)}, ${e.binding(0)}, ${e.binding(1)})`, next);
   },
 });
 

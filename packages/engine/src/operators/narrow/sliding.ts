@@ -20,7 +20,7 @@ interface WindowPartition {
 const slidingOperator = defineOperator<SlidingParams>({
   kind: "sliding",
   label: "SlidingRDD",
-  shape: "cut",
+  shape: "partition",
   bindings: ({ size, step }) => [size, step],
   async prepare(node, tools): Promise<readonly WindowPartition[]> {
     const parent = node.inputs[0]!;
@@ -37,7 +37,7 @@ const slidingOperator = defineOperator<SlidingParams>({
   // Partitions in which no window begins are left out, as Spark does.
   countsAtRunTime: true,
   partitions: (node, metadata) => metadata.prepared<readonly WindowPartition[]>(node).length,
-  ports: (node, partition, metadata) => [
+  inputs: (node, partition, metadata) => [
     [
       {
         input: 0,
@@ -50,7 +50,7 @@ const slidingOperator = defineOperator<SlidingParams>({
   ],
   emit(e, next) {
     const reach = `${e.late(0)}[${e.partition()}]`;
-    e.iterate(`t.rows.windows(${e.syncPort(0)}, ${reach}, ${e.binding(0)}, ${e.binding(1)})`, next);
+    e.iterate(`t.rows.windows(${e.syncInput(0)}, ${reach}, ${e.binding(0)}, ${e.binding(1)})`, next);
   },
 });
 

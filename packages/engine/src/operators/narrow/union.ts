@@ -16,9 +16,9 @@ export function union(make: NodeFactory, parents: readonly RddNode[]): RddNode {
 const partitionerAwareUnionOperator = defineOperator<object>({
   kind: "partitionerAwareUnion",
   label: "PartitionerAwareUnionRDD",
-  shape: "cut",
-  ports: (node, partition) => [node.inputs.map((_, input) => ({ input, partition }))],
-  emit: (e, next) => e.scanPort(0, next),
+  shape: "partition",
+  inputs: (node, partition) => [node.inputs.map((_, input) => ({ input, partition }))],
+  emit: (e, next) => e.scanInput(0, next),
 });
 
 /** The union of parents that share a partitioner. Partition i concatenates partition i of every parent. */

@@ -26,26 +26,26 @@ const labelOfZip = (node: RddNode): string => `ZippedPartitionsRDD${node.inputs.
 const zipPartitionsOperator = defineOperator<ZipPartitionsParams>({
   kind: "zipPartitions",
   label: labelOfZip,
-  shape: "cut",
+  shape: "partition",
   bindings: ({ f }) => [f],
   partitions: sharedPartitions,
-  ports: (node, partition) => node.inputs.map((_, input) => [{ input, partition }]),
+  inputs: (node, partition) => node.inputs.map((_, input) => [{ input, partition }]),
   emit(e, next) {
-    const ports = e.node.inputs.map((_, port) => e.borrowPort(port));
+    const inputs = e.node.inputs.map((_, input) => e.borrowInput(input));
     e.mark();
-    e.iterate(`t.checks.iterable(${e.binding(0)}(${ports.join(", ")}))`, next);
-    e.release(...ports);
+    e.iterate(`t.checks.iterable(${e.binding(0)}(${inputs.join(", ")}))`, next);
+    e.release(...inputs);
   },
 });
 
 const zipOperator = defineOperator<object>({
   kind: "zip",
   label: labelOfZip,
-  shape: "cut",
+  shape: "partition",
   partitions: sharedPartitions,
-  ports: (node, partition) => node.inputs.map((_, input) => [{ input, partition }]),
+  inputs: (node, partition) => node.inputs.map((_, input) => [{ input, partition }]),
   emit(e, next) {
-    const [left, right] = [e.borrowPort(0), e.borrowPort(1)];
+    const [left, right] = [e.borrowInput(0), e.borrowInput(1)];
     e.loop("for (;;)", () => {
       e.mark();
       const [a, b] = [e.assign(`${left}.next()`).name, e.assign(`${right}.next()`).name];

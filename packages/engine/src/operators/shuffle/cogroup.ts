@@ -16,7 +16,7 @@ export interface CogroupParams {
   readonly partitioner: Partitioner;
 }
 
-/** Reads every port into a hash aggregate, then visits each key with one array of values per parent, or undefined. */
+/** Reads every input into a hash aggregate, then visits each key with one array of values per parent, or undefined. */
 function emitGroups<P>(e: OperatorEmitter<P>, visit: (key: Variable, sides: readonly string[]) => void): void {
   const sides = [...e.node.inputs.keys()];
   let current = 0;
@@ -25,7 +25,7 @@ function emitGroups<P>(e: OperatorEmitter<P>, visit: (key: Variable, sides: read
     add: (state, { name }) => void e.w.line(`(${state}[${current}] ??= []).push(${name});`),
     merge: (state, { name }) => void e.w.line(`t.tables.appendSides(${state}, ${name});`),
   });
-  for (current of sides) table.addBatches(e.pairPort(current), "pairs");
+  for (current of sides) table.addBatches(e.pairInput(current), "pairs");
   table.forEachGroup((key, state) =>
     visit(
       e.materialize(key),
@@ -34,16 +34,16 @@ function emitGroups<P>(e: OperatorEmitter<P>, visit: (key: Variable, sides: read
   );
 }
 
-const ports: NonNullable<PartitionOperator<CogroupParams>["ports"]> = (node, partition) =>
+const inputs: NonNullable<PartitionOperator<CogroupParams>["inputs"]> = (node, partition) =>
   node.inputs.map((_, input) => [{ input, partition }]);
 const partitions = (node: RddNode<CogroupParams>): number => node.params.partitioner.numPartitions;
 
 const cogroupOperator = defineOperator<CogroupParams>({
   kind: "cogroup",
   label: "CoGroupedRDD",
-  shape: "cut",
+  shape: "partition",
   partitions,
-  ports,
+  inputs,
   emit: (e, next) =>
     emitGroups(e, (key, sides) => next(tuple(key, e.assign(`[${sides.map((side) => `${side} ?? []`).join(", ")}]`)))),
 });
@@ -59,9 +59,9 @@ type JoinParams = CogroupParams & JoinSides;
 const joinOperator = defineOperator<JoinParams>({
   kind: "join",
   label: "CoGroupedRDD",
-  shape: "cut",
+  shape: "partition",
   partitions,
-  ports,
+  inputs,
   emit: (e, next) => (e.params.keepLeft && e.params.keepRight ? emitFullOuterJoin(e, next) : emitHashJoin(e, next)),
 });
 
@@ -69,28 +69,28 @@ const joinOperator = defineOperator<JoinParams>({
 const broadcastJoinOperator = defineOperator<JoinSides>({
   kind: "broadcastJoin",
   label: "BroadcastJoinRDD",
-  shape: "cut",
-  ports: (_, partition) => [[{ input: 0, partition }], [{ input: 1, partition: 0 }]],
+  shape: "partition",
+  inputs: (_, partition) => [[{ input: 0, partition }], [{ input: 1, partition: 0 }]],
   emit: emitHashJoin,
 });
 
 /**
- * Builds a hash table from one port and probes it with the pairs of the other. `visit` gets each probing pair, the
+ * Builds a hash table from one input and probes it with the pairs of the other. `visit` gets each probing pair, the
  * table, and the pair's index in its batch.
  */
 function emitProbe<P>(
   e: OperatorEmitter<P>,
-  { buildPort, hasValues }: { buildPort: 0 | 1; hasValues: boolean },
+  { buildInput, hasValues }: { buildInput: 0 | 1; hasValues: boolean },
   visit: (key: Variable, value: Variable, table: string, index: string) => void,
 ): void {
   const [table, batch] = [e.let("table"), e.fresh("batch")];
   e.w.line(`${table} = t.tables.joinTable(${e.site()}, ${hasValues});`);
-  e.w.block(e.forOf(batch, e.pairPort(buildPort)), () => {
+  e.w.block(e.forOf(batch, e.pairInput(buildInput)), () => {
     e.mark();
     e.w.line(`${table}.add(${batch});`);
   });
   e.mark();
-  e.w.block(e.forOf(batch, `${table}.${e.isAsync ? "probeAsync" : "probe"}(${e.pairPort(1 - buildPort)})`), () => {
+  e.w.block(e.forOf(batch, `${table}.${e.isAsync ? "probeAsync" : "probe"}(${e.pairInput(1 - buildInput)})`), () => {
     e.forEachPair(batch, (key, value, index) => visit(key, value, table, index));
     e.mark();
   });
@@ -99,7 +99,7 @@ function emitProbe<P>(
 /** The side that may be missing is the build side. Rows come in the order of the probe side. */
 function emitHashJoin<P extends JoinSides>(e: OperatorEmitter<P>, next: EmitNext): void {
   const { keepLeft, keepRight } = e.params;
-  emitProbe(e, { buildPort: keepRight ? 0 : 1, hasValues: true }, (key, value, table, index) => {
+  emitProbe(e, { buildInput: keepRight ? 0 : 1, hasValues: true }, (key, value, table, index) => {
     const [at, until] = [e.assign(`${table}.from[${index}]`).name, e.assign(`${table}.until[${index}]`).name];
     const pairWith = (code: string) => {
       const other = e.assign(code);
@@ -132,11 +132,11 @@ function emitFullOuterJoin<P>(e: OperatorEmitter<P>, next: EmitNext): void {
 const subtractByKeyOperator = defineOperator<CogroupParams>({
   kind: "subtractByKey",
   label: "SubtractedRDD",
-  shape: "cut",
+  shape: "partition",
   partitions,
-  ports,
+  inputs,
   emit: (e, next) =>
-    emitProbe(e, { buildPort: 1, hasValues: false }, (key, value, table, index) =>
+    emitProbe(e, { buildInput: 1, hasValues: false }, (key, value, table, index) =>
       e.w.block(`if (${table}.from[${index}] === ${table}.until[${index}])`, () => next(tuple(key, value))),
     ),
 });
@@ -144,11 +144,11 @@ const subtractByKeyOperator = defineOperator<CogroupParams>({
 const commonKeysOperator = defineOperator<CogroupParams>({
   kind: "commonKeys",
   label: "CoGroupedRDD",
-  shape: "cut",
+  shape: "partition",
   partitions,
-  ports,
+  inputs,
   emit: (e, next) =>
-    emitProbe(e, { buildPort: 1, hasValues: false }, (key, _, table, index) =>
+    emitProbe(e, { buildInput: 1, hasValues: false }, (key, _, table, index) =>
       e.w.block(`if (${table}.takeKey(${index}))`, () => next(key)),
     ),
 });

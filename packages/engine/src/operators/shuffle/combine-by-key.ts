@@ -114,7 +114,7 @@ const combineByKeyOperator = defineOperator<CombineParams, ExchangeOperator<Comb
   },
   emitRead(e, next) {
     const table = emitCombiners(e, e.params.mapSideCombine ? "combiners" : "values");
-    table.addBatches(`t.shuffle.segments(${e.input()})`, "pairs");
+    table.addBatches(`t.shuffle.segments(${e.taskInput()})`, "pairs");
     table.forEachGroup((key, combiner) => next(tuple(key, combiner)));
   },
 });
@@ -122,12 +122,12 @@ const combineByKeyOperator = defineOperator<CombineParams, ExchangeOperator<Comb
 const combineLocallyOperator = defineOperator<CombineParams>({
   kind: "combineLocally",
   label: "MapPartitionsRDD",
-  shape: "cut",
+  shape: "partition",
   bindings: (params) => [undefined, undefined, ...aggregatorBindings(params)],
   codeParams,
   emit(e, next) {
     const table = emitCombiners(e, "values");
-    table.addBatches(e.pairPort(0), "pairs");
+    table.addBatches(e.pairInput(0), "pairs");
     table.forEachGroup((key, combiner) => next(tuple(key, combiner)));
   },
 });

@@ -56,7 +56,7 @@ const distinctOperator = defineOperator<KeyedParams, ExchangeOperator<KeyedParam
   },
   emitRead(e, next) {
     const set = emitKeySet(e);
-    set.addBatches(`t.shuffle.segments(${e.input()})`, "keys");
+    set.addBatches(`t.shuffle.segments(${e.taskInput()})`, "keys");
     set.forEachGroup(next);
   },
 });
@@ -64,10 +64,10 @@ const distinctOperator = defineOperator<KeyedParams, ExchangeOperator<KeyedParam
 const distinctLocallyOperator = defineOperator<object>({
   kind: "distinctLocally",
   label: "MapPartitionsRDD",
-  shape: "cut",
+  shape: "partition",
   emit(e, next) {
     const set = emitKeySet(e);
-    e.iterate(e.port(0), (row) => set.add(row, NO_VALUE, row));
+    e.iterate(e.input(0), (row) => set.add(row, NO_VALUE, row));
     set.forEachGroup(next);
   },
 });

@@ -34,10 +34,12 @@ const groupByKeyOperator = defineOperator<KeyedParams, ExchangeOperator<KeyedPar
   emitWrite: (e) => emitKeyedWrite(e, true),
   emitRead(e, next) {
     const [keys, values, index] = [e.fresh("keys"), e.fresh("values"), e.fresh("i")];
-    e.w.block(`for (const { keys: ${keys}, values: ${values} } of t.shuffle.groups(${e.input()}, ${e.site()}))`, () =>
-      e.loop(`for (let ${index} = 0; ${index} < ${keys}.length; ${index}++)`, () =>
-        next(tuple(e.assign(`${keys}[${index}]`), e.assign(`${values}[${index}]`))),
-      ),
+    e.w.block(
+      `for (const { keys: ${keys}, values: ${values} } of t.shuffle.groups(${e.taskInput()}, ${e.site()}))`,
+      () =>
+        e.loop(`for (let ${index} = 0; ${index} < ${keys}.length; ${index}++)`, () =>
+          next(tuple(e.assign(`${keys}[${index}]`), e.assign(`${values}[${index}]`))),
+        ),
     );
   },
 });
@@ -45,10 +47,10 @@ const groupByKeyOperator = defineOperator<KeyedParams, ExchangeOperator<KeyedPar
 const groupLocallyOperator = defineOperator<KeyedParams>({
   kind: "groupLocally",
   label: "MapPartitionsRDD",
-  shape: "cut",
+  shape: "partition",
   emit(e, next) {
     const groups = emitGroups(e);
-    e.iterate(e.port(0), (row) => groups.add(...e.pair(row)));
+    e.iterate(e.input(0), (row) => groups.add(...e.pair(row)));
     groups.forEachGroup((key, values) => next(tuple(key, values)));
   },
 });

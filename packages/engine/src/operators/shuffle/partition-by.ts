@@ -31,15 +31,15 @@ const partitionByOperator = defineOperator<PartitionByParams, ExchangeOperator<P
   partitions: partitioningCount,
   emitWrite: (e) => emitKeyedWrite(e, e.params.separateKeys, e.params.keysOnly),
   emitPairBatches(e) {
-    if (e.params.order === undefined) e.w.line(`yield* t.shuffle.segments(${e.input()});`);
+    if (e.params.order === undefined) e.w.line(`yield* t.shuffle.segments(${e.taskInput()});`);
     return e.params.order === undefined;
   },
   emitRead(e) {
     const { order } = e.params;
-    if (order === undefined) return e.scanPairs(`t.shuffle.segments(${e.input()})`);
+    if (order === undefined) return e.scanPairs(`t.shuffle.segments(${e.taskInput()})`);
     e.mark();
     const compare = e.binding(PARTITIONING_BINDINGS);
-    e.scanPairs(`t.shuffle.sortedByKey(${e.input()}, ${compare}, ${order.ascending}, ${e.site()})`);
+    e.scanPairs(`t.shuffle.sortedByKey(${e.taskInput()}, ${compare}, ${order.ascending}, ${e.site()})`);
   },
 });
 

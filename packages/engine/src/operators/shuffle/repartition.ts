@@ -29,7 +29,7 @@ const repartitionOperator = defineOperator<RepartitionParams, ExchangeOperator<R
       end: () => `${writer}.finish()`,
     };
   },
-  emitRead: (e) => e.scanBatches(`t.shuffle.segments(${e.input()})`),
+  emitRead: (e) => e.scanBatches(`t.shuffle.segments(${e.taskInput()})`),
 });
 
 /** Redistributes the rows evenly across `numPartitions` partitions. */

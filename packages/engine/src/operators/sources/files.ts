@@ -47,21 +47,21 @@ const delimitedTextOperator = defineOperator<DelimitedTextParams>({
   kind: "delimitedTextFile",
   label: "HadoopRDD",
   bindings: ({ encoding, lineSep }) => [encoding, lineSep],
-  emit: (e, next) => emitRowLoop(e, `t.files.delimitedText(${e.input()}, ${e.binding(0)}, ${e.binding(1)})`, next),
+  emit: (e, next) => emitRowLoop(e, `t.files.delimitedText(${e.taskInput()}, ${e.binding(0)}, ${e.binding(1)})`, next),
 });
 
 const wholeTextFilesOperator = defineOperator<FilesParams>({
   ...filesSource<FilesParams>({ combineSmall: true }),
   kind: "wholeTextFiles",
   label: "WholeTextFileRDD",
-  emit: (e, next) => emitRowLoop(e, `t.files.wholeTexts(${e.input()})`, next),
+  emit: (e, next) => emitRowLoop(e, `t.files.wholeTexts(${e.taskInput()})`, next),
 });
 
 const binaryFilesOperator = defineOperator<FilesParams>({
   ...filesSource<FilesParams>({ combineSmall: true, openCostBytes: OPEN_COST_BYTES, raw: true }),
   kind: "binaryFiles",
   label: "BinaryFileRDD",
-  emit: (e, next) => emitRowLoop(e, `t.files.wholeFiles(${e.input()})`, next),
+  emit: (e, next) => emitRowLoop(e, `t.files.wholeFiles(${e.taskInput()})`, next),
 });
 
 interface BinaryRecordsParams extends FilesParams {
@@ -73,7 +73,7 @@ const binaryRecordsOperator = defineOperator<BinaryRecordsParams>({
   kind: "binaryRecords",
   label: "NewHadoopRDD",
   bindings: ({ recordLength }) => [recordLength],
-  emit: (e, next) => emitRowLoop(e, `t.files.fixedRecords(${e.input()}, ${e.binding(0)})`, next),
+  emit: (e, next) => emitRowLoop(e, `t.files.fixedRecords(${e.taskInput()}, ${e.binding(0)})`, next),
 });
 
 /** `keepsClasses`: rows may be instances of the user's classes. */
@@ -82,7 +82,8 @@ function objectFileOperator(kind: string, label: string, keepsClasses: boolean) 
     ...filesSource<FilesParams>({ raw: true, minPartitions: 0 }),
     kind,
     label,
-    emit: (e: OperatorEmitter<FilesParams>) => e.scanBatches(`t.files.objectBatches(${e.input()}, ${keepsClasses})`),
+    emit: (e: OperatorEmitter<FilesParams>) =>
+      e.scanBatches(`t.files.objectBatches(${e.taskInput()}, ${keepsClasses})`),
   });
 }
 

@@ -24,9 +24,9 @@ const parallelizeOperator = defineOperator<ParallelizeParams>({
   codeParams: () => undefined,
   partitions: (node) => node.params.numSlices,
   input: (node, partition) => ({ kind: "block", block: { kind: "source", rddId: node.id, partition } }),
-  emit: (e) => e.scanBatches(`t.blocks.blockBatches(${e.input()})`),
-  emitCount: (e) => `t.blocks.blockCount(${e.input()})`,
-  emitBlock: (e) => `t.blocks.wholeBlock(${e.input()})`,
+  emit: (e) => e.scanBatches(`t.blocks.blockBatches(${e.taskInput()})`),
+  emitCount: (e) => `t.blocks.blockCount(${e.taskInput()})`,
+  emitBlock: (e) => `t.blocks.wholeBlock(${e.taskInput()})`,
 });
 
 /** Slices as Spark does: slice i of n starts at element i * length / n. */

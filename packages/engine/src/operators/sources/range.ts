@@ -23,7 +23,7 @@ const rangeOperator = defineOperator<RangeParams>({
   input: (_, partition) => ({ kind: "partition", partition }),
   emit(e, next) {
     const [index, until] = bounds(
-      e.input(),
+      e.taskInput(),
       (prefix, text) => {
         const name = e.fresh(prefix);
         e.w.line(`const ${name} = ${text};`);
@@ -37,7 +37,7 @@ const rangeOperator = defineOperator<RangeParams>({
     });
   },
   emitCount(e) {
-    const [from, until] = bounds(e.input(), (_, text) => text, e.binding(2), e.binding(3));
+    const [from, until] = bounds(e.taskInput(), (_, text) => text, e.binding(2), e.binding(3));
     return `${until} - ${from}`;
   },
 });

@@ -31,7 +31,7 @@ const textFileOperator = defineOperator<TextFileParams, SourceOperator<TextFileP
 const positionedLinesOperator = defineOperator<TextFileParams, SourceOperator<TextFileParams>>({
   ...COMMON,
   kind: "positionedLines",
-  emit: (e, next) => e.iterate(`t.files.positionedLines(${e.input()})`, next),
+  emit: (e, next) => e.iterate(`t.files.positionedLines(${e.taskInput()})`, next),
 });
 
 /** The lines of text files, in the order of the files' names. */

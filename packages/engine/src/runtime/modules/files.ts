@@ -66,8 +66,8 @@ export class TaskFiles {
     return objectBatches(this.#io, splitsOf(input), keepsClasses, this.#classes);
   }
 
-  objectOutput(folder: string, keepsClasses: boolean): ObjectOutput {
-    return new ObjectOutput(this.#io, folder, keepsClasses, this.#classes);
+  objectOutput(directory: string, keepsClasses: boolean): ObjectOutput {
+    return new ObjectOutput(this.#io, directory, keepsClasses, this.#classes);
   }
 
   /** Pipes the rows through an external program and returns its output lines. */
@@ -75,8 +75,8 @@ export class TaskFiles {
     return pipeLines(this.#io, rows, command, env);
   }
 
-  textOutput(folder: string, codec: "gzip" | undefined): TextOutput {
-    return new TextOutput(this.#io, folder, codec);
+  textOutput(directory: string, codec: "gzip" | undefined): TextOutput {
+    return new TextOutput(this.#io, directory, codec);
   }
 }
 

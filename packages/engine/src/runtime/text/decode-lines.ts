@@ -55,16 +55,8 @@ function areAsciiBytes(bytes: Uint8Array, from: number, until: number): boolean 
 function areAsciiWords(words: Uint32Array): boolean {
   let index = 0;
   for (const eightsEnd = words.length - 7; index < eightsEnd; index += 8) {
-    const first =
-      words[index]! |
-      words[index + 1]! |
-      words[index + 2]! |
-      words[index + 3]!;
-    const last =
-      words[index + 4]! |
-      words[index + 5]! |
-      words[index + 6]! |
-      words[index + 7]!;
+    const first = words[index]! | words[index + 1]! | words[index + 2]! | words[index + 3]!;
+    const last = words[index + 4]! | words[index + 5]! | words[index + 6]! | words[index + 7]!;
     if (((first | last) & 0x80808080) !== 0) return false;
   }
   for (; index < words.length; index++) if ((words[index]! & 0x80808080) !== 0) return false;

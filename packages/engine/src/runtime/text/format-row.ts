@@ -1,4 +1,4 @@
-/** Formats a row as a line of text for `saveAsTextFile` and `pipe`. docs/files.md lists the conversions. */
+/** Formats a row as a line of text for `saveAsTextFile` and `pipe`. docs/guide/files.md lists the conversions. */
 
 import { VolleyError } from "../../lib/errors.js";
 import { isDate, isPlainObject } from "../../lib/plain-object.js";

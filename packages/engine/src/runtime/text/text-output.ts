@@ -13,10 +13,10 @@ export class TextOutput {
   #lines = "";
   #rows = 0;
 
-  constructor(io: TaskIo, folder: string, codec: "gzip" | undefined) {
+  constructor(io: TaskIo, directory: string, codec: "gzip" | undefined) {
     const name = `${partName(io.partition)}${codec === "gzip" ? ".gz" : ""}`;
     this.#name = attemptOutputName(name, io.taskId);
-    this.#file = io.createOutput(folder, name, codec);
+    this.#file = io.createOutput(directory, name, codec);
   }
 
   push(row: unknown): void {

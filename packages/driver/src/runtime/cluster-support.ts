@@ -1,0 +1,21 @@
+import type { StageEnvironment } from "@volley/engine/runtime/task-spec.js";
+import type { FileGrants } from "@volley/storage/driver-file-system.js";
+import type { ClusterServices } from "../net/cluster-services.js";
+import type { EventLog } from "../observe/event-log.js";
+import type { ExecutorRegistry } from "./executors/executor-registry.js";
+
+/** What a driver needs in addition when its executors run on other hosts. `cluster/` implements it. */
+export interface ClusterSupport {
+  /** How long executors may wait for work that tasks left pending, when the driver stops. */
+  readonly stopTimeoutMs: number;
+  readonly files: FileGrants;
+  services(registry: ExecutorRegistry, events: EventLog): ClusterServices;
+  /** Lets executors have the modules and environment variables that the functions in a closure envelope name. */
+  captured(envelope: Uint8Array): void;
+  addFile(path: string): void;
+  addPackage(name: string): void;
+  /** Returns the part of the driver's environment that may leave this machine. */
+  restrict(environment: StageEnvironment): StageEnvironment;
+  /** Synchronously removes temporary files. */
+  close(): void;
+}

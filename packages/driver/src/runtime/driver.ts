@@ -1,0 +1,452 @@
+/**
+ * The runtime around the scheduler core, and the only place where the core's instructions have side effects.
+ *
+ * Events (job submissions, reports, process exits, ticks) go through one queue into `core.step` (core-loop.ts). The
+ * resulting instructions run immediately and messages are flushed at the end of the same turn, so a job's first tasks
+ * are sent before `runJob` returns. The driver keeps Node's event loop alive only while an action is running, so a
+ * script with no work left exits.
+ *
+ * Scheduling decisions belong in core/, not here, and nothing may await inside a step.
+ */
+
+import { randomInt } from "node:crypto";
+import type { UserPlace, VolleyError } from "@volley/engine/lib/errors.js";
+import type { PlannedJob } from "@volley/engine/plan/planned-job.js";
+import { type BlockId, blockName } from "@volley/engine/wire/block-id.js";
+import type { S3Options, S3Settings } from "@volley/engine/wire/s3-settings.js";
+import type { Tls } from "@volley/engine/wire/tls.js";
+import { s3SettingsResolver } from "@volley/storage/s3/sdk.js";
+import type { ResolvedOptions } from "../config/options.js";
+import type { CoreEvent } from "../core/events.js";
+import { cancelledBySignal, cancelledError, stoppedError } from "../errors/job-errors.js";
+import { type ApplicationSecrets, createSecrets } from "../net/secrets.js";
+import type { DriverServer } from "../net/server.js";
+import type { EventLog } from "../observe/event-log.js";
+import { EVENT_LOG_VERSION } from "../observe/event-log-version.js";
+import { Observers } from "../observe/observers.js";
+import { DriverBlocks } from "./blocks/driver-blocks.js";
+import type { ClusterSupport } from "./cluster-support.js";
+import { CoreLoop } from "./core-loop.js";
+import { type CachedBlock, DriverServicesImpl } from "./driver-services.js";
+import { EventLoopHold } from "./event-loop-hold.js";
+import type { ClusterManager } from "./executors/cluster-manager.js";
+import { EnvelopeStore } from "./executors/envelope-store.js";
+import type { ExecutorLink, LinkIdentity } from "./executors/executor-link.js";
+import { ExecutorRegistry } from "./executors/executor-registry.js";
+import { createLinkHost } from "./executors/link-host.js";
+import { pendingWorkWarning } from "./executors/stop-executors.js";
+import { InstructionExecutor } from "./instruction-executor.js";
+import { type JobLabel, JobTable } from "./job-table.js";
+import { LagFreeClock } from "./lag-free-clock.js";
+import { type RunJobOptions, RunningJob } from "./running-job.js";
+import type { MapOutputLocation, SchedulerCore } from "./scheduler-core.js";
+import { onceAborted } from "./signal-fan-out.js";
+
+/** The interval between ticks, which is the time resolution of speculation, delay scheduling and heartbeat timeouts. */
+const TICK_MS = 100;
+/**
+ * The most that the clock advances between two readings. Five missed ticks mean that the script blocked the event loop.
+ */
+const CLOCK_STEP_MAX_MS = 500;
+
+export interface DriverConfig {
+  readonly applicationId: string;
+  readonly appName: string;
+  readonly master: string;
+  /** The address and port to listen on. Port 0 selects any free port. */
+  readonly host: string;
+  readonly port: number;
+  /** The name that executors dial. Defaults to `host`. */
+  readonly advertisedHost?: string | undefined;
+  /** Set if executors run on other hosts. */
+  readonly cluster?: ClusterSupport | undefined;
+  readonly core: SchedulerCore;
+  /** Undefined if executors are started externally and connect on their own. */
+  readonly source?: ClusterManager | undefined;
+  /** The number of executors to request from the source at startup. */
+  readonly initialExecutors: number;
+  readonly executorEnv?: ResolvedOptions["executorEnv"];
+  readonly heartbeatIntervalMs: number;
+  readonly maxResultBytes: number;
+  /** Determines `Math.random` in tasks and samples without a seed. Random by default. */
+  readonly seed?: number | undefined;
+  /** Whether the scheduler starts speculative attempts. */
+  readonly speculation?: boolean | undefined;
+  readonly secrets?: ApplicationSecrets | undefined;
+  /** TLS settings for both directions between the driver and executors. */
+  readonly tls?: Tls | undefined;
+  readonly insecure?: boolean | undefined;
+  readonly s3?: S3Options | undefined;
+  readonly observers?: Observers | undefined;
+  readonly mapLocation?: ((place: UserPlace) => UserPlace) | undefined;
+}
+
+export class Driver {
+  readonly config: DriverConfig;
+  readonly secrets: ApplicationSecrets;
+  readonly seed: number;
+  /** Resolves the settings and credentials for S3, for the driver and for executors. */
+  readonly s3Settings: () => Promise<S3Settings>;
+  /** The event log and its subscribers. */
+  readonly observers: Observers;
+  readonly events: EventLog;
+  readonly #core: SchedulerCore;
+  readonly #loop: CoreLoop;
+  readonly #jobs: JobTable;
+  readonly #registry: ExecutorRegistry;
+  readonly #services: DriverServicesImpl;
+  readonly #blocks = new DriverBlocks();
+  readonly #clock = new LagFreeClock(() => performance.now(), CLOCK_STEP_MAX_MS);
+  readonly #hold = new EventLoopHold();
+  readonly #envelopes = new EnvelopeStore();
+  #ticker: NodeJS.Timeout | undefined;
+  #server: DriverServer | undefined;
+  #stopped: Promise<void> | undefined;
+  /** Called just before shutdown begins, as the last chance to log anything. */
+  onStopping: (() => void) | undefined;
+  /** Whether an RDD is still persisted. */
+  isPersisted: (rddId: number) => boolean = () => true;
+  #jobIds = 0;
+
+  private constructor(config: DriverConfig) {
+    const onDefect = (error: unknown) => this.#reportDefect(error);
+    const now = () => this.#clock.now();
+    const post = (event: CoreEvent) => this.#loop.post(event);
+    const { applicationId } = config;
+    this.config = config;
+    this.s3Settings = s3SettingsResolver(config.s3);
+    this.seed = config.seed ?? randomInt(2 ** 48 - 1);
+    this.secrets = config.secrets ?? createSecrets();
+    this.observers =
+      config.observers ?? new Observers({ applicationId, progress: false, logLevel: "silent", onDefect });
+    this.events = this.observers.log;
+    this.#core = config.core;
+    this.#loop = new CoreLoop(config.core, {
+      perform: (instruction) => performer.perform(instruction),
+      turnEnded: () => {
+        if (this.#jobs.isEmpty) this.#loop.forgetEnds();
+        for (const link of this.#registry.links()) link.pump();
+      },
+      onInternalError: (error) => this.#onInternalError(error),
+    });
+    const loop = this.#loop;
+    this.#jobs = new JobTable({
+      post,
+      stageUnused: (stageKey) => {
+        for (const link of this.#registry.links()) link.forgetStage(stageKey);
+      },
+      maxResultBytes: config.maxResultBytes,
+      mapLocation: config.mapLocation,
+    });
+    this.#registry = new ExecutorRegistry({
+      applicationId,
+      secret: this.secrets.executor,
+      source: config.source,
+      linkHost: createLinkHost({
+        envelope: (envelopeId) => this.#envelopes.bytes(envelopeId),
+        core: config.core,
+        seed: this.seed,
+        services: () => this.#services,
+        defect: onDefect,
+        events: this.events,
+        now,
+        post,
+      }),
+      now,
+      post,
+    });
+    this.#services = new DriverServicesImpl({
+      config,
+      core: config.core,
+      registry: this.#registry,
+      blocks: this.#blocks,
+      jobs: this.#jobs,
+      events: this.events,
+      now,
+      post: (events) => loop.postBatch(events),
+      isPersisted: (rddId) => this.isPersisted(rddId),
+    });
+    const performer = new InstructionExecutor({
+      loop,
+      jobs: this.#jobs,
+      registry: this.#registry,
+      events: this.events,
+      now,
+    });
+  }
+
+  /** Starts the server and requests executors from the source, without waiting for them to register. */
+  static async start(config: DriverConfig): Promise<Driver> {
+    const driver = new Driver(config);
+    driver.#hold.acquire();
+    try {
+      await driver.#listen();
+      return driver;
+    } finally {
+      driver.#hold.release();
+    }
+  }
+
+  async #listen(): Promise<void> {
+    const { config, secrets } = this;
+    // The HTTP modules are imported lazily so that they load while the executor processes start.
+    const [{ startServer }, { ExecutorClient }] = await Promise.all([
+      import("../net/server.js"),
+      import("../net/executor-client.js"),
+    ]);
+    this.#registry.createClient = (address) => new ExecutorClient(address, secrets.executor, config.tls);
+    this.#server = await startServer(this.#services, {
+      host: config.host,
+      port: config.port,
+      advertisedHost: config.advertisedHost,
+      cluster: config.cluster?.services(this.#registry, this.events),
+      secrets,
+      tls: config.tls,
+      insecure: config.insecure,
+      s3Settings: this.s3Settings,
+      applicationId: config.applicationId,
+      onDefect: (error) => this.#reportDefect(error),
+    });
+    if (config.tls !== undefined && "cert" in config.tls) await this.#checkTls(this.#server, config.tls);
+    this.#registry.driverUrl = this.#server.url;
+    const { applicationId, appName, master } = config;
+    this.events.append({
+      kind: "applicationStart",
+      version: EVENT_LOG_VERSION,
+      applicationId,
+      appName,
+      master,
+      nodeVersion: process.version,
+    });
+    this.#ticker = setInterval(() => this.#loop.post({ type: "tick", now: this.#clock.now() }), TICK_MS).unref();
+    this.#registry.startExecutors(config.initialExecutors);
+  }
+
+  async #checkTls(server: DriverServer, tls: Tls): Promise<void> {
+    const { checkOwnTls } = await import("../net/check-own-tls.js");
+    try {
+      await checkOwnTls(server.url, tls);
+    } catch (error) {
+      await server.close();
+      throw error;
+    }
+  }
+
+  /** `http://127.0.0.1:40123` */
+  get url(): string {
+    return this.#server?.url ?? "";
+  }
+
+  get isStopped(): boolean {
+    return this.#stopped !== undefined;
+  }
+
+  // --- jobs ----------------------------------------------------------------------------------------------------------------------
+
+  /** Rejects with a VolleyError; resolves after the last `onResult`. */
+  runJob(plan: PlannedJob, options: RunJobOptions): Promise<void> {
+    const { signal } = options;
+    if (this.#stopped !== undefined) return Promise.reject(stoppedError());
+    if (this.#loop.broken !== undefined) return Promise.reject(this.#loop.broken);
+    if (signal?.aborted) return Promise.reject(cancelledBySignal(plan, signal));
+    const job = new RunningJob(this.#jobIds++, plan, options);
+    this.#jobs.add(job);
+    this.#hold.acquire();
+    const unlisten =
+      signal === undefined
+        ? undefined
+        : onceAborted(signal, () => this.#jobs.cancel(job, cancelledBySignal(plan, signal)));
+    const finished = job.finished.finally(() => {
+      unlisten?.();
+      this.#hold.release();
+    });
+    this.#loop.post({ type: "jobSubmitted", job: job.shape() });
+    return finished;
+  }
+
+  cancelJob(jobId: number, reason = "it was cancelled"): void {
+    this.cancelJobs((job) => job.jobId === jobId, reason);
+  }
+
+  /** Cancels the jobs for which `matches` holds. */
+  cancelJobs(matches: (job: JobLabel) => boolean, reason: string): void {
+    this.#jobs.cancelWhere(matches, reason);
+  }
+
+  // --- shared blocks -----------------------------------------------------------------------------------------------------------
+
+  /**
+   * Stores a closure envelope until `releaseEnvelope`, which calls `released`. It is sent to each executor with the
+   * first stage that uses it.
+   */
+  addEnvelope(bytes: Uint8Array, released: () => void = () => undefined): number {
+    return this.#envelopes.add(bytes, released);
+  }
+
+  releaseEnvelope(envelopeId: number): void {
+    if (!this.#envelopes.release(envelopeId)) return;
+    for (const link of this.#registry.links()) link.forgetEnvelope(envelopeId);
+  }
+
+  /**
+   * Serves a block to executors. If `bytes` is a function, it is called on every request, and an error that it throws
+   * fails the jobs that read the block's RDD.
+   */
+  putBlock(id: BlockId, bytes: Uint8Array | (() => Uint8Array)): void {
+    this.#blocks.put(id, bytes);
+  }
+
+  /** Removes blocks from the driver and the executors. Resolves when all of them are done. */
+  async removeBlocks(ids: readonly BlockId[]): Promise<void> {
+    for (const id of ids) this.#blocks.delete(id);
+    await this.#removeEverywhere({ blocks: ids.map(blockName) });
+  }
+
+  /** Removes a broadcast's copies from the executors, and the driver's own too when it is destroyed. */
+  async removeBroadcast(broadcastId: number, destroy: boolean): Promise<void> {
+    if (destroy) this.#blocks.delete({ kind: "broadcast", broadcastId });
+    this.#services.forgetBroadcast(broadcastId);
+    await this.#removeEverywhere({ broadcastIds: [broadcastId] });
+  }
+
+  /** Removes an RDD's `parallelize` slices from the driver and the executors. */
+  async removeSource(rddId: number): Promise<void> {
+    if (this.#blocks.deleteSource(rddId)) await this.#removeEverywhere({ sourceRddIds: [rddId] });
+  }
+
+  /** Removes a shuffle's map outputs everywhere. */
+  releaseShuffle(shuffleId: number): Promise<void> {
+    return this.#keepAlive(this.#loop.postAndSend({ type: "shuffleReleased", shuffleId }));
+  }
+
+  /** Removes an RDD's cached blocks everywhere. */
+  releaseRdd(rddId: number): Promise<void> {
+    this.#services.forgetRdd(rddId);
+    return this.#keepAlive(this.#loop.postAndSend({ type: "rddReleased", rddId }));
+  }
+
+  /** Makes executors evict an RDD's partitions to disk instead of dropping them. Resolves when all of them know. */
+  evictToDisk(rddId: number): Promise<void> {
+    return this.#removeEverywhere({ diskRddIds: [rddId] });
+  }
+
+  /** Tells the scheduler that an RDD's lineage was truncated, so its cached blocks cannot be recomputed. */
+  markLineageTruncated(rddId: number): void {
+    this.#loop.post({ type: "rddCut", rddId });
+  }
+
+  mapOutputs(shuffleId: number): readonly MapOutputLocation[] {
+    return this.#core.mapOutputs(shuffleId);
+  }
+
+  /** Returns the bytes of each reduce partition, or undefined if a map output is missing. */
+  shuffleSizes(shuffleId: number, numPartitions: number): number[] | undefined {
+    if (!this.isShuffleComplete(shuffleId)) return undefined;
+    const sizes = new Array<number>(numPartitions).fill(0);
+    for (const { partitions, offsets } of this.mapOutputs(shuffleId)) {
+      for (let segment = 0; segment < offsets.length - 1; segment++) {
+        const partition = partitions?.[segment] ?? segment;
+        sizes[partition] = sizes[partition]! + offsets[segment + 1]! - offsets[segment]!;
+      }
+    }
+    return sizes;
+  }
+
+  isShuffleComplete(shuffleId: number): boolean {
+    return this.#core.isShuffleComplete(shuffleId);
+  }
+
+  wasShuffleComplete(shuffleId: number): boolean {
+    return this.#core.wasShuffleComplete(shuffleId);
+  }
+
+  rowsVersion(shuffleId: number): number {
+    return this.#core.rowsVersion(shuffleId);
+  }
+
+  /** Returns the cached partitions of an RDD, sorted by index. */
+  cachedBlocks(rddId: number): readonly CachedBlock[] {
+    return this.#services.cachedBlocks(rddId);
+  }
+
+  blockLocations(id: BlockId): readonly string[] {
+    return this.#core.blockLocations(blockName(id));
+  }
+
+  executors(): readonly LinkIdentity[] {
+    return Array.from(this.#registry.links(), (link) => link.identity);
+  }
+
+  /** Changes the target number of executors by `count`. */
+  requestExecutors(count: number): void {
+    this.#loop.post({ type: "executorsRequested", change: count, now: this.#clock.now() });
+  }
+
+  /** Decommissions executors without replacing them. Returns the number of executors affected. */
+  decommission(executorIds: Iterable<string>): number {
+    const count = this.#registry.decommission(executorIds);
+    this.requestExecutors(-count);
+    return count;
+  }
+
+  // --- shutdown -------------------------------------------------------------------------------------------------------------------
+
+  /** Stops all executors, rejects running jobs and closes the server. Repeated calls return the same promise. */
+  stop(reason = "the context was stopped"): Promise<void> {
+    if (this.#stopped === undefined) this.onStopping?.();
+    this.#stopped ??= this.#keepAlive(this.#stop(reason));
+    return this.#stopped;
+  }
+
+  async #stop(reason: string): Promise<void> {
+    this.#jobs.cancelWhere(() => true, reason);
+    clearInterval(this.#ticker);
+    const warnings = await this.#registry.stopAll(reason, this.config.cluster?.stopTimeoutMs);
+    if (warnings.length > 0) {
+      const message = pendingWorkWarning(warnings, this.config.cluster?.stopTimeoutMs);
+      this.events.append({ kind: "log", level: "warn", message });
+    }
+    for (const job of this.#jobs.all()) this.#jobs.end(job, cancelledError(job.plan, reason));
+    this.#blocks.clear();
+    this.#envelopes.clear();
+    this.events.append({ kind: "applicationEnd" });
+    await this.#server?.close();
+    this.config.cluster?.close();
+    await this.observers.close();
+  }
+
+  // --- helpers -------------------------------------------------------------------------------------------------------------
+
+  async #removeEverywhere(removal: Parameters<ExecutorLink["remove"]>[0]): Promise<void> {
+    const removed = Array.from(this.#registry.links(), (link) => {
+      const done = link.remove(removal);
+      link.pump();
+      return done;
+    });
+    await this.#keepAlive(Promise.all(removed));
+  }
+
+  /** Keeps the process alive until work that the user is awaiting has settled. */
+  async #keepAlive(work: Promise<unknown>): Promise<void> {
+    this.#hold.acquire();
+    try {
+      await work;
+    } finally {
+      this.#hold.release();
+    }
+  }
+
+  #reportDefect(error: unknown): void {
+    this.events.append({
+      kind: "log",
+      level: "error",
+      message: `internal error: ${error instanceof Error ? (error.stack ?? error.message) : String(error)}`,
+    });
+    process.emitWarning(error instanceof Error ? error : String(error), { code: "VOLLEY_DEFECT" });
+  }
+
+  #onInternalError(error: VolleyError): void {
+    this.#reportDefect(error.cause);
+    for (const job of this.#jobs.all()) this.#jobs.end(job, error);
+  }
+}

@@ -1,0 +1,55 @@
+import { realpathSync } from "node:fs";
+import { homedir } from "node:os";
+import { join } from "node:path";
+import { isRemote } from "@volley/engine/lib/locations.js";
+import { throwInvalid } from "@volley/engine/rdd/arguments.js";
+import type { SaveMode } from "@volley/engine/rdd/rdd-context.js";
+import { absolutePath } from "../listing/input-paths.js";
+import { localFileStore } from "../local-file-store.js";
+import type { S3Store } from "../s3/s3-store.js";
+import { parseS3Url } from "../s3/s3-url.js";
+import type { Output } from "./output.js";
+import { OutputJob } from "./output-job.js";
+import { isOwnerAlive, newOwnerName } from "./owner.js";
+import { ReplaceJob } from "./replace-job.js";
+import { S3OutputJob } from "./s3-output-job.js";
+
+const SAVE_MODES: readonly unknown[] = ["errorIfExists", "overwrite", "append", "ignore"] satisfies SaveMode[];
+
+interface OutputTools {
+  readonly s3: S3Store;
+  /** Throws if the save should stop waiting for another save. */
+  readonly checkCancelled: () => void;
+}
+
+/** Chooses the commit protocol for a target, without starting it. Throws INVALID_ARGUMENT for a bad path or mode. */
+export function openOutput(path: string, mode: SaveMode, { s3, checkCancelled }: OutputTools): Output {
+  if (!SAVE_MODES.includes(mode))
+    throwInvalid(
+      `mode must be "errorIfExists", "overwrite", "append" or "ignore", not ${JSON.stringify(String(mode))}`,
+    );
+  const target = absolutePath(path);
+  if (isRemote(target)) {
+    if (mode === "overwrite" && parseS3Url(target).Key === "")
+      throwInvalid(`overwriting ${target} would delete the whole bucket; save to a directory in it`);
+    return new S3OutputJob({ store: s3, target, mode, checkCancelled });
+  }
+  const options = { store: localFileStore, isAlive: isOwnerAlive, owner: newOwnerName() };
+  if (mode === "errorIfExists" || mode === "ignore") return new OutputJob({ ...options, target });
+  const realTarget = followLinks(target);
+  if ([absolutePath("."), homedir()].some((directory) => join(directory, "/").startsWith(join(realTarget, "/"))))
+    throwInvalid(
+      `cannot ${mode} ${target}, which contains the working or home directory; save to a directory of its own`,
+    );
+  return new ReplaceJob({ ...options, target: realTarget, mode, checkCancelled });
+}
+
+/** The directory that a link refers to is replaced, not the link. */
+function followLinks(path: string): string {
+  try {
+    return realpathSync(path);
+  } catch {
+    // The path does not exist yet. The save reports any other problem with it.
+    return path;
+  }
+}

@@ -1,0 +1,36 @@
+/** Lets a reader see a consistent state of a directory whose overwrite or append was interrupted, or is just committing. */
+
+import { dirname } from "node:path";
+import { setTimeout as delay } from "node:timers/promises";
+import { VolleyError } from "@volley/engine/lib/errors.js";
+import { isHttpUrl, isS3Url } from "@volley/engine/lib/locations.js";
+import { localFileStore as store } from "../local-file-store.js";
+import type { S3Store } from "../s3/s3-store.js";
+import { isOwnerAlive } from "./owner.js";
+import { journalPath } from "./s3-commit.js";
+import { recoverS3Target } from "./s3-output-job.js";
+import { discardStaging, isBetweenRenames, stagingDirectories } from "./staging.js";
+
+/** Ample time for the second of two consecutive renames. */
+const RENAME_WAIT_MS = 100;
+
+/** Takes the error of a failed listing, and returns whether listing again may now succeed. */
+export async function recoverInput(error: unknown, s3: S3Store): Promise<boolean> {
+  if (!VolleyError.is(error)) return false;
+  const { path } = error.details;
+  if (path === undefined || isHttpUrl(path)) return false;
+  if (!isS3Url(path)) return error.code === "FILE_NOT_FOUND" && restoreMissing(path);
+  return (
+    error.code === "INPUT_INCOMPLETE" && (await s3.head(journalPath(path))) !== undefined && recoverS3Target(s3, path)
+  );
+}
+
+async function restoreMissing(path: string): Promise<boolean> {
+  let missing = path;
+  while (!(await store.occupied(dirname(missing)))) missing = dirname(missing);
+  for (const staging of await stagingDirectories(missing, store)) {
+    if (isOwnerAlive(staging.owner)) await delay(RENAME_WAIT_MS);
+    else if (await isBetweenRenames(staging.path, store)) await discardStaging(staging.path, missing, store);
+  }
+  return store.occupied(missing);
+}

@@ -1,0 +1,150 @@
+/**
+ * An overwrite of, or an append to, a local directory. The directory's next state is built next to it and swapped in by two
+ * renames (see staging.ts), so that no reader, Volley or other, sees a mixture of the two states. For an append, the
+ * next state has hard links to the existing files.
+ */
+
+import { dirname, join } from "node:path";
+import { setTimeout as delay } from "node:timers/promises";
+import { appendDirectoryName } from "@volley/engine/runtime/output-name.js";
+import { mapBounded } from "../bounded-concurrency.js";
+import { errorCode } from "../file-store.js";
+import { createParents, deadOwner, outputExists, removeDirectories } from "./claim-target.js";
+import { appendedManifest, encodeManifest, MANIFEST_BYTES_MAX, SUCCESS_NAME, TEMPORARY_NAME } from "./manifest.js";
+import { newJobTag, type Output, type PartFile } from "./output.js";
+import type { OutputJobOptions } from "./output-job.js";
+import { hiddenSibling, isOutputName } from "./output-names.js";
+import { moveParts, OPERATIONS_MAX, outputStep } from "./part-files.js";
+import { removeTree } from "./remove-tree.js";
+import { discardStaging, NEW_NAME, OLD_NAME, recoverTarget } from "./staging.js";
+
+/** The directory in a staging directory that says that its save is committing. */
+const LOCK_NAME = "lock";
+const LOCK_RETRY_MS = 100;
+
+interface ReplaceJobOptions extends OutputJobOptions {
+  readonly mode: "overwrite" | "append";
+  /** Throws if the save should stop waiting for another save. */
+  readonly checkCancelled: () => void;
+}
+
+export class ReplaceJob implements Output {
+  readonly directory: string;
+  readonly #options: ReplaceJobOptions;
+  readonly #staging: string;
+  readonly #createdParents: string[] = [];
+
+  constructor(options: ReplaceJobOptions) {
+    this.#options = options;
+    this.#staging = hiddenSibling(options.target, options.owner);
+    this.directory = join(this.#staging, options.mode === "append" ? appendDirectoryName(newJobTag()) : "tasks");
+  }
+
+  begin(): Promise<void> {
+    const { target, store } = this.#options;
+    return outputStep(target, async () => {
+      try {
+        await recoverTarget(target, this.#options);
+        await this.#existingNames();
+        await createParents(target, this.#createdParents, store);
+        await store.mkdir(this.#staging);
+        await store.mkdir(this.directory);
+      } catch (error) {
+        await this.abort();
+        throw error;
+      }
+    });
+  }
+
+  async commit(files: readonly PartFile[]): Promise<{ readonly leftover: unknown }> {
+    const { target, store } = this.#options;
+    await outputStep(target, () => this.#publish(files));
+    try {
+      await store.syncDirectory(dirname(target));
+      await store.removeDirectory(join(this.#staging, LOCK_NAME));
+      await removeTree(this.#staging, store);
+      return { leftover: undefined };
+    } catch (leftover) {
+      return { leftover };
+    }
+  }
+
+  abort(): Promise<void> {
+    const { target, store } = this.#options;
+    return outputStep(target, async () => {
+      await discardStaging(this.#staging, target, store);
+      await removeDirectories(this.#createdParents, store);
+    });
+  }
+
+  async #publish(files: readonly PartFile[]): Promise<void> {
+    const { target, store, mode } = this.#options;
+    const next = join(this.#staging, NEW_NAME);
+    await store.mkdir(next);
+    await moveParts(files, this.directory, next, store);
+    await this.#lock();
+    const names = await this.#existingNames();
+    const kept = mode === "append" ? names.filter((name) => name !== SUCCESS_NAME) : [];
+    const hasManifest = mode === "append" && names.includes(SUCCESS_NAME);
+    const previous = hasManifest ? await store.read(join(target, SUCCESS_NAME), MANIFEST_BYTES_MAX) : undefined;
+    const manifest = kept.length === 0 ? encodeManifest(files) : appendedManifest(previous, files, target);
+    await store.createExclusive(join(next, SUCCESS_NAME), manifest);
+    await store.syncFile(join(next, SUCCESS_NAME));
+    await this.#linkEntries(target, kept, next);
+    if ((await store.stat(target))?.kind === "directory") await store.copyPermissions(target, next);
+    await store.syncDirectory(this.#staging);
+    await store.syncDirectory(dirname(target));
+    const moveAway = (await store.occupied(target)) ? [[target, join(this.#staging, OLD_NAME)] as const] : [];
+    await store.renameInSequence([...moveAway, [next, target]]);
+  }
+
+  /**
+   * Waits until no other save to the target is committing. Each save announces itself before it looks for others, so two
+   * cannot both see none. If they see each other, both try again after a random delay.
+   */
+  async #lock(): Promise<void> {
+    const { target, store, checkCancelled } = this.#options;
+    for (;;) {
+      await store.mkdir(join(this.#staging, LOCK_NAME));
+      const others = (await recoverTarget(target, this.#options)).filter((staging) => staging !== this.#staging);
+      const locks = await Promise.all(others.map((staging) => store.occupied(join(staging, LOCK_NAME))));
+      if (!locks.includes(true)) return;
+      await store.removeDirectory(join(this.#staging, LOCK_NAME));
+      await delay(Math.random() * LOCK_RETRY_MS);
+      checkCancelled();
+    }
+  }
+
+  /** Lists the target, without what a crashed save left in it. Rejects if a running save is creating the target. */
+  async #existingNames(): Promise<readonly string[]> {
+    const { target, store, mode } = this.#options;
+    const kind = (await store.stat(target))?.kind;
+    if (kind === undefined || (kind === "file" && mode === "overwrite")) return [];
+    if (kind !== "directory") throw outputExists(target, "it is not a directory");
+    const names = await store.list(target);
+    if (!names.includes(TEMPORARY_NAME)) return names;
+    const isComplete = names.includes(SUCCESS_NAME);
+    if (isComplete) return names.filter((name) => name !== TEMPORARY_NAME);
+    const dead = await deadOwner(target, this.#options);
+    return dead === undefined || dead === "none" ? names : names.filter((name) => !isOutputName(name));
+  }
+
+  /** Links the named entries of a directory into another, recursively, and syncs the directories that it changes. */
+  async #linkEntries(from: string, names: readonly string[], to: string): Promise<void> {
+    const { store } = this.#options;
+    const directories: string[] = [];
+    await mapBounded(names, OPERATIONS_MAX, (name) =>
+      store.link(join(from, name), join(to, name)).catch((error: unknown) => {
+        if (errorCode(error) !== "EISDIR") throw error;
+        directories.push(name);
+      }),
+    );
+    for (const name of directories) {
+      const [source, copy] = [join(from, name), join(to, name)];
+      if (!(await store.occupied(copy))) await store.mkdir(copy);
+      await this.#linkEntries(source, await store.list(source), copy);
+      await store.copyPermissions(source, copy);
+    }
+    await store.syncDirectory(to);
+  }
+}

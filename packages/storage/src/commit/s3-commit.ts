@@ -1,0 +1,60 @@
+/**
+ * Publishes a save in S3, which cannot change several objects at once. `_SUCCESS` is absent for as long as the target is
+ * between two states, and a journal records the change, so that the next owner of the target can resolve an interrupted
+ * commit. An overwrite replaces objects, so it is finished. Any other save only adds objects, so it is undone.
+ */
+
+import { mapBounded } from "../bounded-concurrency.js";
+import { S3_REQUESTS_MAX, type S3Store } from "../s3/s3-store.js";
+import { abortUpload, completeUpload, type PendingUpload, SAVE_STATE } from "../s3/uploads.js";
+import { SUCCESS_NAME } from "./manifest.js";
+
+export interface CommitJournal {
+  /** The job's directory. */
+  readonly directory: string;
+  readonly isOverwrite: boolean;
+  readonly uploads: readonly PendingUpload[];
+  /** The contents of `_SUCCESS` after and before the commit. */
+  readonly manifest: string;
+  readonly previousManifest: string | undefined;
+}
+
+export function journalPath(target: string): string {
+  return `${target}/${SAVE_STATE}/journal`;
+}
+
+/** The caller must own the target, and must call `resolveCommit` afterwards, whatever the outcome. */
+export async function commitUploads(store: S3Store, target: string, journal: CommitJournal): Promise<void> {
+  await store.write(journalPath(target), Buffer.from(JSON.stringify(journal)));
+  await store.removeObjects([`${target}/${SUCCESS_NAME}`]);
+  await finish(store, target, journal);
+}
+
+/** Finishes or undoes an interrupted commit, if there is one, and removes the journal. */
+export async function resolveCommit(store: S3Store, target: string): Promise<void> {
+  const bytes = await store.read(journalPath(target));
+  if (bytes === undefined) return;
+  const journal = JSON.parse(Buffer.from(bytes).toString()) as CommitJournal;
+  // With `_SUCCESS`, the commit has either not started or ended.
+  if ((await store.head(`${target}/${SUCCESS_NAME}`)) === undefined)
+    await (journal.isOverwrite ? finish : undo)(store, target, journal);
+  await store.removeObjects([journalPath(target)]);
+}
+
+async function finish(store: S3Store, target: string, { directory, isOverwrite, uploads, manifest }: CommitJournal) {
+  await mapBounded(uploads, S3_REQUESTS_MAX, (upload) => completeUpload(store, directory, upload));
+  if (isOverwrite) {
+    const written = new Set(uploads.map(({ path }) => path));
+    const names = (await store.entries(target, { isDeep: true })).map(({ name }) => name);
+    const paths = names.filter((name) => !name.startsWith(`${SAVE_STATE}/`)).map((name) => `${target}/${name}`);
+    await store.removeObjects([target, ...paths.filter((path) => !written.has(path))]);
+  }
+  await store.write(`${target}/${SUCCESS_NAME}`, Buffer.from(manifest));
+}
+
+async function undo(store: S3Store, target: string, { uploads, previousManifest }: CommitJournal): Promise<void> {
+  // Abort first, because a request of the interrupted commit may still be on its way.
+  await mapBounded(uploads, S3_REQUESTS_MAX, (upload) => abortUpload(store, upload));
+  await store.removeObjects(uploads.map(({ path }) => path));
+  if (previousManifest !== undefined) await store.write(`${target}/${SUCCESS_NAME}`, Buffer.from(previousManifest));
+}

@@ -1,0 +1,141 @@
+/**
+ * A save to S3, in any mode. It owns the target from `begin` to its end (s3-claim.ts). Tasks upload files to their final
+ * keys without completing the uploads, so nothing is visible before the commit (s3-commit.ts).
+ */
+
+import { setTimeout as delay } from "node:timers/promises";
+import { VolleyError } from "@volley/engine/lib/errors.js";
+import type { SaveMode } from "@volley/engine/rdd/rdd-context.js";
+import { appendDirectoryName } from "@volley/engine/runtime/output-name.js";
+import { mapBounded } from "../bounded-concurrency.js";
+import { S3_REQUESTS_MAX, type S3Store } from "../s3/s3-store.js";
+import { parseS3Url } from "../s3/s3-url.js";
+import { abortUpload, JOB_OPEN, listOpenUploads, type PendingUpload, readUpload, SAVE_STATE } from "../s3/uploads.js";
+import { outputExists } from "./claim-target.js";
+import { appendedManifest, encodeManifest, SUCCESS_NAME, TEMPORARY_NAME } from "./manifest.js";
+import { newJobTag, type Output, type PartFile } from "./output.js";
+import { claimPath, S3Claim } from "./s3-claim.js";
+import { commitUploads, resolveCommit } from "./s3-commit.js";
+
+const CLAIM_RETRY_MS = 250;
+
+interface S3OutputOptions {
+  readonly store: S3Store;
+  readonly target: string;
+  readonly mode: SaveMode;
+  /** Throws if the save should stop waiting for another save. */
+  readonly checkCancelled: () => void;
+}
+
+export class S3OutputJob implements Output {
+  readonly directory: string;
+  readonly #options: S3OutputOptions;
+  readonly #claim: S3Claim;
+
+  constructor(options: S3OutputOptions) {
+    const { store, target, mode } = options;
+    this.#options = options;
+    this.#claim = new S3Claim(store, target);
+    this.directory = `${target}/${SAVE_STATE}/${mode === "append" ? appendDirectoryName(newJobTag()) : `job-${newJobTag()}`}`;
+  }
+
+  async begin(): Promise<void> {
+    const { store, target, mode, checkCancelled } = this.#options;
+    const mustBeNew = mode === "errorIfExists" || mode === "ignore";
+    const names = await store.entries(target, { limit: 1 });
+    if (mode !== "overwrite" && names.length === 0 && (await isObject(store, target)))
+      throw outputExists(target, "it is not a directory");
+    if (mustBeNew && (await isObject(store, `${target}/${SUCCESS_NAME}`))) throw outputExists(target);
+    while (!(await this.#claim.tryAcquire())) {
+      if (mustBeNew) throw outputExists(target, "another job is writing it");
+      await delay(CLAIM_RETRY_MS * (1 + Math.random()));
+      checkCancelled();
+    }
+    try {
+      await resolveCommit(store, target);
+      if (mustBeNew && (await this.#hasContents())) throw outputExists(target);
+      await store.write(`${this.directory}/${JOB_OPEN}`, new Uint8Array(0));
+    } catch (error) {
+      // The first error is the one to report. The next save repeats a cleanup that fails.
+      await Promise.allSettled([this.abort()]);
+      throw error;
+    }
+  }
+
+  async commit(files: readonly PartFile[]): Promise<{ readonly leftover: unknown }> {
+    const { store, target, mode } = this.#options;
+    const uploads = await mapBounded(files, S3_REQUESTS_MAX, (file) => this.#uploadOf(file));
+    const previous = await store.read(`${target}/${SUCCESS_NAME}`);
+    const keepsFiles = mode === "append" && (await this.#hasContents());
+    const manifest = keepsFiles ? appendedManifest(previous, files, target) : encodeManifest(files);
+    await this.#claim.confirm();
+    await commitUploads(store, target, {
+      directory: this.directory,
+      isOverwrite: mode === "overwrite",
+      uploads,
+      manifest: Buffer.from(manifest).toString(),
+      previousManifest: previous && Buffer.from(previous).toString(),
+    });
+    return this.abort().then(
+      () => ({ leftover: undefined }),
+      (leftover: unknown) => ({ leftover }),
+    );
+  }
+
+  /** Removes what is not committed, including what earlier saves have left. */
+  abort(): Promise<void> {
+    const { store, target } = this.#options;
+    return this.#claim.release(async () => {
+      await store.removeObjects([`${this.directory}/${JOB_OPEN}`]);
+      await cleanTarget(store, target);
+    });
+  }
+
+  async #hasContents(): Promise<boolean> {
+    // Three entries suffice, because only two names are not contents.
+    const entries = await this.#options.store.entries(this.#options.target, { limit: 3 });
+    return entries.some(({ name }) => name !== "" && name !== TEMPORARY_NAME);
+  }
+
+  async #uploadOf({ file, name, bytes }: PartFile): Promise<PendingUpload> {
+    const path = `${this.#options.target}/${name}`;
+    const upload = await readUpload(this.#options.store, this.directory, file);
+    if (upload?.path === path && upload.bytes === bytes) return upload;
+    throw new VolleyError(
+      "OUTPUT_FAILED",
+      `cannot write ${path}: the record of its upload is missing or does not match`,
+    );
+  }
+}
+
+/** Resolves the interrupted save of a dead process. Returns false if a running save owns the target. */
+export async function recoverS3Target(store: S3Store, target: string): Promise<boolean> {
+  const claim = new S3Claim(store, target);
+  if (!(await claim.tryAcquire())) return false;
+  await claim.release(() => cleanTarget(store, target));
+  return true;
+}
+
+async function cleanTarget(store: S3Store, target: string): Promise<void> {
+  await resolveCommit(store, target);
+  const state = `${target}/${SAVE_STATE}`;
+  const paths = (await store.entries(state, { isDeep: true })).map(({ name }) => `${state}/${name}`);
+  await store.removeObjects(paths.filter((path) => path !== claimPath(target)));
+  await mapBounded(await listOpenUploads(store, target), S3_REQUESTS_MAX, async (upload) => {
+    if (!(await hasOtherOwner(store, upload.path, target))) await abortUpload(store, upload);
+  });
+}
+
+/** Whether another save may be uploading this object: one to a subdirectory, or to a parent with `partitionBy`. */
+async function hasOtherOwner(store: S3Store, path: string, target: string): Promise<boolean> {
+  for (let end = path.lastIndexOf("/"); end > "s3://".length; end = path.lastIndexOf("/", end - 1)) {
+    const directory = path.slice(0, end);
+    if (directory === target && !/\/[^/]+=[^/]*$/.test(target)) return false;
+    if (directory !== target && (await isObject(store, claimPath(directory)))) return true;
+  }
+  return false;
+}
+
+async function isObject(store: S3Store, path: string): Promise<boolean> {
+  return parseS3Url(path).Key !== "" && (await store.head(path)) !== undefined;
+}

@@ -1,0 +1,137 @@
+import { mkdir, mkdtemp, readdir, readFile, realpath, rm, symlink, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import type { Sink } from "@volley/engine/compiler/operator.js";
+import { CallSite } from "@volley/engine/lib/call-site.js";
+import { VolleyError } from "@volley/engine/lib/errors.js";
+import type { RddNode } from "@volley/engine/lineage/node.js";
+import type { JobRequest, SaveRequest } from "@volley/engine/rdd/rdd-context.js";
+import { afterEach, beforeEach, expect, it, vi } from "vitest";
+import { DriverFileSystem } from "../driver-file-system.js";
+import { listFiles } from "../listing/list-files.js";
+import { localFileStore } from "../local-file-store.js";
+import { Stores } from "../stores.js";
+import { jobDirectory } from "./output-names.js";
+import { newOwnerName } from "./owner.js";
+import { removeTree } from "./remove-tree.js";
+import { type RunJob, saveOutput as saveWith } from "./save-output.js";
+
+const fileSystem = new DriverFileSystem(new Stores(() => Promise.reject(new Error("these tests do not use S3"))));
+const saveOutput = async (save: SaveRequest, runJob: RunJob) =>
+  saveWith(
+    save,
+    runJob,
+    fileSystem.openOutput(save.path, save.mode, () => {}),
+  );
+
+let root = "";
+beforeEach(async () => {
+  root = await realpath(await mkdtemp(join(tmpdir(), "volley-save-")));
+});
+afterEach(() => rm(root, { recursive: true, force: true }));
+
+/** In these tests, the sink is simply the directory that the tasks write to. */
+const request = (path: string): SaveRequest => ({
+  node: {} as RddNode,
+  path,
+  sink: (directory) => directory as unknown as Sink,
+  site: new CallSite("saveAsTextFile"),
+});
+
+const tasks =
+  (...strings: string[]) =>
+  async ({ sink, after }: JobRequest): Promise<unknown[][]> => {
+    await after;
+    const rows: unknown[][] = [];
+    for (const [partition, text] of strings.entries()) {
+      const file = `part-0000${partition}.gz.task-${partition + 40}`;
+      await writeFile(join(sink as unknown as string, file), text);
+      rows.push([[file, text.length, partition, 1]]);
+    }
+    return rows;
+  };
+
+it("writes parts and _SUCCESS into a new directory, creating its parents", async () => {
+  const path = join(root, "a/b/out");
+  await saveOutput(request(path), tasks("one", "two"));
+  expect((await readdir(path)).sort()).toEqual(["_SUCCESS", "part-00000.gz", "part-00001.gz"]);
+  expect(await readFile(join(path, "part-00001.gz"), "utf8")).toBe("two");
+  expect(await readdir(join(root, "a/b"))).toEqual(["out"]);
+  expect(await listFiles([path], { minPartitions: 0, combineSmall: false })).toHaveLength(2);
+});
+
+it("accepts a file URL", async () => {
+  await saveOutput(request(`file://${root}/out`), tasks("x"));
+  expect(await readdir(root)).toEqual(["out"]);
+});
+
+it("rejects an existing target before running any task", async () => {
+  await mkdir(join(root, "out"));
+  const run = vi.fn(tasks("never"));
+  await expect(saveOutput(request(join(root, "out")), run)).rejects.toMatchObject({ code: "OUTPUT_EXISTS" });
+  expect(await readdir(join(root, "out"))).toEqual([]);
+  await symlink(join(root, "nowhere"), join(root, "link"));
+  await expect(saveOutput(request(join(root, "link")), run)).rejects.toMatchObject({ code: "OUTPUT_EXISTS" });
+});
+
+it("submits the job synchronously, so that captured variables are read at the call", async () => {
+  let submitted = false;
+  const done = saveOutput(request(join(root, "out")), async (job) => {
+    submitted = true;
+    return tasks("x")(job);
+  });
+  expect(submitted).toBe(true);
+  await done;
+});
+
+it("leaves nothing when the job fails, and rejects with the job's error", async () => {
+  const error = new VolleyError("USER_FUNCTION_FAILED", "boom");
+  const failing = async (job: JobRequest): Promise<never> => {
+    await tasks("one")(job);
+    throw error;
+  };
+  await expect(saveOutput(request(join(root, "deep/out")), failing)).rejects.toBe(error);
+  expect(await readdir(root)).toEqual([]);
+  const refused = (): never => {
+    throw error;
+  };
+  await expect(saveOutput(request(join(root, "out")), refused)).rejects.toBe(error);
+  expect(await readdir(root)).toEqual([]);
+});
+
+it("cleans up and replaces the output of a crashed process", async () => {
+  const [out, hidden] = [join(root, "out"), join(root, ".out.volley-")];
+  const dead = newOwnerName().replace(/^\d+/, "4194305");
+  await mkdir(jobDirectory(out, dead), { recursive: true });
+  await writeFile(join(out, "part-00007"), "of the dead");
+  await writeFile(join(jobDirectory(out, dead), "part-00000.task-1"), "of the dead");
+  await mkdir(jobDirectory(`${hidden}${dead}`, dead), { recursive: true });
+  const asked = listFiles([out], { minPartitions: 0, combineSmall: false });
+  await expect(asked).rejects.toThrow("ended before it was done");
+  await saveOutput(request(out), tasks("one"));
+  expect(await readdir(root)).toEqual(["out"]);
+  expect((await readdir(out)).sort()).toEqual(["_SUCCESS", "part-00000.gz"]);
+});
+
+it("lets exactly one of two concurrent saves win", async () => {
+  const path = join(root, "out");
+  const both = await Promise.allSettled([
+    saveOutput(request(path), tasks("a", "b")),
+    saveOutput(request(path), tasks("c")),
+  ]);
+  expect(both.map(({ status }) => status).sort()).toEqual(["fulfilled", "rejected"]);
+  expect(await readdir(root)).toEqual(["out"]);
+  await listFiles([path], { minPartitions: 0, combineSmall: false });
+});
+
+it("removes a tree without following links", async () => {
+  await mkdir(join(root, "tree/sub"), { recursive: true });
+  await mkdir(join(root, "kept"));
+  await writeFile(join(root, "kept/file"), "x");
+  await writeFile(join(root, "tree/sub/file"), "x");
+  await symlink(join(root, "kept"), join(root, "tree/link"));
+  await removeTree(join(root, "tree"), localFileStore);
+  await removeTree(join(root, "tree"), localFileStore);
+  expect(await readdir(root)).toEqual(["kept"]);
+  expect(await readdir(join(root, "kept"))).toEqual(["file"]);
+});

@@ -1,0 +1,55 @@
+/** Runs a save action: tasks write files, and the driver commits those of the accepted attempts. */
+
+import { assert } from "@volley/engine/lib/assert.js";
+import { VolleyError } from "@volley/engine/lib/errors.js";
+import type { JobRequest, SaveRequest } from "@volley/engine/rdd/rdd-context.js";
+import { acceptedOutputName, committedName } from "@volley/engine/runtime/output-name.js";
+import type { Output, PartFile } from "./output.js";
+
+/** Runs a job and returns one array of rows per partition. */
+export type RunJob = (request: JobRequest) => Promise<readonly (readonly unknown[])[]>;
+
+/**
+ * Resolves when the output is complete and durable. Rejects with OUTPUT_EXISTS (before any task runs), OUTPUT_FAILED or
+ * the job's error, and then leaves nothing behind.
+ */
+export async function saveOutput(
+  { node, path, mode, sink, filesOf = (rows) => rows, site, options }: SaveRequest,
+  runJob: RunJob,
+  output: Output,
+): Promise<void> {
+  const begun = output.begin();
+  try {
+    // Submit the job synchronously, so that captured variables are read now. `after` makes it wait for the directory.
+    const root = typeof node === "function" ? node(output.directory) : node;
+    const results = await runJob({ node: root, sink: sink(output.directory), site, options, after: begun });
+    await begun;
+    const { leftover } = await output.commit(results.flatMap(filesOf).map((row) => partFile(row, output.directory)));
+    if (leftover !== undefined)
+      process.emitWarning(`${path} is saved, but its ${output.directory} cannot be removed: ${messageOf(leftover)}`);
+  } catch (error) {
+    const [start] = await Promise.allSettled([begun]);
+    if (start.status === "fulfilled") await undo(output);
+    else if (mode === "ignore" && VolleyError.is(error, "OUTPUT_EXISTS")) return;
+    throw error;
+  }
+}
+
+/** Aborts the output. The caller already has an error to report, so a cleanup failure becomes a warning. */
+async function undo(output: Output): Promise<void> {
+  try {
+    await output.abort();
+  } catch (error) {
+    process.emitWarning(`cannot remove the files left by a failed save: ${messageOf(error)}`);
+  }
+}
+
+function messageOf(error: unknown): string {
+  return error instanceof Error ? error.message : String(error);
+}
+
+function partFile(row: unknown, directory: string): PartFile {
+  assert(Array.isArray(row) && row.length >= 4, "an output task describes a file as [file, bytes, crc32, rows]");
+  const [file, bytes, crc32, rows, given] = row as [string, number, number, number, string?];
+  return { file, name: given ?? committedName(directory, acceptedOutputName(file)), bytes, crc32, rows };
+}

@@ -1,0 +1,116 @@
+/** The driver's implementation of `FileSystem`, which every reader, writer and checkpoint goes through. */
+
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import type { ListOptions } from "@volley/engine/compiler/prepare-tools.js";
+import { isRemote } from "@volley/engine/lib/locations.js";
+import { throwInvalid } from "@volley/engine/rdd/arguments.js";
+import type { FileSystem, ListFilesOptions, StorageDirectory } from "@volley/engine/rdd/file-system.js";
+import type { SaveMode } from "@volley/engine/rdd/rdd-context.js";
+import { type InputFile, lengthInFile, objectPath } from "@volley/engine/runtime/stored-files.js";
+import type { FileSplit } from "@volley/engine/runtime/task-io.js";
+import { applicationDirectoryName, createApplicationDirectory } from "./application-directory.js";
+import { openOutput } from "./commit/open-output.js";
+import type { Output } from "./commit/output.js";
+import { recoverInput } from "./commit/recover-input.js";
+import { absolutePath } from "./listing/input-paths.js";
+import { findFiles, listFiles } from "./listing/list-files.js";
+import { S3Listing } from "./listing/s3-listing.js";
+import { localFileStore } from "./local-file-store.js";
+import type { Stores } from "./stores.js";
+
+/** Each attempt to list can repair one directory. */
+const RECOVERIES_MAX = 16;
+
+/** An input file can be read. The objects in a storage directory can be read and written. */
+export type PathKind = "input" | "directory";
+
+/** Permits executors on other hosts to access the paths that jobs use through the driver. */
+export interface FileGrants {
+  /** Returns the signature that an executor must present to access the path. */
+  sign(kind: PathKind, path: string): string;
+  /** Returns a function that withdraws the permission. */
+  allowOutput(directory: string): () => void;
+}
+
+export class DriverFileSystem implements FileSystem {
+  readonly #stores: Stores;
+  readonly #grants: FileGrants | undefined;
+
+  constructor(stores: Stores, grants?: FileGrants) {
+    this.#grants = grants;
+    this.#stores = stores;
+  }
+
+  async listFiles(paths: string | URL | readonly (string | URL)[], options: ListFilesOptions = {}) {
+    const { subdirectories = "partitions", raw } = options;
+    const files = await this.#list((s3) =>
+      findFiles([paths].flat().map(pathText), { subdirectories, raw }, localFileStore, s3),
+    );
+    return files.map((file) => this.#signed("input", file));
+  }
+
+  /** Lists files for the core's own sources, and returns their splits grouped by partition. */
+  async listSplits(paths: readonly string[], options: ListOptions): Promise<readonly (readonly FileSplit[])[]> {
+    const partitions = await this.#list((s3) => listFiles(paths, options, localFileStore, s3));
+    return partitions.map((splits) => splits.map((split) => this.#signed("input", split)));
+  }
+
+  async readRange(file: InputFile, start: number, length: number): Promise<Uint8Array> {
+    const available = lengthInFile(file, start, length);
+    return available === 0 ? new Uint8Array(0) : this.#stores.readerOf(file.path).readRange(file, start, available);
+  }
+
+  directory(location: string | URL): StorageDirectory {
+    const path = absolutePath(pathText(location));
+    const store = this.#stores.storeOf(path);
+    const { rename, lock } = store;
+    const handle = this.#signed("directory", { path });
+    const pathOf = (name: string | undefined) => (name === undefined ? path : objectPath(handle, name));
+    return {
+      path,
+      handle,
+      read: async (name) => store.read(objectPath(handle, name)),
+      write: async (name, bytes) => store.write(objectPath(handle, name), bytes),
+      create: async (name, bytes) => store.create(objectPath(handle, name), bytes),
+      list: async (subdirectory) => store.list(pathOf(subdirectory)),
+      remove: async (name) => store.remove(pathOf(name)),
+      rename: rename && (async (from, to) => rename(objectPath(handle, from), objectPath(handle, to))),
+      lock: lock && (() => lock(path)),
+    };
+  }
+
+  /** `checkCancelled` is called while the save waits for another save to the same target. */
+  openOutput(path: string, mode: SaveMode = "errorIfExists", checkCancelled: () => void): Output {
+    return openOutput(path, mode, { s3: this.#stores.s3, checkCancelled });
+  }
+
+  #signed<T extends { readonly path: string }>(kind: PathKind, target: T): T {
+    if (this.#grants === undefined || isRemote(target.path)) return target;
+    return { ...target, signature: this.#grants.sign(kind, target.path) };
+  }
+
+  async #list<T>(list: (s3: S3Listing) => Promise<T>): Promise<T> {
+    for (let recoveries = 0; ; recoveries++) {
+      try {
+        return await list(new S3Listing(this.#stores.s3));
+      } catch (error) {
+        // A reader may lack the permission to repair the directory. The listing's own error is then the one to report.
+        if (recoveries === RECOVERIES_MAX || !(await recoverInput(error, this.#stores.s3).catch(() => false)))
+          throw error;
+      }
+    }
+  }
+
+  temporaryDirectory(): StorageDirectory {
+    const path = join(tmpdir(), applicationDirectoryName());
+    createApplicationDirectory(path);
+    return this.directory(path);
+  }
+}
+
+function pathText(path: string | URL): string {
+  const text: unknown = path instanceof URL ? path.href : path;
+  if (typeof text !== "string" || text === "") throwInvalid("a path must be a non-empty string or a URL");
+  return text;
+}

@@ -1,0 +1,76 @@
+/**
+ * The file system operations needed to list input and commit output. The interface is kept small so that tests can
+ * substitute an implementation that injects faults.
+ *
+ * Operations reject with errors that carry Node's `code` (ENOENT, EEXIST, EACCES, ENOTEMPTY, ...), which callers
+ * compare. Nothing is durable until `syncFile` or `syncDirectory` has resolved. Paths are absolute.
+ */
+
+export interface FileStat {
+  readonly kind: "file" | "directory" | "other";
+  /** The size in bytes, or 0 if this is not a regular file. */
+  readonly size: number;
+  /** See `InputFile.version`. */
+  readonly version?: string | undefined;
+  /** See `InputFile.modifiedMs`. */
+  readonly modifiedMs?: number | undefined;
+  /** Whether the file is readable by everyone, in which case no access check is needed. */
+  readonly isPublic?: boolean;
+}
+
+/** A directory entry and its metadata. `stat` is undefined for a broken link. */
+export interface FoundPath {
+  readonly path: string;
+  readonly stat: FileStat | undefined;
+}
+
+/** The operations that listing input needs. For S3, paths are normalized URLs. */
+export interface ListingStore {
+  /** Returns a path's metadata, following links. Returns undefined for a missing path or a broken link. */
+  stat(path: string): Promise<FileStat | undefined>;
+  /** Returns whether the path exists, counting broken links. */
+  occupied(path: string): Promise<boolean>;
+  /** The path with all links resolved. */
+  realPath(path: string): Promise<string>;
+  /** Rejects (EACCES, EPERM) when the file or directory may not be read. */
+  checkReadable(path: string): Promise<void>;
+  /** Returns the names in a directory, in no particular order. */
+  list(directory: string): Promise<readonly string[]>;
+  /** Reads a small file in full. Rejects with EFBIG if it is larger than `bytesMax`. */
+  read(path: string, bytesMax: number): Promise<Uint8Array>;
+}
+
+export interface FileStore extends ListingStore {
+  /** Creates a file with these bytes, without syncing it. Rejects with EEXIST if the path exists. */
+  createExclusive(path: string, bytes: Uint8Array): Promise<void>;
+  /** Creates a directory. Rejects with EEXIST if the path exists, or ENOENT if its parent is missing. */
+  mkdir(path: string): Promise<void>;
+  /**
+   * Renames atomically. A file can replace a file, and a directory only an empty directory (otherwise ENOTEMPTY or EEXIST).
+   */
+  rename(from: string, to: string): Promise<void>;
+  /** Performs the renames in order, with as little time between them as possible. */
+  renameInSequence(renames: readonly (readonly [from: string, to: string])[]): Promise<void>;
+  /** Gives a file or symbolic link a second name, or copies it if that is impossible. Rejects with EISDIR for a directory. */
+  link(from: string, to: string): Promise<void>;
+  /** Gives a directory the mode of another, and its owner and group where that is permitted. */
+  copyPermissions(from: string, to: string): Promise<void>;
+  removeFile(path: string): Promise<void>;
+  /** Removes an empty directory; ENOTEMPTY otherwise. */
+  removeDirectory(path: string): Promise<void>;
+  /** Makes a file's bytes durable. */
+  syncFile(path: string): Promise<void>;
+  /** Makes a directory's entries durable. */
+  syncDirectory(path: string): Promise<void>;
+}
+
+/** The `code` of a failed operation; undefined when the error has none. */
+export function errorCode(error: unknown): string | undefined {
+  const code = typeof error === "object" && error !== null && "code" in error ? error.code : undefined;
+  return typeof code === "string" ? code : undefined;
+}
+
+/** Creates an error with a `code`, like Node's own file system errors. */
+export function fileError(code: string, operation: string, path: string): Error {
+  return Object.assign(new Error(`${code}: ${operation} '${path}'`), { code, path });
+}

@@ -1,0 +1,84 @@
+/** Rejects incomplete saved output, which would otherwise silently produce a truncated result. */
+
+import { VolleyError } from "@volley/engine/lib/errors.js";
+import { isS3Url } from "@volley/engine/lib/locations.js";
+import type { InputFile } from "@volley/engine/runtime/stored-files.js";
+import { decodeManifest, MANIFEST_BYTES_MAX, type Manifest, SUCCESS_NAME, TEMPORARY_NAME } from "../commit/manifest.js";
+import { isOwnerAlive, parseOwnerName } from "../commit/owner.js";
+import { claimPath } from "../commit/s3-claim.js";
+import { journalPath } from "../commit/s3-commit.js";
+import { errorCode, type ListingStore } from "../file-store.js";
+import { joinPath } from "./input-paths.js";
+
+const NAMED_MAX = 3;
+
+/** `names` lists every entry in the directory, and `files` those that will be read. Rejects with INPUT_INCOMPLETE. */
+export async function checkComplete(
+  directory: string,
+  names: readonly string[],
+  files: readonly InputFile[],
+  store: ListingStore,
+): Promise<void> {
+  if (names.includes(SUCCESS_NAME)) {
+    const manifest = await readManifest(joinPath(directory, SUCCESS_NAME), store);
+    if (manifest !== undefined) compare(directory, manifest, files);
+  } else if (names.includes(TEMPORARY_NAME)) {
+    await (isS3Url(directory) ? rejectUnfinishedInS3(directory, files, store) : rejectUnfinished(directory, store));
+  }
+}
+
+/** Returns undefined if the file is not a Volley manifest. */
+async function readManifest(path: string, store: ListingStore): Promise<Manifest | undefined> {
+  try {
+    return decodeManifest(await store.read(path, MANIFEST_BYTES_MAX), path);
+  } catch (error) {
+    // The path is a directory, or the file is too large to be a Volley manifest.
+    if (errorCode(error) === "EISDIR" || errorCode(error) === "EFBIG") return undefined;
+    throw error;
+  }
+}
+
+function compare(directory: string, manifest: Manifest, files: readonly InputFile[]): void {
+  const nameToBytes = new Map(manifest.files.map((file) => [file.name, file.bytes]));
+  const problems: string[] = [];
+  for (const { path, size } of files) {
+    const name = path.slice(joinPath(directory, "/").length);
+    const bytes = nameToBytes.get(name);
+    if (bytes === undefined) problems.push(`${name} is not part of the saved output`);
+    else if (bytes !== size) problems.push(`${name} has ${size} bytes instead of ${bytes}`);
+    nameToBytes.delete(name);
+  }
+  for (const name of nameToBytes.keys()) problems.push(`${name} is missing`);
+  if (problems.length === 0) return;
+  const more = problems.length > NAMED_MAX ? `; and ${problems.length - NAMED_MAX} more` : "";
+  throw new VolleyError(
+    "INPUT_INCOMPLETE",
+    `${directory} has changed since it was saved: ${problems.slice(0, NAMED_MAX).join("; ")}${more}. ` +
+      `To read its files as they are, use a pattern such as ${joinPath(directory, "*")}`,
+    { details: { path: directory } },
+  );
+}
+
+/** Existing files stay readable while a save runs, until it starts to commit. */
+async function rejectUnfinishedInS3(
+  directory: string,
+  files: readonly InputFile[],
+  store: ListingStore,
+): Promise<void> {
+  const isCommitting = await store.occupied(journalPath(directory));
+  if (!isCommitting && (files.length > 0 || !(await store.occupied(claimPath(directory))))) return;
+  throw new VolleyError("INPUT_INCOMPLETE", `${directory} is not finished: its save is running or was interrupted`, {
+    details: { path: directory },
+  });
+}
+
+async function rejectUnfinished(directory: string, store: ListingStore): Promise<void> {
+  const temporary = joinPath(directory, TEMPORARY_NAME);
+  if ((await store.stat(temporary))?.kind !== "directory") return;
+  const owner = (await store.list(temporary)).map(parseOwnerName).find((each) => each !== undefined);
+  if (owner === undefined) return;
+  const state = isOwnerAlive(owner)
+    ? `process ${owner.pid} is still writing it`
+    : "the process that wrote it ended before it was done";
+  throw new VolleyError("INPUT_INCOMPLETE", `${directory} is not finished: ${state}`, { details: { path: directory } });
+}

@@ -1,0 +1,118 @@
+/** Finds the paths that match a glob in a file store. */
+
+import { isAbsolute, sep } from "node:path";
+import { VolleyError } from "@volley/engine/lib/errors.js";
+import { LOOKUPS_MAX, mapBounded } from "../bounded-concurrency.js";
+import { errorCode, type FoundPath, type ListingStore } from "../file-store.js";
+import { expandBraces, type NamePattern, namePattern } from "./glob.js";
+import { joinPath } from "./input-paths.js";
+
+const ANY_DEPTH = "**";
+
+/** Hadoop's readers skip these names, which belong to metadata and unfinished output. */
+export function isHidden(name: string): boolean {
+  return name.startsWith("_") || name.startsWith(".");
+}
+
+/**
+ * Returns the absolute paths that match, sorted by code units and without duplicates. Hidden files are skipped, and a
+ * wildcard enters a hidden directory only when its own pattern begins with `_` or `.`.
+ */
+export async function walkGlob(pattern: string, cwd: string, store: ListingStore): Promise<FoundPath[]> {
+  const found = new Map<string, FoundPath>();
+  for (const alternative of expandBraces(pattern)) {
+    const names = alternative.split("/").filter((name) => name !== "" && name !== ".");
+    for (const name of names) rejectPartialGlobstar(name, pattern);
+    if (names.at(-1) === ANY_DEPTH) names.push("*");
+    const root = isAbsolute(alternative) ? sep : cwd;
+    // Such a pattern matches the files in each directory directly, so the directories add nothing.
+    const skipsDirectories = names.at(-2) === ANY_DEPTH && names.at(-1) === "*";
+    for (const each of await matches(root, names, store)) {
+      if (!skipsDirectories || each.stat?.kind !== "directory") found.set(each.path, each);
+    }
+  }
+  return [...found.values()].sort((a, b) => (a.path < b.path ? -1 : 1));
+}
+
+/** Tools disagree on whether `**.log` looks into subdirectories, so either choice would surprise some users silently. */
+function rejectPartialGlobstar(name: string, pattern: string): void {
+  if (name === ANY_DEPTH || !name.replace(/\\.|\[[^\]]*\]/g, "?").includes(ANY_DEPTH)) return;
+  throw new VolleyError(
+    "INVALID_ARGUMENT",
+    `the pattern ${JSON.stringify(pattern)} is not valid: ** must be a whole path segment. ` +
+      "Write **/*.log to match at any depth, or *.log to match in one directory",
+  );
+}
+
+async function matches(root: string, names: readonly string[], store: ListingStore): Promise<FoundPath[]> {
+  const patterns = names.map(namePattern);
+  let candidates = [root];
+  for (const [index, pattern] of patterns.entries()) {
+    const next: string[][] = [];
+    for (const directory of candidates) {
+      if (names[index] === ANY_DEPTH) next.push(await directoryTree(directory, store));
+      else if (pattern.text !== undefined) next.push([joinPath(directory, pattern.text)]);
+      else next.push(await namesLike(directory, pattern, index === patterns.length - 1, store));
+    }
+    candidates = [...new Set(next.flat())];
+  }
+  const lastName = patterns.at(-1)?.text ?? "";
+  if (isHidden(lastName) && lastName !== "..") return [];
+  const found = await mapBounded(candidates, LOOKUPS_MAX, async (path) => {
+    const stat = await store.stat(path);
+    // A broken link is a match, so that the caller reports it.
+    return stat !== undefined || (await store.occupied(path)) ? [{ path, stat }] : [];
+  });
+  return found.flat();
+}
+
+async function namesLike(
+  directory: string,
+  pattern: NamePattern,
+  isLast: boolean,
+  store: ListingStore,
+): Promise<string[]> {
+  return (await namesIn(directory, store))
+    .filter((name) => pattern.matches(name) && (!isHidden(name) || (!isLast && pattern.includesHidden)))
+    .map((name) => joinPath(directory, name));
+}
+
+/**
+ * Returns a directory and all visible directories below it. Links are followed, but each directory is returned once, under its
+ * own path if it has one in the tree. A link to an ancestor of the root is a cycle and is not followed.
+ */
+async function directoryTree(root: string, store: ListingStore): Promise<string[]> {
+  if ((await store.stat(root))?.kind !== "directory") return [];
+  const realRoot = await store.realPath(root);
+  const realPathToPath = new Map<string, string>();
+  const direct = [{ path: root, realPath: realRoot }];
+  const linked: typeof direct = [];
+  for (let directory = direct.pop(); directory !== undefined; directory = direct.pop() ?? linked.shift()) {
+    if (realPathToPath.has(directory.realPath)) continue;
+    const parent = directory;
+    realPathToPath.set(parent.realPath, parent.path);
+    const names = (await namesIn(parent.path, store)).filter((name) => !isHidden(name)).sort();
+    const children = await mapBounded(names, LOOKUPS_MAX, async (name) => {
+      const path = joinPath(parent.path, name);
+      return (await store.stat(path))?.kind === "directory"
+        ? [{ name, path, realPath: await store.realPath(path) }]
+        : [];
+    });
+    for (const child of children.flat()) {
+      if (child.realPath === joinPath(parent.realPath, child.name)) direct.push(child);
+      else if (!realRoot.startsWith(joinPath(child.realPath, sep))) linked.push(child);
+    }
+  }
+  return [...realPathToPath.values()];
+}
+
+async function namesIn(directory: string, store: ListingStore): Promise<readonly string[]> {
+  try {
+    return await store.list(directory);
+  } catch (error) {
+    // The path so far does not exist or is a file, so nothing below it matches.
+    const code = errorCode(error);
+    if (code === "ENOENT" || code === "ENOTDIR") return [];
+    throw error;
+  }
+}

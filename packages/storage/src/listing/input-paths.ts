@@ -1,0 +1,76 @@
+/** Parses input locations: paths, file URLs, and comma-separated lists of them. */
+
+import { join, resolve } from "node:path";
+import { VolleyError } from "@volley/engine/lib/errors.js";
+import { isS3Url, withoutSecrets } from "@volley/engine/lib/locations.js";
+import { normalizeS3Url } from "../s3/s3-url.js";
+
+/** Converts a `file:` URL to a file system path or pattern. Paths and S3 URLs are returned unchanged. */
+export function plainPath(path: string): string {
+  if (isS3Url(path)) return path;
+  const scheme = /^([A-Za-z][A-Za-z0-9+.-]+):/.exec(path)?.[1]?.toLowerCase();
+  if (scheme === undefined || (scheme !== "file" && !path.startsWith("//", scheme.length + 1))) return path;
+  if (scheme !== "file") {
+    throw new VolleyError(
+      "INVALID_ARGUMENT",
+      `${withoutSecrets(path)}: the ${scheme}: scheme is not supported here; use a local path, file:// or s3://, or http(s):// for input`,
+    );
+  }
+  // `new URL` is not used, because `?` in a pattern is a wildcard and not the start of a query.
+  const [, host, rest] = /^file:(?:\/\/([^/]*))?(\/.*)$/is.exec(path) ?? [];
+  if (rest === undefined || (host !== undefined && host !== "" && host !== "localhost")) {
+    throw new VolleyError(
+      "INVALID_ARGUMENT",
+      `${path} is not the URL of a file on this machine; write file:///path/to/file`,
+    );
+  }
+  return decodePercent(rest, path);
+}
+
+/** Like `plainPath`, but resolves the result to an absolute path or a normalized S3 URL. */
+export function absolutePath(path: string): string {
+  if (isS3Url(path)) return normalizeS3Url(path);
+  const plain = plainPath(path);
+  try {
+    return resolve(plain);
+  } catch (cause) {
+    throw new VolleyError("INVALID_ARGUMENT", `${path} is relative, and the working directory no longer exists`, {
+      cause,
+    });
+  }
+}
+
+/** Like `join` of node:path, which would merge the slashes after the scheme of a URL. */
+export function joinPath(directory: string, name: string): string {
+  if (!directory.includes("://")) return join(directory, name);
+  const base = directory.replace(/\/+$/, "");
+  return name === "" ? base : `${base}/${name.replace(/^\//, "")}`;
+}
+
+function decodePercent(text: string, url: string): string {
+  try {
+    return decodeURIComponent(text);
+  } catch (cause) {
+    throw new VolleyError("INVALID_ARGUMENT", `${url} contains an invalid % escape; write %25 for a literal %`, {
+      cause,
+    });
+  }
+}
+
+/** Splits at commas outside braces, as Hadoop does. */
+export function splitAtCommas(paths: string): string[] {
+  const pieces: string[] = [];
+  let depth = 0;
+  let start = 0;
+  for (let index = 0; index < paths.length; index++) {
+    const character = paths[index];
+    if (character === "{") depth++;
+    else if (character === "}") depth = Math.max(0, depth - 1);
+    else if (character === "," && depth === 0) {
+      pieces.push(paths.slice(start, index));
+      start = index + 1;
+    }
+  }
+  pieces.push(paths.slice(start));
+  return pieces;
+}

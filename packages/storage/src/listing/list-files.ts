@@ -1,0 +1,206 @@
+/**
+ * Resolves input paths to splits, as Spark's textFile and wholeTextFiles do. Accepts files, directories (one level deep),
+ * globs, URLs, lists and comma-separated strings. Inputs keep the order in which they were written. The files of a
+ * directory or glob are sorted by the UTF-16 code units of their full path.
+ *
+ * Differences from Hadoop: the part of a path that exists is taken literally, even if it contains commas or glob
+ * characters, and a hidden file (`_x`, `.x`) is read when it is named explicitly.
+ */
+
+import { basename, isAbsolute, sep } from "node:path";
+import type { ListOptions } from "@volley/engine/compiler/prepare-tools.js";
+import { VolleyError } from "@volley/engine/lib/errors.js";
+import { isHttpUrl, isS3Url } from "@volley/engine/lib/locations.js";
+import type { InputFile } from "@volley/engine/runtime/stored-files.js";
+import type { FileSplit } from "@volley/engine/runtime/task-io.js";
+import { LOOKUPS_MAX, mapBounded } from "../bounded-concurrency.js";
+import { errorCode, type FileStat, type FoundPath, type ListingStore } from "../file-store.js";
+import { describeHttpFile } from "../http-store.js";
+import { localFileStore } from "../local-file-store.js";
+import { parseS3Url } from "../s3/s3-url.js";
+import { checkComplete } from "./check-complete.js";
+import { codecOf, requireUncompressed } from "./codecs.js";
+import { isGlob } from "./glob.js";
+import { isHidden, walkGlob } from "./glob-walk.js";
+import { absolutePath, joinPath, plainPath, splitAtCommas } from "./input-paths.js";
+import { fileNotFound } from "./not-found.js";
+import { isPartitionDirectory, partitionValuesOf } from "./partition-directories.js";
+import { combineFiles, splitFiles } from "./splits.js";
+
+/**
+ * Returns the splits grouped by partition. Rejects with FILE_NOT_FOUND, FILE_UNREADABLE (no permission, not a file, or
+ * a nested directory), FILE_UNSUPPORTED (an unsupported compression format), INPUT_INCOMPLETE (incomplete saved output) or
+ * INVALID_ARGUMENT (no path, an invalid pattern, or an unknown scheme).
+ */
+export async function listFiles(
+  paths: readonly string[],
+  options: ListOptions,
+  store: ListingStore = localFileStore,
+  s3: ListingStore = store,
+): Promise<readonly (readonly FileSplit[])[]> {
+  const subdirectories = options.combineSmall ? "skip" : "reject";
+  const files = await findFiles(paths, { subdirectories, raw: options.raw }, store, s3);
+  if (options.rejectCompressed === true) for (const { path } of files) requireUncompressed(path);
+  if (options.combineSmall) return combineFiles(files, options.minPartitions, options.openCostBytes);
+  return splitFiles(files, options.minPartitions);
+}
+
+interface FindOptions {
+  /** What to do with the subdirectories of a directory. "partitions" enters `key=value` and rejects the others. */
+  readonly subdirectories: "reject" | "skip" | "partitions" | "all";
+  readonly raw?: boolean | undefined;
+}
+
+/** Returns the files that the paths name. Rejects like `listFiles`. */
+export async function findFiles(
+  paths: readonly string[],
+  options: FindOptions,
+  store: ListingStore,
+  s3: ListingStore,
+): Promise<InputFile[]> {
+  if (paths.length === 0) throw new VolleyError("INVALID_ARGUMENT", "the list of input paths is empty");
+  const storeOf = (path: string) => (isS3Url(path) ? s3 : store);
+  const pieces = (
+    await mapBounded(paths.flatMap(splitBeforeUrls), LOOKUPS_MAX, (path) => piecesOf(path, storeOf(path)))
+  ).flat();
+  const files = (await mapBounded(pieces, LOOKUPS_MAX, (piece) => filesOf(piece, options, storeOf(piece)))).flat();
+  return options.raw === true ? files : files.map((file) => ({ ...file, codec: codecOf(file.path) }));
+}
+
+/** A comma before a URL separates two inputs, unless it is in the query of an HTTP URL. */
+function splitBeforeUrls(written: string): string[] {
+  return isHttpUrl(written) && written.includes("?") ? [written] : written.split(/,(?=(?:s3a?|https?):\/\/)/i);
+}
+
+/** Splits one user-supplied string into its paths and patterns. */
+async function piecesOf(written: string, store: ListingStore): Promise<readonly string[]> {
+  const isOne =
+    isHttpUrl(written) ||
+    !written.includes(",") ||
+    (await findPath(absolutePath(written), store)) !== undefined ||
+    !(await splitAtPattern(written, store)).pattern.includes(",");
+  const pieces = isOne ? [written] : splitAtCommas(written);
+  if (!pieces.includes("")) return pieces;
+  throw new VolleyError("INVALID_ARGUMENT", `an input path is empty (in ${JSON.stringify(written)})`);
+}
+
+async function filesOf(piece: string, options: FindOptions, store: ListingStore): Promise<InputFile[]> {
+  if (isHttpUrl(piece)) return [await describeHttpFile(piece)];
+  const found = await pathsOf(piece, store);
+  const files = (await mapBounded(found, LOOKUPS_MAX, (each) => filesAt(each, options, store))).flat();
+  // A pattern can match both a directory and a file in it.
+  const distinct = [...new Map(files.map((file) => [file.path, file])).values()];
+  if (!entersSubdirectories(options)) return distinct;
+  const { directory } = await splitAtPattern(piece, store);
+  return distinct.map((file) => ({ ...file, partitionValues: partitionValuesOf(file.path.slice(directory.length)) }));
+}
+
+function entersSubdirectories({ subdirectories }: FindOptions): boolean {
+  return subdirectories === "partitions" || subdirectories === "all";
+}
+
+/** The existing files and directories that a path or pattern names. */
+async function pathsOf(piece: string, store: ListingStore): Promise<readonly FoundPath[]> {
+  const path = absolutePath(piece);
+  const named = await findPath(path, store);
+  if (named !== undefined && !plainPath(piece).includes("*")) return [named];
+  if (isGlob(plainPath(piece))) {
+    const { directory, pattern } = await splitAtPattern(piece, store);
+    const found = await unreadable(path, walkGlob(pattern, directory, store)).catch((error: unknown) => {
+      // An existing name need not be a valid pattern.
+      if (named !== undefined && VolleyError.is(error, "INVALID_ARGUMENT")) return [];
+      throw error;
+    });
+    if (named !== undefined && found.some((other) => other.path !== path)) throw ambiguous(path);
+    if (found.length > 0) return found;
+  }
+  if (named !== undefined) return [named];
+  throw await fileNotFound(path, piece, store);
+}
+
+/**
+ * Splits a path before the first name that has glob characters or commas and does not exist as written. The names
+ * before it are taken literally. A name with `*` always starts the pattern.
+ */
+async function splitAtPattern(written: string, store: ListingStore): Promise<{ directory: string; pattern: string }> {
+  const { root, names } = splitRoot(plainPath(written));
+  let directory = root;
+  let count = 0;
+  for (const name of names) {
+    const isSpecial = isGlob(name) || name.includes(",");
+    if (name.includes("*") || (isSpecial && (await findPath(joinPath(directory, name), store)) === undefined)) break;
+    directory = joinPath(directory, name);
+    count++;
+  }
+  return { directory, pattern: names.slice(count).join("/") };
+}
+
+function splitRoot(path: string): { root: string; names: string[] } {
+  if (!isS3Url(path)) return { root: isAbsolute(path) ? sep : absolutePath("."), names: path.split("/") };
+  const { Bucket, Key } = parseS3Url(path);
+  return { root: `s3://${Bucket}`, names: Key.split("/") };
+}
+
+/** Shell scripts create files such as `*.txt` by accident. Reading only that file would silently skip the others. */
+function ambiguous(path: string): VolleyError {
+  return new VolleyError(
+    "INVALID_ARGUMENT",
+    `${path} is ambiguous: it exists, and as a pattern it also matches other files. ` +
+      "Write \\* for a literal * to read only this path, or rename it to use the pattern",
+    { details: { path } },
+  );
+}
+
+/** Returns undefined if the path does not exist. */
+async function findPath(path: string, store: ListingStore): Promise<FoundPath | undefined> {
+  const stat = await unreadable(path, store.stat(path));
+  return stat !== undefined || (await unreadable(path, store.occupied(path))) ? { path, stat } : undefined;
+}
+
+async function filesAt({ path, stat }: FoundPath, options: FindOptions, store: ListingStore): Promise<InputFile[]> {
+  if (stat?.kind !== "directory") return [await inputFile(path, stat, store)];
+  const names = [...(await unreadable(path, store.list(path)))].sort();
+  // As in Spark, a partition directory is not hidden by a key that starts with an underscore.
+  const isVisible = (name: string) => !isHidden(name) || (entersSubdirectories(options) && isPartitionDirectory(name));
+  const entries = names.filter(isVisible).map((name) => joinPath(path, name));
+  const files = (await mapBounded(entries, LOOKUPS_MAX, (entry) => filesInEntry(entry, options, store))).flat();
+  await checkComplete(path, names, files, store);
+  return files;
+}
+
+/** Returns nothing for skipped entries: subdirectories (for wholeTextFiles) and files deleted since the listing. */
+async function filesInEntry(path: string, options: FindOptions, store: ListingStore): Promise<InputFile[]> {
+  const found = await findPath(path, store);
+  if (found === undefined) return [];
+  if (found.stat?.kind !== "directory") return [await inputFile(path, found.stat, store)];
+  const { subdirectories } = options;
+  if (subdirectories === "skip") return [];
+  if (subdirectories === "all" || (subdirectories === "partitions" && isPartitionDirectory(basename(path))))
+    return filesAt(found, options, store);
+  throw new VolleyError(
+    "FILE_UNREADABLE",
+    `${path} is a directory: directories are read one level deep. Select its files with a pattern such as ${joinPath(path, "*")}, or use ** for any depth`,
+    { details: { path } },
+  );
+}
+
+async function inputFile(path: string, stat: FileStat | undefined, store: ListingStore): Promise<InputFile> {
+  if (stat?.kind !== "file") {
+    const why = stat === undefined ? "it is a broken link" : `${basename(path)} is not a regular file`;
+    throw new VolleyError("FILE_UNREADABLE", `cannot read ${path}: ${why}`, { details: { path } });
+  }
+  if (stat.isPublic !== true) await unreadable(path, store.checkReadable(path));
+  return { path, size: stat.size, version: stat.version, modifiedMs: stat.modifiedMs };
+}
+
+/** Converts a file system error from `step` to FILE_UNREADABLE. */
+async function unreadable<T>(path: string, step: Promise<T>): Promise<T> {
+  try {
+    return await step;
+  } catch (cause) {
+    const code = errorCode(cause);
+    if (VolleyError.is(cause) || code === undefined) throw cause;
+    const why = code === "EACCES" || code === "EPERM" ? "permission denied" : (cause as Error).message;
+    throw new VolleyError("FILE_UNREADABLE", `cannot read ${path}: ${why}`, { cause, details: { path } });
+  }
+}

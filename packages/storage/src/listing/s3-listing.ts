@@ -1,0 +1,71 @@
+/** Presents S3 as a tree of directories, so that the same code lists local and S3 input. */
+
+import { VolleyError } from "@volley/engine/lib/errors.js";
+import { type FileStat, fileError, type ListingStore } from "../file-store.js";
+import type { S3Store } from "../s3/s3-store.js";
+import { parseS3Url } from "../s3/s3-url.js";
+
+const DIRECTORY: FileStat = { kind: "directory", size: 0 };
+
+/** An instance serves one listing. It keeps the metadata that S3 lists with the names, to save a request per file. */
+export class S3Listing implements ListingStore {
+  readonly #store: S3Store;
+  readonly #known = new Map<string, FileStat | undefined>();
+
+  constructor(store: S3Store) {
+    this.#store = store;
+  }
+
+  async stat(path: string): Promise<FileStat | undefined> {
+    if (!this.#known.has(path)) this.#known.set(path, await this.#find(path));
+    return this.#known.get(path);
+  }
+
+  async occupied(path: string): Promise<boolean> {
+    return (await this.stat(path)) !== undefined;
+  }
+
+  async realPath(path: string): Promise<string> {
+    return path;
+  }
+
+  /** Only reading an object tells whether that is allowed. */
+  async checkReadable(): Promise<void> {}
+
+  async list(directory: string): Promise<readonly string[]> {
+    const entries = (await this.#store.entries(directory)).filter(({ name }) => name !== "");
+    for (const { name, size, version, modifiedMs } of entries) {
+      const path = `${directory}/${name}`;
+      // Some tools mark a directory with an empty object of the same name.
+      if (size === undefined || this.#known.get(path) === DIRECTORY) this.#known.set(path, DIRECTORY);
+      else this.#known.set(path, { kind: "file", size, version, modifiedMs });
+    }
+    return [...new Set(entries.map(({ name }) => name))];
+  }
+
+  async read(path: string, bytesMax: number): Promise<Uint8Array> {
+    if (((await this.stat(path))?.size ?? 0) > bytesMax) throw fileError("EFBIG", "read", path);
+    const bytes = await this.#store.read(path);
+    if (bytes !== undefined) return bytes;
+    throw new VolleyError("INPUT_INCOMPLETE", `${path} was removed while its directory was being listed`);
+  }
+
+  async #find(path: string): Promise<FileStat | undefined> {
+    const hasEntries = async () => (await this.#store.entries(path, { limit: 1 })).length > 0;
+    // Listing a bucket fails if the bucket is missing.
+    if (parseS3Url(path).Key === "") return hasEntries().then(() => DIRECTORY);
+    const [head] = await Promise.allSettled([this.#store.head(path)]);
+    const object = head.status === "fulfilled" ? head.value : undefined;
+    const file: FileStat | undefined = object && {
+      kind: "file",
+      size: object.ContentLength ?? 0,
+      version: object.ETag,
+      modifiedMs: object.LastModified?.getTime(),
+    };
+    if (file !== undefined && file.size > 0) return file;
+    // A failed listing also has a reason, such as a wrong key, which the response to HEAD lacks.
+    if (await hasEntries()) return DIRECTORY;
+    if (head.status === "rejected") throw head.reason;
+    return file;
+  }
+}

@@ -1,0 +1,64 @@
+/**
+ * The commands of the npm scripts that take a name, as in `npm run bench sql`. Each has a tool of run-tool.mjs with its
+ * arguments, and may set environment variables. docs/internals/HACKING.md describes their options.
+ */
+
+const command = (about, line, env = {}) => ({ about, argv: line.split(" "), env });
+
+export const COMMANDS = {
+  lint: {
+    biome: command("lint rules and formatting", "biome check ."),
+    tidy: command("the project's own rules, such as the direction of imports", "run-source scripts/tidy.ts"),
+    knip: command("unused files, exports and dependencies", "knip"),
+  },
+  docs: {
+    pages: command("the generated pages and the VolleyOptions type", "run-source scripts/gen-docs.ts"),
+    api: command("the API reference", "run-source scripts/api-reference/generate.ts"),
+  },
+  bench: {
+    core: command("the RDD workloads", "run bench/run.ts"),
+    compare: command("all RDD workloads next to the other engines", "run bench/compare.ts"),
+    wide: command("many short programs next to plain loops", "run bench/wide.ts"),
+    passes: command("the gain of each optimization", "run bench/passes.ts"),
+    startup: command("imports and a small script", "node bench/startup.mjs"),
+    "first-answer": command("the time from the tarball to a first answer", "run bench/first-answer.ts"),
+    cluster: command("external executors and encryption", "run bench/cluster.ts"),
+    consensus: command("commits per second and failover, next to etcd", "run bench/consensus.ts"),
+    formats: command("CSV and Parquet next to Spark and DuckDB", "run bench/formats.ts"),
+    graph: command("volley/graph next to GraphX", "run bench/graph.ts"),
+    mapreduce: command("volley/mapreduce next to reduceByKey", "run bench/mapreduce.ts"),
+    ml: command("volley/ml next to Spark", "run bench/ml.ts"),
+    sql: command("TPC-H next to DuckDB", "run bench/sql.ts"),
+    streaming: command("a streaming batch next to Spark", "run bench/streaming.ts"),
+    ui: command("the cost of the web UI", "run bench/ui.ts"),
+    peers: command("installs the other engines", "node bench/peers/setup.mjs"),
+  },
+  stress: {
+    sim: command("the scheduler simulator", "run-source test/sim/run.ts"),
+    chaos: command("jobs whose processes are killed and paused", "run-source test/chaos/run.ts"),
+    network: command("jobs on a faulty network", "run-source test/network/run.ts"),
+    programs: command("the differential fuzzer", "run test/programs/run.ts"),
+    corpus: command("third-party functions passed to operators", "run-source test/corpus/run.ts"),
+    backends: command("a real Kubernetes, Spark and Slurm", "run test/cluster/backends/run.ts"),
+    "consensus-sim": command("the Raft and Paxos simulator", "run-source test/consensus/sim/run.ts"),
+    "consensus-histories": command("linearizability of real replicas", "run test/consensus/histories/run.ts"),
+    "consensus-tables": command("etcd's test tables", "run-source test/consensus/etcd-tables.ts"),
+    graphalytics: command("the validation cases of LDBC Graphalytics", "run test/graph/graphalytics.ts"),
+    sql: command("random queries compared with DuckDB", "vitest run test/sql/random-queries", { SQL_SEEDS: "1-1000" }),
+    "streaming-kills": command("streaming queries that are killed", "vitest run test/streaming -t kills", {
+      STREAMING_KILLS: "100",
+    }),
+    "streaming-endurance": command("10,000 streaming batches", "vitest run test/streaming/endurance", {
+      STREAMING_BATCHES: "10000",
+    }),
+  },
+  record: {
+    spark: command("Spark's answers for RDD programs", "run-source test/spark/ask-spark.ts"),
+    hadoop: command("Hadoop's files and counters", "run-source test/mapreduce/hadoop/record.ts"),
+    ml: command("the answers of spark.ml and scikit-learn", "run-source test/ml/oracle/record.ts"),
+    streaming: command("the batches of Structured Streaming", "run-source test/streaming/spark/record.ts"),
+  },
+};
+
+/** The commands that a script runs when it is given no name. The other scripts list their commands. */
+export const DEFAULTS = { lint: ["biome", "tidy", "knip"], docs: ["pages"] };
