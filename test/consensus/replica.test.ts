@@ -98,6 +98,22 @@ describe.each(["raft", "paxos"] as const)("%s", (protocol) => {
     );
   });
 
+  it("refuses a member whose directory was emptied, also on a follower that lacks its last command", async () => {
+    const [leader, emptied, lagging] = await startThree({ protocol });
+    const restart = ({ status }: List) => start(status.id, { protocol });
+    await lagging.close();
+    await leader.propose("acknowledged");
+    await Promise.all([leader.close(), emptied.close()]);
+    await rm(join(root, emptied.status.id), { recursive: true });
+
+    const survivor = await restart(lagging);
+    // Its first attempt must not make it acceptable.
+    for (const _attempt of range(2))
+      await expect((await restart(emptied)).closed).rejects.toMatchObject(failure("DATA_DIR_MISMATCH", "was emptied"));
+    await restart(leader);
+    expect(await contents(survivor)).toEqual(["acknowledged"]);
+  });
+
   it("without a majority, rejects writes and linearizable reads but serves stale reads, also after a restart", async () => {
     const [leader, ...followers] = await startThree({ protocol });
     await leader.propose("kept");
@@ -183,6 +199,19 @@ describe("Raft administration", () => {
     expect(joiner.status.members).toEqual([first.status.id, second.status.id, "d"].sort());
   });
 
+  it("replaces a member that has lost its data, at the same URL", async () => {
+    const [leader, follower, lost] = await startThree();
+    const id = lost.status.id as keyof typeof urls;
+    await leader.propose("before");
+    await lost.close();
+    await leader.removeMember(id);
+    const replacement = await start("d", { peers: { d: urls[id] }, join: true });
+    await leader.addMember("d", urls[id]);
+    await follower.close();
+    await replacement.propose("after");
+    expect(await contents(replacement)).toEqual(["before", "after"]);
+  });
+
   it("lets a follower and the leader remove themselves, but not the last voter", async () => {
     const [leader, follower, last] = await startThree();
     await follower.removeMember(follower.status.id);
@@ -216,7 +245,7 @@ describe("peers", () => {
   it("rejects requests without the secret", async () => {
     const replica = await startAlone();
     for (const headers of [{}, { authorization: "Bearer wrong" }]) {
-      const response = await request(`${urls.a}/consensus/v1/messages`, { method: "POST", headers, body: "x" });
+      const response = await request(`${urls.a}/consensus/v2/messages`, { method: "POST", headers, body: "x" });
       expect([response.statusCode, await response.body.text()]).toEqual([401, expect.stringContaining("UNAUTHORIZED")]);
     }
     expect(await replica.propose(1)).toBe(1);

@@ -15,6 +15,7 @@ import { isVolleyError, messageOf, volleyError } from "../errors.js";
 import { Administrator } from "./administrator.js";
 import { Applier } from "./applier.js";
 import { Client, type Submit } from "./client.js";
+import { DirectoryIds } from "./directory-ids.js";
 import { caveat, RequestQueue } from "./request-queue.js";
 import type { Settings } from "./settings.js";
 import { type Recovered, Storage } from "./storage/storage.js";
@@ -56,7 +57,8 @@ export class Host {
     this.settings = settings;
     this.node = node;
     this.#storage = storage;
-    this.#transport = new Transport({ ...settings, founders });
+    const directoryIds = new DirectoryIds(id, storage);
+    this.#transport = new Transport({ ...settings, founders, directoryIds, fail: (error) => this.#fail(error) });
     this.#requests = new RequestQueue(timeoutMs, () => this.#diagnose());
     this.#administrator = node instanceof RaftNode ? new Administrator(node, this.#reply) : undefined;
     this.client = new Client(id, incarnation, this.#requests, this.#submit);

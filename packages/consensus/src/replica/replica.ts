@@ -38,7 +38,8 @@ export interface Replica<State, Command, Result> {
 
   /**
    * Resolves when the replica has been closed. Rejects if the replica stops by itself, for example with STORAGE_FAILED
-   * on a full disk; all later requests then reject with the same error.
+   * on a full disk, or with DATA_DIR_MISMATCH if its peers know it with another data directory. All later requests
+   * then reject with the same error.
    */
   readonly closed: Promise<void>;
 

@@ -182,7 +182,7 @@ export const ERRORS = {
   DATA_DIR_MISMATCH: {
     blame: "user",
     retry: false,
-    doc: "The data directory belongs to another replica, protocol, set of Paxos members or storage format.",
+    doc: "The data directory belongs to another replica, protocol, set of Paxos members or storage format, or it was emptied after the replica had joined its cluster.",
   },
   LOG_DAMAGED: {
     blame: "environment",

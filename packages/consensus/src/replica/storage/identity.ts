@@ -24,8 +24,14 @@ const IdentityFile = z.object({
   protocol: z.string(),
   founders: z.array(z.string()),
   incarnation: z.int().nonnegative(),
+  /** The ids of this replica's directory and of its peers' directories. See `directory-ids.ts`. */
+  directoryIds: z
+    .array(z.tuple([z.string(), z.string()]).readonly())
+    .readonly()
+    .optional(),
 });
 type IdentityFile = z.infer<typeof IdentityFile>;
+export type StoredIdentity = Identity & Pick<IdentityFile, "incarnation" | "directoryIds">;
 
 /** Returns what the last start wrote, or undefined if the file is missing. Throws DATA_DIR_MISMATCH. */
 export async function checkIdentity(dir: string, expected: Identity): Promise<IdentityFile | undefined> {
@@ -48,8 +54,8 @@ export async function checkIdentity(dir: string, expected: Identity): Promise<Id
   return stored;
 }
 
-export async function writeIdentity(dir: string, identity: Identity, incarnation: number): Promise<void> {
-  await writeAtomically(join(dir, IDENTITY_FILE), `${JSON.stringify({ format: FORMAT, ...identity, incarnation })}\n`);
+export async function writeIdentity(dir: string, identity: StoredIdentity): Promise<void> {
+  await writeAtomically(join(dir, IDENTITY_FILE), `${JSON.stringify({ format: FORMAT, ...identity })}\n`);
 }
 
 function parse(path: string, contents: Buffer): IdentityFile {

@@ -1,22 +1,24 @@
 /**
  * A replica's stable storage. The data directory contains:
  *
- *     replica.json       the replica's identity
+ *     replica.json       the replica's identity, and the ids of its peers' directories
  *     wal.log            the write-ahead log: a checkpoint frame, then one frame per group commit
  *     snapshot-N.bin     the snapshot at index N, if the checkpoint frame names one
  *
  * Compaction writes the new snapshot, then renames a new log into place. The rename switches both at once.
  */
 
+import { randomUUID } from "node:crypto";
 import { type FileHandle, open, readdir, rm, truncate } from "node:fs/promises";
 import { join } from "node:path";
 import { lockDirectory, type Unlock } from "@volley/storage/directory-lock.js";
 import type { Snapshot, Stored } from "../../core/consensus-node.js";
 import { isVolleyError, messageOf, volleyError } from "../../errors.js";
 import { decode, encode } from "../codec.js";
+import type { DirectoryIdList, DirectoryIdStorage } from "../directory-ids.js";
 import { createDirectory, readIfExists, writeAtomically } from "./files.js";
 import { frame, readFrames } from "./frames.js";
-import { checkIdentity, IDENTITY_FILE, type Identity, writeIdentity } from "./identity.js";
+import { checkIdentity, IDENTITY_FILE, type Identity, type StoredIdentity, writeIdentity } from "./identity.js";
 
 const LOG_FILE = "wal.log";
 const SNAPSHOT_FILE = /^snapshot-\d+\.bin(\.tmp)?$/;
@@ -36,10 +38,13 @@ export interface Recovered {
   readonly founders: readonly string[];
 }
 
-export class Storage {
+export class Storage implements DirectoryIdStorage {
+  isUnused = true;
   readonly #dir: string;
   readonly #unlock: Unlock;
   #log: FileHandle | undefined;
+  #identity: StoredIdentity | undefined;
+  #identityWritten = Promise.resolve();
 
   private constructor(dir: string, unlock: Unlock) {
     this.#dir = dir;
@@ -67,6 +72,7 @@ export class Storage {
    * sync fails, the kernel may already have dropped the unwritten pages.
    */
   async save({ snapshot, records }: Stored<unknown, Snapshot>): Promise<void> {
+    if (snapshot !== undefined || records.length > 0) this.isUnused = false;
     try {
       if (snapshot !== undefined) await this.#replace(snapshot, records);
       else if (records.length > 0) await this.#append(records);
@@ -75,8 +81,23 @@ export class Storage {
     }
   }
 
+  get directoryIds(): DirectoryIdList {
+    return this.#identity?.directoryIds ?? [];
+  }
+
+  /** Rejects with STORAGE_FAILED. */
+  saveDirectoryIds(directoryIds: DirectoryIdList): Promise<void> {
+    const identity = { ...this.#identity!, directoryIds };
+    this.#identity = identity;
+    this.#identityWritten = this.#identityWritten.then(() =>
+      writeIdentity(this.#dir, identity).catch((error: unknown) => Promise.reject(storageError(this.#dir, error))),
+    );
+    return this.#identityWritten;
+  }
+
   async close(): Promise<void> {
     try {
+      await Promise.allSettled([this.#identityWritten]);
       await this.#log?.close();
     } finally {
       await this.#unlock();
@@ -113,18 +134,19 @@ export class Storage {
     if (log === undefined) {
       // Incarnation 0 marks a directory whose first start has not completed. Only such a directory may lack a log.
       if ((last?.incarnation ?? 0) > 0) throw damaged(this.#logPath, "is missing");
-      await writeIdentity(this.#dir, identity, 0);
+      await writeIdentity(this.#dir, { ...identity, incarnation: 0 });
       log = await this.#createLog({ snapshotFile: undefined, records: [] });
     } else if (last === undefined) {
       throw damaged(join(this.#dir, IDENTITY_FILE), "is missing");
     }
     const stored = await this.#replay(log);
-    // The clock makes the number rise even if a replica's id is reused with an empty directory.
     const incarnation = Math.max(Date.now(), (last?.incarnation ?? 0) + 1);
     // A mistake in `peers` can be corrected until the replica has taken part in an election.
-    const isUnused = stored.snapshot === undefined && stored.records.length === 0;
-    const { founders } = last === undefined || isUnused ? identity : last;
-    await writeIdentity(this.#dir, { ...identity, founders }, incarnation);
+    this.isUnused = stored.snapshot === undefined && stored.records.length === 0;
+    const { founders } = last === undefined || this.isUnused ? identity : last;
+    const directoryIds = last?.directoryIds ?? [[identity.id, randomUUID()]];
+    this.#identity = { ...identity, founders, incarnation, directoryIds };
+    await writeIdentity(this.#dir, this.#identity);
     return { storage: this, stored, incarnation, founders };
   }
 

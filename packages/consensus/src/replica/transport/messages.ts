@@ -7,7 +7,9 @@ import { z } from "zod";
 import type { Addressed } from "../../core/consensus-node.js";
 
 /** The version in the path changes with any incompatible change to these messages or those of the protocols. */
-export const MESSAGES_PATH = "/consensus/v1/messages";
+export const MESSAGES_PATH = "/consensus/v2/messages";
+/** The status with which a replica refuses a sender that it knows with another data directory. */
+export const DIRECTORY_REFUSED = 409;
 export const CONTENT_TYPE = "application/octet-stream";
 
 const Bytes = z.custom<Uint8Array>((value) => ArrayBuffer.isView(value));
@@ -46,6 +48,8 @@ export const Envelope = z.object({
   /** Lets a joining replica answer a leader whose address it has not learned yet. */
   fromUrl: z.url(),
   to: z.string(),
+  /** The ids of the data directories that the sender knows, including its own. */
+  directoryIds: z.array(z.tuple([z.string(), z.string()]).readonly()).readonly(),
   messages: z.array(Bytes),
 });
 export type Envelope = z.infer<typeof Envelope>;

@@ -1,7 +1,7 @@
 import { Pool } from "undici";
 import { messageOf } from "../../errors.js";
 import { encode } from "../codec.js";
-import { CONTENT_TYPE, type Envelope, MESSAGES_PATH, type PeerMessage } from "./messages.js";
+import { CONTENT_TYPE, DIRECTORY_REFUSED, type Envelope, MESSAGES_PATH, type PeerMessage } from "./messages.js";
 import type { Security } from "./security.js";
 
 /** Further messages for a slow peer are dropped. The protocols recover from any message loss. */
@@ -10,21 +10,29 @@ const MAX_QUEUED_BYTES = 64 << 20;
 const REQUEST_TIMEOUT_MS = 2_000;
 const MIN_BYTES_PER_MS = 1_000;
 
+export interface LinkOwner {
+  /** Returns the fields that the next request carries besides its messages. */
+  header(): Omit<Envelope, "messages">;
+  /** Called when the peer knows this replica with another data directory. */
+  refused(): void;
+}
+
 /** The connection to one peer. One request is in flight at a time, and carries all messages queued before it. */
 export class PeerLink {
   readonly url: string;
   /** Why the last request failed, if it did. */
   problem: string | undefined;
-  readonly #header: Omit<Envelope, "messages">;
+  readonly #owner: LinkOwner;
   readonly #authorization: string;
   readonly #pool: Pool;
   #queue: Uint8Array[] = [];
   #queuedBytes = 0;
   #isSending = false;
+  #isDue = false;
 
-  constructor(url: string, header: Omit<Envelope, "messages">, { authorization, tls }: Security) {
+  constructor(url: string, owner: LinkOwner, { authorization, tls }: Security) {
     this.url = url;
-    this.#header = header;
+    this.#owner = owner;
     this.#authorization = authorization;
     this.#pool = new Pool(new URL(url).origin, {
       connections: 1,
@@ -37,6 +45,12 @@ export class PeerLink {
     const bytes = encode(message);
     this.#queue.push(bytes);
     this.#queuedBytes += bytes.length;
+    this.flush();
+  }
+
+  /** Sends a request, even if no message is queued. */
+  flush(): void {
+    this.#isDue = true;
     if (this.#isSending) return;
     this.#isSending = true;
     // Waiting until the caller returns lets the messages of one batch share a request.
@@ -48,7 +62,8 @@ export class PeerLink {
   }
 
   async #drain(): Promise<void> {
-    while (this.#queue.length > 0) {
+    while (this.#isDue) {
+      this.#isDue = false;
       const messages = this.#queue;
       this.#queue = [];
       this.#queuedBytes = 0;
@@ -59,7 +74,7 @@ export class PeerLink {
 
   /** Returns the peer's objection, if it has one. */
   async #post(messages: Uint8Array[]): Promise<string | undefined> {
-    const body = encode({ ...this.#header, messages } satisfies Envelope);
+    const body = encode({ ...this.#owner.header(), messages } satisfies Envelope);
     const response = await this.#pool.request({
       method: "POST",
       path: MESSAGES_PATH,
@@ -69,6 +84,7 @@ export class PeerLink {
       bodyTimeout: REQUEST_TIMEOUT_MS,
     });
     const text = await response.body.text();
+    if (response.statusCode === DIRECTORY_REFUSED) this.#owner.refused();
     return response.statusCode === 204 ? undefined : `status ${response.statusCode}, ${text.slice(0, 500)}`;
   }
 }

@@ -1,4 +1,6 @@
+import { lookup } from "node:dns/promises";
 import { isDeepStrictEqual } from "node:util";
+import { listenAddress } from "@volley/engine/wire/loopback.js";
 import { type FastifyInstance, fastify } from "fastify";
 import { messageOf, volleyError } from "../../errors.js";
 import { decode } from "../codec.js";
@@ -17,7 +19,13 @@ export interface ServerOptions {
   readonly founders: readonly string[];
   readonly security: Security;
   readonly listen: boolean;
-  receive(sender: { from: string; fromUrl: string }, messages: PeerMessage[]): void;
+  /** Resolves with the reason if the messages are refused. */
+  receive(sender: Omit<Envelope, "messages">, messages: PeerMessage[]): Promise<Refusal | undefined>;
+}
+
+export interface Refusal {
+  readonly status: number;
+  readonly reason: string;
 }
 
 /** Listens for messages from other replicas. Throws LISTEN_FAILED. */
@@ -32,13 +40,13 @@ export async function startServer(own: ServerOptions): Promise<FastifyInstance> 
     else reply.code(401).header("connection", "close").send("UNAUTHORIZED: the secret is missing or wrong");
   });
   app.addContentTypeParser(CONTENT_TYPE, { parseAs: "buffer" }, (_request, body, done) => done(null, body));
-  app.post(MESSAGES_PATH, (request, reply) => {
+  app.post(MESSAGES_PATH, async (request, reply) => {
     const body = parse(request.body as Buffer);
-    if (body === undefined) return void reply.code(400).send("the body is not a batch of messages");
+    if (body === undefined) return reply.code(400).send("the body is not a batch of messages");
     const mismatch = mismatchOf(body, own);
-    if (mismatch !== undefined) return void reply.code(421).send(mismatch);
-    receive(body, body.messages);
-    reply.code(204).send();
+    if (mismatch !== undefined) return reply.code(421).send(mismatch);
+    const refusal = await receive(body, body.messages);
+    return reply.code(refusal?.status ?? 204).send(refusal?.reason);
   });
 
   if (!own.listen) {
@@ -47,7 +55,9 @@ export async function startServer(own: ServerOptions): Promise<FastifyInstance> 
   }
   const { hostname, port } = new URL(url);
   try {
-    await app.listen({ host: hostname.replace(/^\[|\]$/g, ""), port: Number(port || (https ? 443 : 80)) });
+    const name = hostname.replace(/^\[|\]$/g, "");
+    const host = listenAddress(name, (await lookup(name)).address);
+    await app.listen({ host, port: Number(port || (https ? 443 : 80)) });
     return app;
   } catch (error) {
     await app.close();

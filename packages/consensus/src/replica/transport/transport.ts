@@ -1,10 +1,12 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { FastifyInstance } from "fastify";
 import type { NodeId } from "../../core/membership.js";
-import type { PeerMessage } from "./messages.js";
+import { volleyError } from "../../errors.js";
+import type { DirectoryIds } from "../directory-ids.js";
+import { DIRECTORY_REFUSED, type Envelope, type PeerMessage } from "./messages.js";
 import { PeerLink } from "./peer-link.js";
 import type { Security } from "./security.js";
-import { startServer } from "./server.js";
+import { type Refusal, startServer } from "./server.js";
 
 export interface TransportOptions {
   readonly id: NodeId;
@@ -13,7 +15,13 @@ export interface TransportOptions {
   readonly peers: ReadonlyMap<NodeId, string>;
   readonly security: Security;
   readonly listen: boolean;
+  readonly dir: string;
+  readonly directoryIds: DirectoryIds;
+  /** Stops the replica. */
+  fail(error: unknown): void;
 }
+
+const STOPPED: Refusal = { status: 503, reason: "the replica has stopped" };
 
 /** Best-effort delivery of messages between replicas over HTTP. */
 export class Transport {
@@ -24,6 +32,7 @@ export class Transport {
   #replicated: ReadonlyMap<NodeId, string> = new Map();
   readonly #announced = new Map<NodeId, string>();
   #server: FastifyInstance | undefined;
+  #isClosed = false;
 
   constructor(options: TransportOptions) {
     this.#options = options;
@@ -39,11 +48,15 @@ export class Transport {
     this.#server = await startServer({
       ...this.#options,
       url: this.#ownUrl,
-      receive: ({ from, fromUrl }, messages) => {
-        this.#announced.set(from, fromUrl);
-        for (const message of messages) receive(from, message);
+      receive: async (sender, messages) => {
+        const refusal = await this.#admit(sender);
+        if (refusal !== undefined) return refusal;
+        this.#announced.set(sender.from, sender.fromUrl);
+        for (const message of messages) receive(sender.from, message);
+        return undefined;
       },
     });
+    this.#announceDirectoryIds();
   }
 
   handleRequest(request: IncomingMessage, response: ServerResponse): void {
@@ -61,20 +74,58 @@ export class Transport {
   }
 
   send(to: NodeId, message: PeerMessage): void {
-    const url = this.#configured.get(to) ?? this.#replicated.get(to) ?? this.#announced.get(to);
-    if (url === undefined) return;
-    let link = this.#links.get(to);
-    if (link?.url !== url) {
-      void link?.close();
-      const { id, protocol, founders, security } = this.#options;
-      link = new PeerLink(url, { protocol, founders, from: id, fromUrl: this.#ownUrl, to }, security);
-      this.#links.set(to, link);
-    }
-    link.send(message);
+    this.#linkTo(to)?.send(message);
   }
 
   async close(): Promise<void> {
+    this.#isClosed = true;
     await Promise.all([this.#server?.close(), ...[...this.#links.values()].map((link) => link.close())]);
+  }
+
+  async #admit({ from, directoryIds: list }: Omit<Envelope, "messages">): Promise<Refusal | undefined> {
+    if (this.#isClosed) return STOPPED;
+    const { id, directoryIds, fail } = this.#options;
+    const conflict = directoryIds.findConflict(from, list);
+    if (conflict !== undefined) {
+      if (conflict === id) this.#refusedBy(from);
+      const reason = `"${id}" and "${from}" know "${conflict}" with different data directories, so it has lost its data`;
+      return { status: conflict === from ? DIRECTORY_REFUSED : 421, reason };
+    }
+    if (directoryIds.learn(list)) this.#announceDirectoryIds();
+    try {
+      await directoryIds.saved;
+      return undefined;
+    } catch (error) {
+      fail(error);
+      return STOPPED;
+    }
+  }
+
+  #announceDirectoryIds(): void {
+    for (const peer of this.#replicated.keys()) if (peer !== this.#options.id) this.#linkTo(peer)?.flush();
+  }
+
+  #refusedBy(peer: NodeId): void {
+    const { id, dir, protocol, fail } = this.#options;
+    const advice =
+      protocol === "raft"
+        ? `Restore the original directory, or remove "${id}" from the cluster and add a member with a new id`
+        : "Restore the original directory, or start a new cluster, because a Paxos cluster cannot replace a member";
+    const problem = `"${peer}" knows replica "${id}" with another data directory, so ${dir} was emptied or replaced`;
+    fail(volleyError("DATA_DIR_MISMATCH", `${problem}. Rejoining could lose acknowledged commands. ${advice}`));
+  }
+
+  #linkTo(to: NodeId): PeerLink | undefined {
+    const url = this.#configured.get(to) ?? this.#replicated.get(to) ?? this.#announced.get(to);
+    if (url === undefined || this.#isClosed) return undefined;
+    const known = this.#links.get(to);
+    if (known?.url === url) return known;
+    void known?.close();
+    const { id, protocol, founders, security, directoryIds } = this.#options;
+    const header = () => ({ protocol, founders, from: id, fromUrl: this.#ownUrl, to, directoryIds: directoryIds.list });
+    const link = new PeerLink(url, { header, refused: () => this.#refusedBy(to) }, security);
+    this.#links.set(to, link);
+    return link;
   }
 
   get #ownUrl(): string {
