@@ -27,6 +27,7 @@ import {
   isValidDate,
   kindOf,
 } from "@volley/engine/schema/values.js";
+import { requirePeer } from "@volley/storage/require-peer.js";
 import { readFile, readFileRange, readObject, writeObject } from "./files.js";
 import { partitionDirectory } from "./partition-directory.js";
 import { discardAccumulatorUpdates } from "./preview.js";

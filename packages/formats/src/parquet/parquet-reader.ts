@@ -1,4 +1,4 @@
-import { type FileMetaData, parquetSchema, type RowGroup, type SchemaTree } from "hyparquet";
+import { type FileMetaData, parquetSchema, type RowGroup } from "hyparquet";
 import { converterTo, type FileRange } from "volley/extend";
 import { rowText } from "../read/bad-records.js";
 import type { Column, FormatReader, ReadContext } from "../read/format-reader.js";
