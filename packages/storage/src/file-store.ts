@@ -52,6 +52,8 @@ export interface FileStore extends ListingStore {
   /** Performs the renames in order, with as little time between them as possible. */
   renameInSequence(renames: readonly (readonly [from: string, to: string])[]): Promise<void>;
   /** Gives a file or symbolic link a second name, or copies it if that is impossible. Rejects with EISDIR for a directory. */
+  linkOrCopy(from: string, to: string): Promise<void>;
+  /** Gives a file a second name, atomically. Rejects with EEXIST if the name is taken. */
   link(from: string, to: string): Promise<void>;
   /** Gives a directory the mode of another, and its owner and group where that is permitted. */
   copyPermissions(from: string, to: string): Promise<void>;

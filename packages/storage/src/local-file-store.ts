@@ -1,6 +1,6 @@
 /** The `FileStore` for the local file system. */
 
-import { renameSync } from "node:fs";
+import { renameSync, type Stats } from "node:fs";
 import {
   access,
   chmod,
@@ -20,12 +20,16 @@ import {
 } from "node:fs/promises";
 import { decodeFileName, systemPath } from "@volley/engine/lib/file-names.js";
 import { errorCode, type FileStat, type FileStore, fileError } from "./file-store.js";
-import { localVersion } from "./local-store.js";
 
 const READ_BY_ALL = constants.S_IRUSR | constants.S_IRGRP | constants.S_IROTH;
 
 /** Error codes that mean that the file system or its policy does not allow an operation. */
 const UNSUPPORTED_CODES: readonly (string | undefined)[] = ["EPERM", "ENOTSUP", "ENOSYS", "EMLINK", "EINVAL"];
+
+/** Returns undefined for an empty file, because virtual files report a size of 0 and an arbitrary time. */
+export function localVersion({ size, mtimeMs }: Stats): string | undefined {
+  return size === 0 ? undefined : `${size}-${mtimeMs}`;
+}
 
 export const localFileStore: FileStore = {
   async stat(path): Promise<FileStat | undefined> {
@@ -72,7 +76,8 @@ export const localFileStore: FileStore = {
     // Synchronous, so that the user's code cannot run between the renames.
     for (const [from, to] of renames) renameSync(from, to);
   },
-  async link(from, to) {
+  link: (from, to) => link(from, to),
+  async linkOrCopy(from, to) {
     try {
       await link(systemPath(from), systemPath(to));
     } catch (error) {

@@ -15,6 +15,7 @@
 import { dirname, join } from "node:path";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { errorCode, type FileStore } from "../file-store.js";
+import { createDirectories } from "./create-directories.js";
 import { SUCCESS_NAME, TEMPORARY_NAME } from "./manifest.js";
 import { hiddenSibling, isOutputName, jobDirectory } from "./output-names.js";
 import { type OwnerName, parseOwnerName } from "./owner.js";
@@ -34,7 +35,7 @@ export async function claimTarget(target: string, owner: OwnerName, tools: Claim
     else {
       for (const staging of running)
         if (await isBetweenRenames(staging, store)) throw outputExists(target, "another job is replacing it");
-      await createParents(target, created, store);
+      await createDirectories(dirname(target), store, created);
       await createAtomically(target, owner, store);
     }
     return created;
@@ -59,23 +60,6 @@ export async function releaseTarget(
   }
   await removeTree(hidden, store);
   await removeDirectories(created, store);
-}
-
-/** Creates the missing ancestors of the target, and adds them to `created`. */
-export async function createParents(target: string, created: string[], store: FileStore): Promise<void> {
-  const missing: string[] = [];
-  for (let directory = dirname(target); !(await store.occupied(directory)); directory = dirname(directory))
-    missing.unshift(directory);
-  for (const directory of missing) {
-    try {
-      await store.mkdir(directory);
-      created.push(directory);
-    } catch (error) {
-      // Another job created the directory concurrently, so this job must not remove it.
-      if (errorCode(error) !== "EEXIST") throw error;
-    }
-    await store.syncDirectory(dirname(directory));
-  }
 }
 
 async function createAtomically(target: string, owner: OwnerName, store: FileStore): Promise<void> {

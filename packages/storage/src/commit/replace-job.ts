@@ -9,7 +9,8 @@ import { setTimeout as delay } from "node:timers/promises";
 import { appendDirectoryName } from "@volley/engine/runtime/output-name.js";
 import { mapBounded } from "../bounded-concurrency.js";
 import { errorCode } from "../file-store.js";
-import { createParents, deadOwner, outputExists, removeDirectories } from "./claim-target.js";
+import { deadOwner, outputExists, removeDirectories } from "./claim-target.js";
+import { createDirectories } from "./create-directories.js";
 import { appendedManifest, encodeManifest, MANIFEST_BYTES_MAX, SUCCESS_NAME, TEMPORARY_NAME } from "./manifest.js";
 import { newJobTag, type Output, type PartFile } from "./output.js";
 import type { OutputJobOptions } from "./output-job.js";
@@ -46,7 +47,7 @@ export class ReplaceJob implements Output {
       try {
         await recoverTarget(target, this.#options);
         await this.#existingNames();
-        await createParents(target, this.#createdParents, store);
+        await createDirectories(dirname(target), store, this.#createdParents);
         await store.mkdir(this.#staging);
         await store.mkdir(this.directory);
       } catch (error) {
@@ -134,7 +135,7 @@ export class ReplaceJob implements Output {
     const { store } = this.#options;
     const directories: string[] = [];
     await mapBounded(names, OPERATIONS_MAX, (name) =>
-      store.link(join(from, name), join(to, name)).catch((error: unknown) => {
+      store.linkOrCopy(join(from, name), join(to, name)).catch((error: unknown) => {
         if (errorCode(error) !== "EISDIR") throw error;
         directories.push(name);
       }),

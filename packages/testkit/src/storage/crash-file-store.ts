@@ -170,8 +170,11 @@ export class CrashFileStore implements FileStore {
   link = async (from: string, to: string): Promise<void> => {
     this.#begin("link", from);
     const node = this.#file(from, "link");
+    if (this.#find(to) !== undefined) throw fileError("EEXIST", "link", to);
     this.#change({ edits: [{ directory: this.#directory(dirname(to), "link"), name: basename(to), node }] });
   };
+
+  linkOrCopy = this.link;
 
   /** This store has no permissions. */
   copyPermissions = async (): Promise<void> => {};
