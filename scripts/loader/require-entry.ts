@@ -2,7 +2,7 @@
 import { createRequire } from "node:module";
 import { bundledError } from "./bundled-error.ts";
 
-/** `packages/volley/src/lazy-modules.ts` reads this property of the main entry. */
+/** `packages/volley/src/context/lazy-modules.ts` reads this property of the main entry. */
 const IMPORT_ARROW = Symbol.for("volley.importArrow");
 
 /** @param url the wrapper's `import.meta.url`, which is undefined if the user has bundled it into CommonJS */

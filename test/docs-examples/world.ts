@@ -8,9 +8,7 @@ import { gzipSync } from "node:zlib";
 import { tableFromArrays } from "apache-arrow";
 import {
   Accumulator,
-  applyOperator,
   VolleyContext as Context,
-  defineOperator,
   HashPartitioner,
   Partitioner,
   RDD,
@@ -68,7 +66,7 @@ export async function createWorld(vc: VolleyContext): Promise<Record<string, unk
   await vc.parallelize([{ x: 1.5 }], 1).saveAsArrowFile("points");
   return {
     ...{ Accumulator, HashPartitioner, Partitioner, RDD, StorageLevel, TaskContext, VolleyContext: Context },
-    ...{ applyOperator, defineOperator, createInterface, readFileSync, tableFromArrays, ByUser, z },
+    ...{ createInterface, readFileSync, tableFromArrays, ByUser, z },
     Longest: MaxAccumulator,
     vc,
     rdd: numbers,

@@ -1,10 +1,10 @@
-/** An operator defined in another package works in lineage, plans and executors like a built-in one. */
+/** The operator that the stage compiler's documentation defines works in lineage, plans and executors. */
 
 import { expect, it } from "vitest";
 import { onEveryMaster } from "../kit/masters.ts";
 import { everyNth } from "./every-nth.ts";
 
-onEveryMaster("a custom operator", (context) => {
+onEveryMaster("a new operator", (context) => {
   it("runs between the engine's operators, in each partition from its first row", async () => {
     const rows = context()
       .range(0, 20, 1, 2)

@@ -1,4 +1,7 @@
-import { applyOperator, defineOperator, type RDD } from "volley";
+import { defineOperator } from "@volley/engine/compiler/operator-registry.js";
+import { CallSite } from "@volley/engine/lib/call-site.js";
+import { derive } from "@volley/engine/rdd/rdd-base.js";
+import type { RDD } from "volley";
 
 interface EveryNthParams {
   readonly n: number;
@@ -19,5 +22,7 @@ const everyNthOperator = defineOperator<EveryNthParams>({
 
 /** The first row of each partition, and every nth after it. Keeps the partitioner. */
 export function everyNth<T>(rdd: RDD<T>, n: number): RDD<T> {
-  return applyOperator(everyNthOperator, [rdd], { n }, { method: everyNth, partitioner: rdd.partitioner });
+  return derive(rdd, new CallSite("everyNth", everyNth), (make, parent) =>
+    make(everyNthOperator.kind, [parent], { n }, { partitioner: parent.partitioner }),
+  );
 }

@@ -1,5 +1,6 @@
 import type { FileSystem } from "@volley/engine/rdd/file-system.js";
-import type { ContextOfRdds, RddContext } from "@volley/engine/rdd/rdd-context.js";
+import type { ContextOfRdds } from "@volley/engine/rdd/rdd-context.js";
+import { servicesOf } from "./services-of.js";
 
 /**
  * Returns the driver's access to files, which uses the context's storage options.
@@ -7,5 +8,5 @@ import type { ContextOfRdds, RddContext } from "@volley/engine/rdd/rdd-context.j
  * @example const files = await fileSystem(vc).listFiles("s3://logs/2026-*.jsonl.gz")
  */
 export function fileSystem(context: ContextOfRdds): FileSystem {
-  return (context as unknown as RddContext).fileSystem;
+  return servicesOf(context, "fileSystem").fileSystem;
 }

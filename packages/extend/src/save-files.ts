@@ -68,11 +68,11 @@ export async function saveFiles<T, R, P = undefined>(
   requireAnyFunction(write, name);
   const target: unknown = path instanceof URL ? path.href : path;
   if (typeof target !== "string" || target === "") throwInvalid(`${name} takes the path of a directory`);
-  const { context, node } = baseOf(rdd);
+  const { services, node } = baseOf(rdd);
   const site = new CallSite(name);
   const results: R[] = [];
-  await context.saveOutput({
-    node: (directory) => context.nodeFactoryAt(site)(writeOperator.kind, [node], { write, directory, prepare }),
+  await services.saveOutput({
+    node: (directory) => services.nodeFactoryAt(site)(writeOperator.kind, [node], { write, directory, prepare }),
     path: target,
     mode,
     sink: () => collect(),

@@ -100,11 +100,11 @@ export function shuffleBlocks<T>(
   return {
     rdd: derive(shuffled, site, (make, parent) => make(readOperator.kind, [parent], {})),
     async runMapStage(options) {
-      const { context, node: exchange } = baseOf(shuffled);
-      const node = context.nodeFactoryAt(site)(awaitOperator.kind, [exchange], {});
+      const { services, node: exchange } = baseOf(shuffled);
+      const node = services.nodeFactoryAt(site)(awaitOperator.kind, [exchange], {});
       // An executor may be lost between the end of the job and the lookup, in which case the stage must run again.
       for (;;) {
-        await context.runJob({
+        await services.runJob({
           node,
           sink: count(),
           partitions: [0],
@@ -112,7 +112,7 @@ export function shuffleBlocks<T>(
           options,
           purpose: `writing shuffle ${exchange.id}`,
         });
-        const sizes = context.shuffleSizes(exchange.id, partitioner.numPartitions);
+        const sizes = services.shuffleSizes(exchange.id, partitioner.numPartitions);
         if (sizes !== undefined) return sizes;
       }
     },

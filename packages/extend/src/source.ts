@@ -6,6 +6,7 @@ import { RDD } from "@volley/engine/rdd/rdd.js";
 import type { ContextOfRdds } from "@volley/engine/rdd/rdd-context.js";
 import { type BatchOptions, mapBatches, mapBatchesAsync } from "./map-batches.js";
 import { type Planner, plannerOf } from "./planner.js";
+import { servicesOf } from "./services-of.js";
 import { readSplit, readSplitAsync } from "./task/splits.js";
 
 /**
@@ -77,7 +78,8 @@ export function createSourceAsync<S, T>(
 function splitsRdd(context: ContextOfRdds, splits: Splits<unknown>, name: string): RDD<unknown> {
   if (typeof splits !== "function" && !Array.isArray(splits))
     throwInvalid(`${name}: the splits must be an array or a function that returns one`);
-  context.assertRunning();
+  const services = servicesOf(context, name);
+  services.assertRunning();
   const params: Params = { splits: typeof splits === "function" ? splits : [...splits] };
-  return new RDD(context, context.nodeFactoryAt(new CallSite(name))(splitsOperator.kind, [], params));
+  return new RDD(services, services.nodeFactoryAt(new CallSite(name))(splitsOperator.kind, [], params));
 }

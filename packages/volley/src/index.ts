@@ -1,16 +1,10 @@
 /** Volley: a Spark-like dataflow engine for TypeScript. The whole public API is exported here by name. See `docs/`. */
 
 export type { VolleyOptions } from "@volley/driver/config/volley-options.js";
-export type { TextFileOptions } from "@volley/driver/context/source-arguments.js";
 export type { Advice } from "@volley/driver/observe/advice/advice.js";
 export type { VolleyListener } from "@volley/driver/observe/listener-bus.js";
 export type { RunSummary } from "@volley/driver/observe/run-summary.js";
 export type { StatusTracker } from "@volley/driver/observe/status-tracker.js";
-export type { OperatorEmitter } from "@volley/engine/compiler/emit/operator-emitter.js";
-export type { Expression } from "@volley/engine/compiler/ir/expression.js";
-export type { StepBuilder } from "@volley/engine/compiler/ir/step-builder.js";
-export type { Operator } from "@volley/engine/compiler/operator.js";
-export { defineOperator } from "@volley/engine/compiler/operator-registry.js";
 export type { ErrorCode, ErrorDetails } from "@volley/engine/lib/errors.js";
 export { VolleyError } from "@volley/engine/lib/errors.js";
 export {
@@ -23,7 +17,6 @@ export { Broadcast } from "@volley/engine/lineage/broadcast.js";
 export { HashPartitioner, Partitioner, RangePartitioner } from "@volley/engine/lineage/partitioner.js";
 export { StatCounter } from "@volley/engine/lineage/stat-counter.js";
 export { StorageLevel } from "@volley/engine/lineage/storage-level.js";
-export { type ApplyOptions, applyOperator } from "@volley/engine/rdd/apply-operator.js";
 export type { AsyncOptions, PartitionRows } from "@volley/engine/rdd/async.js";
 export type { BoundedDouble } from "@volley/engine/rdd/bounds.js";
 export type { ToArrowOptions } from "@volley/engine/rdd/collecting.js";
@@ -49,4 +42,5 @@ export type { RDDBarrier } from "@volley/engine/rdd/rdd-barrier.js";
 export type { ActionOptions, SaveMode, SaveOptions } from "@volley/engine/rdd/rdd-context.js";
 export type { SaveTextOptions } from "@volley/engine/rdd/saving.js";
 export { TaskContext } from "@volley/engine/runtime/task-context.js";
-export { VolleyContext } from "./volley-context.js";
+export type { TextFileOptions } from "./context/source-arguments.js";
+export { VolleyContext } from "./context/volley-context.js";

@@ -1,6 +1,6 @@
 /**
  * The state behind a context, and the operations that RDDs call on it: creating lineage nodes, capturing closures,
- * running jobs and releasing storage. `DriverContext` is the public class that delegates to it.
+ * running jobs and releasing storage. RDDs hold these services, and `VolleyContext` has the methods that users call.
  */
 
 import { decodeRows } from "@volley/engine/columnar/block-reader.js";
@@ -21,10 +21,11 @@ import type { Formats } from "@volley/engine/rdd/file-formats.js";
 import { RDD } from "@volley/engine/rdd/rdd.js";
 import {
   type ActionOptions,
+  type ContextOfRdds,
   defaultRddSettings,
   type JobRequest,
   type LibraryEvent,
-  type RddContext,
+  type RddServices,
   type RddSettings,
   type SaveRequest,
 } from "@volley/engine/rdd/rdd-context.js";
@@ -39,6 +40,7 @@ import { type Arrow, applicationArrow } from "../arrow/load-arrow.js";
 import { tableBuilder } from "../arrow/rows-to-table.js";
 import { type CapturedEnvelope, captureEnvelope } from "../capture/capture.js";
 import type { CaptureWarning } from "../capture/capture-warnings.js";
+import { AddedCode } from "../job/added-code.js";
 import { Checkpoints } from "../job/checkpoints.js";
 import { ClassTable } from "../job/class-table.js";
 import { Cleaner } from "../job/cleaner.js";
@@ -46,6 +48,7 @@ import { collectGarbage } from "../job/collect-garbage.js";
 import { GcScheduler } from "../job/gc-scheduler.js";
 import type { CaptureValues } from "../job/job-capture.js";
 import { type JobLabels, JobRunner } from "../job/job-runner.js";
+import { JobScope } from "../job/job-scope.js";
 import { LineageTruncator } from "../job/lineage-truncator.js";
 import { MetadataStore } from "../job/metadata-store.js";
 import { ResultDecoder } from "../job/result-decoder.js";
@@ -66,17 +69,20 @@ interface ServiceParts extends LazyModules {
   readonly driver: Driver;
   readonly defaultParallelism: number;
   readonly optimize: OptimizeOption;
-  readonly labels: () => JobLabels;
+  readonly context: ContextOfRdds;
   /** Recognizes a public context object, which closures must not capture. */
   readonly isContext: (value: object) => boolean;
 }
 
-export class ContextServices implements RddContext {
+export class ContextServices implements RddServices {
+  readonly context: ContextOfRdds;
   readonly defaultParallelism: number;
   readonly optimizations: Optimizations;
   readonly driver: Driver;
   readonly shared: SharedVariables;
   readonly jobs: JobRunner;
+  readonly scope = new JobScope();
+  readonly addedCode = new AddedCode();
   readonly fileSystem: DriverFileSystem;
   readonly formats: LazyModules["formats"];
   readonly importArrow: LazyModules["importArrow"];
@@ -98,9 +104,10 @@ export class ContextServices implements RddContext {
   /** The call site of the last transformation, tracked until the first action is called. */
   #lastTransformation: CallSite | undefined;
 
-  constructor({ driver, defaultParallelism, optimize, labels, isContext, formats, importArrow }: ServiceParts) {
+  constructor({ driver, defaultParallelism, optimize, context, isContext, formats, importArrow }: ServiceParts) {
     this.formats = formats;
     this.importArrow = importArrow;
+    this.context = context;
     this.driver = driver;
     this.fileSystem = new DriverFileSystem(new Stores(driver.s3Settings), driver.config.cluster?.files);
     this.#isContext = isContext;
@@ -136,7 +143,7 @@ export class ContextServices implements RddContext {
       optimizations: this.optimizations,
       classes: this.#classes,
       capture: (roots, siteOf) => this.#addEnvelope(roots, siteOf),
-      labels,
+      labels: () => this.scope.labels(),
       exchangeOf: (shuffleId) => this.#cleaner.exchange(shuffleId),
       onAccumulators: (bytes) => this.shared.merge(bytes),
     });
@@ -261,6 +268,12 @@ export class ContextServices implements RddContext {
       );
     }
     return this.shared.handle(value, broadcasts);
+  }
+
+  /** Cancels the matching jobs, also those that are still being planned. */
+  cancelJobs(matches: (labels: Pick<JobLabels, "group" | "tags">) => boolean, reason: string): void {
+    this.driver.cancelJobs(matches, reason);
+    this.jobs.cancelInProgress(matches, reason);
   }
 
   get defaultMinPartitions(): number {

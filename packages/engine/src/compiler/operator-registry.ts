@@ -7,9 +7,8 @@ import type { AnyOperator, Operator, Sink } from "./operator.js";
 const operators = new Map<string, AnyOperator>();
 
 /**
- * Registers an operator under its kind and returns it. Use `applyOperator` to add it to a lineage. The kind must be
- * unique in the process, so prefix it with the package name. See docs/internals/stage-compiler.md for a complete operator and the
- * code generation API.
+ * Registers an operator under its kind and returns it. The kind must be unique in the process. See
+ * docs/internals/stage-compiler.md for a complete operator and the code generation API.
  *
  * @example
  * const keysOperator = defineOperator<object>({

@@ -1,6 +1,6 @@
 /**
  * The operator contract: how a node's partitions derive from its parents', and what the operator computes. Each
- * operator is defined in its own file with `defineOperator`, and other packages define theirs in the same way.
+ * operator is defined in its own file with `defineOperator`.
  *
  * There are five shapes:
  * - `source` produces rows from a task input.

@@ -40,7 +40,7 @@ export abstract class Aggregating<T> extends RddBase {
       throwInvalid("reduce does not take an initial value; use fold, or aggregate if the result has a different type");
     requireActionOptions(options, "reduce");
     const site = new CallSite("reduce");
-    const totals = concat<unknown>(await this.context.runJob({ node: this.node, sink: reduce(f), site, options }));
+    const totals = concat<unknown>(await this.services.runJob({ node: this.node, sink: reduce(f), site, options }));
     if (totals.length === 0)
       throwInvalidAt(
         site,
@@ -100,13 +100,15 @@ export abstract class Aggregating<T> extends RddBase {
    */
   async countByValue(options?: ActionOptions): Promise<Map<T, number>> {
     requireActionOptions(options, "countByValue");
-    const { context, node } = this;
-    return addCounts(await context.runJob({ node, sink: countByValue(), site: new CallSite("countByValue"), options }));
+    const { services, node } = this;
+    return addCounts(
+      await services.runJob({ node, sink: countByValue(), site: new CallSite("countByValue"), options }),
+    );
   }
 }
 
 async function aggregateRows(
-  { context, node }: RddBase,
+  { services, node }: RddBase,
   zero: unknown,
   seqOp: Merge,
   combOp: Merge,
@@ -114,7 +116,7 @@ async function aggregateRows(
   options: ActionOptions | undefined,
 ): Promise<unknown> {
   // Copy the zero value now, like any captured value, so that later mutations have no effect.
-  const start = checkedAt(site, () => context.cloneValue(zero));
-  const totals = concat<unknown>(await context.runJob({ node, sink: aggregate(zero, seqOp), site, options }));
+  const start = checkedAt(site, () => services.cloneValue(zero));
+  const totals = concat<unknown>(await services.runJob({ node, sink: aggregate(zero, seqOp), site, options }));
   return totals.reduce(onDriver(combOp, site), start);
 }

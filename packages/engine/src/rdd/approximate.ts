@@ -90,9 +90,9 @@ export abstract class Approximate<T> extends RddBase {
   async countApproxDistinct(relativeSD = 0.05, options?: ActionOptions): Promise<number> {
     requireRelativeSD(relativeSD, "countApproxDistinct");
     requireActionOptions(options, "countApproxDistinct");
-    const { context, node } = this;
+    const { services, node } = this;
     const registers = newRegisters(relativeSD);
-    const parts = await context.runJob({
+    const parts = await services.runJob({
       node,
       sink: countDistinct(relativeSD),
       site: new CallSite("countApproxDistinct"),

@@ -97,8 +97,8 @@ export abstract class Async<T> extends RddBase {
     const { signal } = options;
     requireActionOptions({ signal }, "foreachAsync");
     const site = new CallSite("foreachAsync");
-    const node = mapAsync(this.context.nodeFactoryAt(site), this.node, { f, concurrency });
-    await this.context.runJob({ node, sink: count(), site, options: { signal }, isFinal: true });
+    const node = mapAsync(this.services.nodeFactoryAt(site), this.node, { f, concurrency });
+    await this.services.runJob({ node, sink: count(), site, options: { signal }, isFinal: true });
   }
 
   /**
@@ -153,7 +153,7 @@ export abstract class Async<T> extends RddBase {
       throwInvalid("foreachPartitionAsync takes an async function; use mapPartitionsAsync for a generator function");
     requireActionOptions(options, "foreachPartitionAsync");
     const site = new CallSite("foreachPartitionAsync");
-    const node = foreachPartitionAsync(this.context.nodeFactoryAt(site), this.node, f);
-    await this.context.runJob({ node, sink: count(), site, options, isFinal: true });
+    const node = foreachPartitionAsync(this.services.nodeFactoryAt(site), this.node, f);
+    await this.services.runJob({ node, sink: count(), site, options, isFinal: true });
   }
 }

@@ -50,7 +50,7 @@ async function takeRows<T>(rdd: RddBase, n: number, site: CallSite, options?: Ac
  * earlier rounds.
  */
 async function rowsInRounds<T>(
-  { context, node }: RddBase,
+  { services, node }: RddBase,
   n: number,
   site: CallSite,
   options?: ActionOptions,
@@ -62,7 +62,7 @@ async function rowsInRounds<T>(
   while (rows.length < n && scanned < total) {
     const wanted = partitionsToTry(scanned, rows.length, n);
     const from = scanned;
-    const job = context.runJob({
+    const job = services.runJob({
       node,
       sink: take(n - rows.length),
       partitions: (numPartitions) => {
@@ -99,7 +99,7 @@ export abstract class Collecting<T> extends RddBase {
   async collect(options?: ActionOptions): Promise<T[]> {
     requireActionOptions(options, "collect");
     return concat(
-      await this.context.runJob({
+      await this.services.runJob({
         node: this.node,
         sink: collect(),
         site: new CallSite("collect"),
@@ -116,7 +116,7 @@ export abstract class Collecting<T> extends RddBase {
    */
   async count(options?: ActionOptions): Promise<number> {
     requireActionOptions(options, "count");
-    const counts = await this.context.runJob({
+    const counts = await this.services.runJob({
       node: this.node,
       sink: count(),
       site: new CallSite("count"),
@@ -179,7 +179,7 @@ export abstract class Collecting<T> extends RddBase {
   async foreach(f: (row: T) => unknown, options?: ActionOptions): Promise<void> {
     requireRowFunction(f, "foreach");
     requireActionOptions(options, "foreach");
-    await this.context.runJob({
+    await this.services.runJob({
       node: this.node,
       sink: foreach(f),
       site: new CallSite("foreach"),
@@ -198,8 +198,8 @@ export abstract class Collecting<T> extends RddBase {
     requireFunction(f, "foreachPartition");
     requireActionOptions(options, "foreachPartition");
     const site = new CallSite("foreachPartition");
-    const node = onePerPartition(this.context.nodeFactoryAt(site), this.node, f);
-    await this.context.runJob({ node, sink: count(), site, options, isFinal: true });
+    const node = onePerPartition(this.services.nodeFactoryAt(site), this.node, f);
+    await this.services.runJob({ node, sink: count(), site, options, isFinal: true });
   }
 
   /**
@@ -213,7 +213,7 @@ export abstract class Collecting<T> extends RddBase {
     requireActionOptions(options, "collectPartitions");
     if (!Array.isArray(indices)) throwInvalid("collectPartitions takes a list of partition numbers");
     const wanted = [...indices] as number[];
-    const parts = await this.context.runJob({
+    const parts = await this.services.runJob({
       node: this.node,
       sink: collect(),
       site: new CallSite("collectPartitions"),
@@ -266,13 +266,13 @@ export abstract class Collecting<T> extends RddBase {
     const { schema, signal } = options;
     requireActionOptions({ signal }, "toArrow");
     const request = { node: this.node, sink: collect(), site: new CallSite("toArrow"), options: { signal } };
-    return this.context.runJobAsTable(request, schema);
+    return this.services.runJobAsTable(request, schema);
   }
 }
 
 /** Buffered rows are returned without resuming the generator, which costs five times as much as a resolved promise. */
 function iterate<T>(
-  { context, node }: RddBase,
+  { services, node }: RddBase,
   site: CallSite,
   options: ActionOptions | undefined,
 ): AsyncGenerator<T, void, undefined> {
@@ -289,7 +289,7 @@ function iterate<T>(
           total = numPartitions;
           return partition < numPartitions ? [partition] : [];
         };
-        const parts = await context.runJob({ node, sink: collect(), partitions, site, options, action });
+        const parts = await services.runJob({ node, sink: collect(), partitions, site, options, action });
         for (at = 0, rows = (parts[0] ?? []) as readonly T[]; at < rows.length; ) yield rows[at++] as T;
         rows = [];
       }

@@ -15,7 +15,7 @@ const ELIGIBLE_RATIO = 10;
 
 /** Returns a hash partitioner with as many partitions as the largest of the RDDs. */
 export function hashPartitionerFor(rdds: readonly RddBase[]): HashPartitioner {
-  const counts = rdds.map((rdd) => rdd.context.knownPartitions(rdd.node));
+  const counts = rdds.map((rdd) => rdd.services.knownPartitions(rdd.node));
   if (counts.every((count) => count !== undefined))
     return new HashPartitioner(counts.reduce((a, b) => Math.max(a, b), 0));
   return new LateHashPartitioner(
@@ -25,8 +25,8 @@ export function hashPartitionerFor(rdds: readonly RddBase[]): HashPartitioner {
 }
 
 /** Returns the number of partitions, or an estimate if files have not been listed or ranges sampled yet. */
-export function estimatedPartitions({ context, node }: RddBase): number {
-  return context.knownPartitions(node) ?? node.partitioner?.numPartitions ?? context.defaultMinPartitions;
+export function estimatedPartitions({ services, node }: RddBase): number {
+  return services.knownPartitions(node) ?? node.partitioner?.numPartitions ?? services.defaultMinPartitions;
 }
 
 /**

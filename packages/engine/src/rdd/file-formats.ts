@@ -3,7 +3,7 @@
  * bundle, `packages/formats`, which is loaded on first use so that other programs start without it.
  */
 
-import type { RddContext, SaveOptions } from "./rdd-context.js";
+import type { ContextOfRdds, SaveOptions } from "./rdd-context.js";
 
 /** The formats of files of records. */
 export type FileFormat = "csv" | "json" | "parquet" | "arrow";
@@ -88,7 +88,7 @@ export interface SaveCsvOptions extends SaveRecordsOptions {
 /** @internal The exports of `volley/formats`. */
 export interface Formats {
   readRecords(
-    context: RddContext,
+    context: ContextOfRdds,
     format: FileFormat,
     paths: readonly string[],
     count: number,

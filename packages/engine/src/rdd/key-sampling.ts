@@ -23,7 +23,7 @@ export abstract class KeySampling<T> extends RddBase {
     this: PairsOnly<T>,
     withReplacement: boolean,
     fractions: ReadonlyMap<KeyOf<T>, number>,
-    seed: number = baseOf(this).context.nextSeed(),
+    seed: number = baseOf(this).services.nextSeed(),
   ): RDD<T> {
     const params = { withReplacement, fractions: checkedFractions(withReplacement, fractions, "sampleByKey"), seed };
     requireNumber(seed, "sampleByKey", "seed", Number.NEGATIVE_INFINITY);
@@ -41,7 +41,7 @@ export abstract class KeySampling<T> extends RddBase {
     this: PairsOnly<T>,
     withReplacement: boolean,
     fractions: ReadonlyMap<KeyOf<T>, number>,
-    seed: number = baseOf(this).context.nextSeed(),
+    seed: number = baseOf(this).services.nextSeed(),
   ): RDD<T> {
     const params = {
       withReplacement,

@@ -87,8 +87,8 @@ export abstract class KeyValue<T> extends RddBase {
    */
   async collectAsMap(this: PairsOnly<T>, options?: ActionOptions): Promise<Map<KeyOf<T>, ValueOf<T>>> {
     requireActionOptions(options, "collectAsMap");
-    const { context, node } = baseOf(this);
-    const parts = await context.runJob({
+    const { services, node } = baseOf(this);
+    const parts = await services.runJob({
       node,
       sink: collectPairs(),
       site: new CallSite("collectAsMap"),
@@ -105,8 +105,8 @@ export abstract class KeyValue<T> extends RddBase {
    */
   async countByKey(this: PairsOnly<T>, options?: ActionOptions): Promise<Map<KeyOf<T>, number>> {
     requireActionOptions(options, "countByKey");
-    const { context, node } = baseOf(this);
-    return addCounts(await context.runJob({ node, sink: countByKey(), site: new CallSite("countByKey"), options }));
+    const { services, node } = baseOf(this);
+    return addCounts(await services.runJob({ node, sink: countByKey(), site: new CallSite("countByKey"), options }));
   }
 
   /**
@@ -117,7 +117,7 @@ export abstract class KeyValue<T> extends RddBase {
    */
   async lookup(this: PairsOnly<T>, key: KeyOf<T>, options?: ActionOptions): Promise<ValueOf<T>[]> {
     requireActionOptions(options, "lookup");
-    const { context, node } = baseOf(this);
+    const { services, node } = baseOf(this);
     const { partitioner } = node;
     const site = new CallSite("lookup");
     const partitions = (numPartitions: number) => {
@@ -129,7 +129,7 @@ export abstract class KeyValue<T> extends RddBase {
         ? [partitionOfKey(key, partitioner, site)]
         : Array.from({ length: numPartitions }, (_, index) => index);
     };
-    return concat(await context.runJob({ node, sink: lookup(key), partitions, site, options }));
+    return concat(await services.runJob({ node, sink: lookup(key), partitions, site, options }));
   }
 
   /**
@@ -156,9 +156,9 @@ export abstract class KeyValue<T> extends RddBase {
   ): Promise<Map<never, never>> {
     requireFunction(f, "reduceByKeyLocally");
     requireActionOptions(options, "reduceByKeyLocally");
-    const { context, node } = baseOf(this);
+    const { services, node } = baseOf(this);
     const site = new CallSite("reduceByKeyLocally");
-    const parts = await context.runJob({ node, sink: reduceByKeyLocally(f), site, options });
+    const parts = await services.runJob({ node, sink: reduceByKeyLocally(f), site, options });
     return mapOfPairs(parts, onDriver(f, site)) as Map<never, never>;
   }
 }

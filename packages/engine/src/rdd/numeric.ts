@@ -18,8 +18,8 @@ const BUCKETS_MAX = 10_000_000;
 
 async function statsOf(rdd: unknown, method: string, options: ActionOptions | undefined): Promise<StatCounter> {
   requireActionOptions(options, method);
-  const { context, node } = baseOf(rdd);
-  const parts = await context.runJob({ node, sink: stats(), site: new CallSite(method), options });
+  const { services, node } = baseOf(rdd);
+  const parts = await services.runJob({ node, sink: stats(), site: new CallSite(method), options });
   const all = new StatCounter();
   for (const [state] of parts) all.merge(StatCounter.ofState(state as StatState));
   return all;
@@ -35,8 +35,8 @@ export abstract class Numeric<T> extends RddBase {
    */
   async sum(this: NumbersOnly<T>, options?: ActionOptions): Promise<number> {
     requireActionOptions(options, "sum");
-    const { context, node } = baseOf(this);
-    const sums = await context.runJob({ node, sink: sum(), site: new CallSite("sum"), options });
+    const { services, node } = baseOf(this);
+    const sums = await services.runJob({ node, sink: sum(), site: new CallSite("sum"), options });
     return sums.reduce((total, rows) => total + (rows[0] as number), 0);
   }
 
@@ -211,12 +211,12 @@ function requireBoundaries(boundaries: unknown): asserts boundaries is readonly 
 }
 
 async function findExtremes(
-  { context, node }: RddBase,
+  { services, node }: RddBase,
   site: CallSite,
   options: ActionOptions | undefined,
   action: object,
 ): Promise<readonly [number, number]> {
-  const parts = await context.runJob({ node, sink: extremes(), site, options, action });
+  const parts = await services.runJob({ node, sink: extremes(), site, options, action });
   let [min, max] = [Number.POSITIVE_INFINITY, Number.NEGATIVE_INFINITY];
   for (const [row] of parts as readonly (readonly (readonly [number, number])[])[]) {
     if (row === undefined) continue;
@@ -237,7 +237,7 @@ function evenBoundaries(min: number, max: number, buckets: number): number[] {
 }
 
 async function countBuckets(
-  { context, node }: RddBase,
+  { services, node }: RddBase,
   boundaries: readonly number[],
   even: boolean,
   site: CallSite,
@@ -245,7 +245,7 @@ async function countBuckets(
   action: object,
 ): Promise<number[]> {
   const counts = new Array<number>(boundaries.length - 1).fill(0);
-  for (const [part] of await context.runJob({ node, sink: histogram(boundaries, even), site, options, action })) {
+  for (const [part] of await services.runJob({ node, sink: histogram(boundaries, even), site, options, action })) {
     for (const [index, count] of (part as readonly number[]).entries()) counts[index] = counts[index]! + count;
   }
   return counts;

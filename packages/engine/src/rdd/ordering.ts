@@ -197,7 +197,7 @@ function driverOrder(compare: Compare | undefined, site: CallSite, found: readon
 }
 
 async function takeSmallest<T>(
-  { context, node }: RddBase,
+  { services, node }: RddBase,
   n: number,
   compare: Compare | undefined,
   descending: boolean,
@@ -208,7 +208,7 @@ async function takeSmallest<T>(
   requireCompare(compare, site.operator);
   requireActionOptions(options, site.operator);
   if (n === 0) return [];
-  const rows = concat<T>(await context.runJob({ node, sink: smallest(n, compare, descending), site, options }));
+  const rows = concat<T>(await services.runJob({ node, sink: smallest(n, compare, descending), site, options }));
   const order = driverOrder(compare, site, rows);
   // Rows are boxed because Array.prototype.sort puts `undefined` last without calling the comparator.
   const boxes = rows.map((row) => ({ row }));
@@ -217,7 +217,7 @@ async function takeSmallest<T>(
 }
 
 async function findExtreme<T>(
-  { context, node }: RddBase,
+  { services, node }: RddBase,
   compare: Compare | undefined,
   sign: 1 | -1,
   site: CallSite,
@@ -225,7 +225,7 @@ async function findExtreme<T>(
 ): Promise<T> {
   requireCompare(compare, site.operator);
   requireActionOptions(options, site.operator);
-  const rows = concat<T>(await context.runJob({ node, sink: extreme(compare, sign), site, options }));
+  const rows = concat<T>(await services.runJob({ node, sink: extreme(compare, sign), site, options }));
   if (rows.length === 0)
     throwInvalidAt(
       site,

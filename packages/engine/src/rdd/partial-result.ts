@@ -59,7 +59,10 @@ interface Approximation<R> {
 }
 
 /** Runs a job and resolves when it finishes or times out, whichever comes first. The job continues after a timeout. */
-export function approximate<R>({ context, node }: RddBase, approximation: Approximation<R>): Promise<PartialResult<R>> {
+export function approximate<R>(
+  { services, node }: RddBase,
+  approximation: Approximation<R>,
+): Promise<PartialResult<R>> {
   const { sink, site, timeoutMs, options, merge, estimate } = approximation;
   let total = 0;
   let merged = 0;
@@ -67,7 +70,7 @@ export function approximate<R>({ context, node }: RddBase, approximation: Approx
     total = numPartitions;
     return Array.from({ length: numPartitions }, (_, index) => index);
   };
-  const job = context.runJobEach({ node, sink, site, options, partitions }, (_, rows) => {
+  const job = services.runJobEach({ node, sink, site, options, partitions }, (_, rows) => {
     merged++;
     merge(rows);
   });
@@ -76,7 +79,7 @@ export function approximate<R>({ context, node }: RddBase, approximation: Approx
     return estimate(1);
   });
   return new Promise((resolve, reject) => {
-    const stop = context.after(timeoutMs, () => {
+    const stop = services.after(timeoutMs, () => {
       // The job may still fail. Avoid an unhandled rejection; callers see the error through `final()`.
       final.catch(() => undefined);
       resolve(new PartialResult(estimate(total === 0 ? 0 : Math.min(merged / total, 1)), false, final));

@@ -33,8 +33,8 @@ export abstract class Persistence<T> extends RddBase {
    */
   persist(level: StorageLevel = StorageLevel.MEMORY_ONLY): RDD<T> {
     requireLevel(level);
-    this.context.assertRunning();
-    const settings = this.context.settingsOf(this.node);
+    this.services.assertRunning();
+    const settings = this.services.settingsOf(this.node);
     const self = this as unknown as RDD<T>;
     if (settings.storageLevel === level) return self;
     if (settings.storageLevel !== StorageLevel.NONE) {
@@ -44,7 +44,7 @@ export abstract class Persistence<T> extends RddBase {
       );
     }
     settings.storageLevel = level;
-    if (level !== StorageLevel.NONE) this.context.onPersisted(this.node, this);
+    if (level !== StorageLevel.NONE) this.services.onPersisted(this.node, this);
     return self;
   }
 
@@ -59,11 +59,11 @@ export abstract class Persistence<T> extends RddBase {
    * @see Spark's RDD.unpersist
    */
   async unpersist(): Promise<RDD<T>> {
-    const settings = this.context.settingsOf(this.node);
+    const settings = this.services.settingsOf(this.node);
     settings.storageLevel = StorageLevel.NONE;
     if (settings.requestedCheckpoint === "local") settings.requestedCheckpoint = "no";
     if (settings.checkpointed?.path === undefined && !settings.isLineageTruncated) settings.checkpointed = undefined;
-    await this.context.unpersist(this.node);
+    await this.services.unpersist(this.node);
     return this as unknown as RDD<T>;
   }
 
@@ -74,7 +74,7 @@ export abstract class Persistence<T> extends RddBase {
    * @see Spark's RDD.getStorageLevel
    */
   getStorageLevel(): StorageLevel {
-    return this.context.settingsOf(this.node).storageLevel;
+    return this.services.settingsOf(this.node).storageLevel;
   }
 
   /**
@@ -86,13 +86,13 @@ export abstract class Persistence<T> extends RddBase {
    * @see Spark's RDD.checkpoint
    */
   checkpoint(): void {
-    this.context.assertRunning();
-    if (this.context.checkpointDir === undefined)
+    this.services.assertRunning();
+    if (this.services.checkpointDir === undefined)
       throwInvalid("call setCheckpointDir before checkpoint()", "CHECKPOINT_DIR_UNSET");
-    const settings = this.context.settingsOf(this.node);
+    const settings = this.services.settingsOf(this.node);
     if (settings.checkpointed !== undefined) return;
     settings.requestedCheckpoint = "reliable";
-    this.context.onCheckpointRequested(this.node);
+    this.services.onCheckpointRequested(this.node);
   }
 
   /**
@@ -104,17 +104,17 @@ export abstract class Persistence<T> extends RddBase {
    * @see Spark's RDD.localCheckpoint
    */
   localCheckpoint(): RDD<T> {
-    this.context.assertRunning();
-    const settings = this.context.settingsOf(this.node);
+    this.services.assertRunning();
+    const settings = this.services.settingsOf(this.node);
     const level = withDisk(settings.storageLevel);
     const wasMemoryOnly = settings.storageLevel.useMemory && !settings.storageLevel.useDisk;
     if (settings.storageLevel !== level) {
       settings.storageLevel = level;
-      this.context.onPersisted(this.node, this);
+      this.services.onPersisted(this.node, this);
     }
     if (settings.checkpointed === undefined) {
       settings.requestedCheckpoint = "local";
-      this.context.onCheckpointRequested(this.node, wasMemoryOnly);
+      this.services.onCheckpointRequested(this.node, wasMemoryOnly);
     }
     return this as unknown as RDD<T>;
   }
@@ -125,7 +125,7 @@ export abstract class Persistence<T> extends RddBase {
    * @see Spark's RDD.isCheckpointed
    */
   get isCheckpointed(): boolean {
-    return this.context.settingsOf(this.node).checkpointed !== undefined;
+    return this.services.settingsOf(this.node).checkpointed !== undefined;
   }
 
   /**
@@ -135,6 +135,6 @@ export abstract class Persistence<T> extends RddBase {
    * @see Spark's RDD.getCheckpointFile
    */
   getCheckpointFile(): string | undefined {
-    return this.context.settingsOf(this.node).checkpointed?.path;
+    return this.services.settingsOf(this.node).checkpointed?.path;
   }
 }

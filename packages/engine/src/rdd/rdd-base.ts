@@ -1,29 +1,34 @@
-/** The base of all RDD method groups: the lineage node, the context, and helpers for creating derived RDDs. */
+/** The base of all RDD method groups: the lineage node, the services, and helpers for creating derived RDDs. */
 
 import type { CallSite } from "../lib/call-site.js";
 import type { NodeFactory, RddNode } from "../lineage/node.js";
 import type { RDD } from "./rdd.js";
-import type { ContextOfRdds, RddContext } from "./rdd-context.js";
+import type { ContextOfRdds, RddServices } from "./rdd-context.js";
 
 export abstract class RddBase {
+  /** @internal The services of the context, through which the RDD does everything. */
+  readonly services: RddServices;
+  /** @internal The immutable lineage node of this RDD. */
+  readonly node: RddNode;
+
+  /** @internal RDDs are created by a context's source methods and by transformations. */
+  constructor(services: RddServices, node: RddNode) {
+    this.services = services;
+    this.node = node;
+  }
+
   /**
    * The VolleyContext that created this RDD and runs its actions.
    *
    * @example const weights = rdd.context.broadcast(new Map([["a", 2]]))
    * @see Spark's RDD.context
    */
-  readonly context: ContextOfRdds;
-  /** @internal The immutable lineage node of this RDD. */
-  readonly node: RddNode;
-
-  /** @internal RDDs are created by a context's source methods and by transformations. */
-  constructor(context: RddContext, node: RddNode) {
-    this.context = context as ContextOfRdds;
-    this.node = node;
+  get context(): ContextOfRdds {
+    return this.services.context;
   }
 }
 
-type RddConstructor = new (context: RddContext, node: RddNode) => unknown;
+type RddConstructor = new (services: RddServices, node: RddNode) => unknown;
 
 /**
  * Creates an RDD for a node derived from `from`'s node. The constructor is taken from `from`, so the method groups do
@@ -34,11 +39,11 @@ export function derive<U>(
   site: CallSite,
   make: (make: NodeFactory, parent: RddNode) => RddNode,
 ): RDD<U> {
-  const { context, node } = from as RddBase;
-  context.assertRunning();
+  const { services, node } = from as RddBase;
+  services.assertRunning();
   return new ((from as RddBase).constructor as RddConstructor)(
-    context,
-    make(context.nodeFactoryAt(site), node),
+    services,
+    make(services.nodeFactoryAt(site), node),
   ) as RDD<U>;
 }
 

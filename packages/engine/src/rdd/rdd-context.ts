@@ -1,7 +1,4 @@
-/**
- * The interface through which RDDs perform all their operations. The driver's context implements it, and tests use
- * minimal implementations.
- */
+/** What RDDs need from their context. The driver implements these services, and so does the testkit. */
 
 import type { Schema, Table } from "apache-arrow";
 import type { Sink } from "../compiler/operator.js";
@@ -91,9 +88,7 @@ export function defaultRddSettings(): RddSettings {
 // biome-ignore lint/suspicious/noEmptyInterface: extended by declaration merging
 export interface ContextTypes {}
 
-export type ContextOfRdds = ContextTypes extends { readonly context: infer Context extends RddContext }
-  ? Context
-  : RddContext;
+export type ContextOfRdds = ContextTypes extends { readonly context: infer Context } ? Context : object;
 
 /** An event that a library adds to the application's event log, where listeners and the web UI see it. */
 export type LibraryEvent =
@@ -119,7 +114,9 @@ export type LibraryEvent =
       readonly plan: string;
     };
 
-export interface RddContext {
+export interface RddServices {
+  /** The user's context, which `rdd.context` returns. */
+  readonly context: ContextOfRdds;
   readonly defaultParallelism: number;
   readonly optimizations: Optimizations;
   /** Spark's min(defaultParallelism, 2). */

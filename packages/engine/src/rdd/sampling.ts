@@ -29,7 +29,7 @@ export abstract class Sampling<T> extends RddBase {
    * @throws INVALID_ARGUMENT for a negative fraction, or one above 1 without replacement
    * @see Spark's RDD.sample
    */
-  sample(withReplacement: boolean, fraction: number, seed: number = this.context.nextSeed()): RDD<T> {
+  sample(withReplacement: boolean, fraction: number, seed: number = this.services.nextSeed()): RDD<T> {
     requireReplacement(withReplacement, "sample");
     requireNumber(fraction, "sample", "fraction", 0, withReplacement ? Number.MAX_SAFE_INTEGER : 1);
     requireNumber(seed, "sample", "seed", Number.NEGATIVE_INFINITY);
@@ -47,7 +47,7 @@ export abstract class Sampling<T> extends RddBase {
    */
   randomSplit<const W extends readonly number[]>(
     weights: W,
-    seed: number = this.context.nextSeed(),
+    seed: number = this.services.nextSeed(),
   ): { -readonly [I in keyof W]: RDD<T> } {
     if (!Array.isArray(weights) || weights.length === 0) throwInvalid("randomSplit takes an array of weights");
     for (const weight of weights) requireNumber(weight, "randomSplit", "a weight", 0, Number.MAX_VALUE);
@@ -75,7 +75,7 @@ export abstract class Sampling<T> extends RddBase {
   async takeSample(
     withReplacement: boolean,
     n: number,
-    seed: number = this.context.nextSeed(),
+    seed: number = this.services.nextSeed(),
     options?: ActionOptions,
   ): Promise<T[]> {
     requireReplacement(withReplacement, "takeSample");
@@ -83,18 +83,18 @@ export abstract class Sampling<T> extends RddBase {
     requireNumber(seed, "takeSample", "seed", Number.NEGATIVE_INFINITY);
     requireActionOptions(options, "takeSample");
     if (n === 0) return [];
-    const { context, node } = this;
+    const { services, node } = this;
     const site = new CallSite("takeSample");
     const action = {};
-    const counts = await context.runJob({ node, sink: count(), site, options, action });
+    const counts = await services.runJob({ node, sink: count(), site, options, action });
     const total = counts.reduce((sum, rows) => sum + (rows[0] as number), 0);
     if (total === 0) return [];
     const random = new Prng(seed);
     const draw = async (from: RddBase["node"]) =>
-      concat<T>(await context.runJob({ node: from, sink: collect(), site, options, action }));
+      concat<T>(await services.runJob({ node: from, sink: collect(), site, options, action }));
     if (!withReplacement && n >= total) return shuffled(await draw(node), random);
     const fraction = fractionForSampleSize(n, total, withReplacement);
-    const make = context.nodeFactoryAt(site);
+    const make = services.nodeFactoryAt(site);
     for (let attempt = 0; attempt < DRAWS_MAX; attempt++) {
       const attemptSeed = mixSeed(seed, attempt);
       const sampled = withReplacement

@@ -13,7 +13,7 @@ function save(rdd: RddBase, method: string, format: FileFormat, path: string | U
   if (typeof target !== "string" || target === "") throwInvalid(`${method} takes the path of a directory`);
   checkOptions(options, method, format === "csv" ? [...COMMON_OPTIONS, "header", "sep", "nullValue"] : COMMON_OPTIONS);
   requireActionOptions({ signal: options.signal }, method);
-  return rdd.context.formats().saveRecords(rdd, format, target, options);
+  return rdd.services.formats().saveRecords(rdd, format, target, options);
 }
 
 export abstract class SavingRecords extends RddBase {

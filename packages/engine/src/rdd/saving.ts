@@ -40,7 +40,7 @@ export abstract class Saving extends RddBase {
     if (codec !== undefined && codec !== "gzip")
       throwInvalid(`saveAsTextFile: codec must be "gzip" or omitted, not ${String(codec)}`);
     const site = new CallSite("saveAsTextFile");
-    await this.context.saveOutput({
+    await this.services.saveOutput({
       node: this.node,
       path: directory,
       mode,
@@ -64,7 +64,7 @@ export abstract class Saving extends RddBase {
     const { mode, signal } = options;
     requireActionOptions({ signal }, "saveAsObjectFile");
     const site = new CallSite("saveAsObjectFile");
-    await this.context.saveOutput({
+    await this.services.saveOutput({
       node: this.node,
       path: directory,
       mode,

@@ -222,7 +222,7 @@ export abstract class Transformations<T> extends RddBase {
    * @see Spark's RDD.barrier
    */
   barrier(): RDDBarrier<T> {
-    this.context.assertRunning();
+    this.services.assertRunning();
     return new RDDBarrier<T>(this as unknown as RDD<T>);
   }
 }

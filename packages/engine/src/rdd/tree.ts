@@ -43,10 +43,10 @@ export abstract class Tree<T> extends RddBase {
     requireInteger(depth, "treeReduce", "depth", 1, DEPTH_MAX);
     requireActionOptions(options, "treeReduce");
     const site = new CallSite("treeReduce");
-    const make = this.context.nodeFactoryAt(site);
+    const make = this.services.nodeFactoryAt(site);
     const { node, isMerged } = buildMergeTree(make, this, depth, { f, zero: undefined }, { f, zero: undefined });
     const totals = concat<unknown>(
-      await this.context.runJob({ node, sink: isMerged ? collect() : reduce(f), site, options }),
+      await this.services.runJob({ node, sink: isMerged ? collect() : reduce(f), site, options }),
     );
     if (totals.length === 0)
       throwInvalidAt(
@@ -75,9 +75,9 @@ export abstract class Tree<T> extends RddBase {
     requireInteger(depth, "treeAggregate", "depth", 1, DEPTH_MAX);
     requireActionOptions(options, "treeAggregate");
     const site = new CallSite("treeAggregate");
-    const { context } = this;
-    const make = context.nodeFactoryAt(site);
-    const start = checkedAt(site, () => context.cloneValue<unknown>(zero));
+    const { services } = this;
+    const make = services.nodeFactoryAt(site);
+    const start = checkedAt(site, () => services.cloneValue<unknown>(zero));
     const folded = { value: zero };
     const { node, isMerged } = buildMergeTree(
       make,
@@ -87,10 +87,10 @@ export abstract class Tree<T> extends RddBase {
       { f: combOp, zero: folded },
     );
     const sink = isMerged ? collect() : aggregate(zero, seqOp);
-    const totals = concat<unknown>(await context.runJob({ node, sink, site, options }));
+    const totals = concat<unknown>(await services.runJob({ node, sink, site, options }));
     const merge = onDriver(combOp, site);
     return totals.reduce(
-      (all, total) => merge(all, merge(context.cloneValue<unknown>(zero), total)),
+      (all, total) => merge(all, merge(services.cloneValue<unknown>(zero), total)),
       start,
     ) as LooseZero<U, T>;
   }

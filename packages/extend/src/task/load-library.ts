@@ -42,8 +42,6 @@ const CORE = {
   StorageLevel,
   TaskContext,
   VolleyError,
-  // Libraries define operators while they load, but only the driver uses them.
-  defineOperator: (operator: object) => operator,
 };
 
 const modules = new Map<string, object>([

@@ -32,7 +32,7 @@ import { RDD } from "@volley/engine/rdd/rdd.js";
 import {
   defaultRddSettings,
   type JobRequest,
-  type RddContext,
+  type RddServices,
   type RddSettings,
   type SaveRequest,
 } from "@volley/engine/rdd/rdd-context.js";
@@ -74,7 +74,8 @@ interface PreparedNode {
   readonly prepared: unknown;
 }
 
-export class LocalContext implements RddContext {
+export class LocalContext implements RddServices {
+  readonly context = this as never;
   readonly defaultParallelism: number;
   readonly optimizations: Optimizations;
   readonly store = new LocalStore();

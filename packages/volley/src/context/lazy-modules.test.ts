@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Table } from "apache-arrow";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { VolleyContext } from "./index.js";
+import { VolleyContext } from "./volley-context.js";
 
 const ROWS = [{ city: "Oslo" }, { city: "Lima" }];
 const directory = mkdtempSync(join(tmpdir(), "volley-from-source-"));

@@ -1,14 +1,20 @@
-/**
- * The public methods of the driver's context. They validate their arguments and delegate to `ContextServices`, the job
- * scope or the driver. Users see this class as `VolleyContext`, to which the `volley` package adds `create`.
- */
+/** The methods that users call on a context. They validate their arguments and use the driver's `ContextServices`. */
 
+import { tableRows } from "@volley/driver/arrow/table-to-rows.js";
+import { parseMaster } from "@volley/driver/config/master.js";
+import type { VolleyOptions } from "@volley/driver/config/volley-options.js";
+import { ContextServices } from "@volley/driver/context/context-services.js";
+import type { VolleyListener } from "@volley/driver/observe/listener-bus.js";
+import { LOG_LEVELS, type LogLevel } from "@volley/driver/observe/observers.js";
+import type { RunSummary } from "@volley/driver/observe/run-summary.js";
+import { SPARK_LOG_LEVELS, type SparkLogLevel } from "@volley/driver/observe/spark-log-levels.js";
+import type { StatusTracker } from "@volley/driver/observe/status-tracker.js";
+import { Driver } from "@volley/driver/runtime/driver.js";
 import { rejectSurplusArguments } from "@volley/engine/lib/argument-count.js";
 import { CallSite } from "@volley/engine/lib/call-site.js";
 import { checkOptions } from "@volley/engine/lib/check-options.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { INSPECT } from "@volley/engine/lib/inspect-symbol.js";
-import type { Optimizations, OptimizeOption } from "@volley/engine/lib/optimizations.js";
 import {
   type Accumulator,
   CollectionAccumulator,
@@ -42,54 +48,37 @@ import {
 } from "@volley/engine/rdd/arguments.js";
 import type {
   FileFormat,
-  Formats,
   ReadColumnsOptions,
   ReadCsvOptions,
   ReadRecordsOptions,
 } from "@volley/engine/rdd/file-formats.js";
-import type { FileSystem } from "@volley/engine/rdd/file-system.js";
 import { RDD } from "@volley/engine/rdd/rdd.js";
-import type {
-  ActionOptions,
-  JobRequest,
-  LibraryEvent,
-  RddContext,
-  RddSettings,
-  SaveRequest,
-} from "@volley/engine/rdd/rdd-context.js";
+import type { ActionOptions } from "@volley/engine/rdd/rdd-context.js";
 import type { Row } from "@volley/engine/rdd/row-types.js";
 import { unionNode } from "@volley/engine/rdd/set-operations.js";
-import type { Schema, Table } from "apache-arrow";
-import { tableRows } from "../arrow/table-to-rows.js";
-import { parseMaster } from "../config/master.js";
-import { AddedCode } from "../job/added-code.js";
-import type { JobLabels } from "../job/job-runner.js";
-import { JobScope } from "../job/job-scope.js";
-import type { VolleyListener } from "../observe/listener-bus.js";
-import { LOG_LEVELS, type LogLevel } from "../observe/observers.js";
-import type { RunSummary } from "../observe/run-summary.js";
-import { SPARK_LOG_LEVELS, type SparkLogLevel } from "../observe/spark-log-levels.js";
-import type { StatusTracker } from "../observe/status-tracker.js";
-import type { Driver } from "../runtime/driver.js";
-import { ContextServices, type LazyModules } from "./context-services.js";
+import type { Table } from "apache-arrow";
 import { type Paths, pathList, type TextFileOptions, textFormat } from "./source-arguments.js";
+import { type ContextParts, startContext } from "./start-context.js";
 
 /** A record must fit in one contiguous buffer. */
 const RECORD_BYTES_MAX = 2 ** 30;
 
-export interface ContextParts extends LazyModules {
-  readonly driver: Driver;
-  readonly appName: string;
-  readonly master: string;
-  readonly defaultParallelism: number;
-  readonly optimize: OptimizeOption;
-  /** Returns a link to the web UI. */
-  readonly uiLink: (() => string) | undefined;
-  /** Stops the driver and the executors. */
-  readonly stop: (reason: string) => Promise<void>;
+declare module "@volley/engine/rdd/rdd-context.js" {
+  interface ContextTypes {
+    readonly context: VolleyContext;
+  }
 }
 
-export class DriverContext implements RddContext {
+/**
+ * The main entry point of a Volley program, equivalent to Spark's SparkContext. It creates RDDs and runs their jobs on
+ * executors, on this machine or on a cluster.
+ *
+ * @example
+ * const vc = await VolleyContext.create({ master: "local[*]" });
+ * const sum = await vc.parallelize([1, 2, 3]).map((x) => x * 2).sum();
+ * await vc.stop();
+ */
+export class VolleyContext {
   /**
    * The name given to `create`.
    *
@@ -109,31 +98,49 @@ export class DriverContext implements RddContext {
    */
   readonly defaultParallelism: number;
   /** @internal */
-  readonly optimizations: Optimizations;
+  readonly services: ContextServices;
   /** @internal */
   readonly driver: Driver;
-  readonly #services: ContextServices;
-  readonly #added = new AddedCode();
-  readonly #scope = new JobScope();
   readonly #uiLink: (() => string) | undefined;
   readonly #stop: (reason: string) => Promise<void>;
 
-  constructor({ driver, appName, master, defaultParallelism, optimize, uiLink, stop, ...modules }: ContextParts) {
-    this.#services = new ContextServices({
-      ...modules,
-      driver,
-      defaultParallelism,
-      optimize,
-      labels: () => this.#scope.labels(),
-      isContext: (value) => value instanceof DriverContext,
+  private constructor(parts: ContextParts) {
+    // Plain JavaScript can call the private constructor, and Spark users are likely to try.
+    if (!(parts?.driver instanceof Driver))
+      throwInvalid("create a context with `await VolleyContext.create({ ... })`, not with `new`");
+    const { driver, appName, master, defaultParallelism, uiLink, stop } = parts;
+    this.services = new ContextServices({
+      ...parts,
+      context: this,
+      isContext: (value) => value instanceof VolleyContext,
     });
     this.driver = driver;
     this.appName = appName;
     this.master = master;
     this.defaultParallelism = defaultParallelism;
-    this.optimizations = this.#services.optimizations;
     this.#uiLink = uiLink;
     this.#stop = stop;
+  }
+
+  /**
+   * Starts a driver and its executors. Resolves without waiting for the executors; the first job waits until one is
+   * available. The default master is `local[*]`, which is one executor process with one slot per core. Rejects with
+   * INVALID_OPTION, INVALID_MASTER or NO_EXECUTORS.
+   *
+   * @example await using vc = await VolleyContext.create({ master: "local-cluster[2,1,512]", appName: "words" })
+   * @see Spark's SparkContext's constructor
+   */
+  static async create(options: VolleyOptions = {}): Promise<VolleyContext> {
+    return new VolleyContext(await startContext(options));
+  }
+
+  /**
+   * The default `minPartitions` of file sources: `defaultParallelism`, but at most 2.
+   *
+   * @see Spark's SparkContext.defaultMinPartitions
+   */
+  get defaultMinPartitions(): number {
+    return this.services.defaultMinPartitions;
   }
 
   /**
@@ -314,7 +321,7 @@ export class DriverContext implements RddContext {
     checkOptions(options, method, ["schema", "badRecords", "minPartitions", ...ownOptions]);
     const { minPartitions = this.defaultMinPartitions } = options;
     requireInteger(minPartitions, method, "minPartitions", 1);
-    return this.formats().readRecords(this, format, pathList(paths, method), minPartitions, options) as RDD<T>;
+    return this.services.formats().readRecords(this, format, pathList(paths, method), minPartitions, options) as RDD<T>;
   }
 
   /**
@@ -380,7 +387,7 @@ export class DriverContext implements RddContext {
     if (rdds.length === 0) return this.emptyRDD();
     requireSameContext(rdds, "union");
     const nodes: RddNode[] = rdds.map((rdd) => rdd.node);
-    return this.#source("union", (make) => unionNode(make, nodes, (node) => this.knownPartitions(node)));
+    return this.#source("union", (make) => unionNode(make, nodes, (node) => this.services.knownPartitions(node)));
   }
 
   /**
@@ -432,8 +439,8 @@ export class DriverContext implements RddContext {
   }
 
   #source<T>(name: string, node: (make: NodeFactory) => RddNode): RDD<T> {
-    this.assertRunning();
-    return new RDD<T>(this, node(this.nodeFactoryAt(new CallSite(name))));
+    this.services.assertRunning();
+    return new RDD<T>(this.services, node(this.services.nodeFactoryAt(new CallSite(name))));
   }
 
   // --- Shared variables and added code -------------------------------------------------------------------------------
@@ -446,8 +453,8 @@ export class DriverContext implements RddContext {
    * @see Spark's SparkContext.broadcast
    */
   broadcast<T>(value: T): Broadcast<T> {
-    this.assertRunning();
-    return this.#services.shared.broadcast(value);
+    this.services.assertRunning();
+    return this.services.shared.broadcast(value);
   }
 
   /**
@@ -488,8 +495,8 @@ export class DriverContext implements RddContext {
    * @see Spark's SparkContext.register
    */
   register<A extends Accumulator<never, unknown>>(accumulator: A, name?: string): A {
-    this.assertRunning();
-    return this.#services.shared.register(accumulator, name);
+    this.services.assertRunning();
+    return this.services.shared.register(accumulator, name);
   }
 
   /**
@@ -501,8 +508,8 @@ export class DriverContext implements RddContext {
    * @see Spark's SparkContext.addFile
    */
   addFile(path: string): string {
-    this.assertRunning();
-    const absolute = this.#added.addFile(path);
+    this.services.assertRunning();
+    const absolute = this.services.addedCode.addFile(path);
     this.driver.config.cluster?.addFile(absolute);
     return absolute;
   }
@@ -516,8 +523,8 @@ export class DriverContext implements RddContext {
    * @see Spark's SparkContext.addPyFile
    */
   addPackage(specifier: string): void {
-    this.assertRunning();
-    this.#added.addPackage(specifier);
+    this.services.assertRunning();
+    this.services.addedCode.addPackage(specifier);
     this.driver.config.cluster?.addPackage(specifier);
   }
 
@@ -534,18 +541,14 @@ export class DriverContext implements RddContext {
     f: (rows: Iterator<T> & Iterable<T>) => U,
     partitions?: readonly number[],
     options?: ActionOptions,
-  ): Promise<U[]>;
-  /** @internal */
-  runJob(request: JobRequest): Promise<readonly (readonly unknown[])[]>;
-  async runJob(first: unknown, f?: unknown, partitions?: readonly number[], options?: ActionOptions): Promise<never> {
-    if (f === undefined) return (await this.#services.runJob(first as JobRequest)) as never;
-    requireRdd(first, "runJob");
+  ): Promise<U[]> {
+    requireRdd(rdd, "runJob");
     requireFunction(f, "runJob");
     requireActionOptions(options, "runJob");
     const site = new CallSite("runJob");
-    const node = onePerPartition(this.nodeFactoryAt(site), (first as RDD<unknown>).node, f as never);
-    const results = await this.#services.runJob({ node, sink: collect(), partitions, site, options });
-    return results.map(([value]) => value) as never;
+    const node = onePerPartition(this.services.nodeFactoryAt(site), rdd.node, f as never);
+    const results = await this.services.runJob({ node, sink: collect(), partitions, site, options });
+    return results.map(([value]) => value as U);
   }
 
   /**
@@ -557,7 +560,7 @@ export class DriverContext implements RddContext {
    */
   setJobGroup(group: string, description?: string): void {
     if (typeof group !== "string") throwInvalid("setJobGroup takes the group's name");
-    this.#scope.setGroup(group);
+    this.services.scope.setGroup(group);
     this.setLocalProperty("spark.job.description", description);
   }
 
@@ -568,7 +571,7 @@ export class DriverContext implements RddContext {
    * @see Spark's SparkContext.clearJobGroup
    */
   clearJobGroup(): void {
-    this.#scope.setGroup(undefined);
+    this.services.scope.setGroup(undefined);
     this.setLocalProperty("spark.job.description", undefined);
   }
 
@@ -579,7 +582,7 @@ export class DriverContext implements RddContext {
    * @see Spark's SparkContext.cancelJobGroup
    */
   cancelJobGroup(group: string, reason = `the job group ${JSON.stringify(group)} was cancelled`): void {
-    this.#cancel((job) => job.group === group, reason);
+    this.services.cancelJobs((job) => job.group === group, reason);
   }
 
   /**
@@ -589,7 +592,7 @@ export class DriverContext implements RddContext {
    * @see Spark's SparkContext.addJobTag
    */
   addJobTag(tag: string): void {
-    this.#scope.addTag(tag);
+    this.services.scope.addTag(tag);
   }
 
   /**
@@ -599,7 +602,7 @@ export class DriverContext implements RddContext {
    * @see Spark's SparkContext.removeJobTag
    */
   removeJobTag(tag: string): void {
-    this.#scope.removeTag(tag);
+    this.services.scope.removeTag(tag);
   }
 
   /**
@@ -609,7 +612,7 @@ export class DriverContext implements RddContext {
    * @see Spark's SparkContext.clearJobTags
    */
   clearJobTags(): void {
-    this.#scope.clearTags();
+    this.services.scope.clearTags();
   }
 
   /**
@@ -619,7 +622,7 @@ export class DriverContext implements RddContext {
    * @see Spark's SparkContext.getJobTags
    */
   getJobTags(): Set<string> {
-    return new Set(this.#scope.tags);
+    return new Set(this.services.scope.tags);
   }
 
   /**
@@ -629,7 +632,7 @@ export class DriverContext implements RddContext {
    * @see Spark's SparkContext.cancelJobsWithTag
    */
   cancelJobsWithTag(tag: string, reason = `the jobs with the tag ${JSON.stringify(tag)} were cancelled`): void {
-    this.#cancel((job) => job.tags.includes(tag), reason);
+    this.services.cancelJobs((job) => job.tags.includes(tag), reason);
   }
 
   /**
@@ -649,12 +652,7 @@ export class DriverContext implements RddContext {
    * @see Spark's SparkContext.cancelAllJobs
    */
   cancelAllJobs(reason = "all jobs were cancelled"): void {
-    this.#cancel(() => true, reason);
-  }
-
-  #cancel(matches: (labels: Pick<JobLabels, "group" | "tags">) => boolean, reason: string): void {
-    this.driver.cancelJobs(matches, reason);
-    this.#services.jobs.cancelInProgress(matches, reason);
+    this.services.cancelJobs(() => true, reason);
   }
 
   /**
@@ -664,7 +662,7 @@ export class DriverContext implements RddContext {
    * @see Spark's SparkContext.setLocalProperty
    */
   setLocalProperty(name: string, value: string | undefined): void {
-    this.#scope.setProperty(name, value);
+    this.services.scope.setProperty(name, value);
   }
 
   /**
@@ -674,7 +672,7 @@ export class DriverContext implements RddContext {
    * @see Spark's SparkContext.getLocalProperty
    */
   getLocalProperty(name: string): string | undefined {
-    return this.#scope.property(name);
+    return this.services.scope.property(name);
   }
 
   /**
@@ -686,7 +684,7 @@ export class DriverContext implements RddContext {
    */
   setCheckpointDir(path: string): void {
     if (typeof path !== "string" || path === "") throwInvalid("setCheckpointDir takes a directory's path");
-    this.#services.checkpointDir = path;
+    this.services.checkpointDir = path;
   }
 
   /**
@@ -696,7 +694,7 @@ export class DriverContext implements RddContext {
    * @see Spark's SparkContext.getCheckpointDir
    */
   getCheckpointDir(): string | undefined {
-    return this.#services.checkpointDir;
+    return this.services.checkpointDir;
   }
 
   /**
@@ -706,7 +704,7 @@ export class DriverContext implements RddContext {
    * @see Spark's SparkContext.getPersistentRDDs
    */
   getPersistentRDDs(): Map<number, RDD<unknown>> {
-    return this.#services.getPersistentRDDs();
+    return this.services.getPersistentRDDs();
   }
 
   // --- Executors -----------------------------------------------------------------------------------------------------
@@ -719,7 +717,7 @@ export class DriverContext implements RddContext {
    * @see Spark's SparkContext.requestExecutors
    */
   requestExecutors(numAdditionalExecutors: number): boolean {
-    this.assertRunning();
+    this.services.assertRunning();
     if (!Number.isInteger(numAdditionalExecutors) || numAdditionalExecutors < 0)
       throwInvalid(`requestExecutors takes a number of executors, not ${String(numAdditionalExecutors)}`);
     if (!this.#canResize()) return false;
@@ -736,7 +734,7 @@ export class DriverContext implements RddContext {
    * @see Spark's SparkContext.killExecutors
    */
   killExecutors(executorIds: readonly string[]): boolean {
-    this.assertRunning();
+    this.services.assertRunning();
     if (!Array.isArray(executorIds)) throwInvalid("killExecutors takes a list of executors' ids");
     return this.#canResize() && this.driver.decommission(executorIds) > 0;
   }
@@ -836,123 +834,6 @@ export class DriverContext implements RddContext {
   async [Symbol.asyncDispose](): Promise<void> {
     await this.stop();
   }
-
-  // --- Operations that RDDs call -------------------------------------------------------------------------------------
-
-  /** @internal */
-  get defaultMinPartitions(): number {
-    return this.#services.defaultMinPartitions;
-  }
-
-  /** @internal */
-  get checkpointDir(): string | undefined {
-    return this.#services.checkpointDir;
-  }
-
-  /** @internal */
-  nodeFactoryAt(site: CallSite): NodeFactory {
-    return this.#services.nodeFactoryAt(site);
-  }
-
-  /** @internal */
-  settingsOf(node: RddNode): RddSettings {
-    return this.#services.settingsOf(node);
-  }
-
-  /** @internal */
-  knownPartitions(node: RddNode): number | undefined {
-    return this.#services.knownPartitions(node);
-  }
-
-  /** @internal */
-  cloneValue<T>(value: T): T {
-    return this.#services.cloneValue(value);
-  }
-
-  /** @internal */
-  after(milliseconds: number, call: () => void): () => void {
-    return this.#services.after(milliseconds, call);
-  }
-
-  /** @internal */
-  nextSeed(): number {
-    return this.#services.nextSeed();
-  }
-
-  /** @internal */
-  shuffleSizes(shuffleId: number, numPartitions: number): number[] | undefined {
-    return this.#services.shuffleSizes(shuffleId, numPartitions);
-  }
-
-  /** @internal */
-  runJobEach(request: JobRequest, onResult: (partition: number, rows: readonly unknown[]) => void): Promise<void> {
-    return this.#services.runJobEach(request, onResult);
-  }
-
-  /** @internal */
-  runJobAsTable(request: JobRequest, schema: Schema | undefined): Promise<Table> {
-    return this.#services.runJobAsTable(request, schema);
-  }
-
-  /** @internal */
-  numPartitions(node: RddNode, options?: ActionOptions): Promise<number> {
-    return this.#services.numPartitions(node, options);
-  }
-
-  /** @internal */
-  preferredLocations(node: RddNode, partition: number): Promise<readonly string[]> {
-    return this.#services.preferredLocations(node, partition);
-  }
-
-  /** @internal */
-  unpersist(node: RddNode): Promise<void> {
-    return this.#services.unpersist(node);
-  }
-
-  /** @internal */
-  onPersisted(node: RddNode, rdd: object): void {
-    this.#services.onPersisted(node, rdd);
-  }
-
-  /** @internal */
-  toDebugString(node: RddNode): Promise<string> {
-    return this.#services.toDebugString(node);
-  }
-
-  /** @internal */
-  explain(node: RddNode): Promise<string> {
-    return this.#services.explain(node);
-  }
-
-  /** @internal */
-  onCheckpointRequested(node: RddNode, wasMemoryOnly?: boolean): void {
-    this.#services.onCheckpointRequested(node, wasMemoryOnly);
-  }
-
-  /** @internal */
-  get fileSystem(): FileSystem {
-    return this.#services.fileSystem;
-  }
-
-  /** @internal */
-  formats(): Formats {
-    return this.#services.formats();
-  }
-
-  /** @internal */
-  postEvent(event: LibraryEvent): void {
-    this.#services.postEvent(event);
-  }
-
-  /** @internal */
-  saveOutput(request: SaveRequest): Promise<void> {
-    return this.#services.saveOutput(request);
-  }
-
-  /** @internal */
-  assertRunning(): void {
-    this.#services.assertRunning();
-  }
 }
 
-rejectSurplusArguments(DriverContext);
+rejectSurplusArguments(VolleyContext);

@@ -1,0 +1,62 @@
+/** Starts the driver and the executors of a new context. */
+
+import { mapPosition } from "@volley/driver/capture/inspector/source-position.js";
+import { displayedOptions } from "@volley/driver/config/displayed-options.js";
+import { isLocalMaster, type Master, parseMaster } from "@volley/driver/config/master.js";
+import { type ResolvedOptions, resolveOptions } from "@volley/driver/config/options.js";
+import type { VolleyOptions } from "@volley/driver/config/volley-options.js";
+import type { LazyModules } from "@volley/driver/context/context-services.js";
+import { DriverCore } from "@volley/driver/core/driver-core.js";
+import { coreLimits } from "@volley/driver/runtime/core-limits.js";
+import type { Driver } from "@volley/driver/runtime/driver.js";
+import type { UserPlace } from "@volley/engine/lib/errors.js";
+import type { OptimizeOption } from "@volley/engine/lib/optimizations.js";
+import { rejectOtherRuntimes } from "../local/other-runtimes.js";
+import { startLocal } from "../local/start-local.js";
+import { formatsLoader, importArrow } from "./lazy-modules.js";
+
+export interface ContextParts extends LazyModules {
+  readonly driver: Driver;
+  readonly appName: string;
+  readonly master: string;
+  readonly defaultParallelism: number;
+  readonly optimize: OptimizeOption;
+  /** Returns a link to the web UI. */
+  readonly uiLink: (() => string) | undefined;
+  /** Stops the driver and the executors. */
+  readonly stop: (reason: string) => Promise<void>;
+}
+
+export async function startContext(given: VolleyOptions): Promise<ContextParts> {
+  rejectOtherRuntimes(process.versions);
+  const options = resolveOptions(given, process.env);
+  const master = parseMaster(options.master);
+  const formats = await formatsLoader();
+  const start = { options, core: new DriverCore(coreLimits(options, master)), mapLocation };
+  const started = isLocalMaster(master)
+    ? await startLocal({ ...start, master })
+    : await (await import("../cluster/start-cluster.js")).startCluster({ ...start, master });
+  if (started.driver.observers.recordsDetails)
+    started.driver.events.append({ kind: "configuration", options: displayedOptions(given, process.env) });
+  return {
+    driver: started.driver,
+    appName: options.appName,
+    master: options.master,
+    defaultParallelism: options.defaultParallelism ?? defaultParallelism(options, master),
+    optimize: options.optimize,
+    formats,
+    importArrow,
+    uiLink: started.ui?.link,
+    stop: (reason) => started.stop(reason),
+  };
+}
+
+function defaultParallelism(options: ResolvedOptions, master: Master): number {
+  if (master.kind === "local") return master.slots;
+  if (master.kind === "local-cluster") return Math.max(2, master.executors * master.slots);
+  return Math.max(2, (options.dynamicAllocation?.maxExecutors ?? options.executors) * options.executorCores);
+}
+
+function mapLocation(location: UserPlace): UserPlace {
+  return { ...location, ...mapPosition(location.file, location.line, location.column) };
+}
