@@ -1,13 +1,16 @@
 /**
  * Collects the type declarations of the published package. `tsc -b` emits them per workspace, but users install a single
- * package. Every declaration that an entry point reaches is therefore copied to `dist/types/<workspace>/`, and imports
- * between workspaces become relative. The sources are copied to `dist/src`, so that "go to definition" opens TypeScript.
+ * package. Every declaration that an entry point reaches is therefore copied to `dist/types/<workspace>/`, without its
+ * `@internal` members, and imports between workspaces become relative. The sources are copied to `dist/src`, so that "go
+ * to definition" opens TypeScript. API Extractor does not fit: it gives each entry point its own `RDD` class, and drops
+ * the `declare global` blocks of the error codes.
  *
  * The build fails if a public type refers to a package that is neither installed with `volley` nor copied here.
  */
 import { spawnSync } from "node:child_process";
 import { copyFileSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join, posix } from "node:path";
+import { ALL, DeclarationFile } from "./declaration-file.mjs";
 import { DIST, externalPackages, LIBRARIES, ROOT, readJson } from "./workspace.mjs";
 
 const ENTRIES = ["volley", ...LIBRARIES].map((owner) => ({ owner, path: "index" }));
@@ -19,16 +22,12 @@ const EMITTED = {
     ["engine", "storage", "driver", "executor", ...LIBRARIES].map((name) => [name, `packages/${name}/dist`]),
   ),
 };
-/**
- * Bundled packages whose declarations are copied too. The types of messages are inferred from zod schemas, and the
- * types of the stage compiler, which custom operators use, refer to acorn's AST.
- */
-const VENDORED = { zod: "node_modules/zod", acorn: "node_modules/acorn/dist" };
+/** Bundled packages whose declarations are copied too, in full. The types of events are inferred from zod schemas. */
+const VENDORED = { zod: "node_modules/zod" };
 const MODULE_ENTRY = `import entry = require("./index.js");
 export * from "./index.js";
 export default entry;
 `;
-const OPTIONAL_PEERS = Object.keys(readJson("packages/volley/package.json").peerDependencies);
 const EXTERNAL = externalPackages();
 
 /** Compiles the workspaces, writes `dist/types` and `dist/src`, and returns the number of declaration files. */
@@ -48,15 +47,20 @@ export function buildTypes(dist = DIST) {
 
 function reachableModules() {
   const modules = new Map();
-  const pending = [...ENTRIES];
-  for (let next = pending.pop(); next !== undefined; next = pending.pop()) {
-    const key = `${next.owner}/${next.path}`;
-    if (modules.has(key)) continue;
-    const file = join(ROOT, EMITTED[next.owner] ?? VENDORED[next.owner], `${next.path}.d.ts`);
-    if (!existsSync(file)) throw new Error(`types: ${file} is missing, but a public type refers to it`);
-    const text = readFileSync(file, "utf8");
-    modules.set(key, { ...next, text });
-    pending.push(...specifiersOf(text).flatMap((specifier) => targetOf(next, specifier) ?? []));
+  const pending = ENTRIES.map((entry) => ({ ...entry, name: ALL }));
+  for (const { owner, path, name } of pending) {
+    const key = `${owner}/${path}`;
+    if (!modules.has(key)) {
+      const file = join(ROOT, EMITTED[owner] ?? VENDORED[owner], `${path}.d.ts`);
+      if (!existsSync(file)) throw new Error(`types: ${file} is missing, but a public type refers to it`);
+      const text = readFileSync(file, "utf8");
+      modules.set(key, { owner, path, file: owner in VENDORED ? wholeFile(text) : new DeclarationFile(file, text) });
+    }
+    const module = modules.get(key);
+    for (const [specifier, imported] of module.file.keep(name)) {
+      const target = targetOf(module, specifier);
+      if (target !== undefined) pending.push({ ...target, name: imported });
+    }
   }
   return modules;
 }
@@ -64,8 +68,10 @@ function reachableModules() {
 /** Matches a module specifier, or a doc comment, so that the imports in examples are skipped. */
 const SPECIFIER = /\/\*\*\s[\s\S]*?\*\/|(?<=\bfrom |\bimport\(|\bimport |\bdeclare module )(["'])([^"']+)\1/g;
 
-function specifiersOf(text) {
-  return [...text.matchAll(SPECIFIER)].flatMap((match) => match[2] ?? []);
+/** A file that is published unchanged, with everything that it imports. */
+function wholeFile(text) {
+  const imports = [...text.matchAll(SPECIFIER)].flatMap(([, , specifier]) => (specifier ? [[specifier, ALL]] : []));
+  return { keep: () => imports.splice(0), toString: () => text };
 }
 
 /** Resolves an import of a declaration file. Returns undefined for a package that is installed with `volley`. */
@@ -78,24 +84,17 @@ function targetOf(module, specifier) {
   const entry = /^(?:@?volley\/)?(\w+)$/.exec(specifier)?.[1];
   if (specifier.includes("volley") && ENTRIES.some(({ owner }) => owner === entry))
     return { owner: entry, path: "index" };
-  if (EXTERNAL.some((name) => specifier === name || specifier.startsWith(`${name}/`))) return undefined;
+  if (specifier.startsWith("node:") || EXTERNAL.some((name) => specifier === name || specifier.startsWith(`${name}/`)))
+    return undefined;
+  if (specifier in VENDORED) return { owner: specifier, path: "index" };
   const [name, ...rest] = specifier.split("/");
-  if (name in VENDORED) return { owner: name, path: vendoredPath(name, rest.join("/")) };
+  if (name in VENDORED) return { owner: name, path: `${rest.join("/")}/index` };
   throw new Error(`types: ${module.owner}/${module.path} refers to "${specifier}" in a public type`);
-}
-
-/** Resolves a subpath of a vendored package to a file, or to the index of a directory. */
-function vendoredPath(name, subpath) {
-  const found = [subpath, posix.join(subpath, "index"), posix.join(subpath, name)].find((path) =>
-    existsSync(join(ROOT, VENDORED[name], `${path}.d.ts`)),
-  );
-  if (found === undefined) throw new Error(`types: no declarations of ${name}/${subpath}`);
-  return found;
 }
 
 function writeModule(module, dist) {
   const here = `${module.owner}/${module.path}`;
-  const text = module.text.replace(SPECIFIER, (match, quote, specifier) => {
+  const text = String(module.file).replace(SPECIFIER, (match, quote, specifier) => {
     if (specifier === undefined || specifier.startsWith(".")) return match;
     const target = targetOf(module, specifier);
     if (target === undefined) return match;
@@ -106,14 +105,8 @@ function writeModule(module, dist) {
   mkdirSync(dirname(to), { recursive: true });
   // `await using` needs the declaration of Symbol.asyncDispose, regardless of the user's `lib` setting.
   const firstLine = isEntry(module) ? '/// <reference lib="esnext.disposable" />' : "";
-  writeFileSync(to, tolerateMissingPeers([firstLine, ...text.split("\n")]).join("\n"));
+  writeFileSync(to, `${firstLine}\n${text}`);
   if (module.owner in EMITTED) writeSource(module, here, to, dist);
-}
-
-/** Internal declarations refer to optional peers, whose types become `any` for users who have not installed them. */
-function tolerateMissingPeers(lines) {
-  const needsPeer = (line = "") => specifiersOf(line).some((specifier) => OPTIONAL_PEERS.includes(specifier));
-  return lines.map((line, index) => (needsPeer(lines[index + 1]) ? `${line} // @ts-ignore` : line));
 }
 
 function writeSource(module, here, declaration, dist) {
