@@ -1,15 +1,27 @@
-/** Which executors hold which cached partition. */
+/** Which executors hold which cached partition, and how they store it. */
 
 import { assert } from "@volley/engine/lib/assert.js";
 import { parseBlockName } from "@volley/engine/wire/block-id.js";
 import type { Executor } from "./executors.js";
+
+/** How an executor stores its copy of a cached partition. */
+interface Copy {
+  readonly where: "memory" | "disk";
+  readonly bytes: number;
+}
+
+/** A cached partition. `where` and `bytes` describe the copy of the first executor. */
+export interface CachedBlock extends Copy {
+  readonly partition: number;
+  readonly executorIds: readonly string[];
+}
 
 export class BlockLocations {
   /** Keyed by block name, which is looked up once for each task of a stage. */
   readonly #nameToHolders = new Map<string, Executor[]>();
   readonly #rddIdToNames = new Map<number, Set<string>>();
   /** Keyed by executor index, so that losing an executor only visits its own blocks. */
-  readonly #holderToNames = new Map<number, Set<string>>();
+  readonly #holderToCopies = new Map<number, Map<string, Copy>>();
 
   get isEmpty(): boolean {
     return this.#nameToHolders.size === 0;
@@ -26,31 +38,44 @@ export class BlockLocations {
     return [...holders];
   }
 
-  add(block: string, holder: Executor): void {
+  /** Returns the cached partitions of an RDD, sorted by index. */
+  ofRdd(rddId: number): CachedBlock[] {
+    return Array.from(this.#rddIdToNames.get(rddId) ?? [], (name) => {
+      const id = parseBlockName(name);
+      assert(id?.kind === "rdd", "only cached partitions are tracked");
+      const holders = this.holdersOf(name);
+      const copy = this.#holderToCopies.get(holders[0]!.index)!.get(name)!;
+      return { partition: id.partition, executorIds: holders.map(({ executorId }) => executorId), ...copy };
+    }).sort((a, b) => a.partition - b.partition);
+  }
+
+  /** Records a new copy, or that a copy has moved between memory and disk. */
+  add(block: string, holder: Executor, copy: Copy): void {
     const holders = this.#nameToHolders.get(block);
     if (holders === undefined) {
       const id = parseBlockName(block);
       if (id?.kind !== "rdd") return;
       this.#nameToHolders.set(block, [holder]);
-      addTo(this.#rddIdToNames, id.rddId, block);
+      this.#rddIdToNames.set(id.rddId, (this.#rddIdToNames.get(id.rddId) ?? new Set<string>()).add(block));
     } else if (!holders.includes(holder)) holders.push(holder);
-    addTo(this.#holderToNames, holder.index, block);
+    const copies = this.#holderToCopies.get(holder.index) ?? new Map<string, Copy>();
+    this.#holderToCopies.set(holder.index, copies.set(block, copy));
   }
 
   remove(block: string, holder: Executor): void {
-    if (this.#holderToNames.get(holder.index)?.has(block) !== true) return;
-    removeFrom(this.#holderToNames, holder.index, block);
+    if (this.#holderToCopies.get(holder.index)?.has(block) !== true) return;
+    removeFrom(this.#holderToCopies, holder.index, block);
     this.#forget(block, holder);
   }
 
   removeHolder(holder: Executor): void {
-    for (const block of this.#holderToNames.get(holder.index) ?? []) this.#forget(block, holder);
-    this.#holderToNames.delete(holder.index);
+    for (const block of this.#holderToCopies.get(holder.index)?.keys() ?? []) this.#forget(block, holder);
+    this.#holderToCopies.delete(holder.index);
   }
 
   removeRdd(rddId: number): void {
     for (const block of this.#rddIdToNames.get(rddId) ?? []) {
-      for (const holder of this.holdersOf(block)) removeFrom(this.#holderToNames, holder.index, block);
+      for (const holder of this.holdersOf(block)) removeFrom(this.#holderToCopies, holder.index, block);
       this.#nameToHolders.delete(block);
     }
     this.#rddIdToNames.delete(rddId);
@@ -73,11 +98,11 @@ export class BlockLocations {
       byName += holders.length;
       for (const holder of holders) {
         assert(holder.state !== "lost", "the holder of a block is alive");
-        assert(this.#holderToNames.get(holder.index)?.has(block), "every block is indexed under its holder");
+        assert(this.#holderToCopies.get(holder.index)?.has(block), "every block is indexed under its holder");
       }
     }
     let byHolder = 0;
-    for (const names of this.#holderToNames.values()) byHolder += names.size;
+    for (const names of this.#holderToCopies.values()) byHolder += names.size;
     let byRdd = 0;
     for (const names of this.#rddIdToNames.values()) byRdd += names.size;
     assert(byName === byHolder, "the block index and the holder index agree");
@@ -87,13 +112,7 @@ export class BlockLocations {
 
 const NO_HOLDERS: readonly Executor[] = [];
 
-function addTo(map: Map<number, Set<string>>, key: number, name: string): void {
-  const names = map.get(key);
-  if (names === undefined) map.set(key, new Set([name]));
-  else names.add(name);
-}
-
-function removeFrom(map: Map<number, Set<string>>, key: number, name: string): void {
+function removeFrom(map: Map<number, Set<string> | Map<string, Copy>>, key: number, name: string): void {
   const names = map.get(key);
   if (names?.delete(name) === true && names.size === 0) map.delete(key);
 }

@@ -12,6 +12,7 @@
 
 import { assert, unreachable } from "@volley/engine/lib/assert.js";
 import type { CrashReport } from "@volley/engine/wire/crash-report.js";
+import type { CachedBlock } from "./block-locations.js";
 import { CoreState } from "./core-state.js";
 import { decommission, moveOutput, overdue } from "./decommission.js";
 import { DynamicAllocation } from "./dynamic-allocation.js";
@@ -141,6 +142,11 @@ export class DriverCore {
   /** Incremented whenever recomputing part of the shuffle produces different rows. */
   rowsVersion(shuffleId: number): number {
     return this.#state.outputs.byId.get(shuffleId)?.rowsVersion ?? 0;
+  }
+
+  /** Returns the cached partitions of an RDD, sorted by index. */
+  cachedBlocks(rddId: number): CachedBlock[] {
+    return this.#state.blocks.ofRdd(rddId);
   }
 
   /** Returns the executors that hold the cached partition with this block name. */
@@ -357,11 +363,11 @@ export class DriverCore {
     this.#recordLaunchFailure(executor, detail);
   }
 
-  #blockChanged({ executorId, incarnation, block, where }: EventOf<"blockChanged">): void {
+  #blockChanged({ executorId, incarnation, block, where, bytes }: EventOf<"blockChanged">): void {
     const executor = this.#state.executors.current(executorId, incarnation);
     if (executor === undefined) return;
     if (where === "gone") this.#state.blocks.remove(block, executor);
-    else this.#state.blocks.add(block, executor);
+    else this.#state.blocks.add(block, executor, { where, bytes });
   }
 
   #releaseShuffle(shuffleId: number): void {

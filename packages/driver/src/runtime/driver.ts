@@ -17,6 +17,7 @@ import type { S3Options, S3Settings } from "@volley/engine/wire/s3-settings.js";
 import type { Tls } from "@volley/engine/wire/tls.js";
 import { s3SettingsResolver } from "@volley/storage/s3/sdk.js";
 import type { ResolvedOptions } from "../config/options.js";
+import type { CachedBlock } from "../core/block-locations.js";
 import type { CoreEvent } from "../core/events.js";
 import { cancelledBySignal, cancelledError, stoppedError } from "../errors/job-errors.js";
 import { type ApplicationSecrets, createSecrets } from "../net/secrets.js";
@@ -27,7 +28,6 @@ import { Observers } from "../observe/observers.js";
 import { DriverBlocks } from "./blocks/driver-blocks.js";
 import type { ClusterSupport } from "./cluster-support.js";
 import { CoreLoop } from "./core-loop.js";
-import { type CachedBlock, DriverServicesImpl } from "./driver-services.js";
 import { EventLoopHold } from "./event-loop-hold.js";
 import type { ClusterManager } from "./executors/cluster-manager.js";
 import { EnvelopeStore } from "./executors/envelope-store.js";
@@ -40,6 +40,7 @@ import { type JobLabel, JobTable } from "./job-table.js";
 import { LagFreeClock } from "./lag-free-clock.js";
 import { type RunJobOptions, RunningJob } from "./running-job.js";
 import type { MapOutputLocation, SchedulerCore } from "./scheduler-core.js";
+import { DriverServicesImpl } from "./services/driver-services.js";
 import { onceAborted } from "./signal-fan-out.js";
 
 /** The interval between ticks, which is the time resolution of speculation, delay scheduling and heartbeat timeouts. */
@@ -321,7 +322,7 @@ export class Driver {
 
   /** Removes an RDD's cached blocks everywhere. */
   releaseRdd(rddId: number): Promise<void> {
-    this.#services.forgetRdd(rddId);
+    this.#services.releasingRdd(rddId);
     return this.#keepAlive(this.#loop.postAndSend({ type: "rddReleased", rddId }));
   }
 
@@ -366,7 +367,7 @@ export class Driver {
 
   /** Returns the cached partitions of an RDD, sorted by index. */
   cachedBlocks(rddId: number): readonly CachedBlock[] {
-    return this.#services.cachedBlocks(rddId);
+    return this.#core.cachedBlocks(rddId);
   }
 
   blockLocations(id: BlockId): readonly string[] {

@@ -1,3 +1,4 @@
+import type { CachedBlock } from "../core/block-locations.js";
 import type { CoreEvent, Instruction } from "../core/events.js";
 import type { Segments } from "../core/map-outputs.js";
 
@@ -26,4 +27,6 @@ export interface SchedulerCore {
   rowsVersion(shuffleId: number): number;
   /** Executors that hold a cached block. */
   blockLocations(name: string): readonly string[];
+  /** The cached partitions of an RDD, sorted by index. */
+  cachedBlocks(rddId: number): readonly CachedBlock[];
 }

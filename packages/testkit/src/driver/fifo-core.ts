@@ -2,7 +2,9 @@
  * A minimal scheduler for tests of the driver runtime. Stages run in sequence, tasks go to the first free slot, and there
  * are no retries: any failure fails the job. The real core has its own tests.
  */
+import { BlockLocations, type CachedBlock } from "@volley/driver/internal/core/block-locations.js";
 import type { CoreEvent, Instruction, JobShape, TaskDescription } from "@volley/driver/internal/core/events.js";
+import { Executors } from "@volley/driver/internal/core/executors.js";
 import type { MapOutputLocation, SchedulerCore } from "@volley/driver/runtime/scheduler-core.js";
 
 interface Running {
@@ -24,7 +26,8 @@ export class FifoCore implements SchedulerCore {
   readonly #tasks = new Map<number, Running>();
   readonly #outputs = new Map<number, MapOutputLocation[]>();
   readonly #complete = new Set<number>();
-  readonly #blocks = new Map<string, Set<string>>();
+  readonly #blocks = new BlockLocations();
+  readonly #holders = new Executors();
   #taskIds = 0;
 
   get hasPendingTasks(): boolean {
@@ -74,19 +77,16 @@ export class FifoCore implements SchedulerCore {
             this.#failJob(order.jobId, out, { code: "EXECUTOR_LOST", message: "a launch failed", details: {} });
         }
         break;
-      case "blockChanged": {
-        const holders = this.#blocks.get(event.block) ?? new Set();
-        if (event.where === "gone") holders.delete(event.executorId);
-        else holders.add(event.executorId);
-        this.#blocks.set(event.block, holders);
+      case "blockChanged":
+        this.#blockChanged(event);
         break;
-      }
       case "shuffleReleased":
         out.push({ type: "removeShuffle", shuffleId: event.shuffleId, executorIds: [...this.#executors.keys()] });
         this.#outputs.delete(event.shuffleId);
         this.#complete.delete(event.shuffleId);
         break;
       case "rddReleased":
+        this.#blocks.removeRdd(event.rddId);
         out.push({ type: "removeRdd", rddId: event.rddId, executorIds: [...this.#executors.keys()] });
         break;
       case "heartbeat":
@@ -118,7 +118,18 @@ export class FifoCore implements SchedulerCore {
   }
 
   blockLocations(name: string): readonly string[] {
-    return [...(this.#blocks.get(name) ?? [])];
+    return this.#blocks.holdersOf(name).map(({ executorId }) => executorId);
+  }
+
+  cachedBlocks(rddId: number): readonly CachedBlock[] {
+    return this.#blocks.ofRdd(rddId);
+  }
+
+  #blockChanged({ executorId, incarnation, block, where, bytes }: CoreEvent & { type: "blockChanged" }): void {
+    const holder =
+      this.#holders.current(executorId, incarnation) ?? this.#holders.add(executorId, incarnation, 1, executorId, 0);
+    if (where === "gone") this.#blocks.remove(block, holder);
+    else this.#blocks.add(block, holder, { where, bytes });
   }
 
   #advance(jobId: number, out: Instruction[]): void {
