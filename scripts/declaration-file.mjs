@@ -91,7 +91,8 @@ export class DeclarationFile {
       text =
         text.slice(0, start) + replacement + text.slice(start, node.end).replace(/[^\n]/g, "") + text.slice(node.end);
     }
-    return text.replace(/^ +$/gm, "");
+    // A file without an import or export would not be a module.
+    return text.replace(/^ +$/gm, "").replace(/^(?=\/\/# source)/m, this.#kept.size === 0 ? "export {};\n" : "");
   }
 
   #withKeptSpecifiers(statement) {

@@ -25,7 +25,13 @@ const TOOLS = {
     bundle: false,
   },
   "run-source": {
-    start: () => ["--conditions=volley-source", "--import", "tsx", "--import", "./scripts/task-code/from-source.mjs"],
+    start: () => [
+      "--conditions=volley-source",
+      "--import",
+      "tsx",
+      "--import",
+      import.meta.resolve("./task-code/from-source.mjs"),
+    ],
     bundle: false,
   },
 };

@@ -10,7 +10,7 @@ import {
   createSource,
   createSourceAsync,
   deserialize,
-  keysEqual,
+  KeyMap,
   mapBatches,
   mapBatchesAsync,
   partitionOfKey,
@@ -213,7 +213,11 @@ describe("helpers", () => {
     const pairs = (await cluster()).parallelize(keys.map((key): [unknown, number] => [key, 0]));
     const checks = pairs.partitionBy(new HashPartitioner(5)).map(([key]) => {
       const copy = deserialize(serialize(key));
-      return [partitionOfKey(key, 5) === TaskContext.get()?.partitionId, keysEqual(key, copy), compareKeys(key, copy)];
+      return [
+        partitionOfKey(key, 5) === TaskContext.get()?.partitionId,
+        new KeyMap().set(key, 1).has(copy),
+        compareKeys(key, copy),
+      ];
     });
     expect(await checks.collect()).toEqual(keys.map(() => [true, true, 0]));
   });

@@ -1,6 +1,6 @@
 /** A library that reports how its code runs in tasks. */
 import { RDD, TaskContext, VolleyError } from "volley";
-import { defineErrors, hashKey, mapBatches, requirePeer, userFunctionError } from "volley/extend";
+import { defineErrors, mapBatches, partitionOfKey, requirePeer, userFunctionError } from "volley/extend";
 import { z } from "zod";
 
 defineErrors({ PROBE_BUSY: { blame: "environment", retry: true, doc: "Try again." } });
@@ -25,7 +25,7 @@ export function inspectSlot() {
   return {
     VolleyError,
     partition: TaskContext.get().partitionId,
-    hash: hashKey(["a", 1]),
+    hash: partitionOfKey(["a", 1], 2 ** 30),
     isRdd: [] instanceof RDD,
     bundled: z.number().parse(1),
     peer: typeof requirePeer("apache-arrow", "probe").tableFromArrays,

@@ -1,9 +1,7 @@
 /** The part of `volley/extend` that is available both on the driver and in tasks. */
 
 import { defineErrors } from "@volley/engine/lib/errors.js";
-import { hashKey } from "@volley/engine/lib/hash.js";
 import { KeyMap } from "@volley/engine/lib/key-map.js";
-import { keysEqual } from "@volley/engine/lib/keys-equal.js";
 import { compareValues as compareKeys } from "@volley/engine/lib/ordering.js";
 import { showValue } from "@volley/engine/lib/show-value.js";
 import { estimateSize } from "@volley/engine/lib/size-estimate.js";
@@ -53,14 +51,12 @@ export {
   fieldOf,
   formatRow,
   formatScalar,
-  hashKey,
   isNumeric,
   isRecord,
   isUnicode,
   isValidDate,
   isZodSchema,
   KeyMap,
-  keysEqual,
   kindOf,
   onlyStatesTypes,
   partitionDirectory,
