@@ -166,7 +166,7 @@ onEveryMaster(
     it.each<[RegExp, unknown[], Schema?]>([
       [/field "a\[\]\.b" has the value "2", but also 1/, [{ a: [{ b: 1 }] }, { a: [{ b: "2" }] }]],
       [/field "a" .* no type for RegExp/, [{ a: /x/ }]],
-      [/a row is null/, [{ a: 1, b: 2 }, null]],
+      [/the row is null/, [{ a: 1, b: 2 }, null]],
       [/field "x" has the value 2.5, which does not fit Int32/, [2.5], schemaOf(new arrow.Int32())],
       [/field "x" has the value undefined, but is not nullable/, [{}], schemaOf(new arrow.Int32(), false)],
       [/field "y" has the value 2, but is not in the schema/, [{ x: 1, y: 2 }], schemaOf(new arrow.Int32())],

@@ -14,6 +14,7 @@ import {
   typeOfSchema,
   type ValueType,
 } from "volley/extend";
+import { ARROW } from "./arrow/arrow-types.js";
 import { GivenOptions } from "./options.js";
 import { inferPartitionType, isTyped, type SaveSettings, writePartition } from "./save-task.js";
 
@@ -28,7 +29,7 @@ const DESTINATIONS: Readonly<Record<FileFormat, Destination>> = {
   csv: { name: "CSV", holds: "text" },
   json: { name: "JSON", holds: "json" },
   parquet: { name: "Parquet", holds: "columns" },
-  arrow: { name: "Arrow", holds: "columns", hasEmptyStructs: true },
+  arrow: ARROW,
 };
 const DIRECTORY_NAME: Destination = { name: "partitionBy", holds: "text" };
 

@@ -35,9 +35,7 @@ import { sweepCheckpoints } from "@volley/storage/commit/sweep-checkpoints.js";
 import { DriverFileSystem } from "@volley/storage/driver-file-system.js";
 import { absolutePath, joinPath } from "@volley/storage/listing/input-paths.js";
 import { Stores } from "@volley/storage/stores.js";
-import type { Schema, Table } from "apache-arrow";
-import { type Arrow, applicationArrow } from "../arrow/load-arrow.js";
-import { tableBuilder } from "../arrow/rows-to-table.js";
+import type * as Arrow from "apache-arrow";
 import { type CapturedEnvelope, captureEnvelope } from "../capture/capture.js";
 import type { CaptureWarning } from "../capture/capture-warnings.js";
 import { AddedCode } from "../job/added-code.js";
@@ -62,7 +60,7 @@ import type { Driver } from "../runtime/driver.js";
 export interface LazyModules {
   readonly formats: () => Formats;
   /** Loads the ES module build of `apache-arrow`, or returns undefined if the application is CommonJS. */
-  readonly importArrow: () => Promise<Arrow> | undefined;
+  readonly importArrow: () => Promise<typeof Arrow> | undefined;
 }
 
 interface ServiceParts extends LazyModules {
@@ -348,9 +346,9 @@ export class ContextServices implements RddServices {
     return checkedAt(site, () => decodeRows(bytes, this.#classes));
   }
 
-  async runJobAsTable(request: JobRequest, schema: Schema | undefined): Promise<Table> {
+  async runJobAsTable(request: JobRequest, schema: unknown): Promise<Arrow.Table> {
     // The job is submitted at once, because that captures its variables, but starts only if the schema is valid.
-    const builder = applicationArrow(schema, this.importArrow).then((arrow) => tableBuilder(arrow, schema));
+    const builder = this.formats().tableBuilder(schema, this.importArrow);
     const [build, blocks] = await Promise.all([builder, this.#runJobBlocks({ ...request, after: builder })]);
     const decode = (bytes: Uint8Array) => this.#decode(bytes, request);
     function* partitions(): Generator<unknown[]> {

@@ -18,13 +18,14 @@ import {
   throwInvalid,
   throwInvalidAt,
 } from "./arguments.js";
+import type { RowSchema } from "./file-formats.js";
 import { RddBase } from "./rdd-base.js";
 import type { ActionOptions } from "./rdd-context.js";
 
 /** Options of `toArrow`. */
 export interface ToArrowOptions extends ActionOptions {
-  /** The schema of the table. By default it is inferred from all rows. */
-  readonly schema?: Schema | undefined;
+  /** An Arrow schema, or a zod schema that also validates the rows. By default, types are inferred from all rows. */
+  readonly schema?: Schema | RowSchema | undefined;
 }
 
 /** Each round of `take` scans at most this multiple of the partitions scanned so far (as in Spark). */
@@ -259,7 +260,7 @@ export abstract class Collecting<T> extends RddBase {
    *
    * @example const names = (await rows.toArrow()).getChild("name")?.toArray()
    * @throws INVALID_DATA, naming the field and the value, if a value does not fit the schema or a field has mixed types
-   * @throws INVALID_ARGUMENT if `schema` is not a Schema or has an unsupported type; RESULT_TOO_LARGE
+   * @throws INVALID_ARGUMENT if `schema` is not a schema or has an unsupported type; RESULT_TOO_LARGE
    */
   async toArrow(options: ToArrowOptions = {}): Promise<Table> {
     checkOptions(options, "toArrow", ["schema", "signal"]);

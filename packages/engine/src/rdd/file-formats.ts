@@ -3,6 +3,7 @@
  * bundle, `packages/formats`, which is loaded on first use so that other programs start without it.
  */
 
+import type * as Arrow from "apache-arrow";
 import type { ContextOfRdds, SaveOptions } from "./rdd-context.js";
 
 /** The formats of files of records. */
@@ -95,4 +96,9 @@ export interface Formats {
     options: object,
   ): unknown;
   saveRecords(rdd: object, format: FileFormat, path: string, options: SaveOptions): Promise<void>;
+  tableBuilder(
+    schema: unknown,
+    importArrow: () => Promise<typeof Arrow> | undefined,
+  ): Promise<(readPartitions: () => Iterable<readonly unknown[]>) => Arrow.Table>;
+  tableRows(table: Arrow.Table): { length: number; slice(start?: number, end?: number): unknown[] };
 }

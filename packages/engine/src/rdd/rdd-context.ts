@@ -1,6 +1,6 @@
 /** What RDDs need from their context. The driver implements these services, and so does the testkit. */
 
-import type { Schema, Table } from "apache-arrow";
+import type { Table } from "apache-arrow";
 import type { Sink } from "../compiler/operator.js";
 import type { CallSite } from "../lib/call-site.js";
 import type { Optimizations } from "../lib/optimizations.js";
@@ -137,7 +137,7 @@ export interface RddServices {
   /** Like `runJob`, but passes each partition's result to `onResult` as soon as it arrives. */
   runJobEach(request: JobRequest, onResult: (partition: number, rows: readonly unknown[]) => void): Promise<void>;
   /** Runs a job and converts the rows of its results to an Arrow Table. Without a schema, one is inferred. */
-  runJobAsTable(request: JobRequest, schema: Schema | undefined): Promise<Table>;
+  runJobAsTable(request: JobRequest, schema: unknown): Promise<Table>;
   /** Prepares the node for planning (lists files, samples ranges) and returns its number of partitions. */
   numPartitions(node: RddNode, options?: ActionOptions): Promise<number>;
   /** Returns the preferred hosts or executors for a partition. */

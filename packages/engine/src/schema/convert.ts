@@ -3,6 +3,7 @@
  * returned unchanged, so that validation reports it.
  */
 
+import { normalizeDecimal } from "./decimal.js";
 import { textParser } from "./text-values.js";
 import { isNumeric, type StructType, type ValueType } from "./type.js";
 import { entriesOf, fieldOf, isRecord } from "./values.js";
@@ -51,9 +52,11 @@ function presentValueConverter(type: ValueType, source: Source, enclosing: Enclo
 }
 
 function scalarConverter(type: ValueType, source: Source): Converter {
+  // A number in JSON may already have been rounded.
+  if (type.kind === "decimal" && source === "columnar") return (value) => normalizeDecimal(value, type);
   const isNative = source === "json" && (isNumeric(type.kind) || type.kind === "boolean");
   const keepsStrings = source === "columnar" && type.allowsString === true;
-  const parse = isNative ? undefined : keepsStrings ? String : textParser(type.kind);
+  const parse = isNative ? undefined : keepsStrings ? String : textParser(type);
   if (isNumeric(type.kind)) {
     return (value) => {
       if (typeof value === "bigint") return source === "json" ? Number(value) : exactNumber(value);

@@ -42,3 +42,20 @@ export function decimalText(unscaled: bigint, scale: number): string {
   const digits = String(unscaled < 0n ? -unscaled : unscaled).padStart(scale + 1, "0");
   return `${unscaled < 0n ? "-" : ""}${digits.slice(0, -scale)}.${digits.slice(-scale)}`;
 }
+
+/** Takes the place of a value that does not fit its decimal type, so that the schema rejects it. */
+export class InvalidDecimal {
+  readonly value: unknown;
+  readonly problem: string;
+
+  constructor(value: unknown, { precision, scale }: DecimalType) {
+    this.value = value;
+    this.problem = `expected a decimal of at most ${precision} digits, ${scale} of them after the point`;
+  }
+}
+
+/** Returns the text with exactly `scale` digits after the point, which is what a decimal column returns. */
+export function normalizeDecimal(value: unknown, type: DecimalType): string | InvalidDecimal {
+  const unscaled = unscaledDecimal(value, type.precision, type.scale);
+  return unscaled === undefined ? new InvalidDecimal(value, type) : decimalText(unscaled, type.scale);
+}

@@ -3,7 +3,7 @@
  * Volley's own copy of zod is not involved.
  */
 
-import { decimalType } from "./decimal.js";
+import { decimalType, InvalidDecimal } from "./decimal.js";
 import {
   type Field,
   isNested,
@@ -74,8 +74,23 @@ export function typeOfSchema(schema: ZodSchema, side: "in" | "out"): ValueType {
 function walk(schema: ZodSchema, side: Side, ancestors: Ancestors, depth: number): ValueType {
   if (ancestors.has(schema))
     return { kind: "unknown", isNullable: true, isOptional: true, levelsUp: depth - ancestors.get(schema)! };
-  const decimal = side === "out" ? schema.meta?.()?.decimal : undefined;
-  if (typeof decimal === "object" && decimal !== null) return decimalType(decimal);
+  const type = typeOfDefinition(schema, side, ancestors, depth);
+  const decimal = declaredDecimal(schema);
+  // The input of a transform may be any text.
+  if (decimal === undefined || (side === "in" && unwrapped(schema).type !== "string")) return type;
+  return { ...decimalType(decimal), isNullable: type.isNullable === true, isOptional: type.isOptional === true };
+}
+
+function declaredDecimal(schema: ZodSchema): object | undefined {
+  const decimal = schema.meta?.()?.decimal;
+  return typeof decimal === "object" && decimal !== null ? decimal : undefined;
+}
+
+function unwrapped({ _zod: { def } }: ZodSchema): Definition {
+  return def.innerType === undefined ? def : unwrapped(def.innerType);
+}
+
+function typeOfDefinition(schema: ZodSchema, side: Side, ancestors: Ancestors, depth: number): ValueType {
   const { def, values } = schema._zod;
   const enclosing = new Map(ancestors).set(schema, depth);
   const typeOf = (inner: ZodSchema) => walk(inner, side, enclosing, depth);
@@ -223,7 +238,9 @@ export function onlyStatesTypes({ _zod: { def } }: ZodSchema): boolean {
   return def.type === "object" && !def.checks?.length && !def.catchall && Object.values(def.shape).every(isBareScalar);
 }
 
-function isBareScalar({ _zod: { def } }: ZodSchema): boolean {
+function isBareScalar(schema: ZodSchema): boolean {
+  const { def } = schema._zod;
+  if (declaredDecimal(schema) !== undefined) return false;
   if (def.checks?.length || def.format !== undefined || def.coerce === true) return false;
   return def.type === "nullable" ? isBareScalar(def.innerType) : UNCHECKED_SCALARS.has(def.type);
 }
@@ -232,5 +249,7 @@ function isBareScalar({ _zod: { def } }: ZodSchema): boolean {
 export function describeIssue(issues: readonly Issue[], input: unknown): string {
   const { path, message } = issues[0]!;
   const value = path.reduce((parent, key) => (parent as Record<PropertyKey, unknown> | undefined)?.[key], input);
-  return `${describeValueAt(path.map(String).join("."), value)}: ${message.replace(/^Invalid input: /, "")}`;
+  const field = path.map(String).join(".");
+  if (value instanceof InvalidDecimal) return `${describeValueAt(field, value.value)}: ${value.problem}`;
+  return `${describeValueAt(field, value)}: ${message.replace(/^Invalid input: /, "")}`;
 }

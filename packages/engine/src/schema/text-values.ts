@@ -1,5 +1,6 @@
 /** The text forms of values in CSV, JSON and directory names. A parser returns its input if the text is not valid. */
 
+import { normalizeDecimal } from "./decimal.js";
 import { parseIsoDate } from "./iso-date.js";
 import type { ValueType } from "./type.js";
 import { bytesOf, isValidDate, kindOf } from "./values.js";
@@ -18,9 +19,9 @@ const TEXT_PARSERS: Partial<Record<ValueType["kind"], (text: string) => unknown>
   bytes: (text) => (text.length % 4 === 0 && BASE64.test(text) ? new Uint8Array(Buffer.from(text, "base64")) : text),
 };
 
-/** Returns the function that parses the text of a kind, or undefined if the text is used as it is. */
-export function textParser(kind: ValueType["kind"]): ((text: string) => unknown) | undefined {
-  return TEXT_PARSERS[kind];
+/** Returns the function that parses the text of a type, or undefined if the text is used as it is. */
+export function textParser(type: ValueType): ((text: string) => unknown) | undefined {
+  return type.kind === "decimal" ? (text) => normalizeDecimal(text, type) : TEXT_PARSERS[type.kind];
 }
 
 /** `Number` alone would also accept an empty string, spaces and hexadecimal. */

@@ -52,7 +52,7 @@ export interface StructType extends Flags {
   readonly isTuple?: boolean;
 }
 
-/** Only writers use this type. `precision` counts all digits, and `scale` those after the point. */
+/** A number that rows hold as exact text. `precision` counts all digits, and `scale` those after the point. */
 export interface DecimalType extends Flags {
   readonly kind: "decimal";
   readonly precision: number;

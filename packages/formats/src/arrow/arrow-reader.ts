@@ -4,9 +4,9 @@ import { rowText } from "../read/bad-records.js";
 import type { Column, FormatReader, ReadContext } from "../read/format-reader.js";
 import { decoding, isInRange, openRandomAccess, type RandomAccess } from "../read/random-access.js";
 import { RejectedRow, rowBuilder } from "../read/row-builder.js";
-import { describeType, nameOf, type ValueReader, valueReader } from "./arrow-values.js";
 import { countRowsBefore, type IpcLayout, readLayout, schemaMessage } from "./ipc-messages.js";
 import { loadArrow } from "./load-arrow.js";
+import { describeType, nameOf, type Origin, type ValueReader, valueReader } from "./to-rows.js";
 
 /** A selected column, and the reader of its values in the current batch. */
 interface Cursor {
@@ -43,11 +43,20 @@ function* readRows(input: RandomAccess, range: FileRange, context: ReadContext):
   const cursors: Cursor[] = [];
   const build = rowBuilder(range.file, columnsOf(layout.schema, cursors), context);
   const batches = decoding(path, () => loadArrow().RecordBatchReader.from(messagesOf(input, layout, range)));
+  const origin: Origin = {
+    Vector: loadArrow().Vector,
+    unsupported: (problem) => new Error(`${problem}. Leave it out with the option columns`),
+  };
   const nextBatch = (): RecordBatch | undefined => {
     const { done, value: batch } = batches.next() as IteratorResult<RecordBatch, undefined>;
     // For a stream without batches, Arrow returns an empty placeholder whose nested columns have no children.
     if (done || batch.numRows === 0) return batch ?? undefined;
-    for (const cursor of cursors) cursor.read = valueReader(batch.data.children[cursor.column]!);
+    for (const cursor of cursors)
+      cursor.read = valueReader(
+        batch.data.children[cursor.column]!,
+        nameOf(layout.schema.fields[cursor.column]!),
+        origin,
+      );
     return batch;
   };
   // Counting the rows of the earlier ranges takes many small reads, so it is done only for a bad record.

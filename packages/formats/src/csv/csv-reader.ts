@@ -60,7 +60,7 @@ function syntaxProblem(scanner: CsvScanner, names: readonly string[]): Rejection
 function fieldReader(field: number, type: ValueType): (scanner: CsvScanner) => unknown {
   const allowsNull = type.isNullable === true || type.isOptional === true;
   const forNull = type.isNullable === true ? null : undefined;
-  const parse = textParser(type.kind);
+  const parse = textParser(type);
   if (parse === undefined) return (scanner) => (allowsNull && scanner.isNull(field) ? forNull : scanner.text(field));
   if (!isNumeric(type.kind))
     return (scanner) => (allowsNull && scanner.isNull(field) ? forNull : parse(scanner.text(field)));

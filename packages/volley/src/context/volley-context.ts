@@ -1,6 +1,5 @@
 /** The methods that users call on a context. They validate their arguments and use the driver's `ContextServices`. */
 
-import { tableRows } from "@volley/driver/arrow/table-to-rows.js";
 import { parseMaster } from "@volley/driver/config/master.js";
 import type { VolleyOptions } from "@volley/driver/config/volley-options.js";
 import { ContextServices } from "@volley/driver/context/context-services.js";
@@ -434,7 +433,7 @@ export class VolleyContext {
   // biome-ignore lint/suspicious/noExplicitAny: as in apache-arrow, the columns of an untyped table are `any`
   fromArrow<T extends object = Record<string, any>>(table: Table, numSlices: number = this.defaultParallelism): RDD<T> {
     requirePartitions(numSlices, "fromArrow");
-    const rows = tableRows(table);
+    const rows = this.services.formats().tableRows(table);
     return this.#source("fromArrow", (make) => parallelize(make, rows, numSlices, true));
   }
 
