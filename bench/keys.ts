@@ -72,7 +72,7 @@ for (const [name, make] of Object.entries(kinds)) {
 
 const sorted: Record<string, () => unknown> = {
   int32: () => draw(1e9),
-  float64: () => random.nextGaussian(),
+  float64: () => random.nextDouble() - 0.5,
   "string (short)": () => `k${draw(1e6)}`,
   "string (common prefix)": () => `https://example.org/page/${draw(1e6)}`,
   "string (non-ASCII)": () => `ü${draw(1e6)}`,

@@ -245,7 +245,7 @@ async function bundleCode(out, name, input, plugins = []) {
   // Statements are appended at the end, where they do not shift any position in the source map.
   const bundled = readFileSync(outfile, "latin1");
   const end = bundled.lastIndexOf(TAIL);
-  const appended = restoreClassNames(bundled) + (name === "slot" ? listClasses(bundled) : "");
+  const appended = restoreClassNames(bundled);
   const source = bundled.slice(0, end) + appended + bundled.slice(end);
   writeFileSync(outfile, source, "latin1");
 
@@ -272,14 +272,6 @@ function restoreClassNames(source) {
       .map((name) => `typeof ${name}==="function"&&Object.defineProperty(${name},"name",{value:"${name}"});\n`)
       .join("")
   );
-}
-
-/** Returns the definition of `__bundledClasses`, which the executor's `hidden-classes.ts` calls. */
-function listClasses(source) {
-  const names = [...source.matchAll(/\bvar\s(\w+)=\s?class\b/g)].map(([, name]) => name);
-  if (names.length === 0) throw new Error("found no classes in the slot bundle; has esbuild's output changed?");
-  const items = names.map((name) => `typeof ${name}==="function"&&${name}`).join(",\n");
-  return `function __bundledClasses(){return[${items}].filter(Boolean)}\n`;
 }
 
 /** Reads the annotation `0 && (module.exports = {...})` in which esbuild lists the exports of a CommonJS file. */

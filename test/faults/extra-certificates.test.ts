@@ -1,7 +1,4 @@
-/**
- * Functions trust the certificate authorities in NODE_EXTRA_CA_CERTS, like the driver's process, even though executors
- * may start without that variable.
- */
+/** Functions trust the certificate authorities in NODE_EXTRA_CA_CERTS, like the driver's process. */
 
 import { once } from "node:events";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";

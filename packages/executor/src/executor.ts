@@ -138,11 +138,7 @@ export class Executor {
       fetchBudget: new FetchBudget(Math.max(FETCH_BYTES_MIN, config.memoryBytes * FETCH_SHARE_OF_MEMORY)),
       outputsGeneration: () => Atomics.load(dependencies.memoryCells, MEMORY.outputsGeneration),
       locationsOf: (taskId) => this.#locationsOf(taskId),
-      files: new SlotFiles(
-        s3Settings,
-        config.extraCertificates,
-        config.remote && new DriverStore(this.#driver, config.remote.root),
-      ),
+      files: new SlotFiles(s3Settings, config.remote && new DriverStore(this.#driver, config.remote.root)),
       code,
       cache: new CacheAccess({
         executorId: config.executorId,

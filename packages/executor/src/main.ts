@@ -8,7 +8,6 @@
 
 import { rmdirSync, rmSync } from "node:fs";
 import { availableParallelism, constants, totalmem } from "node:os";
-import { resolve } from "node:path";
 import type { Failure } from "@volley/engine/lib/errors.js";
 import type { ExecutorConfig, FromExecutor } from "@volley/engine/wire/executor-config.js";
 import { rssLimit, slotHeap } from "./core/slot-heap.js";
@@ -66,16 +65,12 @@ if (process.send === undefined) {
 async function start(config: ExecutorConfig): Promise<void> {
   const memoryCells = new Int32Array(new SharedArrayBuffer(MEMORY_BYTES));
   const programs = new ProgramStore();
-  const { extraCertificates } = config;
-  // This process was started without the variable. Restore it for user code and its child processes.
-  if (extraCertificates !== undefined) process.env["NODE_EXTRA_CA_CERTS"] = String(extraCertificates);
   // Starting the threads needs only a few fields. The whole configuration is validated before any other use.
   const pool = new SlotPool(
     {
       entry: SLOT_ENTRY,
       executorId: String(config.executorId),
       localDir: String(config.localDir),
-      extraCertificates: extraCertificates === undefined ? undefined : resolve(String(extraCertificates)),
       remoteRoot: config.remote === undefined ? undefined : String(config.remote.root),
       slots: Math.min(Math.max(1, Math.trunc(Number(config.slots))), 4_096),
       startedEarly: availableParallelism(),

@@ -38,17 +38,6 @@ export function hashKey(value: unknown): number {
   return hashOther(value, 0) >>> 0;
 }
 
-/** Computes `hashKey([first, second])` without allocating the array. */
-export function hashPair(first: unknown, second: unknown): number {
-  const hash = mixWord(mixWord(SEED_ARRAY, hashNested(first, 1)), hashNested(second, 1));
-  return finalize(hash ^ 2) >>> 0;
-}
-
-/** `hashKey` for a plain object known to have no symbol keys. Skips that check, which costs more than the hashing. */
-export function hashRecord(value: object): number {
-  return hashObject(value as Readonly<Record<string, unknown>>, 1) >>> 0;
-}
-
 /** Computes `hash % numPartitions`. Without the integer coercions, V8 divides as doubles: 24 ns instead of 2. */
 export function partitionOfHash(hash: number, numPartitions: number): number {
   return ((hash >>> 0) % (numPartitions >>> 0)) | 0;

@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { VolleyError } from "./errors.js";
-import { hashAscii, hashDouble, hashInt32, hashKey, hashPair, hashRecord } from "./hash.js";
+import { hashAscii, hashDouble, hashInt32, hashKey } from "./hash.js";
 import { KeyMap, mapOfPairs } from "./key-map.js";
 import { keysEqual } from "./keys-equal.js";
 import { compareValues } from "./ordering.js";
@@ -166,7 +166,6 @@ describe("keys", () => {
       const order = compareValues(a, b);
       if (equal !== isFound || equal !== (order === 0) || (equal && hashKey(a) !== hashKey(b))) return false;
       if (Math.sign(order) !== -Math.sign(compareValues(b, a))) return false;
-      if (hashPair(a, b) !== hashKey([a, b]) || hashRecord({ a, b }) !== hashKey({ a, b })) return false;
       const sorted = [a, b, c].sort(compareValues);
       return (
         compareValues(sorted[0], sorted[1]) <= 0 &&

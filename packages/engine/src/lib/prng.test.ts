@@ -16,20 +16,12 @@ function moments(draw: () => number, count: number): { mean: number; variance: n
 describe("Prng", () => {
   it("produces a fixed sequence for a given seed", () => {
     const a = new Prng(42);
-    expect([
-      a.nextUint32(),
-      a.nextUint32(),
-      a.nextDouble(),
-      a.nextInt(100),
-      a.nextGaussian(),
-      a.nextPoisson(3),
-    ]).toMatchInlineSnapshot(`
+    expect([a.nextUint32(), a.nextUint32(), a.nextDouble(), a.nextInt(100), a.nextPoisson(3)]).toMatchInlineSnapshot(`
       [
         1758068922,
         1642190638,
         0.6439204991485119,
         92,
-        -0.43704469497269915,
         1,
       ]
     `);
@@ -44,9 +36,6 @@ describe("Prng", () => {
     const uniform = moments(() => prng.nextDouble(), 100_000);
     expect(uniform.mean).toBeCloseTo(0.5, 2);
     expect(uniform.variance).toBeCloseTo(1 / 12, 2);
-    const gaussian = moments(() => prng.nextGaussian(), 100_000);
-    expect(Math.abs(gaussian.mean)).toBeLessThan(0.02);
-    expect(Math.abs(gaussian.variance - 1)).toBeLessThan(0.03);
     for (const mean of [0, 0.3, 4, 75]) {
       const poisson = moments(() => prng.nextPoisson(mean), 20_000);
       expect(Math.abs(poisson.mean - mean)).toBeLessThanOrEqual(mean * 0.05);

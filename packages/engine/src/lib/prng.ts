@@ -26,7 +26,6 @@ function splitmix(state: number): number {
 
 export class Prng {
   readonly #state = new Int32Array(4);
-  #spareGaussian: number | undefined;
 
   /** `seed` can be any number. The same seed produces the same sequence. */
   constructor(seed: number) {
@@ -79,24 +78,6 @@ export class Prng {
     let drawn = this.nextUint32();
     while (drawn >= unbiased) drawn = this.nextUint32();
     return drawn % n;
-  }
-
-  /** A normal variate of mean 0 and variance 1 (Marsaglia's polar method). */
-  nextGaussian(): number {
-    const spare = this.#spareGaussian;
-    if (spare !== undefined) {
-      this.#spareGaussian = undefined;
-      return spare;
-    }
-    for (;;) {
-      const x = 2 * this.nextDouble() - 1;
-      const y = 2 * this.nextDouble() - 1;
-      const square = x * x + y * y;
-      if (square >= 1 || square === 0) continue;
-      const scale = Math.sqrt((-2 * Math.log(square)) / square);
-      this.#spareGaussian = y * scale;
-      return x * scale;
-    }
   }
 
   /** A Poisson variate with the given mean. Takes time proportional to `mean`. */

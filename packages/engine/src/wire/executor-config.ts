@@ -67,11 +67,6 @@ export const ExecutorConfigSchema = z.strictObject({
     .max(1 << 20)
     .optional(),
   /**
-   * The file named by the driver's NODE_EXTRA_CA_CERTS, if the executor was started without that variable (see
-   * late-certificates.ts).
-   */
-  extraCertificates: text.optional(),
-  /**
    * The grace period after SIGTERM, during which tasks may finish and blocks are migrated. With 0, the executor exits
    * immediately.
    */

@@ -35,6 +35,7 @@ const VERSION_TO_HASH: Readonly<Record<number, string>> = {
   22: "4b34d191a1c5269e",
   23: "1298239fb088d353",
   24: "39b300ca0917b2e9",
+  25: "8e9f98c451f8ab32",
 };
 
 /**

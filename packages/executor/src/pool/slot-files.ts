@@ -12,27 +12,23 @@ import { StoredFile } from "../io/stored-file.js";
 import { TaskUploads } from "../io/task-uploads.js";
 import type { DriverStore } from "../net/driver-store.js";
 import type { SlotRequest } from "../shared/slot-messages.js";
-import { addTrustedCertificates } from "../slot/late-certificates.js";
 
 export class SlotFiles {
   readonly #stores: Stores;
   /** The uploads of each slot's running task. */
   readonly #uploads = new Map<number, TaskUploads>();
-  /** The file of NODE_EXTRA_CA_CERTS, until it has been loaded; see late-certificates.ts. */
-  #extraCertificates: string | undefined;
 
   /** Set on a cluster host. */
   readonly driverStore: DriverStore | undefined;
 
-  constructor(s3Settings: () => Promise<S3Settings>, extraCertificates: string | undefined, driverStore?: DriverStore) {
+  constructor(s3Settings: () => Promise<S3Settings>, driverStore?: DriverStore) {
     this.driverStore = driverStore;
     this.#stores = new Stores(s3Settings);
-    this.#extraCertificates = extraCertificates;
   }
 
   open(split: FileSplit): ChunkSource {
     const onDriver = isRemote(split.path) || seesInput(split) ? undefined : this.driverStore;
-    const file = new StoredFile(onDriver ?? this.#storesFor(split.path).readerOf(split.path), split);
+    const file = new StoredFile(onDriver ?? this.#stores.readerOf(split.path), split);
     return split.codec === undefined ? file : new InflatedFile(split.path, split.codec, file);
   }
 
@@ -40,18 +36,18 @@ export class SlotFiles {
     const path = objectPath(directory, name);
     if (this.driverStore !== undefined && !isRemote(path))
       return this.driverStore.request({ op: "readObject", path, signature: directory.signature });
-    return this.#storesFor(path).storeOf(path).read(path);
+    return this.#stores.storeOf(path).read(path);
   }
 
   async writeObject(directory: DirectoryHandle, name: string, bytes: Uint8Array): Promise<undefined> {
     const path = objectPath(directory, name);
     if (this.driverStore !== undefined && !isRemote(path))
       await this.driverStore.request({ op: "writeObject", path, signature: directory.signature }, bytes);
-    else await this.#storesFor(path).storeOf(path).write(path, bytes);
+    else await this.#stores.storeOf(path).write(path, bytes);
   }
 
   async uploadPart(slotId: number, request: SlotRequest & { op: "uploadPart" }): Promise<undefined> {
-    const uploads = this.#uploads.get(slotId) ?? new TaskUploads(this.#storesFor(request.directory).s3);
+    const uploads = this.#uploads.get(slotId) ?? new TaskUploads(this.#stores.s3);
     this.#uploads.set(slotId, uploads);
     await uploads.add(request);
   }
@@ -64,13 +60,5 @@ export class SlotFiles {
 
   close(): void {
     this.#stores.close();
-  }
-
-  #storesFor(path: string): Stores {
-    if (this.#extraCertificates !== undefined && isRemote(path)) {
-      addTrustedCertificates(this.#extraCertificates);
-      this.#extraCertificates = undefined;
-    }
-    return this.#stores;
   }
 }

@@ -27,8 +27,6 @@ export interface SlotOptions {
   /** The number of slots of the executor. */
   readonly slots: number;
   readonly localDir: string;
-  /** A file of certificates that Node has not read (late-certificates.ts). */
-  readonly extraCertificates?: string | undefined;
   /** On a cluster host, the directory under which the driver's files are unpacked. */
   readonly remoteRoot?: string | undefined;
   readonly memory: Int32Array;
@@ -85,7 +83,6 @@ export class SlotThread {
       slots: options.slots,
       executorId: options.executorId,
       localDir: options.localDir,
-      extraCertificates: options.extraCertificates,
       remoteRoot: options.remoteRoot,
       answers: port2,
       control: this.#control,

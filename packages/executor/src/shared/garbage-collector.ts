@@ -7,7 +7,6 @@
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import { assert } from "@volley/engine/lib/assert.js";
-import { keepingHiddenClasses } from "./hidden-classes.js";
 
 type Collector = (options?: { type: "minor" }) => void;
 
@@ -18,13 +17,13 @@ let collector: Collector | undefined;
 
 /** Runs a minor GC in this thread, which takes about a millisecond. */
 export function collectYoung(): void {
-  keepingHiddenClasses(() => getCollector()({ type: "minor" }));
+  getCollector()({ type: "minor" });
 }
 
 /** Runs a full GC in this thread. */
 export function collectFull(): void {
   // Pass no options: V8 in Node 20 does not recognize "major" and would run a minor GC.
-  keepingHiddenClasses(() => getCollector()());
+  getCollector()();
 }
 
 function getCollector(): Collector {

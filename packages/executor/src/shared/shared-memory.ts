@@ -3,8 +3,8 @@
  * gigabytes of them without causing a GC (measured: 400 buffers of 10 MB, each dropped immediately, used 4 GB). Each
  * thread therefore counts the shared bytes it handles and forces a GC itself. A minor GC takes about a millisecond.
  *
- * A forced full GC can also discard optimized code that depends on the hidden classes of user objects
- * (`hidden-classes.ts` protects Volley's own), whereas incremental GCs started by V8 keep all of it. Full GCs are
+ * A forced full GC can also discard optimized code that depends on the hidden classes of user objects,
+ * whereas incremental GCs started by V8 keep all of it. Full GCs are
  * therefore forced only when the process holds much more than the tracked memory. An idle thread prompts V8 to start an
  * incremental one instead.
  */

@@ -69,8 +69,6 @@ export interface SlotData {
   readonly slots: number;
   readonly executorId: string;
   readonly localDir: string;
-  /** A file of CA certificates that Node has not loaded but that connections must trust. */
-  readonly extraCertificates: string | undefined;
   /** On a cluster host, the directory under which the driver's files are unpacked. */
   readonly remoteRoot?: string | undefined;
   readonly answers: MessagePort;

@@ -17,7 +17,6 @@ import type { StageSpec } from "@volley/engine/runtime/task-spec.js";
 import { loadBzip2Decoder, needsBzip2Decoder } from "../io/bzip2-decoder.js";
 import { failureOf } from "../shared/failure.js";
 import { GarbageTracker } from "../shared/garbage-tracker.js";
-import { keepingHiddenClasses } from "../shared/hidden-classes.js";
 import { ProcessMemory } from "../shared/process-memory.js";
 import { collectFreed, recordActivity, watchSharedMemory } from "../shared/shared-memory.js";
 import { SlotChannel } from "../shared/slot-channel.js";
@@ -34,7 +33,6 @@ import { LocalOutputCache } from "../shuffle/local-output-cache.js";
 import { createCodeHost } from "./code-host.js";
 import { writeThrough } from "./console-output.js";
 import { watchIntrinsics } from "./intrinsics.js";
-import { withLateCertificates } from "./late-certificates.js";
 import { exitWhenIdle } from "./pending-work.js";
 import { RemoteCode } from "./remote-code.js";
 import type { SlotCancellation } from "./slot-cancellation.js";
@@ -59,7 +57,7 @@ export function startSlot(createStageRunner: CreateStageRunner): void {
   useHiddenClasses(true);
   watchExits(post, slot);
   port.on("message", (message: ToSlot) => {
-    if (message.type !== "exitWhenIdle") return keepingHiddenClasses(() => slot.receive(message));
+    if (message.type !== "exitWhenIdle") return slot.receive(message);
     void releaseSlotResources((key, error) => console.error(`Disposing of the slot resource "${key}" failed:`, error));
     exitWhenIdle(port, message.timeoutMs, (resources) => post({ type: "stillPending", resources }));
   });
@@ -102,9 +100,8 @@ class Slot {
 
   constructor(data: SlotData, post: (message: FromSlot) => void, createStageRunner: CreateStageRunner) {
     this.#data = data;
-    const { extraCertificates, remoteRoot } = data;
-    const ownHost = createCodeHost();
-    const codeHost = extraCertificates === undefined ? ownHost : withLateCertificates(ownHost, extraCertificates);
+    const { remoteRoot } = data;
+    const codeHost = createCodeHost();
     this.#channel = new SlotChannel(post, data.answers, data.control);
     this.#remoteCode = remoteRoot === undefined ? undefined : new RemoteCode(codeHost, this.#channel, remoteRoot);
     this.#codeHost = this.#remoteCode ?? codeHost;
@@ -269,7 +266,7 @@ class Slot {
         runMs: 0,
       };
     }
-    this.#setImmediate(() => keepingHiddenClasses(() => this.#reportOutcome(message, outcomeMessage)));
+    this.#setImmediate(() => this.#reportOutcome(message, outcomeMessage));
   }
 
   /** Reports a task's outcome and starts the next task. */
@@ -285,7 +282,7 @@ class Slot {
     this.#tasksOfJob++;
     if (next !== undefined && this.#begin(next)) return;
     if (this.#tasksOfJob <= FEW_TASKS)
-      this.#checkTimer = this.#setTimeout(() => keepingHiddenClasses(() => this.#checkIntrinsics()), CHECK_AFTER_MS);
+      this.#checkTimer = this.#setTimeout(() => this.#checkIntrinsics(), CHECK_AFTER_MS);
   }
 
   #runnerOf(stageKey: number): StageRunner {

@@ -16,7 +16,6 @@ import type { ExecutorConfig } from "@volley/engine/wire/executor-config.js";
 import { isWildcard } from "@volley/engine/wire/loopback.js";
 import { removeApplicationDirectory, removeStaleDirectories } from "@volley/storage/application-directory.js";
 import { ExecutorProcess } from "../local/executor-process.js";
-import { lateCertificates } from "../local/node-flags.js";
 
 /** The driver also notices a dead executor by its silence, so the report is not worth a long wait. */
 const EXIT_REPORT_TIMEOUT_MS = 2_000;
@@ -76,7 +75,6 @@ async function joinApplication(driver: DriverConnection, { options, directory, r
     port: options.port,
     slots: options.cores ?? reply.slots,
     memoryBytes: (options.memoryMiB ?? reply.memoryMiB) * (1 << 20),
-    extraCertificates: lateCertificates(),
     decommissionMs: reply.decommissionMs,
     remote: { driverSilenceMs: reply.driverSilenceMs, root },
     localDir: join(directory, `executor-${reply.executorId}`),

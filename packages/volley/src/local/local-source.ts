@@ -11,7 +11,6 @@ import {
   removeStaleDirectories,
 } from "@volley/storage/application-directory.js";
 import { ExecutorProcess, type ProcessListener } from "./executor-process.js";
-import { lateCertificates } from "./node-flags.js";
 
 /**
  * How long an executor gets to exit after a stop request, after SIGTERM and after SIGKILL. In total, stop() takes less
@@ -64,7 +63,6 @@ export class LocalSource implements ClusterManager {
 
   start(request: ExecutorStartOptions, watch: ProcessListener): void {
     const { entry, slots, memoryMiB, decommissionMs, host, tls } = this.#options;
-    const extraCertificates = lateCertificates();
     const started = this.#waiting.shift() ?? new ExecutorProcess(entry, this.directory, memoryMiB);
     this.#running.set(request.executorId, started);
     void started.ended.then(() => {
@@ -81,7 +79,6 @@ export class LocalSource implements ClusterManager {
         memoryBytes: memoryMiB * (1 << 20),
         host,
         ...(tls === undefined ? {} : { tls }),
-        ...(extraCertificates === undefined ? {} : { extraCertificates }),
         decommissionMs,
         localDir: join(this.directory, `executor-${request.executorId}`),
         applicationDir: this.directory,

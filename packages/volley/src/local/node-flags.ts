@@ -43,17 +43,6 @@ export function executorNodeFlags(execArgv: readonly string[] = process.execArgv
   return allowed(execArgv);
 }
 
-/** The first major Node version that reads NODE_EXTRA_CA_CERTS on first use instead of at process startup. */
-const READS_CERTIFICATES_LATE = 22;
-
-/**
- * Returns the driver's NODE_EXTRA_CA_CERTS on Node versions where reading it would delay an executor's startup. It is
- * then passed in the executor's configuration instead of its environment.
- */
-export function lateCertificates(env = process.env, node = process.versions.node): string | undefined {
-  return Number.parseInt(node, 10) < READS_CERTIFICATES_LATE ? env["NODE_EXTRA_CA_CERTS"] || undefined : undefined;
-}
-
 /**
  * Returns the driver's environment, so that user code sees it, with NODE_OPTIONS filtered by the allowlist. Coverage is
  * disabled because deserialized functions are named after the user's files, so their counts would be attributed to the
@@ -62,7 +51,6 @@ export function lateCertificates(env = process.env, node = process.versions.node
 export function executorEnvironment(env: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
   const { NODE_OPTIONS: options, ...others } = env;
   const rest: NodeJS.ProcessEnv = { ...others, NODE_V8_COVERAGE: undefined };
-  if (lateCertificates(env) !== undefined) rest["NODE_EXTRA_CA_CERTS"] = undefined;
   const kept = options === undefined ? "" : allowed(options.split(/\s+/)).join(" ");
   return kept === "" ? rest : { ...rest, NODE_OPTIONS: kept };
 }

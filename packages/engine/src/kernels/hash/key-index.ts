@@ -6,7 +6,6 @@
  * ids never change.
  */
 
-import type { StringRows } from "../../columnar/strings/string-rows.js";
 import type { StringViews } from "../../columnar/strings/string-views.js";
 import type { DictionaryColumn, StringColumn } from "../../columnar/types.js";
 import { hashDouble, hashKey, hashTime } from "../../lib/hash.js";
@@ -17,7 +16,7 @@ import { Float64Table } from "./float64-table.js";
 import { Int32Table } from "./int32-table.js";
 import type { KeyBytes } from "./key-bytes.js";
 import { StringTable } from "./string-table.js";
-import { type Items, isTuple, NO_ITEM, NOT_HELD, namesOfRecord, TupleTable } from "./tuple-table.js";
+import { type Items, isTuple, NOT_HELD, namesOfRecord, TupleTable } from "./tuple-table.js";
 import { ValueTable } from "./value-table.js";
 
 const EMPTY = 0;
@@ -92,28 +91,6 @@ export class KeyIndex {
     }
     if (this.#mode !== MIXED) this.#switchMode(key);
     return this.#mode === MIXED ? (this.#mixed as ValueTable).groupIdOf(key) : this.groupIdOf(key);
-  }
-
-  /** Returns the group id of [first, second] or [first, second, third], without allocating the tuple if possible. */
-  groupIdOfItems(first: unknown, second: unknown, third: unknown = NO_ITEM): number {
-    const tuples = this.#tuples;
-    if (tuples !== undefined && tuples.names === undefined && tuples.width === (third === NO_ITEM ? 2 : 3)) {
-      const groupId = tuples.groupIdOfItems(first, second, third);
-      if (groupId !== NOT_HELD) return groupId;
-    }
-    return this.groupIdOf(third === NO_ITEM ? [first, second] : [first, second, third]);
-  }
-
-  /**
-   * Returns the group id of a plain object known to have no symbol keys. Checking for them would dominate the lookup.
-   */
-  groupIdOfRecord(key: unknown): number {
-    const tuples = this.#tuples;
-    if (tuples?.names !== undefined) {
-      const groupId = tuples.groupIdOf(key, true, true);
-      if (groupId !== NOT_HELD) return groupId;
-    }
-    return this.groupIdOf(key);
   }
 
   /** Returns the group ids of many keys, in an array that is valid until the next call. Throws UNSUPPORTED_KEY. */
@@ -200,11 +177,6 @@ export class KeyIndex {
   /** Like `groupIdOf`, for a string view that has not been materialized. */
   groupIdOfView(strings: StringViews, index: number): number {
     return this.#mode === STRINGS ? this.#strings.groupIdOfView(strings, index) : this.groupIdOf(strings.at(index));
-  }
-
-  /** Like `groupIdOfView`, for a row of a string column. */
-  groupIdOfRow(strings: StringRows, row: number): number {
-    return this.#mode === STRINGS ? this.#strings.groupIdOfRow(strings, row) : this.groupIdOf(strings.at(row));
   }
 
   /** Whether the string keys are near the typed array size limit, so the table must spill regardless of free memory. */

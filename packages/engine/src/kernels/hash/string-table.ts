@@ -7,7 +7,6 @@
  * same words.
  */
 
-import type { StringRows } from "../../columnar/strings/string-rows.js";
 import { PADDING_BYTES, StringViews } from "../../columnar/strings/string-views.js";
 import type { DictionaryColumn, StringColumn } from "../../columnar/types.js";
 import { allocateBuckets } from "../../lib/table-allocation.js";
@@ -109,11 +108,6 @@ export class StringTable {
       }
       groupIds[i] = groupId;
     }
-  }
-
-  /** Returns the group id of one row's string, assigning the next id to a new key. */
-  groupIdOfRow({ bytes, view, offsets }: StringRows, row: number): number {
-    return this.#groupIdOfBytes(bytes, view, offsets[row]!, offsets[row + 1]!, true);
   }
 
   #groupIdOfBytes(bytes: Uint8Array, view: DataView, start: number, end: number, insert: boolean): number {

@@ -3,7 +3,6 @@ import { describe, expect, it } from "vitest";
 import { readBatches } from "../../columnar/block-reader.js";
 import { encodeRows } from "../../columnar/block-writer.js";
 import type { BatchView, ClassRegistry } from "../../columnar/types.js";
-import { detachString } from "../../lib/detach-string.js";
 import { hashKey } from "../../lib/hash.js";
 import { KeyMap } from "../../lib/key-map.js";
 import { compareValues } from "../../lib/ordering.js";
@@ -237,7 +236,6 @@ describe("key tables", () => {
     expectGroupIds(index, keys);
     expect(index.tuples?.names).toEqual(["country", "year", ""]);
     expect(index.hashes()).toEqual(Uint32Array.from({ length: index.size }, (_, slot) => hashKey(index.keyAt(slot))));
-    expect(keys.map((key) => index.groupIdOfRecord(key))).toEqual(keys.map((key) => index.find(key)));
     const objects = many(20, (i) => ({ a: i % 3, b: i % 2 }));
     const strange = [
       { b: 1, a: 1 },
@@ -303,14 +301,13 @@ describe("key tables", () => {
       expect(() => index.find([1, refused])).toThrow(expect.objectContaining({ code: "UNSUPPORTED_KEY" }));
   });
 
-  it("find tuple keys passed as separate elements or read from blocks", () => {
+  it("find tuple keys that are read from blocks", () => {
     const items = [1, 2, "a", 0.5, NaN, -0, 0, null, undefined, "", 1n, [1], { a: 1 }, 2 ** 40, "\ud800"];
     const pairs = items.flatMap((a) => items.map((b) => [a, b] as const));
     for (const size of [1, 2, 5, items.length ** 2]) {
       const some = pairs.slice(-size * 7).concat(pairs.slice(0, size * 7));
-      const [whole, apart, block] = [new KeyIndex(), new KeyIndex(), new KeyIndex()];
+      const [whole, block] = [new KeyIndex(), new KeyIndex()];
       const slots = some.map((key) => whole.groupIdOf(key));
-      expect(some.map(([a, b]) => apart.groupIdOfItems(a, b))).toEqual(slots);
       const got = some.flatMap((key) =>
         [...readBatches(encodeRows([[key, 0]], NO_CLASSES), NO_CLASSES)].flatMap((batch) => [
           ...groupIdsOf(block, batch).subarray(0, 1),
@@ -318,13 +315,6 @@ describe("key tables", () => {
       );
       expect(got).toEqual(slots);
     }
-    const triples = new KeyIndex();
-    expect([
-      triples.groupIdOfItems(1, 2, 3),
-      triples.groupIdOfItems(1, 2),
-      triples.groupIdOf([1, 2, 3]),
-      triples.groupIdOf([1, 2]),
-    ]).toEqual([0, 1, 0, 1]);
   });
 
   it("behave like a KeyMap (property)", () => {
@@ -363,16 +353,6 @@ describe("key tables", () => {
   });
 
   it("copy sliced keys so that they do not retain the parent string", () => {
-    for (const text of [
-      "a key of some length",
-      "ein Schlüssel mit Ü",
-      "ключ из других букв",
-      `${"long ".repeat(3000)}`,
-      `\ud800${"x".repeat(20)}`,
-    ]) {
-      const cut = `>>${text}<<`.slice(2, -2);
-      expect(detachString(cut)).toBe(text);
-    }
     expectGroupIds(
       new StringTable(),
       many(300, (i) => `a key that is long enough ${"é".repeat(i % 3)} ${i % 100}`),
@@ -409,7 +389,7 @@ describe("sortIndices", () => {
   it("sorts numbers", () => {
     expectSorted(ints);
     expectSorted(Int32Array.from(ints));
-    expectSorted(many(3000, () => random.nextGaussian() * 10 ** random.nextInt(300)));
+    expectSorted(many(3000, () => (random.nextDouble() - 0.5) * 10 ** random.nextInt(300)));
     expectSorted([...many(500, (i) => (i % 7) - 3), NaN, -0, 0, Infinity, -Infinity, NaN, 0.5, -0.5, 2 ** 40]);
     expectSorted(Float64Array.from(many(1000, (i) => (i % 10) / 3)));
     expectSorted([]);

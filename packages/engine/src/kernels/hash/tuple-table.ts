@@ -17,8 +17,6 @@ import { TripleTable } from "./triple-table.js";
 
 /** Returned instead of a group id when the table cannot hold the key. */
 export const NOT_HELD = -2;
-/** Passed as the third element of a pair. */
-export const NO_ITEM = Symbol("no item");
 /** Blocks do not treat longer arrays as tuples either. */
 export const WIDTH_MAX = 8;
 /** Number of positions looked up along with the group id of the preceding prefix. */
@@ -76,13 +74,12 @@ export class TupleTable {
   }
 
   /**
-   * Returns a key's group id. A new key gets the next id, or -1 if `insert` is false. `isRecord` means that the key is
-   * known to have no hidden properties. Throws UNSUPPORTED_KEY.
+   * Returns a key's group id. A new key gets the next id, or -1 if `insert` is false. Throws UNSUPPORTED_KEY.
    */
-  groupIdOf(key: unknown, insert: boolean, isRecord = false): number {
+  groupIdOf(key: unknown, insert: boolean): number {
     const fields = this.#fields;
     if (fields === undefined) return isTuple(key) ? this.#groupIdOfElements(key, insert) : NOT_HELD;
-    if (!fields.take(key) || (!isRecord && hasHiddenProperties(key))) return NOT_HELD;
+    if (!fields.take(key) || hasHiddenProperties(key)) return NOT_HELD;
     return this.#groupIdOfElements(fields.parts, insert);
   }
 
@@ -121,12 +118,6 @@ export class TupleTable {
       groupId = this.#further[at]!.groupIdOf(groupId, this.#codeOf(position, key[position], insert), next, insert);
     }
     return groupId;
-  }
-
-  /** Returns the group id of a pair or triple without allocating it. The table must have the matching width. */
-  groupIdOfItems(first: unknown, second: unknown, third: unknown): number {
-    const last = third === NO_ITEM ? 0 : this.#codeOf(2, third, true);
-    return this.#first.groupIdOf(this.#codeOf(0, first, true), this.#codeOf(1, second, true), last, true);
   }
 
   /**
