@@ -62,7 +62,7 @@ export function inProcess(optimize: OptimizeOption): Engine {
         handle: () => undefined,
         known: registeredNameOf,
         classId: (type) => classes.idOfCaptured(type),
-        rewritesSpread: vc.services.optimizations.has("spreadRewrite"),
+        rewritesSpread: vc.optimizations.has("spreadRewrite"),
       });
     const classes = new ClassTable((classId, define) => unpublished.push([classId, define]));
     const unpublished: [number, () => unknown][] = [];
