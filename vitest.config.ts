@@ -1,3 +1,4 @@
+import { readFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import { globSync } from "tinyglobby";
@@ -6,10 +7,37 @@ import { parseCLI } from "vitest/node";
 import { viteTaskCode } from "./scripts/task-code/register.mjs";
 import { DIST, LIBRARIES, ROOT } from "./scripts/workspace.mjs";
 
-/** The slow tier, which `npm test` skips. All other test files are in the fast tier. */
-const SLOW = ["test/{faults,memory,network,package}/**/*.test.ts", "**/*.slow.test.ts"];
-/** Keeps one end-to-end test of a feature in the fast tier although its directory is slow. */
-const FAST = ["**/*.fast.test.ts"];
+/**
+ * The fast tier, which `npm test` runs: the unit tests, and these files. List at most one end-to-end file per feature.
+ * Everything else, and every `*.slow.test.ts`, is in the slow tier.
+ */
+const FAST = [
+  "packages/*/src/**/*.test.ts",
+  "scripts/**/*.test.ts",
+  "test/{docs,tidy}.test.ts",
+  "test/cli/command.test.ts",
+  "test/closures/claims.test.ts",
+  "test/cluster/external.test.ts",
+  "test/consensus/replica.test.ts",
+  "test/errors/user-errors.test.ts",
+  "test/extend/library.test.ts",
+  "test/faults/losses.test.ts",
+  "test/formats/duckdb.test.ts",
+  "test/golden/plans.test.ts",
+  "test/graph/operators.test.ts",
+  "test/mapreduce/hadoop.test.ts",
+  "test/memory/spill.test.ts",
+  "test/ml/pipeline.test.ts",
+  "test/operations/monitoring.test.ts",
+  "test/oracle/operators.test.ts",
+  "test/package/bundles.test.ts",
+  "test/programs/programs.test.ts",
+  "test/sql/data-frame.test.ts",
+  "test/storage/local.test.ts",
+  "test/streaming/query.test.ts",
+  "test/tasks/task-context.test.ts",
+  "test/ui/report.test.ts",
+];
 const IGNORED = ["**/node_modules/**", "**/dist/**", "bench/.*/**"];
 
 /** Unit tests that need their own process: they mock modules, search the heap, or wait for the garbage collector. */
@@ -81,20 +109,23 @@ const COMMON = {
   retry: 0,
 };
 
-/** Returns one project per group, named like the group, with the files of the fast tier. */
-function fastProjects(): TestProjectInlineConfiguration[] {
-  return GROUPS.map(({ vite, ...group }) => ({
-    ...vite,
-    test: { ...COMMON, ...group, exclude: [...IGNORED, ...group.exclude, ...slowFiles] },
-  }));
+/**
+ * Returns one project per group, named `<prefix><group>`, with those of `files` that are in the group. `masters` selects
+ * from the masters of test/kit/masters.ts.
+ */
+function projects(prefix: string, files: readonly string[], masters: string): TestProjectInlineConfiguration[] {
+  return GROUPS.map(({ vite, ...group }) => {
+    const include = findFiles(group.include, group.exclude).filter((file) => files.includes(file));
+    const env = { VOLLEY_TEST_MASTERS: masters };
+    return { ...vite, test: { ...COMMON, ...group, name: prefix + group.name, include, env } };
+  });
 }
 
-/** Returns one project per group, named `slow-<group>`, with the files of the slow tier. */
+/** The slow tier also repeats the fast tests that depend on the master, on the second one. */
 function slowProjects(): TestProjectInlineConfiguration[] {
-  return GROUPS.map(({ vite, ...group }) => {
-    const include = findFiles(group.include, group.exclude).filter((file) => slowFiles.includes(file));
-    return { ...vite, test: { ...COMMON, ...group, name: `slow-${group.name}`, include } };
-  });
+  const slowFiles = findFiles(["**/*.test.ts"], []).filter((file) => !fastFiles.includes(file));
+  const repeated = fastFiles.filter((file) => /\bonEveryMaster\b/.test(readFileSync(join(ROOT, file), "utf8")));
+  return [...projects("slow-", slowFiles, "all"), ...projects("slow-second-master-", repeated, "second")];
 }
 
 /** The tests of `npm run stress backends`, which need namespaces of their own and are in neither tier. */
@@ -109,7 +140,7 @@ function findFiles(patterns: readonly string[], exclude: readonly string[]): str
   return globSync(patterns, { cwd: ROOT, ignore: [...IGNORED, ...exclude] });
 }
 
-const slowFiles = findFiles(SLOW, FAST);
+const fastFiles = findFiles(FAST, ["**/*.slow.test.ts"]);
 // The slow tier is left out unless the command line selects tests by path or by project.
 const { filter, options } = parseCLI(["vitest", ...process.argv.slice(2)], { allowUnknownOptions: true });
 const selectsTests = filter.length > 0 || options.project !== undefined;
@@ -122,6 +153,8 @@ export default defineConfig({
     // Vitest's default keeps one core free, which would halve the speed of a two-core machine.
     maxWorkers: availableParallelism(),
     teardownTimeout: 5_000,
-    projects: testsBackends ? [backendsProject()] : [...fastProjects(), ...(selectsTests ? slowProjects() : [])],
+    projects: testsBackends
+      ? [backendsProject()]
+      : [...projects("", fastFiles, "first"), ...(selectsTests ? slowProjects() : [])],
   },
 });

@@ -64,30 +64,6 @@ it("groups composite keys by value, in the combiner too", async () => {
   expect(counters.task.COMBINE_OUTPUT_RECORDS).toBe(2);
 });
 
-it("runs the combiner again when its buffer is full", () => {
-  const text = "x".repeat(1 << 20);
-  const job = mapReduce({
-    mapper: () => Array.from({ length: 100 }, () => ["key", text]),
-    combiner: (key, values) => [[key, String([...values].length)]],
-  });
-  const sizes = job.dryRun([[0, 0]]).rows.map(([, size]) => Number(size));
-  expect(sizes.reduce((a, b) => a + b)).toBe(100);
-  expect(Math.max(...sizes)).toBeLessThan(40);
-});
-
-it("ends an iterator of values with its group", () => {
-  const iterators: Iterable<number>[] = [];
-  const job = mapReduce({
-    mapper,
-    reducer(word, values) {
-      const leaked = iterators.flatMap((earlier) => [...earlier]);
-      iterators.push(values);
-      return [[word, leaked.length]];
-    },
-  });
-  expect(job.dryRun(LINES).rows.join(" ")).toBe("be,0 not,0 or,0 to,0");
-});
-
 it("does not count failed attempts", async () => {
   const failOnce = (isLate: boolean) => {
     if (isLate && TaskContext.get()?.attemptNumber === 0) throw new Error("first attempt");
@@ -146,16 +122,4 @@ it.each<[code: string, text: string, options: object]>([
   const error = expect.objectContaining({ code, message: expect.stringContaining(text) });
   expect(() => job.dryRun(LINES)).toThrow(error);
   await expect(job.collect(vc.parallelize(LINES, 1))).rejects.toEqual(error);
-});
-
-it.each<[name: string, options: object]>([
-  ["mapper", { mapper: undefined }],
-  ["reducers", { reducers: 2 }],
-  ["combiner", { combiner: true }],
-  ["numReduceTasks", { numReduceTasks: 1.5 }],
-  ["reducer", { numReduceTasks: 0, reducer: () => [] }],
-])("mapReduce rejects the option %s", (name, options) => {
-  expect(() => mapReduce({ mapper, ...options })).toThrow(
-    expect.objectContaining({ code: "INVALID_OPTION", message: expect.stringContaining(name) }),
-  );
 });

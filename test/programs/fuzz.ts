@@ -25,3 +25,18 @@ export async function fuzz(
   const { difference, source: shortest } = shrinks ? await shrink(generator, choices.tree, found, engines) : found;
   return { ...verdict, report: `seed ${seed}, ${difference.kind}\n${difference.details}\n\n${shortest}\n` };
 }
+
+/** The report for the first seed that shows a difference. */
+export async function firstFailure(
+  generator: Generator,
+  engines: Parameters<typeof fuzz>[2],
+  first: number,
+  count: number,
+) {
+  for (let seed = first; seed < first + count; seed++) {
+    const { report } = await fuzz(seed, generator, engines, { shrinks: false });
+    if (report !== undefined)
+      return `${report}\nShrink it with: npm run stress programs -- --seed ${seed} --count 1 --every 1`;
+  }
+  return undefined;
+}

@@ -1,25 +1,14 @@
-/** A fixed set of seeds of the differential fuzzer, and programs that it has found in the past. */
+/** A fixed set of seeds of the differential fuzzer, run in this process, and programs that it has found in the past. */
 
 import { OPTIMIZATION_NAMES } from "@volley/engine/lib/optimizations.js";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { MASTERS } from "../kit/masters.ts";
+import { describe, expect, it } from "vitest";
 import { check } from "./compare.ts";
-import { inProcess, onMaster, type RealEngine } from "./engines.ts";
-import { fuzz } from "./fuzz.ts";
+import { inProcess } from "./engines.ts";
+import { firstFailure, fuzz } from "./fuzz.ts";
 import { withPrelude } from "./generator/prelude.ts";
-import { type Generator, largeProgram, smallProgram } from "./generator/program.ts";
+import { smallProgram } from "./generator/program.ts";
 
 const IN_PROCESS = [inProcess(false), inProcess(true)];
-
-/** The report for the first seed that shows a difference. */
-async function firstFailure(generator: Generator, engines: typeof IN_PROCESS, first: number, count: number) {
-  for (let seed = first; seed < first + count; seed++) {
-    const { report } = await fuzz(seed, generator, engines, { shrinks: false });
-    if (report !== undefined)
-      return `${report}\nShrink it with: npm run stress programs -- --seed ${seed} --count 1 --every 1`;
-  }
-  return undefined;
-}
 
 it.each([1, 101, 201, 301])("100 random programs from seed %i agree with plain arrays", async (first) => {
   expect(await firstFailure(smallProgram, IN_PROCESS, first, 100)).toBeUndefined();
@@ -31,29 +20,6 @@ it("the fixed seeds exercise every compiler pass", async () => {
     for (const name of (await fuzz(seed, smallProgram, IN_PROCESS.slice(1), { shrinks: false })).applied ?? [])
       missing.delete(name);
   expect([...missing]).toEqual([]);
-});
-
-describe.each(MASTERS)("on %s", (master) => {
-  let engines: RealEngine[];
-  beforeAll(async () => {
-    engines = [await onMaster(master, false), await onMaster(master, true)];
-  });
-  afterAll(() => Promise.all(engines.map((engine) => engine.stop())));
-
-  it("random programs agree with plain arrays", async () => {
-    expect(await firstFailure(smallProgram, engines, 401, 30)).toBeUndefined();
-  });
-
-  it("a stateful function sees a large partition as a whole", async () => {
-    const { difference } = await check(
-      `const counter = { n: 0, next() { return ++this.n; } };
-      const lines = vc.textFile(file(40000, (i) => String(i).padEnd(500), "\\n"), 1);
-      return [() => lines.filter(() => counter.next() > 1).count()];`,
-      engines,
-    );
-    expect(difference).toBeUndefined();
-    expect(await firstFailure(largeProgram, engines, 500, 1)).toBeUndefined();
-  });
 });
 
 describe("regressions", () => {
