@@ -117,34 +117,38 @@ describe("volley, packed and installed into an empty directory", () => {
     expect(await checkPackage(tarball, { entrypoints })).toMatchObject({ types: { kind: "included" }, problems: [] });
   });
 
-  it.each([22, 24])("loads every subpath and runs jobs on Node %i", { timeout: INSTALL_TIMEOUT_MS }, async (major) => {
-    const node = installNode(major);
-    const names = JSON.stringify(["volley", ...LIBRARIES.map((name) => `volley/${name}`)]);
-    const script = `Promise.all(${names}.map(async (name) => {
+  it.each([22, 24, 26])(
+    "loads every subpath and runs jobs on Node %i",
+    { timeout: INSTALL_TIMEOUT_MS },
+    async (major) => {
+      const node = installNode(major);
+      const names = JSON.stringify(["volley", ...LIBRARIES.map((name) => `volley/${name}`)]);
+      const script = `Promise.all(${names}.map(async (name) => {
       const imported = await import(name);
       return Object.entries(require(name)).every(([key, value]) => imported[key] === value);
     })).then((same) => console.log(process.versions.node.split(".")[0], same.every(Boolean)));`;
-    const options = { cwd: project() };
-    expect(await run(node, ["--input-type=commonjs", "-e", script], options)).toEqual({
-      stdout: `${major} true\n`,
-      stderr: "",
-    });
-    for (const consumer of ["module.mjs", "common.cjs"])
-      expect(await run(node, [consumer], options)).toEqual(await run(process.execPath, [consumer], options));
+      const options = { cwd: project() };
+      expect(await run(node, ["--input-type=commonjs", "-e", script], options)).toEqual({
+        stdout: `${major} true\n`,
+        stderr: "",
+      });
+      for (const consumer of ["module.mjs", "common.cjs"])
+        expect(await run(node, [consumer], options)).toEqual(await run(process.execPath, [consumer], options));
 
-    const cwd = join(project(), `commonjs-${major}`);
-    mkdirSync(cwd);
-    writeFileSync(join(cwd, "package.json"), JSON.stringify({ type: "commonjs" }));
-    const job = `import { VolleyContext } from "volley";
+      const cwd = join(project(), `commonjs-${major}`);
+      mkdirSync(cwd);
+      writeFileSync(join(cwd, "package.json"), JSON.stringify({ type: "commonjs" }));
+      const job = `import { VolleyContext } from "volley";
       const vc = await VolleyContext.create({ master: "local[1]" });
       console.log(await vc.range(0, 4).map((x: number) => x * 2).sum());
       await vc.stop();`;
-    writeFileSync(join(cwd, "job.ts"), job);
-    expect(await run(node, [join(installed, "bin/volley.js"), "run", "job.ts"], { cwd })).toEqual({
-      stdout: "12\n",
-      stderr: "",
-    });
-  });
+      writeFileSync(join(cwd, "job.ts"), job);
+      expect(await run(node, [join(installed, "bin/volley.js"), "run", "job.ts"], { cwd })).toEqual({
+        stdout: "12\n",
+        stderr: "",
+      });
+    },
+  );
 
   for (const consumer of ["module.mjs", "common.cjs"]) {
     it(`runs a job from ${consumer}`, async () => {

@@ -15,10 +15,15 @@ import { type FunctionTree, isFunctionLiteral, staticKeyOf } from "./function-tr
 
 export type Use =
   | { readonly kind: "unused" }
-  /** Only these properties are read. */
-  | { readonly kind: "object"; readonly fields: Readonly<Record<string, Use>> }
+  /** Only these properties are read. With `isDeferred`, that may happen after the call has returned. */
+  | { readonly kind: "object"; readonly fields: Readonly<Record<string, Use>>; readonly isDeferred?: boolean }
   /** Only the leading elements are read. With `isPair`, the length must also be exactly two. */
-  | { readonly kind: "array"; readonly elements: readonly Use[]; readonly isPair?: boolean }
+  | {
+      readonly kind: "array";
+      readonly elements: readonly Use[];
+      readonly isPair?: boolean;
+      readonly isDeferred?: boolean;
+    }
   /**
    * The length and arbitrary elements are read, and no reference to the value outlives the call. With
    * `assumesPurity`, that holds only if the functions have no side effects and the built-in methods are unmodified.
@@ -38,15 +43,22 @@ export function mergeUses(a: Use, b: Use): Use {
   if (a.kind === "object" && b.kind === "object") {
     const fields = { ...a.fields };
     for (const [name, use] of Object.entries(b.fields)) fields[name] = mergeUses(fields[name] ?? UNUSED, use);
-    return { kind: "object", fields };
+    return { kind: "object", fields, isDeferred: a.isDeferred === true || b.isDeferred === true };
   }
   if (a.kind === "array" && b.kind === "array") {
     const length = Math.max(a.elements.length, b.elements.length);
     const elements = Array.from({ length }, (_, at) => mergeUses(a.elements[at] ?? UNUSED, b.elements[at] ?? UNUSED));
-    return { kind: "array", elements, isPair: a.isPair === true || b.isPair === true };
+    const isDeferred = a.isDeferred === true || b.isDeferred === true;
+    return { kind: "array", elements, isPair: a.isPair === true || b.isPair === true, isDeferred };
   }
   if (a.kind === "vector" && b.kind === "vector") return a.assumesPurity ? a : b;
   return [a.kind, b.kind].sort().join() === "array,vector" ? ITERATED : ESCAPES;
+}
+
+/** Whether the value, or a part of it, may be read after the call has returned: by a closure, a getter or a generator. */
+export function isReadLater(use: Use): boolean {
+  if (use.kind === "object") return use.isDeferred === true || Object.values(use.fields).some(isReadLater);
+  return use.kind === "array" && (use.isDeferred === true || use.elements.some(isReadLater));
 }
 
 const results = new WeakMap<FunctionInfo, Use[]>();
@@ -211,10 +223,11 @@ function deferred(use: Use): Use {
     case "vector":
       return ITERATED;
     case "array":
-      return { ...use, elements: use.elements.map(deferred) };
+      return { ...use, elements: use.elements.map(deferred), isDeferred: true };
     case "object":
       return {
         ...use,
+        isDeferred: true,
         fields: Object.fromEntries(Object.entries(use.fields).map(([name, it]) => [name, deferred(it)])),
       };
     default:

@@ -73,6 +73,9 @@ export type ColumnType = LeafType | StructType | ListType | VectorType | BytesTy
 /** Fixed-length arrays up to this length are tuples, with one column per element. Longer ones are lists. */
 export const TUPLE_WIDTH_MAX = 8;
 
+/** V8 stores objects with more properties in dictionary mode, which is slow in generated code. */
+export const STRUCT_FIELDS_MAX = 500;
+
 /** Nested columns deeper than this become one column of kind any. */
 export const TYPE_DEPTH_MAX = 12;
 
@@ -170,4 +173,10 @@ export function cloneType(type: ColumnType): ColumnType {
     return { ...type, fields: type.fields.map(({ name, type: inner }) => ({ name, type: cloneType(inner) })) };
   if (type.kind === "list") return { ...type, item: cloneType(type.item) };
   return { ...type };
+}
+
+/** Returns the number of structs and lists around the innermost value. */
+export function depthOf(type: ColumnType): number {
+  if (type.kind === "list") return 1 + depthOf(type.item);
+  return type.kind === "struct" ? 1 + Math.max(0, ...type.fields.map((field) => depthOf(field.type))) : 0;
 }

@@ -9,8 +9,8 @@
 import { types } from "node:util";
 import { setFlagsFromString } from "node:v8";
 
-/** The V8 of Node 24. Before raising it, run own-properties.test.ts with the newer Node. */
-const NEWEST_TESTED_V8 = 13;
+/** The V8 of Node 26. Before raising it, add the newer Node to test/package/node-versions.test.ts. */
+const NEWEST_TESTED_V8 = 14;
 /** Another thread may reset the flag just when this thread needs it. */
 const COMPILE_ATTEMPTS = 10;
 

@@ -10,7 +10,7 @@
 import { VolleyError } from "../../lib/errors.js";
 import { isBareArray, someHaveHiddenProperties } from "../../lib/own-properties.js";
 import { isPlainObject } from "../../lib/plain-object.js";
-import { type NullKind, type StructField, TUPLE_WIDTH_MAX, TYPE_DEPTH_MAX } from "../column-type.js";
+import { type NullKind, STRUCT_FIELDS_MAX, type StructField, TUPLE_WIDTH_MAX, TYPE_DEPTH_MAX } from "../column-type.js";
 import type { ClassRegistry } from "../types.js";
 import { openClassIdOf } from "../values/row-classes.js";
 import { BatchTooLarge } from "./batch-too-large.js";
@@ -29,8 +29,6 @@ import {
 } from "./plan-values.js";
 import { type Column, gatherOptional, MISSING, structGather, tupleGather } from "./transpose-rows.js";
 
-/** V8 stores objects with more properties in dictionary mode, which is slow in generated code. */
-const STRUCT_FIELDS_MAX = 500;
 /** Maximum total number of list elements in a batch. A batch with more is split in half. */
 const LIST_ITEMS_MAX = 1 << 24;
 /** A single list longer than this falls back to kind `any`, because the flattened copy would not fit in a V8 array. */

@@ -1,6 +1,6 @@
 /** Emits the code that writes a row to a block or to a shuffle segment, without allocating it where possible. */
 
-import { TUPLE_WIDTH_MAX } from "../../columnar/column-type.js";
+import { STRUCT_FIELDS_MAX, TUPLE_WIDTH_MAX, TYPE_DEPTH_MAX } from "../../columnar/column-type.js";
 import type { RecordShape } from "../../columnar/encode/record-columns.js";
 import type { Expression } from "../ir/expression.js";
 import { codeOf, SCAN } from "./expressions.js";
@@ -33,7 +33,8 @@ export function emitSegmentWrite(fn: FunctionBuilder, writer: string, partition:
 
 /** Whether a literal has the layout of a struct column. */
 function isStruct(row: Expression): boolean {
-  return row.kind === "object" || (row.kind === "tuple" && row.items.length > 0 && row.items.length <= TUPLE_WIDTH_MAX);
+  if (row.kind === "object") return row.items.length <= STRUCT_FIELDS_MAX;
+  return row.kind === "tuple" && row.items.length > 0 && row.items.length <= TUPLE_WIDTH_MAX;
 }
 
 /** A pair of two ordinary values has its own, simpler path through the writers. */
@@ -58,10 +59,11 @@ function emitFields(fn: FunctionBuilder, row: Expression, columnsOf: (shape: str
 }
 
 /** Returns the shape of a literal and appends its leaves, in order. */
-function shapeOf(row: Expression, leaves: Expression[]): RecordShape {
-  if (row.kind === "tuple" && isStruct(row)) return row.items.map((item) => shapeOf(item, leaves));
-  if (row.kind === "object")
-    return Object.fromEntries(row.items.map((item, at) => [row.names[at], shapeOf(item, leaves)]));
+function shapeOf(row: Expression, leaves: Expression[], depth = 0): RecordShape {
+  const hasColumns = depth < TYPE_DEPTH_MAX && isStruct(row);
+  if (row.kind === "tuple" && hasColumns) return row.items.map((item) => shapeOf(item, leaves, depth + 1));
+  if (row.kind === "object" && hasColumns)
+    return Object.fromEntries(row.items.map((item, at) => [row.names[at], shapeOf(item, leaves, depth + 1)]));
   leaves.push(row);
   return row.kind === "field" ? "text" : "value";
 }

@@ -1,4 +1,4 @@
-import type { Use } from "../../analysis/uses.js";
+import { isReadLater, type Use } from "../../analysis/uses.js";
 import { constant, type Expression, tuple } from "../ir/expression.js";
 import type { Pipeline, Scan, Step } from "../ir/pipeline.js";
 import type { Pass } from "./pass.js";
@@ -11,7 +11,8 @@ type BatchScan = Scan & { readonly kind: "batches" };
  * the filters, or not at all if the sink can copy its columns.
  *
  * Precondition: until the row is decoded, functions only read fixed properties of it, and those hold primitives. The
- * functions therefore cannot modify the row or keep a reference into it.
+ * functions therefore cannot modify the row. If a closure reads it, the pipeline must also be pure, because the closure
+ * could otherwise outlive the call and miss a later change to the decoded row.
  *
  * Gain: 3.8x on collecting 0.1% of a million cached records (`npm run bench passes`).
  */
@@ -44,12 +45,19 @@ function decodeAfterFilters(pipeline: Pipeline, scan: BatchScan): Pipeline | und
   const useBefore = (end: number) => useOfRow(scan.row, steps.slice(0, end), constant(undefined));
   let end = 0;
   for (const [index, step] of steps.entries()) {
-    if ((step.kind !== "call" && step.kind !== "filter") || needsWholeValue(useBefore(index + 1))) break;
+    if (step.kind !== "call" && step.kind !== "filter") break;
+    const use = useBefore(index + 1);
+    if (needsWholeValue(use) || (isReadLater(use) && !pipeline.isPure())) break;
     if (step.kind === "filter") end = index + 1;
   }
   if (end === 0) return undefined;
   const decode: Step = { kind: "decode", row: scan.row };
-  return { ...pipeline, scan: projected(scan, useBefore(end)), steps: steps.toSpliced(end, 0, decode) };
+  const use = useBefore(end);
+  return {
+    ...pipeline,
+    scan: { ...projected(scan, use), assumesPurity: isReadLater(use) },
+    steps: steps.toSpliced(end, 0, decode),
+  };
 }
 
 function projected(scan: BatchScan, use: Use): BatchScan {

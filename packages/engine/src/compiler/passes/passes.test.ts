@@ -1,5 +1,5 @@
 import { LocalContext } from "@volley/testkit/engine/local-context.js";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, onTestFinished } from "vitest";
 import type { OptimizationName, OptimizeOption } from "../../lib/optimizations.js";
 import type { RDD } from "../../rdd/rdd.js";
 
@@ -43,6 +43,7 @@ const CASES: readonly (readonly [OptimizationName, applies: Program[], doesNotAp
       (rdd) => rdd.filter((o) => o.price > 1),
       (rdd) => rdd.filter((o) => o.price > 1).map((o) => Object.keys(o)),
       (rdd) => rdd.sortBy((o) => o.price),
+      (rdd) => rdd.filter((o) => [1, 3].some((price) => price === o.price)),
       // The pass fires, but its guard sends batches to the original loop because the filter reads a mutable column.
       (rdd) => rdd.filter((o) => o.tags.push("new") > 1),
     ],
@@ -83,6 +84,41 @@ describe.each(CASES)("%s", (name, applies, doesNotApply) => {
   it.each(doesNotApply)("does not apply to %s", async (program) => {
     expect((await run(program, true)).passes).not.toContain(name);
   });
+});
+
+it.each([
+  ["a closure", "() => o.price"],
+  ["a getter", "((view) => () => view.price)({ get price() { return o.price; } })"],
+  ["a generator", "((prices) => () => prices.next().value)((function* () { yield o.price; })())"],
+  ["a class field", "((View) => () => new View().price)(class { price = o.price; })"],
+])("lets %s that a filter keeps see a later change to the row", async (_, reader) => {
+  const keep = new Function("o", `globalThis.readPrice = ${reader}; return true;`) as (o: Order) => boolean;
+  const change = new Function("o", "o.price = -o.id - 1; return globalThis.readPrice();") as (o: Order) => number;
+  onTestFinished(() => void Reflect.deleteProperty(globalThis, "readPrice"));
+  const { rows } = await run((rdd) => rdd.filter(keep).map(change), true);
+  expect(rows).toEqual(orders().map(({ id }) => -id - 1));
+});
+
+it.each([
+  ["deep", `${"{ children: [".repeat(40)}o.id${"] }".repeat(40)}`],
+  ["wide", `{ ${Array.from({ length: 3000 }, (_, at) => `field${at}: o.id`)} }`],
+])("stores and shuffles a literal that is too %s for columns", async (_, literal) => {
+  const make = new Function("o", `return ${literal};`) as (o: Order) => object;
+  const pair = new Function("o", `return [o.id, ${literal}];`) as (o: Order) => [number, object];
+  const few = (rdd: RDD<Order>) => rdd.filter((o) => o.id < 3);
+  const expected = orders().slice(0, 3).map(make);
+  expect((await run((rdd) => few(rdd).map(make), true)).rows).toEqual(expected);
+  expect((await run((rdd) => few(rdd).map(pair).partitionBy(1).values(), true)).rows).toEqual(expected);
+});
+
+it("shuffles rows that are nested in one more pair by each of 70 stages", async () => {
+  let rdd: RDD<unknown> = new LocalContext(1).range(0, 100, 1, 1);
+  let expected: unknown[] = Array.from({ length: 100 }, (_, id) => id);
+  for (let stage = 0; stage < 70; stage++) {
+    rdd = rdd.keyBy(() => 0).partitionBy(1);
+    expected = expected.map((row) => [0, row]);
+  }
+  expect(await rdd.collect()).toEqual(expected);
 });
 
 it("shows the complete record when a function throws on a projected row", async () => {

@@ -1,9 +1,12 @@
 import type { AnyNode } from "acorn";
 import type { ValueInfo } from "../../analysis/function-info.js";
 import { plainProperties, soleReturnValue } from "../../analysis/function-tree.js";
-import { TUPLE_WIDTH_MAX } from "../../columnar/column-type.js";
+import { STRUCT_FIELDS_MAX, TUPLE_WIDTH_MAX, TYPE_DEPTH_MAX } from "../../columnar/column-type.js";
 import { type Expression, isLiteral, substitute } from "../ir/expression.js";
 import type { Pass } from "./pass.js";
+
+/** Limits the generated code. Helpers that call each other can describe exponentially many values. */
+const VALUES_MAX = 2 * STRUCT_FIELDS_MAX;
 
 /**
  * Writes the properties of a returned literal straight into the columns of a block. The block writer then neither
@@ -21,7 +24,7 @@ export const scalarReplacement: Pass = {
     const end = pipeline.steps.findLastIndex((step) => step.kind !== "unpair") + 1;
     const call = pipeline.steps[end - 1];
     if (call?.kind !== "call") return pipeline;
-    const values = new Map([[call.result.name, resultOf(call.callee, call.result)]]);
+    const values = new Map([[call.result.name, resultOf(call.callee, call.result, 0, { values: VALUES_MAX })]]);
     for (const step of pipeline.steps.slice(end)) {
       const pair = step.kind === "unpair" ? values.get(step.row.name) : undefined;
       if (step.kind === "unpair" && pair?.kind === "tuple") values.set(step.value.name, pair.items[1] ?? step.value);
@@ -32,8 +35,16 @@ export const scalarReplacement: Pass = {
   },
 };
 
-/** Describes `value`, the result of a call, as a literal of its own properties where that is known. */
-function resultOf(callee: ValueInfo | undefined, value: Expression): Expression {
+/**
+ * Describes `value`, the result of a call, as a literal of its own properties where that is known. `depth` is its depth
+ * in the row, and `left` counts the values that may still be described.
+ */
+function resultOf(
+  callee: ValueInfo | undefined,
+  value: Expression,
+  depth: number,
+  left: { values: number },
+): Expression {
   const tree = callee?.kind === "function" ? callee.tree : undefined;
   if (callee?.kind !== "function" || tree === undefined || tree.root.async || tree.root.generator) return value;
   const { body } = tree.root;
@@ -41,9 +52,11 @@ function resultOf(callee: ValueInfo | undefined, value: Expression): Expression 
   const hasOneReturn = tree.nodes.filter(({ type }) => type === "ReturnStatement").length === 1;
   const returned =
     soleReturnValue(tree.root) ?? (hasOneReturn && last?.type === "ReturnStatement" ? last.argument : null);
-  const describe = (node: AnyNode | null | undefined, at: Expression): Expression => {
-    const child = (item: AnyNode | null, key: string | number) => describe(item, { kind: "property", of: at, key });
-    if (node?.type === "CallExpression") return resultOf(callee.resolve(node.callee), at);
+  const describe = (node: AnyNode | null | undefined, at: Expression, level: number): Expression => {
+    if (level >= TYPE_DEPTH_MAX || --left.values < 0) return at;
+    const child = (item: AnyNode | null, key: string | number) =>
+      describe(item, { kind: "property", of: at, key }, level + 1);
+    if (node?.type === "CallExpression") return resultOf(callee.resolve(node.callee), at, level, left);
     if (node?.type === "ArrayExpression") {
       const { elements } = node;
       const isFixed = elements.every((element) => element !== null && element.type !== "SpreadElement");
@@ -58,5 +71,5 @@ function resultOf(callee: ValueInfo | undefined, value: Expression): Expression 
       items: Array.from(properties, ([name, it]) => child(it, name)),
     };
   };
-  return describe(returned, value);
+  return describe(returned, value, depth);
 }

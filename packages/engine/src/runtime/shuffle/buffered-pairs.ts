@@ -10,7 +10,15 @@
 
 import { BATCH_ROWS, type BlockWriter } from "../../columnar/block-writer.js";
 import { ColumnBatch, childOf } from "../../columnar/column-batch.js";
-import { type ColumnType, cloneType, mergeTypes, type StructType, widenNulls } from "../../columnar/column-type.js";
+import {
+  type ColumnType,
+  cloneType,
+  depthOf,
+  mergeTypes,
+  type StructType,
+  TYPE_DEPTH_MAX,
+  widenNulls,
+} from "../../columnar/column-type.js";
 import { timeAt } from "../../columnar/decode/column-buffers.js";
 import { locateColumn } from "../../columnar/decode/column-location.js";
 import { type BuiltColumns, InMemorySource } from "../../columnar/decode/column-source.js";
@@ -248,7 +256,8 @@ function pieceOf(batch: BatchView, [element]: ValuePath): ColumnPiece | undefine
   if (!(batch instanceof ColumnBatch) || batch.byteLength > BATCH_BYTES_MAX) return undefined;
   const { decoder, rowCount: count } = batch;
   const location = element === undefined ? batch.location : childOf(batch.shape, batch.location, element);
-  if (location === undefined) return undefined;
+  // The pair adds a level, and repeated shuffles would otherwise nest the columns without limit.
+  if (location === undefined || depthOf(location.type) >= TYPE_DEPTH_MAX) return undefined;
   for (const [{ type, node, buffer }, values] of decoder.decoded) {
     const isUnaffected = node < location.node || node >= location.nextNode || isImmutable(type);
     if (
