@@ -23,6 +23,7 @@ export { type LinePosition, withLinePositions } from "./line-positions.js";
 export { type BatchesOf, type BatchOptions, mapBatches, mapBatchesAsync } from "./map-batches.js";
 export type { Planner } from "./planner.js";
 export { postEvent } from "./post-event.js";
+export { readRecordFiles } from "./record-files.js";
 export { replicate } from "./replicate.js";
 export { releaseRdd, retainRdd } from "./retain.js";
 export { Run, type RunSettings } from "./run.js";
@@ -46,6 +47,7 @@ export {
   entriesOf,
   estimateSize,
   fieldOf,
+  fieldSchema,
   formatRow,
   formatScalar,
   isNumeric,

@@ -20,17 +20,20 @@ const PARTITION_BYTES_MAX = 32 << 20;
 /** Opening a file costs about as much as reading this many bytes. It limits a task to 128 files. */
 const OPEN_COST_BYTES = 256 << 10;
 
-/** Implements `VolleyContext.csvFile` and its siblings. Call those methods instead. */
+/** Implements `VolleyContext.csvFile`, its siblings and `readRecordFiles`. Call those instead. */
 export function readRecords(
   context: VolleyContext,
   format: FileFormat,
-  paths: readonly string[],
+  input: readonly string[] | { readonly files: readonly InputFile[]; readonly method: string },
   minPartitions: number,
   options: object,
 ): RDD<unknown> {
-  const given = new GivenOptions(`${format}File`, options);
+  const given = new GivenOptions("files" in input ? input.method : `${format}File`, options);
   const settings = readSettings(format, given);
-  const plan = (planner: Planner) => planPartitions(context, planner, paths, minPartitions, settings);
+  const plan = async (planner: Planner) => {
+    const listed = "files" in input ? input.files : await fileSystem(context).listFiles(input);
+    return planPartitions(context, planner, listed, minPartitions, settings);
+  };
   return createSource(context, plan, readPartition.bind(undefined, settings), { name: given.method });
 }
 
@@ -55,11 +58,10 @@ function readSettings(format: FileFormat, given: GivenOptions): ReadSettings {
 async function planPartitions(
   context: VolleyContext,
   planner: Planner,
-  paths: readonly string[],
+  listed: readonly InputFile[],
   minPartitions: number,
   { format, csv, type }: ReadSettings,
 ): Promise<InputPartition[]> {
-  const listed = await fileSystem(context).listFiles(paths);
   // An empty text file has no rows, but an empty Parquet or Arrow file is truncated.
   const files = format === "csv" || format === "json" ? listed.filter(({ size }) => size > 0) : listed;
   if (type === undefined) requireSamePartitionKeys(files);

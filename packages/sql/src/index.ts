@@ -7,6 +7,7 @@ export {
   Column,
   type Comparable,
   type Condition,
+  type Missing,
   type NullIn,
   type Numeric,
   type Operand,
@@ -62,7 +63,7 @@ export {
   when,
   year,
 } from "./api/functions.js";
-export { type CsvOptions, DataFrameReader, type Paths } from "./api/reader.js";
+export { type CsvOptions, DataFrameReader, type Paths, type ZodReadOptions } from "./api/reader.js";
 export type {
   ColumnName,
   Joined,

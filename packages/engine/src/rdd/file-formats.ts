@@ -4,6 +4,7 @@
  */
 
 import type * as Arrow from "apache-arrow";
+import type { InputFile } from "../runtime/stored-files.js";
 import type { ContextOfRdds, SaveOptions } from "./rdd-context.js";
 
 /** The formats of files of records. */
@@ -91,7 +92,7 @@ export interface Formats {
   readRecords(
     context: ContextOfRdds,
     format: FileFormat,
-    paths: readonly string[],
+    input: readonly string[] | { readonly files: readonly InputFile[]; readonly method: string },
     count: number,
     options: object,
   ): unknown;

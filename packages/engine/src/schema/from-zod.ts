@@ -33,6 +33,7 @@ interface Issue {
 interface Definition
   extends Record<"innerType" | "in" | "out" | "element" | "keyType" | "valueType" | "left" | "right", ZodSchema> {
   readonly type: string;
+  readonly check?: string;
   readonly format?: string;
   readonly coerce?: boolean;
   readonly checks?: readonly ZodSchema[];
@@ -117,9 +118,10 @@ function typeOfDefinition(schema: ZodSchema, side: Side, ancestors: Ancestors, d
     case "nullable":
       return { ...typeOf(def.innerType), isNullable: true };
     case "optional":
+      return { ...typeOf(def.innerType), isOptional: true };
     case "default":
     case "prefault":
-      return { ...typeOf(def.innerType), isOptional: true };
+      return { ...typeOf(def.innerType), isOptional: side === "in" };
     case "nonoptional":
       return { ...typeOf(def.innerType), isOptional: false };
     case "catch":
@@ -252,4 +254,10 @@ export function describeIssue(issues: readonly Issue[], input: unknown): string 
   const field = path.map(String).join(".");
   if (value instanceof InvalidDecimal) return `${describeValueAt(field, value.value)}: ${value.problem}`;
   return `${describeValueAt(field, value)}: ${message.replace(/^Invalid input: /, "")}`;
+}
+
+/** Returns the schema of an object's field, unless the schema of the whole object may change the field's value. */
+export function fieldSchema({ _zod: { def } }: ZodSchema, name: string): ZodSchema | undefined {
+  const overwrites = def.checks?.some((check) => check._zod.def.check === "overwrite") === true;
+  return def.type === "object" && !overwrites && Object.hasOwn(def.shape, name) ? def.shape[name] : undefined;
 }

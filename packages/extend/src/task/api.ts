@@ -9,7 +9,13 @@ import { requireText } from "@volley/engine/runtime/text/file-signatures.js";
 import { formatRow } from "@volley/engine/runtime/text/format-row.js";
 import { converterTo } from "@volley/engine/schema/convert.js";
 import { decimalText, unscaledDecimal } from "@volley/engine/schema/decimal.js";
-import { describeIssue, isZodSchema, onlyStatesTypes, typeOfSchema } from "@volley/engine/schema/from-zod.js";
+import {
+  describeIssue,
+  fieldSchema,
+  isZodSchema,
+  onlyStatesTypes,
+  typeOfSchema,
+} from "@volley/engine/schema/from-zod.js";
 import { TypeInference } from "@volley/engine/schema/infer.js";
 import { requireStorable } from "@volley/engine/schema/storable.js";
 import { formatScalar, textParser } from "@volley/engine/schema/text-values.js";
@@ -49,6 +55,7 @@ export {
   entriesOf,
   estimateSize,
   fieldOf,
+  fieldSchema,
   formatRow,
   formatScalar,
   isNumeric,

@@ -1,7 +1,9 @@
 /** Checks of the arguments that TypeScript cannot check in JavaScript programs. */
 
 import { VolleyError } from "volley";
-import { isRecord, showValue } from "volley/extend";
+import { isRecord, isZodSchema, showValue } from "volley/extend";
+import type { GivenSchema } from "../sources/table.js";
+import { zodColumns } from "../types/zod-columns.js";
 
 export function invalidArgument(method: string, expected: string, actual: unknown): VolleyError {
   return new VolleyError("INVALID_ARGUMENT", `${method} takes ${expected}, not ${showValue(actual)}`);
@@ -15,13 +17,16 @@ export function requireNames(names: readonly unknown[], method: string, minimum 
   }
 }
 
-/** Returns a copy, so that later changes to the object do not change a DataFrame. */
-export function copySchema(schema: unknown, method: string): Record<string, string> | undefined {
+/** Type names are copied, so that later changes to the object do not change a DataFrame. */
+export function givenSchema(schema: unknown, method: string): GivenSchema | undefined {
   if (schema === undefined) return undefined;
+  if (isZodSchema(schema)) return { kind: "zod", ...zodColumns(schema, method) };
   const types = isRecord(schema) ? Object.values(schema) : [];
   if (types.length === 0 || !types.every((type) => typeof type === "string")) {
-    throw invalidArgument(method, 'a schema such as { id: "integer not null" }', schema);
+    const expected =
+      'a schema of zod 4, such as z.object({ id: z.int() }), or of type names, such as { id: "integer" }';
+    throw invalidArgument(method, expected, schema);
   }
   requireNames(Object.keys(schema as object), method);
-  return { ...(schema as Record<string, string>) };
+  return { kind: "names", types: { ...(schema as Record<string, string>) } };
 }

@@ -1,13 +1,27 @@
 /** Typed SQL expressions. A column only holds the recipe for its text; DuckDB binds it when an action runs. */
 
+import type { ValueType } from "volley/extend";
 import { castTo } from "../analysis/schema.js";
 import { quoteString } from "../base/sql-text.js";
-import type { QueryBuilder } from "../execution/query-builder.js";
+import type { QueryBuilder, Resolved } from "../execution/query-builder.js";
+import { declaredField } from "../types/zod-columns.js";
 import { invalidArgument, requireNames } from "./arguments.js";
 import type { ValueOf } from "./row-types.js";
 
 /** @internal Writes the SQL of an expression, and registers its parameters and functions. */
 export type Render = (builder: QueryBuilder) => string;
+
+/** @internal Returns the type that a zod schema gave the values of an expression over `input`. */
+export type Declared = (input: Resolved) => ValueType | undefined;
+
+/** @internal The optional parts of a column. */
+export interface ColumnParts {
+  readonly call?: Render;
+  readonly declared?: Declared;
+}
+
+/** The JavaScript values of NULL. It is `undefined` in a column that a zod schema declares as optional. */
+export type Missing = null | undefined;
 
 /** Turns a literal type, such as `1`, into its primitive type. */
 export type Widen<T> = T extends number | bigint ? number : T extends string ? string : T extends boolean ? boolean : T;
@@ -18,19 +32,21 @@ export type Operand<T> = Column<T> | T;
 /** The type of the values of an operand. */
 export type TypeOf<O> = O extends Column<infer T> ? T : Widen<O>;
 
-/** `null` if `T` includes it. */
-export type NullIn<T> = null extends T ? null : never;
+/** `null` if `T` includes `null` or `undefined`. */
+export type NullIn<T> = null extends T ? null : undefined extends T ? null : never;
 
 /** The operands that can be compared with a column of type `T`. */
 export type Comparable<T> = unknown extends T
   ? unknown
-  : Operand<Widen<NonNullable<T>> | null> | (NonNullable<T> extends number ? bigint : never);
+  : NonNullable<T> extends number | bigint
+    ? Numeric
+    : Column<Widen<NonNullable<T>> | Missing> | Widen<NonNullable<T>> | null;
 
 /** A numeric operand. */
-export type Numeric = Operand<number | null> | bigint;
+export type Numeric = Column<number | bigint | Missing> | number | bigint | null;
 
 /** A column that can be used as a condition. */
-export type Condition = Column<boolean | null>;
+export type Condition = Column<boolean | Missing>;
 
 /** The result of an operator that returns NULL if an operand is NULL. */
 export type Result<R, A, O = never> = Column<R | NullIn<A> | NullIn<TypeOf<O>>>;
@@ -134,12 +150,15 @@ export class Column<out T = unknown> {
   declare readonly valueType: T;
   /** @internal */
   readonly render: Render;
+  /** @internal */
+  readonly declared: Declared;
   /** The SQL of a function call without parentheses around it, to which `over` can be appended. */
   readonly #call: Render;
 
   /** @internal */
-  constructor(render: Render, call: Render = render) {
+  constructor(render: Render, { call = render, declared = () => undefined }: ColumnParts = {}) {
     this.render = render;
+    this.declared = declared;
     this.#call = call;
   }
 
@@ -179,42 +198,48 @@ export class Column<out T = unknown> {
   }
 
   /** `AND` */
-  and<A extends boolean | null, O extends Operand<boolean | null>>(this: Column<A>, other: O): Result<boolean, A, O> {
+  and<A extends boolean | Missing, O extends Condition | boolean | null>(
+    this: Column<A>,
+    other: O,
+  ): Result<boolean, A, O> {
     return infix(this, "AND", other);
   }
 
   /** `OR` */
-  or<A extends boolean | null, O extends Operand<boolean | null>>(this: Column<A>, other: O): Result<boolean, A, O> {
+  or<A extends boolean | Missing, O extends Condition | boolean | null>(
+    this: Column<A>,
+    other: O,
+  ): Result<boolean, A, O> {
     return infix(this, "OR", other);
   }
 
   /** `NOT` */
-  not<A extends boolean | null>(this: Column<A>): Result<boolean, A> {
+  not<A extends boolean | Missing>(this: Column<A>): Result<boolean, A> {
     return compose([this], (value) => `(NOT ${value})`);
   }
 
   /** `+`. An integer overflow is `SQL_EXECUTION`. */
-  plus<A extends number | null, O extends Numeric>(this: Column<A>, other: O): Result<number, A, O> {
+  plus<A extends number | bigint | Missing, O extends Numeric>(this: Column<A>, other: O): Result<number, A, O> {
     return infix(this, "+", other);
   }
 
   /** `-` */
-  minus<A extends number | null, O extends Numeric>(this: Column<A>, other: O): Result<number, A, O> {
+  minus<A extends number | bigint | Missing, O extends Numeric>(this: Column<A>, other: O): Result<number, A, O> {
     return infix(this, "-", other);
   }
 
   /** `*` */
-  times<A extends number | null, O extends Numeric>(this: Column<A>, other: O): Result<number, A, O> {
+  times<A extends number | bigint | Missing, O extends Numeric>(this: Column<A>, other: O): Result<number, A, O> {
     return infix(this, "*", other);
   }
 
   /** `/`, which is floating-point division even for integers. */
-  div<A extends number | null, O extends Numeric>(this: Column<A>, other: O): Result<number, A, O> {
+  div<A extends number | bigint | Missing, O extends Numeric>(this: Column<A>, other: O): Result<number, A, O> {
     return infix(this, "/", other);
   }
 
   /** `%`. The result has the sign of this column. */
-  mod<A extends number | null, O extends Numeric>(this: Column<A>, other: O): Result<number, A, O> {
+  mod<A extends number | bigint | Missing, O extends Numeric>(this: Column<A>, other: O): Result<number, A, O> {
     return infix(this, "%", other);
   }
 
@@ -244,7 +269,10 @@ export class Column<out T = unknown> {
   }
 
   /** `LIKE`. In the pattern, `%` matches any text and `_` matches one character. */
-  like<A extends string | null, O extends Operand<string | null>>(this: Column<A>, pattern: O): Result<boolean, A, O> {
+  like<A extends string | Missing, O extends Column<string | Missing> | string | null>(
+    this: Column<A>,
+    pattern: O,
+  ): Result<boolean, A, O> {
     return infix(this, "LIKE", pattern);
   }
 
@@ -261,7 +289,9 @@ export class Column<out T = unknown> {
   /** Returns a field of a struct. */
   getField<A, K extends keyof NonNullable<A> & string>(this: Column<A>, name: K): Result<NonNullable<A>[K], A> {
     requireNames([name], "getField");
-    return compose([this], (value) => `struct_extract(${value}, ${quoteString(name)})`);
+    return compose([this], (value) => `struct_extract(${value}, ${quoteString(name)})`, {
+      declared: (input) => declaredField(this.declared(input), name),
+    });
   }
 
   /** Sorts in ascending order, with nulls last. */
@@ -287,7 +317,9 @@ export class Column<out T = unknown> {
   over(window: WindowSpec): Column<T> {
     if (!(window instanceof WindowSpec))
       throw invalidArgument("over", "a window, such as Window.partitionBy(c.key)", window);
-    return new Column((builder) => `${this.#call(builder)} OVER (${window.render(builder)})`);
+    return new Column((builder) => `${this.#call(builder)} OVER (${window.render(builder)})`, {
+      declared: this.declared,
+    });
   }
 }
 
@@ -301,9 +333,19 @@ export function renderOperand(operand: unknown): Render {
 }
 
 /** Returns a column whose SQL `write` builds from the SQL of the operands. */
-export function compose<T>(operands: readonly unknown[], write: (...sql: string[]) => string): Column<T> {
+export function compose<T>(
+  operands: readonly unknown[],
+  write: (...sql: string[]) => string,
+  parts?: ColumnParts,
+): Column<T> {
   const renders = operands.map(renderOperand);
-  return new Column((builder) => write(...renders.map((render) => render(builder))));
+  return new Column((builder) => write(...renders.map((render) => render(builder))), parts);
+}
+
+/** For an expression that returns one of its operands. */
+export function declaredByAny(operands: readonly unknown[]): Declared {
+  return (input) =>
+    operands.map((operand) => (operand instanceof Column ? operand.declared(input) : undefined)).find(Boolean);
 }
 
 function infix<T>(left: unknown, operator: string, right: unknown): Column<T> {

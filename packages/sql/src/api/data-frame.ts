@@ -4,7 +4,7 @@ import { CallSite, checkOptions, isRecord, requireInteger, requirePeer, withCall
 import { quoteName } from "../base/sql-text.js";
 import type { BoundQuery } from "../execution/bound-query.js";
 import { Cache } from "../execution/cache.js";
-import type { QueryBuilder, QueryNode, Resolved } from "../execution/query-builder.js";
+import { declaredIn, type QueryBuilder, type QueryNode, type Resolved } from "../execution/query-builder.js";
 import { arrowSchema } from "../types/arrow-schema.js";
 import { invalidArgument, requireNames } from "./arguments.js";
 import {
@@ -76,7 +76,7 @@ export class DataFrame<T = Row> {
     }
     const columns = selectionOf(args[0], "select");
     return this.#derive("select", (input, builder) =>
-      sql.selectFrom(sql.renderItems(columns, builder), `(${input.sql})`),
+      sql.selectFrom(sql.renderItems(columns, input, builder), `(${input.sql})`),
     );
   }
 
@@ -86,11 +86,11 @@ export class DataFrame<T = Row> {
     column: (c: Columns<T>) => Column<V>,
   ): DataFrame<Simplify<Omit<T, K> & { [P in K]: V }>> {
     requireNames([name], "withColumn");
-    const { render } = requireColumn(evaluate(column, "withColumn"), "withColumn");
+    const value = requireColumn(evaluate(column, "withColumn"), "withColumn");
     return this.#derive("withColumn", (input, builder) => {
       const items = sql.itemsOf(input);
       const position = input.names.indexOf(name);
-      items[position < 0 ? items.length : position] = [name, render(builder)];
+      items[position < 0 ? items.length : position] = [name, value.render(builder), value.declared(input)];
       return sql.selectFrom(items, `(${input.sql})`);
     });
   }
@@ -103,7 +103,9 @@ export class DataFrame<T = Row> {
     requireNames([from, to], "withColumnRenamed");
     return this.#derive("withColumnRenamed", (input) => {
       const position = sql.positionOf(from, input);
-      const items = sql.itemsOf(input).map(([name, value], index): sql.Item => [index === position ? to : name, value]);
+      const items = sql
+        .itemsOf(input)
+        .map(([name, ...value], index): sql.Item => [index === position ? to : name, ...value]);
       return sql.selectFrom(items, `(${input.sql})`);
     });
   }
@@ -142,7 +144,7 @@ export class DataFrame<T = Row> {
     return this.#derive("dropDuplicates", (input) => {
       const keys = sql.itemsOf(input, names).map(([, value]) => value);
       const on = keys.length === 0 ? "" : `ON (${keys.join(", ")}) `;
-      return { sql: `SELECT DISTINCT ${on}* FROM (${input.sql})`, names: input.names };
+      return { ...input, sql: `SELECT DISTINCT ${on}* FROM (${input.sql})` };
     });
   }
 
@@ -377,7 +379,7 @@ export class DataFrame<T = Row> {
   async toArrow(options: ActionOptions = {}): Promise<Arrow.Table> {
     return this.#run("toArrow", options, async (query) => {
       const schema = arrowSchema(requirePeer<typeof Arrow>("apache-arrow", "toArrow"), query.columns);
-      return query.rows(true, (rdd) => rdd.toArrow({ schema, signal: options.signal }));
+      return query.withDefaultValues().rows(true, (rdd) => rdd.toArrow({ schema, signal: options.signal }));
     });
   }
 
@@ -471,7 +473,7 @@ export class DataFrame<T = Row> {
     return new GroupedData((aggregates) => {
       const columns = selectionOf(aggregates, "agg");
       return this.#derive("agg", (input, builder) =>
-        sql.aggregate(input, names, grouping, sql.renderItems(columns, builder)),
+        sql.aggregate(input, names, grouping, sql.renderItems(columns, input, builder)),
       );
     });
   }
@@ -483,7 +485,7 @@ export type SameColumns<T, R> = string extends keyof T | keyof R
   : { [K in keyof T]: Widened<T[K]> } & { [K in Exclude<keyof R, keyof T>]: never };
 
 /** A column type that also allows null and other literals. */
-export type Widened<V> = [V] extends [null] ? unknown : Widen<V> | null;
+export type Widened<V> = [V] extends [null] ? unknown : Widen<V> | (V extends bigint ? bigint : never) | null;
 
 /** Rows that are grouped by the columns of `Keys`. The keys come first in the result. */
 export class GroupedData<T, Keys> {
@@ -519,7 +521,9 @@ export function nodeOf(frame: unknown, session: SessionState, method: string): Q
 /** Any name is a column, because the names are not known until an action runs. */
 function columnsOf(table = ""): object {
   const get = (_: object, name: string | symbol) =>
-    typeof name === "string" ? new Column(() => `${table}${quoteName(name)}`) : undefined;
+    typeof name === "string"
+      ? new Column(() => `${table}${quoteName(name)}`, { declared: (input) => declaredIn(input, name) })
+      : undefined;
   return new Proxy({}, { get });
 }
 
@@ -529,7 +533,7 @@ function evaluate(callback: unknown, method: string): unknown {
   return callback(columnsOf());
 }
 
-function selectionOf(callback: unknown, method: string): [string, Render][] {
+function selectionOf(callback: unknown, method: string): [string, Column][] {
   const selection = evaluate(callback, method);
   if (!isRecord(selection) || selection instanceof Column) {
     throw invalidArgument(
@@ -539,7 +543,7 @@ function selectionOf(callback: unknown, method: string): [string, Render][] {
     );
   }
   requireNames(Object.keys(selection), method, 1);
-  return Object.entries(selection).map(([name, column]) => [name, requireColumn(column, method).render]);
+  return Object.entries(selection).map(([name, column]) => [name, requireColumn(column, method)]);
 }
 
 function rowOptions(

@@ -1,11 +1,16 @@
 /** Functions of columns. Each is the DuckDB function of the same name, unless its comment names another. */
 
+import type { ValueType } from "volley/extend";
+import { declaredItem } from "../types/zod-columns.js";
 import { invalidArgument } from "./arguments.js";
 import {
   Column,
   type Comparable,
   type Condition,
   compose,
+  type Declared,
+  declaredByAny,
+  type Missing,
   type NullIn,
   type Numeric,
   type Operand,
@@ -27,6 +32,19 @@ function ofColumn<T>(name: string, column: unknown, ...optional: unknown[]): Col
   return call(name, requireColumn(column, name), ...optional.filter((operand) => operand !== undefined));
 }
 
+/** Calls a function that returns values of its operands. `adapt` derives the declared type of the result from theirs. */
+function ofValues<T>(
+  name: string,
+  operands: readonly unknown[],
+  adapt = (type: ValueType): ValueType | undefined => type,
+): Column<T> {
+  const declared: Declared = (input) => {
+    const type = declaredByAny(operands)(input);
+    return type && adapt(type);
+  };
+  return compose(operands, (...sql) => `${name}(${sql.join(", ")})`, { declared });
+}
+
 /** Returns a constant. A whole number is an integer, any other number a DOUBLE, and a Date a TIMESTAMP. */
 export function lit<T>(value: T): Column<Widen<T>> {
   return new Column(renderOperand(value));
@@ -46,7 +64,7 @@ export function expr<T = unknown>(strings: TemplateStringsArray, ...operands: un
     operands,
     (...sql) => `${parts.map((part, index) => part + (sql[index] ?? "")).join("")}\n`,
   );
-  return new Column((builder) => `(${render(builder)})`, render);
+  return new Column((builder) => `(${render(builder)})`, { call: render });
 }
 
 /** Counts the rows, or the values of a column that are not null. */
@@ -60,38 +78,38 @@ export function countDistinct(column: Column<unknown>): Column<number> {
 }
 
 /** Returns the sum, or null if there are no values. A sum of integers is a 128-bit integer. */
-export function sum(column: Column<number | null>): Column<number | null> {
+export function sum(column: Column<number | bigint | Missing>): Column<number | null> {
   return ofColumn("sum", column);
 }
 
 /** Returns the arithmetic mean, or null if there are no values. */
-export function avg(column: Column<number | null>): Column<number | null> {
+export function avg(column: Column<number | bigint | Missing>): Column<number | null> {
   return ofColumn("avg", column);
 }
 
 /** Returns the smallest value, or null if there are none. */
 export function min<T>(column: Column<T>): Column<T | null> {
-  return ofColumn("min", column);
+  return ofValues("min", [requireColumn(column, "min")]);
 }
 
 /** Returns the largest value, or null if there are none. */
 export function max<T>(column: Column<T>): Column<T | null> {
-  return ofColumn("max", column);
+  return ofValues("max", [requireColumn(column, "max")]);
 }
 
 /** Returns the exact median. For an even number of numbers, it is the mean of the middle two. */
-export function median<T>(column: Column<T>): Column<T | null> {
-  return ofColumn("median", column);
+export function median<T>(column: Column<T>): Column<(T extends bigint ? number : T) | null> {
+  return ofValues("median", [requireColumn(column, "median")]);
 }
 
 /** Returns the sample standard deviation, or null for fewer than two values. */
-export function stddev(column: Column<number | null>): Column<number | null> {
+export function stddev(column: Column<number | bigint | Missing>): Column<number | null> {
   return ofColumn("stddev", column);
 }
 
 /** Returns the values of a group, including nulls, in no particular order: DuckDB's `list`. */
 export function collectList<T>(column: Column<T>): Column<T[]> {
-  return call("list", requireColumn(column, "collectList"));
+  return ofValues("list", [requireColumn(column, "collectList")], (item) => ({ kind: "list", item }));
 }
 
 /** `null` if all operands can be null. */
@@ -103,27 +121,27 @@ export type NullInAll<Operands> = Operands extends readonly [infer First, ...inf
 export function coalesce<T, Rest extends Comparable<T>[]>(
   first: Column<T>,
   ...rest: Rest
-): Column<Widen<NonNullable<T>> | (NullIn<T> & NullInAll<Rest>)> {
-  return call("coalesce", first, ...rest);
+): Column<(NonNullable<T> extends bigint ? bigint : Widen<NonNullable<T>>) | (NullIn<T> & NullInAll<Rest>)> {
+  return ofValues("coalesce", [first, ...rest], (type) => ({ ...type, isOptional: false }));
 }
 
 /** Converts to lower case. */
-export function lower<T extends string | null>(column: Column<T>): Result<string, T> {
+export function lower<T extends string | Missing>(column: Column<T>): Result<string, T> {
   return ofColumn("lower", column);
 }
 
 /** Converts to upper case. */
-export function upper<T extends string | null>(column: Column<T>): Result<string, T> {
+export function upper<T extends string | Missing>(column: Column<T>): Result<string, T> {
   return ofColumn("upper", column);
 }
 
 /** Returns the number of code points of a string, or the number of elements of a list. */
-export function length<T extends string | readonly unknown[] | null>(column: Column<T>): Result<number, T> {
+export function length<T extends string | readonly unknown[] | Missing>(column: Column<T>): Result<number, T> {
   return ofColumn("length", column);
 }
 
 /** Returns `size` characters, or all of them, from the position `start`. The first character has position 1. */
-export function substring<T extends string | null>(
+export function substring<T extends string | Missing>(
   column: Column<T>,
   start: Operand<number>,
   size?: Operand<number>,
@@ -132,33 +150,46 @@ export function substring<T extends string | null>(
 }
 
 /** Joins the operands as text, and skips nulls. */
-export function concat(...operands: Operand<string | number | boolean | Date | null>[]): Column<string> {
+export function concat(
+  ...operands: (
+    | Column<string | number | bigint | boolean | Date | Missing>
+    | string
+    | number
+    | bigint
+    | boolean
+    | Date
+    | null
+  )[]
+): Column<string> {
   return call("concat", ...operands);
 }
 
 /** Rounds half away from zero, to `digits` decimal places (0 by default). */
-export function round<T extends number | null>(column: Column<T>, digits?: Exclude<Numeric, null>): Result<number, T> {
+export function round<T extends number | bigint | Missing>(
+  column: Column<T>,
+  digits?: Exclude<Numeric, null>,
+): Result<number, T> {
   return ofColumn("round", column, digits);
 }
 
 /** Returns the absolute value. */
-export function abs<T extends number | null>(column: Column<T>): Result<number, T> {
+export function abs<T extends number | bigint | Missing>(column: Column<T>): Result<number, T> {
   return ofColumn("abs", column);
 }
 
 /** Returns the year. A TIMESTAMPTZ is read in the session's time zone. */
-export function year<T extends Date | null>(column: Column<T>): Result<number, T> {
+export function year<T extends Date | Missing>(column: Column<T>): Result<number, T> {
   return ofColumn("year", column);
 }
 
 /** Returns the month, from 1 to 12. A TIMESTAMPTZ is read in the session's time zone. */
-export function month<T extends Date | null>(column: Column<T>): Result<number, T> {
+export function month<T extends Date | Missing>(column: Column<T>): Result<number, T> {
   return ofColumn("month", column);
 }
 
 /** Returns one row per element of a list, and none for an empty or null list: DuckDB's `unnest`. */
-export function explode<T>(column: Column<readonly T[] | null>): Column<T> {
-  return call("unnest", requireColumn(column, "explode"));
+export function explode<T>(column: Column<readonly T[] | Missing>): Column<T> {
+  return ofValues("unnest", [requireColumn(column, "explode")], declaredItem);
 }
 
 /** Numbers the rows of a window partition from 1. Call `over` on the result. */
@@ -178,12 +209,12 @@ export function denseRank(): Column<number> {
 
 /** Returns the value `offset` rows earlier in the window partition, or else `fallback`. Call `over` on the result. */
 export function lag<T>(column: Column<T>, offset = 1, fallback?: Comparable<T>): Column<T | null> {
-  return ofColumn("lag", column, offset, fallback);
+  return ofValues("lag", [requireColumn(column, "lag"), offset, ...(fallback === undefined ? [] : [fallback])]);
 }
 
 /** Returns the value `offset` rows later in the window partition, or else `fallback`. Call `over` on the result. */
 export function lead<T>(column: Column<T>, offset = 1, fallback?: Comparable<T>): Column<T | null> {
-  return ofColumn("lead", column, offset, fallback);
+  return ofValues("lead", [requireColumn(column, "lead"), offset, ...(fallback === undefined ? [] : [fallback])]);
 }
 
 /** A `CASE` expression. Until `otherwise` is called, it is null for the rows that pass no test. */
@@ -193,7 +224,8 @@ export class CaseWhen<T> extends Column<T | null> {
 
   /** @internal */
   constructor(branches: readonly unknown[]) {
-    super(caseOf([...branches, null]).render);
+    const { render, declared } = caseOf([...branches, null]);
+    super(render, { declared });
     this.#branches = branches;
   }
 
@@ -213,7 +245,13 @@ export type CaseValue<T> = [T] extends [null] ? unknown : Comparable<T>;
 
 function caseOf<T>(operands: readonly unknown[]): Column<T> {
   const keyword = (index: number) => (index === operands.length - 1 ? "ELSE" : index % 2 === 0 ? "WHEN" : "THEN");
-  return compose(operands, (...sql) => `(CASE ${sql.map((text, index) => `${keyword(index)} ${text}`).join(" ")} END)`);
+  return compose(
+    operands,
+    (...sql) => `(CASE ${sql.map((text, index) => `${keyword(index)} ${text}`).join(" ")} END)`,
+    {
+      declared: declaredByAny(operands.filter((_, index) => keyword(index) !== "WHEN")),
+    },
+  );
 }
 
 /**

@@ -1,9 +1,12 @@
-import { CallSite, checkOptions } from "volley/extend";
+import { type BadRecordsOption, type ReadCsvOptions, type RowSchema, VolleyError } from "volley";
+import { CallSite, checkOptions, isZodSchema, readRecordFiles } from "volley/extend";
 import type { FileFormat } from "../sources/file-format.js";
 import { FileSource } from "../sources/file-table.js";
 import { PARQUET } from "../sources/parquet-format.js";
+import { recordTable } from "../sources/record-table.js";
+import type { Action, Table } from "../sources/table.js";
 import { csvFormat, JSON_LINES } from "../sources/text-formats.js";
-import { copySchema, invalidArgument } from "./arguments.js";
+import { givenSchema, invalidArgument } from "./arguments.js";
 import { DataFrame } from "./data-frame.js";
 import type { Row, RowOf, Schema } from "./row-types.js";
 import type { SessionState } from "./session-state.js";
@@ -25,12 +28,28 @@ export interface CsvOptions {
   readonly nullValue?: string | undefined;
 }
 
+/** The options that go with a zod schema. They mean the same as in `csvFile`, `jsonFile` and `parquetFile`. */
+export interface ZodReadOptions<T> {
+  /** Picks columns by name, converts and validates their values on the executors, and determines the row type. */
+  readonly schema: RowSchema<T>;
+  /** What to do with a record that is malformed or that the schema rejects. The default is "fail". */
+  readonly badRecords?: BadRecordsOption | undefined;
+}
+
+interface SchemaOptions {
+  readonly schema?: Schema | RowSchema | undefined;
+  readonly badRecords?: BadRecordsOption | undefined;
+}
+
 /**
  * Creates DataFrames from files. Nothing is read until an action runs, and every action lists the files again.
  *
  * Directories are read at any depth, without names that begin with `_` or `.`. Directories named `key=value` become
  * columns, and a filter on them skips files. Actions fail with `FILE_NOT_FOUND` for a path that matches nothing, and with
- * `FILE_DAMAGED` for a malformed file or a row that does not fit the schema.
+ * `FILE_DAMAGED` for a malformed file or a row that does not fit its SQL types.
+ *
+ * With a zod schema, rows have the same values and errors as in the readers of RDDs. A type that SQL cannot store throws
+ * `INVALID_ARGUMENT` at once.
  */
 export class DataFrameReader {
   readonly #session: SessionState;
@@ -41,34 +60,51 @@ export class DataFrameReader {
   }
 
   /**
+   * Reads the columns of Parquet files that a zod schema names.
+   *
+   * @example session.read.parquet("orders/", { schema: z.object({ id: z.bigint(), total: z.number() }) })
+   */
+  parquet<T>(paths: Paths, options: ZodReadOptions<T>): DataFrame<T>;
+  /**
    * Reads Parquet files, with the columns of the first one. The type argument is not checked.
    *
    * @example session.read.parquet<{ id: number; total: number }>("s3://shop/orders")
    */
-  parquet<T = Row>(paths: Paths): DataFrame<T> {
-    return this.#read(PARQUET, paths, undefined);
+  parquet<T = Row>(paths: Paths, options?: { readonly schema?: undefined }): DataFrame<T>;
+  parquet(paths: Paths, options: SchemaOptions = {}): DataFrame<unknown> {
+    checkOptions(options, "read.parquet", { schema: [isZodSchema, "a schema of zod 4"], badRecords: undefined });
+    return this.#read(PARQUET, paths, options);
   }
 
+  /** Reads one JSON object per line, with the fields that a zod schema names. */
+  json<T>(paths: Paths, options: ZodReadOptions<T>): DataFrame<T>;
   /** Reads one JSON object per line. The schema selects fields by name and determines the row type. */
   json<const S extends Schema>(paths: Paths, options: { readonly schema: S }): DataFrame<RowOf<S>>;
   /** Reads one JSON object per line, and infers the types as DuckDB does. The type argument is not checked. */
   json<T = Row>(paths: Paths, options?: { readonly schema?: undefined }): DataFrame<T>;
-  json(paths: Paths, options: { readonly schema?: Schema | undefined } = {}): DataFrame<unknown> {
-    checkOptions(options, "read.json", ["schema"]);
-    return this.#read(JSON_LINES, paths, options.schema);
+  json(paths: Paths, options: SchemaOptions = {}): DataFrame<unknown> {
+    checkOptions(options, "read.json", ["schema", "badRecords"]);
+    return this.#read(JSON_LINES, paths, options);
   }
 
   /**
-   * Reads CSV files. The schema names and types the columns by position, and determines the row type.
+   * Reads the columns of CSV files that a zod schema names. `sep` must be one ASCII character.
+   *
+   * @example session.read.csv("orders/", { schema: z.object({ country: z.string(), total: z.number().nullable() }) })
+   */
+  csv<T>(paths: Paths, options: Omit<CsvOptions, "escape"> & ZodReadOptions<T>): DataFrame<T>;
+  /**
+   * Reads CSV files. A schema of type names goes by position, and determines the row type. An action fails with
+   * `INVALID_DATA` if a header has the schema's names in another order.
    *
    * @example session.read.csv("orders/", { schema: { country: "varchar not null", total: "double" } })
    */
   csv<const S extends Schema>(paths: Paths, options: CsvOptions & { readonly schema: S }): DataFrame<RowOf<S>>;
   /** Reads CSV files, and infers the types as DuckDB does. The type argument is not checked. */
   csv<T = Row>(paths: Paths, options?: CsvOptions & { readonly schema?: undefined }): DataFrame<T>;
-  csv(paths: Paths, options: CsvOptions & { readonly schema?: Schema | undefined } = {}): DataFrame<unknown> {
+  csv(paths: Paths, options: CsvOptions & SchemaOptions = {}): DataFrame<unknown> {
     const method = "read.csv";
-    checkOptions(options, method, ["schema", "header", "sep", "quote", "escape", "nullValue"]);
+    checkOptions(options, method, ["schema", "badRecords", "header", "sep", "quote", "escape", "nullValue"]);
     const { header = true, sep = ",", quote = '"', nullValue = "" } = options;
     const dialect = { header, sep, quote, escape: options.escape ?? quote, nullValue };
     const isText = (value: unknown, min: number, max: number) =>
@@ -84,19 +120,33 @@ export class DataFrameReader {
     if (!isText(nullValue, 0, 1000) || nullValue.includes(sep)) {
       throw invalidArgument(method, "a string without the separator as nullValue", nullValue);
     }
-    return this.#read(csvFormat(dialect), paths, options.schema);
+    if (isZodSchema(options.schema) && dialect.escape !== quote)
+      throw invalidArgument(method, "only the quote as escape if the schema is of zod", dialect.escape);
+    return this.#read(csvFormat(dialect), paths, options);
   }
 
-  #read<T>(format: FileFormat, paths: Paths, schema: Schema | undefined): DataFrame<T> {
+  #read<T>(format: FileFormat, paths: Paths, options: SchemaOptions): DataFrame<T> {
     const method = `read.${format.name}`;
     const list = [paths].flat();
     if (list.length === 0 || !list.every((path) => path instanceof URL || (typeof path === "string" && path !== ""))) {
       throw invalidArgument(method, "a path or an array of paths", paths);
     }
-    const source = new FileSource(format, list, copySchema(schema, method));
+    const schema = givenSchema(options.schema, method);
+    let table: (action: Action) => Promise<Table>;
+    if (schema?.kind === "zod") {
+      const source = { ...schema, format, paths: list, options: { ...options } as ReadCsvOptions<unknown> };
+      // Creating an RDD without files validates the options now, at the user's line.
+      readRecordFiles(this.#session.context, format.name, [], method, source.options);
+      table = (action) => recordTable(source, action);
+    } else {
+      if (options.badRecords !== undefined)
+        throw new VolleyError("INVALID_ARGUMENT", `${method}: badRecords needs a zod schema`);
+      const source = new FileSource(format, list, schema?.types);
+      table = (action) => source.table(action);
+    }
     return new DataFrame(this.#session, {
       site: new CallSite(method),
-      build: async (builder) => builder.table(await source.table(builder.action)),
+      build: async (builder) => builder.table(await table(builder.action)),
     });
   }
 }

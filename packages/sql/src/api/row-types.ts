@@ -105,9 +105,11 @@ export type WithBigints<T> = T extends number
     ? T
     : T extends Map<infer K, infer V>
       ? Map<WithBigints<K>, WithBigints<V>>
-      : T extends object
-        ? { [P in keyof T]: WithBigints<T[P]> }
-        : T;
+      : T extends Set<infer V>
+        ? Set<WithBigints<V>>
+        : T extends object
+          ? { [P in keyof T]: WithBigints<T[P]> }
+          : T;
 
 /** The row type of a DataFrame that was created from objects of type `T`: bigints come back as numbers. */
 export type StoredAs<T> = T extends bigint

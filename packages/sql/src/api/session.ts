@@ -1,11 +1,11 @@
-import { RDD, VolleyContext, VolleyError } from "volley";
+import { RDD, type RowSchema, VolleyContext, VolleyError } from "volley";
 import { CallSite, checkOptions, isRecord, requireInteger } from "volley/extend";
 import { Analyzer } from "../analysis/analyzer.js";
 import type { QueryNode } from "../execution/query-builder.js";
 import { resolveText } from "../execution/sql-text-query.js";
 import { rowsTable } from "../sources/pieces-table.js";
 import type { SessionSettings, Table } from "../sources/table.js";
-import { copySchema, invalidArgument, requireNames } from "./arguments.js";
+import { givenSchema, invalidArgument, requireNames } from "./arguments.js";
 import { Column } from "./column.js";
 import { DataFrame, nodeOf } from "./data-frame.js";
 import { DataFrameReader } from "./reader.js";
@@ -145,6 +145,17 @@ export class SqlSession {
   }
 
   /**
+   * Returns a DataFrame of the output of a zod schema for each object. The schema runs on the executors, and an action
+   * fails with `INVALID_DATA` if it rejects a row.
+   *
+   * @throws INVALID_ARGUMENT, with the name of the field, for a type that SQL cannot store
+   * @example session.createDataFrame([{ id: 1n }], z.object({ id: z.bigint() }))
+   */
+  createDataFrame<Output, T extends object = object>(
+    rows: readonly T[] | RDD<T>,
+    schema: RowSchema<Output>,
+  ): DataFrame<Output>;
+  /**
    * Returns a DataFrame of objects, with the columns of the schema. An RDD keeps its partitions, and its rows stay on the
    * executors. An action fails with `INVALID_DATA` if a value does not fit its type.
    */
@@ -157,11 +168,11 @@ export class SqlSession {
    * number is a DOUBLE, a bigint a BIGINT, and a Date a TIMESTAMP.
    */
   createDataFrame<T extends object>(rows: readonly T[] | RDD<T>): DataFrame<StoredAs<T>>;
-  createDataFrame(rows: readonly object[] | RDD<object>, schema?: Schema): DataFrame<unknown> {
+  createDataFrame(rows: readonly object[] | RDD<object>, schema?: Schema | RowSchema): DataFrame<unknown> {
     if (!Array.isArray(rows) && !(rows instanceof RDD))
       throw invalidArgument("createDataFrame", "an array or an RDD", rows);
     const data = rows instanceof RDD ? rows : [...rows];
-    const columns = copySchema(schema, "createDataFrame");
+    const columns = givenSchema(schema, "createDataFrame");
     const site = new CallSite("createDataFrame");
     let table: Table | undefined;
     return new DataFrame(this.#state, {

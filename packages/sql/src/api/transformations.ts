@@ -1,15 +1,16 @@
 /** The SQL of those DataFrame methods that have to know the columns of their inputs. */
 
 import { VolleyError } from "volley";
+import type { ValueType } from "volley/extend";
 import { requireDistinct } from "../analysis/schema.js";
 import { quoteName } from "../base/sql-text.js";
-import type { QueryBuilder, Resolved } from "../execution/query-builder.js";
+import { declaredIn, declaredTypes, type QueryBuilder, type Resolved } from "../execution/query-builder.js";
 import type { Table } from "../sources/table.js";
-import type { Render } from "./column.js";
+import type { Column } from "./column.js";
 import type { JoinType } from "./row-types.js";
 
-/** A column of a result: its name, and the SQL of its value. */
-export type Item = readonly [name: string, sql: string];
+/** A column of a result: its name, the SQL of its value, and the type that a zod schema gave it. */
+export type Item = readonly [name: string, sql: string, declared?: ValueType | undefined];
 
 export const JOIN_TYPES: readonly JoinType[] = ["inner", "left", "right", "full", "semi", "anti"];
 
@@ -29,14 +30,23 @@ export function positionOf(name: string, { names }: Resolved): number {
 
 /** Returns the items that pass columns through. Throws SQL_ANALYSIS for an unknown name. */
 export function itemsOf(input: Resolved, names: readonly string[] = input.names, table = ""): Item[] {
-  return names.map((name) => [name, `${table}${quoteName(input.names[positionOf(name, input)]!)}`]);
+  return names.map((name) => [
+    name,
+    `${table}${quoteName(input.names[positionOf(name, input)]!)}`,
+    declaredIn(input, name),
+  ]);
 }
 
 export function selectFrom(items: readonly Item[], from: string, advice?: string): Resolved {
   const names = items.map(([name]) => name);
   if (names.length === 0) throw new VolleyError("SQL_ANALYSIS", "a DataFrame must have at least one column");
   requireDistinct(names, advice);
-  return { sql: `SELECT ${items.map(([name, sql]) => `${sql} AS ${quoteName(name)}`).join(", ")} FROM ${from}`, names };
+  const declared = declaredTypes(items.map(([name, , type]) => ({ name, declared: type })));
+  return {
+    sql: `SELECT ${items.map(([name, sql]) => `${sql} AS ${quoteName(name)}`).join(", ")} FROM ${from}`,
+    names,
+    declared,
+  };
 }
 
 /** `on` is the names of the keys, the SQL of a condition over the tables `left` and `right`, or undefined for all pairs. */
@@ -66,7 +76,8 @@ export function join(
       table,
     );
   const keyItems = keyPairs.map(({ name, first, second }): Item => {
-    return [name, how === "full" ? `coalesce(${first}, ${second})` : how === "right" ? second : first];
+    const value = how === "full" ? `coalesce(${first}, ${second})` : how === "right" ? second : first;
+    return [name, value, declaredIn(how === "right" ? right : left, name)];
   });
   const advice = "Rename or drop it on one side of the join, or join by its name";
   return selectFrom([...keyItems, ...others(left, '"left".'), ...others(right, '"right".')], from, advice);
@@ -76,7 +87,10 @@ export function join(
 export function setOperation(left: Resolved, operator: string, right: Resolved): Resolved {
   for (const name of right.names) positionOf(name, left);
   const reordered = selectFrom(itemsOf(right, left.names), `(${right.sql})`);
-  return { sql: `(${left.sql}) ${operator} (${reordered.sql})`, names: left.names };
+  // Only a union has rows of the right side.
+  const others = operator === "UNION ALL" ? (right.declared ?? []) : [];
+  const declared = new Map([...others, ...(left.declared ?? [])]);
+  return { sql: `(${left.sql}) ${operator} (${reordered.sql})`, names: left.names, declared };
 }
 
 export type Grouping = "" | "ROLLUP" | "CUBE";
@@ -93,8 +107,12 @@ export function aggregate(
   return selectFrom([...keyItems, ...aggregates], `(${input.sql}) GROUP BY ${clause}`);
 }
 
-export function renderItems(columns: readonly (readonly [string, Render])[], builder: QueryBuilder): Item[] {
-  return columns.map(([name, render]) => [name, render(builder)]);
+export function renderItems(
+  columns: readonly (readonly [string, Column])[],
+  input: Resolved,
+  builder: QueryBuilder,
+): Item[] {
+  return columns.map(([name, column]) => [name, column.render(builder), column.declared(input)]);
 }
 
 /** SQL has no syntax for a shuffle, so the input is planned as a query of its own and read as a table. */
@@ -105,7 +123,7 @@ export async function repartition(
   builder: QueryBuilder,
 ): Promise<Resolved> {
   const keys = names.map((name) => positionOf(name, input));
-  const columns = await builder.tableColumns(input.sql, await builder.describe(input.sql));
+  const columns = await builder.tableColumns(input.sql, await builder.columnsOf(input));
   const table: Table = {
     columns,
     estimatedRows: builder.largestTableRows(),

@@ -1,12 +1,16 @@
 import { checkOptions } from "volley/extend";
 import { FunctionDefinition } from "../execution/user-function.js";
 import { invalidArgument, requireNames } from "./arguments.js";
-import { Column, type Operand, renderOperand } from "./column.js";
+import { Column, type Missing, type Operand, renderOperand } from "./column.js";
 import type { ValueOf } from "./row-types.js";
 
 /** A user-defined function. Call it with columns, or pass it to `session.udf.register` to call it from SQL text. */
 export type Udf<Args extends readonly string[] = readonly string[], Returns extends string = string> = (
-  ...operands: { [K in keyof Args]: Operand<ValueOf<Args[K]> | null> }
+  ...operands: {
+    [K in keyof Args]:
+      | Operand<ValueOf<Args[K]> | null>
+      | Column<ValueOf<Args[K]> | Missing | (ValueOf<Args[K]> extends number ? bigint : never)>;
+  }
 ) => Column<ValueOf<Returns> | null>;
 
 /** The values that a user-defined function may return for a type. */

@@ -29,8 +29,8 @@ export class BoundQuery {
 
   static async of(node: QueryNode, action: Action, useCache = true): Promise<BoundQuery> {
     const builder = new QueryBuilder(action);
-    const { sql } = await builder.resolve(node, useCache);
-    return new BoundQuery(builder, sql, await builder.describe(sql));
+    const query = await builder.resolve(node, useCache);
+    return new BoundQuery(builder, query.sql, await builder.columnsOf(query));
   }
 
   async schema(): Promise<{ name: string; type: string }[]> {
@@ -45,6 +45,15 @@ export class BoundQuery {
 
   async explain(): Promise<string> {
     return this.#builder.restoreNames(explainPlan((await this.#runner()).plan()));
+  }
+
+  /** Returns the same query with the default JavaScript values, whatever a zod schema has declared. */
+  withDefaultValues(): BoundQuery {
+    return new BoundQuery(
+      this.#builder,
+      this.#sql,
+      this.columns.map(({ name, type }) => ({ name, type })),
+    );
   }
 
   /** Passes an RDD of the rows, as JavaScript objects, to `use`. */

@@ -1,7 +1,7 @@
 /** Turns the definition of a DataFrame into one SQL query, and collects its parameters, functions and tables. */
 
 import { VolleyError } from "volley";
-import { type CallSite, TypeInference, withCallSite } from "volley/extend";
+import { type CallSite, TypeInference, type ValueType, withCallSite } from "volley/extend";
 import type { Parameters } from "../analysis/analyzer.js";
 import { checkQuery } from "../analysis/check-query.js";
 import { restoreCollations, withCollations } from "../analysis/collations.js";
@@ -22,6 +22,18 @@ import type { FunctionDefinition } from "./user-function.js";
 export interface Resolved {
   readonly sql: string;
   readonly names: readonly string[];
+  /** The types that zod schemas gave the columns, by name in lower case. */
+  readonly declared?: DeclaredTypes | undefined;
+}
+
+export type DeclaredTypes = ReadonlyMap<string, ValueType>;
+
+export function declaredTypes(columns: readonly Pick<Field, "name" | "declared">[]): DeclaredTypes {
+  return new Map(columns.flatMap(({ name, declared }) => (declared ? [[name.toLowerCase(), declared] as const] : [])));
+}
+
+export function declaredIn(query: Resolved, name: string): ValueType | undefined {
+  return query.declared?.get(name.toLowerCase());
 }
 
 /** The definition of a DataFrame. */
@@ -93,7 +105,11 @@ export class QueryBuilder {
     const id = await this.action.analyzer.declareTable(table.columns, table.estimatedRows);
     this.#tables.set(id, table);
     const { columns } = table;
-    return { sql: `SELECT ${restoreCollations(columns)} FROM ${TABLE_FUNCTION}(${id})`, names: namesOf(columns) };
+    return {
+      sql: `SELECT ${restoreCollations(columns)} FROM ${TABLE_FUNCTION}(${id})`,
+      names: namesOf(columns),
+      declared: declaredTypes(columns),
+    };
   }
 
   /** Returns the columns of a table that stores the result of a query. `columns` is the result of `describe`. */
@@ -116,6 +132,11 @@ export class QueryBuilder {
       }
       throw error;
     }
+  }
+
+  /** Like `describe`, but also returns the types that zod schemas gave the columns. */
+  async columnsOf(query: Resolved): Promise<Field[]> {
+    return (await this.describe(query.sql)).map((column) => ({ ...column, declared: declaredIn(query, column.name) }));
   }
 
   /** Returns the types of a query's columns as `DESCRIBE` writes them. */

@@ -1,6 +1,7 @@
 /** Resolves the views, parameters and registered functions in the text of `session.sql`. */
 
 import { VolleyError } from "volley";
+import type { ValueType } from "volley/extend";
 import { checkQuery } from "../analysis/check-query.js";
 import { quoteName, withTables } from "../base/sql-text.js";
 import { findAll, isExpression, isTable, type QueryTree, rewrite, rewriteChildren } from "../logical/syntax-tree.js";
@@ -22,17 +23,35 @@ export async function resolveText(query: TextQuery, builder: QueryBuilder): Prom
   checkQuery(tree, { generated: false, views: new Set(query.views.keys()) });
 
   const tables = [];
+  const declared = new Map<string, ValueType>();
   for (const name of new Set(findAll(tree, isTable).map(({ table_name = "" }) => table_name.toLowerCase()))) {
     const view = query.views.get(name);
-    if (view !== undefined) tables.push({ name, sql: (await builder.resolve(view)).sql });
+    if (view === undefined) continue;
+    const resolved = await builder.resolve(view);
+    tables.push({ name, sql: resolved.sql });
+    for (const [column, type] of resolved.declared ?? []) if (!declared.has(column)) declared.set(column, type);
   }
+  declareAliases(tree, declared);
   const [body] = await analyzer.print([bindNames(tree, query, builder)]);
   const sql = tables.length === 0 ? `SELECT * FROM (${body})` : withTables(tables, body as string);
 
   const generated = (await builder.describe(sql)).map(({ name }) => name);
   const names = generated.map((name) => builder.restoreNames(name));
-  if (names.every((name, index) => name === generated[index])) return { sql, names };
-  return { sql: `SELECT * FROM (${sql}) AS renamed(${names.map(quoteName).join(", ")})`, names };
+  if (names.every((name, index) => name === generated[index])) return { sql, names, declared };
+  return { sql: `SELECT * FROM (${sql}) AS renamed(${names.map(quoteName).join(", ")})`, names, declared };
+}
+
+/** In SQL text, the type from a zod schema goes with the name of a column, and passes to an alias of that column. */
+function declareAliases(tree: QueryTree, declared: Map<string, ValueType>): void {
+  const aliased = findAll(tree, isExpression).filter(({ alias, column_names }) => alias && column_names !== undefined);
+  // An alias may be that of another alias.
+  for (let size = 0; size < declared.size; ) {
+    size = declared.size;
+    for (const { alias = "", column_names = [] } of aliased) {
+      const type = declared.get(column_names.at(-1)!.toLowerCase());
+      if (type !== undefined) declared.set(alias.toLowerCase(), type);
+    }
+  }
 }
 
 function bindNames(tree: QueryTree, { parameters, functions }: TextQuery, builder: QueryBuilder): QueryTree {

@@ -20,6 +20,8 @@ export interface FileFormat {
     declared: readonly TableColumn[] | undefined,
     action: Action,
   ): Promise<FileDescription>;
+  /** Returns the columns that the RDD reader takes from this file even if a `key=value` directory has their name. */
+  namesOverDirectories(file: InputFile, action: Action): Promise<readonly string[]>;
   /** Cuts files into parts of about `bytes`, in order. A part that is a whole file has the file's size as its length. */
   cut(files: readonly InputFile[], bytes: number, description: FileDescription, action: Action): Promise<SplitPart[]>;
 }

@@ -40,9 +40,7 @@ export class FileSource {
 
   /** Every action lists the files again, so it sees the files that exist when it starts. */
   async table(action: Action): Promise<Table> {
-    const isParquet = this.#format.name === "parquet";
-    const listed = await fileSystem(action.context).listFiles(this.#paths, { subdirectories: "all", raw: isParquet });
-    const files = isParquet ? listed : listed.filter(({ size }) => size > 0);
+    const files = await listFiles(this.#format, this.#paths, action);
     const fingerprint = JSON.stringify(files);
     const isCurrent = this.#listing?.fingerprint === fingerprint && files.every(({ version }) => version !== undefined);
     const listing = isCurrent
@@ -91,18 +89,9 @@ export class FileSource {
     const splits = (readsAll && listing.splits) || (await this.#split(files, description, action));
     if (readsAll && !action.isDryRun) listing.splits = splits;
 
-    const fileCount = readsAll ? files.length : `${files.length} of ${listing.files.length}`;
-    const label = `${this.#format.name} ${this.#paths.join(", ")} (files: ${fileCount}) [${selected.map(({ alias, column }) => `${column.name} AS ${alias}`).join(", ")}]`;
-    const total = totalBytes(files);
-    const bytes = bytesOfColumns(total, bindings, columns);
+    const scanned = { listed: listing.files, files, columns, selected, count: splits.length };
     return {
-      source: {
-        kind: "partitions",
-        label,
-        count: splits.length,
-        bytes,
-        cheap: total <= MIN_SPLIT_BYTES && files.length <= 1,
-      },
+      source: scanSource({ format: this.#format, paths: this.#paths, ...scanned }),
       input: {
         rdd: action.context.parallelize(splits, splits.length),
         empty: emptyQuery(columns, bindings),
@@ -112,18 +101,54 @@ export class FileSource {
   }
 
   async #split(files: readonly InputFile[], description: FileDescription, action: Action): Promise<Split[]> {
-    const { maxPartitionBytes } = action.settings;
-    const total = totalBytes(files);
-    if (total <= Math.min(maxPartitionBytes, MIN_SPLIT_BYTES)) {
+    const bytes = splitBytes(files, action);
+    if (totalBytes(files) <= Math.min(bytes, MIN_SPLIT_BYTES)) {
       return [{ parts: files.map((file) => ({ file, start: 0, length: file.size })) }];
     }
-    const perSlot = Math.ceil(total / action.context.defaultParallelism);
-    const bytes = Math.min(maxPartitionBytes, Math.max(MIN_SPLIT_BYTES, perSlot));
     const parts = await this.#format.cut(files, bytes, description, action);
     return packRanges(parts, bytes, bytes / FILES_PER_SPLIT).map((packed) => ({ parts: packed }));
   }
 }
 
-function totalBytes(files: readonly InputFile[]): number {
+/** An empty text file has no rows, but an empty Parquet file is damaged. */
+export async function listFiles(format: FileFormat, paths: readonly (string | URL)[], { context }: Action) {
+  const isParquet = format.name === "parquet";
+  const listed = await fileSystem(context).listFiles(paths, { subdirectories: "all", raw: isParquet });
+  return isParquet ? listed : listed.filter(({ size }) => size > 0);
+}
+
+/** Returns the size of the splits of these files. */
+export function splitBytes(files: readonly InputFile[], { context, settings }: Action): number {
+  const perSlot = Math.ceil(totalBytes(files) / context.defaultParallelism);
+  return Math.min(settings.maxPartitionBytes, Math.max(MIN_SPLIT_BYTES, perSlot));
+}
+
+interface FileScan {
+  readonly format: FileFormat;
+  readonly paths: readonly (string | URL)[];
+  readonly listed: readonly InputFile[];
+  /** The listed files that are read. */
+  readonly files: readonly InputFile[];
+  readonly columns: readonly TableColumn[];
+  readonly selected: readonly { readonly alias: string; readonly column: TableColumn }[];
+  /** The number of tasks. */
+  readonly count: number;
+}
+
+/** Describes a scan of files to the planner. */
+export function scanSource({ format, paths, listed, files, columns, selected, count }: FileScan) {
+  const fileCount = files.length === listed.length ? files.length : `${files.length} of ${listed.length}`;
+  const items = selected.map(({ alias, column }) => `${column.name} AS ${alias}`);
+  const total = totalBytes(files);
+  return {
+    kind: "partitions",
+    label: `${format.name} ${paths.join(", ")} (files: ${fileCount}) [${items.join(", ")}]`,
+    count,
+    bytes: bytesOfColumns(total, selected, columns),
+    cheap: total <= MIN_SPLIT_BYTES && files.length <= 1,
+  } as const;
+}
+
+export function totalBytes(files: readonly InputFile[]): number {
   return files.reduce((sum, { size }) => sum + size, 0);
 }

@@ -42,13 +42,14 @@ export async function prunePartitions(
   columns: readonly { readonly alias: string; readonly column: TableColumn }[],
   conditions: readonly Expression[],
   analyzer: Analyzer,
+  literalOf = partitionLiteral,
 ): Promise<readonly InputFile[]> {
   const isAvailable = (name: string) => columns.some(({ alias }) => alias === name);
   const usable = conditions.filter((condition) => !condition.volatile && condition.columns.every(isAvailable));
   if (columns.length === 0 || usable.length === 0 || files.length === 0) return files;
 
   const valuesOf = (file: InputFile) =>
-    columns.map(({ column }) => `CAST(${partitionLiteral(file, column.name)} AS ${column.type.sql})`).join(", ");
+    columns.map(({ column }) => `CAST(${literalOf(file, column.name)} AS ${column.type.sql})`).join(", ");
   const directories = [...new Set(files.map(valuesOf))];
   // TRY keeps a directory for which a condition fails, because other conditions may exclude all of its rows.
   const passing = await analyzer.query(

@@ -8,7 +8,7 @@ import { ingestRows } from "../task/ingest-rows.js";
 import type { Piece } from "../task/pieces.js";
 import { sqlTypeOf } from "../types/from-value-type.js";
 import type { TableColumn } from "../types/sql-type.js";
-import { type Action, bytesOfColumns, piecesInput, type Table } from "./table.js";
+import { type Action, bytesOfColumns, type GivenSchema, piecesInput, type Table } from "./table.js";
 
 export interface PiecesTableOptions {
   readonly label: string;
@@ -43,7 +43,7 @@ export function piecesTable({ label, rdd, partitions, columns, rows, bytes }: Pi
 /** Returns the table of `createDataFrame`. Without a schema, the types of an RDD come from its first rows. */
 export async function rowsTable(
   data: readonly object[] | RDD<object>,
-  schema: Readonly<Record<string, string>> | undefined,
+  schema: GivenSchema | undefined,
   definedAt: CallSite,
   { context, analyzer, settings, site, signal }: Action,
 ): Promise<Table> {
@@ -56,16 +56,21 @@ export async function rowsTable(
     columns = fields.map(({ name, type }) => ({ name, type: sqlTypeOf(type, name) }));
     requireDistinct(columns.map(({ name }) => name));
   } else {
-    columns = await resolveSchema(analyzer, schema);
+    columns = schema.kind === "zod" ? schema.columns : await resolveSchema(analyzer, schema.types);
   }
   if (columns.length === 0) {
     throw new VolleyError("SQL_ANALYSIS", "createDataFrame needs a schema, or at least one object to infer it from");
   }
 
-  const partitions = isArray ? Math.ceil(data.length / ROWS_PER_PARTITION) : await data.getNumPartitions();
+  const partitions = isArray ? Math.ceil(data.length / ROWS_PER_PARTITION) : await data.getNumPartitions({ signal });
   const source =
     partitions === 0 ? context.parallelize<object>([], 1) : isArray ? context.parallelize(data, partitions) : data;
-  const spec = { columns, timeZone: settings.timeZone, inferred: schema === undefined && !isArray };
+  const spec = {
+    columns,
+    timeZone: settings.timeZone,
+    inferred: schema === undefined && !isArray,
+    schema: schema?.kind === "zod" ? schema.schema : undefined,
+  };
   const rdd = definedAt.attribute(() =>
     mapBatchesAsync(source, ingestRows.bind(undefined, spec), { name: "createDataFrame" }),
   );

@@ -10,6 +10,7 @@ import type { ScanSource } from "../planner/physical.js";
 import type { InputSpec } from "../task/run-fragment.js";
 import { decode } from "../types/exchange-encoding.js";
 import type { SqlType, TableColumn } from "../types/sql-type.js";
+import type { ZodColumns } from "../types/zod-columns.js";
 
 export interface SessionSettings extends Omit<PlannerSettings, "slots"> {
   readonly timeZone: string;
@@ -26,6 +27,11 @@ export interface Action {
   /** Whether the query is only planned, as for `explain()`. */
   readonly isDryRun: boolean;
 }
+
+/** The schema that the user has passed: a zod schema, or DuckDB's type names by column. */
+export type GivenSchema =
+  | ({ readonly kind: "zod" } & ZodColumns)
+  | { readonly kind: "names"; readonly types: Readonly<Record<string, string>> };
 
 export interface Table {
   readonly columns: readonly TableColumn[];

@@ -3,6 +3,7 @@
 import { writeFileSync } from "node:fs";
 import { alignCsvRanges, createSource, fileSystem, type InputFile, type Planner, splitFiles } from "volley/extend";
 import { fileList, quoteString } from "../base/sql-text.js";
+import { requireSchemaOrder } from "../task/csv-header.js";
 import { CsvScanner, NO_QUOTING, type Quoting } from "../task/csv-scanner.js";
 import { firstLine, readHead } from "../task/text-file.js";
 import type { FileFormat } from "./file-format.js";
@@ -41,6 +42,8 @@ export const JSON_LINES: FileFormat = {
     return { layout: { format: "json" }, columns, bytesPerRow: columns.length * ASSUMED_BYTES_PER_VALUE.json };
   },
 
+  namesOverDirectories: async () => [],
+
   cut: async (files, bytes) => splitFiles(files, bytes),
 };
 
@@ -75,12 +78,23 @@ export function csvFormat(dialect: CsvDialect): FileFormat {
     name: "csv",
 
     async describe(files, declared, action) {
+      if (declared !== undefined && !header)
+        requireSchemaOrder(
+          declared.map(({ name }) => name),
+          undefined,
+          files[0]?.path ?? "the input",
+        );
       const { columns, layout } =
         declared === undefined
           ? await inspect(action.settings.timeZone, (inspector) => infer(files, inspector, action))
           : { columns: declared, layout: { options: options.join(", ") } };
       const bytesPerRow = columns.length * ASSUMED_BYTES_PER_VALUE.csv;
       return { layout: { format: "csv", quoting: dialect, header, ...layout }, columns, bytesPerRow };
+    },
+
+    async namesOverDirectories(file, action) {
+      const line = header ? firstLine(await readSample(file, dialect, action)) : "";
+      return line.split(sep).map((name) => (quote === "" ? name : name.replaceAll(quote, "")));
     },
 
     async cut(files, bytes, _, { context, site, signal, isDryRun }) {

@@ -5,10 +5,12 @@ import { join } from "node:path";
 import { VolleyError } from "volley";
 import { type Batch, type FileRange, readFileRange } from "volley/extend";
 import { fileList, quoteName, quoteString, selectList } from "../base/sql-text.js";
-import type { TableColumn } from "../types/sql-type.js";
+import { scalarType, type TableColumn } from "../types/sql-type.js";
+import { requireSchemaOrder } from "./csv-header.js";
 import { CsvScanner, type Quoting } from "./csv-scanner.js";
 import { type KernelConnection, newScratchDirectory } from "./kernel.js";
 import { type RowGroupRun, stageColumns, stageFooter } from "./parquet-file.js";
+import { readChunks } from "./pieces.js";
 import { firstLine, readExactRange, readHead, readLinesInRange } from "./text-file.js";
 
 export type FileLayout =
@@ -113,15 +115,41 @@ async function stagePart(
   writeChunks(path, readExactRange(part), (chunk) => scanner.push(chunk));
   const options = [
     layout.options,
-    `header = ${layout.header && part.start === 0}`,
     // DuckDB would take the first line break as the line end, even one inside quotes.
     ...(scanner.lineEnd === undefined ? [] : [`new_line = '${scanner.lineEnd === "\n" ? "\\n" : "\\r\\n"}'`]),
     // The parallel reader guesses where records begin, and can fail on quoted line breaks. But only that reader reports
     // an unclosed quote: the sequential one silently drops the rest of the file.
     `parallel = ${scanner.isInsideQuotes}`,
-    columnsArgument(await csvColumns(layout, stored, part, path, connection)),
-  ];
-  return { options: `, ${options.join(", ")}` };
+  ].join(", ");
+  const hasHeader = layout.header && part.start === 0;
+  if (hasHeader && layout.headerLine === undefined)
+    await checkHeader(layout, stored, part, { path, options }, connection);
+  const columns = columnsArgument(await csvColumns(layout, stored, part, path, connection));
+  return { options: `, ${options}, header = ${hasHeader}, ${columns}` };
+}
+
+/** Compares the header of a staged file with a schema that goes by position. */
+async function checkHeader(
+  layout: FileLayout & { format: "csv" },
+  stored: readonly TableColumn[],
+  { file }: SplitPart,
+  { path, options }: { path: string; options: string },
+  connection: KernelConnection,
+): Promise<void> {
+  const names = stored.map(({ name }) => name);
+  const [head = new Uint8Array()] = readChunks(path);
+  if (firstLine(head) === names.join(layout.quoting.sep)) return;
+  const asText = columnsArgument(names.map((name) => ({ name, type: scalarType("VARCHAR") })));
+  // Malformed rows are left to the scan, which reports them.
+  const lenient = "header = false, hive_partitioning = false, strict_mode = false, ignore_errors = true";
+  const result = await connection.run(`FROM read_csv(${fileList([path])}, ${options}, ${lenient}, ${asText}) LIMIT 1`);
+  const [header] = await result.getRows();
+  if (header !== undefined)
+    requireSchemaOrder(
+      names,
+      header.map((name) => String(name ?? "")),
+      file.path,
+    );
 }
 
 async function stageParquet(

@@ -2,7 +2,7 @@
 
 import type { DuckDBValue } from "@duckdb/node-api";
 import { VolleyError } from "volley";
-import { type Batch, fieldOf, isRecord, showValue } from "volley/extend";
+import { type Batch, describeIssue, fieldOf, isRecord, showValue, type ZodSchema } from "volley/extend";
 import { duckdb, executionError } from "../base/duckdb.js";
 import { encode } from "../types/exchange-encoding.js";
 import { fromJs } from "../types/from-js.js";
@@ -16,6 +16,8 @@ export interface IngestSpec {
   readonly timeZone: string;
   /** Whether the columns were inferred from a sample, in which case another field would be lost unnoticed. */
   readonly inferred: boolean;
+  /** Checks and converts each row first. */
+  readonly schema?: ZodSchema | undefined;
 }
 
 export async function* ingestRows(spec: IngestSpec, batches: AsyncIterable<Batch<unknown>>): AsyncGenerator<Piece> {
@@ -48,11 +50,15 @@ async function appendRows(
   }
 }
 
-function rowConverter({ columns, inferred }: IngestSpec): (row: unknown) => DuckDBValue[] {
-  const fields = columns.map((column) => ({ ...column, convert: fromJs(column.type, `column "${column.name}"`) }));
+function rowConverter({ columns, inferred, schema }: IngestSpec): (row: unknown) => DuckDBValue[] {
+  const fields = columns.map((column) => ({
+    ...column,
+    convert: fromJs(column.type, `column "${column.name}"`, column.declared),
+  }));
   const names = new Set(columns.map(({ name }) => name));
   const invalid = (problem: string, row: unknown) => new VolleyError("INVALID_DATA", `${problem}: ${showValue(row)}`);
-  return (row) => {
+  return (input) => {
+    const row = schema === undefined ? input : parseRow(schema, input);
     if (!isRecord(row)) throw invalid("a row of a DataFrame must be an object", row);
     if (inferred) {
       const extra = Object.keys(row).find((name) => !names.has(name) && row[name] !== undefined);
@@ -64,4 +70,10 @@ function rowConverter({ columns, inferred }: IngestSpec): (row: unknown) => Duck
       return value;
     });
   };
+}
+
+function parseRow(schema: ZodSchema, input: unknown): unknown {
+  const result = schema.safeParse(input);
+  if (result.success) return result.data;
+  throw new VolleyError("INVALID_DATA", `createDataFrame: ${describeIssue(result.error.issues, input)}`);
 }

@@ -113,7 +113,9 @@ function* piecesOf(files: readonly WrittenFile[], output: Output, partition: num
 
 async function* readRows(connection: KernelConnection, output: Output & { kind: "rows" }): AsyncGenerator<object> {
   const { columns, bigints } = output;
-  const converters = columns.map(({ name, type }) => toJs(type, { bigints, label: `column "${name}"` }));
+  const converters = columns.map(({ name, type, declared }) =>
+    toJs(type, { bigints, label: `column "${name}"` }, declared),
+  );
   const template = Object.fromEntries(columns.map(({ name }) => [name, null]));
   const result = await connection.native.stream("SELECT * FROM result");
   try {

@@ -2,10 +2,23 @@
 
 import type { DuckDBValue } from "@duckdb/node-api";
 import { VolleyError } from "volley";
-import { bytesOf, entriesOf, fieldOf, isRecord, isUnicode, isValidDate, kindOf, showValue } from "volley/extend";
+import {
+  bytesOf,
+  decimalText,
+  entriesOf,
+  fieldOf,
+  isRecord,
+  isUnicode,
+  isValidDate,
+  kindOf,
+  showValue,
+  unscaledDecimal,
+  type ValueType,
+} from "volley/extend";
 import { duckdb } from "../base/duckdb.js";
 import { childType, type SqlType, transferType } from "./sql-type.js";
 import { MS_PER_DAY } from "./to-js.js";
+import { declaredField, declaredItem } from "./zod-columns.js";
 
 /** Returns a value of the transfer type (see `transferType`). `undefined` becomes NULL. */
 export type FromJs = (value: unknown) => DuckDBValue;
@@ -19,8 +32,8 @@ const INTEGER_BITS: Readonly<Record<string, number>> = {
 };
 
 /** `label` names the value in an error, such as `column "id"`. The converter throws INVALID_DATA. */
-export function fromJs(type: SqlType, label: string): FromJs {
-  const convert = tryFromJs(type, label);
+export function fromJs(type: SqlType, label: string, declared?: ValueType): FromJs {
+  const convert = tryFromJs(type, label, declared);
   return (value) => {
     if (value === null || value === undefined) return null;
     const converted = convert(value);
@@ -31,8 +44,19 @@ export function fromJs(type: SqlType, label: string): FromJs {
 }
 
 /** The returned function returns undefined for a value that does not fit. */
-function tryFromJs(type: SqlType, label: string): (value: unknown) => DuckDBValue | undefined {
+function tryFromJs(
+  type: SqlType,
+  label: string,
+  declared: ValueType | undefined,
+): (value: unknown) => DuckDBValue | undefined {
   const api = duckdb();
+  if (declared?.kind === "decimal") {
+    // DuckDB's cast would round.
+    return (value) => {
+      const unscaled = unscaledDecimal(value, declared.precision, declared.scale);
+      return unscaled === undefined ? undefined : decimalText(unscaled, declared.scale);
+    };
+  }
   const { id } = transferType(type);
   const bits = INTEGER_BITS[id.replace(/^U/, "")];
   if (bits !== undefined) return integerFromJs(bits, !id.startsWith("U"));
@@ -52,13 +76,14 @@ function tryFromJs(type: SqlType, label: string): (value: unknown) => DuckDBValu
       return (value) => (isValidDate(value) ? new Timestamp(BigInt(value.getTime()) * 1000n) : undefined);
     }
     case "LIST": {
-      const element = fromJs(childType(type), `an element of ${label}`);
+      const element = fromJs(childType(type), `an element of ${label}`, declaredItem(declared));
       const isList = (value: unknown): value is Iterable<unknown> => kindOf(value) === "list";
       return (value) => (isList(value) ? api.listValue(Array.from(value, (item) => element(item))) : undefined);
     }
     case "MAP": {
-      const toKey = fromJs(childType(type, 0), `a key of ${label}`);
-      const toValue = fromJs(childType(type, 1), `a value of ${label}`);
+      const map = declared?.kind === "map" ? declared : undefined;
+      const toKey = fromJs(childType(type, 0), `a key of ${label}`, map?.key);
+      const toValue = fromJs(childType(type, 1), `a value of ${label}`, map?.value);
       const toEntry = ([key, value]: [unknown, unknown]) => ({ key: toKey(key), value: toValue(value) });
       return (value) => {
         const entries = entriesOf(value);
@@ -66,7 +91,10 @@ function tryFromJs(type: SqlType, label: string): (value: unknown) => DuckDBValu
       };
     }
     case "STRUCT": {
-      const fields = type.children.map(({ name, type }) => ({ name, convert: fromJs(type, `"${name}" of ${label}`) }));
+      const fields = type.children.map(({ name, type }) => ({
+        name,
+        convert: fromJs(type, `"${name}" of ${label}`, declaredField(declared, name)),
+      }));
       const isTuple = fields.every(({ name }, index) => name === String(index));
       return (value) => {
         const record = isTuple && Array.isArray(value) && value.length === fields.length ? { ...value } : value;

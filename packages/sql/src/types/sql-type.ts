@@ -1,6 +1,7 @@
 /** A description of DuckDB's types as plain data, which can be sent to tasks. */
 
 import type { DuckDBType, DuckDBTypeId } from "@duckdb/node-api";
+import type { ValueType } from "volley/extend";
 import { duckdb } from "../base/duckdb.js";
 import { quoteName } from "../base/sql-text.js";
 
@@ -16,6 +17,8 @@ export interface SqlType {
 export interface Field {
   readonly name: string;
   readonly type: SqlType;
+  /** The type that a zod schema gave the column, which decides its JavaScript values. */
+  readonly declared?: ValueType | undefined;
 }
 
 /** A column of a table. */

@@ -10,7 +10,9 @@ import type {
   DuckDBValue,
 } from "@duckdb/node-api";
 import { VolleyError } from "volley";
+import type { ValueType } from "volley/extend";
 import { childType, type SqlType, transferType } from "./sql-type.js";
+import { declaredField, declaredItem } from "./zod-columns.js";
 
 export const MS_PER_DAY = 86_400_000;
 
@@ -24,20 +26,26 @@ export interface ToJsOptions {
   readonly label: string;
 }
 
-export function toJs(type: SqlType, options: ToJsOptions): ToJs {
-  const convert = nonNullToJs(type, options) as ToJs | undefined;
-  return convert === undefined ? (value) => value : (value) => (value === null ? null : convert(value));
+/** A `declared` type selects other values than the default ones, as far as it agrees with the SQL type. */
+export function toJs(type: SqlType, options: ToJsOptions, declared?: ValueType): ToJs {
+  const convert = (nonNullToJs(type, options, declared) as ToJs | undefined) ?? ((value) => value);
+  const forNull = declared?.isOptional === true && declared.isNullable !== true ? undefined : null;
+  return (value) => (value === null ? forNull : convert(value));
 }
 
-function nonNullToJs(type: SqlType, options: ToJsOptions): ((value: never) => unknown) | undefined {
-  if (type.id === "DECIMAL") return Number;
+function nonNullToJs(
+  type: SqlType,
+  options: ToJsOptions,
+  declared: ValueType | undefined,
+): ((value: never) => unknown) | undefined {
+  if (type.id === "DECIMAL") return declared?.kind === "decimal" ? undefined : Number;
   if (type.id === "BIGNUM") return (text: string) => toInteger(BigInt(text), options);
   switch (transferType(type).id) {
     case "BIGINT":
     case "UBIGINT":
     case "HUGEINT":
     case "UHUGEINT":
-      return (value: bigint) => toInteger(value, options);
+      return declared?.kind === "bigint" ? undefined : (value: bigint) => toInteger(value, options);
     case "DATE":
       return ({ days }: DuckDBDateValue) => new Date(days * MS_PER_DAY);
     case "TIMESTAMP":
@@ -46,15 +54,27 @@ function nonNullToJs(type: SqlType, options: ToJsOptions): ((value: never) => un
     case "BLOB":
       return ({ bytes }: DuckDBBlobValue) => new Uint8Array(bytes);
     case "LIST": {
-      const element = toJs(childType(type), options);
-      return ({ items }: DuckDBListValue) => items.map((item) => element(item));
+      const element = toJs(childType(type), options, declaredItem(declared));
+      const toArray = ({ items }: DuckDBListValue) => items.map((item) => element(item));
+      return declared?.kind === "list" && declared.isSet === true
+        ? (list: DuckDBListValue) => new Set(toArray(list))
+        : toArray;
     }
     case "MAP": {
-      const [key, value] = [toJs(childType(type, 0), options), toJs(childType(type, 1), options)];
-      return ({ entries }: DuckDBMapValue) => new Map(entries.map((entry) => [key(entry.key), value(entry.value)]));
+      const map = declared?.kind === "map" ? declared : undefined;
+      const [key, value] = [toJs(childType(type, 0), options, map?.key), toJs(childType(type, 1), options, map?.value)];
+      return ({ entries }: DuckDBMapValue) => {
+        const pairs = entries.map((entry) => [key(entry.key), value(entry.value)] as const);
+        return map?.isObject === true ? Object.fromEntries(pairs) : new Map(pairs);
+      };
     }
     case "STRUCT": {
-      const fields = type.children.map((child) => ({ name: child.name, convert: toJs(child.type, options) }));
+      const fields = type.children.map(({ name, type }) => ({
+        name,
+        convert: toJs(type, options, declaredField(declared, name)),
+      }));
+      if (declared?.kind === "struct" && declared.isTuple === true)
+        return ({ entries }: DuckDBStructValue) => fields.map(({ name, convert }) => convert(entries[name] ?? null));
       return ({ entries }: DuckDBStructValue) =>
         Object.fromEntries(fields.map(({ name, convert }) => [name, convert(entries[name] ?? null)]));
     }

@@ -1,0 +1,29 @@
+import { servicesOf } from "./services-of.js";
+import type { FileFormat, ReadCsvOptions } from "@volley/engine/rdd/file-formats.js";
+import type { RDD } from "@volley/engine/rdd/rdd.js";
+import type { ContextOfRdds } from "@volley/engine/rdd/rdd-context.js";
+import type { InputFile } from "@volley/engine/runtime/stored-files.js";
+
+/**
+ * Reads files that the caller has listed, exactly as `csvFile`, `jsonFile`, `parquetFile` and `arrowFile` do.
+ *
+ * @param method the function that the user called
+ * @throws INVALID_ARGUMENT for an invalid option
+ * @example readRecordFiles(vc, "csv", await fileSystem(vc).listFiles("orders"), "readOrders", { schema: Order })
+ */
+export function readRecordFiles<T>(
+  context: ContextOfRdds,
+  format: FileFormat,
+  files: readonly InputFile[],
+  method: string,
+  options: ReadCsvOptions<T>,
+): RDD<T> {
+  const formats = servicesOf(context, method).formats();
+  return formats.readRecords(
+    context,
+    format,
+    { files, method },
+    options.minPartitions ?? 1,
+    options,
+  ) as RDD<T>;
+}

@@ -1,0 +1,122 @@
+/**
+ * The table of files that are read with a zod schema. The readers of RDDs parse and check the rows, so the values and the
+ * errors are the same in both APIs. DuckDB receives only the columns that the query uses.
+ */
+
+import type { ReadCsvOptions } from "volley";
+import {
+  converterTo,
+  fieldSchema,
+  formatScalar,
+  type InputFile,
+  mapBatchesAsync,
+  readRecordFiles,
+  typeOfSchema,
+  type ZodSchema,
+} from "volley/extend";
+import { quoteString } from "../base/sql-text.js";
+import type { ColumnBinding, Expression } from "../logical/nodes.js";
+import { ingestRows } from "../task/ingest-rows.js";
+import { scalarType, type TableColumn } from "../types/sql-type.js";
+import type { ZodColumns } from "../types/zod-columns.js";
+import type { FileFormat } from "./file-format.js";
+import { listFiles, scanSource, splitBytes, totalBytes } from "./file-table.js";
+import { prunePartitions } from "./partition-columns.js";
+import { type Action, piecesInput, type Table, type TableScan } from "./table.js";
+
+export interface RecordSource extends ZodColumns {
+  readonly format: FileFormat;
+  readonly paths: readonly (string | URL)[];
+  /** The options of the RDD reader, which include the schema. */
+  readonly options: ReadCsvOptions<unknown>;
+}
+
+const ASSUMED_BYTES_PER_VALUE = { csv: 8, json: 20, parquet: 4 };
+/** Holds the rows of a scan that needs no column. No row has a field of this name. */
+const PLACEHOLDER: TableColumn = { name: "", type: scalarType("BOOLEAN") };
+
+export async function recordTable(source: RecordSource, action: Action): Promise<Table> {
+  const { format, paths, columns } = source;
+  const files = await listFiles(format, paths, action);
+  return {
+    columns,
+    estimatedRows: totalBytes(files) / (columns.length * ASSUMED_BYTES_PER_VALUE[format.name]),
+    scan: (bindings, conditions) => scanRecords(source, files, bindings, conditions, action),
+  };
+}
+
+async function scanRecords(
+  source: RecordSource,
+  listed: readonly InputFile[],
+  bindings: readonly ColumnBinding[],
+  conditions: readonly Expression[],
+  action: Action,
+): Promise<TableScan> {
+  const { context, settings, site, signal, isDryRun } = action;
+  const { format, options } = source;
+  const selected = bindings.map(({ name, index }) => ({ alias: name, column: source.columns[index]! }));
+  const filtered = selected.filter(({ alias }) => conditions.some(({ columns }) => columns.includes(alias)));
+  const files = await filesThatCanMatch(source, listed, filtered, conditions, action);
+
+  const minPartitions = Math.max(1, Math.ceil(totalBytes(files) / splitBytes(files, action)));
+  const name = `read.${format.name}`;
+  const records = site.attribute(() =>
+    readRecordFiles(context, format.name, files, name, { ...options, minPartitions }),
+  );
+  const count = isDryRun ? minPartitions : await site.attribute(() => records.getNumPartitions({ signal }));
+  const columns = selected.length === 0 ? [PLACEHOLDER] : selected.map(({ column }) => column);
+  const ingest = ingestRows.bind(undefined, { columns, timeZone: settings.timeZone, inferred: false });
+  const rdd = site.attribute(() =>
+    mapBatchesAsync(count === 0 ? context.parallelize<unknown>([], 1) : records, ingest, { name }),
+  );
+  return {
+    // Running the scan again would repeat the user's transforms and add bad records to the accumulator twice.
+    source: { ...scanSource({ ...source, listed, files, selected, count: Math.max(1, count) }), cheap: false },
+    input: piecesInput(
+      rdd,
+      columns,
+      bindings.map(({ name }, index) => ({ name, index })),
+    ),
+  };
+}
+
+/** Skips `key=value` directories. The conditions see each value as the schema converts it. */
+async function filesThatCanMatch(
+  { format, schema }: RecordSource,
+  files: readonly InputFile[],
+  filtered: readonly { readonly alias: string; readonly column: TableColumn }[],
+  conditions: readonly Expression[],
+  action: Action,
+): Promise<readonly InputFile[]> {
+  const literals = new Map<string, Map<InputFile, string>>();
+  for (const { column } of filtered) {
+    const field = column.type.id === "BLOB" ? undefined : fieldSchema(schema, column.name);
+    const byFile = field && directoryLiterals(files, column.name, field);
+    if (byFile !== undefined) literals.set(column.name, byFile);
+  }
+  if (literals.size === 0 || files.length === 0) return files;
+  for (const name of await format.namesOverDirectories(files[0]!, action)) literals.delete(name);
+  const usable = filtered.filter(({ column }) => literals.has(column.name));
+  return prunePartitions(files, usable, conditions, action.analyzer, (file, key) => literals.get(key)!.get(file)!);
+}
+
+/** Returns undefined unless every file has a valid value for the key. The reader then reports what is wrong. */
+function directoryLiterals(
+  files: readonly InputFile[],
+  key: string,
+  field: ZodSchema,
+): Map<InputFile, string> | undefined {
+  const convert = converterTo(typeOfSchema(field, "in"), "text");
+  const literals = new Map<InputFile, string>();
+  for (const file of files) {
+    const [entry, duplicate] = file.partitionValues?.filter(([name]) => name === key) ?? [];
+    if (entry === undefined || duplicate !== undefined) return undefined;
+    const parsed = field.safeParse(convert(entry[1]));
+    if (!parsed.success) return undefined;
+    const isNull = parsed.data === null || parsed.data === undefined;
+    const text = isNull ? "" : formatScalar(parsed.data);
+    if (text === undefined) return undefined;
+    literals.set(file, isNull ? "NULL" : quoteString(text));
+  }
+  return literals;
+}
