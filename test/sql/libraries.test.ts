@@ -1,7 +1,7 @@
 /** DataFrames as the input of the other libraries. */
 
 import { join } from "node:path";
-import { expect, expectTypeOf, it } from "vitest";
+import { expect, it } from "vitest";
 import { Graph } from "volley/graph";
 import { mapReduce } from "volley/mapreduce";
 import { correlation, kMeans, linearRegression, regressionEvaluator, summarize } from "volley/ml";
@@ -28,11 +28,10 @@ it("fits, evaluates and summarizes a DataFrame", async () => {
   expect(await correlation(points, "features")).toEqual([[1]]);
 });
 
-it("checks the columns of a DataFrame at compile time", () => {
-  const { fit } = linearRegression({});
-  type Input = Parameters<typeof fit<{ features: number[]; label: number }>>[0];
-  expectTypeOf(points).toExtend<Input>();
-  expectTypeOf(points.drop("label")).not.toExtend<Input>();
+it("checks the columns of a DataFrame at compile time and at run time", async () => {
+  // @ts-expect-error: the DataFrame has no label
+  const fitting = linearRegression({}).fit(points.drop("label"));
+  expect((await errorOf(fitting)).code).toBe("INVALID_DATA");
 });
 
 it("passes the signal to the query", async () => {
@@ -54,7 +53,7 @@ it("lets the transform of a stream return a DataFrame", async () => {
     .transform((rdd) => session.createDataFrame(rdd, z.object({ n: z.number() })).where((c) => c.n.gt(1)))
     .writeStream({ sink, trigger: { availableNow: true } });
   await query.awaitTermination();
-  expect(sink.rows).toEqual([{ n: 2 }]);
+  expect(sink.batches.flatMap(({ rows }) => rows)).toEqual([{ n: 2 }]);
 });
 
 it("names rdd() in the errors of synchronous functions, and shows nothing of the session", async () => {

@@ -1,8 +1,8 @@
-import { servicesOf } from "./services-of.js";
 import type { FileFormat, ReadCsvOptions } from "@volley/engine/rdd/file-formats.js";
 import type { RDD } from "@volley/engine/rdd/rdd.js";
 import type { ContextOfRdds } from "@volley/engine/rdd/rdd-context.js";
 import type { InputFile } from "@volley/engine/runtime/stored-files.js";
+import { servicesOf } from "./services-of.js";
 
 /**
  * Reads files that the caller has listed, exactly as `csvFile`, `jsonFile`, `parquetFile` and `arrowFile` do.
@@ -19,11 +19,5 @@ export function readRecordFiles<T>(
   options: ReadCsvOptions<T>,
 ): RDD<T> {
   const formats = servicesOf(context, method).formats();
-  return formats.readRecords(
-    context,
-    format,
-    { files, method },
-    options.minPartitions ?? 1,
-    options,
-  ) as RDD<T>;
+  return formats.readRecords(context, format, { files, method }, options.minPartitions ?? 1, options) as RDD<T>;
 }
