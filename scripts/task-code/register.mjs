@@ -3,8 +3,9 @@
  * and a slot takes them from its own copy of the library. The bundler, Vitest and `run-source` all apply this one
  * transformation, because the driver and the slots must agree on the names. See docs/libraries/extending.md.
  */
-import { readdirSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { dirname, extname, join, relative, resolve, sep } from "node:path";
+import { globSync } from "tinyglobby";
 import { parseSync } from "vite";
 import { LIBRARY_ENTRIES, ROOT } from "../workspace.mjs";
 
@@ -27,7 +28,7 @@ export function taskCodeDirectories(libraries = LIBRARY_ENTRIES) {
 }
 
 function importsExtend(directory) {
-  return readdirSync(directory, { recursive: true }).some(
+  return globSync("**", { cwd: directory, ignore: "**/node_modules/**" }).some(
     (file) => SOURCE_FILE.test(file) && /from "volley\/extend"/.test(readFileSync(join(directory, file), "utf8")),
   );
 }
