@@ -72,6 +72,21 @@ it("fileSource reads objects oldest first", async () => {
   expect(await vc.textFile("s3://test/copy/batch-*").collect()).toEqual(["z", "a"]);
 });
 
+it("the committed batches of a sink are one table", async () => {
+  const source = memorySource<{ id: number; city: string }>();
+  const sink = fileSink("s3://test/table", { format: "parquet", partitionBy: ["city"] });
+  const rows = ["a", "b"].map((city, id) => ({ id, city }));
+  const unfinished = (id: number) =>
+    minio.client.putObject({ Bucket: "test", Key: `table/batch-0000000${id}/city=a/part-9.parquet`, Body: "partial" });
+  await unfinished(0);
+  expect(await vc.parquetFile("s3://test/table").collect()).toEqual([]);
+  const query = await readStream(vc, source).writeStream({ sink });
+  await feed(query, source, rows.slice(0, 1), rows.slice(1));
+  await query.stop();
+  await unfinished(2);
+  expect(await vc.parquetFile("s3://test/table").collect()).toEqual(rows);
+});
+
 it(`the file sink has every row once after ${KILLS} kills`, { timeout: KILLS_TIMEOUT_MS }, async () => {
   const directories = { input: "s3://test/input", output: "s3://test/output", checkpointLocation: "s3://test/state" };
   await expectExactlyOnce({

@@ -4,7 +4,8 @@ import type { ContextOfRdds } from "@volley/engine/rdd/rdd-context.js";
 import type { InputFile } from "@volley/engine/runtime/stored-files.js";
 import type { Planner } from "./planner.js";
 import { createSource } from "./source.js";
-import { alignSplits, type CsvDialect, type FileRange, scanFileRange } from "./task/csv-boundaries.js";
+import { alignSplits, type FileRange, scanFileRange } from "./task/csv-boundaries.js";
+import type { CsvDialect } from "./task/csv-quotes.js";
 
 /** The last range of a file may be larger by this factor, to avoid a tiny final range (Hadoop's SPLIT_SLOP). */
 const SLOP = 1.1;

@@ -10,6 +10,7 @@ export {
 } from "@volley/engine/lib/check-options.js";
 export type { ErrorRow as ErrorDefinition } from "@volley/engine/lib/errors.js";
 export { requireActionOptions, requireInteger, requireRdd } from "@volley/engine/rdd/arguments.js";
+export { FORMAT_OPTIONS } from "@volley/engine/rdd/file-formats.js";
 export type { FileSystem, ListFilesOptions, StorageDirectory } from "@volley/engine/rdd/file-system.js";
 export type { LibraryEvent } from "@volley/engine/rdd/rdd-context.js";
 export type { DirectoryHandle, InputCodec, InputFile } from "@volley/engine/runtime/stored-files.js";
@@ -23,7 +24,7 @@ export { type LinePosition, withLinePositions } from "./line-positions.js";
 export { type BatchesOf, type BatchOptions, mapBatches, mapBatchesAsync } from "./map-batches.js";
 export type { Planner } from "./planner.js";
 export { postEvent } from "./post-event.js";
-export { readRecordFiles } from "./record-files.js";
+export { checkSaveOptions, readRecordFiles } from "./record-files.js";
 export { replicate } from "./replicate.js";
 export { releaseRdd, retainRdd } from "./retain.js";
 export { Run, type RunSettings } from "./run.js";
@@ -32,6 +33,7 @@ export { type BlockShuffle, defaultHashPartitioner, shuffleBlocks } from "./shuf
 export { createSource, createSourceAsync, type Splits } from "./source.js";
 export {
   bytesOf,
+  CsvQuotes,
   childPath,
   compareKeys,
   completeType,
@@ -70,6 +72,7 @@ export {
   showValue,
   TypeInference,
   textParser,
+  toJsonValue,
   typeOfSchema,
   UNKNOWN_TYPE,
   unscaledDecimal,
@@ -77,7 +80,8 @@ export {
   writeObject,
 } from "./task/api.js";
 export type { Batch } from "./task/batches.js";
-export type { CsvDialect, FileRange } from "./task/csv-boundaries.js";
+export type { FileRange } from "./task/csv-boundaries.js";
+export type { CsvDialect } from "./task/csv-quotes.js";
 export type { ReadFileOptions } from "./task/files.js";
 export type { OutputFileOptions, OutputWriter, TaskOutput } from "./task/output.js";
 export { type RddLike, withRdd } from "./with-rdd.js";

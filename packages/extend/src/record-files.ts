@@ -21,3 +21,14 @@ export function readRecordFiles<T>(
   const formats = servicesOf(context, method).formats();
   return formats.readRecords(context, format, { files, method }, options.minPartitions ?? 1, options) as RDD<T>;
 }
+
+/**
+ * Checks the values of the options of `saveAsCsvFile` or a sibling, for a library that calls it later.
+ *
+ * @param method the function that the user called
+ * @throws INVALID_ARGUMENT for an invalid option, or a schema that the format cannot store
+ * @example checkSaveOptions(vc, "csv", "exportOrders", { schema: Order, sep: ";" })
+ */
+export function checkSaveOptions(context: ContextOfRdds, format: FileFormat, method: string, options: object): void {
+  servicesOf(context, method).formats().checkSave(format, method, options);
+}

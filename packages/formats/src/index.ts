@@ -7,4 +7,4 @@ export { tableRows } from "./arrow/to-rows.js";
 /** @internal */
 export { readRecords } from "./read-records.js";
 /** @internal */
-export { saveRecords } from "./save-records.js";
+export { checkSave, saveRecords } from "./save-records.js";

@@ -32,7 +32,9 @@ export function readRecords(
   const settings = readSettings(format, given);
   const plan = async (planner: Planner) => {
     const listed = "files" in input ? input.files : await fileSystem(context).listFiles(input);
-    return planPartitions(context, planner, listed, minPartitions, settings);
+    // The partitions of listed files must not depend on the machine, because a stream repeats them after a restart.
+    const packedMin = "files" in input ? minPartitions : Math.max(minPartitions, context.defaultParallelism);
+    return planPartitions(context, planner, listed, { minPartitions, packedMin }, settings);
   };
   return createSource(context, plan, readPartition.bind(undefined, settings), { name: given.method });
 }
@@ -59,7 +61,7 @@ async function planPartitions(
   context: VolleyContext,
   planner: Planner,
   listed: readonly InputFile[],
-  minPartitions: number,
+  { minPartitions, packedMin }: { readonly minPartitions: number; readonly packedMin: number },
   { format, csv, type }: ReadSettings,
 ): Promise<InputPartition[]> {
   // An empty text file has no rows, but an empty Parquet or Arrow file is truncated.
@@ -79,7 +81,7 @@ async function planPartitions(
     : [];
 
   const totalCost = totalBytes + files.length * OPEN_COST_BYTES;
-  const partitionBytes = Math.min(PARTITION_BYTES_MAX, totalCost / Math.max(minPartitions, context.defaultParallelism));
+  const partitionBytes = Math.min(PARTITION_BYTES_MAX, totalCost / packedMin);
   return packRanges(ranges, partitionBytes, OPEN_COST_BYTES).map((packed) => ({ ranges: packed, reference }));
 }
 

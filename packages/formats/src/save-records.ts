@@ -46,6 +46,21 @@ export async function saveRecords(
   options: SaveOptions,
 ): Promise<void> {
   const given = new GivenOptions(METHODS[format], options);
+  const settings = saveSettings(format, given);
+  await saveFiles(rdd, path, writePartition.bind(undefined, settings), {
+    name: given.method,
+    mode: options.mode,
+    signal: options.signal,
+    prepare: columnFinder(rdd, settings, given),
+  });
+}
+
+/** Implements `checkSaveOptions` of `volley/extend`. */
+export function checkSave(format: FileFormat, method: string, options: object): void {
+  saveSettings(format, new GivenOptions(method, options));
+}
+
+function saveSettings(format: FileFormat, given: GivenOptions): SaveSettings {
   const { sep, nullValue } = given.csvCharacters();
   const settings: SaveSettings = {
     format,
@@ -57,19 +72,14 @@ export async function saveRecords(
     nullValue,
   };
   if (settings.partitionBy.includes("")) throw given.invalid("partitionBy must not contain an empty name");
-  await saveFiles(rdd, path, writePartition.bind(undefined, settings), {
-    name: given.method,
-    mode: options.mode,
-    signal: options.signal,
-    prepare: columnFinder(rdd, settings, given),
-  });
+  if (settings.schema !== undefined) requireStorableRows(typeOfSchema(settings.schema, "out"), settings, given);
+  return settings;
 }
 
 /** Returns the function that determines the stored columns: from the schema, or else from the first rows. */
 function columnFinder(rdd: RDD<unknown>, settings: SaveSettings, given: GivenOptions) {
   const { format, schema, partitionBy } = settings;
   const declared = schema === undefined ? undefined : typeOfSchema(schema, "out");
-  if (declared !== undefined) requireStorableRows(declared, settings, given.method);
   const known = declared?.kind === "struct" ? declared : NO_FIELDS;
   const isComplete = (type: StructType) => !isTyped(format) || !containsKind(type, "unknown");
   if (known === declared && known.otherFields !== "kept" && isComplete(known)) {
@@ -86,12 +96,15 @@ function columnFinder(rdd: RDD<unknown>, settings: SaveSettings, given: GivenOpt
   };
 }
 
-function requireStorableRows(type: ValueType, { format, partitionBy }: SaveSettings, method: string): void {
+function requireStorableRows(type: ValueType, settings: SaveSettings, given: GivenOptions): void {
+  const { format, partitionBy } = settings;
+  const { method } = given;
   const fields = type.kind === "struct" ? type.fields : [];
   const isDirectory = ({ name }: Field) => partitionBy.includes(name);
   for (const field of fields.filter(isDirectory)) requireStorable(method, field.type, DIRECTORY_NAME, field.name);
   const stored = type.kind === "struct" ? { ...type, fields: fields.filter((field) => !isDirectory(field)) } : type;
   requireStorable(method, stored, DESTINATIONS[format]);
+  if (type.kind === "struct" && type.otherFields !== "kept") storedColumns(type, settings, given);
 }
 
 /** Merges the types of the first partitions. Returns undefined if the RDD is empty. */

@@ -1,6 +1,16 @@
 /** Converts values to PostgreSQL's text format. The functions throw TypeError for a value that does not fit. */
 
 import { types } from "node:util";
+import {
+  bytesOf,
+  formatScalar,
+  isUnicode,
+  isValidDate,
+  kindOf,
+  requireStorable,
+  toJsonValue,
+  type ValueType,
+} from "volley/extend";
 
 const COPY_ESCAPES: Readonly<Record<string, string>> = { "\\": "\\\\", "\t": "\\t", "\n": "\\n", "\r": "\\r" };
 
@@ -11,51 +21,61 @@ export function copyFormatter(type: string): (value: unknown) => string {
     value === null || value === undefined ? "\\N" : format(value).replace(/[\\\t\n\r]/g, (c) => COPY_ESCAPES[c]!);
 }
 
+/** Throws INVALID_ARGUMENT if a column of this SQL type cannot store a field of a schema. */
+export function requireStorableField(type: ValueType, sqlType: string, path: string): void {
+  const elementType = sqlType.endsWith("[]") ? sqlType.slice(0, -"[]".length) : undefined;
+  if (elementType !== undefined && (type.kind === "list" || (type.kind === "struct" && type.isTuple === true))) {
+    for (const item of type.kind === "list" ? [type.item] : type.fields.map((field) => field.type))
+      requireStorableField(item, item.kind === "list" && !isJson(elementType) ? sqlType : elementType, `${path}[]`);
+  } else {
+    const name = `a column of type ${sqlType}`;
+    requireStorable("saveToPostgres", type, { name, holds: isJson(sqlType) ? "json" : "text" }, path);
+  }
+}
+
+function isJson(sqlType: string): boolean {
+  return sqlType === "json" || sqlType === "jsonb";
+}
+
 /** Replaces Dates, which `pg` would format in the local time zone, and leaves other parameters to `pg`. */
 export function queryParameter(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(queryParameter);
-  return types.isDate(value) ? formatDate(value) : value;
+  return kindOf(value) === "date" ? formatDate(value) : value;
 }
 
 function formatterOf(type: string): (value: unknown) => string {
-  if (type === "json" || type === "jsonb") return formatJson;
-  if (!type.endsWith("[]")) return formatScalar;
+  if (isJson(type)) return formatJson;
+  if (!type.endsWith("[]")) return formatText;
   const formatElement = formatterOf(type.slice(0, -"[]".length));
   const formatItem = (item: unknown): string => {
     if (item === null || item === undefined) return "NULL";
     // An array in an array of JSON values is a value, not another dimension.
-    if (Array.isArray(item) && formatElement !== formatJson) return formatArray(item);
+    if (kindOf(item) === "list" && formatElement !== formatJson) return formatArray(item as Iterable<unknown>);
     return `"${formatElement(item).replace(/["\\]/g, "\\$&")}"`;
   };
   const formatArray = (items: Iterable<unknown>): string => `{${Array.from(items, formatItem).join(",")}}`;
   return (value) =>
-    Array.isArray(value) || types.isTypedArray(value) || types.isSet(value) ? formatArray(value) : formatScalar(value);
+    kindOf(value) === "list" || types.isUint8Array(value) ? formatArray(value as Iterable<unknown>) : formatText(value);
 }
 
-function formatScalar(value: unknown): string {
-  if (typeof value === "string") return value;
-  if (typeof value === "number") return Object.is(value, -0) ? "-0" : String(value);
-  if (typeof value === "bigint" || typeof value === "boolean") return String(value);
-  if (types.isDate(value)) return formatDate(value);
-  if (types.isUint8Array(value)) return `\\x${Buffer.from(value).toString("hex")}`;
+function formatText(value: unknown): string {
+  const kind = kindOf(value);
+  if (kind === "date") return formatDate(value);
+  if (kind === "bytes") return `\\x${Buffer.from(bytesOf(value)!).toString("hex")}`;
+  if (kind === "string" && !isUnicode(value)) throw new TypeError("UTF-8 cannot represent its lone surrogate");
+  const text = formatScalar(value);
+  if (text !== undefined) return text;
   throw new TypeError("an array needs an array or JSON column, and an object needs a JSON column");
 }
 
-function formatDate(date: Date): string {
-  if (Number.isNaN(date.getTime())) throw new TypeError("the Date is invalid");
+function formatDate(date: unknown): string {
+  if (!isValidDate(date)) throw new TypeError("the Date is invalid");
   const year = date.getUTCFullYear();
   const afterYear = date.toISOString().replace(/^[+-]?\d+/, "");
   return `${String(year > 0 ? year : 1 - year).padStart(4, "0")}${afterYear}${year > 0 ? "" : " BC"}`;
 }
 
-/** Bigints become strings, and collections become arrays, as in `saveAsTextFile`. */
+/** Writes what `saveAsJsonFile` writes, so that a schema converts the value back. */
 function formatJson(value: unknown): string {
-  return JSON.stringify(value, (_, item: unknown) => {
-    if (typeof item === "function" || typeof item === "symbol")
-      throw new TypeError(`JSON cannot hold a ${typeof item}`);
-    if (typeof item === "bigint" || (typeof item === "number" && !Number.isFinite(item))) return String(item);
-    return types.isMap(item) || types.isSet(item) || types.isTypedArray(item)
-      ? Array.from(item as Iterable<unknown>)
-      : item;
-  });
+  return JSON.stringify(toJsonValue(value, (_path, _value, problem) => new TypeError(problem)));
 }

@@ -44,6 +44,8 @@ export interface SaveToPostgresOptions {
   readonly table: string;
   /** Whether the rows are added to the table's rows (the default) or replace them. */
   readonly mode?: "append" | "overwrite" | undefined;
+  /** A zod object that validates the rows. Its output is written, so other fields are dropped. */
+  readonly schema?: RowSchema | undefined;
   /** Aborting it before the commit cancels the save, which then rejects with CANCELLED. */
   readonly signal?: AbortSignal | undefined;
 }

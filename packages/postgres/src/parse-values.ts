@@ -1,6 +1,6 @@
 /** Converts PostgreSQL's text format to the values that Parquet files also produce. */
 
-import { type Connection, loadPeer } from "./connection.js";
+import { loadPeer } from "./connection.js";
 
 /** Throws RangeError if JavaScript cannot represent the value. */
 export type Parser = (text: string) => unknown;
@@ -8,8 +8,14 @@ export type Parser = (text: string) => unknown;
 const TEXT_ARRAY_OID = 1009;
 const TIMESTAMP = /^(\d{4,})-(\d\d)-(\d\d)(?: (\d\d):(\d\d):(\d\d)(?:\.(\d+))?(?:\+00)?)?( BC)?$/;
 
+/** The OIDs of an array type and of its elements. */
+export interface ArrayType {
+  readonly array: number;
+  readonly element: number;
+}
+
 /** Lists the array types with their element types. The array type of each table is left out. */
-const ARRAY_TYPES_QUERY = `
+export const ARRAY_TYPES_QUERY = `
   SELECT typarray AS "array", CASE typtype WHEN 'd' THEN typbasetype ELSE oid END AS element
   FROM pg_type WHERE typarray <> 0 AND typtype <> 'c' AND typdelim = ','`;
 
@@ -17,7 +23,7 @@ const ARRAY_TYPES_QUERY = `
  * Returns the parsers by type OID. Other types, including `numeric`, stay text. The parsers of `pg` are not used, because
  * they read dates in the local time zone and round arrays of decimals.
  */
-export async function loadParsers(connection: Connection): Promise<ReadonlyMap<number, Parser>> {
+export function createParsers(arrayTypes: readonly ArrayType[]): ReadonlyMap<number, Parser> {
   const { builtins, getTypeParser } = loadPeer("pg").types;
   const {
     BOOL,
@@ -43,7 +49,7 @@ export async function loadParsers(connection: Connection): Promise<ReadonlyMap<n
   for (const oid of [DATE, TIMESTAMP, TIMESTAMPTZ]) parsers.set(oid, parseTimestamp);
   for (const oid of [JSON_TEXT, JSONB]) parsers.set(oid, (text) => JSON.parse(text));
   const splitArray = getTypeParser(TEXT_ARRAY_OID as never) as Parser;
-  for (const { array, element } of await connection.query<{ array: number; element: number }[]>(ARRAY_TYPES_QUERY)) {
+  for (const { array, element } of arrayTypes) {
     const parseElement = parsers.get(element) ?? String;
     const parseItem = (item: unknown): unknown =>
       Array.isArray(item) ? item.map(parseItem) : item === null ? null : parseElement(item as string);

@@ -5,7 +5,7 @@ import { converterTo, describeIssue, typeOfSchema, type ZodSchema } from "volley
 import { Connection, loadPeer } from "./connection.js";
 import { invalidRow, invalidValue } from "./invalid-value.js";
 import { invalid, type PostgresRow } from "./options.js";
-import { loadParsers, type Parser } from "./parse-values.js";
+import { ARRAY_TYPES_QUERY, type ArrayType, createParsers, type Parser } from "./parse-values.js";
 import { BEGIN_READ, beginInSnapshot, checkSnapshot, importError, type Snapshot } from "./snapshot.js";
 
 /** The number of rows per fetch adapts to their size, so that a fetch has about this many characters. */
@@ -32,7 +32,7 @@ type Field = { readonly name: string; readonly dataTypeID: number };
 export async function* readRows({ url, purpose, schema }: ReadSource, split: ReadSplit): AsyncGenerator<unknown> {
   const connection = await connect(url, purpose, split.snapshot);
   try {
-    const parsers = await loadParsers(connection);
+    const parsers = createParsers(await connection.query<ArrayType[]>(ARRAY_TYPES_QUERY));
     const validate = schema === undefined ? undefined : rowValidator(schema, purpose);
     let parseRow: ((row: TextRow) => PostgresRow) | undefined;
     for await (const { rows, fields } of fetchAll(connection, split)) {

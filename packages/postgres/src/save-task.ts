@@ -2,11 +2,11 @@
 
 import { randomBytes } from "node:crypto";
 import { pipeline } from "node:stream/promises";
-import type { Batch } from "volley/extend";
+import { type Batch, describeIssue, fieldOf, isRecord, type ZodSchema } from "volley/extend";
 import { missingColumn, type Table } from "./catalog.js";
 import { Connection, loadPeer } from "./connection.js";
 import { copyFormatter } from "./format-values.js";
-import { invalidValue } from "./invalid-value.js";
+import { invalidRow, invalidValue } from "./invalid-value.js";
 import type { PostgresRow } from "./options.js";
 import type { StagingTable } from "./staging-table.js";
 
@@ -28,6 +28,7 @@ export interface StagedRows {
 /** `plans` holds one row, the plan. */
 export async function stageRows(
   url: string,
+  rowSchema: ZodSchema | undefined,
   batches: AsyncIterable<Batch<unknown>>,
   plans: AsyncIterable<Batch<SavePlan>>,
 ) {
@@ -35,7 +36,7 @@ export async function stageRows(
   for await (const batch of plans) rows.push(...batch.rows());
   const plan = rows[0]!;
   const { schema, name } = plan.staging;
-  const encoder = new CopyEncoder(plan);
+  const encoder = new CopyEncoder(plan, rowSchema);
   const connection = await Connection.openForTask(url, plan.purpose, `BEGIN; SET LOCAL application_name = ${name}`);
   // An error from computing the rows must reach the core unchanged, and only the others are the database's.
   const rowErrors: unknown[] = [];
@@ -63,12 +64,14 @@ class CopyEncoder {
   /** The groups by the names of their omitted columns. */
   readonly groups = new Map<string, StagedRows>();
   readonly #plan: SavePlan;
+  readonly #schema: ZodSchema | undefined;
   readonly #known: ReadonlySet<string>;
   readonly #columns;
 
-  constructor(plan: SavePlan) {
+  constructor(plan: SavePlan, schema: ZodSchema | undefined) {
     const { columns } = plan.target;
     this.#plan = plan;
+    this.#schema = schema;
     this.#known = new Set(columns.map(({ name }) => name));
     this.#columns = columns
       .filter(({ isGenerated }) => !isGenerated)
@@ -86,24 +89,25 @@ class CopyEncoder {
     if (chunk !== "") yield chunk;
   }
 
-  #checked(row: unknown): PostgresRow {
+  #checked(given: unknown): PostgresRow {
     const { purpose, target } = this.#plan;
-    if (Object.prototype.toString.call(row) !== "[object Object]")
+    const result = this.#schema?.safeParse(given) ?? { success: true, data: given };
+    if (!result.success) throw invalidRow(purpose, describeIssue(result.error.issues, given));
+    const row = result.data;
+    if (!isRecord(row))
       throw invalidValue(purpose, "", row, "rows must be objects whose fields are named like the columns");
-    const fields = row as PostgresRow;
-    for (const name of Object.keys(fields)) {
-      if (!this.#known.has(name) && fields[name] !== undefined)
-        throw invalidValue(purpose, name, fields[name], missingColumn(target, name));
+    for (const name of Object.keys(row)) {
+      if (!this.#known.has(name) && row[name] !== undefined)
+        throw invalidValue(purpose, name, row[name], missingColumn(target, name));
     }
-    return fields;
+    return row;
   }
 
   #line(row: PostgresRow): string {
     let fields = "";
     const omitted: string[] = [];
     for (const { name, hasDefault, format } of this.#columns) {
-      // The getters of a class count as fields, but the members of Object.prototype do not.
-      const value = Object.hasOwn(row, name) || !(name in Object.prototype) ? row[name] : undefined;
+      const value = fieldOf(row, name);
       if (value === undefined && hasDefault) omitted.push(name);
       try {
         fields += `\t${format(value)}`;

@@ -1,8 +1,17 @@
-import type { RDD } from "volley";
-import { createSource, mapBatchesAsync, type Planner, type RddLike, withRdd } from "volley/extend";
-import { findTable } from "./catalog.js";
+import { type RDD, VolleyError } from "volley";
+import {
+  createSource,
+  mapBatchesAsync,
+  type Planner,
+  type RddLike,
+  typeOfSchema,
+  withRdd,
+  type ZodSchema,
+} from "volley/extend";
+import { findTable, missingColumn, type Table } from "./catalog.js";
 import { commitRows, rejectCascades } from "./commit.js";
 import { Connection, loadPeer, quoteName } from "./connection.js";
+import { requireStorableField } from "./format-values.js";
 import { type SaveToPostgresOptions, validateOptions } from "./options.js";
 import { type SavePlan, stageRows } from "./save-task.js";
 import { createStagingTable, dropStagingTable, newStagingTable } from "./staging-table.js";
@@ -15,11 +24,12 @@ import { createStagingTable, dropStagingTable, newStagingTable } from "./staging
  *
  * @throws POSTGRES_TABLE_NOT_FOUND, UNAUTHORIZED, POSTGRES_UNAVAILABLE or PACKAGE_UNAVAILABLE
  * @throws INVALID_DATA if a field has no column, a value does not fit its column, or a constraint is violated
+ * @throws INVALID_ARGUMENT before any task runs, if a column cannot store the type that `schema` gives its field
  * @example await saveToPostgres(totals, { url, table: "daily_totals", mode: "overwrite" })
  * @see Spark's DataFrameWriter.jdbc, which commits each partition separately
  */
 export async function saveToPostgres<T extends object>(rows: RddLike<T>, given: SaveToPostgresOptions): Promise<void> {
-  validateOptions("saveToPostgres", given, ["url", "table"], ["mode", "signal"]);
+  validateOptions("saveToPostgres", given, ["url", "table"], ["mode", "schema", "signal"]);
   const options = { ...given };
   return withRdd(rows, "saveToPostgres", options, (rdd) => save(rdd, options));
 }
@@ -35,7 +45,7 @@ async function save<T extends object>(rdd: RDD<T>, options: SaveToPostgresOption
   };
   const plans = createSource(rdd.context, listPlans, (plan) => [plan], { name });
   try {
-    const stage = stageRows.bind(undefined, options.url);
+    const stage = stageRows.bind(undefined, options.url, options.schema as ZodSchema | undefined);
     const staged = await mapBatchesAsync([rdd, plans], stage, { name }).collect({ signal: options.signal });
     const { connection, plan } = await (opening as Promise<OpenSave>);
     await commitRows(connection, plan, staged, options);
@@ -53,12 +63,13 @@ interface OpenSave {
   readonly plan: SavePlan;
 }
 
-async function openSave({ url, table, mode }: SaveToPostgresOptions): Promise<OpenSave> {
+async function openSave({ url, table, mode, schema }: SaveToPostgresOptions): Promise<OpenSave> {
   loadPeer("pg-copy-streams");
   const purpose = `write to table ${quoteName(table)}`;
   const connection = await Connection.open(url, purpose);
   try {
     const target = await findTable(connection, table);
+    if (schema !== undefined) requireStorableRows(schema as unknown as ZodSchema, target);
     if (mode === "overwrite") await rejectCascades(connection, target);
     const staging = newStagingTable(target);
     await createStagingTable(connection, staging, target);
@@ -66,6 +77,16 @@ async function openSave({ url, table, mode }: SaveToPostgresOptions): Promise<Op
   } catch (error) {
     await connection.close();
     throw error;
+  }
+}
+
+function requireStorableRows(schema: ZodSchema, table: Table): void {
+  const row = typeOfSchema(schema, "out");
+  for (const { name, type } of row.kind === "struct" ? row.fields : []) {
+    const column = table.columns.find((each) => each.name === name);
+    if (column === undefined && type.isOptional !== true)
+      throw new VolleyError("INVALID_DATA", missingColumn(table, name));
+    if (column?.isGenerated === false) requireStorableField(type, column.type, name);
   }
 }
 

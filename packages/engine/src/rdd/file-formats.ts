@@ -87,6 +87,25 @@ export interface SaveCsvOptions extends SaveRecordsOptions {
   readonly nullValue?: string | undefined;
 }
 
+const READ_OPTIONS = ["schema", "badRecords"];
+const SAVE_OPTIONS = ["schema", "partitionBy", "codec"];
+
+/** The names of each format's options, apart from `minPartitions`, `mode` and `signal`. */
+export const FORMAT_OPTIONS: Readonly<Record<"read" | "save", Readonly<Record<FileFormat, readonly string[]>>>> = {
+  read: {
+    csv: [...READ_OPTIONS, "header", "sep", "quote", "nullValue", "multiLine"],
+    json: READ_OPTIONS,
+    parquet: [...READ_OPTIONS, "columns"],
+    arrow: [...READ_OPTIONS, "columns"],
+  },
+  save: {
+    csv: [...SAVE_OPTIONS, "header", "sep", "nullValue"],
+    json: SAVE_OPTIONS,
+    parquet: SAVE_OPTIONS,
+    arrow: SAVE_OPTIONS,
+  },
+};
+
 /** @internal The exports of `volley/formats`. */
 export interface Formats {
   readRecords(
@@ -97,6 +116,7 @@ export interface Formats {
     options: object,
   ): unknown;
   saveRecords(rdd: object, format: FileFormat, path: string, options: SaveOptions): Promise<void>;
+  checkSave(format: FileFormat, method: string, options: object): void;
   tableBuilder(
     schema: unknown,
     importArrow: () => Promise<typeof Arrow> | undefined,

@@ -6,9 +6,10 @@ import type { DirectoryHandle, InputFile } from "../runtime/stored-files.js";
 export interface ListFilesOptions {
   /**
    * The subdirectories of a directory that are entered: those named `key=value` (the default, for which any other
-   * subdirectory is FILE_UNREADABLE), all of them, or none. Names that start with `_` or `.` are skipped.
+   * subdirectory is FILE_UNREADABLE), only those while ignoring the others, all of them, or none. Except with "skip", the
+   * committed batches of a streaming file sink are entered too. Names that start with `_` or `.` are skipped.
    */
-  readonly subdirectories?: "partitions" | "all" | "skip" | undefined;
+  readonly subdirectories?: "partitions" | "onlyPartitions" | "all" | "skip" | undefined;
   /** Ignores extensions such as `.gz`, so that no file has a `codec`. */
   readonly raw?: boolean | undefined;
 }

@@ -2,16 +2,20 @@
 
 import { checkOptions } from "../lib/check-options.js";
 import { requireActionOptions, throwInvalid } from "./arguments.js";
-import type { FileFormat, SaveCsvOptions, SaveParquetOptions, SaveRecordsOptions } from "./file-formats.js";
+import {
+  type FileFormat,
+  FORMAT_OPTIONS,
+  type SaveCsvOptions,
+  type SaveParquetOptions,
+  type SaveRecordsOptions,
+} from "./file-formats.js";
 import { RddBase } from "./rdd-base.js";
 import type { SaveOptions } from "./rdd-context.js";
-
-const COMMON_OPTIONS = ["schema", "partitionBy", "codec", "mode", "signal"];
 
 function save(rdd: RddBase, method: string, format: FileFormat, path: string | URL, options: SaveOptions) {
   const target: unknown = path instanceof URL ? path.href : path;
   if (typeof target !== "string" || target === "") throwInvalid(`${method} takes the path of a directory`);
-  checkOptions(options, method, format === "csv" ? [...COMMON_OPTIONS, "header", "sep", "nullValue"] : COMMON_OPTIONS);
+  checkOptions(options, method, [...FORMAT_OPTIONS.save[format], "mode", "signal"]);
   requireActionOptions({ signal: options.signal }, method);
   return rdd.services.formats().saveRecords(rdd, format, target, options);
 }

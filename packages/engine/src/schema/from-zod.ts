@@ -18,9 +18,11 @@ import { describeValueAt, kindOf } from "./values.js";
 
 /** The members of a zod 4 schema that Volley uses. */
 export interface ZodSchema {
+  /** zod's internal properties. */
   readonly _zod: { readonly def: Definition; readonly values?: ReadonlySet<unknown> | undefined };
   /** Schemas of `zod/mini` do not have this method. */
   meta?(): { readonly decimal?: unknown } | undefined;
+  /** Validates a value, and returns the schema's output or the issues. */
   safeParse(value: unknown): { success: true; data: unknown } | { success: false; error: { issues: Issue[] } };
 }
 

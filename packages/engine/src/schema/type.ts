@@ -16,7 +16,9 @@ export type ScalarKind =
   | "bytes";
 
 interface Flags {
+  /** Whether the value may be null. */
   readonly isNullable?: boolean;
+  /** Whether the value may be undefined or missing. */
   readonly isOptional?: boolean;
   /** Whether the type is a union that also has a string alternative. */
   readonly allowsString?: boolean;
@@ -38,13 +40,17 @@ interface ScalarType extends Flags {
 
 /** A field of a struct, or a column of a table. */
 export interface Field {
+  /** The name of the field. */
   readonly name: string;
+  /** The type of its values. */
   readonly type: ValueType;
 }
 
 /** The type of objects, and of tuples. */
 export interface StructType extends Flags {
+  /** Distinguishes the types. */
   readonly kind: "struct";
+  /** The fields, in order. */
   readonly fields: readonly Field[];
   /** The schema's rule for other fields, as in `z.looseObject` and `z.strictObject`. By default, they are dropped. */
   readonly otherFields?: "kept" | "rejected" | undefined;
@@ -52,10 +58,13 @@ export interface StructType extends Flags {
   readonly isTuple?: boolean;
 }
 
-/** A number that rows hold as exact text. `precision` counts all digits, and `scale` those after the point. */
+/** A number that rows hold as exact text. */
 export interface DecimalType extends Flags {
+  /** Distinguishes the types. */
   readonly kind: "decimal";
+  /** The number of digits. */
   readonly precision: number;
+  /** The number of digits after the point. */
   readonly scale: number;
 }
 

@@ -17,6 +17,7 @@ import {
   typeOfSchema,
 } from "@volley/engine/schema/from-zod.js";
 import { TypeInference } from "@volley/engine/schema/infer.js";
+import { toJsonValue } from "@volley/engine/schema/json-values.js";
 import { requireStorable } from "@volley/engine/schema/storable.js";
 import { formatScalar, textParser } from "@volley/engine/schema/text-values.js";
 import { completeType, containsKind, describeKind, isNumeric, UNKNOWN_TYPE } from "@volley/engine/schema/type.js";
@@ -32,6 +33,7 @@ import {
   kindOf,
 } from "@volley/engine/schema/values.js";
 import { requirePeer } from "@volley/storage/require-peer.js";
+import { CsvQuotes } from "./csv-quotes.js";
 import { readFile, readFileRange, readObject, writeObject } from "./files.js";
 import { partitionDirectory } from "./partition-directory.js";
 import { discardAccumulatorUpdates } from "./preview.js";
@@ -40,6 +42,7 @@ import { deserialize, partitionOfKey, serialize } from "./values.js";
 
 export {
   bytesOf,
+  CsvQuotes,
   childPath,
   compareKeys,
   completeType,
@@ -78,6 +81,7 @@ export {
   showValue,
   TypeInference,
   textParser,
+  toJsonValue,
   typeOfSchema,
   UNKNOWN_TYPE,
   unscaledDecimal,

@@ -8,6 +8,7 @@ import { type Relation, taskCount } from "../planner/physical.js";
 import type { Action } from "../sources/table.js";
 import { type FileFormat, type Output, type OutputPiece, savePieces } from "../task/outputs.js";
 import type { Piece } from "../task/pieces.js";
+import { keepByteOrderMarks } from "../types/byte-order-mark.js";
 import { encode } from "../types/exchange-encoding.js";
 import { type Field, type TableColumn, transferType } from "../types/sql-type.js";
 import { QueryBuilder, type QueryNode } from "./query-builder.js";
@@ -59,7 +60,9 @@ export class BoundQuery {
   /** Passes an RDD of the rows, as JavaScript objects, to `use`. */
   async rows<T, R>(bigints: boolean, use: (rdd: RDD<T>) => R | Promise<R>): Promise<R> {
     const output = { kind: "rows", columns: this.columns, bigints } as const;
-    const { rdd } = await this.#run<T>(output, (value, { type }) => `CAST(${value} AS ${transferType(type).sql})`);
+    const { rdd } = await this.#run<T>(output, (value, { type }) =>
+      keepByteOrderMarks(`CAST(${value} AS ${transferType(type).sql})`, type),
+    );
     return this.#builder.action.site.attribute(() => use(rdd));
   }
 

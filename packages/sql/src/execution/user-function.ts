@@ -4,6 +4,7 @@ import type { Analyzer } from "../analysis/analyzer.js";
 import { resolveTypes } from "../analysis/schema.js";
 import { GENERATED_PREFIX } from "../base/sql-text.js";
 import { scalarFunction, type UserFunction } from "../task/user-functions.js";
+import { keepByteOrderMarks } from "../types/byte-order-mark.js";
 import { type SqlType, transferType } from "../types/sql-type.js";
 
 let lastId = 0;
@@ -34,9 +35,11 @@ export class FunctionDefinition {
     });
     await analyzer.withConnection(async (connection) => connection.registerScalarFunction(standIn));
     const parameters = args.map((_, index) => `argument${index + 1}`);
-    const casts = args.map(
-      (type, index) => `CAST(CAST(${parameters[index]} AS ${type.sql}) AS ${transferType(type).sql})`,
-    );
+    const casts = args.map((type, index) => {
+      const cast = `CAST(CAST(${parameters[index]} AS ${type.sql}) AS ${transferType(type).sql})`;
+      // The expression for a nested value would evaluate the argument more than once.
+      return type.id === "VARCHAR" ? keepByteOrderMarks(cast, type) : cast;
+    });
     const body = `CAST(${signature.name}(${casts.join(", ")}) AS ${returns.sql})`;
     await analyzer.query(`CREATE MACRO ${this.macro}(${parameters.join(", ")}) AS ${body}`);
     return { ...signature, f: this.#f };

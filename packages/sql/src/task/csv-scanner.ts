@@ -1,4 +1,6 @@
-/** Follows the quotes of CSV text, to find the ends of its records without parsing the fields. */
+/** Counts the records of CSV text, as DuckDB divides them. */
+
+import { CsvQuotes } from "volley/extend";
 
 export interface Quoting {
   readonly sep: string;
@@ -7,10 +9,6 @@ export interface Quoting {
   readonly escape: string;
 }
 
-const LINE_FEED = 10;
-const CARRIAGE_RETURN = 13;
-const SPACE = 32;
-
 export class CsvScanner {
   /** The number of line feeds outside quotes. */
   records = 0;
@@ -18,52 +16,34 @@ export class CsvScanner {
   lastRecordEnd = 0;
   /** How the first record ends. */
   lineEnd: "\n" | "\r\n" | undefined;
-  isInsideQuotes = false;
-  readonly #separator: number;
-  readonly #quote: number;
-  /** -1 if a quote is escaped by doubling it, which is the same as closing and reopening the field. */
-  readonly #escape: number;
+  readonly #quotes: CsvQuotes;
   #offset = 0;
-  #previous = LINE_FEED;
-  #canOpen = true;
-  #isQuotedField = false;
-  #isEscaped = false;
+  /** The offset after the last carriage return outside quotes. */
+  #carriageReturnEnd = -1;
 
-  constructor({ sep, quote, escape: escapeCharacter }: Quoting) {
-    this.#separator = Buffer.from(sep).at(-1) ?? -1;
-    this.#quote = quote === "" ? -1 : quote.charCodeAt(0);
-    this.#escape = escapeCharacter === "" || escapeCharacter === quote ? -1 : escapeCharacter.charCodeAt(0);
+  constructor(quoting: Quoting) {
+    this.#quotes = new CsvQuotes({ ...quoting, allowsSpaces: true });
+  }
+
+  get isInsideQuotes(): boolean {
+    return this.#quotes.isInside;
   }
 
   /** Scans the next bytes. */
   push(chunk: Uint8Array): this {
-    for (let index = 0; index < chunk.length; index++) {
-      const byte = chunk[index]!;
-      if (this.isInsideQuotes) {
-        if (byte === this.#quote && !this.#isEscaped) this.isInsideQuotes = false;
-        this.#isEscaped = byte === this.#escape && !this.#isEscaped;
-      } else if (byte === this.#quote && this.#canOpen) {
-        this.isInsideQuotes = true;
-        this.#isQuotedField = true;
-      } else if (byte === SPACE && byte !== this.#separator) {
-        // DuckDB allows one space before an opening quote, and any number after a closing quote.
-        this.#canOpen &&= this.#isQuotedField || (chunk[index - 1] ?? this.#previous) !== SPACE;
-      } else {
-        this.#isQuotedField = false;
-        // A quote in the middle of an unquoted field is text.
-        this.#canOpen = byte === this.#separator || byte === LINE_FEED || byte === CARRIAGE_RETURN;
-        if (byte === LINE_FEED) this.#endRecord(index === 0 ? this.#previous : chunk[index - 1], index);
-      }
+    const quotes = this.#quotes;
+    for (let at = quotes.readLine(chunk, 0); at >= 0; at = quotes.readLine(chunk, at)) {
+      if (quotes.state === "afterCarriageReturn") this.#carriageReturnEnd = this.#offset + at;
+      else this.#endRecord(this.#offset + at);
     }
     this.#offset += chunk.length;
-    this.#previous = chunk.at(-1) ?? this.#previous;
     return this;
   }
 
-  #endRecord(byteBefore: number | undefined, index: number): void {
+  #endRecord(end: number): void {
     this.records++;
-    this.lastRecordEnd = this.#offset + index + 1;
-    this.lineEnd ??= byteBefore === CARRIAGE_RETURN ? "\r\n" : "\n";
+    this.lastRecordEnd = end;
+    this.lineEnd ??= this.#carriageReturnEnd === end - 1 ? "\r\n" : "\n";
   }
 }
 

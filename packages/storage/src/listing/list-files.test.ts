@@ -51,6 +51,29 @@ beforeAll(async () => {
 });
 afterAll(() => rm(root, { recursive: true }));
 
+describe("the batches of a streaming sink", () => {
+  it("are read in order, except the last one if it is not committed", async () => {
+    await put(...[0, 1].flatMap((id) => [`sink/batch-0000000${id}/part`, `sink/batch-0000000${id}/_SUCCESS`]));
+    await put("sink/batch-00000002/part", "sink/.batch-00000002/part");
+    expect(await listed([at("sink")])).toEqual(["sink/batch-00000000/part", "sink/batch-00000001/part"]);
+  });
+
+  it("are none while the first one is being written", async () => {
+    await put("first/batch-00000000/part", "first/batch-00000000/_temporary/x");
+    expect(await listed([at("first")])).toEqual([]);
+  });
+
+  it("are incomplete if an earlier one has no _SUCCESS", async () => {
+    await put("gap/batch-00000000/part", "gap/batch-00000001/part", "gap/batch-00000001/_SUCCESS");
+    expect((await failure([at("gap")])).code).toBe("INPUT_INCOMPLETE");
+  });
+
+  it("are not confused with the directories of other tools", async () => {
+    await put("dated/batch-20260105/part");
+    expect((await failure([at("dated")])).code).toBe("FILE_UNREADABLE");
+  });
+});
+
 describe("path expansion", () => {
   it("one file, whole, with its size", async () => {
     expect(await listFiles([at("x.csv")], TEXT)).toEqual([

@@ -18,6 +18,7 @@ import { errorCode, type FileStat, type FoundPath, type ListingStore } from "../
 import { describeHttpFile } from "../http-store.js";
 import { localFileStore } from "../local-file-store.js";
 import { parseS3Url } from "../s3/s3-url.js";
+import { findBatches } from "./batch-directories.js";
 import { checkComplete } from "./check-complete.js";
 import { codecOf, requireUncompressed } from "./codecs.js";
 import { isGlob } from "./glob.js";
@@ -46,8 +47,8 @@ export async function listFiles(
 }
 
 interface FindOptions {
-  /** What to do with the subdirectories of a directory. "partitions" enters `key=value` and rejects the others. */
-  readonly subdirectories: "reject" | "skip" | "partitions" | "all";
+  /** What to do with the subdirectories of a directory. "reject" fails, and `ListFilesOptions` describes the others. */
+  readonly subdirectories: "reject" | "skip" | "partitions" | "onlyPartitions" | "all";
   readonly raw?: boolean | undefined;
 }
 
@@ -96,7 +97,7 @@ async function filesOf(piece: string, options: FindOptions, store: ListingStore)
 }
 
 function entersSubdirectories({ subdirectories }: FindOptions): boolean {
-  return subdirectories === "partitions" || subdirectories === "all";
+  return subdirectories !== "reject" && subdirectories !== "skip";
 }
 
 /** The existing files and directories that a path or pattern names. */
@@ -162,21 +163,30 @@ async function filesAt({ path, stat }: FoundPath, options: FindOptions, store: L
   const names = [...(await unreadable(path, store.list(path)))].sort();
   // As in Spark, a partition directory is not hidden by a key that starts with an underscore.
   const isVisible = (name: string) => !isHidden(name) || (entersSubdirectories(options) && isPartitionDirectory(name));
-  const entries = names.filter(isVisible).map((name) => joinPath(path, name));
-  const files = (await mapBounded(entries, LOOKUPS_MAX, (entry) => filesInEntry(entry, options, store))).flat();
+  const batches =
+    options.subdirectories === "skip" ? undefined : await unreadable(path, findBatches(path, names, store));
+  const entries = names.filter((name) => isVisible(name) && batches?.get(name) !== false);
+  const filesOfEntry = (name: string) =>
+    filesInEntry(joinPath(path, name), batches?.has(name) === true, options, store);
+  const files = (await mapBounded(entries, LOOKUPS_MAX, filesOfEntry)).flat();
   await checkComplete(path, names, files, store);
   return files;
 }
 
 /** Returns nothing for skipped entries: subdirectories (for wholeTextFiles) and files deleted since the listing. */
-async function filesInEntry(path: string, options: FindOptions, store: ListingStore): Promise<InputFile[]> {
+async function filesInEntry(
+  path: string,
+  isBatch: boolean,
+  options: FindOptions,
+  store: ListingStore,
+): Promise<InputFile[]> {
   const found = await findPath(path, store);
   if (found === undefined) return [];
   if (found.stat?.kind !== "directory") return [await inputFile(path, found.stat, store)];
   const { subdirectories } = options;
-  if (subdirectories === "skip") return [];
-  if (subdirectories === "all" || (subdirectories === "partitions" && isPartitionDirectory(basename(path))))
+  if (isBatch || subdirectories === "all" || (entersSubdirectories(options) && isPartitionDirectory(basename(path))))
     return filesAt(found, options, store);
+  if (subdirectories === "skip" || subdirectories === "onlyPartitions") return [];
   throw new VolleyError(
     "FILE_UNREADABLE",
     `${path} is a directory: directories are read one level deep. Select its files with a pattern such as ${joinPath(path, "*")}, or use ** for any depth`,

@@ -1,5 +1,5 @@
 import { VolleyError } from "volley";
-import { showValue } from "volley/extend";
+import { checkOptions, showValue } from "volley/extend";
 
 export function invalidArgument(message: string): VolleyError {
   return new VolleyError("INVALID_ARGUMENT", message);
@@ -29,4 +29,20 @@ export function requireText(value: unknown, name: string): void {
 
 export function requirePath(value: unknown, name: string): void {
   if (!(value instanceof URL)) requireText(value, name);
+}
+
+/**
+ * Checks the names of the options of a file source or sink, which depend on the format. Without `format`, the files are
+ * lines of text. `formatOptions` lists the options of each format.
+ */
+export function checkFileOptions(
+  options: { readonly format?: string | undefined },
+  method: string,
+  common: readonly string[],
+  formatOptions: Readonly<Record<string, readonly string[]>>,
+): void {
+  const format = options?.format;
+  if (format !== undefined) requireOneOf(format, `${method}: format`, Object.keys(formatOptions));
+  const own = format === undefined ? [] : formatOptions[format]!;
+  checkOptions(options, format === undefined ? `${method} without a format` : method, ["format", ...common, ...own]);
 }

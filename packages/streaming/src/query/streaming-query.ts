@@ -5,7 +5,7 @@ import { type VolleyContext, VolleyError } from "volley";
 import { fileSystem, postEvent, type StorageDirectory } from "volley/extend";
 import { Checkpoint } from "../checkpoint/checkpoint.js";
 import type { QueryEvent } from "../core/query-machine.js";
-import { ATTACH, type AttachableSink } from "../sinks/sink.js";
+import { ATTACH, type AttachableSink, CHECK } from "../sinks/sink.js";
 import { QueryExecution, type StreamingQueryProgress } from "./query-execution.js";
 import type { StreamPlan } from "./stream-plan.js";
 import type { QuerySettings } from "./write-options.js";
@@ -47,6 +47,8 @@ export async function startQuery(
 ): Promise<StreamingQuery> {
   // Throws CONTEXT_STOPPED before anything is written.
   context.emptyRDD();
+  for (const { source } of stream.sources) source.check(context);
+  (settings.sink as AttachableSink)[CHECK]?.(context);
   const { checkpointLocation } = settings;
   const files = fileSystem(context);
   const directory = checkpointLocation === undefined ? files.temporaryDirectory() : files.directory(checkpointLocation);

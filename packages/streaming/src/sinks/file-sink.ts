@@ -1,33 +1,71 @@
 import { randomUUID } from "node:crypto";
-import type { RDD } from "volley";
-import { fileSystem, type StorageDirectory } from "volley/extend";
-import { requirePath } from "../core/arguments.js";
-import type { Sink } from "./sink.js";
+import type { RDD, SaveCsvOptions, SaveParquetOptions, SaveRecordsOptions } from "volley";
+import { checkSaveOptions, FORMAT_OPTIONS, fileSystem, type StorageDirectory } from "volley/extend";
+import { checkFileOptions, requirePath } from "../core/arguments.js";
+import { type AttachableSink, CHECK, type Sink } from "./sink.js";
+
+type WriterOptions<O> = Omit<O, "schema" | "mode" | "signal">;
+
+/** The options of `fileSink`: a format, and the options of its writer, such as `saveAsCsvFile`. */
+export type FileSinkOptions<T = unknown> = {
+  /** A zod schema that validates the rows and gives all batches the same columns. */
+  readonly schema?: { readonly _zod: { readonly input: T } } | undefined;
+} & (
+  | ({ readonly format: "csv" } & WriterOptions<SaveCsvOptions>)
+  | ({ readonly format: "parquet" } & WriterOptions<SaveParquetOptions>)
+  | ({ readonly format: "json" | "arrow" } & WriterOptions<SaveRecordsOptions>)
+);
+
+type Save = (path: string) => Promise<void>;
+
+const SAVE_METHODS = {
+  csv: "saveAsCsvFile",
+  json: "saveAsJsonFile",
+  parquet: "saveAsParquetFile",
+  arrow: "saveAsArrowFile",
+} as const;
 
 /**
- * Creates a sink that saves each batch with `saveAsTextFile`, as the subdirectory `batch-00000000`, `batch-00000001` and so
- * on. Every row is written exactly once, because a batch that is already there is skipped. Use one directory per
- * checkpoint.
+ * Creates a sink that saves each batch as the subdirectory `batch-00000000`, `batch-00000001` and so on: with
+ * `saveAsTextFile`, or with the writer of `format`. Every row is written exactly once, because a batch that is already
+ * there is skipped. Use one directory per checkpoint. Readers such as `parquetFile` read the committed batches of the
+ * directory as one table.
  *
- * On a local disk, a batch is saved under a hidden name and then renamed, so a `batch-` directory is always complete. S3
- * cannot rename, so there a batch is complete once its `_SUCCESS` object exists.
+ * On a local disk, a batch is saved under a hidden name and then renamed, so a `batch-` directory is always complete.
+ * S3 cannot rename, so there a batch is complete once its `_SUCCESS` object exists.
  *
- * @example await counts.writeStream({ sink: fileSink("views"), checkpointLocation: "state" })
+ * @throws INVALID_ARGUMENT from `writeStream`, if the format cannot store a field of `schema`
+ * @example fileSink("orders", { format: "parquet", schema: Order, partitionBy: ["day"] })
  */
-export function fileSink(path: string | URL): Sink<unknown> {
+export function fileSink<T = unknown>(path: string | URL, options?: FileSinkOptions<T>): Sink<T> {
   requirePath(path, "fileSink: the directory");
-  return {
+  if (options !== undefined) checkFileOptions(options, "fileSink", [], FORMAT_OPTIONS.save);
+  const { format, ...writerOptions } = (options ?? {}) as Partial<FileSinkOptions> & SaveRecordsOptions;
+
+  async function save(rdd: RDD<unknown>, target: string): Promise<void> {
+    if (format === undefined) return rdd.saveAsTextFile(target);
+    // An empty batch gets no files. Without a schema they would have no columns, which other engines cannot read.
+    const rows = (await rdd.isEmpty()) ? rdd.context.emptyRDD() : rdd;
+    await rows[SAVE_METHODS[format]](target, writerOptions);
+  }
+
+  const sink: Sink<T> & AttachableSink = {
+    [CHECK](context) {
+      if (format !== undefined) checkSaveOptions(context, format, "fileSink", writerOptions);
+    },
     async addBatch(rdd, batchId) {
       const directory = fileSystem(rdd.context).directory(path);
       const name = `batch-${String(batchId).padStart(8, "0")}`;
-      if (directory.rename === undefined) await saveInPlace(rdd, directory, name);
-      else await saveAndRename(rdd, directory, name, directory.rename);
+      const saveBatch: Save = (target) => save(rdd, target);
+      if (directory.rename === undefined) await saveInPlace(saveBatch, directory, name);
+      else await saveAndRename(saveBatch, directory, name, directory.rename);
     },
   };
+  return sink;
 }
 
 async function saveAndRename(
-  rdd: RDD<unknown>,
+  save: Save,
   directory: StorageDirectory,
   name: string,
   rename: (from: string, to: string) => Promise<void>,
@@ -37,16 +75,16 @@ async function saveAndRename(
     if ((await directory.list(name)).length > 0) return;
     // The executors of a killed driver may still be writing their own attempt.
     const attempt = `${staging}/${randomUUID()}`;
-    await rdd.saveAsTextFile(`${directory.path}/${attempt}`);
+    await save(`${directory.path}/${attempt}`);
     await rename(attempt, name);
   } finally {
     await directory.remove(staging);
   }
 }
 
-async function saveInPlace(rdd: RDD<unknown>, directory: StorageDirectory, name: string): Promise<void> {
+async function saveInPlace(save: Save, directory: StorageDirectory, name: string): Promise<void> {
   const existing = await directory.list(name);
   if (existing.includes("_SUCCESS")) return;
   if (existing.length > 0) await directory.remove(name);
-  await rdd.saveAsTextFile(`${directory.path}/${name}`);
+  await save(`${directory.path}/${name}`);
 }

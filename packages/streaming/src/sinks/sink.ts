@@ -1,4 +1,4 @@
-import type { RDD } from "volley";
+import type { RDD, VolleyContext } from "volley";
 import { requireFunction } from "../core/arguments.js";
 
 /** Describes the query that calls a sink. */
@@ -31,6 +31,9 @@ export interface CollectedBatch<T> {
   readonly rows: T[];
 }
 
+/** The key of an optional method by which a sink rejects its options before the query starts. */
+export const CHECK = Symbol("check");
+
 /** The key of an optional method by which a sink learns of the query that writes to it. */
 export const ATTACH = Symbol("attach");
 
@@ -40,6 +43,7 @@ export interface AttachedQuery {
 }
 
 export interface AttachableSink {
+  [CHECK]?(context: VolleyContext): void;
   [ATTACH]?(query: AttachedQuery): void;
 }
 

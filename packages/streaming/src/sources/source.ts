@@ -62,6 +62,9 @@ export abstract class BuiltInSource<T> {
   /** Only carries the type of the rows. It has no value. */
   declare readonly rowType?: T;
 
+  /** @internal Rejects invalid options before the query starts. */
+  check(_context: VolleyContext): void {}
+
   /** @internal Returns the offset at which a new checkpoint starts. */
   async initialOffset(_context: VolleyContext): Promise<Offset> {
     return null;

@@ -45,11 +45,12 @@ import {
   requireSameContext,
   throwInvalid,
 } from "@volley/engine/rdd/arguments.js";
-import type {
-  FileFormat,
-  ReadColumnsOptions,
-  ReadCsvOptions,
-  ReadRecordsOptions,
+import {
+  type FileFormat,
+  FORMAT_OPTIONS,
+  type ReadColumnsOptions,
+  type ReadCsvOptions,
+  type ReadRecordsOptions,
 } from "@volley/engine/rdd/file-formats.js";
 import { RDD } from "@volley/engine/rdd/rdd.js";
 import type { ActionOptions } from "@volley/engine/rdd/rdd-context.js";
@@ -275,7 +276,7 @@ export class VolleyContext {
    * @see RFC 4180, and Spark's DataFrameReader.csv
    */
   csvFile<T = Record<string, string | null>>(paths: Paths, options: ReadCsvOptions<T> = {}): RDD<T> {
-    return this.#records("csv", paths, options, ["header", "sep", "quote", "nullValue", "multiLine"]);
+    return this.#records("csv", paths, options);
   }
 
   /**
@@ -287,7 +288,7 @@ export class VolleyContext {
    * @see Spark's DataFrameReader.json
    */
   jsonFile<T = unknown>(paths: Paths, options: ReadRecordsOptions<T> = {}): RDD<T> {
-    return this.#records("json", paths, options, []);
+    return this.#records("json", paths, options);
   }
 
   /**
@@ -301,7 +302,7 @@ export class VolleyContext {
    * @see Spark's DataFrameReader.parquet
    */
   parquetFile<T = Record<string, unknown>>(paths: Paths, options: ReadColumnsOptions<T> = {}): RDD<T> {
-    return this.#records("parquet", paths, options, ["columns"]);
+    return this.#records("parquet", paths, options);
   }
 
   /**
@@ -312,12 +313,12 @@ export class VolleyContext {
    * @see The IPC formats of Apache Arrow
    */
   arrowFile<T = Record<string, unknown>>(paths: Paths, options: ReadColumnsOptions<T> = {}): RDD<T> {
-    return this.#records("arrow", paths, options, ["columns"]);
+    return this.#records("arrow", paths, options);
   }
 
-  #records<T>(format: FileFormat, paths: Paths, options: ReadRecordsOptions<T>, ownOptions: readonly string[]): RDD<T> {
+  #records<T>(format: FileFormat, paths: Paths, options: ReadRecordsOptions<T>): RDD<T> {
     const method = `${format}File`;
-    checkOptions(options, method, ["schema", "badRecords", "minPartitions", ...ownOptions]);
+    checkOptions(options, method, [...FORMAT_OPTIONS.read[format], "minPartitions"]);
     const { minPartitions = this.defaultMinPartitions } = options;
     requireInteger(minPartitions, method, "minPartitions", 1);
     return this.services.formats().readRecords(this, format, pathList(paths, method), minPartitions, options) as RDD<T>;

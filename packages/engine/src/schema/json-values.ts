@@ -1,0 +1,56 @@
+/** The JSON form of values, for JSON files and JSON columns. convert.ts is its inverse. */
+
+import { formatScalar } from "./text-values.js";
+import { childPath, isRecord, kindOf } from "./values.js";
+
+/** Ends the recursion for circular rows. */
+const DEPTH_MAX = 512;
+
+type Invalid = (path: string, value: unknown, problem: string) => Error;
+
+/**
+ * Converts the values that `JSON.stringify` would reject, drop or replace with null. Bigints, Dates, bytes (base64) and
+ * numbers that are not finite become strings, Sets become arrays, and Maps become arrays of pairs.
+ *
+ * @param invalid creates the error for a value that JSON cannot hold, such as a function
+ * @example JSON.stringify(toJsonValue(row, (path, value, problem) => new Error(`${path}: ${problem}`)))
+ */
+export function toJsonValue(
+  value: unknown,
+  invalid: (path: string, value: unknown, problem: string) => Error,
+): unknown {
+  return toJson(value, "", 0, invalid);
+}
+
+function toJson(value: unknown, path: string, depth: number, invalid: Invalid): unknown {
+  if (value === null || value === undefined) return null;
+  if (typeof value === "string" || typeof value === "boolean" || Number.isFinite(value)) return value;
+  if (depth > DEPTH_MAX) throw invalid(path.split(".")[0]!, value, "it is circular or nested too deeply");
+  const kind = kindOf(value);
+  // A Map becomes a list of pairs, as in saveAsTextFile.
+  if (kind === "list" || kind === "map")
+    return Array.from(value as Iterable<unknown>, (item) => toJson(item, path, depth + 1, invalid));
+  const { toJSON } = value as { toJSON?: unknown };
+  if (typeof toJSON === "function" && kind !== "date" && kind !== "bytes")
+    return toJson(toJSON.call(value), path, depth + 1, invalid);
+  if (isRecord(value)) return toJsonObject(value, path, depth, invalid);
+  const text = formatScalar(value);
+  if (text === undefined) throw invalid(path, value, "JSON cannot hold it. Convert it with map first");
+  return text;
+}
+
+function toJsonObject(
+  record: Record<string, unknown>,
+  path: string,
+  depth: number,
+  invalid: Invalid,
+): Record<string, unknown> {
+  // Assigning to a copy also works for a field named __proto__.
+  const object = { ...record };
+  for (const name of Object.keys(object)) {
+    const value = object[name];
+    if (value !== undefined && typeof value !== "string" && !Number.isFinite(value))
+      object[name] = toJson(value, childPath(path, name), depth + 1, invalid);
+  }
+  return object;
+}
