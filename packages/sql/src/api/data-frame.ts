@@ -69,7 +69,8 @@ export class DataFrame<T = Row> {
   select<K extends ColumnName<T>>(...names: K[]): DataFrame<Simplify<Pick<T, K>>>;
   /** Computes new columns. */
   select<S extends Selection>(columns: (c: Columns<T>) => S): DataFrame<Selected<S>>;
-  select(...args: unknown[]): DataFrame<unknown> {
+  // Overloads are implemented with `unknown`. Comparing two DataFrame types member by member takes the compiler 25 s.
+  select(...args: unknown[]): unknown {
     if (typeof args[0] !== "function") {
       requireNames(args, "select", 1);
       return this.#derive("select", (input) => sql.selectFrom(sql.itemsOf(input, args), `(${input.sql})`));
@@ -170,7 +171,7 @@ export class DataFrame<T = Row> {
     on: (left: Columns<T>, right: Columns<R>) => Condition,
     how?: How,
   ): DataFrame<Joined<T, R, never, How>>;
-  join(other: DataFrame<unknown>, on: unknown, how: JoinType = "inner"): DataFrame<unknown> {
+  join<R>(other: DataFrame<R>, on: unknown, how: JoinType = "inner"): unknown {
     if (!sql.JOIN_TYPES.includes(how)) throw invalidArgument("join", `one of ${sql.JOIN_TYPES.join(", ")}`, how);
     if (typeof on === "function") {
       const { render } = requireColumn(on(columnsOf('"left".'), columnsOf('"right".')), "join");
@@ -203,7 +204,7 @@ export class DataFrame<T = Row> {
 
   /** Aggregates all rows into one. */
   agg<S extends Selection>(aggregates: (c: Columns<T>) => S): DataFrame<Selected<S>> {
-    return this.#group<object>("agg", [], "").agg(aggregates) as DataFrame<Selected<S>>;
+    return this.#group<object>("agg", [], "").agg(aggregates) as never;
   }
 
   /**
