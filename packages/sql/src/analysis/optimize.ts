@@ -6,6 +6,7 @@ import { type NameGenerator, NoOperator, PlanBuilder } from "../logical/builder.
 import type { LogicalPlan } from "../logical/nodes.js";
 import { isExpression, type QueryTree, rewrite, type SelectTree } from "../logical/syntax-tree.js";
 import type { Analyzer, Parameters } from "./analyzer.js";
+import { withSaltedUuids } from "./unique-ids.js";
 
 export interface QueryToOptimize {
   /** A query that is known to bind. */
@@ -22,13 +23,14 @@ export async function optimize(analyzer: Analyzer, query: QueryToOptimize): Prom
   let builder = new PlanBuilder(names, analyzer.functions);
   let plan: LogicalPlan;
   try {
-    plan = buildPlan(await exportPlan(analyzer, sql, parameters), width, builder);
+    plan = buildPlan(await withSaltedUuids(analyzer, await exportPlan(analyzer, sql, parameters)), width, builder);
   } catch (error) {
     const isNotExported = VolleyError.is(error, "SQL_UNSUPPORTED") || VolleyError.is(error, "SQL_PARSE");
     if (!isNotExported && !(error instanceof NoOperator)) throw error;
     const reason = isNotExported ? "a query whose plan DuckDB cannot export" : `a query with ${error.message}`;
     builder = new PlanBuilder(names, analyzer.functions);
-    plan = buildWholeQuery(await withConstants(analyzer, sql, parameters), width, builder, { reason, columnsOfTable });
+    const tree = await withSaltedUuids(analyzer, await withConstants(analyzer, sql, parameters));
+    plan = buildWholeQuery(tree, width, builder, { reason, columnsOfTable });
   }
   await builder.printAll((trees) => analyzer.print(trees));
   return plan;

@@ -2,6 +2,7 @@
 
 import { VolleyError } from "volley";
 import { isRecord, isZodSchema, showValue } from "volley/extend";
+import { quotedParts, withoutQuotedParts } from "../base/sql-text.js";
 import type { GivenSchema } from "../sources/table.js";
 import { zodColumns } from "../types/zod-columns.js";
 
@@ -29,4 +30,36 @@ export function givenSchema(schema: unknown, method: string): GivenSchema | unde
   }
   requireNames(Object.keys(schema as object), method);
   return { kind: "names", types: { ...(schema as Record<string, string>) } };
+}
+
+const OUTSIDE_QUOTES = "Move it out of the quotes, and join strings with ||";
+
+/** Rejects a template value inside quotes, where SQL would read its placeholder as text. */
+export function requireUnquotedValues(parts: readonly string[], method: string): void {
+  // NUL marks the values, because a parameter's name could begin or end a dollar-quoted string.
+  const quoted = quotedParts(parts.map((part) => part.replaceAll("\0", " ")).join("\0")).find((part) =>
+    part.includes("\0"),
+  );
+  if (quoted === undefined) return;
+  const shown = quoted.replaceAll("\0", `\${…}`);
+  throw new VolleyError(
+    "INVALID_ARGUMENT",
+    `${method}: the value in ${shown} would be ignored, because values never become text. ${OUTSIDE_QUOTES}: '%' || \${term} || '%'`,
+  );
+}
+
+/** Rejects a named parameter that occurs only inside quotes. As in DuckDB, a string may spell one that is also used. */
+export function requireUnquotedParameters(text: string, names: readonly string[]): void {
+  const placeholders = (sql: string) => sql.match(/\$[\p{L}\p{N}_]+/gu) ?? [];
+  const unused = new Set(names.map((name) => `$${name.toLowerCase()}`));
+  for (const name of placeholders(withoutQuotedParts(text))) unused.delete(name.toLowerCase());
+  for (const quoted of quotedParts(text)) {
+    const inner = quoted.replace(/^(\$\w*\$)([\s\S]*)\1$/, "$2");
+    const name = placeholders(inner).find((found) => unused.has(found.toLowerCase()));
+    if (name === undefined) continue;
+    throw new VolleyError(
+      "INVALID_ARGUMENT",
+      `sql: the parameter in ${quoted} would be ignored, because values never become text. ${OUTSIDE_QUOTES}: '%' || ${name} || '%'`,
+    );
+  }
 }

@@ -1,5 +1,6 @@
 /** Typed SQL expressions. A column only holds the recipe for its text; DuckDB binds it when an action runs. */
 
+import { VolleyError } from "volley";
 import type { ValueType } from "volley/extend";
 import { castTo } from "../analysis/schema.js";
 import { quoteString } from "../base/sql-text.js";
@@ -7,6 +8,7 @@ import type { QueryBuilder, Resolved } from "../execution/query-builder.js";
 import { declaredField } from "../types/zod-columns.js";
 import { invalidArgument, requireNames } from "./arguments.js";
 import type { ValueOf } from "./row-types.js";
+import { type ColumnKind, markBuilt, markUsed } from "./unused-columns.js";
 
 /** @internal Writes the SQL of an expression, and registers its parameters and functions. */
 export type Render = (builder: QueryBuilder) => string;
@@ -18,7 +20,10 @@ export type Declared = (input: Resolved) => ValueType | undefined;
 export interface ColumnParts {
   readonly call?: Render;
   readonly declared?: Declared;
+  readonly kind?: ColumnKind;
 }
+
+const CONDITION: ColumnParts = { kind: "condition" };
 
 /** The JavaScript values of NULL. It is `undefined` in a column that a zod schema declares as optional. */
 export type Missing = null | undefined;
@@ -156,10 +161,24 @@ export class Column<out T = unknown> {
   readonly #call: Render;
 
   /** @internal */
-  constructor(render: Render, { call = render, declared = () => undefined }: ColumnParts = {}) {
+  constructor(render: Render, { call = render, declared = () => undefined, kind = "expression" }: ColumnParts = {}) {
     this.render = render;
     this.declared = declared;
     this.#call = call;
+    markBuilt(this, kind);
+  }
+
+  /**
+   * A column has no value on the driver, so it cannot be part of a template string or of JavaScript's arithmetic.
+   *
+   * @throws INVALID_ARGUMENT always
+   */
+  [Symbol.toPrimitive](): never {
+    throw new VolleyError(
+      "INVALID_ARGUMENT",
+      "a column is not a JavaScript value, so template strings and operators such as + and > do not work on it. " +
+        "Use its methods, such as plus and gt, or concat(...), or the tag expr`...`",
+    );
   }
 
   /** `=`. A comparison with NULL is NULL; see `eqNullSafe` and `isNull`. */
@@ -215,7 +234,7 @@ export class Column<out T = unknown> {
 
   /** `NOT` */
   not<A extends boolean | Missing>(this: Column<A>): Result<boolean, A> {
-    return compose([this], (value) => `(NOT ${value})`);
+    return compose([this], (value) => `(NOT ${value})`, CONDITION);
   }
 
   /** `+`. An integer overflow is `SQL_EXECUTION`. */
@@ -245,18 +264,18 @@ export class Column<out T = unknown> {
 
   /** `IS NULL` */
   isNull(): Column<boolean> {
-    return compose([this], (value) => `(${value} IS NULL)`);
+    return compose([this], (value) => `(${value} IS NULL)`, CONDITION);
   }
 
   /** `IS NOT NULL` */
   isNotNull(): Column<boolean> {
-    return compose([this], (value) => `(${value} IS NOT NULL)`);
+    return compose([this], (value) => `(${value} IS NOT NULL)`, CONDITION);
   }
 
   /** `IN`. Without values, the result is false. */
   isin<A, O extends Comparable<A>[]>(this: Column<A>, ...values: O): Result<boolean, A, O[number]> {
-    if (values.length === 0) return compose([], () => "FALSE");
-    return compose([this, ...values], (value, ...list) => `(${value} IN (${list.join(", ")}))`);
+    if (values.length === 0) return compose([this], () => "FALSE", CONDITION);
+    return compose([this, ...values], (value, ...list) => `(${value} IN (${list.join(", ")}))`, CONDITION);
   }
 
   /** `BETWEEN`, which includes both bounds. */
@@ -265,7 +284,7 @@ export class Column<out T = unknown> {
     low: L,
     high: H,
   ): Result<boolean, A, L | H> {
-    return compose([this, low, high], (value, from, to) => `(${value} BETWEEN ${from} AND ${to})`);
+    return compose([this, low, high], (value, from, to) => `(${value} BETWEEN ${from} AND ${to})`, CONDITION);
   }
 
   /** `LIKE`. In the pattern, `%` matches any text and `_` matches one character. */
@@ -296,7 +315,7 @@ export class Column<out T = unknown> {
 
   /** Sorts in ascending order, with nulls last. */
   asc(): SortOrder {
-    return new SortOrder(this.render, "ASC", "LAST");
+    return new SortOrder(renderOperand(this), "ASC", "LAST");
   }
 
   /** Sorts in descending order, with nulls last. */
@@ -317,6 +336,7 @@ export class Column<out T = unknown> {
   over(window: WindowSpec): Column<T> {
     if (!(window instanceof WindowSpec))
       throw invalidArgument("over", "a window, such as Window.partitionBy(c.key)", window);
+    markUsed(this);
     return new Column((builder) => `${this.#call(builder)} OVER (${window.render(builder)})`, {
       declared: this.declared,
     });
@@ -325,7 +345,7 @@ export class Column<out T = unknown> {
 
 /** Returns the SQL of a column, or of a parameter for any other value. */
 export function renderOperand(operand: unknown): Render {
-  if (operand instanceof Column) return operand.render;
+  if (operand instanceof Column) return requireColumn(operand, "an expression").render;
   if (operand === undefined || typeof operand === "function" || operand instanceof SortOrder) {
     throw invalidArgument("an expression", "columns and values (use null for NULL)", operand);
   }
@@ -349,12 +369,18 @@ export function declaredByAny(operands: readonly unknown[]): Declared {
 }
 
 function infix<T>(left: unknown, operator: string, right: unknown): Column<T> {
-  return compose([left, right], (first, second) => `(${first} ${operator} ${second})`);
+  return compose(
+    [left, right],
+    (first, second) => `(${first} ${operator} ${second})`,
+    "+-*/%".includes(operator) ? {} : CONDITION,
+  );
 }
 
+/** Every use of a column passes through here. */
 export function requireColumn(value: unknown, method: string): Column {
-  if (value instanceof Column) return value;
-  throw invalidArgument(method, "a column, such as c.total.gt(10) or lit(1)", value);
+  if (!(value instanceof Column)) throw invalidArgument(method, "a column, such as c.total.gt(10) or lit(1)", value);
+  markUsed(value);
+  return value;
 }
 
 export function renderSortKey(key: SortKey): Render {

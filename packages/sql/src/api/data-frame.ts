@@ -21,6 +21,7 @@ import { count } from "./functions.js";
 import type { ColumnName, Joined, JoinType, Nullable, Row, Simplify, WithBigints } from "./row-types.js";
 import type { SessionState } from "./session-state.js";
 import * as sql from "./transformations.js";
+import { trackColumns } from "./unused-columns.js";
 import { DataFrameWriter } from "./writer.js";
 
 /** The argument of a callback: the columns of a DataFrame, by name. */
@@ -75,10 +76,11 @@ export class DataFrame<T = Row> {
       requireNames(args, "select", 1);
       return this.#derive("select", (input) => sql.selectFrom(sql.itemsOf(input, args), `(${input.sql})`));
     }
-    const columns = selectionOf(args[0], "select");
-    return this.#derive("select", (input, builder) =>
-      sql.selectFrom(sql.renderItems(columns, input, builder), `(${input.sql})`),
-    );
+    const [columns, checkUnused] = trackColumns("select", "columns", () => selectionOf(args[0], "select"));
+    return this.#derive("select", async (input, builder) => {
+      await checkUnused(`(${input.sql})`, builder);
+      return sql.selectFrom(sql.renderItems(columns, input, builder), `(${input.sql})`);
+    });
   }
 
   /** Replaces the column `name` in place, or appends it. */
@@ -87,8 +89,11 @@ export class DataFrame<T = Row> {
     column: (c: Columns<T>) => Column<V>,
   ): DataFrame<Simplify<Omit<T, K> & { [P in K]: V }>> {
     requireNames([name], "withColumn");
-    const value = requireColumn(evaluate(column, "withColumn"), "withColumn");
-    return this.#derive("withColumn", (input, builder) => {
+    const [value, checkUnused] = trackColumns("withColumn", "columns", () =>
+      requireColumn(evaluate(column, "withColumn"), "withColumn"),
+    );
+    return this.#derive("withColumn", async (input, builder) => {
+      await checkUnused(`(${input.sql})`, builder);
       const items = sql.itemsOf(input);
       const position = input.names.indexOf(name);
       items[position < 0 ? items.length : position] = [name, value.render(builder), value.declared(input)];
@@ -123,10 +128,19 @@ export class DataFrame<T = Row> {
     });
   }
 
-  /** Keeps the rows for which the condition is true. */
+  /**
+   * Keeps the rows for which the condition is true. Combine conditions with `and` and `or`, never with `&&` or `||`.
+   *
+   * @throws INVALID_ARGUMENT if the function builds a condition and does not use it
+   */
   where(condition: (c: Columns<T>) => Condition): DataFrame<T> {
-    const { render } = requireColumn(evaluate(condition, "where"), "where");
-    return this.#withClause("where", (builder) => `WHERE ${render(builder)}`);
+    const [{ render }, checkUnused] = trackColumns("where", "condition", () =>
+      requireColumn(evaluate(condition, "where"), "where"),
+    );
+    return this.#derive("where", async (input, builder) => {
+      await checkUnused(`(${input.sql})`, builder);
+      return { ...input, sql: `SELECT * FROM (${input.sql}) WHERE ${render(builder)}` };
+    });
   }
 
   /** The same as `where`. */
@@ -174,8 +188,13 @@ export class DataFrame<T = Row> {
   join<R>(other: DataFrame<R>, on: unknown, how: JoinType = "inner"): unknown {
     if (!sql.JOIN_TYPES.includes(how)) throw invalidArgument("join", `one of ${sql.JOIN_TYPES.join(", ")}`, how);
     if (typeof on === "function") {
-      const { render } = requireColumn(on(columnsOf('"left".'), columnsOf('"right".')), "join");
-      return this.#combine("join", other, (left, right, builder) => sql.join(left, right, render(builder), how));
+      const [{ render }, checkUnused] = trackColumns("join", "condition", () =>
+        requireColumn(on(columnsOf('"left".'), columnsOf('"right".')), "join"),
+      );
+      return this.#combine("join", other, async (left, right, builder) => {
+        await checkUnused(`(${left.sql}) AS "left", (${right.sql}) AS "right"`, builder);
+        return sql.join(left, right, render(builder), how);
+      });
     }
     const names = [on].flat();
     requireNames(names, "join", 1);
@@ -459,7 +478,7 @@ export class DataFrame<T = Row> {
   #combine<U, R>(
     method: string,
     other: DataFrame<R>,
-    build: (left: Resolved, right: Resolved, builder: QueryBuilder) => Resolved,
+    build: (left: Resolved, right: Resolved, builder: QueryBuilder) => Resolved | Promise<Resolved>,
   ): DataFrame<U> {
     const node = nodeOf(other, this.session, method);
     return this.#derive(method, async (left, builder) => build(left, await builder.resolve(node), builder));
@@ -472,10 +491,11 @@ export class DataFrame<T = Row> {
   #group<Keys>(method: string, names: readonly string[], grouping: sql.Grouping): GroupedData<T, Keys> {
     requireNames(names, method);
     return new GroupedData((aggregates) => {
-      const columns = selectionOf(aggregates, "agg");
-      return this.#derive("agg", (input, builder) =>
-        sql.aggregate(input, names, grouping, sql.renderItems(columns, input, builder)),
-      );
+      const [columns, checkUnused] = trackColumns("agg", "columns", () => selectionOf(aggregates, "agg"));
+      return this.#derive("agg", async (input, builder) => {
+        await checkUnused(`(${input.sql})`, builder);
+        return sql.aggregate(input, names, grouping, sql.renderItems(columns, input, builder));
+      });
     });
   }
 }
@@ -523,7 +543,10 @@ export function nodeOf(frame: unknown, session: SessionState, method: string): Q
 function columnsOf(table = ""): object {
   const get = (_: object, name: string | symbol) =>
     typeof name === "string"
-      ? new Column(() => `${table}${quoteName(name)}`, { declared: (input) => declaredIn(input, name) })
+      ? new Column(() => `${table}${quoteName(name)}`, {
+          kind: "reference",
+          declared: (input) => declaredIn(input, name),
+        })
       : undefined;
   return new Proxy({}, { get });
 }

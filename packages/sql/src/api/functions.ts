@@ -2,7 +2,7 @@
 
 import type { ValueType } from "volley/extend";
 import { declaredItem } from "../types/zod-columns.js";
-import { invalidArgument } from "./arguments.js";
+import { invalidArgument, requireUnquotedValues } from "./arguments.js";
 import {
   Column,
   type Comparable,
@@ -22,6 +22,7 @@ import {
   type Widen,
   WindowSpec,
 } from "./column.js";
+import { markUsed } from "./unused-columns.js";
 
 function call<T>(name: string, ...operands: unknown[]): Column<T> {
   return compose(operands, (...sql) => `${name}(${sql.join(", ")})`);
@@ -59,11 +60,10 @@ export function lit<T>(value: T): Column<Widen<T>> {
 export function expr<T = unknown>(strings: TemplateStringsArray, ...operands: unknown[]): Column<T> {
   if (!Array.isArray(strings)) throw invalidArgument("expr", "a template literal, as in expr`a + 1`", strings);
   const parts = strings.map((part, index) => part ?? strings.raw[index]);
+  requireUnquotedValues(parts, "expr");
   // The line break ends a trailing comment.
-  const { render } = compose(
-    operands,
-    (...sql) => `${parts.map((part, index) => part + (sql[index] ?? "")).join("")}\n`,
-  );
+  const inner = compose(operands, (...sql) => `${parts.map((part, index) => part + (sql[index] ?? "")).join("")}\n`);
+  const render = renderOperand(inner);
   return new Column((builder) => `(${render(builder)})`, { call: render });
 }
 
@@ -224,18 +224,20 @@ export class CaseWhen<T> extends Column<T | null> {
 
   /** @internal */
   constructor(branches: readonly unknown[]) {
-    const { render, declared } = caseOf([...branches, null]);
+    const { render, declared } = requireColumn(caseOf([...branches, null]), "when");
     super(render, { declared });
     this.#branches = branches;
   }
 
   /** Adds a branch for the rows that pass no earlier test. */
   when<O extends CaseValue<T>>(test: Condition, value: O): CaseWhen<T | TypeOf<O>> {
+    markUsed(this);
     return new CaseWhen([...this.#branches, requireColumn(test, "when"), value]);
   }
 
   /** Sets the value of the rows that pass no test. */
   otherwise<O extends CaseValue<T>>(value: O): Column<T | TypeOf<O>> {
+    markUsed(this);
     return caseOf([...this.#branches, value]);
   }
 }

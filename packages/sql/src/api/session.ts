@@ -5,7 +5,13 @@ import type { QueryNode } from "../execution/query-builder.js";
 import { resolveText } from "../execution/sql-text-query.js";
 import { rowsTable } from "../sources/pieces-table.js";
 import type { SessionSettings, Table } from "../sources/table.js";
-import { givenSchema, invalidArgument, requireNames } from "./arguments.js";
+import {
+  givenSchema,
+  invalidArgument,
+  requireNames,
+  requireUnquotedParameters,
+  requireUnquotedValues,
+} from "./arguments.js";
 import { Column } from "./column.js";
 import { DataFrame, nodeOf } from "./data-frame.js";
 import { DataFrameReader } from "./reader.js";
@@ -89,9 +95,10 @@ export class SqlSession {
 
   /**
    * Returns the result of one query over the session's views. An interpolated DataFrame is a subquery. Any other value is
-   * a parameter, never text: a whole number is an integer, another number a DOUBLE, and a Date a TIMESTAMP. The type
-   * argument is not checked.
+   * a parameter, never text: a whole number is an integer, another number a DOUBLE, and a Date a TIMESTAMP, or a
+   * TIMESTAMPTZ where the query needs one. The type argument is not checked.
    *
+   * @throws INVALID_ARGUMENT for a value inside quotes
    * @example session.sql<{ country: string }>`select country from ${orders} where total > ${floor}`
    */
   sql<T = Row>(strings: TemplateStringsArray, ...values: unknown[]): DataFrame<T>;
@@ -197,7 +204,9 @@ export class SqlSession {
       parameters[`value${index + 1}`] = requireParameter(value);
       return `$value${index + 1} `;
     });
-    const text = strings.map((part, index) => (part ?? strings.raw[index]) + (placeholders[index] ?? "")).join("");
+    const parts = strings.map((part, index) => part ?? strings.raw[index]);
+    requireUnquotedValues(parts, "sql");
+    const text = parts.map((part, index) => part + (placeholders[index] ?? "")).join("");
     return { text, parameters, subqueries };
   }
 }
@@ -211,6 +220,7 @@ interface QueryText {
 function fromText(text: string, parameters: unknown = {}): QueryText {
   if (!isRecord(parameters)) throw invalidArgument("sql", "an object of named parameters", parameters);
   for (const value of Object.values(parameters)) requireParameter(value);
+  requireUnquotedParameters(text, Object.keys(parameters));
   return { text, parameters: { ...parameters }, subqueries: new Map() };
 }
 

@@ -3,6 +3,9 @@
 /** The prefix of every function, table and parameter name that Volley generates. */
 export const GENERATED_PREFIX = "__volley_";
 
+/** The DuckDB variable that holds the bits which a task mixes into its UUIDs. */
+export const UUID_SALT = `${GENERATED_PREFIX}uuid_salt`;
+
 export function quoteName(name: string): string {
   return `"${name.replaceAll('"', '""')}"`;
 }
@@ -26,4 +29,18 @@ export function withTables(tables: readonly { name: string; sql: string }[], bod
 /** Returns the argument that makes a DuckDB reader open exactly these files, although it expands glob patterns. */
 export function fileList(paths: readonly string[]): string {
   return `[${paths.map((path) => quoteString(path.replace(/[*?[]/g, "[$&]"))).join(", ")}]`;
+}
+
+/** Comments, and then the forms of quoted text: escape strings, strings, names and dollar-quoted strings. */
+const COMMENT_OR_QUOTED =
+  /--[^\r\n]*|\/\*[\s\S]*?\*\/|(?<![\w$])[eE]'(?:\\[\s\S]|''|[^'\\])*'|'(?:''|[^'])*'|"(?:""|[^"])*"|(?<![\w$])(\$(?:[A-Za-z_]\w*)?\$)[\s\S]*?\1/g;
+
+/** Returns the strings and quoted names in SQL text, with their quotes. */
+export function quotedParts(sql: string): string[] {
+  return (sql.match(COMMENT_OR_QUOTED) ?? []).filter((part) => !/^(--|\/\*)/.test(part));
+}
+
+/** Returns SQL text without its strings, quoted names and comments. */
+export function withoutQuotedParts(sql: string): string {
+  return sql.replace(COMMENT_OR_QUOTED, " ");
 }

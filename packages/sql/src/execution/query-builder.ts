@@ -1,10 +1,11 @@
 /** Turns the definition of a DataFrame into one SQL query, and collects its parameters, functions and tables. */
 
 import { VolleyError } from "volley";
-import { type CallSite, TypeInference, type ValueType, withCallSite } from "volley/extend";
+import { type CallSite, containsKind, TypeInference, type ValueType, withCallSite } from "volley/extend";
 import type { Parameters } from "../analysis/analyzer.js";
 import { checkQuery } from "../analysis/check-query.js";
 import { restoreCollations, withCollations } from "../analysis/collations.js";
+import { instantParameters, withInstants } from "../analysis/instant-parameters.js";
 import { optimize } from "../analysis/optimize.js";
 import { duckdb } from "../base/duckdb.js";
 import { GENERATED_PREFIX } from "../base/sql-text.js";
@@ -14,7 +15,7 @@ import type { Action, Table, TableScan } from "../sources/table.js";
 import type { UserFunction } from "../task/user-functions.js";
 import { fromJs } from "../types/from-js.js";
 import { sqlTypeOf } from "../types/from-value-type.js";
-import { describeType, type Field, nativeType, type TableColumn } from "../types/sql-type.js";
+import { describeType, type Field, nativeType, type SqlType, type TableColumn } from "../types/sql-type.js";
 import type { CompiledQuery } from "./stage-runner.js";
 import type { FunctionDefinition } from "./user-function.js";
 
@@ -57,6 +58,8 @@ export class QueryBuilder {
   /** The user's names for generated ones. */
   readonly #labels = new Map<string, string>();
   readonly #names = new NameGenerator();
+  /** The parameters that contain a Date and are bound as TIMESTAMP so far, by name. */
+  readonly #dates = new Map<string, { type: SqlType; value: unknown }>();
   #parameterCount = 0;
   readonly #scans = new Map<string, TableScan>();
 
@@ -91,6 +94,8 @@ export class QueryBuilder {
     this.#parameters.values[name] = fromJs(type, description)(value);
     this.#parameters.types[name] = value === null || value === undefined ? duckdb().SQLNULL : nativeType(type);
     this.#labels.set(name, label);
+    if (this.action.settings.timeZone !== "UTC" && containsKind(inferred, "date"))
+      this.#dates.set(name, { type, value });
     return `$${name}`;
   }
 
@@ -125,11 +130,22 @@ export class QueryBuilder {
   /** Binds a query and returns its columns. An error points to the first DataFrame that does not bind. */
   async describe(sql: string): Promise<Field[]> {
     try {
-      return await this.#describe(sql);
+      const columns = await this.#describe(sql);
+      return (await this.#bindInstants(sql)) ? await this.#describe(sql) : columns;
     } catch (error) {
       for (const [node, resolved] of this.#resolved) {
         await this.#describe(resolved.sql).catch((first: unknown) => Promise.reject(withCallSite(first, node.site)));
       }
+      throw error;
+    }
+  }
+
+  /** Whether an expression is of type BOOLEAN. One that does not bind has no type. */
+  async isBoolean(expression: string, from: string): Promise<boolean> {
+    try {
+      return (await this.#describe(`SELECT ${expression} FROM ${from}`))[0]?.type.id === "BOOLEAN";
+    } catch (error) {
+      if (VolleyError.is(error, "SQL_ANALYSIS")) return false;
       throw error;
     }
   }
@@ -180,6 +196,25 @@ export class QueryBuilder {
       // The text of a DataFrame's query is generated, so a position in it would not help.
       throw new VolleyError(error.code, this.restoreNames(error.message).replace(/ in line \d+ of the query: .*$/, ""));
     }
+  }
+
+  /** Binds the Dates that a query uses as instants to TIMESTAMPTZ, and returns whether there are any. */
+  async #bindInstants(sql: string): Promise<boolean> {
+    if (this.#dates.size === 0) return false;
+    const parameters = this.#parametersOf(sql);
+    const dates = new Map(
+      [...this.#dates].flatMap(([name, { type }]) => (name in parameters.values ? [[name, type]] : [])),
+    );
+    if (dates.size === 0) return false;
+    const columnsOfTable = (id: number) => this.#tables.get(id)!.columns;
+    const names = await instantParameters(this.action.analyzer, { sql, parameters, dates, columnsOfTable });
+    for (const name of names) {
+      const type = withInstants(dates.get(name)!);
+      this.#parameters.values[name] = fromJs(type, "a parameter")(this.#dates.get(name)!.value);
+      this.#parameters.types[name] = nativeType(type);
+      this.#dates.delete(name);
+    }
+    return names.length > 0;
   }
 
   #declareFunctions(): Promise<UserFunction[]> {

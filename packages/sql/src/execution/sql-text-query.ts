@@ -1,10 +1,18 @@
 /** Resolves the views, parameters and registered functions in the text of `session.sql`. */
 
 import { VolleyError } from "volley";
-import type { ValueType } from "volley/extend";
+import { isValidDate, type ValueType } from "volley/extend";
 import { checkQuery } from "../analysis/check-query.js";
 import { quoteName, withTables } from "../base/sql-text.js";
-import { findAll, isExpression, isTable, type QueryTree, rewrite, rewriteChildren } from "../logical/syntax-tree.js";
+import {
+  findAll,
+  isExpression,
+  isTable,
+  type QueryTree,
+  rewrite,
+  rewriteChildren,
+  type SelectTree,
+} from "../logical/syntax-tree.js";
 import type { QueryBuilder, QueryNode, Resolved } from "./query-builder.js";
 import type { FunctionDefinition } from "./user-function.js";
 
@@ -56,13 +64,19 @@ function declareAliases(tree: QueryTree, declared: Map<string, ValueType>): void
 
 function bindNames(tree: QueryTree, { parameters, functions }: TextQuery, builder: QueryBuilder): QueryTree {
   const identifiers = new Map<string, string>();
+  // The uses of a Date may need different types, but an expression must be the same as its copy in GROUP BY.
+  const groups = findAll(tree, (node): node is SelectTree => "group_expressions" in node).map(
+    (node) => node.group_expressions,
+  );
+  const grouped = new Set(findAll(groups, isExpression).map(({ identifier }) => identifier));
   const identifierOf = (name: string) => {
     const key = Object.hasOwn(parameters, name)
       ? name
       : Object.keys(parameters).find((k) => k.toLowerCase() === name.toLowerCase());
     if (key === undefined) throw new VolleyError("SQL_ANALYSIS", `the parameter $${name} has no value`);
     const identifier = identifiers.get(key) ?? builder.parameter(parameters[key], key).slice(1);
-    identifiers.set(key, identifier);
+    if (!isValidDate(parameters[key]) || builder.action.settings.timeZone === "UTC" || grouped.has(name))
+      identifiers.set(key, identifier);
     return identifier;
   };
   const replace = (node: object): object | undefined => {

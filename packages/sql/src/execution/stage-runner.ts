@@ -1,5 +1,6 @@
 /** Runs the stages of one query as RDD jobs, and plans the query again whenever a stage has been measured. */
 
+import { randomBytes } from "node:crypto";
 import { type RDD, VolleyError } from "volley";
 import { mapBatchesAsync, replicate, shuffleBlocks } from "volley/extend";
 import { quoteString, selectList, withTables } from "../base/sql-text.js";
@@ -117,6 +118,7 @@ export class StageRunner {
         firstPartition,
         timeZone: settings.timeZone,
         seed: Math.random(),
+        uuidSalt: randomBytes(8).readBigUInt64LE(),
       };
       firstPartition += fragment.tasks;
       const [first = context.parallelize([], 1), ...others] = inputs.map(({ rdd, all }) =>

@@ -1,7 +1,7 @@
 /** Converts the clauses of one SELECT to operators, in the order in which SQL evaluates them. */
 
 import { buildFrom, type QueryContext } from "./build-from.js";
-import { columnOf, conjunctsOf, NoOperator, type PlanBuilder, Projection, resolve } from "./builder.js";
+import { columnOf, conjunctsOf, NoOperator, type PlanBuilder, Projection, resolve, type Scope } from "./builder.js";
 import { markToSemiJoin } from "./mark-to-semi-join.js";
 import type { AggregateCall, LogicalNode, LogicalPlan, NamedExpression, SortKey } from "./nodes.js";
 import {
@@ -27,7 +27,9 @@ export function buildSelect(tree: SelectTree, context: QueryContext): LogicalPla
   if (tree.sample !== null) throw new NoOperator("a sample");
   if (tree.having !== null || tree.qualify !== null) throw new NoOperator("a HAVING or QUALIFY clause");
   const from = buildFrom(tree.from_table, context);
-  const resolveAll = (trees: readonly ExpressionTree[]) => trees.map((item) => resolve(item, from.scope));
+  const copies = new Projection(builder);
+  const scope = tree.group_sets.length > 1 ? withOwnKeys(from.scope, tree.group_expressions, copies) : from.scope;
+  const resolveAll = (trees: readonly ExpressionTree[]) => trees.map((item) => resolve(item, scope));
 
   const distinct = tree.modifiers.find(({ type }) => type === "DISTINCT_MODIFIER");
   const orders = tree.modifiers.flatMap((modifier) => modifier.orders ?? []);
@@ -36,7 +38,7 @@ export function buildSelect(tree: SelectTree, context: QueryContext): LogicalPla
 
   const conditions = tree.where_clause === null ? [] : conjunctsOf(resolve(tree.where_clause, from.scope));
   let step: Step = {
-    node: addFilter(from.node, conditions, builder),
+    node: copies.over(addFilter(from.node, conditions, builder)),
     pending: resolveAll([...tree.select_list, ...keyTrees]),
   };
   step = addAggregate(step, resolveAll(tree.group_expressions), tree.group_sets, builder);
@@ -57,6 +59,19 @@ export function buildSelect(tree: SelectTree, context: QueryContext): LogicalPla
     };
   }
   return { node: addOrderAndLimit(node, order, tree.modifiers), outputs };
+}
+
+/** Gives each name among the keys its own column. A grouping set may have one name of a column, and not another. */
+function withOwnKeys(scope: Scope, groups: readonly ExpressionTree[], copies: Projection): Scope {
+  const taken = new Set<string>();
+  const own = new Map(scope);
+  for (const name of new Set(findAll(groups, isExpression).map((node) => node.column_names?.join(".") ?? ""))) {
+    const column = scope.get(name);
+    if (column === undefined) continue;
+    if (taken.has(column)) own.set(name, copies.newColumn(columnReference(column)));
+    taken.add(column);
+  }
+  return own;
 }
 
 function refersToSelectList(tree: ExpressionTree): boolean {

@@ -39,7 +39,11 @@ export const JSON_LINES: FileFormat = {
         );
         return inspector.columnsOf(`read_json(${fileList(paths)}, ${options}, hive_partitioning = false)`);
       }));
-    return { layout: { format: "json" }, columns, bytesPerRow: columns.length * ASSUMED_BYTES_PER_VALUE.json };
+    return {
+      layout: { format: "json", isInferred: declared === undefined },
+      columns,
+      bytesPerRow: columns.length * ASSUMED_BYTES_PER_VALUE.json,
+    };
   },
 
   namesOverDirectories: async () => [],

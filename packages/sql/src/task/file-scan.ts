@@ -5,17 +5,18 @@ import { join } from "node:path";
 import { VolleyError } from "volley";
 import { type Batch, type FileRange, readFileRange } from "volley/extend";
 import { fileList, quoteName, quoteString, selectList } from "../base/sql-text.js";
-import { scalarType, type TableColumn } from "../types/sql-type.js";
+import { scalarType, structType, type TableColumn } from "../types/sql-type.js";
 import { requireSchemaOrder } from "./csv-header.js";
 import { CsvScanner, type Quoting } from "./csv-scanner.js";
 import { type KernelConnection, newScratchDirectory } from "./kernel.js";
 import { type RowGroupRun, stageColumns, stageFooter } from "./parquet-file.js";
 import { readChunks } from "./pieces.js";
 import { firstLine, readExactRange, readHead, readLinesInRange } from "./text-file.js";
+import { requireKnownFields } from "./unknown-fields.js";
 
 export type FileLayout =
   | { readonly format: "parquet" }
-  | { readonly format: "json" }
+  | { readonly format: "json"; readonly isInferred: boolean }
   | {
       readonly format: "csv";
       /** The dialect, as arguments of `read_csv`. */
@@ -109,6 +110,8 @@ async function stagePart(
   if (layout.format === "parquet") return stageParquet(spec, part, path, connection);
   if (layout.format === "json") {
     writeChunks(path, readLinesInRange(part));
+    // A scan without columns only counts rows.
+    if (layout.isInferred && spec.selected.length > 0) requireKnownFields(path, part.file, structType(stored));
     return { options: `, format = 'newline_delimited', records = true, ${columnsArgument(stored)}` };
   }
   const scanner = new CsvScanner(layout.quoting);

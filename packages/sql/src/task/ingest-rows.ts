@@ -6,10 +6,11 @@ import { type Batch, describeIssue, fieldOf, isRecord, showValue, type ZodSchema
 import { duckdb, executionError } from "../base/duckdb.js";
 import { encode } from "../types/exchange-encoding.js";
 import { fromJs } from "../types/from-js.js";
-import { type TableColumn, transferType } from "../types/sql-type.js";
+import { structType, type TableColumn, transferType } from "../types/sql-type.js";
 import { KernelConnection } from "./kernel.js";
 import { copyToFiles } from "./outputs.js";
 import { cutIntoPieces, type Piece } from "./pieces.js";
+import { unknownFieldFinder } from "./unknown-fields.js";
 
 export interface IngestSpec {
   readonly columns: readonly TableColumn[];
@@ -55,15 +56,13 @@ function rowConverter({ columns, inferred, schema }: IngestSpec): (row: unknown)
     ...column,
     convert: fromJs(column.type, `column "${column.name}"`, column.declared),
   }));
-  const names = new Set(columns.map(({ name }) => name));
+  const findUnknown = inferred ? unknownFieldFinder(structType(columns)) : undefined;
   const invalid = (problem: string, row: unknown) => new VolleyError("INVALID_DATA", `${problem}: ${showValue(row)}`);
   return (input) => {
     const row = schema === undefined ? input : parseRow(schema, input);
     if (!isRecord(row)) throw invalid("a row of a DataFrame must be an object", row);
-    if (inferred) {
-      const extra = Object.keys(row).find((name) => !names.has(name) && row[name] !== undefined);
-      if (extra !== undefined) throw invalid(`pass a schema, because the first rows have no field "${extra}"`, row);
-    }
+    const extra = findUnknown?.(row);
+    if (extra !== undefined) throw invalid(`pass a schema, because the first rows have no field "${extra}"`, row);
     return fields.map(({ name, notNull, convert }) => {
       const value = convert(fieldOf(row, name));
       if (value === null && notNull) throw invalid(`column "${name}" is declared "not null"`, row);

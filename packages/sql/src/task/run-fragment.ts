@@ -2,7 +2,7 @@
 
 import type { Batch } from "volley/extend";
 import { executionError } from "../base/duckdb.js";
-import { fileList, withTables } from "../base/sql-text.js";
+import { fileList, UUID_SALT, withTables } from "../base/sql-text.js";
 import { findDamagedFile } from "./damaged-files.js";
 import { type FileScanSpec, type Split, type StagedFile, stageSplits } from "./file-scan.js";
 import { KernelConnection, newScratchDirectory } from "./kernel.js";
@@ -28,6 +28,8 @@ export interface FragmentSpec {
   readonly timeZone: string;
   /** From 0 to 1. Seeds `random()`, so that a task that runs again returns the same rows. */
   readonly seed: number;
+  /** Random bits, to which each task adds its partition. They make the UUIDs of tasks with equal seeds differ. */
+  readonly uuidSalt: bigint;
 }
 
 type Batches<T> = AsyncIterable<Batch<T>>;
@@ -61,6 +63,9 @@ export async function runFragment(
     }
     const tables = spec.inputs.map((input) => ({ name: input.name, sql: queries.get(input) ?? input.empty }));
     await connection.run(`SELECT setseed(${(spec.seed + partition * GOLDEN_RATIO) % 1})`);
+    // The lowest 62 bits are random in every version of UUID.
+    const salt = BigInt.asUintN(62, spec.uuidSalt + BigInt(partition));
+    if (spec.sql.includes(UUID_SALT)) await connection.run(`SET VARIABLE ${UUID_SALT} = ${salt}`);
     return await runQuery(connection, withTables(tables, spec.sql), spec.output, partition);
   } catch (error) {
     throw functionError ?? (await findDamagedFile(error, files, connection)) ?? executionError(error);

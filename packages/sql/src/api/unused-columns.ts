@@ -1,0 +1,62 @@
+/**
+ * Finds the columns that a callback builds and does not use. A column is an object, so `a && b` is just `b`, and the
+ * query would silently lose the condition `a`. JavaScript offers no way to intercept that operator.
+ */
+
+import { VolleyError } from "volley";
+import type { QueryBuilder } from "../execution/query-builder.js";
+
+/** "condition" is the result of a boolean operator. Whether the others are boolean is known only once the query binds. */
+export type ColumnKind = "condition" | "reference" | "expression";
+
+interface Renderable {
+  readonly render: (builder: QueryBuilder) => string;
+}
+
+/** Throws INVALID_ARGUMENT if an unused column of a callback is boolean. `from` is the FROM clause that it refers to. */
+export type UnusedCheck = (from: string, builder: QueryBuilder) => Promise<void>;
+
+/** The columns of the running callback that are not yet part of another column or of its result. */
+let unused: Map<Renderable, ColumnKind> | undefined;
+
+export function markBuilt(column: Renderable, kind: ColumnKind): void {
+  unused?.set(column, kind);
+}
+
+export function markUsed(column: Renderable): void {
+  unused?.delete(column);
+}
+
+/**
+ * Calls `evaluate`, which runs a callback and marks the columns of its result as used. A callback that is not a
+ * condition may ignore the columns that it has only named.
+ *
+ * @throws INVALID_ARGUMENT if the result of a boolean operator is unused
+ */
+export function trackColumns<T>(method: string, result: "condition" | "columns", evaluate: () => T): [T, UnusedCheck] {
+  const outer = unused;
+  const own = new Map<Renderable, ColumnKind>();
+  unused = own;
+  let value: T;
+  try {
+    value = evaluate();
+  } finally {
+    unused = outer;
+  }
+  if ([...own.values()].includes("condition")) throw unusedCondition(method);
+  const suspects = [...own].filter(([, kind]) => kind === "expression" || result === "condition");
+  const check: UnusedCheck = async (from, builder) => {
+    for (const [{ render }] of suspects) {
+      if (await builder.isBoolean(render(builder), from)) throw unusedCondition(method);
+    }
+  };
+  return [value, check];
+}
+
+function unusedCondition(method: string): VolleyError {
+  return new VolleyError(
+    "INVALID_ARGUMENT",
+    `the function given to ${method} builds a condition and does not use it. JavaScript's &&, ||, ! and ?: do not work on ` +
+      "columns: write a.and(b), a.or(b), a.not() and when(a, x).otherwise(y)",
+  );
+}

@@ -1,0 +1,104 @@
+/** Finds the fields that inferred types lack, because they first appear after the sample. They would be lost unnoticed. */
+
+import { StringDecoder } from "node:string_decoder";
+import { VolleyError } from "volley";
+import { childPath, entriesOf, type InputFile, isRecord, kindOf, showValue } from "volley/extend";
+import { childType, type SqlType } from "../types/sql-type.js";
+import { readChunks } from "./pieces.js";
+
+/** Returns the path of the first field of a value that is not null and that its type lacks. */
+export type UnknownFieldFinder = (value: unknown) => string | undefined;
+
+/** Returns undefined for a type without structs, whose values need no check. */
+export function unknownFieldFinder(type: SqlType, path = ""): UnknownFieldFinder | undefined {
+  if (type.id === "LIST" || type.id === "MAP") {
+    const find = unknownFieldFinder(childType(type, type.id === "MAP" ? 1 : 0), `${path}[]`);
+    if (find === undefined) return undefined;
+    return (value) => {
+      const items =
+        type.id === "MAP" ? entriesOf(value)?.map(([, item]) => item) : kindOf(value) === "list" ? value : [];
+      for (const item of (items ?? []) as Iterable<unknown>) {
+        const found = find(item);
+        if (found !== undefined) return found;
+      }
+      return undefined;
+    };
+  }
+  if (type.id !== "STRUCT") return undefined;
+  const fields = new Map(
+    type.children.map(({ name, type }) => [name, unknownFieldFinder(type, childPath(path, name))]),
+  );
+  return (value) => {
+    if (!isRecord(value)) return undefined;
+    for (const name of Object.keys(value)) {
+      const field = value[name];
+      if (field === null || field === undefined) continue;
+      const found = fields.has(name) ? fields.get(name)?.(field) : childPath(path, name);
+      if (found !== undefined) return found;
+    }
+    return undefined;
+  };
+}
+
+/** Checks the local copy of a part of a JSON Lines file. DuckDB has no such check once the types are given. */
+export function requireKnownFields(localPath: string, file: InputFile, row: SqlType): void {
+  const find = unknownFieldFinder(row)!;
+  const pattern = knownFieldsPattern(row);
+  const known = pattern.length <= PATTERN_LENGTH_MAX ? new RegExp(`^${pattern}\\s*$`) : undefined;
+  const check = (line: string) => {
+    if (line.length <= PATTERN_LENGTH_MAX && known?.test(line)) return;
+    const field = find(parseLine(line.trim()));
+    if (field === undefined) return;
+    throw new VolleyError(
+      "INVALID_DATA",
+      `${file.path} has the field ${showValue(field)}, which is not in the rows from which the columns were inferred. ` +
+        "Pass a schema, which names the fields to read",
+      { details: { path: file.path } },
+    );
+  };
+  const decoder = new StringDecoder();
+  let rest = "";
+  for (const chunk of readChunks(localPath)) {
+    const lines = (rest + decoder.write(Buffer.from(chunk.buffer, chunk.byteOffset, chunk.length))).split("\n");
+    rest = lines.pop()!;
+    for (const line of lines) check(line);
+  }
+  check(rest);
+}
+
+/** Beyond this length of a line or a pattern, matching is no faster than parsing, and needs much stack. */
+const PATTERN_LENGTH_MAX = 8192;
+const SCALAR = String.raw`"[^"\\]*(?:\\.[^"\\]*)*"|[\w.+-]+`;
+
+/** Matches only JSON values without unknown fields, several times faster than parsing. The rest has to be parsed. */
+function knownFieldsPattern(type: SqlType): string {
+  const series = (open: string, item: string, close: string) =>
+    String.raw`(?:null|${open}\s*(?:(?:${item})\s*(?:,\s*|(?=${close})))*${close})`;
+  if (type.id === "LIST") return series("\\[", knownFieldsPattern(childType(type)), "\\]");
+  if (type.id !== "STRUCT") return `(?:${SCALAR})`;
+  const keysByPattern = new Map<string, string[]>();
+  for (const field of type.children) {
+    const pattern = knownFieldsPattern(field.type);
+    const key = JSON.stringify(field.name).replace(/[\\^$.*+?()[\]{}|]/g, "\\$&");
+    keysByPattern.set(pattern, [...(keysByPattern.get(pattern) ?? []), key]);
+  }
+  const members = Array.from(keysByPattern, ([pattern, keys]) => String.raw`(?:${keys.join("|")})\s*:\s*${pattern}`);
+  return series("\\{", members.join("|"), "\\}");
+}
+
+/** A string, or what DuckDB accepts beyond JSON: trailing commas, NaN and infinities. */
+const STRING_OR_EXTENSION = /("[^"\\]*(?:\\.[^"\\]*)*")|(,)(?=\s*[\]}])|-?(?:nan|inf(?:inity)?)/gi;
+
+function parseLine(line: string): unknown {
+  if (line === "") return undefined;
+  return tryParse(line) ?? tryParse(line.replace(STRING_OR_EXTENSION, (_, text, comma) => text ?? (comma ? "" : "0")));
+}
+
+function tryParse(text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch {
+    // The scan reports a malformed line, with its position.
+    return undefined;
+  }
+}
