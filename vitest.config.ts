@@ -42,9 +42,11 @@ const IGNORED = ["**/node_modules/**", "**/dist/**", "bench/.*/**"];
 
 /** Unit tests that need their own process: they mock modules, search the heap, or wait for the garbage collector. */
 const ISOLATED_UNITS = [
+  "packages/driver/src/capture/capture-errors.test.ts",
   "packages/driver/src/capture/packages/package-inspection.test.ts",
   "packages/driver/src/cluster/served-files.test.ts",
   "packages/driver/src/job/shared-variables.test.ts",
+  "packages/engine/src/lib/own-properties.test.ts",
   "packages/executor/src/io/failing-writes.test.ts",
   "packages/executor/src/shared/shared-memory.test.ts",
   "packages/executor/src/shared/collect-in-steps.test.ts",

@@ -17,7 +17,7 @@ describe.each([20, 22, 24, 26])("Node %i", (major) => {
   const run = async (...args: string[]) => (await promisify(execFile)(node, args, { cwd: ROOT })).stdout;
 
   it("compares hidden classes, with the same answers as listing keys", async () => {
-    const vitest = ["node_modules/vitest/vitest.mjs", "run", "--project=units", "--reporter=json", "own-properties"];
+    const vitest = ["node_modules/vitest/vitest.mjs", "run", "--project=internal", "--reporter=json", "own-properties"];
     const { numPassedTests, numTotalTests } = JSON.parse(await run(...vitest));
     expect(numPassedTests).toBeGreaterThan(0);
     expect(numPassedTests).toBe(numTotalTests);
