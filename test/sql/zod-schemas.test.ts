@@ -181,6 +181,17 @@ describe("files that others wrote", () => {
     ]);
   });
 
+  it("pads a decimal to its scale, and rejects one that would be rounded", async () => {
+    const schema = z.object({ price: Money.nullable() });
+    const rows = await sameRows("csv", file("prices.csv", "id,price\n1,12.5\n2,-3\n3,\n"), { schema });
+    expect(rows).toEqual([{ price: "12.50" }, { price: "-3.00" }, { price: null }]);
+    const { frame, rdd } = readers("csv", file("rounded.csv", "price\n0.125\n"), { schema });
+    expect([(await errorOf(frame.count())).code, (await errorOf(rdd.count())).code]).toEqual([
+      "INVALID_DATA",
+      "INVALID_DATA",
+    ]);
+  });
+
   it("does not skip a directory whose key is also a column of the files", async () => {
     file("stored/day=monday/a.csv", "id,day\n1,sunday\n");
     const { frame } = readers("csv", join(directory, "stored"), { schema: z.object({ id: z.int(), day: z.string() }) });
