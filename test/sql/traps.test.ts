@@ -82,12 +82,12 @@ describe("JavaScript's operators on columns", () => {
 
 describe("a Date parameter in a session with a time zone", async () => {
   const zoned = await SqlSession.create(vc, { timeZone: "America/New_York" });
-  const rows = zoned.read.parquet(path);
+  const rows = zoned.read.parquet<{ id: number; seen: Date; logged: Date; day: Date }>(path);
   rows.createOrReplaceTempView("visits");
   const [at5, at9, day] = [new Date("2026-01-10T05:00Z"), new Date("2026-01-10T09:00Z"), new Date("2026-01-11")];
   const millis = udf((instant) => instant.getTime(), { args: ["timestamptz"], returns: "double" });
 
-  it.each<[string, () => DataFrame]>([
+  it.each<[string, () => unknown]>([
     ["id = 5", () => rows.where((c) => c.seen.eq(at5))],
     ["id = 5", () => rows.where((c) => c.logged.eq(at5))],
     ["id >= 24", () => rows.where((c) => c.day.eq(day))],
@@ -103,7 +103,7 @@ describe("a Date parameter in a session with a time zone", async () => {
     ["id IN (5, 9)", () => zoned.sql`from visits where seen in (select unnest(${[at5, at9]}))`],
     ["id IN (5, 9)", () => zoned.sql`from visits where seen in (select ${at5} union select ${at9})`],
     ["id = 5", () => zoned.sql("from visits where seen = $at and logged = $at", { at: at5 })],
-  ])("selects the rows with %s (%#)", (condition, build) => expectIds(build(), condition));
+  ])("selects the rows with %s (%#)", (condition, build) => expectIds(build() as DataFrame, condition));
 
   it("is returned unchanged", async () => {
     const frame = zoned.sql`select ${at5} as a, greatest(seen, ${at9}) as b from visits where id = 0`;
