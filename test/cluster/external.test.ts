@@ -85,7 +85,7 @@ describe("the secret", () => {
           resolve(response.resume().statusCode),
         ).on("error", reject);
       });
-    expect([await statusOf("Bearer wrong"), await statusOf(`Bearer ${SECRET}`)]).toEqual([401, 404]);
+    expect([await statusOf("Bearer wrong"), await statusOf(`Bearer ${SECRET}`)]).toEqual([401, 410]);
     await expect(fetch(`http://${vc.driverAddress}/v1/program`)).rejects.toThrow();
   });
 });

@@ -1,19 +1,18 @@
 /** The `external` master on hosts that share neither a network stack nor the project's files with the driver. */
 
-import { spawn, spawnSync } from "node:child_process";
+import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { copyFileSync, mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { createInterface } from "node:readline";
-import { text } from "node:stream/consumers";
 import { fileURLToPath } from "node:url";
-import { afterAll, beforeAll, describe, expect, it, type TestContext } from "vitest";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { VolleyContext } from "volley";
-import { installDebian } from "../kit/install.js";
 import { type BootProcess, boot } from "./boot-process.js";
 import { clusterContract } from "./contract.js";
-import { Hosts, IS_IN_SANDBOX, SANDBOX, whyNoHosts } from "./hosts.js";
+import { Hosts } from "./hosts.js";
+import { describeInSandbox } from "./sandboxed-suite.js";
 
 const PROJECT_FILES = {
   "package.json": '{ "type": "module" }',
@@ -34,28 +33,29 @@ const PROJECT_FILES = {
   "node_modules/modern/main.js": 'export const name = "modern";',
   "node_modules/computed/package.json": "{}",
   "node_modules/computed/index.js": 'module.exports = "computed";',
+  "node_modules/bundled/package.json": '{ "main": "dist/index.js" }',
+  "node_modules/bundled/dist/index.js":
+    'module.exports = require("./node_modules/helper/a.js") + require("undeclared");',
+  "node_modules/bundled/dist/node_modules/helper/a.js": 'module.exports = "helper, ";',
+  "node_modules/undeclared/index.js": 'module.exports = "undeclared";',
+  // The layout of Prisma: a package that requires a generated directory, which reads its schema and requires it back.
+  "node_modules/@orm/client/package.json": '{ "name": "@orm/client" }',
+  "node_modules/@orm/client/index.js": 'module.exports = { ...require(".orm/client/default") };',
+  "node_modules/@orm/client/runtime.js": "exports.read = (path) => require('fs').readFileSync(path, 'utf8');",
+  "node_modules/.orm/client/default.js":
+    'exports.Client = class { schema = require("@orm/client/runtime.js").read(__dirname + "/schema.txt"); };',
+  "node_modules/.orm/client/schema.txt": "installed schema",
+  "generated/client/package.json": '{ "name": "generated-client" }',
+  "generated/client/index.js":
+    'module.exports = require("fs").readFileSync(require("path").join(__dirname, "schema.txt"), "utf8");',
+  "generated/client/schema.txt": "own schema",
   "node_modules/addon/package.json": '{ "name": "addon", "main": "addon.node" }',
   "node_modules/addon/addon.node": "a binary for another platform",
   "workspace/linked/package.json": '{ "name": "linked", "type": "module", "exports": "./index.js" }',
   "workspace/linked/index.js": "export class Money { constructor(units) { this.cents = 100 * units; } }",
 };
 
-if (IS_IN_SANDBOX) describe("hosts without the project", hostSuite);
-else it("the host suite passes in a network of its own", { timeout: 400_000 }, runInSandbox);
-
-/** Runs this file again inside the sandbox, because the test process is the driver and must be on the hosts' network. */
-async function runInSandbox({ skip }: TestContext): Promise<void> {
-  if (spawnSync("ip", ["-V"]).error !== undefined && process.getuid?.() === 0) installDebian("iproute2");
-  const unavailable = whyNoHosts();
-  if (unavailable !== undefined) {
-    console.warn(`Skipping the cluster host suite: ${unavailable}`);
-    skip(unavailable);
-  }
-  const vitest = ["npm", "test", "--", "test/cluster/hosts.slow.test.ts", "--maxWorkers=1", "--bail=1"];
-  const child = spawn("unshare", [...SANDBOX.slice(1), ...vitest], { stdio: ["ignore", "pipe", "pipe"] });
-  const [stdout, stderr, [status]] = await Promise.all([text(child.stdout), text(child.stderr), once(child, "close")]);
-  expect(status, stdout + stderr).toBe(0);
-}
+describeInSandbox("hosts without the project", import.meta.url, hostSuite);
 
 function hostSuite(): void {
   let hosts: Hosts;
@@ -65,7 +65,11 @@ function hostSuite(): void {
   const executors: BootProcess[] = [];
   const options = () => ({ master: "external", driverHost: hosts.driverHost, secretFile, progress: false });
   const startOn = (host: number, driver: string, env: NodeJS.ProcessEnv = {}) => {
-    const started = boot({ driver, secretFile, dir: join(shared, "work") }, hosts.command(host, shared), env);
+    const started = boot(
+      { driver, secretFile, dir: join(shared, "work"), waitMs: 30_000 },
+      hosts.command(host, shared),
+      env,
+    );
     executors.push(started);
     return started;
   };
@@ -129,6 +133,8 @@ function hostSuite(): void {
       ["a function can require a package", "required", 8],
       ["a function can import an ES-only package", "importOnly", "modern"],
       ["instances of a workspace package's class come back", "linkedClass", [true, 300]],
+      ["a package arrives with its inner node_modules and undeclared imports", "bundled", "helper, undeclared"],
+      ["generated clients arrive with their files", "generated", ["installed schema", "own schema"]],
       ["an imported module arrives with its own imports", "ownModule", 10],
       ["an added package can be imported by a computed name", "addedPackage", "computed"],
       ["an added file is read from the executor's copy", "addedFile", { a: 1 }],

@@ -4,6 +4,7 @@
  */
 
 import { execFileSync, spawnSync } from "node:child_process";
+import { writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { fileURLToPath } from "node:url";
 
@@ -37,7 +38,10 @@ export class Hosts {
   /** The driver's address on the bridge. */
   readonly driverHost = `${SUBNET}.1`;
 
+  readonly #count: number;
+
   constructor(count: number) {
+    this.#count = count;
     if (!IS_IN_SANDBOX) throw new Error("hosts can be created only in a process that SANDBOX started");
     ip("link", "add", BRIDGE, "type", "bridge");
     ip("addr", "add", `${this.driverHost}/24`, "dev", BRIDGE);
@@ -66,6 +70,28 @@ export class Hosts {
     ].join(" && ");
     const enter = ["nsenter", `--net=/run/netns/host${index}`, "unshare", "--mount"];
     return [...enter, "sh", "-c", script, "sh", PROJECT, tmpdir(), shared];
+  }
+
+  /**
+   * Returns a command that runs its arguments on a host that sees the project, and is set up like a Debian machine: it is
+   * named `hostN`, and resolves that name to 127.0.1.1 and the names of the other hosts to their addresses.
+   */
+  namedCommand(index: number): string[] {
+    const entry = (other: number) => `${other === index ? "127.0.1.1" : this.addressOf(other)} host${other}`;
+    const entries = Array.from({ length: this.#count }, (_, other) => entry(other));
+    writeFileSync(`/run/hosts${index}`, ["127.0.0.1 localhost", ...entries, ""].join("\n"));
+    const script = `hostname host${index} && mount --bind /run/hosts${index} /etc/hosts && exec "$@"`;
+    return ["nsenter", `--net=/run/netns/host${index}`, "unshare", "--mount", "--uts", "sh", "-c", script, "sh"];
+  }
+
+  /** Makes a host drop, or deliver again, its packets to the given addresses. Their connections to it time out. */
+  setBlackhole(index: number, addresses: readonly string[], action: "add" | "delete"): void {
+    for (const address of addresses) ip("-n", `host${index}`, "route", action, "blackhole", address);
+  }
+
+  /** Cuts or restores the link of the test process, which is the driver. */
+  setDriverLink(state: "up" | "down"): void {
+    for (let index = 0; index < this.#count; index++) this.setLink(index, state);
   }
 
   /** Cuts or restores a host's link. Packets are dropped silently, as when a cable is pulled. */

@@ -15,6 +15,7 @@ import { tableFromArrays, tableToIPC } from "apache-arrow";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { type RDD, VolleyContext, VolleyError } from "volley";
 import { cpuTimeMs } from "../kit/processor-time.js";
+import { credentialsOf } from "../kit/raw-http.js";
 
 const crc32 = zlibCrc32 as (bytes: Uint8Array) => number;
 /** `HOSTILE_FLIPS=2000 npm test -- hostile-blocks` takes a minute. */
@@ -65,7 +66,7 @@ async function read(bytes: Uint8Array): Promise<{ outcome: string; tookMs: numbe
     {
       method: "PUT",
       headers: {
-        authorization: `Bearer ${vc.driver.secrets.executor}`,
+        ...credentialsOf(vc),
         "content-type": "application/octet-stream",
         [CRC_HEADER]: String(crc32(bytes)),
       },

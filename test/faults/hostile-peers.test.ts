@@ -3,15 +3,23 @@
  * Afterwards a job must return the correct result, and the driver's memory must stay small.
  */
 
+import { once } from "node:events";
 import { readFileSync } from "node:fs";
-import { connect } from "node:net";
+import { connect, type Socket } from "node:net";
 import { crc32 as zlibCrc32 } from "node:zlib";
 import { encodeFrames, FRAMES_TYPE } from "@volley/engine/wire/frames.js";
 import { WIRE_VERSION } from "@volley/engine/wire/messages.js";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { VolleyContext } from "volley";
 import { cpuTimeMs } from "../kit/processor-time.js";
-import { idleSockets, type RawResponse, requestText, sendRaw } from "../kit/raw-http.js";
+import {
+  type Credentials,
+  credentialsOf,
+  idleSockets,
+  type RawResponse,
+  requestText,
+  sendRaw,
+} from "../kit/raw-http.js";
 
 const crc32 = zlibCrc32 as (bytes: Uint8Array | string) => number;
 
@@ -19,7 +27,7 @@ const HEARTBEAT_MS = 500;
 let vc: VolleyContext;
 let driverPort: number;
 let executorPort: number;
-let secret: string;
+let credentials: Credentials;
 beforeAll(async () => {
   vc = await VolleyContext.create({
     master: "local-cluster[1,2,256]",
@@ -27,7 +35,7 @@ beforeAll(async () => {
     heartbeatIntervalMs: HEARTBEAT_MS,
   });
   expect(await vc.range(0, 10, 1, 2).count()).toBe(10);
-  secret = vc.driver.secrets.executor;
+  credentials = credentialsOf(vc);
   driverPort = Number(new URL(vc.driver.url).port);
   executorPort = theExecutor().port;
 });
@@ -50,7 +58,7 @@ async function stillWorks(): Promise<void> {
 }
 
 const post = (port: number, path: string, body: string, headers: Record<string, string> = {}): Promise<RawResponse> =>
-  sendRaw(port, requestText(port, `POST ${path}`, secret, headers, body));
+  sendRaw(port, requestText(port, `POST ${path}`, credentials, headers, body));
 
 const registration = (changes: object = {}) =>
   JSON.stringify({
@@ -63,7 +71,7 @@ async function report(changes: object, frames: readonly Uint8Array[] = []): Prom
   const { executorId, incarnation, epoch } = theExecutor();
   const message = JSON.stringify({ executorId, incarnation, epoch, seq: seqs++, tasks: [], blocks: [], ...changes });
   const body = Buffer.concat(encodeFrames(message, frames)).toString("latin1");
-  const text = requestText(driverPort, "POST /v1/report", secret, {
+  const text = requestText(driverPort, "POST /v1/report", credentials, {
     "content-type": FRAMES_TYPE,
     "content-length": String(body.length),
   });
@@ -184,7 +192,7 @@ describe("an executor", () => {
     const put = (name: string, body: string, sum: number, length = body.length) =>
       sendRaw(
         executorPort,
-        requestText(executorPort, `PUT /v1/blocks/${name}?level=MEMORY_ONLY_2`, secret, {
+        requestText(executorPort, `PUT /v1/blocks/${name}?level=MEMORY_ONLY_2`, credentials, {
           "content-type": "application/octet-stream",
           "content-length": String(length),
           "x-volley-crc32": String(sum),
@@ -201,7 +209,7 @@ describe("an executor", () => {
     const get = () =>
       sendRaw(
         executorPort,
-        requestText(executorPort, `GET /v1/blocks/${name}`, secret, {
+        requestText(executorPort, `GET /v1/blocks/${name}`, credentials, {
           "content-length": undefined,
           "content-type": undefined,
         }),
@@ -214,7 +222,7 @@ describe("an executor", () => {
       const text = requestText(
         executorPort,
         `PUT /v1/blocks/rdd_${rows.id}_2?level=${level}`,
-        secret,
+        credentials,
         { "content-type": "application/octet-stream", "x-volley-crc32": String(crc32(bytes)) },
         bytes,
       );
@@ -276,12 +284,34 @@ describe("sockets", () => {
     await stillWorks();
   }, 60_000);
 
+  it("are all served if they are authenticated, even while idle ones fill the limit", async () => {
+    const port = executorPort;
+    const idle: Socket[] = [];
+    // In batches that fit the backlog, because the server never learns of a silent connection that overflows it.
+    for (let batch = 0; batch < 21; batch++) {
+      idle.push(...(await idleSockets(port, 200)));
+      await sendRaw(port, requestText(port, "GET /v1/blocks/rdd_99_0", credentials));
+    }
+    const text = requestText(port, "GET /v1/blocks/rdd_99_0", credentials);
+    const peers: Socket[] = [];
+    for (let batch = 0; batch < 22; batch++) {
+      const added = Array.from({ length: 200 }, () => connect(port, "127.0.0.1"));
+      await Promise.all(added.map((socket) => socket.write(text) && once(socket, "data")));
+      peers.push(...added);
+    }
+    // The server closes those that never send a request.
+    await Promise.all(idle.map((socket) => socket.resume().destroyed || once(socket, "close").catch(String)));
+    expect(peers.filter(({ destroyed }) => destroyed)).toHaveLength(0);
+    await stillWorks();
+    for (const socket of peers) socket.destroy();
+  });
+
   it("with a thousand requests whose responses are never read use little memory", async () => {
     const before = process.memoryUsage.rss();
     const text = requestText(
       driverPort,
       "POST /v1/locations",
-      secret,
+      credentials,
       {},
       JSON.stringify({ executorId: "0", epoch: 1, shuffleIds: [], blocks: [] }),
     );

@@ -14,14 +14,14 @@ import { WIRE_VERSION } from "@volley/engine/wire/messages.js";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { type RDD, StorageLevel, VolleyContext } from "volley";
 import { cpuTimeMs } from "../kit/processor-time.js";
-import { type RawResponse, requestText, sendRaw } from "../kit/raw-http.js";
+import { type Credentials, credentialsOf, type RawResponse, requestText, sendRaw } from "../kit/raw-http.js";
 
 const ROWS = 2_000;
 
 let vc: VolleyContext;
 let directory: string;
 let cached: RDD<string>;
-let secret: string;
+let credentials: Credentials;
 let driverPort: number;
 /** Started first, since they last half a minute. */
 let trickles: Promise<readonly Trickle[]>;
@@ -33,7 +33,7 @@ beforeAll(async () => {
     .map((index) => `${index}`)
     .persist(StorageLevel.DISK_ONLY);
   expect(await cached.count()).toBe(ROWS);
-  secret = vc.driver.secrets.executor;
+  credentials = credentialsOf(vc);
   driverPort = Number(new URL(vc.driver.url).port);
   const json = "application/json";
   trickles = Promise.all([
@@ -72,7 +72,7 @@ interface Trickle {
 /** Sends a body at one byte per second, for as long as the server accepts it. */
 function trickle(port: number, line: string, type: string, body: "chunked" | "length"): Promise<Trickle> {
   const length = body === "length" ? { "content-length": "100000" } : { "transfer-encoding": "chunked" };
-  const head = requestText(port, line, secret, { "content-type": type, "content-length": undefined, ...length });
+  const head = requestText(port, line, credentials, { "content-type": type, "content-length": undefined, ...length });
   return new Promise((resolve) => {
     const startedAt = performance.now();
     const socket = connect(port, "127.0.0.1", () => socket.write(head));
@@ -93,17 +93,17 @@ function trickle(port: number, line: string, type: string, body: "chunked" | "le
 const get = (path: string, headers: Record<string, string> = {}): Promise<RawResponse> => {
   const { port } = theExecutor();
   const none = { "content-length": undefined, "content-type": undefined };
-  return sendRaw(port, requestText(port, `GET ${path}`, secret, { ...none, ...headers }));
+  return sendRaw(port, requestText(port, `GET ${path}`, credentials, { ...none, ...headers }));
 };
 const post = (port: number, path: string, message: unknown): Promise<RawResponse> =>
-  sendRaw(port, requestText(port, `POST ${path}`, secret, {}, JSON.stringify(message)));
+  sendRaw(port, requestText(port, `POST ${path}`, credentials, {}, JSON.stringify(message)));
 
 function report(changes: object, frames: readonly Uint8Array[] = []): Promise<RawResponse> {
   const { executorId, incarnation, epoch } = theExecutor();
   const message = { executorId, incarnation, epoch, seq: 5_000_000 + seqs++, tasks: [], blocks: [], ...changes };
   const body = Buffer.concat(encodeFrames(JSON.stringify(message), frames));
   const length = String(body.byteLength);
-  const head = requestText(driverPort, "POST /v1/report", secret, {
+  const head = requestText(driverPort, "POST /v1/report", credentials, {
     "content-type": FRAMES_TYPE,
     "content-length": length,
   });
@@ -201,7 +201,7 @@ describe("block names that are paths", () => {
       const headers = { "content-type": "application/octet-stream", [CRC_HEADER]: "0" };
       const { status } = await sendRaw(
         port,
-        requestText(port, `PUT /v1/blocks/${name}?level=DISK_ONLY`, secret, headers, "x"),
+        requestText(port, `PUT /v1/blocks/${name}?level=DISK_ONLY`, credentials, headers, "x"),
       );
       expect([400, 404, 405]).toContain(status);
     }
@@ -237,7 +237,7 @@ describe("copies of blocks", () => {
         "content-length": String(length),
         [CRC_HEADER]: sum,
       };
-      const text = requestText(port, `PUT /v1/blocks/${name}?level=DISK_ONLY`, secret, headers);
+      const text = requestText(port, `PUT /v1/blocks/${name}?level=DISK_ONLY`, credentials, headers);
       return sendRaw(port, `${text}12345678`, 1_000).catch((error: Error) => error.message);
     };
     expect(await put("rdd_9001_0", "1", 8)).toMatchObject({ status: 422 });

@@ -6,6 +6,7 @@
 import { createSecrets } from "@volley/driver/net/secrets.js";
 import { startServer as startDriverServer } from "@volley/driver/net/server.js";
 import { encodeFrames, FRAMES_TYPE } from "@volley/engine/wire/frames.js";
+import { requestHeaders } from "@volley/engine/wire/request-headers.js";
 import { FetchBudget } from "@volley/executor/internal/net/fetch-budget.js";
 import { startServer as startExecutorServer } from "@volley/executor/internal/server.js";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
@@ -14,6 +15,7 @@ import { type RawResponse, requestText, sendRaw } from "../kit/raw-http.js";
 
 const secrets = createSecrets();
 const SECRET = secrets.executor;
+const CREDENTIALS = requestHeaders({ applicationId: "app", secret: SECRET }, "app-0");
 /** No service may be reached by any request here. */
 const unreachable = () => {
   throw new Error("should not be reached");
@@ -39,11 +41,21 @@ const servers = new Map<string, Server>();
 const defects: unknown[] = [];
 beforeAll(async () => {
   const onDefect = (error: unknown) => defects.push(error);
-  const options = { host: "127.0.0.1", port: 0, secrets, applicationId: "app", onDefect };
+  const options = {
+    host: "127.0.0.1",
+    port: 0,
+    secrets,
+    applicationId: "app",
+    isRegistered: (name: string) => name === "app-0",
+    onDefect,
+  };
   servers.set("driver", await startDriverServer(services, options));
   servers.set(
     "executor",
-    await startExecutorServer({ ...services, defect: onDefect }, { host: "127.0.0.1", secret: SECRET }),
+    await startExecutorServer(
+      { ...services, defect: onDefect },
+      { host: "127.0.0.1", secret: SECRET, applicationId: "app", incarnation: "app-0" },
+    ),
   );
 });
 afterAll(async () => {
@@ -63,7 +75,7 @@ async function sendToEachRoute(
     const path = route.url.replace(":name", "result_1");
     const line = `${method?.(route.method) ?? route.method} ${path}`;
     for (const type of ["application/json", "application/x-volley-frames", "application/octet-stream"]) {
-      const text = requestText(server.port, line, SECRET, { "content-type": type, ...headers }, "{}");
+      const text = requestText(server.port, line, CREDENTIALS, { "content-type": type, ...headers }, "{}");
       check(await sendRaw(server.port, text), `${line} ${type}`);
     }
   }
@@ -93,6 +105,21 @@ describe.each(["driver", "executor"])("every route of the %s's server", (name) =
     await sendToEachRoute(server(), headers, ({ status, body }, route) =>
       expect([route, status, body]).toEqual([route, 401, ""]),
     );
+  });
+
+  it.each<[string, Headers]>([
+    ["no application", { "x-volley-application": undefined }],
+    ["another application", { "x-volley-application": "other" }],
+    ["no incarnation", { "x-volley-incarnation": undefined }],
+    ["another incarnation", { "x-volley-incarnation": "app-1" }],
+  ])("answers 410 with an error code to the right secret with %s", async (_, headers) => {
+    await sendToEachRoute(server(), headers, ({ status, body }, route) => {
+      // Each route is also sent the content types of the others.
+      if (status === 415) return;
+      // A registration names the new incarnation in its body.
+      if (route.includes("/v1/register") && "x-volley-incarnation" in headers) return;
+      expect([route, status, JSON.parse(body).code]).toEqual([route, 410, expect.stringMatching(/_LOST|_STOPPED/)]);
+    });
   });
 
   it("does not accept the view or submit secret", async () => {
@@ -176,12 +203,15 @@ describe.each(["driver", "executor"])("every route of the %s's server", (name) =
   it("answers 401 to unknown paths without a secret, and to a secret in the URL", async () => {
     const { port } = server();
     for (const line of ["GET /", "POST /v1/nothing", "GET /metrics", "DELETE /v1/blocks/rdd_1_0", "TRACE /v1/kill"]) {
-      const { status, body } = await sendRaw(port, requestText(port, line, SECRET, { authorization: undefined }, "{}"));
+      const { status, body } = await sendRaw(
+        port,
+        requestText(port, line, CREDENTIALS, { authorization: undefined }, "{}"),
+      );
       expect([line, status, body]).toEqual([line, 401, ""]);
     }
     for (const { method, url } of server().routes) {
       const path = `${url.replace(":name", "result_1")}?token=${SECRET}&authorization=Bearer%20${SECRET}`;
-      const text = requestText(port, `${method} ${path}`, SECRET, { authorization: undefined }, "{}");
+      const text = requestText(port, `${method} ${path}`, CREDENTIALS, { authorization: undefined }, "{}");
       expect([path, (await sendRaw(port, text)).status]).toEqual([path, 401]);
     }
   });
@@ -207,7 +237,7 @@ describe.each(["driver", "executor"])("every route of the %s's server", (name) =
       const bytes = isFramed ? Buffer.concat(encodeFrames(body, [])).toString("latin1") : body;
       const type = isFramed ? FRAMES_TYPE : "application/json";
       const length = String(Buffer.byteLength(bytes, "latin1"));
-      const text = requestText(port, `POST ${url}`, SECRET, { "content-type": type, "content-length": length });
+      const text = requestText(port, `POST ${url}`, CREDENTIALS, { "content-type": type, "content-length": length });
       const before = cpuTimeMs();
       expect([url, (await sendRaw(port, Buffer.from(text + bytes, "latin1"))).status]).toEqual([url, 400]);
       // Fifty by design, but other work in this process counts too.
@@ -239,7 +269,7 @@ describe.each(["driver", "executor"])("every route of the %s's server", (name) =
 
   it("is matched only by its exact path", async () => {
     for (const line of ["GET /", "POST /v1/../v1/kill", "POST //v1/kill", "GET /v1/blocks/", "POST /v1/KILL"]) {
-      const { status } = await sendRaw(server().port, requestText(server().port, line, SECRET, {}, "{}"));
+      const { status } = await sendRaw(server().port, requestText(server().port, line, CREDENTIALS, {}, "{}"));
       expect([line, [400, 404, 405].includes(status)]).toEqual([line, true]);
     }
   });
@@ -258,7 +288,7 @@ describe.each(["driver", "executor"])("every route of the %s's server", (name) =
   ])("serves no block for the name %.30s", async (block) => {
     const { status } = await sendRaw(
       server().port,
-      requestText(server().port, `GET /v1/blocks/${block}`, SECRET, {
+      requestText(server().port, `GET /v1/blocks/${block}`, CREDENTIALS, {
         "content-length": undefined,
         "content-type": undefined,
       }),

@@ -15,6 +15,7 @@ import { fileURLToPath } from "node:url";
 import { ExecutorClient } from "@volley/driver/net/executor-client.js";
 import { createSecrets } from "@volley/driver/net/secrets.js";
 import { type DriverServer, startServer } from "@volley/driver/net/server.js";
+import type { ExecutorAddress } from "@volley/engine/wire/messages.js";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
 import { StorageLevel, VolleyContext, type VolleyOptions } from "volley";
 import { Authority, type Pem } from "../kit/certificates.js";
@@ -96,7 +97,7 @@ it("the web UI uses the certificate too, and requires no client certificate", as
   expect(cookie).toMatch(/; Secure$/);
   expect(await vc.range(0, 100, 1, 4).sum()).toBe(4_950);
   expect((await get(new URL("/overview", link).href, cookie.split(";")[0])).text).toMatch(
-    /sum at tls\.fast\.test\.ts:\d+/,
+    /sum at tls\.test\.ts:\d+/,
   );
   await vc.stop();
   expect(vc.uiWebUrl).toBeUndefined();
@@ -154,7 +155,7 @@ describe("a tls option is rejected immediately", () => {
 
 describe("with a running driver and executor", () => {
   let vc: VolleyContext;
-  let executor: { readonly executorId: string; readonly host: string; readonly port: number; readonly epoch: number };
+  let executor: ExecutorAddress & { readonly epoch: number };
   beforeAll(async () => {
     vc = await VolleyContext.create({ master: "local[1]", progress: false, tls: withCa(good) });
     expect(await vc.range(0, 10, 1, 1).sum()).toBe(45);
@@ -179,7 +180,11 @@ describe("with a running driver and executor", () => {
   ];
   it.each(clients)("a caller %s reaches no route of the executor, whatever secret it has", async (_, tls) => {
     const startedAt = performance.now();
-    const client = new ExecutorClient(executor, vc.driver.secrets.executor, tls);
+    const client = new ExecutorClient(
+      executor,
+      { applicationId: vc.applicationId, secret: vc.driver.secrets.executor },
+      tls,
+    );
     try {
       const response = client.kill({ epoch: executor.epoch, taskIds: [], reason: "r" });
       const code = expect.stringMatching(/^(TLS_REFUSED|EXECUTOR_LOST)$/);
@@ -192,7 +197,11 @@ describe("with a running driver and executor", () => {
   });
 
   it("a caller with the certificate but the wrong secret is still rejected", async () => {
-    const client = new ExecutorClient(executor, "not the secret of this application", withCa(good));
+    const client = new ExecutorClient(
+      executor,
+      { applicationId: vc.applicationId, secret: "not the secret of this application" },
+      withCa(good),
+    );
     const response = client.kill({ epoch: executor.epoch, taskIds: [], reason: "r" });
     await expect(response).rejects.toMatchObject({ code: "UNAUTHORIZED" });
     await client.close();
@@ -229,7 +238,15 @@ describe("an executor that registers with a driver over TLS", () => {
         pieces: unreachable,
         lock: unreachable,
       },
-      { host: "127.0.0.1", port: 0, secrets, applicationId: "app", tls: withCa(good), onDefect: unreachable },
+      {
+        host: "127.0.0.1",
+        port: 0,
+        secrets,
+        applicationId: "app",
+        isRegistered: () => true,
+        tls: withCa(good),
+        onDefect: unreachable,
+      },
     );
   });
   afterAll(() => server.close());
@@ -294,7 +311,15 @@ describe("an executor that registers with a driver over TLS", () => {
         lock: () => expect.unreachable(),
         block: () => undefined,
       },
-      { host: "127.0.0.2", port: 0, secrets, applicationId: "app", tls: withCa(good), onDefect: () => undefined },
+      {
+        host: "127.0.0.2",
+        port: 0,
+        secrets,
+        applicationId: "app",
+        isRegistered: () => true,
+        tls: withCa(good),
+        onDefect: () => undefined,
+      },
     );
     expect(await runExecutor(withCa(good), elsewhere.url)).toMatchObject([
       { code: "TLS_REFUSED", message: expect.stringContaining("ALTNAME") },

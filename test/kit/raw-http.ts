@@ -1,6 +1,8 @@
 /** Sends raw HTTP that no ordinary client would send, and returns the response. */
 
 import { connect, type Socket } from "node:net";
+import { requestHeaders } from "@volley/engine/wire/request-headers.js";
+import type { VolleyContext } from "volley";
 
 export interface RawResponse {
   readonly status: number;
@@ -38,17 +40,24 @@ export function sendRaw(port: number, text: string | Uint8Array, limitMs = 10_00
   });
 }
 
+export type Credentials = Readonly<Record<string, string>>;
+
+/** Returns the headers of a request from or to the first executor of a context. */
+export function credentialsOf({ applicationId, driver }: VolleyContext): Credentials {
+  return requestHeaders({ applicationId, secret: driver.secrets.executor }, driver.executors()[0]!.incarnation);
+}
+
 /** Builds a raw request. `headers` override the defaults, and an undefined value removes a header. */
 export function requestText(
   port: number,
   line: string,
-  secret: string,
+  credentials: Credentials,
   headers: Readonly<Record<string, string | readonly string[] | undefined>> = {},
   body = "",
 ): string {
   const all: Record<string, string | readonly string[] | undefined> = {
     host: `127.0.0.1:${port}`,
-    authorization: `Bearer ${secret}`,
+    ...credentials,
     "content-type": "application/json",
     "content-length": String(Buffer.byteLength(body)),
     ...headers,

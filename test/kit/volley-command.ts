@@ -21,8 +21,14 @@ export interface RunningCommand {
   printed(pattern: RegExp): Promise<RegExpExecArray>;
 }
 
-export function startVolley(args: readonly string[], options: SpawnOptionsWithoutStdio = {}): RunningCommand {
-  const child = spawn(process.execPath, [VOLLEY_BIN, ...args], options);
+/** `wrapper` is a command that runs its arguments, for example in a namespace. */
+export function startVolley(
+  args: readonly string[],
+  options: SpawnOptionsWithoutStdio = {},
+  wrapper: readonly string[] = [],
+): RunningCommand {
+  const [program, ...rest] = [...wrapper, process.execPath, VOLLEY_BIN, ...args];
+  const child = spawn(program!, rest, options);
   const output = { stdout: "", stderr: "" };
   for (const stream of ["stdout", "stderr"] as const) {
     child[stream].setEncoding("utf8").on("data", (text: string) => {

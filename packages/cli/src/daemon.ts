@@ -7,23 +7,26 @@ export function log(message: string): void {
   process.stderr.write(`${new Date().toISOString()} ${message}\n`);
 }
 
-/** Prints `ready ADDRESS` and serves until SIGINT or SIGTERM. A second signal ends the process immediately. */
+/**
+ * Prints `ready ADDRESS` and serves until SIGINT or SIGTERM. After SIGTERM, a service that can drain does so. A second
+ * signal ends the process immediately.
+ */
 export async function serve(
   address: string,
-  service: { close(): Promise<void>; closed?: Promise<void> },
+  service: { close(): Promise<void>; drain?(): Promise<void>; closed?: Promise<void> },
 ): Promise<void> {
   const keepAlive = setInterval(() => {}, 1 << 30);
   // The service continues if whatever reads its output goes away.
   for (const stream of [process.stdout, process.stderr]) stream.on("error", () => {});
-  await new Promise<void>((resolve, reject) => {
-    const stop = () => {
+  const cause = await new Promise<unknown>((resolve, reject) => {
+    const stop = (received: unknown) => {
       for (const signal of SIGNALS) process.off(signal, stop);
-      resolve();
+      resolve(received);
     };
     for (const signal of SIGNALS) process.on(signal, stop);
     service.closed?.then(stop, reject);
     process.stdout.write(`ready ${address}\n`);
   });
-  await service.close();
+  await (cause === "SIGTERM" && service.drain !== undefined ? service.drain() : service.close());
   clearInterval(keepAlive);
 }

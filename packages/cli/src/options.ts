@@ -34,3 +34,17 @@ export function port(text: string): number {
   if (/^\d+$/.test(text) && Number(text) <= 65_535) return Number(text);
   throw new InvalidArgumentError("It must be a port from 0 to 65535.");
 }
+
+/** `what` is the process or processes that others connect to. */
+export function advertiseHostOption(what: string): Option {
+  return new Option("--advertise-host <host>", `behind a NAT: the host at which others reach ${what}`);
+}
+
+export function advertisePortOption(): Option {
+  return new Option("--advertise-port <port>", "behind a NAT: the port that is translated to --port").argParser(
+    (text) => {
+      if (port(text) > 0) return Number(text);
+      throw new InvalidArgumentError("It must be a port from 1 to 65535.");
+    },
+  );
+}

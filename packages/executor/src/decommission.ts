@@ -10,11 +10,11 @@ import { Readable } from "node:stream";
 import { crc32 as zlibCrc32 } from "node:zlib";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { parseBlockName } from "@volley/engine/wire/block-id.js";
-import type { LocationsReply, MapOutputIndex as WireIndex } from "@volley/engine/wire/messages.js";
+import type { ExecutorAddress, LocationsReply, MapOutputIndex as WireIndex } from "@volley/engine/wire/messages.js";
 import type { BlockManager, MapOutputIndex } from "./blocks/block-manager.js";
 import { streamOf } from "./blocks/block-stream.js";
 import { MigrationPlan, type Push, type PushOutcome } from "./core/migration-plan.js";
-import type { BlockClient, BlockUpload, ExecutorAddress } from "./net/block-client.js";
+import type { BlockClient, BlockUpload } from "./net/block-client.js";
 import type { Reporter } from "./net/reporter.js";
 import type { BlockLocation } from "./shared/slot-messages.js";
 

@@ -40,6 +40,7 @@ import type { SlotPool, SlotPoolHost, TaskEnding } from "./pool/slot-pool.js";
 import { SlotService } from "./pool/slot-service.js";
 import { reportOf } from "./pool/task-report.js";
 import { type ExecutorServer, type ExecutorServices, startServer } from "./server.js";
+import { copyWrites } from "./shared/copy-writes.js";
 import { failureOf } from "./shared/failure.js";
 import { GarbageTracker } from "./shared/garbage-tracker.js";
 import { ProcessMemory } from "./shared/process-memory.js";
@@ -102,8 +103,8 @@ export class Executor {
     const { config } = dependencies;
     this.#dependencies = dependencies;
     this.#config = config;
-    this.#driver = new DriverClient(config.driverUrl, config.secret, config.applicationId, config.tls);
-    this.#blockClient = new BlockClient(config.secret, config.tls);
+    this.#driver = new DriverClient(config);
+    this.#blockClient = new BlockClient(config);
     this.#incoming = new FetchBudget(Math.max(INCOMING_BYTES_MIN, config.memoryBytes * INCOMING_SHARE_OF_MEMORY));
     const processMemory = new ProcessMemory(dependencies.memoryCells);
     processMemory.setBudget(config.memoryBytes);
@@ -159,11 +160,14 @@ export class Executor {
       garbage: new GarbageTracker(this.#dependencies.memoryCells, collectFreed),
     });
     const { remote } = this.#config;
-    if (remote !== undefined)
+    if (remote !== undefined) {
       this.#driver.contact.watch(remote.driverSilenceMs, (error) => this.stop(error && failureOf(error)));
+      // The programs that `pipe` runs print through this thread.
+      copyWrites(process.stderr, (text) => this.#reporter.output(text));
+    }
     this.#server = await startServer(this.#services(), this.#config);
     this.#dependencies.pool.attach(this.#poolHost());
-    const { epoch, heartbeatIntervalMs } = await this.#register(this.#server.port);
+    const { epoch, heartbeatIntervalMs } = await this.#register(this.#config.advertisedPort ?? this.#server.port);
     this.#epoch = epoch;
     this.#reporter.start(epoch, heartbeatIntervalMs);
   }
@@ -223,13 +227,14 @@ export class Executor {
   }
 
   async #register(port: number) {
-    const { executorId, incarnation, host, slots, memoryBytes } = this.#config;
+    const { executorId, incarnation, host, isBesideDriver, slots, memoryBytes } = this.#config;
     const request = {
       wireVersion: WIRE_VERSION,
       executorId,
       incarnation,
       host,
       port,
+      isBesideDriver,
       slots,
       memoryBytes,
       pid: process.pid,
@@ -376,6 +381,7 @@ export class Executor {
       serve: (slotId, task, request) => this.#service.serve(slotId, task, request),
       localInputBlocks: (task) => this.#service.localInputBlocks(task),
       closeStream: (slotId, stream) => this.#service.closeStream(slotId, stream),
+      printed: (text) => this.#reporter.output(text),
       lostBlock: (name) => this.#blocks.markLost(name),
       release: (slotId) => this.#service.release(slotId),
       words: () => createCrashReport(this.#dependencies),

@@ -1,5 +1,6 @@
 import { connect } from "node:net";
 import { crc32 } from "node:zlib";
+import { requestHeaders } from "@volley/engine/wire/request-headers.js";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { FetchBudget } from "./net/fetch-budget.js";
 import { type ExecutorServer, type ExecutorServices, startServer } from "./server.js";
@@ -51,7 +52,7 @@ beforeEach(async () => {
     },
     defect: (error) => defects.push(error),
   };
-  server = await startServer(services, { host: "127.0.0.1", secret: SECRET });
+  server = await startServer(services, { host: "127.0.0.1", secret: SECRET, applicationId: "app", incarnation: "i" });
 });
 afterEach(() => server.close());
 
@@ -88,7 +89,7 @@ const KILL = JSON.stringify({ epoch: 1, taskIds: [1], reason: "r" });
 function request(line: string, headers: Record<string, string | string[]> = {}, body = ""): Promise<RawResponse> {
   const all: Record<string, string | string[]> = {
     host: host(),
-    authorization: `Bearer ${SECRET}`,
+    ...requestHeaders({ applicationId: "app", secret: SECRET }, "i"),
     ...(body === "" ? {} : { "content-type": "application/json", "content-length": String(Buffer.byteLength(body)) }),
     ...headers,
   };

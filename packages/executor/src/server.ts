@@ -2,7 +2,7 @@
  * The executor's HTTP server, called by the driver and other executors. Routes and messages are defined in
  * engine/wire/messages.ts.
  *
- * Before its body is read, every request is checked for Host, Origin, secret, method and exact content type. Add new
+ * Before its body is read, every request is checked for Host, Origin, secret, recipient, method and exact content type. Add new
  * routes here, each with a content type and a body limit; nothing else is served. Handlers do not wait for work to
  * finish, except that a launch waits briefly for small tasks.
  */
@@ -11,6 +11,7 @@ import type { Socket } from "node:net";
 import { Readable } from "node:stream";
 import { crc32 as zlibCrc32 } from "node:zlib";
 import { VolleyError } from "@volley/engine/lib/errors.js";
+import { AnonymousConnections } from "@volley/engine/wire/anonymous-connections.js";
 import { type BlockId, parseBlockName } from "@volley/engine/wire/block-id.js";
 import { decodeFrames, encodeFrames, FRAMES_TYPE } from "@volley/engine/wire/frames.js";
 import { APP_OPTIONS, SERVER_OPTIONS } from "@volley/engine/wire/http-options.js";
@@ -31,6 +32,7 @@ import {
   type StopRequest,
   StopRequestSchema,
 } from "@volley/engine/wire/messages.js";
+import { APPLICATION_HEADER, INCARNATION_HEADER } from "@volley/engine/wire/request-headers.js";
 import { checksHostHeader, serverTls, type Tls } from "@volley/engine/wire/tls.js";
 import { type FastifyInstance, type FastifyReply, type FastifyRequest, fastify } from "fastify";
 import type { z } from "zod";
@@ -41,8 +43,7 @@ import type { BlockLocation } from "./shared/slot-messages.js";
 
 const crc32 = zlibCrc32 as (bytes: Uint8Array) => number;
 
-/** The driver and every other executor keep a handful of sockets each. */
-const CONNECTIONS_MAX = 1_024;
+const WRONG_RECIPIENT = { code: "EXECUTOR_LOST", message: "another executor is listening at this address" };
 
 /** The operations behind the routes. */
 export interface ExecutorServices {
@@ -78,7 +79,13 @@ export interface ServerOptions {
   readonly bindHost?: string | undefined;
   /** Defaults to any free port. */
   readonly port?: number | undefined;
+  /** The port that others dial, if it is not `port`. */
+  readonly advertisedPort?: number | undefined;
+  /** Peers then dial whichever name they have for the driver's machine. */
+  readonly isBesideDriver?: boolean | undefined;
   readonly secret: string;
+  readonly applicationId: string;
+  readonly incarnation: string;
   readonly tls?: Tls | undefined;
   /** Allows listening on a non-loopback address without TLS. */
   readonly insecure?: boolean | undefined;
@@ -107,7 +114,6 @@ export async function startServer(services: ExecutorServices, options: ServerOpt
   if (tls === undefined && insecure !== true && !isLoopback(host))
     throw new VolleyError("INVALID_OPTION", `an executor can listen on ${host} only with TLS`);
   const app = createApp(tls);
-  app.server.maxConnections = CONNECTIONS_MAX;
   app.server.on("connection", (socket: Socket) => socket.setNoDelay(true));
   const routes: { method: string; url: string }[] = [];
   app.addHook("onRoute", ({ method, url }) => {
@@ -143,11 +149,19 @@ function addParsers(app: FastifyInstance): void {
 
 function addRequestChecks(app: FastifyInstance, options: ServerOptions, services: ExecutorServices): void {
   const check = new SecretCheck(options.secret);
+  const connections = new AnonymousConnections();
+  app.server.on("connection", (socket: Socket) => connections.opened(socket));
   app.addHook("onRequest", (request, reply, done) => {
     const status = rejectionStatus(request, options, check);
-    if (status === undefined) return done();
+    if (status === undefined) {
+      connections.authenticated(request.socket);
+      return done();
+    }
     // The body is left unread, so the connection cannot be reused.
-    void reply.code(status).header("connection", "close").send();
+    void reply
+      .code(status)
+      .header("connection", "close")
+      .send(status === 410 ? WRONG_RECIPIENT : undefined);
   });
   app.setNotFoundHandler((request, reply) => {
     const path = request.url.split("?", 1)[0]!;
@@ -168,13 +182,14 @@ function routeOf(path: string): string {
 /** Returns the status with which to reject the request, or undefined if it passes the checks. */
 function rejectionStatus(
   request: FastifyRequest,
-  { host, tls }: ServerOptions,
+  { host, tls, advertisedPort, isBesideDriver, applicationId, incarnation }: ServerOptions,
   check: SecretCheck,
 ): number | undefined {
   const { headers } = request;
   const port = request.socket.localPort;
   const name = host.includes(":") ? `[${host}]` : host;
-  if (checksHostHeader(tls) && headers.host !== `${name}:${port}` && headers.host !== `localhost:${port}`) return 421;
+  const isOwnHost = headers.host === `${name}:${advertisedPort ?? port}` || headers.host === `localhost:${port}`;
+  if (checksHostHeader(tls) && !isOwnHost && isBesideDriver !== true) return 421;
   // Reject all requests from web pages.
   if (headers.origin !== undefined) return 403;
   const authorizations = request.raw.rawHeaders.filter(
@@ -182,6 +197,7 @@ function rejectionStatus(
   );
   if (authorizations.length !== 1 || !check.matches(headers.authorization)) return 401;
   if (request.is404) return undefined;
+  if (headers[APPLICATION_HEADER] !== applicationId || headers[INCARNATION_HEADER] !== incarnation) return 410;
   if (headers["content-encoding"] !== undefined) return 415;
   const { contentType } = request.routeOptions.config as { contentType?: string };
   if (contentType !== undefined && headers["content-type"] !== contentType) return 415;

@@ -3,7 +3,7 @@
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { ListOptions } from "@volley/engine/compiler/prepare-tools.js";
-import { isRemote } from "@volley/engine/lib/locations.js";
+import { isRemote, isS3Url } from "@volley/engine/lib/locations.js";
 import { throwInvalid } from "@volley/engine/rdd/arguments.js";
 import type { FileSystem, ListFilesOptions, StorageDirectory } from "@volley/engine/rdd/file-system.js";
 import type { SaveMode } from "@volley/engine/rdd/rdd-context.js";
@@ -28,7 +28,10 @@ export type PathKind = "input" | "directory";
 /** Permits executors on other hosts to access the paths that jobs use through the driver. */
 export interface FileGrants {
   /** Returns the signature that an executor must present to access the path. */
-  sign(kind: PathKind, path: string): string;
+  sign(kind: PathKind, path: string, version?: string): string;
+  /** Lets executors have the credentials for S3, because the program has used an `s3://` URL. */
+  allowS3(): void;
+  readonly isS3Allowed: boolean;
   /** Returns a function that withdraws the permission. */
   allowOutput(directory: string): () => void;
 }
@@ -82,12 +85,14 @@ export class DriverFileSystem implements FileSystem {
 
   /** `checkCancelled` is called while the save waits for another save to the same target. */
   openOutput(path: string, mode: SaveMode = "errorIfExists", checkCancelled: () => void): Output {
+    if (isS3Url(path)) this.#grants?.allowS3();
     return openOutput(path, mode, { s3: this.#stores.s3, checkCancelled });
   }
 
-  #signed<T extends { readonly path: string }>(kind: PathKind, target: T): T {
+  #signed<T extends { readonly path: string; readonly version?: string | undefined }>(kind: PathKind, target: T): T {
+    if (isS3Url(target.path)) this.#grants?.allowS3();
     if (this.#grants === undefined || isRemote(target.path)) return target;
-    return { ...target, signature: this.#grants.sign(kind, target.path) };
+    return { ...target, signature: this.#grants.sign(kind, target.path, target.version) };
   }
 
   async #list<T>(list: (s3: S3Listing) => Promise<T>): Promise<T> {

@@ -1,5 +1,5 @@
 import { execFile } from "node:child_process";
-import { readFileSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
@@ -22,6 +22,18 @@ async function kubectl(...args: string[]): Promise<string> {
 
 async function objects(): Promise<string[]> {
   return (await kubectl("get", "pods,secrets", "-l", "volley/application", "-o", "name")).split("\n").filter(Boolean);
+}
+
+/** Returns the YAML documents of a volume with a directory of the node, and of a claim of the same name. */
+function claimOf(name: string, path: string): string {
+  const size = { storage: "1Gi" };
+  const common = { accessModes: ["ReadOnlyMany"], storageClassName: "" };
+  return [
+    { kind: "PersistentVolume", spec: { ...common, capacity: size, hostPath: { path } } },
+    { kind: "PersistentVolumeClaim", spec: { ...common, resources: { requests: size }, volumeName: name } },
+  ]
+    .map((object) => `---\n${JSON.stringify({ apiVersion: "v1", metadata: { name }, ...object })}\n`)
+    .join("");
 }
 
 beforeAll(async () => {
@@ -92,20 +104,23 @@ describe("the k8s master", () => {
     const script = `import { VolleyContext } from "/app/packages/volley/dist/index.js";
       const vc = await VolleyContext.create({ noExecutorsTimeoutMs: ${TIMEOUT_MS} });
       console.log("the sum is", await vc.range(0, 10).sum());
+      const metrics = await fetch("http://" + process.env.VOLLEY_DRIVER_HOST + ":9464/metrics");
+      console.log(await metrics.text());
       process.kill(process.pid, "SIGKILL");`;
-    writeFileSync(join(system.directory, "main.mjs"), script);
-    // The project is mounted instead of being built into an image, which the restricted policy does not allow.
-    await kubectl("label", "namespace", "default", "pod-security.kubernetes.io/enforce-");
+    const scripts = join(system.directory, "scripts");
+    mkdirSync(scripts);
+    writeFileSync(join(scripts, "main.mjs"), script);
+    // The project is mounted instead of being built into an image. The restricted policy allows that only by a claim.
     const mounts = "volumeMounts: [{ name: app, mountPath: /app }, { name: script, mountPath: /script }]";
+    const volumes = ["app", "script"].map((name) => ({ name, persistentVolumeClaim: { claimName: name } }));
     const manifest = readFileSync(join(DEPLOY, "kubernetes/driver-job.yaml"), "utf8")
       .replace("my-project:latest", `node:${Number.parseInt(process.versions.node, 10)}\n          ${mounts}`)
       .replace("main.js", "/script/main.mjs")
-      .concat(`      volumes:\n        - { name: app, hostPath: { path: ${PROJECT} } }\n`)
-      .concat(`        - { name: script, hostPath: { path: ${system.directory} } }\n`);
+      .concat(`      volumes: ${JSON.stringify(volumes)}\n`, claimOf("app", PROJECT), claimOf("script", scripts));
     writeFileSync(join(system.directory, "job.yaml"), manifest);
     await kubectl("apply", "-f", join(system.directory, "job.yaml"));
     await kubectl("wait", "--for", "condition=Failed", "job/volley-driver", `--timeout=${TIMEOUT_MS}ms`);
-    expect(await kubectl("logs", "job/volley-driver")).toContain("the sum is 45");
+    expect(await kubectl("logs", "job/volley-driver")).toMatch(/the sum is 45.*volley_jobs_total/s);
     expect(await objects()).not.toEqual([]);
     await kubectl("delete", "job", "volley-driver");
     await expect.poll(objects, POLLING).toEqual([]);

@@ -36,7 +36,13 @@ describe("the spark:// master", () => {
   it("measures the time to the first row and a warm job", () => measureBackend(options));
 
   it("reports workers without Node", async () => {
-    await using vc = await createContext({ ...options, executors: 1, spark: { node: "/no/node" }, logLevel: "silent" });
+    await using vc = await createContext({
+      ...options,
+      executors: 1,
+      spark: { node: "/no/node" },
+      logLevel: "silent",
+      noExecutorsTimeoutMs: 120_000,
+    });
     const failure = {
       code: "NO_EXECUTORS",
       message: expect.stringMatching(/cannot run \/no\/node .* set spark\.node/),

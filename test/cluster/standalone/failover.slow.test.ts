@@ -77,6 +77,33 @@ it.each<[Store, number]>([
   },
 );
 
+it("drains a worker on SIGTERM, so that no task runs twice", { timeout: 2 * POLLING.timeout }, async () => {
+  const cluster = newCluster();
+  await cluster.startMasters("file", 1);
+  const [leaving] = await Promise.all([cluster.startWorker(2), cluster.startWorker(2)]);
+  await using vc = await VolleyContext.create({ ...cluster.options, logLevel: "silent" });
+  await expect.poll(() => vc.statusTracker.getExecutorInfos().length, POLLING).toBe(2);
+  const computed = join(cluster.directory, "computed");
+  const sums = vc
+    .range(0, 8, 1, 8)
+    .map((n) => {
+      appendFileSync(computed, ".");
+      return [n % 2, n] as [number, number];
+    })
+    .reduceByKey((a, b) => a + b, 2);
+  await sums.count();
+  const job = await startBlockedJob(vc, join(cluster.directory, "job"));
+
+  leaving.child.kill("SIGTERM");
+  await expect.poll(() => vc.statusTracker.getExecutorInfos().length, POLLING).toBe(3);
+  expect(await job.finish()).toEqual([0, 0]);
+  const { status, stderr } = await leaving.ended;
+  expect([status, stderr.match(/started executor/g)?.length]).toEqual([0, 1]);
+  expect(await sums.values().sum()).toBe(28);
+  expect(readFileSync(computed, "utf8")).toHaveLength(8);
+  expect((await cluster.status()).workers.map(({ state }) => state).sort()).toEqual(["alive", "lost"]);
+});
+
 it("rejects the orders of a master with an older epoch", { timeout: 2 * POLLING.timeout }, async () => {
   // Two masters with separate files simulate a leader and a deposed one that does not know it.
   const cluster = newCluster();

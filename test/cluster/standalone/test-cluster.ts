@@ -88,7 +88,7 @@ export class TestCluster {
   }
 
   async stop(): Promise<void> {
-    for (const { child } of this.#commands) if (child.kill("SIGTERM")) child.kill("SIGCONT");
+    for (const { child } of this.#commands) if (child.kill("SIGINT")) child.kill("SIGCONT");
     await Promise.all(this.#commands.map(({ ended }) => ended));
     await this.#stopEtcd?.();
     rmSync(this.directory, { recursive: true, maxRetries: 5 });

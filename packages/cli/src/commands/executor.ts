@@ -1,6 +1,6 @@
 import { runExecutor } from "@volley/driver/cluster/boot.js";
 import { Command } from "commander";
-import { port, positiveInteger, secretFileOption } from "../options.js";
+import { advertiseHostOption, advertisePortOption, port, positiveInteger, secretFileOption } from "../options.js";
 
 interface Flags {
   readonly driver: string;
@@ -9,6 +9,8 @@ interface Flags {
   readonly memory?: number;
   readonly host?: string;
   readonly port?: number;
+  readonly advertiseHost?: string;
+  readonly advertisePort?: number;
   readonly dir?: string;
   readonly wait?: number;
   readonly insecure?: boolean;
@@ -26,6 +28,8 @@ export function executorCommand(): Command {
     .option("--memory <mib>", "the memory budget in MiB (default: the driver's executorMemoryMiB)", positiveInteger)
     .option("--host <host>", "the address to listen on (default: the one that leads to the driver)")
     .option("--port <port>", "the port to listen on (default: a free one)", port)
+    .addOption(advertiseHostOption("the executor"))
+    .addOption(advertisePortOption())
     .option("--dir <directory>", "where to keep temporary files (default: the system's temporary directory)")
     .option("--wait <seconds>", "how long to wait for the driver (default: 60)", positiveInteger)
     .option("--insecure", "connect without TLS, to a driver with the option insecure")
@@ -40,5 +44,6 @@ async function run(flags: Flags, command: Command): Promise<void> {
   const tls = key !== undefined && cert !== undefined && ca !== undefined ? { key, cert, ca } : undefined;
   if (tls === undefined && (key ?? cert ?? ca) !== undefined)
     command.error("error: --tls-key, --tls-cert and --tls-ca must be given together");
+  if (options.advertisePort !== undefined && !options.port) command.error("error: --advertise-port needs --port");
   await runExecutor({ ...options, memoryMiB: memory, waitMs: wait && wait * 1000, tls });
 }

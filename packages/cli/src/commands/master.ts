@@ -2,7 +2,7 @@ import { readSecretFile } from "@volley/driver/net/shared-secret.js";
 import { Command, InvalidArgumentError, Option } from "commander";
 import type { MasterOptions } from "volley/cluster";
 import { log, serve } from "../daemon.js";
-import { port, secretFileOption } from "../options.js";
+import { advertiseHostOption, advertisePortOption, port, secretFileOption } from "../options.js";
 
 type Flags = Omit<MasterOptions, "secret" | "log"> & { readonly secretFile: string };
 
@@ -14,6 +14,8 @@ export function masterCommand(): Command {
     .addOption(secretFileOption().makeOptionMandatory())
     .option("--host <host>", "the address to listen on (default: the one in --peers, or 127.0.0.1)")
     .option("--port <port>", "the port to listen on, or 0 for a free one (default: the one in --peers, or 7177)", port)
+    .addOption(advertiseHostOption("the master"))
+    .addOption(advertisePortOption())
     .addOption(store.default("file"))
     .option("--id <id>", "raft and paxos: this master's name in --peers")
     .option("--peers <id=host:port,...>", "raft and paxos: the addresses of all masters", parsePeers)

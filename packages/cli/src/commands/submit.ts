@@ -1,7 +1,7 @@
 import { resolve } from "node:path";
 import { parseMaster } from "@volley/driver/config/master.js";
 import { Command, Option } from "commander";
-import { positiveInteger, secretFileOption } from "../options.js";
+import { advertiseHostOption, advertisePortOption, port, positiveInteger, secretFileOption } from "../options.js";
 import { runScript } from "../run-script.js";
 
 interface Flags {
@@ -10,6 +10,11 @@ interface Flags {
   readonly executorCores?: number;
   readonly executorMemory?: number;
   readonly secretFile?: string;
+  readonly port?: number;
+  readonly advertiseHost?: string;
+  readonly advertisePort?: number;
+  readonly image?: string;
+  readonly namespace?: string;
 }
 
 export function submitCommand(): Command {
@@ -21,6 +26,11 @@ export function submitCommand(): Command {
     .option("--executor-cores <n>", "the slots of each executor (default: 1)", positiveInteger)
     .option("--executor-memory <mib>", "the memory of each executor in MiB (default: 1024)", positiveInteger)
     .addOption(secretFileOption())
+    .option("--port <port>", "the port that the driver listens on (default: a free one)", port)
+    .addOption(advertiseHostOption("the driver"))
+    .addOption(advertisePortOption())
+    .option("--image <image>", "k8s: the executors' image (default: node with the driver's major version)")
+    .option("--namespace <namespace>", "k8s: the executors' namespace (default: that of the current context)")
     .argument("<script>", "the script, which calls VolleyContext.create()")
     .argument("[args...]", "the script's own arguments")
     .passThroughOptions()
@@ -35,6 +45,12 @@ async function submit(script: string, args: string[], flags: Flags): Promise<voi
     VOLLEY_EXECUTOR_CORES: flags.executorCores,
     VOLLEY_EXECUTOR_MEMORY_MIB: flags.executorMemory,
     VOLLEY_SECRET_FILE: flags.secretFile && resolve(flags.secretFile),
+    VOLLEY_DRIVER_PORT: flags.port,
+    VOLLEY_DRIVER_HOST: flags.advertiseHost,
+    VOLLEY_DRIVER_BIND_HOST: flags.advertiseHost && (process.env["VOLLEY_DRIVER_BIND_HOST"] ?? "0.0.0.0"),
+    VOLLEY_DRIVER_ADVERTISED_PORT: flags.advertisePort,
+    VOLLEY_KUBERNETES_IMAGE: flags.image,
+    VOLLEY_KUBERNETES_NAMESPACE: flags.namespace,
   }).flatMap(([name, value]) => (value === undefined ? [] : [[name, String(value)]]));
   process.exitCode = await runScript(script, args, Object.fromEntries(variables));
 }

@@ -19,6 +19,15 @@ export interface Connection {
   readonly namespace: string;
 }
 
+/** Fills in the settings that environment variables can supply. */
+export function kubernetesOptions(given: KubernetesOptions | undefined, env: NodeJS.ProcessEnv): KubernetesOptions {
+  return {
+    ...given,
+    image: given?.image ?? (env["VOLLEY_KUBERNETES_IMAGE"] || undefined),
+    namespace: given?.namespace ?? (env["VOLLEY_KUBERNETES_NAMESPACE"] || undefined),
+  };
+}
+
 /** Makes no request. Throws PACKAGE_UNAVAILABLE or INVALID_OPTION. */
 export function openConnection(givenServer: string | undefined, options: KubernetesOptions): Connection {
   const client = loadClient();

@@ -13,7 +13,15 @@ import type {
   ExecutorStartOptions,
 } from "@volley/driver/runtime/executors/cluster-manager.js";
 import { deleteAbandonedApplications, driverPod, prepareDeletionAtExit } from "./cleanup.js";
-import { type Connection, openConnection, reasonOf, startupError, statusOf } from "./connection.js";
+import {
+  type Connection,
+  type KubernetesOptions,
+  kubernetesOptions,
+  openConnection,
+  reasonOf,
+  startupError,
+  statusOf,
+} from "./connection.js";
 import { APPLICATION_LABEL, type PodSettings, podManifest, podName, secretManifest, secretName } from "./manifests.js";
 import { podProgress } from "./pod-status.js";
 import { readPodTemplate } from "./pod-template.js";
@@ -34,7 +42,8 @@ export async function connectKubernetes(
   application: ClusterApplication,
   server: string | undefined,
 ): Promise<ClusterBackend> {
-  const backend = new KubernetesBackend(application, openConnection(server, application.options.kubernetes ?? {}));
+  const options = kubernetesOptions(application.options.kubernetes, process.env);
+  const backend = new KubernetesBackend(application, openConnection(server, options), options);
   await backend.prepare();
   return backend;
 }
@@ -52,9 +61,9 @@ class KubernetesBackend implements ClusterBackend {
   #deleteAtExit: (() => void) | undefined;
   #isStopped = false;
 
-  constructor(application: ClusterApplication, connection: Connection) {
+  constructor(application: ClusterApplication, connection: Connection, kubernetes: KubernetesOptions) {
     const { applicationId, executorMemoryMiB: memoryMiB, options } = application;
-    const { image, serviceAccount, podTemplate } = options.kubernetes ?? {};
+    const { image, serviceAccount, podTemplate } = kubernetes;
     const template = readPodTemplate(podTemplate, connection.client.loadYaml);
     const { executorCores: cores, decommissionTimeoutMs: decommissionMs } = options;
     this.#application = application;

@@ -1,6 +1,7 @@
 import type { V1Pod } from "@kubernetes/client-node";
 import { expect, it } from "vitest";
 import { abandonedApplications } from "./cleanup.js";
+import { kubernetesOptions } from "./connection.js";
 import { podManifest } from "./manifests.js";
 import { podProgress } from "./pod-status.js";
 import { readPodTemplate } from "./pod-template.js";
@@ -18,6 +19,16 @@ it("reserves the cores, and more memory than the budget", () => {
     requests: { cpu: "2", memory: "2800Mi" },
     limits: { memory: "2800Mi" },
   });
+});
+
+it("defaults to the image of the driver's major version of Node", () => {
+  expect(podFrom({}).spec?.containers[0]?.image).toBe(`node:${/^v(\d+)/.exec(process.version)![1]}`);
+});
+
+it("takes the image and the namespace from variables, unless the options set them", () => {
+  const env = { VOLLEY_KUBERNETES_IMAGE: "mirror/node", VOLLEY_KUBERNETES_NAMESPACE: "batch" };
+  expect(kubernetesOptions(undefined, env)).toEqual({ image: "mirror/node", namespace: "batch" });
+  expect(kubernetesOptions({ image: "mine" }, env)).toEqual({ image: "mine", namespace: "batch" });
 });
 
 it("lets a template override the defaults but not the essentials", () => {

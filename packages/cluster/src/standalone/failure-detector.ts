@@ -30,12 +30,12 @@ export class FailureDetector {
   }
 
   /** Advances the time by one tick for the given clients, forgets all others, and returns those that are overdue. */
-  tick(ids: readonly string[]): { id: string; isDisconnected: boolean }[] {
+  tick(ids: readonly string[]): (Contact & { id: string })[] {
     this.#contacts = new Map(ids.map((id) => [id, this.#contacts.get(id) ?? { silentMs: 0, isDisconnected: false }]));
     return [...this.#contacts].flatMap(([id, contact]) => {
       contact.silentMs += TICK_MS;
       const { silentMs, isDisconnected } = contact;
-      return silentMs > (isDisconnected ? RECONNECT_MS : this.#timeoutMs) ? [{ id, isDisconnected }] : [];
+      return silentMs > (isDisconnected ? RECONNECT_MS : this.#timeoutMs) ? [{ id, ...contact }] : [];
     });
   }
 }

@@ -5,7 +5,15 @@ import { VolleyError } from "@volley/engine/lib/errors.js";
 import { reconcile } from "./core/orders.js";
 import { pendingReason } from "./core/placement.js";
 import { changesApplication } from "./core/reducer.js";
-import { type Command, type FinalState, findApplication, grantedExecutors, isActive } from "./core/state.js";
+import {
+  type Application,
+  type Command,
+  type FinalState,
+  findApplication,
+  findWorker,
+  grantedExecutors,
+  isActive,
+} from "./core/state.js";
 import { type ClusterStatus, statusOf } from "./core/status.js";
 import { FailureDetector, TICK_MS } from "./failure-detector.js";
 import {
@@ -20,6 +28,8 @@ import { type MetadataStore, notLeader } from "./stores/metadata-store.js";
 const WORKER_TIMEOUT_MS = 15_000;
 /** A driver shares its thread with the user's script, so it may be silent for longer than a worker. */
 const DRIVER_TIMEOUT_MS = 30_000;
+/** A silent application whose workers are all silent too holds no resources, and the master may be the one cut off. */
+const ABANDONED_MS = 3_600_000;
 const EPOCH_ENDED = Symbol("epoch ended");
 
 export class Leader {
@@ -41,9 +51,13 @@ export class Leader {
 
   /** `disconnected` is aborted if the worker closes its connection before the reply. */
   async workerHeartbeat(heartbeat: WorkerHeartbeat, disconnected: AbortSignal): Promise<WorkerReply> {
-    const { worker, running, exits, wait } = heartbeat;
+    const { worker, running, exits, isDraining, wait } = heartbeat;
     this.#workers.heard(worker.id);
-    if (!this.#store.state.workers.some(({ id, state }) => id === worker.id && state === "alive")) {
+    const known = findWorker(this.#store.state, worker.id);
+    if (isDraining) {
+      if (known !== undefined && !known.isDraining)
+        await this.#propose({ type: "workerDraining", workerId: worker.id });
+    } else if (known?.state !== "alive") {
       await this.#propose({ type: "workerJoined", worker });
       this.#log(`worker ${worker.id} joined with ${worker.cores} cores and ${worker.memoryMiB} MiB`);
     }
@@ -97,7 +111,14 @@ export class Leader {
     const { state, executors } = application;
     const exits = executors.flatMap(({ id, exit }) => (exit === undefined ? [] : [{ executorId: id, detail: exit }]));
     const executorIds = executors.filter(({ workerId }) => workerId === undefined).map(({ id }) => id);
-    return { state, exits, pending: { executorIds, reason: pendingReason(cluster, application) } };
+    const unconfirmedIds = this.#unconfirmedExecutors(application).map(({ id }) => id);
+    return { state, exits, pending: { executorIds, reason: pendingReason(cluster, application) }, unconfirmedIds };
+  }
+
+  #unconfirmedExecutors(application: Application) {
+    return grantedExecutors(application).filter(
+      ({ workerId }) => findWorker(this.#store.state, workerId)?.state !== "alive",
+    );
   }
 
   async #propose(command: Command): Promise<void> {
@@ -131,6 +152,9 @@ export class Leader {
     this.#isTicking = true;
     try {
       await this.#removeSilentClients();
+      const now = Date.now();
+      if (this.#store.state.workers.some(({ exclusions }) => exclusions?.some(({ until }) => until <= now)))
+        await this.#propose({ type: "exclusionsExpired", now });
     } catch (error) {
       // The next tick, or the next leader, tries again.
       this.#log(`could not record a lost worker or driver: ${(error as Error).message}`);
@@ -141,11 +165,18 @@ export class Leader {
   async #removeSilentClients(): Promise<void> {
     const { workers, applications } = this.#store.state;
     const workerIds = workers.filter(({ state }) => state === "alive").map(({ id }) => id);
-    for (const { id } of this.#workers.tick(workerIds)) await this.removeWorker(id);
+    for (const { id } of this.#workers.tick(workerIds)) {
+      await this.#propose({ type: "workerSilent", workerId: id });
+      this.#log(`worker ${id} does not answer`);
+    }
     const active = new Map(applications.filter(isActive).map((application) => [application.id, application]));
-    for (const { id, isDisconnected } of this.#drivers.tick([...active.keys()])) {
+    for (const { id, isDisconnected, silentMs } of this.#drivers.tick([...active.keys()])) {
       // Executors exit when their driver is gone. While some remain, the driver may just be cut off from the master.
-      if (isDisconnected || grantedExecutors(active.get(id)!).length === 0) await this.endApplication(id, "failed");
+      const application = active.get(id)!;
+      const { length: granted } = grantedExecutors(application);
+      const hasExits = application.executors.some(({ exit }) => exit !== undefined);
+      const isAbandoned = silentMs > ABANDONED_MS && this.#unconfirmedExecutors(application).length === granted;
+      if (granted === 0 || (isDisconnected && hasExits) || isAbandoned) await this.endApplication(id, "failed");
     }
   }
 }

@@ -2,6 +2,7 @@
 
 import { resolve } from "node:path";
 import { VolleyError } from "@volley/engine/lib/errors.js";
+import { hostOf } from "./protocol.js";
 
 const DEFAULT_PORT = 7177;
 
@@ -15,6 +16,10 @@ export interface MasterOptions {
   readonly host?: string | undefined;
   /** 0 picks a free port. Default: that of this master's entry in `peers`, or else 7177. */
   readonly port?: number | undefined;
+  /** The host that others dial, if a NAT translates it. The master then listens on all addresses by default. */
+  readonly advertiseHost?: string | undefined;
+  /** The port that others dial, if a NAT translates `port`. */
+  readonly advertisePort?: number | undefined;
   /** Where the state is kept. Default: `"file"`. */
   readonly store?: "file" | "raft" | "paxos" | "etcd" | undefined;
   /** For `raft` and `paxos`: this master's key in `peers`. */
@@ -42,11 +47,15 @@ export type StoreSettings =
 /** Throws INVALID_OPTION. */
 export function masterSettings(options: MasterOptions): { host: string; port: number; store: StoreSettings } {
   const store = storeSettings(options);
-  if (!("peers" in store)) return { host: options.host ?? "127.0.0.1", port: options.port ?? DEFAULT_PORT, store };
-  const [, host = "", port] = /^\[?(.*?)\]?:(\d+)$/.exec(store.peers[store.id]!) ?? [];
-  if (options.port !== undefined && options.port !== Number(port))
-    throw invalid(`--port is ${options.port}, but --peers says that "${store.id}" has the port ${port}`);
-  return { host: options.host ?? host, port: Number(port), store };
+  const { advertiseHost, advertisePort, host = advertiseHost && "0.0.0.0" } = options;
+  if (!("peers" in store)) return { host: host ?? "127.0.0.1", port: options.port ?? DEFAULT_PORT, store };
+  const own = store.peers[store.id]!;
+  const [ownHost, ownPort] = [hostOf(own), Number(own.split(":").at(-1))];
+  if ((advertisePort ?? options.port ?? ownPort) !== ownPort || (advertiseHost ?? ownHost) !== ownHost)
+    throw invalid(
+      `--peers says that "${store.id}" is at ${own}, which --port, --advertise-host and --advertise-port must not contradict. Behind a NAT, pass both --port and --advertise-port`,
+    );
+  return { host: host ?? ownHost, port: options.port ?? ownPort, store };
 }
 
 function storeSettings({ store: kind = "file", dir, id, peers, etcd }: MasterOptions): StoreSettings {

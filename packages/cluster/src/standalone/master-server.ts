@@ -5,6 +5,8 @@ import { createHttpServer } from "@volley/driver/net/http-server.js";
 import { createSecrets, SecretCheck } from "@volley/driver/net/secrets.js";
 import { bearerOf, pskOf } from "@volley/driver/net/shared-secret.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
+import { AnonymousConnections } from "@volley/engine/wire/anonymous-connections.js";
+import { isLoopback } from "@volley/engine/wire/loopback.js";
 import { serverTls } from "@volley/engine/wire/tls.js";
 import type { FastifyInstance, FastifyReply } from "fastify";
 import { ZodError } from "zod";
@@ -15,25 +17,31 @@ import {
   ApplicationEnd,
   DriverHeartbeat,
   type ErrorReply,
+  hostOf,
   WorkerDeparture,
   WorkerHeartbeat,
 } from "./protocol.js";
 import type { MetadataStore } from "./stores/metadata-store.js";
 
-const CONNECTIONS_MAX = 10_000;
-
 /** The master behind the server. `leader` and `status` throw NO_QUORUM if it does not lead. */
 export interface MasterServices {
   /** Undefined while the master is starting. */
   readonly store: MetadataStore | undefined;
+  /** The address that the master announces, as `host:port`. */
+  readonly address: string;
   leader(): Leader;
   status(): Promise<ClusterStatus>;
 }
 
 export function createMasterServer(secret: string, master: MasterServices): FastifyInstance {
-  const { app } = createHttpServer(serverTls(pskOf(secret)), CONNECTIONS_MAX);
+  const connections = new AnonymousConnections();
+  const { app } = createHttpServer(serverTls(pskOf(secret)), connections);
+  /** The network address at which a worker has last reached this master. */
+  let networkHost: string | undefined;
   const secrets = new SecretCheck(createSecrets(bearerOf(secret)));
   app.addHook("onRequest", (request, reply, next) => {
+    // The handshake has shown that the peer has the secret.
+    connections.authenticated(request.socket);
     if (!request.url.startsWith("/standalone/") && master.store?.handleRequest !== undefined) {
       // The store checks the secret itself.
       reply.hijack();
@@ -47,12 +55,15 @@ export function createMasterServer(secret: string, master: MasterServices): Fast
   });
 
   app.post(`${API_PREFIX}status`, () => master.status());
-  app.post(`${API_PREFIX}worker-heartbeat`, ({ body }, reply) =>
-    master.leader().workerHeartbeat(WorkerHeartbeat.parse(body), disconnectionOf(reply)),
-  );
-  app.post(`${API_PREFIX}driver-heartbeat`, ({ body }, reply) =>
-    master.leader().driverHeartbeat(DriverHeartbeat.parse(body), disconnectionOf(reply)),
-  );
+  app.post(`${API_PREFIX}worker-heartbeat`, ({ body, socket }, reply) => {
+    const host = socket.localAddress?.replace(/^::ffff:/, "");
+    if (host !== undefined && !isLoopback(host)) networkHost = host;
+    return master.leader().workerHeartbeat(WorkerHeartbeat.parse(body), disconnectionOf(reply));
+  });
+  app.post(`${API_PREFIX}driver-heartbeat`, async ({ body }, reply) => ({
+    ...(await master.leader().driverHeartbeat(DriverHeartbeat.parse(body), disconnectionOf(reply))),
+    masterHost: networkHost ?? hostOf(master.address),
+  }));
   app.post(`${API_PREFIX}remove-worker`, async ({ body }) => {
     await master.leader().removeWorker(WorkerDeparture.parse(body).workerId);
     return {};

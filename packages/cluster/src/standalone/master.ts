@@ -1,6 +1,7 @@
 /** A master process: its store, its servers, and its `Leader` while it leads. */
 
 import { hostname } from "node:os";
+import { listenAddressFor } from "@volley/driver/cluster/addresses.js";
 import { checkSecret } from "@volley/driver/net/shared-secret.js";
 import { isWildcard } from "@volley/engine/wire/loopback.js";
 import type { FastifyInstance } from "fastify";
@@ -45,11 +46,11 @@ export async function startMaster(options: MasterOptions): Promise<RunningMaster
 
 class Master implements MasterServices {
   store: MetadataStore | undefined;
+  address = "";
   readonly #secret: string;
   readonly #log: (message: string) => void;
   readonly #server: FastifyInstance;
   readonly #statusPage: FastifyInstance;
-  #address = "";
   #leader: Leader | undefined;
 
   constructor(secret: string, log: (message: string) => void) {
@@ -58,21 +59,23 @@ class Master implements MasterServices {
     this.#server = createMasterServer(secret, this);
     // Going through the protocol lets a follower show the leader's view.
     this.#statusPage = createStatusPage(secret, () =>
-      clusterStatus({ master: `volley://${this.#address}`, secret, timeoutMs: STATUS_PAGE_TIMEOUT_MS }),
+      clusterStatus({ master: `volley://${this.address}`, secret, timeoutMs: STATUS_PAGE_TIMEOUT_MS }),
     );
   }
 
   async start(options: MasterOptions): Promise<RunningMaster> {
     const { host, port, store: settings } = masterSettings(options);
-    const boundPort = await listen(this.#server, host, port);
-    this.#address = "peers" in settings ? settings.peers[settings.id]! : `${advertisedHost(host)}:${boundPort}`;
+    const boundPort = await listen(this.#server, await listenAddressFor(host), port);
+    const { advertiseHost = host, advertisePort = boundPort } = options;
+    this.address =
+      "peers" in settings ? settings.peers[settings.id]! : `${advertisedHost(advertiseHost)}:${advertisePort}`;
     const uiPort = await listen(this.#statusPage, "127.0.0.1", options.uiPort ?? 0);
     const store = await this.#openStore(settings);
     this.store = store;
     store.watch(() => this.#epochChanged(store));
     this.#epochChanged(store);
     const closed = store.closed.finally(() => this.close());
-    return { address: this.#address, uiUrl: `http://127.0.0.1:${uiPort}/`, closed, close: () => this.close() };
+    return { address: this.address, uiUrl: `http://127.0.0.1:${uiPort}/`, closed, close: () => this.close() };
   }
 
   leader(): Leader {
@@ -81,7 +84,7 @@ class Master implements MasterServices {
   }
 
   status(): Promise<ClusterStatus> {
-    return this.leader().status(this.#address);
+    return this.leader().status(this.address);
   }
 
   async close(): Promise<void> {
@@ -91,7 +94,7 @@ class Master implements MasterServices {
 
   #openStore(settings: StoreSettings): Promise<MetadataStore> {
     const secret = this.#secret;
-    const address = this.#address;
+    const address = this.address;
     if (settings.kind === "etcd") return EtcdStore.open({ ...settings, address, secret, log: this.#log });
     if (settings.kind !== "file") return ConsensusStore.open({ ...settings, protocol: settings.kind, secret });
     return ConsensusStore.open({ ...settings, protocol: "raft", id: "file", peers: { file: address }, secret });

@@ -20,6 +20,7 @@ export const WorkerHeartbeat = z.object({
   running: z.array(z.object(ExecutorKey)),
   /** Repeated until the master has answered. */
   exits: z.array(z.object({ ...ExecutorKey, detail: z.string().max(1_000) })),
+  isDraining: z.boolean().optional(),
   wait: z.boolean(),
 });
 export type WorkerHeartbeat = z.infer<typeof WorkerHeartbeat>;
@@ -37,6 +38,7 @@ export const DriverHeartbeat = z.object({
     credentials: z.string().max(16_384),
     sequence: z.int().nonnegative(),
     executorIds: z.array(Id),
+    failedExecutorIds: z.array(Id).optional(),
   }),
   wait: z.boolean(),
 });
@@ -47,6 +49,10 @@ export interface DriverReply {
   readonly exits: readonly { readonly executorId: string; readonly detail: string }[];
   /** The executors without a worker, and why. */
   readonly pending: { readonly executorIds: readonly string[]; readonly reason: string };
+  /** The executors whose worker does not answer the master. */
+  readonly unconfirmedIds?: readonly string[];
+  /** The host at which other machines reach this master. */
+  readonly masterHost?: string;
 }
 
 export const WorkerDeparture = z.object({ workerId: Id });
@@ -56,4 +62,9 @@ export const ApplicationEnd = z.object({ applicationId: Id, state: z.enum(["fini
 export interface ErrorReply {
   readonly message: string;
   readonly leader?: string | undefined;
+}
+
+/** Returns the host of an address of the form `host:port`, without brackets. */
+export function hostOf(address: string): string {
+  return address.replace(/^\[|\]?:\d+$/g, "");
 }

@@ -1,14 +1,16 @@
 /** The driver's side of `volley://`. It tells the master which executors it wants, and learns which have ended. */
 
+import { lookup } from "node:dns/promises";
 import type { ClusterApplication, ClusterBackend } from "@volley/driver/cluster/backend.js";
 import type { Address } from "@volley/driver/config/master.js";
 import { checkSecret, readSecretFile } from "@volley/driver/net/shared-secret.js";
 import type { ExecutorListener, ExecutorStartOptions } from "@volley/driver/runtime/executors/cluster-manager.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
+import { isLoopback } from "@volley/engine/wire/loopback.js";
 import { encryptCredentials } from "./credentials.js";
 import { HeartbeatLoop } from "./heartbeat-loop.js";
 import { MasterClient } from "./master-client.js";
-import type { DriverHeartbeat, DriverReply } from "./protocol.js";
+import { type DriverHeartbeat, type DriverReply, hostOf } from "./protocol.js";
 
 const CONNECT_TIMEOUT_MS = 15_000;
 /** Long enough for a failover. If the master misses the end, it records the application as failed later. */
@@ -41,6 +43,10 @@ class StandaloneBackend implements ClusterBackend {
   readonly #client: MasterClient;
   readonly #loop: HeartbeatLoop<Report, DriverReply>;
   readonly #executors = new Map<string, ExecutorListener>();
+  readonly #registeredIds = new Set<string>();
+  /** The executors that did not start, until the master has heard of them. */
+  readonly #failedIds = new Set<string>();
+  #masterHost: string | undefined;
   #credentials = "";
   #sequence = 0;
 
@@ -50,7 +56,7 @@ class StandaloneBackend implements ClusterBackend {
     this.#client = new MasterClient(addresses, secret);
     this.#loop = new HeartbeatLoop(this.#client, "driver-heartbeat", {
       heartbeat: () => this.#report(),
-      replied: (reply) => this.#handle(reply),
+      replied: (reply, report) => this.#handle(reply, report),
       failed: ({ message }) => {
         application.log("warn", `${message}. Running executors are not affected.`);
         for (const listener of this.#executors.values()) listener.pending(message);
@@ -65,7 +71,10 @@ class StandaloneBackend implements ClusterBackend {
       if (!VolleyError.is(error, "MASTER_UNREACHABLE")) throw error;
       throw new VolleyError("NO_EXECUTORS", error.message, { cause: error });
     }
-    this.managerHost = this.#client.leader?.replace(/:\d+$/, "");
+    this.managerHost = hostOf(this.#client.leader!);
+    // The master is on this machine, but its workers may not be.
+    const named = isLoopback(this.managerHost) ? this.#masterHost : undefined;
+    if (named !== undefined && (await lookup(named).then(Boolean, () => false))) this.managerHost = named;
   }
 
   start(executor: ExecutorStartOptions, listener: ExecutorListener): void {
@@ -75,6 +84,10 @@ class StandaloneBackend implements ClusterBackend {
     this.#executors.set(executor.executorId, listener);
     listener.pending("it was requested from the master");
     this.#changed();
+  }
+
+  registered(executorId: string): void {
+    this.#registeredIds.add(executorId);
   }
 
   end(executorId: string): void {
@@ -99,10 +112,13 @@ class StandaloneBackend implements ClusterBackend {
     const { applicationId: id, options, executorMemoryMiB: memoryMiB } = this.#application;
     const description = { id, name: options.appName, cores: options.executorCores, memoryMiB };
     const executorIds = [...this.#executors.keys()];
-    return { request: { ...description, credentials: this.#credentials, sequence: this.#sequence, executorIds } };
+    const changing = { sequence: this.#sequence, executorIds, failedExecutorIds: [...this.#failedIds] };
+    return { request: { ...description, credentials: this.#credentials, ...changing } };
   }
 
-  #handle({ state, exits, pending }: DriverReply): void {
+  #handle({ state, exits, pending, unconfirmedIds = [], masterHost }: DriverReply, { request }: Report): void {
+    this.#masterHost = masterHost;
+    for (const executorId of request.failedExecutorIds ?? []) this.#failedIds.delete(executorId);
     if (state === "killed" || state === "finished") {
       this.#loop.stop();
       this.#application.stop("the application was killed with `volley kill`");
@@ -111,7 +127,13 @@ class StandaloneBackend implements ClusterBackend {
       for (const executorId of [...this.#executors.keys()]) this.#exited(executorId, "the master lost the driver");
       this.#changed();
     }
-    for (const { executorId, detail } of exits) this.#exited(executorId, detail);
+    for (const { executorId, detail } of exits) {
+      if (this.#executors.has(executorId) && !this.#registeredIds.has(executorId)) this.#failedIds.add(executorId);
+      this.#exited(executorId, detail);
+    }
+    // The driver has its own heartbeats from a registered executor, which may be healthy.
+    for (const executorId of unconfirmedIds)
+      if (!this.#registeredIds.has(executorId)) this.#exited(executorId, "its worker was lost");
     for (const executorId of pending.executorIds) this.#executors.get(executorId)?.pending(pending.reason);
   }
 
@@ -119,6 +141,7 @@ class StandaloneBackend implements ClusterBackend {
     const listener = this.#executors.get(executorId);
     if (listener === undefined) return;
     this.#executors.delete(executorId);
+    this.#registeredIds.delete(executorId);
     this.#changed();
     listener.exited({ detail, isOutOfMemory: false });
   }

@@ -20,7 +20,12 @@ export class WorkerExecutor {
 
   constructor(options: BootOptions, secret: string) {
     const { VOLLEY_SECRET_FILE: _clusterSecretFile, ...env } = process.env;
-    this.#child = spawn(process.execPath, bootArguments(options), { env, stdio: ["pipe", "ignore", "pipe"] });
+    // In its own process group, a SIGTERM to the worker's group cannot reach it twice, which would end its draining.
+    this.#child = spawn(process.execPath, bootArguments(options), {
+      env,
+      detached: true,
+      stdio: ["pipe", "ignore", "pipe"],
+    });
     // The executor stops when this pipe closes, so it cannot outlive the worker. A broken pipe shows in the exit.
     this.#child.stdin.on("error", () => {}).write(`${secret}\n`);
     this.exited = this.#waitForExit().finally(() => clearTimeout(this.#killTimer));
@@ -28,6 +33,11 @@ export class WorkerExecutor {
 
   get isStopping(): boolean {
     return this.#killTimer !== undefined;
+  }
+
+  /** Lets the executor finish its tasks and migrate its blocks. */
+  decommission(): void {
+    if (!this.isStopping) this.#child.kill("SIGTERM");
   }
 
   stop(): void {

@@ -27,6 +27,12 @@ export interface WorkerOptions extends ClusterConnection {
   readonly memoryMiB?: number | undefined;
   /** The address that executors listen on. Default: the address that leads to each executor's driver. */
   readonly host?: string | undefined;
+  /** The first of the consecutive ports that executors listen on, one each. Default: free ports. */
+  readonly port?: number | undefined;
+  /** The address that others dial to reach the executors, if a NAT translates it. */
+  readonly advertiseHost?: string | undefined;
+  /** The port that a NAT translates to `port`. The following ports must be translated in the same way. */
+  readonly advertisePort?: number | undefined;
   /** The directory for the executors' temporary files. Default: the system's. */
   readonly dir?: string | undefined;
   /** Receives a line for each notable event. By default, they are discarded. */
@@ -39,6 +45,11 @@ export interface RunningWorker {
   readonly id: string;
   /** The master that accepted the worker, as `host:port`. */
   readonly master: string;
+  /**
+   * Takes no more executors, lets the running ones finish their tasks and migrate their blocks, and then leaves the
+   * cluster. Each executor has its application's `decommissionTimeoutMs` for that.
+   */
+  drain(): Promise<void>;
   /** Leaves the cluster and stops the executors. Their tasks run again elsewhere. */
   close(): Promise<void>;
 }
@@ -51,7 +62,7 @@ export interface RunningWorker {
 export async function startWorker(options: WorkerOptions): Promise<RunningWorker> {
   const worker = new Worker({ ...options, secret: checkSecret(options.secret) });
   const master = await worker.join();
-  return { id: worker.offer.id, master, close: () => worker.close() };
+  return { id: worker.offer.id, master, drain: () => worker.drain(), close: () => worker.close() };
 }
 
 type Report = Omit<WorkerHeartbeat, "wait">;
@@ -62,15 +73,21 @@ class Worker {
   readonly #log: (message: string) => void;
   readonly #client: MasterClient;
   readonly #loop: HeartbeatLoop<Report, WorkerReply>;
-  readonly #executors = new Map<string, { readonly key: ExecutorKey; readonly process: WorkerExecutor }>();
+  readonly #executors = new Map<
+    string,
+    { readonly key: ExecutorKey; readonly process: WorkerExecutor; readonly portOffset: number }
+  >();
   /** Exits that the master has not acknowledged. */
   readonly #exits = new Map<string, ExecutorExit>();
   #epoch = 0;
+  #isDraining = false;
 
   constructor(options: WorkerOptions) {
     this.#options = options;
     this.#log = options.log ?? (() => {});
     this.offer = offerOf(options);
+    if (options.advertisePort !== undefined && !options.port)
+      throw new VolleyError("INVALID_OPTION", "--advertise-port needs --port");
     this.#client = new MasterClient(standaloneAddresses(options.master), options.secret);
     if (options.dir !== undefined) prepareDirectory(options.dir);
     this.#loop = new HeartbeatLoop(this.#client, "worker-heartbeat", {
@@ -83,6 +100,16 @@ class Worker {
   async join(): Promise<string> {
     await this.#loop.start(this.#options.timeoutMs ?? JOIN_TIMEOUT_MS);
     return this.#client.leader!;
+  }
+
+  async drain(): Promise<void> {
+    this.#isDraining = true;
+    this.#loop.update();
+    const executors = [...this.#executors.values()].map(({ process }) => process);
+    if (executors.length > 0) this.#log(`draining ${executors.length} executors`);
+    for (const executor of executors) executor.decommission();
+    await Promise.all(executors.map(({ exited }) => exited));
+    await this.close();
   }
 
   async close(): Promise<void> {
@@ -98,7 +125,7 @@ class Worker {
   /** An executor that is being killed is left out, so that the master does not repeat the order. */
   #report(): Report {
     const running = [...this.#executors.values()].filter(({ process }) => !process.isStopping).map(({ key }) => key);
-    return { worker: this.offer, running, exits: [...this.#exits.values()] };
+    return { worker: this.offer, running, exits: [...this.#exits.values()], isDraining: this.#isDraining };
   }
 
   #follow({ epoch, orders }: WorkerReply, report: Report): void {
@@ -118,12 +145,27 @@ class Worker {
 
   #launch({ applicationId, executorId, cores, memoryMiB, credentials }: LaunchOrder): void {
     const key = { applicationId, executorId };
-    const { host, dir } = this.#options;
+    if (this.#isDraining) return this.#exited({ ...key, detail: "its worker is shutting down" });
+    const { host, port, advertiseHost, advertisePort, dir } = this.#options;
+    const taken = new Set([...this.#executors.values()].map(({ portOffset }) => portOffset));
+    let portOffset = 0;
+    while (taken.has(portOffset)) portOffset++;
+    const ports = { port: port && port + portOffset, advertisePort: advertisePort && advertisePort + portOffset };
     try {
       const { secret, boot } = decryptCredentials(credentials, this.#options.secret);
-      const options = { ...boot, executorId, cores, memoryMiB, host, dir, waitMs: DRIVER_WAIT_MS };
+      const options = {
+        ...boot,
+        executorId,
+        cores,
+        memoryMiB,
+        host,
+        advertiseHost,
+        ...ports,
+        dir,
+        waitMs: DRIVER_WAIT_MS,
+      };
       const process = new WorkerExecutor(options, secret);
-      this.#executors.set(keyOf(key), { key, process });
+      this.#executors.set(keyOf(key), { key, process, portOffset });
       this.#log(`started executor ${keyOf(key)}`);
       void process.exited.then((detail) => this.#exited({ ...key, detail }));
     } catch (error) {
@@ -139,10 +181,15 @@ class Worker {
   }
 }
 
-function offerOf({ host = hostname(), cores = availableParallelism(), memoryMiB = spareMemoryMiB() }: WorkerOptions) {
+function offerOf({
+  advertiseHost,
+  host = hostname(),
+  cores = availableParallelism(),
+  memoryMiB = spareMemoryMiB(),
+}: WorkerOptions) {
   if (![cores, memoryMiB].every((value) => Number.isInteger(value) && value > 0))
     throw new VolleyError("INVALID_OPTION", "a worker's cores and memoryMiB must be positive integers");
-  return { id: `worker-${randomBytes(4).toString("hex")}`, host, cores, memoryMiB };
+  return { id: `worker-${randomBytes(4).toString("hex")}`, host: advertiseHost ?? host, cores, memoryMiB };
 }
 
 function spareMemoryMiB(): number {

@@ -1,9 +1,10 @@
-/** Chooses the address at which executors reach the driver. */
+/** Chooses the addresses that the processes of a cluster listen on and announce. */
 
 import { createSocket } from "node:dgram";
 import { lookup } from "node:dns/promises";
 import { once } from "node:events";
 import { VolleyError } from "@volley/engine/lib/errors.js";
+import { listenAddress } from "@volley/engine/wire/loopback.js";
 
 /** Any port will do, because connecting a UDP socket only looks up the route and sends nothing. */
 const DISCARD_PORT = 9;
@@ -25,4 +26,13 @@ export async function localAddressTowards(host: string): Promise<string> {
       cause,
     });
   }
+}
+
+/** Returns the address to listen on so that other machines reach this one as `host`. See `listenAddress`. */
+export function listenAddressFor(host: string): Promise<string> {
+  return lookup(host).then(
+    ({ address }) => listenAddress(host, address),
+    // Listening fails in the same way, and its error names the option.
+    () => host,
+  );
 }

@@ -1,5 +1,10 @@
 import type { Certificates } from "@volley/engine/wire/tls.js";
 
+/** How long an executor waits for its driver, at the start and after losing contact. */
+export const DEFAULT_WAIT_MS = 60_000;
+/** SIGTERM decommissions an executor, and the others stop it at once. */
+export const STOP_SIGNALS = ["SIGTERM", "SIGINT", "SIGHUP"] as const;
+
 /** The options of one executor on a cluster host. They appear in its arguments, so they hold no secrets. */
 export interface BootOptions {
   /** The driver's address, as `host:port`. */
@@ -16,9 +21,13 @@ export interface BootOptions {
   readonly host?: string | undefined;
   /** Defaults to any free port. */
   readonly port?: number | undefined;
+  /** The address that others dial, if a NAT translates it. The executor then listens on all addresses by default. */
+  readonly advertiseHost?: string | undefined;
+  /** The port that others dial, if a NAT translates `port`. */
+  readonly advertisePort?: number | undefined;
   /** Where the executor creates its temporary directory. Defaults to the system's temporary directory. */
   readonly dir?: string | undefined;
-  /** How long to wait for the driver to start listening, in milliseconds. Defaults to 60000. */
+  /** How long to wait for the driver to start listening or to return, in milliseconds. Defaults to 60000. */
   readonly waitMs?: number | undefined;
   /** The paths of PEM files on this host. Required if the driver has the `tls` option. */
   readonly tls?: Certificates | undefined;

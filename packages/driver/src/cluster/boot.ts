@@ -18,12 +18,11 @@ import {
   removeApplicationDirectory,
 } from "@volley/storage/application-directory.js";
 import { checkSecret, readSecretFile } from "../net/shared-secret.js";
-import type { BootOptions } from "./boot-options.js";
+import { type BootOptions, DEFAULT_WAIT_MS, STOP_SIGNALS } from "./boot-options.js";
 import { DriverConnection } from "./driver-connection.js";
 
 /** Increment when `Program` or `Launch` changes incompatibly. */
 export const PROGRAM_FORMAT = 1;
-const WAIT_MS = 60_000;
 const RETRY_MS = 250;
 
 /** The body of GET /v1/program. Paths are absolute paths on the driver. */
@@ -54,18 +53,22 @@ export interface Launch {
  *
  * @throws DRIVER_UNREACHABLE if the driver does not appear within `waitMs`, or stops responding
  * @throws TLS_REFUSED or UNAUTHORIZED if the driver has another secret
- * @throws VERSION_MISMATCH if this boot script or this host's Node cannot run the driver's program
- * @throws INVALID_OPTION, or EXECUTOR_LOST if the executor process was killed or declared lost
+ * @throws VERSION_MISMATCH if this boot script or this host's Node cannot run the driver's program, or if the
+ * driver has another major version of Node
+ * @throws INVALID_OPTION, or EXECUTOR_LOST if the executor process was killed, or was declared lost under a cluster manager
  */
 export async function runExecutor(options: BootOptions): Promise<void> {
   const stop = new AbortController();
   const secret = options.secretFile === undefined ? await secretFromInput(stop) : readSecretFile(options.secretFile);
-  const program = await download(new DriverConnection(options, secret), options.waitMs ?? WAIT_MS, stop.signal);
+  const program = await download(new DriverConnection(options, secret), options.waitMs ?? DEFAULT_WAIT_MS, stop.signal);
   if (program === undefined) return;
   checkCompatible(program);
   const directory = resolve(options.dir ?? tmpdir(), applicationDirectoryName());
   if (options.dir !== undefined) mkdirSync(options.dir, { recursive: true });
   createApplicationDirectory(directory);
+  // Without a listener, a signal would end the process and leave the directory behind. The launcher handles it instead.
+  const defer = () => {};
+  for (const signal of STOP_SIGNALS) process.on(signal, defer);
   try {
     // Node reports real paths for loaded modules, and they must start with the root.
     const root = join(realpathSync(directory), "root");
@@ -79,6 +82,7 @@ export async function runExecutor(options: BootOptions): Promise<void> {
     await launcher.launch({ options, secret, directory, root, signal: stop.signal });
   } finally {
     removeApplicationDirectory(directory);
+    for (const signal of STOP_SIGNALS) process.off(signal, defer);
   }
 }
 

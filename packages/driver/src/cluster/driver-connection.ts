@@ -6,6 +6,7 @@ import { request as httpsRequest } from "node:https";
 import { buffer } from "node:stream/consumers";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { pskClientOptions } from "@volley/engine/wire/psk.js";
+import { APPLICATION_HEADER } from "@volley/engine/wire/request-headers.js";
 import type { Tls } from "@volley/engine/wire/tls.js";
 import { bearerOf, pskOf } from "../net/shared-secret.js";
 import type { BootOptions } from "./boot-options.js";
@@ -25,6 +26,8 @@ export class DriverConnection {
   readonly url: string;
   readonly bearer: string;
   readonly tls: Tls | undefined;
+  /** Once this is set, the driver of any other application answers as if the application had ended. */
+  applicationId: string | undefined;
 
   /** Throws INVALID_OPTION if the address or the certificates are not valid. */
   constructor(options: BootOptions, secret: string) {
@@ -37,7 +40,7 @@ export class DriverConnection {
 
   /**
    * Sends a GET request, or a POST request if there is a `message`. Rejects with DRIVER_UNREACHABLE, which may be
-   * retried, or with TLS_REFUSED, UNAUTHORIZED, CONTEXT_STOPPED or PROTOCOL.
+   * retried, or with TLS_REFUSED, UNAUTHORIZED, CONTEXT_STOPPED, VERSION_MISMATCH or PROTOCOL.
    */
   async request(path: string, message?: object, timeoutMs = RESPONSE_TIMEOUT_MS): Promise<DriverResponse> {
     let status: number | undefined;
@@ -53,6 +56,8 @@ export class DriverConnection {
     if (status === 401 || status === 403)
       throw new VolleyError("UNAUTHORIZED", `the driver at ${this.url} has a different secret`);
     if (status === 410) throw new VolleyError("CONTEXT_STOPPED", "the application has ended");
+    const mismatch = /^\{"code":"VERSION_MISMATCH","message":"(.*)"\}$/.exec(result.body.subarray(0, 1000).toString());
+    if (mismatch !== null) throw new VolleyError("VERSION_MISMATCH", mismatch[1]!);
     throw new VolleyError(
       "PROTOCOL",
       `${this.url}${path} responded with status ${status}: ${result.body.subarray(0, 300)}`,
@@ -63,7 +68,11 @@ export class DriverConnection {
     const { tls } = this;
     const options = {
       method: message === undefined ? "GET" : "POST",
-      headers: { authorization: `Bearer ${this.bearer}`, ...(message && { "content-type": "application/json" }) },
+      headers: {
+        authorization: `Bearer ${this.bearer}`,
+        ...(this.applicationId && { [APPLICATION_HEADER]: this.applicationId }),
+        ...(message && { "content-type": "application/json" }),
+      },
       agent: false,
       timeout,
       ...(tls !== undefined && "psk" in tls ? pskClientOptions(tls) : tls),

@@ -1,10 +1,15 @@
 /** Serves the executors of a cluster, which have neither Volley nor the user's project. */
 
+import { stripVTControlCharacters } from "node:util";
+import { OutputLimiter } from "@volley/engine/lib/output-limiter.js";
 import type { StageEnvironment } from "@volley/engine/runtime/task-spec.js";
+import type { JoinRequest } from "@volley/engine/wire/cluster.js";
 import { executorVariables } from "../config/executor-variables.js";
 import type { ResolvedOptions } from "../config/options.js";
 import type { ClusterServices } from "../net/cluster-services.js";
+import { HttpError } from "../net/http-error.js";
 import type { EventLog } from "../observe/event-log.js";
+import { writeStderr } from "../observe/write-stderr.js";
 import type { ClusterSupport } from "../runtime/cluster-support.js";
 import type { ExecutorRegistry } from "../runtime/executors/executor-registry.js";
 import { referencesOf } from "./code/references.js";
@@ -16,16 +21,24 @@ import { ServedFiles } from "./served-files.js";
 const MEMORY_MIB = 1024;
 /** Raised with `executorLossTimeoutMs`, so that one option lets a cluster tolerate longer pauses in both directions. */
 const DRIVER_SILENCE_MIN_MS = 30_000;
+/** All executors together may print this many characters at once. */
+const OUTPUT_BURST = 1 << 20;
+/** These would let a host drive the user's terminal. */
+const CONTROL_CHARACTER = /(?![\t\n])\p{Cc}/gu;
 
 export class RemoteHosts implements ClusterSupport {
   readonly files = new ServedFiles();
   readonly executorMemoryMiB: number;
   stopTimeoutMs: number;
+  /** See `JoinReply`. */
+  driverHost: string | undefined;
   readonly #options: ResolvedOptions;
   readonly #applicationId: string;
   readonly #code: ShippedCode;
   /** The environment variables that captured functions read by name. */
   readonly #namedVariables = new Set<string>();
+  readonly #output = new OutputLimiter(OUTPUT_BURST);
+  readonly #rejectedVersions = new Set<string>();
   #program: Promise<Buffer> | undefined;
 
   constructor(options: ResolvedOptions, applicationId: string) {
@@ -40,8 +53,9 @@ export class RemoteHosts implements ClusterSupport {
     const options = this.#options;
     return {
       program: () => (this.#program ??= packProgram()),
-      join: ({ executorId }) => ({
-        ...registry.join(executorId),
+      join: (request) => ({
+        ...this.#admit(request, registry, events),
+        driverHost: this.driverHost,
         applicationId: this.#applicationId,
         slots: options.executorCores,
         memoryMiB: this.executorMemoryMiB,
@@ -55,6 +69,26 @@ export class RemoteHosts implements ClusterSupport {
       code: (request) => this.#code.reply(request),
       archive: (hash) => this.#code.archives.pathOf(hash),
     };
+  }
+
+  /** Results of `Math.pow`, `Intl` and others differ between versions of V8, so equal keys could count as distinct. */
+  #admit({ executorId, nodeVersion }: JoinRequest, registry: ExecutorRegistry, events: EventLog) {
+    const identity = registry.join(executorId);
+    const [theirs, ours] = [nodeVersion, process.versions.node].map((version) => Number.parseInt(version, 10));
+    if (theirs === ours || this.#options.allowMixedNodeVersions) return identity;
+    const detail = `the executor runs Node ${theirs}, but the driver runs Node ${ours}. Different major versions can compute different results, so use Node ${ours} on every host, or set allowMixedNodeVersions`;
+    registry.exited(identity.executorId, identity.incarnation, { detail, isOutOfMemory: false });
+    if (!this.#rejectedVersions.has(detail))
+      events.append({ kind: "log", level: "warn", message: `an executor was rejected: ${detail}` });
+    this.#rejectedVersions.add(detail);
+    throw new HttpError(409, "VERSION_MISMATCH", detail);
+  }
+
+  printTaskOutput(executorId: string, text: string): void {
+    const lines = text.slice(0, OUTPUT_BURST).replace(/\n$/, "").split("\n");
+    const prefixed = lines.map((line) => `[executor ${executorId}] ${line}\n`).join("");
+    const allowed = this.#output.take(prefixed, performance.now());
+    if (allowed !== "") writeStderr(stripVTControlCharacters(allowed).replace(CONTROL_CHARACTER, ""));
   }
 
   captured(envelope: Uint8Array): void {

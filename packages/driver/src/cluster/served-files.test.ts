@@ -1,10 +1,11 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, rmSync, statSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import type { FileRequest } from "@volley/engine/wire/cluster.js";
 import { DriverFileSystem } from "@volley/storage/driver-file-system.js";
+import { localVersion } from "@volley/storage/local-file-store.js";
 import { Stores } from "@volley/storage/stores.js";
 import { afterAll, expect, it } from "vitest";
 import { ServedFiles } from "./served-files.js";
@@ -17,7 +18,8 @@ afterAll(() => rmSync(directory, { recursive: true }));
 const served = new ServedFiles();
 const fileSystem = new DriverFileSystem(new Stores(() => Promise.reject(new Error("S3 is not used"))), served);
 const serve = (request: FileRequest) => served.serve(request, Uint8Array.of(7), () => {});
-const read = (path: string, signature?: string) => serve({ op: "read", path, signature, start: 1, length: 2 });
+const version = localVersion(statSync(listed));
+const read = (path: string, signature?: string) => serve({ op: "read", path, signature, version, start: 1, length: 2 });
 const expectDenied = (result: Promise<unknown>) => expect(result).rejects.toMatchObject({ code: "UNAUTHORIZED" });
 
 it("serves a listed file only with the signature that this driver issued for its path", async () => {
@@ -26,10 +28,12 @@ it("serves a listed file only with the signature that this driver issued for its
   for (const each of [file, split]) expect(await read(listed, each?.signature)).toEqual(Uint8Array.of(98, 99));
 
   await expectDenied(read(listed));
-  await expectDenied(read(listed, new ServedFiles().sign("input", listed)));
+  // Without the version, it would also cover whatever replaces the file.
+  await expectDenied(serve({ op: "read", path: listed, signature: file?.signature, start: 0, length: 1 }));
+  await expectDenied(read(listed, new ServedFiles().sign("input", listed, version)));
   await expectDenied(read(unlisted, file?.signature));
   await expectDenied(read(`${listed}/../unlisted`, file?.signature));
-  await expectDenied(read(`${listed}\udc80`, served.sign("input", `${listed}\udc81`)));
+  await expectDenied(read(`${listed}\udc80`, served.sign("input", `${listed}\udc81`, version)));
 });
 
 it("serves the objects in a storage directory, and nothing outside it", async () => {
@@ -38,6 +42,12 @@ it("serves the objects in a storage directory, and nothing outside it", async ()
   expect(await serve({ op: "readObject", path: `${path}/a/b`, signature })).toEqual(Buffer.of(7));
 
   await expectDenied(serve({ op: "readObject", path: `${path}/a/b` }));
+  symlinkSync(unlisted, `${path}/file-link`);
+  symlinkSync(directory, `${path}/directory-link`);
+  for (const name of ["file-link", "directory-link/unlisted"])
+    await expectDenied(serve({ op: "readObject", path: `${path}/${name}`, signature }));
+  for (const name of ["directory-link/new/file", "package.json", "a/module.js"])
+    await expectDenied(serve({ op: "writeObject", path: `${path}/${name}`, signature }));
   for (const outside of [unlisted, `${path}/../unlisted`, `${path}-other/a`])
     await expectDenied(serve({ op: "writeObject", path: outside, signature }));
   await expectDenied(serve({ op: "writeObject", path: `${path}/a/b`, signature: served.sign("input", path) }));

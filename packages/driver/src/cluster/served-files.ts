@@ -7,9 +7,9 @@
  */
 
 import { createHmac, generateKeySync, timingSafeEqual } from "node:crypto";
-import { constants } from "node:fs";
+import { constants, existsSync, realpathSync } from "node:fs";
 import { open, rm } from "node:fs/promises";
-import { dirname, resolve } from "node:path";
+import { basename, dirname, join, relative, resolve } from "node:path";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import type { FileRequest } from "@volley/engine/wire/cluster.js";
 import type { FileGrants, PathKind } from "@volley/storage/driver-file-system.js";
@@ -19,16 +19,23 @@ import { localStore } from "@volley/storage/local-store.js";
 const WARNING_BYTES = 1 << 30;
 const FILE_MODE = 0o644;
 const SIGNATURE_BYTES = 16;
+/** The driver could load such a file, or send what it imports. */
+const MODULE_NAME = /\.([cm]?[jt]sx?|node)$|^package\.json$/i;
 
 export class ServedFiles implements FileGrants {
   readonly #key = generateKeySync("hmac", { length: 256 });
   readonly #outputDirectories = new Set<string>();
   #servedBytes = 0;
+  isS3Allowed = false;
 
-  sign(kind: PathKind, path: string): string {
+  sign(kind: PathKind, path: string, version = ""): string {
     // File names that are not valid UTF-8 contain lone surrogates, which UTF-8 would encode alike.
-    const digest = createHmac("sha256", this.#key).update(`${kind}:${path}`, "utf16le").digest();
+    const digest = createHmac("sha256", this.#key).update(`${kind}:${version}\0${path}`, "utf16le").digest();
     return digest.toString("base64url", 0, SIGNATURE_BYTES);
+  }
+
+  allowS3(): void {
+    this.isS3Allowed = true;
   }
 
   allowOutput(directory: string): () => void {
@@ -55,18 +62,29 @@ export class ServedFiles implements FileGrants {
 
   #allows(request: FileRequest): boolean {
     const { op, path } = request;
-    if (op === "read") return this.#verify("input", path, request.signature);
-    if (resolve(path) !== path) return false;
+    if (op === "read") {
+      // The version ties the permission to the listed contents. Only an empty file has none.
+      const { signature, version, length } = request;
+      return (version !== undefined || length === 0) && this.#verify("input", path, signature, version);
+    }
+    if (resolve(path) !== path || (op.startsWith("write") && MODULE_NAME.test(basename(path)))) return false;
     if (op === "write" || op === "discard") return this.#outputDirectories.has(dirname(path));
     for (let directory = dirname(path); directory !== dirname(directory); directory = dirname(directory))
-      if (this.#verify("directory", directory, request.signature)) return true;
+      if (this.#verify("directory", directory, request.signature)) return !leavesThroughLink(path, directory);
     return false;
   }
 
-  #verify(kind: PathKind, path: string, signature = ""): boolean {
-    const [actual, expected] = [Buffer.from(signature), Buffer.from(this.sign(kind, path))];
+  #verify(kind: PathKind, path: string, signature = "", version?: string): boolean {
+    const [actual, expected] = [Buffer.from(signature), Buffer.from(this.sign(kind, path, version))];
     return actual.length === expected.length && timingSafeEqual(actual, expected);
   }
+}
+
+/** A host that shares the directory could create a link to a file that only the driver can see. */
+function leavesThroughLink(path: string, directory: string): boolean {
+  const realPath = (each: string): string =>
+    existsSync(each) ? realpathSync(each) : join(realPath(dirname(each)), basename(each));
+  return realPath(path) !== join(realPath(directory), relative(directory, path));
 }
 
 async function perform(request: FileRequest, bytes: Uint8Array): Promise<Uint8Array | undefined> {

@@ -81,6 +81,12 @@ export const OPTIONS = {
     undefined,
     "Environment variables for executors: an object of names and values, or the names of driver variables to pass on. On a cluster, other variables leave the driver only if a function reads them by name.",
   ),
+  allowMixedNodeVersions: row(
+    z.boolean(),
+    false,
+    "VOLLEY_ALLOW_MIXED_NODE_VERSIONS",
+    "Accept executors whose major version of Node differs from the driver's. Operations such as `**` and `Intl` formatting can then give different results on different hosts, so equal keys may be treated as distinct.",
+  ),
   dynamicAllocation: row(
     z
       .strictObject({
@@ -108,7 +114,7 @@ export const OPTIONS = {
       .optional(),
     undefined,
     undefined,
-    "Settings for the `k8s` master: the executors' `image` (default: `node:` with the driver's major version), their `namespace` and `serviceAccount`, the kubeconfig `context`, and a `podTemplate` (an object or the path of a file).",
+    "Settings for the `k8s` master: the executors' `image` (default: `node:` with the driver's major version), their `namespace` and `serviceAccount`, the kubeconfig `context`, and a `podTemplate` (an object or the path of a file). `image` and `namespace` default to the variables `VOLLEY_KUBERNETES_IMAGE` and `VOLLEY_KUBERNETES_NAMESPACE`.",
   ),
   spark: row(
     z
@@ -212,7 +218,7 @@ export const OPTIONS = {
     z.string().min(1).max(255).optional(),
     undefined,
     "VOLLEY_DRIVER_BIND_HOST",
-    "The address that the driver listens on, such as 0.0.0.0 in a container. Defaults to `driverHost`.",
+    "The address that the driver listens on, such as 0.0.0.0 in a container. Defaults to `driverHost`, or on a cluster to all addresses if that is a name that this machine resolves to loopback.",
   ),
   driverPort: row(
     z.number().int().min(0).max(65535),
@@ -220,6 +226,19 @@ export const OPTIONS = {
     "VOLLEY_DRIVER_PORT",
     "The port that the driver listens on. 0 picks a free port.",
   ),
+  driverAdvertisedPort: row(
+    count(65535).optional(),
+    undefined,
+    "VOLLEY_DRIVER_ADVERTISED_PORT",
+    "The port at which the executors of a cluster reach the driver, if a NAT translates `driverPort`.",
+  ),
+  metricsPort: row(
+    count(65535).optional(),
+    undefined,
+    "VOLLEY_METRICS_PORT",
+    "A port on which the driver serves only the Prometheus endpoint `/metrics`, over plain HTTP, to other machines. If `uiSecretFile` is set, requests need that bearer token.",
+  ),
+  metricsHost: row(nonEmpty, "0.0.0.0", "VOLLEY_METRICS_HOST", "The address on which `metricsPort` is opened."),
   uiPort: row(
     z.number().int().min(0).max(65535).optional(),
     undefined,

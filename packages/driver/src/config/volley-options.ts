@@ -16,9 +16,11 @@ export interface VolleyOptions {
   readonly executorMemoryMiB?: number | undefined;
   /** Environment variables for executors: an object of names and values, or the names of driver variables to pass on. On a cluster, other variables leave the driver only if a function reads them by name. */
   readonly executorEnv?: Record<string, string> | readonly (string)[] | undefined;
+  /** Accept executors whose major version of Node differs from the driver's. Operations such as `**` and `Intl` formatting can then give different results on different hosts, so equal keys may be treated as distinct. Default: `false`. */
+  readonly allowMixedNodeVersions?: boolean | undefined;
   /** Adds executors while tasks are waiting, up to `maxExecutors` (default: `executors`), and removes those that have been idle for `idleTimeoutMs` (default: 60000), down to `minExecutors` (default: 0). It has no effect on `local`, `local[n]` and `external`. */
   readonly dynamicAllocation?: { minExecutors?: number | undefined; maxExecutors?: number | undefined; idleTimeoutMs?: number | undefined } | undefined;
-  /** Settings for the `k8s` master: the executors' `image` (default: `node:` with the driver's major version), their `namespace` and `serviceAccount`, the kubeconfig `context`, and a `podTemplate` (an object or the path of a file). */
+  /** Settings for the `k8s` master: the executors' `image` (default: `node:` with the driver's major version), their `namespace` and `serviceAccount`, the kubeconfig `context`, and a `podTemplate` (an object or the path of a file). `image` and `namespace` default to the variables `VOLLEY_KUBERNETES_IMAGE` and `VOLLEY_KUBERNETES_NAMESPACE`. */
   readonly kubernetes?: { image?: string | undefined; namespace?: string | undefined; context?: string | undefined; serviceAccount?: string | undefined; podTemplate?: string | Record<string, unknown> | undefined } | undefined;
   /** Settings for the `spark://` and `yarn` masters: the path of spark-submit (`submit`), Spark properties (`conf`) and the path of Node on the workers (`node`). */
   readonly spark?: { submit?: string | undefined; conf?: Record<string, string | number | boolean> | undefined; node?: string | undefined } | undefined;
@@ -50,10 +52,16 @@ export interface VolleyOptions {
   readonly schedulingMode?: "FIFO" | "FAIR" | undefined;
   /** The address at which executors reach the driver. Defaults to this host's name for `external`, to the address that leads to the cluster manager on other clusters, and to 127.0.0.1 for local masters, where a non-loopback address requires `tls` or `insecure: true`. */
   readonly driverHost?: string | undefined;
-  /** The address that the driver listens on, such as 0.0.0.0 in a container. Defaults to `driverHost`. */
+  /** The address that the driver listens on, such as 0.0.0.0 in a container. Defaults to `driverHost`, or on a cluster to all addresses if that is a name that this machine resolves to loopback. */
   readonly driverBindHost?: string | undefined;
   /** The port that the driver listens on. 0 picks a free port. Default: `0`. */
   readonly driverPort?: number | undefined;
+  /** The port at which the executors of a cluster reach the driver, if a NAT translates `driverPort`. */
+  readonly driverAdvertisedPort?: number | undefined;
+  /** A port on which the driver serves only the Prometheus endpoint `/metrics`, over plain HTTP, to other machines. If `uiSecretFile` is set, requests need that bearer token. */
+  readonly metricsPort?: number | undefined;
+  /** The address on which `metricsPort` is opened. Default: `"0.0.0.0"`. */
+  readonly metricsHost?: string | undefined;
   /** The port of the web UI, which shows jobs, stages, executors and cached data. The UI is off unless this is set. 0 picks a free port, and if the port is in use, the following ones are tried. The URL is printed to stderr and available as `vc.uiWebUrl`. */
   readonly uiPort?: number | undefined;
   /** Certificates for TLS between the driver and executors, instead of the pre-shared key that clusters use by default: the private key, the certificate and the certificate authority that signed both sides' certificates, each as a PEM string or file path. The certificate must be valid for the host names they use to reach each other (`driverHost` with a local master). */

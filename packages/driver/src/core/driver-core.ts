@@ -294,8 +294,9 @@ export class DriverCore {
   #executorLost({ executorId, incarnation, reason, detail, crashReport }: EventOf<"executorLost">): void {
     const executor = this.#state.executors.current(executorId, incarnation);
     if (executor === undefined) return;
+    const wasDecommissioned = executor.state === "decommissioning";
     this.#lose(executor, reason, detail, crashReport);
-    if (reason !== "stopped") this.#replacements.lost(detail);
+    if (reason !== "stopped") this.#replacements.lost(detail, wasDecommissioned);
   }
 
   #decommission({ executorId, incarnation, graceMs }: EventOf<"executorDecommissioning">): void {
@@ -321,7 +322,7 @@ export class DriverCore {
     const { executorId, incarnation } = executor;
     this.#lose(executor, reason, detail);
     this.#state.emit({ type: "endExecutor", executorId, incarnation, reason: detail });
-    this.#replacements.lost(detail);
+    this.#replacements.lost(detail, reason === "decommissioned");
   }
 
   #heartbeat(event: EventOf<"heartbeat">): void {

@@ -294,6 +294,7 @@ export type CoreNotification =
       readonly kind: "executorAdded" | "executorExcluded" | "executorIncluded" | "executorDecommissioning";
       readonly executorId: string;
     }
+  | { readonly kind: "hostUnreachable"; readonly message: string }
   | {
       readonly kind: "executorRemoved";
       readonly executorId: string;

@@ -38,12 +38,13 @@ export function recordFetchFailure(state: CoreState, graph: StageGraph, reader: 
   }
 }
 
-/** Readmits executors whose exclusion has expired. */
+/** Readmits executors whose exclusion has expired, or all of them if no other executor is left. */
 export function readmit(state: CoreState): void {
   const { executors } = state;
   if (executors.excludedCount === 0) return;
+  const areNeeded = executors.excludedCount === executors.activeCount;
   for (const executor of executors.all) {
-    if (executor.state !== "excluded" || state.now < executor.excludedUntil) continue;
+    if (executor.state !== "excluded" || (state.now < executor.excludedUntil && !areNeeded)) continue;
     executor.state = state.transitions.move("executor", executor.index, executor.state, "alive", state.step);
     executors.excludedCount--;
     executor.blames = 0;
@@ -56,10 +57,16 @@ export function readmit(state: CoreState): void {
 /** Only a fraction of the executors can be excluded. If more are failing, the cause is probably elsewhere. */
 function exclude(state: CoreState, graph: StageGraph, executor: Executor): void {
   const { executors, limits } = state;
+  if (executors.excludedCount + 1 <= Math.floor(executors.count * limits.excludedShareMax))
+    excludeUntil(state, graph, executor, state.now + limits.excludeMs);
+}
+
+/** Does nothing if the executor is already excluded, or is being decommissioned. */
+export function excludeUntil(state: CoreState, graph: StageGraph, executor: Executor, until: number): void {
+  const { executors } = state;
   if (executor.state !== "alive") return;
-  if (executors.excludedCount + 1 > Math.floor(executors.count * limits.excludedShareMax)) return;
   executor.state = state.transitions.move("executor", executor.index, executor.state, "excluded", state.step);
-  executor.excludedUntil = state.now + limits.excludeMs;
+  executor.excludedUntil = until;
   executors.excludedCount++;
   forgetPreference(state, graph, executor);
   state.notify({ kind: "executorExcluded", executorId: executor.executorId });

@@ -63,10 +63,14 @@ export interface CoreLimits {
    */
   readonly localExecutors: number;
   /**
-   * Maximum consecutive executor replacements without a successful task. Beyond this, something is killing executors as
-   * fast as they start.
+   * Executor replacements that may fail in a row, without a successful task. Beyond this, something is killing executors
+   * as fast as they start, so further requests back off and the jobs that have waited for all of them fail.
    */
   readonly replacementsMax: number;
+  /** The back-off ends when no executor has failed for this long. */
+  readonly replacementWindowMs: number;
+  /** Whether jobs fail after `replacementsMax` failures without also waiting for `noExecutorsMs`. */
+  readonly failsJobsEarly: boolean;
   /** A requested executor that has not registered within this time counts as a failed start. */
   readonly startTimeoutMs: number;
   /** Delay before the next request after a failed start, to avoid a fork loop on a broken machine. */
@@ -156,6 +160,8 @@ export const DEFAULT_LIMITS: CoreLimits = Object.freeze({
   noExecutorsMs: 60_000,
   localExecutors: 0,
   replacementsMax: 12,
+  replacementWindowMs: 60_000,
+  failsJobsEarly: true,
   startTimeoutMs: 30_000,
   startBackoffMs: 1_000,
   blamesToExclude: 3,

@@ -23,6 +23,7 @@ interface Retry {
   readonly index: number;
   /** Index of the executor it failed on. */
   readonly failedOn: number;
+  readonly avoidedHosts: readonly string[];
   readonly since: number;
 }
 
@@ -82,9 +83,9 @@ export class PendingTasks {
     if (this.#preferenceOf !== undefined) this.#addToLists(index, this.#preferenceOf(index));
   }
 
-  /** Queues a failed partition for retry, preferably on another executor. */
-  retry(index: number, failedOn: Executor, now: number): void {
-    this.#retries.push({ index, failedOn: failedOn.index, since: now });
+  /** Queues a failed partition for retry, preferably on another executor and not on `avoidedHosts`. */
+  retry(index: number, failedOn: Executor, now: number, avoidedHosts: readonly string[] = []): void {
+    this.#retries.push({ index, failedOn: failedOn.index, avoidedHosts, since: now });
   }
 
   /** Called when the executor gets no more tasks. Partitions that preferred it can then run anywhere. */
@@ -135,7 +136,8 @@ export class PendingTasks {
         this.#retries.take(offset);
         continue;
       }
-      if (isOnly || retry.failedOn !== executor.index || now - retry.since >= this.#limits.retryElsewhereMs) {
+      const isElsewhere = retry.failedOn !== executor.index && !retry.avoidedHosts.includes(executor.host);
+      if (isOnly || isElsewhere || now - retry.since >= this.#limits.retryElsewhereMs) {
         this.#retries.take(offset);
         return retry.index;
       }

@@ -1,9 +1,12 @@
 /**
- * Maintains the requested number of executors, within a replacement budget. Also fails jobs when
- * there are no executors and none are expected.
+ * Maintains the requested number of executors. It backs off while replacements keep failing, but never gives up, because
+ * most outages end. Also fails jobs that have waited too long for an executor.
  */
 
 import type { CoreState } from "./core-state.js";
+
+/** The longest back-off, as a multiple of `startBackoffMs`. Jobs must not wait long once an outage has ended. */
+const BACKOFF_FACTOR_MAX = 16;
 
 export class Replacements {
   readonly #state: CoreState;
@@ -12,8 +15,13 @@ export class Replacements {
   /** Executors that were requested and have neither registered nor failed. */
   #starting: number;
   #startDeadline = Number.POSITIVE_INFINITY;
-  /** Executors requested since the last successful task. */
-  #consecutiveRequests = 0;
+  /** The times of the latest failed starts and losses since the last successful task, oldest first. */
+  #failureTimes: number[] = [];
+  /** The recent requests that were followed by a failure. Executors that are requested together count once. */
+  #failedRequests = 0;
+  #hasRequested = false;
+  /** The time of the first failure since the last successful task. */
+  #failingSince = 0;
   /** No executor is requested before this time. */
   #notBefore = Number.NEGATIVE_INFINITY;
   #noneSince: number | undefined;
@@ -43,10 +51,8 @@ export class Replacements {
     return this.#starting > 0 || this.#wanted > 0;
   }
 
-  /** Sets the target for dynamic allocation. Growth replaces no executor, so it does not use up the budget. */
+  /** Sets the target for dynamic allocation. */
   setTarget(target: number): void {
-    const growth = target - Math.max(this.#wanted, this.#state.executors.activeCount + this.#starting);
-    if (growth > 0) this.#consecutiveRequests -= growth;
     this.#wanted = target;
   }
 
@@ -59,32 +65,47 @@ export class Replacements {
   startFailed(detail: string): void {
     if (this.#starting > 0) this.#starting--;
     this.#lastDetail = detail;
-    this.#notBefore = this.#state.now + this.#state.limits.startBackoffMs;
+    this.#recordFailure(this.#state.limits.startBackoffMs);
   }
 
   pending(detail: string): void {
     this.#pendingDetail = detail;
   }
 
-  lost(detail: string): void {
+  lost(detail: string, wasDecommissioned: boolean): void {
     this.#lastDetail = detail;
+    if (!wasDecommissioned) this.#recordFailure(0);
     this.requestMissing();
   }
 
-  /** Resets the replacement budget after a task succeeds, which shows that executors work. */
+  /** Ends the back-off after a task succeeds, which shows that executors work. */
   progressed(): void {
-    this.#consecutiveRequests = 0;
+    this.#failedRequests = 0;
+    this.#hasRequested = false;
+    if (this.#failureTimes.length > 0) this.#failureTimes = [];
   }
 
-  /** Requests missing executors, as far as the budget allows. */
+  #recordFailure(delayMinMs: number): void {
+    const { limits, now } = this.#state;
+    if (now - (this.#failureTimes.at(-1) ?? now) > limits.replacementWindowMs) this.#failedRequests = 0;
+    if (this.#failureTimes.length === 0) this.#failingSince = now;
+    this.#failureTimes = [...this.#failureTimes.slice(-limits.replacementsMax), now];
+    if (this.#hasRequested) this.#failedRequests++;
+    this.#hasRequested = false;
+    const excess = this.#failedRequests - limits.replacementsMax;
+    const backoffMs = Math.max(1, limits.startBackoffMs) * Math.min(2 ** excess, BACKOFF_FACTOR_MAX);
+    // A wait is never extended, or a steady trickle of losses would prevent all requests.
+    if (now >= this.#notBefore) this.#notBefore = now + (excess < 0 ? delayMinMs : backoffMs);
+  }
+
+  /** Requests missing executors, unless it is backing off. */
   requestMissing(): void {
     const { limits, executors, now } = this.#state;
     if (now < this.#notBefore) return;
-    const missing = this.#wanted - executors.activeCount - this.#starting;
-    const count = Math.min(missing, limits.replacementsMax - this.#consecutiveRequests);
+    const count = this.#wanted - executors.activeCount - this.#starting;
     if (count <= 0) return;
     this.#starting += count;
-    this.#consecutiveRequests += count;
+    this.#hasRequested = true;
     this.#startDeadline = now + limits.startTimeoutMs;
     this.#state.emit({ type: "startExecutors", count });
   }
@@ -97,9 +118,10 @@ export class Replacements {
       this.#lastDetail = `${this.#starting} executors did not register within ${limits.startTimeoutMs} ms`;
       this.#starting = 0;
       this.#startDeadline = Number.POSITIVE_INFINITY;
+      this.#recordFailure(0);
     }
-    this.requestMissing();
     this.#failJobsWithoutExecutors();
+    this.requestMissing();
   }
 
   #failJobsWithoutExecutors(): void {
@@ -109,13 +131,17 @@ export class Replacements {
       return;
     }
     this.#noneSince ??= now;
-    const isBudgetExhausted =
-      this.#wanted > 0 && this.#starting === 0 && this.#consecutiveRequests >= limits.replacementsMax;
+    const failsEarly = limits.failsJobsEarly && this.#wanted > 0 && this.#starting === 0;
     for (const job of jobs.values()) {
       const waited = now - Math.max(this.#noneSince, job.submittedAt);
-      if (!isBudgetExhausted && waited < limits.noExecutorsMs) continue;
-      const why = isBudgetExhausted
-        ? `${this.#consecutiveRequests} executors were started in a row and none of them finished a task`
+      // Executors that register and die at once would otherwise keep a job waiting forever.
+      const sawAllFail =
+        this.#failureTimes.length > limits.replacementsMax && this.#failureTimes[0]! >= job.submittedAt;
+      const givesUp =
+        sawAllFail && (failsEarly || now - Math.max(this.#failingSince, job.submittedAt) >= limits.noExecutorsMs);
+      if (!givesUp && waited < limits.noExecutorsMs) continue;
+      const why = givesUp
+        ? `${limits.replacementsMax} executors were started in a row and none of them finished a task`
         : `there has been no executor for ${Math.round(waited / 1000)} s`;
       const last = this.#lastDetail === "" ? "" : `; the last one: ${this.#lastDetail}`;
       const pending = this.#starting === 0 || this.#pendingDetail === "" ? "" : `; ${this.#pendingDetail}`;

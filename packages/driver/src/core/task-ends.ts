@@ -7,15 +7,19 @@ import { close, detach, discard, kill, queueStage, requeue, restart, tasksOf } f
 import type { CoreState } from "./core-state.js";
 import type { CoreEvent } from "./events.js";
 import type { Executor } from "./executors.js";
-import { blame, recordFetchFailure, recordSuccess } from "./health.js";
+import { blame, excludeUntil, recordFetchFailure, recordSuccess } from "./health.js";
 import { dropOutputs, outputsOn } from "./map-output-loss.js";
 import type { MapOutputData } from "./map-outputs.js";
 import { classifyFailure, exhausted, withTaskDetails } from "./retry-policy.js";
 import { rollBackReaders } from "./roll-back.js";
 import type { StageGraph } from "./stages.js";
+import { UnreachableHosts } from "./unreachable-hosts.js";
 
 type EventOf<T extends CoreEvent["type"]> = Extract<CoreEvent, { type: T }>;
 type Fetch = NonNullable<Failure["fetch"]>;
+
+/** Readers retry for longer than this, so a holder that was heard more recently has not simply died. */
+const ALIVE_WITHIN_MS = 3_000;
 
 /** Information about a task whose executor was lost. */
 interface LostTask {
@@ -31,10 +35,12 @@ interface LostTask {
 export class TaskEnds {
   readonly #state: CoreState;
   readonly #graph: StageGraph;
+  readonly #unreachable: UnreachableHosts;
 
   constructor(state: CoreState, graph: StageGraph) {
     this.#state = state;
     this.#graph = graph;
+    this.#unreachable = new UnreachableHosts(state);
   }
 
   /** Handles a task success and returns whether it was counted. */
@@ -121,9 +127,14 @@ export class TaskEnds {
 
   /**
    * Reruns the partition of an ended attempt, unless another attempt is still running. If `charge` is set, it counts as
-   * a failure.
+   * a failure. After a failure, or with `avoidedHosts`, another executor is preferred.
    */
-  rerun(attempt: Attempt, otherAttempt: Attempt | undefined, charge: Failure | undefined): void {
+  rerun(
+    attempt: Attempt,
+    otherAttempt: Attempt | undefined,
+    charge: Failure | undefined,
+    avoidedHosts?: readonly string[],
+  ): void {
     const { stage, index, executor } = attempt;
     const tasks = tasksOf(stage);
     if (stage.isBarrier) tasks.reopen(index);
@@ -131,10 +142,10 @@ export class TaskEnds {
       tasks.isolate(index);
       this.#state.stagesWithIsolatedTasks.add(stage);
     } else if (otherAttempt === undefined) {
-      if (charge === undefined) requeue(this.#state, stage, index);
+      if (charge === undefined && avoidedHosts === undefined) requeue(this.#state, stage, index);
       else {
         tasks.reopen(index);
-        tasks.pending.retry(index, executor, this.#state.now);
+        tasks.pending.retry(index, executor, this.#state.now, avoidedHosts);
         queueStage(this.#state, stage);
       }
     }
@@ -213,15 +224,46 @@ export class TaskEnds {
       });
       return;
     }
-    this.rerun(attempt, otherAttempt, undefined);
+    const peer = fetch.isUnreachable ? state.executors.get(fetch.executorId) : undefined;
+    // A retry on a third host shows which of the two is at fault.
+    const hosts = peer && (peer.host === attempt.executor.host ? [] : [peer.host, attempt.executor.host]);
+    this.rerun(attempt, otherAttempt, undefined, hosts);
+    if (peer !== undefined && this.#connectionFailed(attempt, peer, failure)) return;
     // The output changed after the task was launched, which explains the failure.
     if (attempt.launchedStep < shuffle.changedStepOf(fetch.mapPartition)) return;
     this.#countFetchFailure(attempt, failure, fetch);
     const holder = state.executors.at(shuffle.holderOf(fetch.mapPartition));
     if (holder === undefined || holder.executorId !== fetch.executorId) return;
-    if (holder !== attempt.executor) recordFetchFailure(state, this.#graph, attempt.executor, holder);
+    if (holder !== attempt.executor && !fetch.isUnreachable)
+      recordFetchFailure(state, this.#graph, attempt.executor, holder);
     // Each fetch failure costs a stage run, so drop all outputs that this stage would read from that executor at once.
     for (const parent of stage.parents) dropOutputs(state, this.#graph, parent, outputsOn(parent, holder));
+  }
+
+  /**
+   * Once a host is to blame for failed connections, excludes it and moves its work elsewhere. Returns false if the holder
+   * may have died or no other host is left, in which case this is an ordinary fetch failure.
+   */
+  #connectionFailed(attempt: Attempt, holder: Executor, failure: Failure): boolean {
+    const state = this.#state;
+    if (holder === attempt.executor || state.now - holder.lastHeardAt >= ALIVE_WITHIN_MS) return false;
+    const verdict = this.#unreachable.record(attempt, holder);
+    if (verdict === undefined) return true;
+    const { name, executors, excludedUntil } = verdict;
+    if (!state.executors.all.some((other) => other.state === "alive" && !executors.includes(other))) return false;
+    if (executors.some((executor) => executor.state === "alive")) {
+      const seconds = Math.round((excludedUntil - state.now) / 1000);
+      const message = `${name} gets no tasks for ${seconds} s, because connections between it and other executors fail. Check its network and firewall. The last failure, on executor ${attempt.executor.executorId}: ${failure.message}`;
+      state.notify({ kind: "hostUnreachable", message });
+    }
+    for (const executor of executors) {
+      excludeUntil(state, this.#graph, executor, excludedUntil);
+      for (const queued of [...executor.attempts.values()])
+        if (queued.startedAt < 0 && queued.state === "launched")
+          this.rerun(queued, kill(state, queued, "its executor cannot reach the others"), undefined);
+      for (const parent of attempt.stage.parents) dropOutputs(state, this.#graph, parent, outputsOn(parent, executor));
+    }
+    return true;
   }
 
   /** Counts at most one fetch failure per stage run, and aborts the stage after too many consecutive ones. */

@@ -19,9 +19,11 @@ const FILE_BODY_BYTES_MAX = 1 << 30;
 
 export function addClusterRoutes(app: FastifyInstance, services: ClusterServices): void {
   const json = { config: { scope: "executor", contentType: "application/json" } };
-  app.get("/v1/program", { config: { scope: "executor" } }, () => services.program());
-  app.post("/v1/join", json, async ({ body }) => services.join(parseMessage(JoinRequestSchema, body as string)));
-  app.post("/v1/exit", json, async ({ body }) => {
+  app.get("/v1/program", { config: { scope: "executor", caller: "host" } }, () => services.program());
+  app.post("/v1/join", { config: { ...json.config, caller: "host" } }, async ({ body }) =>
+    services.join(parseMessage(JoinRequestSchema, body as string)),
+  );
+  app.post("/v1/exit", { config: { ...json.config, caller: "starting" } }, async ({ body }) => {
     services.exited(parseMessage(ExitRequestSchema, body as string));
     return {};
   });

@@ -27,8 +27,8 @@ async function clientOf(
   });
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
   const client = new ExecutorClient(
-    { executorId: "0", host: "127.0.0.1", port: (server.address() as AddressInfo).port },
-    "secret",
+    { executorId: "0", incarnation: "i", host: "127.0.0.1", port: (server.address() as AddressInfo).port },
+    { applicationId: "app", secret: "secret" },
   );
   open.push({ server, client });
   return client;

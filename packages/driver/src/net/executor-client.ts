@@ -9,6 +9,7 @@ import { decodeFrames, encodeFrames, FRAMES_TYPE } from "@volley/engine/wire/fra
 import { parseBoundedJson } from "@volley/engine/wire/json-depth.js";
 import { CRC_HEADER, REPORT_BYTES_MAX } from "@volley/engine/wire/limits.js";
 import {
+  type ExecutorAddress,
   type KillRequest,
   type LaunchReply,
   LaunchReplySchema,
@@ -17,6 +18,7 @@ import {
   StopReplySchema,
   type StopRequest,
 } from "@volley/engine/wire/messages.js";
+import { type ApplicationCredentials, requestHeaders } from "@volley/engine/wire/request-headers.js";
 import { CLOSED_HINT, clientTls, type Tls, tlsRejectionReason } from "@volley/engine/wire/tls.js";
 import { type Dispatcher, Pool } from "undici";
 
@@ -29,24 +31,20 @@ const KEEP_ALIVE_MS = 30_000;
 /** One connection for control messages, which are sent sequentially, and the rest for fetching results. */
 const CONNECTIONS_MAX = 5;
 
-export interface ExecutorAddress {
-  readonly executorId: string;
-  readonly host: string;
-  readonly port: number;
-}
-
 export class ExecutorClient {
   readonly address: ExecutorAddress;
   readonly #pool: Pool;
-  readonly #authorization: string;
+  readonly #headers: Readonly<Record<string, string>>;
 
   readonly #hasTls: boolean;
 
-  constructor(address: ExecutorAddress, secret: string, tls?: Tls) {
+  constructor(address: ExecutorAddress, credentials: ApplicationCredentials, tls?: Tls) {
     this.address = address;
     this.#hasTls = tls !== undefined;
-    this.#authorization = `Bearer ${secret}`;
-    const host = address.host.includes(":") ? `[${address.host}]` : address.host;
+    this.#headers = requestHeaders(credentials, address.incarnation);
+    // Only a certificate needs the machine's name, which may not resolve here.
+    const name = address.isBesideDriver === true && !(tls !== undefined && "cert" in tls) ? "127.0.0.1" : address.host;
+    const host = name.includes(":") ? `[${name}]` : name;
     this.#pool = new Pool(`${tls === undefined ? "http" : "https"}://${host}:${address.port}`, {
       connections: CONNECTIONS_MAX,
       pipelining: 1,
@@ -95,7 +93,7 @@ export class ExecutorClient {
     const response = await this.#request({
       method: "GET",
       path: `/v1/blocks/${name}`,
-      headers: { authorization: this.#authorization },
+      headers: this.#headers,
     });
     const length = Number(response.headers["content-length"] ?? Number.NaN);
     if (response.statusCode !== 200 || !(length <= bytesMax)) {
@@ -120,7 +118,7 @@ export class ExecutorClient {
     const response = await this.#request({
       method: "POST",
       path,
-      headers: { authorization: this.#authorization, "content-type": contentType },
+      headers: { ...this.#headers, "content-type": contentType },
       body,
     });
     const length = Number(response.headers["content-length"] ?? 0);

@@ -5,6 +5,7 @@
 
 import type { Socket } from "node:net";
 import { VolleyError } from "@volley/engine/lib/errors.js";
+import type { AnonymousConnections } from "@volley/engine/wire/anonymous-connections.js";
 import { APP_OPTIONS, SERVER_OPTIONS } from "@volley/engine/wire/http-options.js";
 import { isWildcard } from "@volley/engine/wire/loopback.js";
 import { type FastifyInstance, type FastifyRequest, fastify } from "fastify";
@@ -15,8 +16,11 @@ export interface HttpServer {
   readonly routes: readonly { readonly method: string; readonly url: string }[];
 }
 
-/** Creates a server without routes. `tls` holds the options for `https.createServer`. */
-export function createHttpServer(tls: object | undefined, connectionsMax: number): HttpServer {
+/**
+ * Creates a server without routes. `tls` holds the options for `https.createServer`. `connections` limits either all
+ * connections or only the unauthenticated ones.
+ */
+export function createHttpServer(tls: object | undefined, connections: number | AnonymousConnections): HttpServer {
   const app =
     tls === undefined
       ? fastify({ ...APP_OPTIONS, http: SERVER_OPTIONS })
@@ -26,7 +30,8 @@ export function createHttpServer(tls: object | undefined, connectionsMax: number
   app.addHook("onRoute", ({ method, url }) => {
     for (const one of [method].flat()) routes.push({ method: one, url });
   });
-  app.server.maxConnections = connectionsMax;
+  if (typeof connections === "number") app.server.maxConnections = connections;
+  else app.server.on("connection", (socket: Socket) => connections.opened(socket));
   // Connections must not keep a finished script alive. The driver holds its own event loop reference while an action
   // runs.
   app.server.on("connection", (socket: Socket) => socket.unref());
@@ -49,6 +54,7 @@ export async function listen(
   port: number,
   isSecure: boolean,
   advertisedHost = host,
+  advertisedPort?: number,
 ): Promise<Listening> {
   try {
     // Without `exclusive`, the workers of a node:cluster share one port and receive each other's requests.
@@ -61,7 +67,10 @@ export async function listen(
   const address = app.server.address();
   if (address === null || typeof address === "string")
     throw new VolleyError("INTERNAL", "the driver's server has no port");
-  return { url: `${isSecure ? "https" : "http"}://${urlHost(advertisedHost)}:${address.port}`, port: address.port };
+  return {
+    url: `${isSecure ? "https" : "http"}://${urlHost(advertisedHost)}:${advertisedPort ?? address.port}`,
+    port: address.port,
+  };
 }
 
 function urlHost(host: string): string {
@@ -73,9 +82,9 @@ function urlHost(host: string): string {
  * Returns the `Host` headers that this server accepts. Rejecting other names prevents DNS rebinding attacks from web
  * pages.
  */
-export function ownHosts(host: string, port: number): ReadonlySet<string> {
+export function ownHosts(host: string, port: number, advertisedPort = port): ReadonlySet<string> {
   return new Set([
-    host.includes(":") ? `[${host}]:${port}` : `${host}:${port}`,
+    host.includes(":") ? `[${host}]:${advertisedPort}` : `${host}:${advertisedPort}`,
     `127.0.0.1:${port}`,
     `localhost:${port}`,
     `[::1]:${port}`,

@@ -2,6 +2,7 @@ import { request as httpRequest } from "node:http";
 import { connect } from "node:net";
 import { encodeFrames, FRAMES_TYPE } from "@volley/engine/wire/frames.js";
 import { WIRE_VERSION } from "@volley/engine/wire/messages.js";
+import { requestHeaders } from "@volley/engine/wire/request-headers.js";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { HttpError } from "./http-error.js";
 import { createSecrets } from "./secrets.js";
@@ -9,6 +10,7 @@ import { type DriverServer, startServer } from "./server.js";
 
 const secrets = createSecrets();
 const bearer = `Bearer ${secrets.executor}`;
+const identity = requestHeaders({ applicationId: "app", secret: secrets.executor }, "i");
 const calls: string[] = [];
 const defects: unknown[] = [];
 let server: DriverServer;
@@ -35,7 +37,14 @@ beforeAll(async () => {
       lock: () => ({ isGranted: true, mustCommit: false, holders: [] }),
       pieces: () => ({ bytes: 2, pieceBytes: 1, assignment: { kind: "wait" } }),
     },
-    { host: "127.0.0.1", port: 0, secrets, applicationId: "app", onDefect: (error) => defects.push(error) },
+    {
+      host: "127.0.0.1",
+      port: 0,
+      secrets,
+      applicationId: "app",
+      isRegistered: (incarnation) => incarnation === "i",
+      onDefect: (error) => defects.push(error),
+    },
   );
 });
 afterAll(() => server.close());
@@ -86,7 +95,7 @@ function sendRaw(text: string): Promise<string> {
   });
 }
 
-const json = { authorization: bearer, "content-type": "application/json" };
+const json = { ...identity, "content-type": "application/json" };
 const registration = (executorId: string) =>
   JSON.stringify({
     wireVersion: WIRE_VERSION,
@@ -155,7 +164,7 @@ describe("access control", () => {
   it.each(["evil.example", "127.0.0.1.evil.example", "[::ffff:127.0.0.1]:1", "127.0.0.1"])(
     "rejects the Host %s",
     async (host) => {
-      expect((await send("GET", "/v1/blocks/broadcast_1", { authorization: bearer, host })).status).toBe(421);
+      expect((await send("GET", "/v1/blocks/broadcast_1", { ...identity, host })).status).toBe(421);
     },
   );
 
@@ -189,9 +198,9 @@ describe("access control", () => {
   });
 
   it("returns 405 for the wrong method", async () => {
-    expect((await send("GET", "/v1/register", { authorization: bearer })).status).toBe(405);
+    expect((await send("GET", "/v1/register", identity)).status).toBe(405);
     expect((await send("POST", "/v1/blocks/broadcast_1", json, "{}")).status).toBe(405);
-    expect((await send("GET", "/v1/unknown", { authorization: bearer })).status).toBe(404);
+    expect((await send("GET", "/v1/unknown", identity)).status).toBe(404);
   });
 });
 
@@ -223,14 +232,14 @@ describe("bodies", () => {
 
   it("rejects an oversized body before reading it", async () => {
     const answer = await sendRaw(
-      `POST /v1/register HTTP/1.1\r\nHost: 127.0.0.1:${server.port}\r\nAuthorization: ${bearer}\r\nContent-Type: application/json\r\nContent-Length: 10000000000000\r\n\r\n`,
+      `POST /v1/register HTTP/1.1\r\nHost: 127.0.0.1:${server.port}\r\nAuthorization: ${bearer}\r\nX-Volley-Application: app\r\nContent-Type: application/json\r\nContent-Length: 10000000000000\r\n\r\n`,
     );
     expect(answer).toMatch(/^HTTP\/1.1 413 /);
     expect((await send("POST", "/v1/register", json, JSON.stringify({ pad: "x".repeat(2 << 20) }))).status).toBe(413);
   });
 
   it("rejects frames with inconsistent lengths", async () => {
-    const headers = { authorization: bearer, "content-type": FRAMES_TYPE };
+    const headers = { ...identity, "content-type": FRAMES_TYPE };
     const good = Buffer.concat(encodeFrames("{}", [Uint8Array.of(1)]));
     for (const body of [
       good.subarray(0, 6),
@@ -243,7 +252,7 @@ describe("bodies", () => {
   });
 
   it("rejects Content-Length combined with Transfer-Encoding, and folded headers", async () => {
-    const head = `POST /v1/register HTTP/1.1\r\nHost: 127.0.0.1:${server.port}\r\nAuthorization: ${bearer}\r\n`;
+    const head = `POST /v1/register HTTP/1.1\r\nHost: 127.0.0.1:${server.port}\r\nAuthorization: ${bearer}\r\nX-Volley-Application: app\r\n`;
     expect(await sendRaw(`${head}Content-Length: 2\r\nTransfer-Encoding: chunked\r\n\r\n{}`)).toMatch(
       /^HTTP\/1.1 400 /,
     );
@@ -253,7 +262,7 @@ describe("bodies", () => {
 
 describe("block names", () => {
   it("supports range requests and requires them for a large broadcast", async () => {
-    const get = (query: string) => send("GET", `/v1/blocks/broadcast_3${query}`, { authorization: bearer });
+    const get = (query: string) => send("GET", `/v1/blocks/broadcast_3${query}`, identity);
     expect((await get("")).status).toBe(300);
     const part = await get("?range=1-2");
     expect([part.status, part.body, part.headers["x-volley-crc32"]]).toEqual([200, "\u0002", "1007455905"]);
@@ -262,13 +271,13 @@ describe("block names", () => {
   });
 
   it("serves a block", async () => {
-    const { status, headers } = await send("GET", "/v1/blocks/broadcast_1", { authorization: bearer });
+    const { status, headers } = await send("GET", "/v1/blocks/broadcast_1", identity);
     expect([status, headers["content-type"], headers["content-length"]]).toEqual([
       200,
       "application/octet-stream",
       "2",
     ]);
-    expect((await send("GET", "/v1/blocks/broadcast_2", { authorization: bearer })).status).toBe(404);
+    expect((await send("GET", "/v1/blocks/broadcast_2", identity)).status).toBe(404);
   });
 
   it.each([
@@ -284,11 +293,11 @@ describe("block names", () => {
     "__proto___1",
     "a".repeat(100),
   ])("returns 400 for %s", async (name) => {
-    expect((await send("GET", `/v1/blocks/${name}`, { authorization: bearer })).status).toBe(400);
+    expect((await send("GET", `/v1/blocks/${name}`, identity)).status).toBe(400);
   });
 
   it("rejects a 4 KiB name", async () => {
-    const { status } = await send("GET", `/v1/blocks/${"a".repeat(4096)}`, { authorization: bearer });
+    const { status } = await send("GET", `/v1/blocks/${"a".repeat(4096)}`, identity);
     expect([400, 404, 414]).toContain(status);
   });
 });

@@ -1,13 +1,14 @@
 /**
  * The driver's HTTP server, called by executors. Routes and messages are defined in `engine/wire/messages.ts`.
  *
- * Before its body is read, every request is checked for its Host (against DNS rebinding), Origin, secret, method and
- * exact content type. Add new routes only in `addRoutes`. Service functions respond immediately, so no request waits
+ * Before its body is read, every request is checked for its Host (against DNS rebinding), Origin, secret, application,
+ * sender, method and exact content type. Add new routes only in `addRoutes`. Service functions respond immediately, so no request waits
  * for work.
  */
 
 import { crc32 } from "node:zlib";
 import { VolleyError } from "@volley/engine/lib/errors.js";
+import { AnonymousConnections } from "@volley/engine/wire/anonymous-connections.js";
 import { type BlockId, parseBlockName } from "@volley/engine/wire/block-id.js";
 import { decodeFrames, FRAMES_TYPE } from "@volley/engine/wire/frames.js";
 import { CRC_HEADER, REPORT_BYTES_MAX } from "@volley/engine/wire/limits.js";
@@ -30,6 +31,7 @@ import {
   WIRE_VERSION,
   WireVersionSchema,
 } from "@volley/engine/wire/messages.js";
+import { APPLICATION_HEADER, INCARNATION_HEADER } from "@volley/engine/wire/request-headers.js";
 import type { S3Settings, S3SettingsReply } from "@volley/engine/wire/s3-settings.js";
 import { checksHostHeader, serverTls, type Tls } from "@volley/engine/wire/tls.js";
 import type { FastifyInstance, FastifyReply, FastifyRequest } from "fastify";
@@ -41,9 +43,6 @@ import { HttpError } from "./http-error.js";
 import { createHttpServer, hasDuplicateHeader, listen, ownHosts } from "./http-server.js";
 import { parseMessage } from "./parse-message.js";
 import { type ApplicationSecrets, type Scope, SecretCheck } from "./secrets.js";
-
-/** Executors keep a handful of sockets each. */
-const CONNECTIONS_MAX = 4_096;
 
 /** The handlers behind the routes. Each returns immediately or throws HttpError. */
 export interface DriverServices {
@@ -62,6 +61,8 @@ export interface ServerOptions {
   readonly host: string;
   /** The name that executors dial, if it is not `host`. */
   readonly advertisedHost?: string | undefined;
+  /** The port that executors dial, if it is not `port`. */
+  readonly advertisedPort?: number | undefined;
   /** Enables the routes for executors on other hosts. */
   readonly cluster?: ClusterServices | undefined;
   /** Use 0 for any free port. */
@@ -71,6 +72,8 @@ export interface ServerOptions {
   /** Allows binding to a non-loopback address without TLS. */
   readonly insecure?: boolean | undefined;
   readonly applicationId: string;
+  /** Whether an executor has registered with this incarnation and has not been lost since. */
+  readonly isRegistered: (incarnation: string) => boolean;
   /** Resolves the settings and credentials that executors use for S3. */
   readonly s3Settings?: (() => Promise<S3Settings>) | undefined;
   /** Called for every error that results in HTTP 500. */
@@ -94,17 +97,31 @@ export interface DriverServer {
 interface RouteConfig {
   readonly scope: Scope;
   readonly contentType?: string;
+  /**
+   * By default, only a registered executor may call a route. A `starting` one knows its application, and a `host` may
+   * know only the secret.
+   */
+  readonly caller?: "starting" | "host";
 }
 
 export async function startServer(services: DriverServices, options: ServerOptions): Promise<DriverServer> {
   const { tls } = options;
   checkBind(options.host, tls !== undefined, options.insecure === true);
-  const { app, routes } = createHttpServer(tls === undefined ? undefined : serverTls(tls), CONNECTIONS_MAX);
+  const connections = new AnonymousConnections();
+  const { app, routes } = createHttpServer(tls === undefined ? undefined : serverTls(tls), connections);
   addParsers(app);
-  addGate(app, options);
+  addGate(app, options, connections);
   addRoutes(app, services, options);
   if (options.cluster !== undefined) addClusterRoutes(app, options.cluster);
-  const { url, port } = await listen(app, options.host, options.port, tls !== undefined, options.advertisedHost);
+  const { advertisedHost, advertisedPort } = options;
+  const { url, port } = await listen(
+    app,
+    options.host,
+    options.port,
+    tls !== undefined,
+    advertisedHost,
+    advertisedPort,
+  );
   return { routes, url, host: options.host, port, close: () => app.close() };
 }
 
@@ -115,15 +132,23 @@ function addParsers(app: FastifyInstance): void {
   app.addContentTypeParser(FRAMES_TYPE, { parseAs: "buffer" }, (_request, body, done) => done(null, body));
 }
 
-function addGate(app: FastifyInstance, options: ServerOptions): void {
+function addGate(app: FastifyInstance, options: ServerOptions, connections: AnonymousConnections): void {
   const check = new SecretCheck(options.secrets);
   let hosts: ReadonlySet<string> | undefined;
   app.addHook("onRequest", (request, reply, done) => {
     if (checksHostHeader(options.tls))
-      hosts ??= ownHosts(options.advertisedHost ?? options.host, request.socket.localPort as number);
+      hosts ??= ownHosts(
+        options.advertisedHost ?? options.host,
+        request.socket.localPort as number,
+        options.advertisedPort,
+      );
     const rejection = rejectionStatus(request, hosts, check);
-    reply.header("x-volley-application", options.applicationId);
-    if (rejection === undefined) return done();
+    reply.header(APPLICATION_HEADER, options.applicationId);
+    if (rejection === undefined) {
+      connections.authenticated(request.socket);
+      const refusal = refusalOfSender(request, options);
+      return refusal === undefined ? done() : void reply.code(410).header("connection", "close").send(refusal);
+    }
     // The body is left unread, so the connection cannot be reused.
     void reply.code(rejection).header("connection", "close").send();
   });
@@ -160,13 +185,27 @@ function rejectionStatus(
   return undefined;
 }
 
+function refusalOfSender({ headers, routeOptions, is404 }: FastifyRequest, options: ServerOptions) {
+  const { caller } = routeOptions.config as Partial<RouteConfig>;
+  const applicationId = headers[APPLICATION_HEADER];
+  if (is404 || (caller === "host" && applicationId === undefined)) return undefined;
+  if (applicationId !== options.applicationId)
+    return { code: "CONTEXT_STOPPED", message: "another application is listening at the driver's address" };
+  if (caller !== undefined || options.isRegistered(String(headers[INCARNATION_HEADER]))) return undefined;
+  return { code: "EXECUTOR_LOST", message: "this executor is not registered, or was declared lost" };
+}
+
 function addRoutes(app: FastifyInstance, services: DriverServices, { s3Settings }: ServerOptions): void {
   const json: { config: RouteConfig } = { config: { scope: "executor", contentType: "application/json" } };
-  app.post("/v1/register", json, (request, reply) => {
-    const text = request.body as string;
-    checkWireVersion(parseMessage(WireVersionSchema, text).wireVersion);
-    sendJson(reply, services.register(parseMessage(RegisterRequestSchema, text)));
-  });
+  app.post(
+    "/v1/register",
+    { config: { ...json.config, caller: "starting" } satisfies RouteConfig },
+    (request, reply) => {
+      const text = request.body as string;
+      checkWireVersion(parseMessage(WireVersionSchema, text).wireVersion);
+      sendJson(reply, services.register(parseMessage(RegisterRequestSchema, text)));
+    },
+  );
   app.post("/v1/pieces", json, (request, reply) => {
     sendJson(reply, services.pieces(parseMessage(PiecesRequestSchema, request.body as string)));
   });

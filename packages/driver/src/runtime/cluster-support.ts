@@ -12,6 +12,8 @@ export interface ClusterSupport {
   services(registry: ExecutorRegistry, events: EventLog): ClusterServices;
   /** Lets executors have the modules and environment variables that the functions in a closure envelope name. */
   captured(envelope: Uint8Array): void;
+  /** Writes what the tasks of an executor have printed to stderr. */
+  printTaskOutput(executorId: string, text: string): void;
   addFile(path: string): void;
   addPackage(name: string): void;
   /** Returns the part of the driver's environment that may leave this machine. */

@@ -5,7 +5,7 @@ import { DEFAULT_LIMITS } from "../core/limits.js";
 
 /**
  * The delay before a local executor that failed to start is retried is short, so that a broken
- * installation is detected in seconds. Twelve attempts cannot overload the machine.
+ * installation is detected in seconds.
  */
 const LOCAL_START_BACKOFF_MS = 200;
 /** The duration of a few round trips on one machine. */
@@ -29,6 +29,8 @@ export function coreLimits(options: ResolvedOptions, master: Master): Partial<Co
     schedulingMode: options.schedulingMode,
     speculation: { ...DEFAULT_LIMITS.speculation, enabled: options.speculation },
     startBackoffMs: isLocal ? LOCAL_START_BACKOFF_MS : DEFAULT_LIMITS.startBackoffMs,
+    // An outage of a cluster's manager or network makes every start fail quickly, and then ends.
+    failsJobsEarly: isLocal,
     // A cluster may queue a request for any length of time, and its manager reports the requests that fail.
     startTimeoutMs: isLocal ? DEFAULT_LIMITS.startTimeoutMs : Number.POSITIVE_INFINITY,
     localExecutors: executors,

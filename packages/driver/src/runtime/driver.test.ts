@@ -37,6 +37,7 @@ async function startExecutor(driver: Driver, options: Partial<FakeExecutorOption
   const executor = await FakeExecutor.start({
     driverUrl: driver.url,
     secret: driver.secrets.executor,
+    applicationId: driver.config.applicationId,
     executorId: "0",
     ...options,
   });
@@ -345,7 +346,9 @@ describe("blocks and locations", () => {
     await driver.runJob(job(map, stage(1, { parentShuffleIds: [9] })), collecting().options);
     expect(driver.isShuffleComplete(9)).toBe(true);
     const { executors, shuffles } = await executor.locations([9]);
-    expect(executors).toEqual([{ executorId: "0", host: "127.0.0.1", port: executor.port }]);
+    expect(executors).toEqual([
+      { executorId: "0", incarnation: executor.incarnation, host: "127.0.0.1", port: executor.port },
+    ]);
     // An executor already knows the segment offsets of its own outputs.
     const output = { mapPartition: 0, attempt: 0, executorId: "0" };
     // With so few outputs, the locations are sent along with the tasks that read them.

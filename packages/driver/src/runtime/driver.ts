@@ -59,6 +59,8 @@ export interface DriverConfig {
   readonly port: number;
   /** The name that executors dial. Defaults to `host`. */
   readonly advertisedHost?: string | undefined;
+  /** The port that executors dial. Defaults to the port that the driver listens on. */
+  readonly advertisedPort?: number | undefined;
   /** Set if executors run on other hosts. */
   readonly cluster?: ClusterSupport | undefined;
   readonly core: SchedulerCore;
@@ -195,16 +197,22 @@ export class Driver {
       import("../net/server.js"),
       import("../net/executor-client.js"),
     ]);
-    this.#registry.createClient = (address) => new ExecutorClient(address, secrets.executor, config.tls);
+    const credentials = { applicationId: config.applicationId, secret: secrets.executor };
+    this.#registry.createClient = (address) => new ExecutorClient(address, credentials, config.tls);
     this.#server = await startServer(this.#services, {
       host: config.host,
       port: config.port,
       advertisedHost: config.advertisedHost,
+      advertisedPort: config.advertisedPort,
+      isRegistered: (incarnation) => this.#registry.isRegistered(incarnation),
       cluster: config.cluster?.services(this.#registry, this.events),
       secrets,
       tls: config.tls,
       insecure: config.insecure,
-      s3Settings: this.s3Settings,
+      s3Settings: () =>
+        config.cluster?.files.isS3Allowed === false
+          ? Promise.reject(new Error("the driver keeps its S3 credentials until a job reads or writes an s3:// URL"))
+          : this.s3Settings(),
       applicationId: config.applicationId,
       onDefect: (error) => this.#reportDefect(error),
     });

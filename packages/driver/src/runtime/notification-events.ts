@@ -65,6 +65,8 @@ export function eventOfNotification(
       return executorAdded(notification.executorId, context);
     case "executorExcluded":
       return { kind: "executorExcluded", executorId: notification.executorId };
+    case "hostUnreachable":
+      return { kind: "log", level: "warn", message: notification.message };
     case "executorDecommissioning":
       return { kind: "executorDecommissioning", executorId: notification.executorId };
     case "executorRemoved":

@@ -361,7 +361,13 @@ export interface Failure {
   readonly details: ErrorDetails;
   readonly cause?: SerializedError | undefined;
   /** For FETCH_FAILED, the map output that could not be read and the executor that was asked for it. */
-  readonly fetch?:
-    | { readonly shuffleId: number; readonly mapPartition: number; readonly executorId: string }
-    | undefined;
+  readonly fetch?: FailedFetch | undefined;
+}
+
+export interface FailedFetch {
+  readonly shuffleId: number;
+  readonly mapPartition: number;
+  readonly executorId: string;
+  /** The executor did not answer, so the fault may be in the network of either end. */
+  readonly isUnreachable?: boolean | undefined;
 }

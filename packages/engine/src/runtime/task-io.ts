@@ -8,7 +8,7 @@
  */
 
 import type { ErrorDetails } from "../lib/errors.js";
-import { VolleyError } from "../lib/errors.js";
+import { type FailedFetch, VolleyError } from "../lib/errors.js";
 import type { StorageLevel } from "../lineage/storage-level.js";
 import type { BlockId } from "../wire/block-id.js";
 import type { FrequentKey } from "./shuffle/key-sampler.js";
@@ -222,13 +222,9 @@ export interface TaskIo {
 
 /** A map output that could not be read; the scheduler computes it again. */
 export class TaskFetchError extends VolleyError {
-  readonly fetch: { readonly shuffleId: number; readonly mapPartition: number; readonly executorId: string };
+  readonly fetch: FailedFetch;
 
-  constructor(
-    fetch: { readonly shuffleId: number; readonly mapPartition: number; readonly executorId: string },
-    message: string,
-    details: ErrorDetails = {},
-  ) {
+  constructor(fetch: FailedFetch, message: string, details: ErrorDetails = {}) {
     super("FETCH_FAILED", message, { details });
     this.fetch = fetch;
   }

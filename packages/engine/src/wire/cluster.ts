@@ -2,7 +2,7 @@
  * Messages that the driver exchanges only with other hosts: with their executors, and with the launcher that
  * supervises each executor.
  *
- * Driver routes (called with the executor secret):
+ * Driver routes (called with the executor secret; the last three only by a registered executor):
  * - GET /v1/program: the launcher's and the executor's program files, as gzipped JSON (see boot.ts)
  * - POST /v1/join: JoinRequest -> JoinReply (the identity and the settings of one executor process)
  * - POST /v1/exit: ExitRequest (how that process ended)
@@ -18,7 +18,10 @@ import { FailureSchema } from "./messages.js";
 const text = z.string().max(4096);
 
 /** `executorId` is set if a cluster manager started the executor. Otherwise the driver assigns one. */
-export const JoinRequestSchema = z.strictObject({ executorId: text.optional() });
+export const JoinRequestSchema = z.strictObject({
+  executorId: text.optional(),
+  nodeVersion: z.string().regex(/^\d+\.[\w.-]{1,64}$/),
+});
 export const JoinReplySchema = z.strictObject({
   applicationId: text,
   executorId: text,
@@ -28,6 +31,8 @@ export const JoinReplySchema = z.strictObject({
   memoryMiB: z.number(),
   decommissionMs: z.number(),
   driverSilenceMs: z.number(),
+  /** The name of the driver's machine, if the driver listens on all of its addresses. */
+  driverHost: text.optional(),
   /** Environment variables that the executor process starts with: the locale, the time zone and `executorEnv`. */
   variables: z.record(z.string(), z.string()),
 });

@@ -40,6 +40,10 @@ export const ExecutorConfigSchema = z.strictObject({
   bindHost: text.optional(),
   /** Defaults to any free port. */
   port: z.number().int().min(0).max(65535).optional(),
+  /** The port at which others reach this executor, if a NAT translates it. */
+  advertisedPort: z.number().int().min(1).max(65535).optional(),
+  /** See `ExecutorAddress`. */
+  isBesideDriver: z.boolean().optional(),
   /** Set if the parent process is a launcher on a cluster host, rather than the driver. */
   remote: z
     .strictObject({

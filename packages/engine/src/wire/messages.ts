@@ -1,7 +1,8 @@
 /**
  * Zod schemas for all messages between the driver and executors, validated on both ends. If you change one,
  * wire-version.test.ts requires you to increment WIRE_VERSION. Control data is small JSON, and binary data is sent as
- * frames (frames.ts) that the JSON references by index.
+ * frames (frames.ts) that the JSON references by index. Every request names its application and an incarnation
+ * (request-headers.ts), and is answered with 410 if the server does not know them.
  *
  * Executor routes (called by the driver with the executor secret):
  * - POST /v1/launch: LaunchRequest + frames -> LaunchReply + frames. The reply includes the results of tasks that
@@ -28,7 +29,7 @@
 import { z } from "zod";
 import { ERROR_CODE_PATTERN, ERROR_FIELDS_MAX, type ErrorCode, type SerializedError } from "../lib/errors.js";
 
-export const WIRE_VERSION = 25;
+export const WIRE_VERSION = 26;
 /** The maximum number of metrics per task. Tasks have a few dozen, and the driver retains them with its events. */
 const METRICS_MAX = 256;
 
@@ -85,7 +86,14 @@ export const FailureSchema = z.strictObject({
   message: z.string().max(1 << 16),
   details: DetailsSchema,
   cause: SerializedErrorSchema.optional(),
-  fetch: z.strictObject({ shuffleId: count, mapPartition: count, executorId: shortString }).optional(),
+  fetch: z
+    .strictObject({
+      shuffleId: count,
+      mapPartition: count,
+      executorId: shortString,
+      isUnreachable: z.boolean().optional(),
+    })
+    .optional(),
 });
 
 export const FileSplitSchema = z.strictObject({
@@ -158,8 +166,11 @@ export const MapStatusSchema = z.strictObject({
 });
 const ExecutorAddressSchema = z.strictObject({
   executorId: shortString,
+  incarnation: shortString,
   host: shortString,
   port: z.number().int().min(1).max(65535),
+  /** The executor listens on all addresses of the driver's machine, so a peer dials the host that it uses for the driver. */
+  isBesideDriver: z.boolean().optional(),
 });
 
 export const LocationsReplySchema = z.strictObject({
@@ -236,10 +247,7 @@ export const StopReplySchema = z.strictObject({ warnings: z.array(z.string()) })
 
 export const RegisterRequestSchema = z.strictObject({
   wireVersion: count,
-  executorId: shortString,
-  incarnation: shortString,
-  host: shortString,
-  port: z.number().int().min(1).max(65535),
+  ...ExecutorAddressSchema.shape,
   slots: z.number().int().min(1).max(4096),
   memoryBytes: count,
   pid: count,
@@ -334,6 +342,8 @@ export const ReportRequestSchema = z.strictObject({
   leaving: z.strictObject({ graceMs: count, hasLeft: z.boolean() }).optional(),
   moved: z.array(OutputMoveSchema).optional(),
   released: z.array(LockReleaseSchema).optional(),
+  /** What tasks on a cluster host have printed since the last report. */
+  output: z.string().optional(),
 });
 export const LaunchReplySchema = z.strictObject({
   executorId: shortString,
@@ -414,6 +424,7 @@ export const MapOutputIndexSchema = z.strictObject({
   chunks: z.strictObject({ offsets: z.array(count), checksums: z.array(count) }).optional(),
 });
 
+export type ExecutorAddress = z.infer<typeof ExecutorAddressSchema>;
 export type LockRequest = z.infer<typeof LockRequestSchema>;
 export type LockReply = z.infer<typeof LockReplySchema>;
 export type LockRelease = z.infer<typeof LockReleaseSchema>;

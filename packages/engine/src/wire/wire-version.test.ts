@@ -36,6 +36,7 @@ const VERSION_TO_HASH: Readonly<Record<number, string>> = {
   23: "1298239fb088d353",
   24: "39b300ca0917b2e9",
   25: "8e9f98c451f8ab32",
+  26: "065a5c5c179aa2db",
 };
 
 /**

@@ -3,17 +3,17 @@
 import type { Readable } from "node:stream";
 import { crc32 as zlibCrc32 } from "node:zlib";
 import { VolleyError } from "@volley/engine/lib/errors.js";
+import type { ExecutorConfig } from "@volley/engine/wire/executor-config.js";
 import { decodeFrames } from "@volley/engine/wire/frames.js";
 import { parseBoundedJson } from "@volley/engine/wire/json-depth.js";
 import { CRC_HEADER } from "@volley/engine/wire/limits.js";
-import { type LocationsReply, SegmentsReplySchema, type SegmentsRequest } from "@volley/engine/wire/messages.js";
-import { clientTls, type Tls } from "@volley/engine/wire/tls.js";
+import { type ExecutorAddress, SegmentsReplySchema, type SegmentsRequest } from "@volley/engine/wire/messages.js";
+import { requestHeaders } from "@volley/engine/wire/request-headers.js";
+import { clientTls } from "@volley/engine/wire/tls.js";
 import { type Dispatcher, Pool } from "undici";
 import { isReset, readInto, readShared } from "./driver-client.js";
 
 const crc32 = zlibCrc32 as (bytes: Uint8Array) => number;
-
-export type ExecutorAddress = LocationsReply["executors"][number];
 
 const HEADERS_TIMEOUT_MS = 15_000;
 /** The maximum time between two chunks of a response body. */
@@ -30,29 +30,30 @@ export interface BlockUpload {
   open(): Readable;
 }
 
+type Config = Pick<ExecutorConfig, "driverUrl" | "secret" | "applicationId" | "tls">;
+
 export class BlockClient {
-  readonly #authorization: string;
+  readonly #config: Config;
   readonly #originToPool = new Map<string, Pool>();
 
-  readonly #tls: Tls | undefined;
-
-  constructor(secret: string, tls?: Tls) {
-    this.#tls = tls;
-    this.#authorization = `Bearer ${secret}`;
+  constructor(config: Config) {
+    this.#config = config;
   }
 
   /**
-   * Fetches segments into shared memory, in request order. A missing or corrupted segment is undefined. Throws if the
-   * executor does not respond.
+   * Fetches segments into shared memory, in request order. A missing or corrupted segment is undefined. Throws
+   * FETCH_FAILED, whose `cause` is the network's error if the executor could not be reached.
    */
   async segments(address: ExecutorAddress, request: SegmentsRequest): Promise<(Uint8Array | undefined)[]> {
     const response = await this.#request(address, {
       method: "POST",
       path: "/v1/segments",
-      headers: { authorization: this.#authorization, "content-type": "application/json" },
+      headers: { ...this.#headersFor(address), "content-type": "application/json" },
       body: JSON.stringify(request),
     });
-    const body = await readShared(response, lengthOf(response), "a reply with segments");
+    const body = await readShared(response, lengthOf(response), "a reply with segments").catch((error: unknown) => {
+      throw VolleyError.is(error, "FETCH_FAILED") ? this.#unreachable(address, error.cause) : error;
+    });
     const { json, frames } = decodeFrames(body);
     const reply = SegmentsReplySchema.safeParse(parseBoundedJson(json));
     if (
@@ -72,7 +73,7 @@ export class BlockClient {
   async block(address: ExecutorAddress, name: string): Promise<Uint8Array | undefined> {
     const response = await this.#request(
       address,
-      { method: "GET", path: `/v1/blocks/${name}`, headers: { authorization: this.#authorization } },
+      { method: "GET", path: `/v1/blocks/${name}`, headers: this.#headersFor(address) },
       [404],
     );
     if (response.statusCode === 404) {
@@ -84,7 +85,7 @@ export class BlockClient {
 
   /** Fills `target` with a range of a block. Throws if the range is missing or arrives corrupted. */
   async part(address: ExecutorAddress, path: string, target: Uint8Array, checksum: number): Promise<void> {
-    const headers = { authorization: this.#authorization };
+    const headers = this.#headersFor(address);
     await readInto(await this.#request(address, { method: "GET", path, headers }), target, path, checksum);
   }
 
@@ -94,7 +95,7 @@ export class BlockClient {
       method: "PUT",
       path: `/v1/blocks/${name}?level=${level}`,
       headers: {
-        authorization: this.#authorization,
+        ...this.#headersFor(address),
         "content-type": "application/octet-stream",
         [CRC_HEADER]: String(crc32(bytes)),
       },
@@ -107,7 +108,7 @@ export class BlockClient {
   async upload(address: ExecutorAddress, path: string, body: BlockUpload): Promise<number> {
     const pool = this.#poolOf(address);
     const headers = {
-      authorization: this.#authorization,
+      ...this.#headersFor(address),
       "content-type": "application/octet-stream",
       "content-length": String(body.length),
       ...(body.crc32 === undefined ? {} : { [CRC_HEADER]: String(body.crc32) }),
@@ -134,7 +135,7 @@ export class BlockClient {
     await response.body.dump();
     throw new VolleyError(
       "FETCH_FAILED",
-      `executor ${address.executorId} responded with status ${response.statusCode}`,
+      `executor ${address.executorId} at ${this.#authorityOf(address)} responded with status ${response.statusCode}`,
     );
   }
 
@@ -147,17 +148,29 @@ export class BlockClient {
         return await call();
       }
     } catch (cause) {
-      throw new VolleyError(
-        "FETCH_FAILED",
-        `executor ${address.executorId} is not responding: ${(cause as Error).message}`,
-        { cause },
-      );
+      throw this.#unreachable(address, cause);
     }
   }
 
+  #unreachable(address: ExecutorAddress, cause: unknown): VolleyError {
+    const { message, code } = cause as NodeJS.ErrnoException;
+    const executor = `executor ${address.executorId} at ${this.#authorityOf(address)}`;
+    return new VolleyError("FETCH_FAILED", `${executor} is not responding: ${message || code}`, { cause });
+  }
+
+  #headersFor({ incarnation }: ExecutorAddress) {
+    return requestHeaders(this.#config, incarnation);
+  }
+
+  /** Returns the `host:port` that this executor dials. */
+  #authorityOf({ host, port, isBesideDriver }: ExecutorAddress): string {
+    if (isBesideDriver === true) return `${new URL(this.#config.driverUrl).hostname}:${port}`;
+    return host.includes(":") ? `[${host}]:${port}` : `${host}:${port}`;
+  }
+
   #poolOf(address: ExecutorAddress): Pool {
-    const host = address.host.includes(":") ? `[${address.host}]` : address.host;
-    const origin = `${this.#tls === undefined ? "http" : "https"}://${host}:${address.port}`;
+    const { tls } = this.#config;
+    const origin = `${tls === undefined ? "http" : "https"}://${this.#authorityOf(address)}`;
     let pool = this.#originToPool.get(origin);
     if (pool === undefined) {
       pool = new Pool(origin, {
@@ -166,7 +179,7 @@ export class BlockClient {
         headersTimeout: HEADERS_TIMEOUT_MS,
         bodyTimeout: BODY_TIMEOUT_MS,
         keepAliveTimeout: KEEP_ALIVE_MS,
-        connect: { timeout: CONNECT_TIMEOUT_MS, ...(this.#tls === undefined ? {} : clientTls(this.#tls)) },
+        connect: { timeout: CONNECT_TIMEOUT_MS, ...(tls === undefined ? {} : clientTls(tls)) },
       });
       this.#originToPool.set(origin, pool);
     }

@@ -12,10 +12,10 @@ import { assert } from "@volley/engine/lib/assert.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import type { StorageLevel } from "@volley/engine/lineage/storage-level.js";
 import { type BlockId, parseBlockName } from "@volley/engine/wire/block-id.js";
-import type { LockRelease, LockReply, LockRequest } from "@volley/engine/wire/messages.js";
+import type { ExecutorAddress, LockRelease, LockReply, LockRequest } from "@volley/engine/wire/messages.js";
 import type { BlockManager } from "../blocks/block-manager.js";
 import type { BlockLocation } from "../shared/slot-messages.js";
-import type { BlockClient, ExecutorAddress } from "./block-client.js";
+import type { BlockClient } from "./block-client.js";
 
 /** The interval between requests for a lock doubles up to this limit. */
 const POLL_MAX_MS = 50;

@@ -12,6 +12,7 @@ import {
   FileReplySchema,
   type FileRequest,
 } from "@volley/engine/wire/cluster.js";
+import type { ExecutorConfig } from "@volley/engine/wire/executor-config.js";
 import { decodeFrames, encodeFrames, FRAMES_TYPE } from "@volley/engine/wire/frames.js";
 import { parseBoundedJson } from "@volley/engine/wire/json-depth.js";
 import { CRC_HEADER } from "@volley/engine/wire/limits.js";
@@ -32,8 +33,9 @@ import {
   ReportReplySchema,
   type ReportRequest,
 } from "@volley/engine/wire/messages.js";
+import { requestHeaders } from "@volley/engine/wire/request-headers.js";
 import { type S3Settings, S3SettingsReplySchema } from "@volley/engine/wire/s3-settings.js";
-import { clientTls, type Tls, tlsRejectionReason } from "@volley/engine/wire/tls.js";
+import { clientTls, tlsRejectionReason } from "@volley/engine/wire/tls.js";
 import { type Dispatcher, Pool } from "undici";
 import { z } from "zod";
 import { errorOf } from "../shared/failure.js";
@@ -57,15 +59,16 @@ const ErrorResponseSchema = z.object({ code: z.string(), message: z.string().max
 export class DriverClient {
   readonly contact: DriverContact;
   readonly #pool: Pool;
-  readonly #authorization: string;
+  readonly #headers: Readonly<Record<string, string>>;
   readonly #applicationId: string;
 
   readonly #hasTls: boolean;
 
-  constructor(url: string, secret: string, applicationId: string, tls?: Tls) {
+  constructor(config: Pick<ExecutorConfig, "driverUrl" | "secret" | "applicationId" | "incarnation" | "tls">) {
+    const { driverUrl: url, applicationId, tls } = config;
     this.contact = new DriverContact(url);
     this.#hasTls = tls !== undefined;
-    this.#authorization = `Bearer ${secret}`;
+    this.#headers = requestHeaders(config, config.incarnation);
     this.#applicationId = applicationId;
     this.#pool = new Pool(url, {
       connections: CONNECTIONS_MAX,
@@ -120,7 +123,7 @@ export class DriverClient {
   /** Accesses one of the driver's files. Returns the bytes that were read, if any. */
   async file(request: FileRequest, bytes: Uint8Array | undefined): Promise<Uint8Array | undefined> {
     const path = "/v1/files";
-    const headers = { authorization: this.#authorization, "content-type": FRAMES_TYPE };
+    const headers = { ...this.#headers, "content-type": FRAMES_TYPE };
     const body = Buffer.concat(encodeFrames(JSON.stringify(request), bytes === undefined ? [] : [bytes]));
     const response = await this.#request({ method: "POST", path, headers, body });
     if (response.statusCode !== 200) throw await errorOfResponse(response, path);
@@ -132,14 +135,14 @@ export class DriverClient {
 
   /** Passes the body of a GET request to `consume`. */
   async download(path: string, consume: (body: AsyncIterable<Uint8Array>) => Promise<void>): Promise<void> {
-    const response = await this.#request({ method: "GET", path, headers: { authorization: this.#authorization } });
+    const response = await this.#request({ method: "GET", path, headers: this.#headers });
     if (response.statusCode !== 200) throw await errorOfResponse(response, path);
     await guard(() => consume(response.body));
   }
 
   /** Fills `target` with a range of a block. Throws if the range does not arrive intact. */
   async part(path: string, target: Uint8Array, checksum: number): Promise<void> {
-    const response = await this.#request({ method: "GET", path, headers: { authorization: this.#authorization } });
+    const response = await this.#request({ method: "GET", path, headers: this.#headers });
     if (response.statusCode !== 200) {
       await response.body.dump();
       throw statusError(response.statusCode, path);
@@ -152,7 +155,7 @@ export class DriverClient {
     const response = await this.#request({
       method: "GET",
       path: `/v1/blocks/${name}`,
-      headers: { authorization: this.#authorization },
+      headers: this.#headers,
     });
     const length = Number(response.headers["content-length"]);
     if (response.statusCode === 300) {
@@ -181,7 +184,7 @@ export class DriverClient {
     schema: S,
     headersTimeout = HEADERS_TIMEOUT_MS,
   ): Promise<z.infer<S>> {
-    const headers = { authorization: this.#authorization, "content-type": contentType };
+    const headers = { ...this.#headers, "content-type": contentType };
     const response = await this.#request({ method: "POST", path, headers, body, headersTimeout });
     if (response.statusCode !== 200) throw await errorOfResponse(response, path);
     const reply = schema.safeParse(parseBoundedJson(await guard(() => response.body.text())));

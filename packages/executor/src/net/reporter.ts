@@ -9,6 +9,7 @@
  */
 
 import { VolleyError } from "@volley/engine/lib/errors.js";
+import { OutputLimiter } from "@volley/engine/lib/output-limiter.js";
 import type { BlockChange, LockRelease, OutputMove, ReportRequest, TaskEnd } from "@volley/engine/wire/messages.js";
 import type { DriverClient } from "./driver-client.js";
 
@@ -17,6 +18,8 @@ import type { DriverClient } from "./driver-client.js";
  */
 const REPORT_FRAME_BYTES_MAX = 8 << 20;
 const REPORT_TASKS_MAX = 5_000;
+/** The characters of task output that an executor may send at once, and that it keeps while the driver is busy. */
+const OUTPUT_BURST = 512 << 10;
 const RETRY_AFTER_MS = 100;
 /** Batching delay. Small tasks finish together; reported separately, the last would wait for the first's round trip. */
 const BATCH_DELAY_MS = 2;
@@ -59,6 +62,10 @@ export class Reporter {
   #blocks: BlockChange[] = [];
   #moved: OutputMove[] = [];
   #released: LockRelease[] = [];
+  #output = "";
+  readonly #outputLimiter = new OutputLimiter(OUTPUT_BURST);
+  /** The limiter's clock, which stands still while too much output is waiting. */
+  #outputTime = 0;
   /** The decommissioning deadline, as a `performance.now()` timestamp. */
   #decommissionDeadline: number | undefined;
   /** Called when the driver has acknowledged that this executor is exiting. */
@@ -140,6 +147,13 @@ export class Reporter {
     this.#pumpSoon();
   }
 
+  /** Output is sent no later than the end of the task that printed it. */
+  output(text: string): void {
+    if (this.#output.length < OUTPUT_BURST) this.#outputTime = performance.now();
+    this.#output += this.#outputLimiter.take(text, this.#outputTime);
+    this.#pumpSoon();
+  }
+
   moved(move: OutputMove): void {
     this.#moved.push(move);
     this.#pumpSoon();
@@ -176,7 +190,7 @@ export class Reporter {
     this.#batchTimer = undefined;
     if (this.#busy || this.#stopped || this.#epoch === undefined) return;
     const isQuiet = this.#tasks.length + this.#blocks.length + this.#moved.length + this.#released.length === 0;
-    if (isQuiet && !this.#heartbeatDue && this.#onExitAcknowledged === undefined) return;
+    if (isQuiet && this.#output === "" && !this.#heartbeatDue && this.#onExitAcknowledged === undefined) return;
     if (this.#resolvePiggyback !== undefined) {
       const report =
         this.#host.expectsMoreResults() || this.#decommissionDeadline !== undefined
@@ -228,6 +242,7 @@ export class Reporter {
       ...(this.#heartbeatDue ? { status: this.#host.status() } : {}),
       ...(this.#moved.length > 0 ? { moved: this.#moved } : {}),
       ...(this.#released.length > 0 ? { released: this.#released } : {}),
+      ...(this.#output === "" ? {} : { output: this.#output }),
       ...(deadline === undefined
         ? {}
         : { leaving: { graceMs: Math.max(0, Math.round(deadline - performance.now())), hasLeft } }),
@@ -235,6 +250,7 @@ export class Reporter {
     this.#blocks = [];
     this.#moved = [];
     this.#released = [];
+    this.#output = "";
     this.#heartbeatDue = false;
     return { request, frames };
   }

@@ -39,6 +39,8 @@ export interface SlotPoolHost {
   localInputBlocks(task: TaskSpec): LocalInputBlocks;
   serve(slotId: number, task: TaskSpec, request: SlotRequest): SlotReply | Promise<SlotReply>;
   closeStream(slotId: number, stream: number): void;
+  /** User code on a cluster host has printed this text. */
+  printed(text: string): void;
   /** A cached partition's file turned out to be gone or damaged. */
   lostBlock(name: string): void;
   /** The slot's task has ended, so its resources must be released. */
@@ -229,6 +231,8 @@ export class SlotPool {
         return this.#host?.closeStream(slot.thread.id, message.stream);
       case "lostBlock":
         return this.#host?.lostBlock(message.name);
+      case "printed":
+        return this.#host?.printed(message.text);
       case "exiting":
         return;
       case "lateError":

@@ -146,6 +146,8 @@ export type FromSlot =
   /** User code called process.exit; the thread ends right after this. */
   | { readonly type: "exiting"; readonly code: number; readonly failure: Failure }
   | { readonly type: "call"; readonly call: number; readonly request: SlotRequest }
+  /** On a cluster host, output of user code for the driver. No reply is sent. */
+  | { readonly type: "printed"; readonly text: string }
   /** A cached partition's file cannot be read. No reply is sent. */
   | { readonly type: "lostBlock"; readonly name: string }
   /** The slot has stopped reading a stream. No reply is sent. */

@@ -5,8 +5,7 @@
  */
 
 import { blockName } from "@volley/engine/wire/block-id.js";
-import type { LaunchRequest, LocationsReply } from "@volley/engine/wire/messages.js";
-import type { ExecutorAddress } from "../net/block-client.js";
+import type { ExecutorAddress, LaunchRequest, LocationsReply } from "@volley/engine/wire/messages.js";
 import { type ShuffleLocationCache, type ShuffleLocations, shuffleLocationsOf } from "./shuffle-location-cache.js";
 
 /** The request must fit in a control message. Partitions beyond this limit are left out of it. */

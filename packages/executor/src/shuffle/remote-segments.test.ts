@@ -1,3 +1,4 @@
+import { VolleyError } from "@volley/engine/lib/errors.js";
 import { expect, it } from "vitest";
 import type { BlockClient } from "../net/block-client.js";
 import { FetchBudget } from "../net/fetch-budget.js";
@@ -55,4 +56,20 @@ it.each([50, 200])("reads all of a segment that was recomputed with %i bytes ins
     done = step.done;
   }
   expect(bytes).toBe(size);
+});
+
+it("tries again after a pause if an executor does not answer", async () => {
+  const outputs = [{ mapPartition: 0, attempt: 0, executorId: "a", offsets: [0, 1] }];
+  const locations = { executors: new Map([["a", {}]]), outputs } as unknown as ShuffleLocations;
+  const times: number[] = [];
+  const client: Pick<BlockClient, "segments"> = {
+    async segments() {
+      if (times.push(performance.now()) > 1) return [Uint8Array.of(7)];
+      throw new VolleyError("FETCH_FAILED", "not responding", { cause: new Error("EHOSTUNREACH") });
+    },
+  };
+  const read = { shuffleId: 0, reducePartition: 0, outputs, locations, refresh: async () => locations };
+  const { chunks } = await new RemoteSegments(read, client as BlockClient, new FetchBudget(600)).next();
+  expect(chunks).toEqual([Uint8Array.of(7)]);
+  expect(times[1]! - times[0]!).toBeGreaterThan(400);
 });

@@ -5,6 +5,7 @@
  * has nothing in flight, so that an oversized segment still makes progress and no task waits forever for another.
  */
 
+import { setTimeout as sleep } from "node:timers/promises";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { segmentOf } from "@volley/engine/runtime/shuffle/segment-of.js";
 import { TaskFetchError } from "@volley/engine/runtime/task-io.js";
@@ -17,6 +18,10 @@ import type { ShuffleLocations } from "./shuffle-location-cache.js";
 /** Bytes per request: small enough that several requests can run concurrently within the limit. */
 const REQUEST_BYTES_MAX = 8 << 20;
 const REQUEST_SEGMENTS_MAX = 1_000;
+/** The pauses before further attempts to reach an executor, which let a brief network fault pass. */
+const RETRY_PAUSES_MS = [500, 1_000, 2_000];
+/** After the first retry, no other one begins later than this, because attempts that time out have waited long enough. */
+const RETRY_LIMIT_MS = 10_000;
 
 interface SegmentRequest {
   /** Position in the delivery order. */
@@ -55,6 +60,8 @@ export class RemoteSegments implements ChunkSource {
   #deliveredBytes = 0;
   readonly #sizes: number[];
   #locations: ShuffleLocations;
+  /** Why the last request to an executor failed. */
+  readonly #executorToError = new Map<string, VolleyError>();
   #refreshed: Promise<ShuffleLocations> | undefined;
   #nextFetch = 0;
   /** The first segment that has not been fully delivered. */
@@ -168,10 +175,13 @@ export class RemoteSegments implements ChunkSource {
     }));
     let segments: (Uint8Array | undefined)[];
     try {
-      segments = await this.#client.segments(address, { shuffleId, reducePartition, outputs });
+      const request = () => this.#client.segments(address, { shuffleId, reducePartition, outputs });
+      segments = await this.#retry(request, fetch.segments[0]!.status);
+      this.#executorToError.delete(fetch.executorId);
     } catch (error) {
-      if (VolleyError.is(error)) return fetch.segments;
-      throw error;
+      if (!VolleyError.is(error)) throw error;
+      this.#executorToError.set(fetch.executorId, error);
+      return fetch.segments;
     }
     if (this.#closed) return [];
     const missing: SegmentRequest[] = [];
@@ -195,6 +205,25 @@ export class RemoteSegments implements ChunkSource {
     return missing;
   }
 
+  /** Repeats a request that gets no answer, as long as the driver says that `status` is still the output's location. */
+  async #retry<T>(request: () => Promise<T>, status: MapStatus): Promise<T> {
+    const deadline = performance.now() + RETRY_LIMIT_MS;
+    for (let retries = 0; ; retries++) {
+      try {
+        return await request();
+      } catch (error) {
+        const pauseMs = RETRY_PAUSES_MS[retries];
+        const isLate = retries > 0 && performance.now() > deadline;
+        if (!isUnreachable(error) || pauseMs === undefined || isLate || this.#closed) throw error;
+        this.#refreshed = this.#read.refresh();
+        const { outputs } = await this.#refreshed;
+        if (!outputs.some((now) => now.mapPartition === status.mapPartition && isSameOutput(now, status))) throw error;
+        await sleep(pauseMs);
+        if (this.#closed) throw error;
+      }
+    }
+  }
+
   /** Queues a request for the next chunk of a multi-chunk segment, ahead of all other requests. */
   #requestNextChunk(executorId: string, rest: SegmentRequest): void {
     const bytes = Math.min(rest.bytes - rest.from, REQUEST_BYTES_MAX);
@@ -214,8 +243,8 @@ export class RemoteSegments implements ChunkSource {
     const byExecutor = new Map<string, SegmentRequest[]>();
     for (const wanted of missing) {
       const now = partitionToStatus.get(wanted.status.mapPartition);
-      const same = now?.executorId === wanted.status.executorId && now.attempt === wanted.status.attempt;
-      if (now === undefined || same) throw this.#lost(wanted.status, "is no longer at its reported location");
+      if (now === undefined || isSameOutput(now, wanted.status))
+        throw this.#lost(wanted.status, "is no longer at its reported location");
       const list = byExecutor.get(now.executorId) ?? [];
       // The recomputed output can have another size. None of the segment has been delivered yet.
       const bytes = segmentBytes(now, this.#read.reducePartition);
@@ -229,9 +258,19 @@ export class RemoteSegments implements ChunkSource {
   #lost(status: MapStatus, what: string): TaskFetchError {
     const { shuffleId } = this.#read;
     const { mapPartition, executorId } = status;
-    const message = `map output ${mapPartition} of shuffle ${shuffleId} on executor ${executorId} ${what}`;
-    return new TaskFetchError({ shuffleId, mapPartition, executorId }, message);
+    const error = this.#executorToError.get(executorId);
+    const why = error === undefined ? `on executor ${executorId} ${what}` : `cannot be fetched: ${error.message}`;
+    const fetch = { shuffleId, mapPartition, executorId, ...(isUnreachable(error) && { isUnreachable: true }) };
+    return new TaskFetchError(fetch, `map output ${mapPartition} of shuffle ${shuffleId} ${why}`);
   }
+}
+
+function isUnreachable(error: unknown): boolean {
+  return VolleyError.is(error, "FETCH_FAILED") && error.cause !== undefined;
+}
+
+function isSameOutput(a: MapStatus, b: MapStatus): boolean {
+  return a.executorId === b.executorId && a.attempt === b.attempt;
 }
 
 export function segmentBytes({ partitions, offsets }: MapStatus, reducePartition: number): number {

@@ -1,8 +1,7 @@
 /** Caches map output locations until an output is lost, which the driver signals with a higher shuffle version. */
 
 import { VolleyError } from "@volley/engine/lib/errors.js";
-import type { LocationsReply, MapStatus } from "@volley/engine/wire/messages.js";
-import type { ExecutorAddress } from "../net/block-client.js";
+import type { ExecutorAddress, LocationsReply, MapStatus } from "@volley/engine/wire/messages.js";
 
 export interface ShuffleLocations {
   readonly complete: boolean;

@@ -1,8 +1,12 @@
 /** Console output of user code in a slot. */
 
 import { writeSync } from "node:fs";
+import { OutputLimiter } from "@volley/engine/lib/output-limiter.js";
+import { copyWrites } from "../shared/copy-writes.js";
 
 const RETRY_AFTER_MS = 1;
+/** The characters that a slot may send to the driver at once. */
+const FORWARDED_BURST = 256 << 10;
 
 /**
  * Writes stdout and stderr directly to the file descriptors, so output is immediate and a slow reader applies
@@ -12,6 +16,18 @@ const RETRY_AFTER_MS = 1;
 export function writeThrough(): void {
   replaceWrite(process.stdout, 1);
   replaceWrite(process.stderr, 2);
+}
+
+/** Also passes the output to `forward`, at a limited rate, so that a loop cannot flood the main thread with messages. */
+export function forwardOutput(forward: (text: string) => void): void {
+  const limiter = new OutputLimiter(FORWARDED_BURST);
+  const now = performance.now.bind(performance);
+  const copy = (text: string) => {
+    const allowed = limiter.take(text, now());
+    if (allowed !== "") forward(allowed);
+  };
+  copyWrites(process.stdout, copy);
+  copyWrites(process.stderr, copy);
 }
 
 function replaceWrite(stream: NodeJS.WriteStream, descriptor: number): void {

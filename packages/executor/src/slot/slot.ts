@@ -31,7 +31,7 @@ import {
 import { ThreadVariables } from "../shared/task-environment.js";
 import { LocalOutputCache } from "../shuffle/local-output-cache.js";
 import { createCodeHost } from "./code-host.js";
-import { writeThrough } from "./console-output.js";
+import { forwardOutput, writeThrough } from "./console-output.js";
 import { watchIntrinsics } from "./intrinsics.js";
 import { exitWhenIdle } from "./pending-work.js";
 import { RemoteCode } from "./remote-code.js";
@@ -54,6 +54,7 @@ export function startSlot(createStageRunner: CreateStageRunner): void {
   const data = workerData as SlotData;
   const slot = new Slot(data, post, createStageRunner);
   writeThrough();
+  if (data.remoteRoot !== undefined) forwardOutput((text) => post({ type: "printed", text }));
   useHiddenClasses(true);
   watchExits(post, slot);
   port.on("message", (message: ToSlot) => {

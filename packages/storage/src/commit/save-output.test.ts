@@ -135,3 +135,17 @@ it("removes a tree without following links", async () => {
   expect(await readdir(root)).toEqual(["kept"]);
   expect(await readdir(join(root, "kept"))).toEqual(["file"]);
 });
+
+it.each([
+  ["../../../private", "part-00000"],
+  ["part-00000.task-1", "../private"],
+])("does not move the file that a task reports as %s to %s", async (file, name) => {
+  await writeFile(join(root, "private"), "abc");
+  const hostile: RunJob = async ({ sink, after }) => {
+    await after;
+    await writeFile(join(sink as unknown as string, "part-00000.task-1"), "xyz");
+    return [[[file, 3, 0, 1, name]]];
+  };
+  await expect(saveOutput(request(join(root, "out")), hostile)).rejects.toMatchObject({ code: "OUTPUT_FAILED" });
+  expect([await readdir(root), await readFile(join(root, "private"), "utf8")]).toEqual([["private"], "abc"]);
+});

@@ -51,5 +51,12 @@ function messageOf(error: unknown): string {
 function partFile(row: unknown, directory: string): PartFile {
   assert(Array.isArray(row) && row.length >= 4, "an output task describes a file as [file, bytes, crc32, rows]");
   const [file, bytes, crc32, rows, given] = row as [string, number, number, number, string?];
-  return { file, name: given ?? committedName(directory, acceptedOutputName(file)), bytes, crc32, rows };
+  const name = given ?? committedName(directory, acceptedOutputName(file));
+  // These names come from an executor, and the commit renames files with the driver's permissions.
+  if (file.includes("/") || [file, name].some((path) => path.split(/[\\/]/).includes("..")))
+    throw new VolleyError(
+      "OUTPUT_FAILED",
+      `a task reported the file ${file} as ${name}, which leaves the output directory`,
+    );
+  return { file, name, bytes, crc32, rows };
 }

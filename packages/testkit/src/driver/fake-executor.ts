@@ -23,11 +23,13 @@ import {
   type TaskEnd,
   WIRE_VERSION,
 } from "@volley/engine/wire/messages.js";
+import { requestHeaders } from "@volley/engine/wire/request-headers.js";
 import { Client } from "undici";
 
 export interface FakeExecutorOptions {
   readonly driverUrl: string;
   readonly secret: string;
+  readonly applicationId: string;
   readonly executorId: string;
   readonly incarnation?: string;
   readonly slots?: number;
@@ -79,6 +81,10 @@ export class FakeExecutor {
     return executor;
   }
 
+  get #headers() {
+    return requestHeaders(this.options, this.incarnation);
+  }
+
   get port(): number {
     return (this.#server.address() as AddressInfo).port;
   }
@@ -104,7 +110,7 @@ export class FakeExecutor {
     const response = await this.#client.request({
       method: "POST",
       path: "/v1/report",
-      headers: { authorization: `Bearer ${this.options.secret}`, "content-type": FRAMES_TYPE },
+      headers: { ...this.#headers, "content-type": FRAMES_TYPE },
       body: Buffer.concat(encodeFrames(json, frames)),
     });
     await response.body.dump();
@@ -137,7 +143,7 @@ export class FakeExecutor {
     const response = await this.#client.request({
       method: "POST",
       path,
-      headers: { authorization: `Bearer ${this.options.secret}`, "content-type": "application/json" },
+      headers: { ...this.#headers, "content-type": "application/json" },
       body: JSON.stringify(body),
     });
     return { status: response.statusCode, text: await response.body.text() };
@@ -147,7 +153,7 @@ export class FakeExecutor {
     const response = await this.#client.request({
       method: "GET",
       path: `/v1/blocks/${name}`,
-      headers: { authorization: `Bearer ${this.options.secret}` },
+      headers: this.#headers,
     });
     return {
       status: response.statusCode,

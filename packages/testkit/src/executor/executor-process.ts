@@ -8,6 +8,7 @@ import type { StageSpec, TaskSpec } from "@volley/engine/runtime/task-spec.js";
 import type { ExecutorConfig, FromExecutor } from "@volley/engine/wire/executor-config.js";
 import { decodeFrames, encodeFrames, FRAMES_TYPE } from "@volley/engine/wire/frames.js";
 import type { LaunchReply, LaunchRequest, RegisterRequest } from "@volley/engine/wire/messages.js";
+import { requestHeaders } from "@volley/engine/wire/request-headers.js";
 import type { EndedTask, FakeDriver } from "./fake-driver.js";
 
 export class ExecutorProcess {
@@ -106,7 +107,10 @@ export class ExecutorProcess {
   }
 
   call(path: string, init: RequestInit = {}): Promise<Response> {
-    const headers = { authorization: `Bearer ${this.driver.secret}`, ...(init.headers as Record<string, string>) };
+    const headers = {
+      ...requestHeaders(this.driver, this.config.incarnation),
+      ...(init.headers as Record<string, string>),
+    };
     return fetch(`${this.url}${path}`, { ...init, headers });
   }
 

@@ -120,7 +120,12 @@ export class FakeDriver {
     if (path === "/v1/locations") {
       this.locationRequests++;
       const asked = LocationsRequestSchema.parse(JSON.parse(body.toString()));
-      const executors = [...this.registered.values()].map(({ executorId, host, port }) => ({ executorId, host, port }));
+      const executors = [...this.registered.values()].map(({ executorId, incarnation, host, port }) => ({
+        executorId,
+        incarnation,
+        host,
+        port,
+      }));
       return { executors, ...this.locations(asked.shuffleIds, asked.blocks) };
     }
     const { json, frames } = decodeFrames(body);

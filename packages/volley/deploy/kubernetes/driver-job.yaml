@@ -12,9 +12,16 @@ spec:
     spec:
       serviceAccountName: volley-driver
       restartPolicy: Never
+      # These settings and the container's meet the `restricted` Pod Security Standard.
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 1000
+        seccompProfile:
+          type: RuntimeDefault
       containers:
         - name: driver
-          # Your project in /app, with volley and @kubernetes/client-node installed. Executors use a plain Node image.
+          # Your project in /app, with volley and @kubernetes/client-node installed, as the Dockerfile builds it.
+          # Executors use a plain Node image.
           image: my-project:latest
           workingDir: /app
           command: [node, node_modules/volley/bin/volley.js, submit, --master, k8s, --executors, "2", main.js]
@@ -23,6 +30,15 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: status.podIP
+            - name: VOLLEY_METRICS_PORT
+              value: "9464"
+          ports:
+            - name: metrics
+              containerPort: 9464
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities:
+              drop: [ALL]
           resources:
             requests:
               cpu: 500m

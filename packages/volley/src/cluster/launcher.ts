@@ -6,14 +6,17 @@
  */
 
 import { dirname, join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
+import { listenAddressFor } from "@volley/driver/cluster/addresses.js";
 import type { Launch } from "@volley/driver/cluster/boot.js";
+import { type BootOptions, DEFAULT_WAIT_MS, STOP_SIGNALS } from "@volley/driver/cluster/boot-options.js";
 import { DriverConnection } from "@volley/driver/cluster/driver-connection.js";
 import type { ExecutorExit } from "@volley/driver/runtime/executors/cluster-manager.js";
 import { type ErrorCode, VolleyError } from "@volley/engine/lib/errors.js";
 import { type ExitRequest, type JoinReply, JoinReplySchema } from "@volley/engine/wire/cluster.js";
 import type { ExecutorConfig } from "@volley/engine/wire/executor-config.js";
-import { isWildcard } from "@volley/engine/wire/loopback.js";
+import { isLoopback, isWildcard } from "@volley/engine/wire/loopback.js";
 import { removeApplicationDirectory, removeStaleDirectories } from "@volley/storage/application-directory.js";
 import { ExecutorProcess } from "../local/executor-process.js";
 
@@ -21,31 +24,59 @@ import { ExecutorProcess } from "../local/executor-process.js";
 const EXIT_REPORT_TIMEOUT_MS = 2_000;
 /** An executor that has not exited this long after a stop request is killed. */
 const STOP_MS = 2_000;
+const REJOIN_PAUSE_MS = 500;
+/** Short, because TCP's retransmissions become rare during an outage, while a new connection succeeds at once. */
+const REJOIN_TIMEOUT_MS = 5_000;
+/** The failures that say nothing against this host: a task brought the executor down, or the network was interrupted. */
+const PASSING_FAILURES: readonly unknown[] = ["SLOT_LOST", "EXECUTOR_LOST", "DRIVER_UNREACHABLE", "FETCH_FAILED"];
 
 interface Ending extends ExecutorExit {
   /** The error that the executor reported before it exited. */
   readonly failure: VolleyError | undefined;
-  readonly wasRequested: boolean;
 }
 
 /** Resolves when the application has ended or the executor was asked to stop. See `runExecutor` for the errors. */
 export async function launch(launch: Launch): Promise<void> {
-  const driver = new DriverConnection(launch.options, launch.secret);
   // A given directory may be shared between hosts, whose processes would all look dead from here.
   if (launch.options.dir === undefined) removeStaleDirectories(dirname(launch.directory));
-  while (!launch.signal.aborted) {
-    const joined = await joinApplication(driver, launch);
-    if (joined === undefined) return;
-    const { failure, wasRequested, ...exit } = await supervise(launch, joined.config, joined.variables);
-    const { executorId, incarnation, localDir } = joined.config;
-    removeApplicationDirectory(localDir);
-    const detail = failure === undefined ? exit.detail : `${failure.code}: ${failure.message}`;
-    await reportExit(driver, { ...exit, executorId, incarnation, detail: detail.slice(0, 4096) });
-    const hasEnded = failure === undefined ? exit.detail === "exit code 0" : failure.code === "CONTEXT_STOPPED";
-    if (wasRequested || hasEnded) return;
-    // Without a cluster manager, nothing else would replace an executor that one task has brought down.
-    const restarts = launch.options.executorId === undefined && (exit.isOutOfMemory || failure?.code === "SLOT_LOST");
-    if (!restarts) throw failure ?? new VolleyError("EXECUTOR_LOST", `the executor process ended with ${detail}`);
+  let wasSignaled = false;
+  const signaled = () => {
+    wasSignaled = true;
+  };
+  for (const signal of STOP_SIGNALS) process.on(signal, signaled);
+  try {
+    await runExecutors(launch, () => wasSignaled || launch.signal.aborted);
+  } finally {
+    for (const signal of STOP_SIGNALS) process.off(signal, signaled);
+  }
+}
+
+/** Without a cluster manager, nothing else replaces an executor, so one that ends for a passing reason is started again. */
+async function runExecutors(launch: Launch, isStopped: () => boolean): Promise<void> {
+  const { executorId: managedId, waitMs = DEFAULT_WAIT_MS } = launch.options;
+  const driver = new DriverConnection(launch.options, launch.secret);
+  let rejoinDeadline = 0;
+  while (!isStopped()) {
+    const joined = await joinApplication(driver, launch).catch((error: unknown) => {
+      if (VolleyError.is(error, "DRIVER_UNREACHABLE") && performance.now() < rejoinDeadline) return "retry" as const;
+      throw error;
+    });
+    if (joined === undefined || isStopped()) return;
+    if (joined !== "retry") {
+      const { failure, ...exit } = await supervise(launch, joined.config, joined.variables);
+      const { executorId, incarnation, localDir, remote } = joined.config;
+      const silentMs = failure?.code === "DRIVER_UNREACHABLE" ? remote!.driverSilenceMs : 0;
+      rejoinDeadline = performance.now() - silentMs + waitMs;
+      removeApplicationDirectory(localDir);
+      const detail = failure === undefined ? exit.detail : `${failure.code}: ${failure.message}`;
+      await reportExit(driver, { ...exit, executorId, incarnation, detail: detail.slice(0, 4096) });
+      const hasEnded = failure === undefined ? exit.detail === "exit code 0" : failure.code === "CONTEXT_STOPPED";
+      if (isStopped() || hasEnded) return;
+      if (managedId !== undefined || !(exit.isOutOfMemory || PASSING_FAILURES.includes(failure?.code)))
+        throw failure ?? new VolleyError("EXECUTOR_LOST", `the executor process ended with ${detail}`);
+      process.stderr.write(`volley: executor ${executorId} ended (${detail}), and will join again\n`);
+    }
+    await sleep(REJOIN_PAUSE_MS);
   }
 }
 
@@ -54,7 +85,8 @@ async function joinApplication(driver: DriverConnection, { options, directory, r
   let reply: JoinReply;
   let localAddress: string;
   try {
-    const response = await driver.request("/v1/join", { executorId: options.executorId });
+    const request = { executorId: options.executorId, nodeVersion: process.versions.node };
+    const response = await driver.request("/v1/join", request, driver.applicationId ? REJOIN_TIMEOUT_MS : undefined);
     reply = JoinReplySchema.parse(JSON.parse(response.body.toString()));
     localAddress = response.localAddress;
   } catch (error) {
@@ -62,6 +94,7 @@ async function joinApplication(driver: DriverConnection, { options, directory, r
     if (isClosed || VolleyError.is(error, "CONTEXT_STOPPED")) return undefined;
     throw error;
   }
+  driver.applicationId = reply.applicationId;
   const config: ExecutorConfig = {
     driverUrl: driver.url,
     applicationId: reply.applicationId,
@@ -70,9 +103,9 @@ async function joinApplication(driver: DriverConnection, { options, directory, r
     secret: driver.bearer,
     tls: driver.tls,
     insecure: options.insecure,
-    host: options.host === undefined || isWildcard(options.host) ? localAddress : options.host,
-    bindHost: options.host,
+    ...(await addressesOf(options, localAddress, reply.driverHost)),
     port: options.port,
+    advertisedPort: options.advertisePort,
     slots: options.cores ?? reply.slots,
     memoryBytes: (options.memoryMiB ?? reply.memoryMiB) * (1 << 20),
     decommissionMs: reply.decommissionMs,
@@ -81,6 +114,18 @@ async function joinApplication(driver: DriverConnection, { options, directory, r
     applicationDir: directory,
   };
   return { config, variables: reply.variables };
+}
+
+/** Chooses where the executor listens, and the host that it announces. `localAddress` is the one that leads to the driver. */
+async function addressesOf({ host, advertiseHost }: BootOptions, localAddress: string, driverHost: string | undefined) {
+  const bindHost = host === undefined ? undefined : await listenAddressFor(host);
+  const everywhere = localAddress.includes(":") ? "::" : "0.0.0.0";
+  if (advertiseHost !== undefined) return { host: advertiseHost, bindHost: bindHost ?? everywhere };
+  if (host !== undefined && !isWildcard(host)) return { host, bindHost };
+  // Other machines can reach this driver, so they must also be able to reach an executor on its machine.
+  if (isLoopback(localAddress) && driverHost !== undefined)
+    return { host: driverHost, bindHost: bindHost ?? everywhere, isBesideDriver: true };
+  return { host: localAddress, bindHost };
 }
 
 /** Runs one executor process to its end, and passes signals on to it. */
@@ -92,14 +137,9 @@ async function supervise(
   const entry = fileURLToPath(new URL("./executor.cjs", import.meta.url));
   const child = new ExecutorProcess(entry, config.applicationDir, config.memoryBytes / (1 << 20), variables);
   let failure: VolleyError | undefined;
-  let wasRequested = false;
   let killTimer: NodeJS.Timeout | undefined;
-  const decommission = () => {
-    wasRequested = true;
-    child.leave();
-  };
+  const decommission = () => child.leave();
   const stop = () => {
-    wasRequested = true;
     child.stop("its launcher was stopped");
     killTimer ??= setTimeout(() => child.killGroup(), STOP_MS);
   };
@@ -116,7 +156,7 @@ async function supervise(
   clearTimeout(killTimer);
   process.off("SIGTERM", decommission).off("SIGINT", stop).off("SIGHUP", stop);
   signal.removeEventListener("abort", stop);
-  return { ...exit, failure, wasRequested };
+  return { ...exit, failure };
 }
 
 async function reportExit(driver: DriverConnection, exit: ExitRequest): Promise<void> {

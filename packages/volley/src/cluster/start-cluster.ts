@@ -3,7 +3,7 @@
 import { createRequire } from "node:module";
 import { hostname } from "node:os";
 import { join } from "node:path";
-import { localAddressTowards } from "@volley/driver/cluster/addresses.js";
+import { listenAddressFor, localAddressTowards } from "@volley/driver/cluster/addresses.js";
 import type { ClusterApplication, ClusterBackend, CreateClusterBackend } from "@volley/driver/cluster/backend.js";
 import { distDirectory } from "@volley/driver/cluster/program.js";
 import { RemoteHosts } from "@volley/driver/cluster/remote-hosts.js";
@@ -16,7 +16,7 @@ import { bearerOf, checkSecret, pskOf, readSecretFile } from "@volley/driver/net
 import { initialExecutors } from "@volley/driver/runtime/core-limits.js";
 import type { DriverConfig } from "@volley/driver/runtime/driver.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
-import { isWildcard } from "@volley/engine/wire/loopback.js";
+import { isLoopback, isWildcard } from "@volley/engine/wire/loopback.js";
 import type { Tls } from "@volley/engine/wire/tls.js";
 import { newApplicationId, type StartedDriver, startDriver } from "../local/start-driver.js";
 
@@ -69,10 +69,13 @@ export async function startCluster({
   });
   try {
     const advertisedHost = await advertisedHostOf(options, backend);
+    const host = options.driverBindHost ?? (await listenAddressFor(options.driverHost ?? advertisedHost));
+    if (isWildcard(host)) cluster.driverHost = advertisedHost;
     const config = {
       applicationId,
-      host: options.driverBindHost ?? options.driverHost ?? advertisedHost,
+      host,
       advertisedHost,
+      advertisedPort: options.driverAdvertisedPort,
       cluster,
       core,
       source: backend,
@@ -116,7 +119,11 @@ function checkCertificateFiles({ tls, master }: ResolvedOptions): void {
 async function advertisedHostOf(options: ResolvedOptions, backend: ClusterBackend | undefined): Promise<string> {
   const given = [options.driverHost, options.driverBindHost].find((host) => host !== undefined && !isWildcard(host));
   if (given !== undefined) return given;
-  return backend?.managerHost === undefined ? hostname() : localAddressTowards(backend.managerHost);
+  if (backend?.managerHost === undefined) return hostname();
+  const address = await localAddressTowards(backend.managerHost);
+  // The manager runs on this machine, so its name is also the driver's, and other hosts can resolve it.
+  const isOwnName = isLoopback(address) && isWildcard(await listenAddressFor(backend.managerHost));
+  return isOwnName ? backend.managerHost : address;
 }
 
 /** The backends are a separate bundle, so that local applications do not pay for loading them. */

@@ -47,13 +47,21 @@ export async function startDriver(
     insecure: options.insecure,
     observers,
   });
-  const ui = options.uiPort === undefined ? undefined : await openUi(driver, options, options.uiPort);
+  let ui: UiServer | undefined;
+  let metrics: { close(): Promise<void> } | undefined;
+  try {
+    if (options.uiPort !== undefined) ui = await openUi(driver, options, options.uiPort);
+    if (options.metricsPort !== undefined) metrics = await openMetrics(observers, options, options.metricsPort);
+  } catch (error) {
+    await Promise.all([driver.stop("the web UI or the metrics server did not start"), ui?.close()]);
+    throw error;
+  }
   return {
     driver,
     ui,
     stop: async (reason) => {
       await driver.stop(reason);
-      await ui?.close();
+      await Promise.all([ui?.close(), metrics?.close()]);
       stopped();
     },
   };
@@ -80,15 +88,16 @@ async function openUi(driver: Driver, { insecure, uiSecretFile }: ResolvedOption
   const tls = config.tls !== undefined && "cert" in config.tls ? config.tls : undefined;
   const host = config.cluster !== undefined && tls === undefined ? "127.0.0.1" : config.host;
   const cancelJob = (jobId: number, reason: string) => driver.cancelJob(jobId, reason);
-  try {
-    const { events, observers } = driver;
-    const view = uiSecretFile === undefined ? driver.secrets.view : readSecretFile(uiSecretFile);
-    const secrets = { ...driver.secrets, view };
-    const ui = await startUi({ host, port, secrets, tls, insecure, applicationId, events, observers, cancelJob });
-    if (driver.observers.logLevel !== "silent") writeStderr(`volley: web UI: ${ui.link()}\n`);
-    return ui;
-  } catch (error) {
-    await driver.stop("the web UI did not start");
-    throw error;
-  }
+  const { events, observers } = driver;
+  const view = uiSecretFile === undefined ? driver.secrets.view : readSecretFile(uiSecretFile);
+  const secrets = { ...driver.secrets, view };
+  const ui = await startUi({ host, port, secrets, tls, insecure, applicationId, events, observers, cancelJob });
+  if (driver.observers.logLevel !== "silent") writeStderr(`volley: web UI: ${ui.link()}\n`);
+  return ui;
+}
+
+async function openMetrics(observers: Observers, { metricsHost: host, uiSecretFile }: ResolvedOptions, port: number) {
+  const { startMetricsServer } = await import("@volley/driver/ui/metrics-server.js");
+  const token = uiSecretFile === undefined ? undefined : readSecretFile(uiSecretFile);
+  return startMetricsServer({ host, port, token, observers });
 }

@@ -52,6 +52,25 @@ describe("the master's reducer", () => {
     expect(placement(reduce(ended("failed"), request("a", 2, ["1"])).state)).toEqual([["w"]]);
   });
 
+  it("avoids a worker on which an executor did not start, unless there is no other, until the exclusion expires", () => {
+    const replace = (sequence: number, failed: string, ...ids: string[]): Command => {
+      const command = request("a", sequence, ids) as Command & { type: "applicationRequested" };
+      return { ...command, request: { ...command.request, failedExecutorIds: [failed] } };
+    };
+    const start = [worker("bad", 8), worker("good", 1), request("a", 1, ["0"])];
+    const waiting = run(...start, replace(2, "0", "1", "2"));
+    expect(placement(waiting)).toEqual([["good", undefined]]);
+    expect(pendingReason(waiting, waiting.applications[0]!)).toMatch(/failed to start: bad/);
+    expect(placement(reduce(waiting, { type: "exclusionsExpired", now: 60_000 }).state)).toEqual([["good", "bad"]]);
+    expect(placement(reduce(waiting, replace(3, "1", "2")).state)).toEqual([["bad"]]);
+    expect(placement(run(...start, replace(2, "0"), request("b", 1, ["0", "1"])))).toEqual([[], ["good", "bad"]]);
+  });
+
+  it.each(["workerSilent", "workerDraining"] as const)("keeps the executors after %s, but adds none", (type) => {
+    const state = run(worker("w", 2), request("a", 1, ["0"]), { type, workerId: "w" }, request("a", 2, ["0", "1"]));
+    expect(state.applications[0]!.executors).toEqual([{ id: "0", workerId: "w" }, { id: "1" }]);
+  });
+
   it("keeps a bounded history", () => {
     const ids = Array.from({ length: HISTORY_MAX + 5 }, (_, index) => `w${index}`);
     const state = run(...ids.flatMap((id): Command[] => [worker(id, 1), { type: "workerLost", workerId: id }]));
@@ -66,7 +85,7 @@ describe("the master's reducer", () => {
     fc
       .tuple(applicationId, fc.nat(30), fc.uniqueArray(executorId))
       .map(([id, sequence, executorIds]) => request(id, sequence, executorIds, id.length, 1000)),
-    fc.record({ type: fc.constant("workerLost" as const), workerId }),
+    fc.record({ type: fc.constantFrom(...(["workerLost", "workerSilent", "workerDraining"] as const)), workerId }),
     fc.record({
       type: fc.constant("executorsExited" as const),
       workerId,
@@ -93,7 +112,8 @@ describe("the master's reducer", () => {
 
         for (const [key, { workerId }] of running) {
           if (!("workerId" in command) || command.workerId !== workerId) continue;
-          if (command.type === "workerLost" || command.exits.some((exit) => keyOf(exit) === key)) running.delete(key);
+          const hasExited = "exits" in command && command.exits.some((exit) => keyOf(exit) === key);
+          if (command.type === "workerLost" || hasExited) running.delete(key);
         }
         for (const order of next.orders) {
           if (order.type === "launch") running.set(keyOf(order), order);

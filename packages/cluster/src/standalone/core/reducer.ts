@@ -10,14 +10,18 @@ import {
   type ExecutorExit,
   type FinalState,
   findApplication,
+  findWorker,
   grantedExecutors,
   isActive,
   type Order,
+  type Worker,
   type WorkerOffer,
 } from "./state.js";
 
 /** The number of ended applications, and of lost workers, that the status still shows. */
 export const HISTORY_MAX = 100;
+/** How long an application avoids a worker on which its executor did not start. */
+const EXCLUSION_MS = 60_000;
 
 /** Returns the next state and the orders to send once it is stored. It does not modify `previous`. */
 export function reduce(previous: ClusterState, command: Command): { state: ClusterState; orders: Order[] } {
@@ -32,6 +36,14 @@ function apply(state: ClusterState, command: Command): Order[] {
   switch (command.type) {
     case "workerJoined":
       return addWorker(state, command.worker);
+    case "workerDraining":
+      return updateWorker(state, command.workerId, { isDraining: true });
+    case "workerSilent":
+      return updateWorker(state, command.workerId, { state: "lost" });
+    case "exclusionsExpired":
+      for (const worker of state.workers)
+        worker.exclusions &&= worker.exclusions.filter(({ until }) => until > command.now);
+      return [];
     case "workerLost":
       return loseWorker(state, command.workerId);
     case "executorsExited":
@@ -44,14 +56,19 @@ function apply(state: ClusterState, command: Command): Order[] {
 }
 
 function addWorker(state: ClusterState, offer: WorkerOffer): Order[] {
-  const known = state.workers.find(({ id }) => id === offer.id);
+  const known = findWorker(state, offer.id);
   if (known === undefined) state.workers.push({ ...offer, state: "alive" });
   else known.state = "alive";
   return [];
 }
 
+function updateWorker(state: ClusterState, workerId: string, change: Partial<Worker>): Order[] {
+  Object.assign(findWorker(state, workerId) ?? {}, change);
+  return [];
+}
+
 function loseWorker(state: ClusterState, workerId: string): Order[] {
-  const worker = state.workers.find(({ id }) => id === workerId);
+  const worker = findWorker(state, workerId);
   if (worker === undefined) return [];
   worker.state = "lost";
   const detail = `its worker on ${worker.host} was lost`;
@@ -75,6 +92,12 @@ function updateApplication(state: ClusterState, request: ApplicationRequest, now
   const wanted = new Set(request.executorIds);
   const orders = killOrders(application).filter(({ executorId }) => !wanted.has(executorId));
   const known = new Map(application.executors.map((executor) => [executor.id, executor]));
+  for (const id of request.failedExecutorIds ?? []) {
+    const worker = findWorker(state, known.get(id)?.workerId);
+    const others = worker?.exclusions?.filter(({ applicationId }) => applicationId !== application.id) ?? [];
+    if (worker !== undefined)
+      worker.exclusions = [...others, { applicationId: application.id, until: now + EXCLUSION_MS }];
+  }
   application.executors = [...wanted].map((id) => known.get(id) ?? { id });
   application.sequence = request.sequence;
   application.credentials = request.credentials;

@@ -13,7 +13,18 @@ export interface WorkerOffer extends Resources {
 }
 
 export interface Worker extends WorkerOffer {
+  /** A `lost` worker gets no more executors. Those that it has may still be running, if only the master is cut off. */
   state: "alive" | "lost";
+  /** The worker is shutting down, and waits for its executors to migrate their blocks. */
+  isDraining?: boolean;
+  /** The applications whose executors have recently failed to start here. */
+  exclusions?: Exclusion[];
+}
+
+export interface Exclusion {
+  readonly applicationId: string;
+  /** In milliseconds since the Unix epoch. */
+  readonly until: number;
 }
 
 /** An application as its driver describes it. The resources are those of each executor. */
@@ -26,6 +37,8 @@ export interface ApplicationRequest extends Resources {
   readonly sequence: number;
   /** The executors that the driver wants. It drops an id when it no longer needs it or has seen its exit. */
   readonly executorIds: readonly string[];
+  /** The dropped executors that exited before they had registered with the driver. */
+  readonly failedExecutorIds?: readonly string[] | undefined;
 }
 
 /** A requested executor. It is pending until it has a worker, and holds that worker's resources until it has an exit. */
@@ -69,7 +82,12 @@ export interface ExecutorExit extends ExecutorKey {
 
 export type Command =
   | { readonly type: "workerJoined"; readonly worker: WorkerOffer }
+  | { readonly type: "workerDraining"; readonly workerId: string }
+  /** The worker does not answer. Only the drivers can tell whether its executors are gone too. */
+  | { readonly type: "workerSilent"; readonly workerId: string }
+  /** The worker has left, and its executors have ended. */
   | { readonly type: "workerLost"; readonly workerId: string }
+  | { readonly type: "exclusionsExpired"; readonly now: number }
   | { readonly type: "executorsExited"; readonly workerId: string; readonly exits: readonly ExecutorExit[] }
   | { readonly type: "applicationRequested"; readonly request: ApplicationRequest; readonly now: number }
   | { readonly type: "applicationEnded"; readonly applicationId: string; readonly state: FinalState };
@@ -96,6 +114,10 @@ export function initialState(): ClusterState {
 
 export function findApplication(state: ClusterState, id: string): Application | undefined {
   return state.applications.find((application) => application.id === id);
+}
+
+export function findWorker(state: ClusterState, id: string | undefined): Worker | undefined {
+  return state.workers.find((worker) => worker.id === id);
 }
 
 export function isActive({ state }: Application): boolean {

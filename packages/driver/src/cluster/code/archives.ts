@@ -1,8 +1,7 @@
 /** Packs files into tar archives in a temporary directory, and names each by its hash. */
 
 import { createHash } from "node:crypto";
-import { createWriteStream } from "node:fs";
-import { readdir, stat } from "node:fs/promises";
+import { createWriteStream, existsSync, readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { pipeline } from "node:stream/promises";
 import {
@@ -52,14 +51,14 @@ export class Archives {
 }
 
 /** Returns the files at or under `path`, without the entries that `skips` names. Links to directories are skipped. */
-export async function listTree(path: string, skips: (name: string) => boolean = () => false): Promise<string[]> {
-  if (!(await stat(path)).isDirectory()) return [path];
+export function listTree(path: string, skips: (name: string, parent: string) => boolean = () => false): string[] {
+  if (!statSync(path).isDirectory()) return [path];
   const files: string[] = [];
-  for (const entry of await readdir(path, { withFileTypes: true })) {
+  for (const entry of readdirSync(path, { withFileTypes: true })) {
     const child = join(path, entry.name);
-    if (skips(entry.name)) continue;
-    if (entry.isDirectory()) for (const file of await listTree(child, skips)) files.push(file);
-    else if (entry.isFile() || (await stat(child).catch(() => undefined))?.isFile()) files.push(child);
+    if (skips(entry.name, path)) continue;
+    if (entry.isDirectory()) for (const file of listTree(child, skips)) files.push(file);
+    else if (entry.isFile() || (existsSync(child) && statSync(child).isFile())) files.push(child);
   }
   return files.sort();
 }

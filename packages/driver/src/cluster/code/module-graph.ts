@@ -6,19 +6,14 @@ import { dirname, isAbsolute, join, resolve, sep } from "node:path";
 import { fileURLToPath } from "node:url";
 import { vitePath } from "@volley/engine/closure/vite-path.js";
 import { typeScriptLoader } from "../../capture/modules/typescript-loader.js";
-import { importsIn } from "./references.js";
+import { PACKAGE_NAME, type PackageContents, RELATIVE_SPECIFIER, readManifest } from "./package-contents.js";
+import { assetsIn, importsIn } from "./references.js";
 
 const EXTENSIONS = [".js", ".json", ".node", ".ts", ".tsx", ".mjs", ".cjs", ".jsx"];
-const SOURCE_FILE = /\.[cm]?[jt]sx?$/;
+export const SOURCE_FILE = /\.[cm]?[jt]sx?$/;
 const TYPESCRIPT_FILE = /\.([cm]?ts|[jt]sx)$/;
-const PACKAGE_NAME = /^(?:@[^/]+\/)?[^/]+/;
-/** Captures the directory of the innermost installed package that contains a path. */
-const INSTALLED_PACKAGE = /^(.*[\\/]node_modules[\\/](?:@[^\\/]+[\\/])?[^\\/.][^\\/]*)/;
-
-interface Manifest {
-  readonly name?: string;
-  readonly [field: string]: unknown;
-}
+/** Captures the directory of the innermost installed package that contains a path. Tools keep caches there too. */
+const INSTALLED_PACKAGE = /^(.*[\\/]node_modules[\\/](?:@[^\\/]+[\\/])?(?!@|\.(?:bin|cache|pnpm|store|vite))[^\\/]+)/;
 
 export class ModuleGraph {
   /** The real paths of package directories. */
@@ -28,13 +23,18 @@ export class ModuleGraph {
   readonly links: Record<string, string> = {};
   /** The fields of the project's package.json files that affect module resolution, and no others. */
   readonly manifests: Record<string, string> = {};
+  readonly #contentsOf: (directory: string) => PackageContents;
+
+  constructor(contentsOf: (directory: string) => PackageContents) {
+    this.#contentsOf = contentsOf;
+  }
 
   /** Adds a module and everything that it needs. One that does not exist is skipped, and fails to load later. */
   addModule(specifier: string, from: string): void {
     if (isBuiltin(specifier) || /^(?!file:)[a-z]{2,}:/.test(specifier)) return;
     if (specifier.startsWith("file:")) return this.#addPath(fileURLToPath(specifier));
     if (isAbsolute(specifier)) return this.#addPath(vitePath(specifier, from, existsSync));
-    if (specifier.startsWith(".")) return this.#addPath(resolve(dirname(from), specifier));
+    if (RELATIVE_SPECIFIER.test(specifier)) return this.#addPath(resolve(dirname(from), specifier));
     if (this.#addDependency(specifier, dirname(from))) return;
     // A subpath import (`#name`), or a package that refers to itself.
     this.#addManifest(dirname(from));
@@ -52,7 +52,23 @@ export class ModuleGraph {
     this.files.add(file);
     this.#addManifest(dirname(file));
     if (TYPESCRIPT_FILE.test(file)) this.addModule(typeScriptLoader() || "tsx", file);
-    if (SOURCE_FILE.test(file)) for (const each of importsIn(readFileSync(file, "utf8"))) this.addModule(each, file);
+    if (!SOURCE_FILE.test(file)) return;
+    const source = readFileSync(file, "utf8");
+    for (const each of importsIn(source)) this.addModule(each, file);
+    this.#addAssets(source, dirname(file));
+  }
+
+  /**
+   * A client that is generated into the project has a package.json of its own, and reads the files next to it, such as a
+   * schema or a native engine. The files that the project's own modules read stay on the driver.
+   */
+  #addAssets(source: string, directory: string): void {
+    const hasManifest = (path: string) => existsSync(join(path, "package.json"));
+    const isNested = hasManifest(directory) && ancestors(dirname(directory)).some(hasManifest);
+    if (!isNested || (process.cwd() + sep).startsWith(directory + sep)) return;
+    for (const path of assetsIn(source).map((name) => join(directory, name)))
+      if (path.startsWith(directory + sep) && !path.includes(`${sep}.`, directory.length) && isFile(path))
+        this.files.add(path);
   }
 
   /** Looks for a package in the node_modules directories above `directory`, as Node does. Returns whether it exists. */
@@ -60,7 +76,7 @@ export class ModuleGraph {
     const name = PACKAGE_NAME.exec(specifier)?.[0] ?? specifier;
     const location = ancestors(directory)
       .map((ancestor) => join(ancestor, "node_modules", name))
-      .find((path) => existsSync(path));
+      .find((path) => INSTALLED_PACKAGE.exec(path)?.[1] === path && existsSync(path));
     if (location !== undefined) this.#addPackage(this.#realPath(location));
     return location !== undefined;
   }
@@ -68,11 +84,9 @@ export class ModuleGraph {
   #addPackage(directory: string): void {
     if (this.packages.has(directory)) return;
     this.packages.add(directory);
-    const manifest = readManifest(directory) ?? {};
-    // Volley's own peers are large, and are sent only when a task loads them.
-    const peers = manifest.name === "volley" ? [] : ["peerDependencies"];
-    for (const field of ["dependencies", "optionalDependencies", ...peers])
-      for (const name of Object.keys(manifest[field] ?? {})) this.#addDependency(name, directory);
+    const { dependencies, outsidePaths } = this.#contentsOf(directory);
+    for (const name of dependencies) if (!isBuiltin(name)) this.#addDependency(name, directory);
+    for (const path of outsidePaths) if (INSTALLED_PACKAGE.test(path)) this.#addPath(path);
   }
 
   #addManifest(directory: string): void {
@@ -87,11 +101,6 @@ export class ModuleGraph {
     if (real !== path) this.links[path] = real;
     return real;
   }
-}
-
-export function readManifest(directory: string): Manifest | undefined {
-  const path = join(directory, "package.json");
-  return existsSync(path) ? (JSON.parse(readFileSync(path, "utf8")) as Manifest) : undefined;
 }
 
 /** Tries the extensions that `require` adds, and the TypeScript source of a `.js` name. */

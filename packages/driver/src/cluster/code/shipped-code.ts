@@ -5,15 +5,16 @@
 
 import { existsSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { dirname, join, sep } from "node:path";
 import type { CodeReply, CodeRequest } from "@volley/engine/wire/cluster.js";
 import { distDirectory } from "../program.js";
 import { Archives, listTree } from "./archives.js";
-import { ModuleGraph, readManifest } from "./module-graph.js";
+import { ModuleGraph, SOURCE_FILE } from "./module-graph.js";
+import { PACKAGE_NAME, type PackageContents, packageContents, readManifest } from "./package-contents.js";
 import type { ModuleReference } from "./references.js";
 
-/** Dependencies are packed on their own, and source maps are only dead weight. */
-const NOT_PACKED = /^node_modules$|^\.code-cache$|\.[cm]?js\.map$/;
+/** Captures the directory that a save has written or is writing. */
+const OUTPUT_MARKER = /^(.*\/)(?:_SUCCESS$|_temporary\/)/;
 const NATIVE_FILE = /\.(node|so|dylib|dll)$/;
 
 /** A part of a reply. */
@@ -22,6 +23,7 @@ type Shipment = Pick<CodeReply, "archives" | "links" | "manifests" | "nativePack
 export class ShippedCode {
   readonly archives: Archives;
   readonly #named = new Set<string>();
+  readonly #directoryToContents = new Map<string, PackageContents>();
   readonly #modules = new Map<string, Promise<Shipment>>();
   readonly #packages = new Map<string, Promise<Shipment>>();
   /** By path or package name. Packing starts on first use, and again after the same name is added again. */
@@ -43,11 +45,14 @@ export class ShippedCode {
     this.#addedFiles.add(path);
     this.#add(path, async () => {
       // A file that has been deleted fails only the tasks that open it, as it does with a local master.
-      const files = existsSync(path) ? await listTree(path) : [];
-      const graph = new ModuleGraph();
+      const files = existsSync(path) ? listTree(path) : [];
+      const graph = new ModuleGraph(this.#contentsOf);
+      // Executors have written the output of a save, so it must not choose which other files they get.
+      const outputs = files.flatMap((file) => OUTPUT_MARKER.exec(file)?.[1] ?? []);
       for (const file of files) {
+        const isOutput = outputs.some((directory) => file.startsWith(directory));
         // An added module can be imported by a computed name, so its own imports are needed too.
-        if (/\.[cm]?[jt]sx?$/.test(file)) graph.addModule(file, file);
+        if (SOURCE_FILE.test(file) && !isOutput) graph.addModule(file, file);
         if (!Object.hasOwn(graph.links, file)) graph.files.add(file);
       }
       return this.#pack(graph, true);
@@ -69,27 +74,34 @@ export class ShippedCode {
     const common = { addedFiles: [...this.#addedFiles], platform: `${process.platform}-${process.arch}` };
     try {
       const parts = Array.from(this.#added.values(), (pack) => pack());
-      if (specifier !== undefined && this.#isAllowed(from, specifier)) parts.push(this.#packModule(specifier, from));
+      const granted = specifier === undefined ? undefined : this.#granted(from, specifier);
+      if (granted !== undefined) parts.push(this.#packModule(granted.specifier, granted.from));
       return { ...merge(await Promise.all(parts)), ...common };
     } catch (error) {
       return { ...merge([]), ...common, problem: (error as Error).message };
     }
   }
 
-  #isAllowed(from: string, specifier: string): boolean {
-    if (this.#named.has(keyOf(from, specifier))) return true;
+  /** Returns the module to send. It never contains a path that only the executor has chosen. */
+  #granted(from: string, specifier: string): ModuleReference | undefined {
+    if (this.#named.has(keyOf(from, specifier))) return { from, specifier };
     // Volley's own code loads its optional peers.
-    const manifest = from.startsWith(distDirectory()) ? readManifest(join(distDirectory(), "..")) : undefined;
-    const own = Object.keys({
-      ...(manifest?.["dependencies"] as object),
-      ...(manifest?.["peerDependencies"] as object),
-    });
-    return own.some((name) => specifier === name || (specifier.startsWith(`${name}/`) && !specifier.includes("..")));
+    const dist = join(distDirectory(), sep);
+    const manifest = from.startsWith(dist) ? readManifest(dirname(dist)) : undefined;
+    const own = { ...(manifest?.["dependencies"] as object), ...(manifest?.["peerDependencies"] as object) };
+    const name = PACKAGE_NAME.exec(specifier)?.[0] ?? "";
+    return Object.hasOwn(own, name) ? { from: join(dist, "index.js"), specifier: name } : undefined;
   }
+
+  readonly #contentsOf = (directory: string): PackageContents => {
+    const contents = this.#directoryToContents.get(directory) ?? packageContents(directory);
+    this.#directoryToContents.set(directory, contents);
+    return contents;
+  };
 
   #packModule(specifier: string, from: string): Promise<Shipment> {
     return once(this.#modules, keyOf(from, specifier), async () => {
-      const graph = new ModuleGraph();
+      const graph = new ModuleGraph(this.#contentsOf);
       graph.addModule(specifier, from);
       return this.#pack(graph, false);
     });
@@ -105,9 +117,7 @@ export class ShippedCode {
   }
 
   async #packPackage(directory: string): Promise<Shipment> {
-    // A linked package is a working directory, whose hidden files may hold credentials.
-    const isLinked = !directory.includes("node_modules");
-    const files = await listTree(directory, (name) => NOT_PACKED.test(name) || (isLinked && name.startsWith(".")));
+    const { files } = this.#contentsOf(directory);
     const manifest = readManifest(directory);
     const isNative = manifest?.["cpu"] !== undefined || files.some((file) => NATIVE_FILE.test(file));
     return {

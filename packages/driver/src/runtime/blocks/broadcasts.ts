@@ -85,7 +85,6 @@ export class Broadcasts {
     checksums[piece] ??= crc32(bytes.subarray(start, start + BROADCAST_PIECE_BYTES));
     const link = from === undefined ? undefined : this.#registry.get(from);
     if (link === undefined) return { kind: "piece", piece, crc32: checksums[piece] };
-    const { executorId, host, port } = link.identity;
-    return { kind: "piece", piece, crc32: checksums[piece], from: { executorId, host, port } };
+    return { kind: "piece", piece, crc32: checksums[piece], from: link.client.address };
   }
 }

@@ -38,6 +38,8 @@ export interface ExecutorListener {
 export interface ClusterManager {
   /** Starts one executor and returns immediately. */
   start(executor: ExecutorStartOptions, listener: ExecutorListener): void;
+  /** Called when an executor has registered. From then on, the driver itself notices if it is lost. */
+  registered?(executorId: string): void;
   /** Asks an executor to decommission gracefully. Without this method, the driver asks the executor directly. */
   decommission?(executorId: string): void;
   /** Immediately kills an executor that is hung or lost, or withdraws the request for one that has not started. */

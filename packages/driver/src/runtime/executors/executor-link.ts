@@ -7,7 +7,7 @@
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import type { PlannedStage } from "@volley/engine/plan/planned-job.js";
 import type { StageSpec, TaskSpec } from "@volley/engine/runtime/task-spec.js";
-import type { LaunchRequest, RemoveRequest, ReportRequest } from "@volley/engine/wire/messages.js";
+import type { ExecutorAddress, LaunchRequest, RemoveRequest, ReportRequest } from "@volley/engine/wire/messages.js";
 import type { TaskDescription } from "../../core/events.js";
 import { type ExecutorClient, ExecutorExitedMidCall } from "../../net/executor-client.js";
 import { type LaunchPayloadHost, LaunchPayloads } from "./launch-payloads.js";
@@ -32,14 +32,10 @@ export interface LinkHost extends LaunchPayloadHost {
   defect(error: unknown): void;
 }
 
-export interface LinkIdentity {
-  readonly executorId: string;
-  readonly incarnation: string;
+export interface LinkIdentity extends Readonly<ExecutorAddress> {
   readonly epoch: number;
   readonly slots: number;
   readonly memoryBytes: number;
-  readonly host: string;
-  readonly port: number;
   readonly pid: number;
 }
 

@@ -3,9 +3,9 @@
  */
 
 import { VolleyError } from "@volley/engine/lib/errors.js";
-import type { RegisterRequest } from "@volley/engine/wire/messages.js";
+import type { ExecutorAddress, RegisterRequest } from "@volley/engine/wire/messages.js";
 import type { CoreEvent } from "../../core/events.js";
-import type { ExecutorAddress, ExecutorClient } from "../../net/executor-client.js";
+import type { ExecutorClient } from "../../net/executor-client.js";
 import { HttpError } from "../../net/http-error.js";
 import type { ClusterManager, ExecutorExit } from "./cluster-manager.js";
 import { ExecutorLink, type LinkHost } from "./executor-link.js";
@@ -36,6 +36,8 @@ export class ExecutorRegistry {
   readonly #links = new Map<string, ExecutorLink>();
   /** Maps executor id to incarnation for executors that the source has started but that have not registered yet. */
   readonly #starting = new Map<string, string>();
+  /** The incarnations of `links`. */
+  readonly #incarnations = new Set<string>();
   readonly #fenced = new Set<string>();
   /** Executors being decommissioned. A second request would make one exit immediately. */
   readonly #decommissioning = new Set<string>();
@@ -60,6 +62,10 @@ export class ExecutorRegistry {
     return link === undefined || (incarnation !== undefined && link.identity.incarnation !== incarnation)
       ? undefined
       : link;
+  }
+
+  isRegistered(incarnation: string): boolean {
+    return this.#incarnations.has(incarnation);
   }
 
   startExecutors(count: number): void {
@@ -122,7 +128,8 @@ export class ExecutorRegistry {
   exited(executorId: string, incarnation: string, { detail, isOutOfMemory, crashReport }: ExecutorExit): void {
     if (this.#stopping) return;
     const now = this.#dependencies.now();
-    if (this.#starting.delete(executorId)) {
+    if (this.#starting.get(executorId) === incarnation) {
+      this.#starting.delete(executorId);
       this.#dependencies.post({
         type: "executorStartFailed",
         detail: `executor ${executorId} did not start: ${detail}`,
@@ -174,15 +181,18 @@ export class ExecutorRegistry {
     }
     if (present !== undefined) this.#replace(present);
     this.#starting.delete(executorId);
-    const { host, port, slots, memoryBytes, pid } = request;
-    const client = this.createClient?.({ executorId, host, port });
+    const { host, port, isBesideDriver, slots, memoryBytes, pid } = request;
+    const address = { executorId, incarnation, host, port, ...(isBesideDriver && { isBesideDriver }) };
+    const client = this.createClient?.(address);
     if (client === undefined) throw new VolleyError("INTERNAL", "an executor registered before the driver was ready");
     const link = new ExecutorLink(
-      { executorId, incarnation, epoch: ++this.#epochs, slots, memoryBytes, host, port, pid },
+      { ...address, epoch: ++this.#epochs, slots, memoryBytes, pid },
       client,
       this.#dependencies.linkHost,
     );
     this.#links.set(executorId, link);
+    this.#incarnations.add(incarnation);
+    this.#dependencies.source?.registered?.(executorId);
     this.#dependencies.post({
       type: "executorRegistered",
       executorId,
@@ -228,6 +238,7 @@ export class ExecutorRegistry {
     const link = this.get(executorId, incarnation);
     if (link === undefined) return;
     this.#links.delete(executorId);
+    this.#incarnations.delete(incarnation);
     this.#decommissioning.delete(executorId);
     link.close();
   }

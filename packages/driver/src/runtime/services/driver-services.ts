@@ -55,7 +55,7 @@ export class DriverServicesImpl implements DriverServices {
 
   /** Validates the address, because the driver will send its secret there. */
   #checkAddress({ host, port }: RegisterRequest): void {
-    const name = /^[a-z0-9]([a-z0-9.-]{0,252}[a-z0-9])?$/i;
+    const name = /^[a-z0-9]([\w.-]{0,252}[a-z0-9])?$/i;
     const allowed = isLoopback(this.#dependencies.config.host)
       ? isLoopback(host)
       : (isIP(host) !== 0 || name.test(host)) && !/^(169\.254\.|fe80:|0\.|::$)/i.test(host);
@@ -95,10 +95,7 @@ export class DriverServicesImpl implements DriverServices {
     return {
       isGranted: step === "commit" ? this.#locks.commit(attempt) : this.#locks.acquire(attempt, isSpeculative),
       mustCommit: config.speculation === true,
-      holders: core.blockLocations(block).flatMap((executorId) => {
-        const holder = registry.get(executorId)?.identity;
-        return holder === undefined ? [] : [{ executorId, host: holder.host, port: holder.port }];
-      }),
+      holders: core.blockLocations(block).flatMap((executorId) => registry.get(executorId)?.client.address ?? []),
     };
   }
 

@@ -42,11 +42,7 @@ export class Locations {
   find(request: LocationsQuery): LocationsReply {
     const { core, registry } = this.#dependencies;
     return {
-      executors: Array.from(registry.links(), ({ identity }) => ({
-        executorId: identity.executorId,
-        host: identity.host,
-        port: identity.port,
-      })),
+      executors: Array.from(registry.links(), ({ client }) => client.address),
       shuffles: request.shuffleIds.map((shuffleId) => ({
         shuffleId,
         complete: core.isShuffleComplete(shuffleId),

@@ -26,6 +26,7 @@ export class Reports {
     if (link === undefined || link.identity.epoch !== request.epoch)
       throw new HttpError(410, "EXECUTOR_LOST", "this incarnation was declared lost");
     if (link.markReportSeen(request.seq)) {
+      if (request.output !== undefined) config.cluster?.printTaskOutput(request.executorId, request.output);
       const events: QueuedEvent[] = [];
       // Queued first, so that tasks which the executor hands back from now on do not count as failures.
       if (request.leaving !== undefined)
