@@ -168,6 +168,14 @@ describe.each(Object.entries(WRITERS))("%s", (name, { holds, write }) => {
   });
 });
 
+it.each(["saveAsParquetFile", "saveAsArrowFile", "createDataFrame"])(
+  "%s does not drop a nested field that the first rows lack",
+  async (name) => {
+    const rows = vc.range(0, 2000, 1, 2).map((n): object => ({ v: [n < 1999 ? { a: n } : { a: n, late: 1 }] }));
+    await expect(WRITERS[name]!.write(rows, undefined, {})).rejects.toThrow(/field "v.*late"/);
+  },
+);
+
 describe("the guide's table of values without a schema", () => {
   const page = readFileSync(new URL("../../docs/guide/schemas.md", import.meta.url), "utf8");
   const [header = [], , ...rows] = /^\| Stored value.*?\n\n/ms
