@@ -36,11 +36,11 @@ async function json<T = Record<string, unknown>>(path: string, body: object): Pr
 /** Returns the contents of all archives that the driver offers for a module. */
 async function download(from: string, specifier?: string): Promise<string> {
   const { archives } = await json<{ archives: { hash: string }[] }>("/v1/code", { from, specifier });
-  const texts = archives.map(async ({ hash }) => {
+  const contents = archives.map(async ({ hash }) => {
     const response = await fetch(`http://${vc.driverAddress}/v1/archives/${hash}`, { headers });
     return gunzipSync(await response.arrayBuffer()).toString();
   });
-  return (await Promise.all(texts)).join("");
+  return (await Promise.all(contents)).join("");
 }
 
 /** Returns the code of the failure, if there is one. */

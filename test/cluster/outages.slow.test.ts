@@ -131,10 +131,14 @@ describeInSandbox("outages", import.meta.url, () => {
     onTestFinished(() => void execFileSync("umount", [full]));
     const url = `volley://${hosts.addressOf(0)}:7177`;
     const broken = on(1, `worker --master ${url} --cores 16 --dir ${full}`);
-    await ready(on(0, "master --dir full-disk --host 0.0.0.0"), broken, on(2, `worker --master ${url} --cores 2`));
+    const master = on(0, `master --dir full-disk --advertise-host ${hosts.addressOf(0)}`);
+    const healthy = on(2, `worker --master ${url} --cores 2 --port 7200 --advertise-host ${hosts.addressOf(2)}`);
+    await ready(master, broken, healthy);
     await using vc = await create({ master: url });
     await expect.poll(() => executorIds(vc).length, POLLING).toBe(2);
     expect(broken.output.stderr.match(/ended with exit code 1: ENOSPC/g)).toHaveLength(1);
+    expect(master.output.stdout).toBe(`ready ${hosts.addressOf(0)}:7177\n`);
+    expect(new Set(vc.driver.executors().map(({ port }) => port))).toEqual(new Set([7200, 7201]));
   });
 
   it("the guide's three masters, workers and submit work by name, and submit also by localhost", LONG, async () => {

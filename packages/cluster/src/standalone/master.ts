@@ -51,6 +51,8 @@ class Master implements MasterServices {
   readonly #log: (message: string) => void;
   readonly #server: FastifyInstance;
   readonly #statusPage: FastifyInstance;
+  /** Where this process reaches its own server, which behind a NAT is not `address`. */
+  #localAddress = "";
   #leader: Leader | undefined;
 
   constructor(secret: string, log: (message: string) => void) {
@@ -59,13 +61,14 @@ class Master implements MasterServices {
     this.#server = createMasterServer(secret, this);
     // Going through the protocol lets a follower show the leader's view.
     this.#statusPage = createStatusPage(secret, () =>
-      clusterStatus({ master: `volley://${this.address}`, secret, timeoutMs: STATUS_PAGE_TIMEOUT_MS }),
+      clusterStatus({ master: `volley://${this.#localAddress}`, secret, timeoutMs: STATUS_PAGE_TIMEOUT_MS }),
     );
   }
 
   async start(options: MasterOptions): Promise<RunningMaster> {
     const { host, port, store: settings } = masterSettings(options);
     const boundPort = await listen(this.#server, await listenAddressFor(host), port);
+    this.#localAddress = `${isWildcard(host) ? "localhost" : advertisedHost(host)}:${boundPort}`;
     const { advertiseHost = host, advertisePort = boundPort } = options;
     this.address =
       "peers" in settings ? settings.peers[settings.id]! : `${advertisedHost(advertiseHost)}:${advertisePort}`;

@@ -10,7 +10,7 @@ it("requests any number of executors at once", () => {
   expect(requested(new DriverCore(), { type: "executorsRequested", change: 100, now: 0 })).toBe(100);
 });
 
-it("backs off during an outage, never gives up, and starts afresh after a quiet time", () => {
+it("backs off during an outage, never gives up, and starts again with short pauses after a quiet time", () => {
   const core = new DriverCore({ localExecutors: 1 });
   const fail = (now: number) => core.step({ type: "executorStartFailed", detail: "no API server", now });
   const delays: number[] = [];
