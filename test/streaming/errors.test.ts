@@ -48,9 +48,9 @@ it.each<[string, (numbers: Numbers) => DataStream<never> | unknown, Options]>([
   ['Use outputMode "append"', (numbers) => timed(numbers).join(timed(numbers), BOUNDS), { outputMode: "update" }],
   ["needs count", (numbers) => numbers, { outputMode: "complete" }],
   ["cannot follow", (numbers) => keyed(numbers).count().dropDuplicates(String), { outputMode: "update" }],
-  ["would ever close", (numbers) => keyed(timed(numbers)).window(5).count().withWatermark(Number, 0), {}],
+  ["cannot follow a window", (numbers) => keyed(timed(numbers)).window(5).count().withWatermark(Number, 0), {}],
   [
-    "would ever close",
+    "cannot follow a window",
     (numbers) => {
       const totals = keyed(timed(numbers)).sessionWindow(5).count();
       return totals.join(timed(numbers), BOUNDS).withWatermark(Number, 0);

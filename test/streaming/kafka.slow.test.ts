@@ -1,7 +1,16 @@
 /** The Kafka source and sink against a real broker. Kafka's own Java clients write the input and read the output. */
 
 import { afterAll, beforeAll, expect, it, vi } from "vitest";
-import { type KafkaRecord, kafkaSink, kafkaSource, memorySink, memorySource, readStream } from "volley/streaming";
+import {
+  foreachBatch,
+  type KafkaMessage,
+  type KafkaRecord,
+  kafkaSink,
+  kafkaSource,
+  memorySink,
+  memorySource,
+  readStream,
+} from "volley/streaming";
 import { freePort } from "../kit/free-port.ts";
 import { INSTALL_TIMEOUT_MS } from "../kit/install.ts";
 import { type Broker, startBroker } from "./kafka/broker.ts";
@@ -87,6 +96,54 @@ it("writes a repeated batch once, partitions keys as Java does, and starts over 
 
   await (await messages.writeStream({ ...options, checkpointLocation: newDirectory() })).awaitTermination();
   expect(await broker.run("read", "by-volley", "read_committed")).toHaveLength(40);
+});
+
+it("writes a repeated batch once although it now has other partitions", async () => {
+  await broker.run("create", "repartitioned");
+  const source = memorySource<number>();
+  source.addData(range(0, 100));
+  const sink = kafkaSink({ bootstrapServers: broker.address, topic: "repartitioned", transactionalId: "moved" });
+  const options = { checkpointLocation: newDirectory(), trigger: AVAILABLE_NOW };
+  const messages = (partitions: number) =>
+    readStream(context(), source)
+      .transform((rdd) => rdd.repartition(partitions))
+      .map((n) => ({ key: n % 2 === 0 ? null : String(n), value: String(n) }));
+  const failingAfterWrite = foreachBatch<KafkaMessage>(async (rdd, batchId) => {
+    await sink.addBatch(rdd, batchId, undefined as never);
+    throw new Error("crash");
+  });
+  const first = await messages(1).writeStream({ ...options, sink: failingAfterWrite });
+  await expect(first.awaitTermination()).rejects.toThrow("crash");
+  await (await messages(3).writeStream({ ...options, sink })).awaitTermination();
+  const written = await broker.run("read", "repartitioned", "read_committed");
+  expect(written.map((line) => Number(line.split(" ")[2])).sort((a, b) => a - b)).toEqual(range(0, 100));
+});
+
+it("starts a new topic at its earliest retained offset, and rejects a misspelled or recreated one", async () => {
+  const sink = memorySink<KafkaRecord>();
+  const options = { sink, checkpointLocation: newDirectory(), trigger: AVAILABLE_NOW };
+  const run = async (subscribe: string) => {
+    const source = kafkaSource({ bootstrapServers: broker.address, subscribe, startingOffsets: "earliest" });
+    await (await readStream(context(), source).writeStream(options)).awaitTermination();
+  };
+  const retained = async (topic: string) =>
+    (await broker.run("read", topic, "read_committed")).map((line) => Number(line.split(" ")[2]));
+  await expect(run("odl")).rejects.toMatchObject({ code: "KAFKA_FAILED", message: expect.stringContaining("odl") });
+  expect(await broker.run("topics")).not.toContain("odl");
+
+  for (const [index, topic] of ["old", "new"].entries()) {
+    await broker.run("create", topic);
+    await transaction(topic, index * 10, index * 10 + 10, "commit");
+    await retained(topic);
+  }
+  await run("old");
+  await broker.run("truncate", "new");
+  await run("old,new");
+  expect(numbersOf(allRows(sink))).toEqual([...range(0, 10), ...(await retained("new")).sort((a, b) => a - b)]);
+
+  await broker.run("delete", "old");
+  await broker.run("create", "old");
+  await vi.waitFor(() => expect(run("old,new")).rejects.toThrow("deleted and created again"), PATIENTLY);
 });
 
 it("aborts the transaction of a partition that has an invalid row", async () => {

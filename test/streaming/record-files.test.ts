@@ -43,7 +43,7 @@ describe.each(["csv", "json", "parquet", "arrow"] as const)("the batches of a %s
   it("are one table with partition columns, without the batch that is not committed", async () => {
     const output = newDirectory();
     await writeBatches(fileSink(output, { format, schema: Order, partitionBy: ["city"] }));
-    expect(readdirSync(output)).toEqual(["batch-00000000", "batch-00000001", "batch-00000002"]);
+    expect(readdirSync(output)).toEqual(["_QUERY", "batch-00000000", "batch-00000001", "batch-00000002"]);
     expect(readdirSync(join(output, "batch-00000002")).sort()).toEqual(["_SUCCESS", "city=a%2Fb", "city=x"]);
     // What a killed driver leaves: on a local disk a hidden attempt, and in S3 a batch without _SUCCESS.
     for (const name of [".batch-00000003/attempt", "batch-00000003"])

@@ -50,7 +50,7 @@ it("fileSource remembers files across restarts and log compaction, and fileSink 
   }
   const all = Array.from({ length: 23 }, (_, index) => String(index));
   expect(savedLines(output)).toEqual(all);
-  expect(readdirSync(output).sort()).toEqual(all.map((id) => `batch-${id.padStart(8, "0")}`));
+  expect(readdirSync(output).sort()).toEqual(["_QUERY", ...all.map((id) => `batch-${id.padStart(8, "0")}`)]);
 });
 
 it("availableNow follows a custom source's limits, and ignores rows that arrive later", async () => {

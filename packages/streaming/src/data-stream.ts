@@ -1,6 +1,6 @@
 import { type AsyncOptions, type RDD, VolleyContext } from "volley";
 import { CallSite, checkOptions, type RddLike, showValue, userFunctionError } from "volley/extend";
-import { invalidArgument, requireCount, requireFunction, requireOneOf } from "./core/arguments.js";
+import { invalidArgument, requireCount, requireFunction, requireOneOf, requireText } from "./core/arguments.js";
 import { type Duration, parseDuration } from "./core/duration.js";
 import { KeyedStream } from "./keyed-stream.js";
 import { deduplicate, deduplicateWithinWatermark } from "./operators/deduplicate.js";
@@ -68,6 +68,22 @@ export class DataStream<T> {
   constructor(context: VolleyContext, node: StreamNode) {
     this.#context = context;
     this.#node = node;
+  }
+
+  /**
+   * Names the source or the stateful operator that this stream comes directly from. A restarted query finds the offsets
+   * or the state by that name, wherever the part has moved in the code.
+   *
+   * @throws INVALID_ARGUMENT if the last step is neither `readStream` nor a stateful operator
+   * @example clicks.groupByKey((click) => click.page).count().name("views per page")
+   * @see Flink's DataStream.uid
+   */
+  name(name: string): DataStream<T> {
+    requireText(name, "name");
+    const node = this.#node;
+    if (node.kind !== "source" && node.kind !== "stateful")
+      throw invalidArgument("name must directly follow readStream or a stateful operator, such as count or join");
+    return this.#derive({ ...node, name });
   }
 
   /** Applies `f` to each row. The result keeps the row's event time. */
@@ -144,7 +160,8 @@ export class DataStream<T> {
 
   /**
    * Gives each row an event time. A batch's watermark is the largest event time of the earlier batches minus `delay`.
-   * If a query has several watermarks, it uses the least.
+   * If several inputs have watermarks, the query uses the least. After a join or custom state, the watermark also waits
+   * for the rows that this operator can still emit.
    *
    * @param eventTime returns epoch milliseconds or a Date
    * @param delay how far a row may lag behind the latest one without being dropped
@@ -158,6 +175,7 @@ export class DataStream<T> {
       kind: "watermark",
       parents: [withoutEventTime(this.#node)],
       eventTime: eventTime as RowFunction,
+      site: new CallSite("withWatermark"),
       delayMs: parseDuration(delay, "withWatermark"),
     });
   }

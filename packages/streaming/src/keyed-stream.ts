@@ -2,7 +2,7 @@ import { showValue } from "volley/extend";
 import { invalidArgument, requireFunction } from "./core/arguments.js";
 import { type Duration, parsePositiveDuration } from "./core/duration.js";
 import type { DataStream } from "./data-stream.js";
-import { type Aggregator, COUNT, directory, reducer } from "./operators/aggregator.js";
+import { type Aggregator, COUNT, folding, reducer } from "./operators/aggregator.js";
 import type { RowFunction } from "./operators/event-time.js";
 import { type GroupFunction, type GroupState, groupsWithState } from "./operators/group-state.js";
 import { sessionTotals } from "./operators/sessions.js";
@@ -52,7 +52,7 @@ export class GroupedStream<K, T, HasWindow extends boolean> {
   aggregate<V>(zero: V, seqOp: (total: V, row: T) => V, combOp: (a: V, b: V) => V): DataStream<Total<K, V, HasWindow>> {
     requireFunction(seqOp, "aggregate: seqOp");
     requireFunction(combOp, "aggregate: combOp");
-    return this.#aggregate(directory(zero, seqOp as Aggregator["add"], combOp as Aggregator["merge"]));
+    return this.#aggregate(folding(zero, seqOp as Aggregator["add"], combOp as Aggregator["merge"]));
   }
 }
 

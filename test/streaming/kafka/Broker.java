@@ -37,6 +37,8 @@ public class Broker {
   static void run(String[] words) throws Exception {
     switch (words[0]) {
       case "create" -> admin.createTopics(List.of(new NewTopic(words[1], 3, (short) 1))).all().get();
+      case "delete" -> admin.deleteTopics(List.of(words[1])).all().get();
+      case "topics" -> admin.listTopics().names().get().forEach(System.out::println);
       case "begin" -> send(words[1], Integer.parseInt(words[2]), Integer.parseInt(words[3]));
       case "commit" -> producer.commitTransaction();
       case "abort" -> producer.abortTransaction();

@@ -15,16 +15,17 @@
 import { randomUUID } from "node:crypto";
 import { VolleyError } from "volley";
 import type { StorageDirectory } from "volley/extend";
-import type { BatchCommit, BatchPlan, Offset } from "../core/log-records.js";
+import { type BatchCommit, type BatchPlan, type Offset, sameOffset } from "../core/log-records.js";
 import { damaged, encodeRecord, readRecord } from "./checksum.js";
+import { describePart, matchParts, type PartIdentity } from "./match-parts.js";
 import { removeOldEntries, sequenceOf } from "./retention.js";
 
-const FORMAT_VERSION = 1;
+const FORMAT_VERSION = 2;
 
 /** The parts of a query that cannot change between runs. */
 export interface QueryShape {
-  readonly sources: readonly string[];
-  readonly operators: readonly string[];
+  readonly sources: readonly PartIdentity[];
+  readonly operators: readonly PartIdentity[];
   /** Undefined accepts the checkpoint's number. */
   readonly numPartitions: number | undefined;
 }
@@ -36,19 +37,30 @@ export interface QueryMetadata extends QueryShape {
   readonly initialOffsets: readonly Offset[];
 }
 
+/** For each source and stateful operator of the checkpoint, its index in the query. */
+type PartOrder = Readonly<Record<"sources" | "operators", readonly number[]>>;
+
 /** Supplies the settings of a checkpoint that does not exist yet. */
 type Defaults = () => Promise<Pick<QueryMetadata, "numPartitions" | "initialOffsets">>;
 
 export class Checkpoint {
   readonly directory: StorageDirectory;
   readonly metadata: QueryMetadata;
+  readonly order: PartOrder;
   readonly epoch: number;
   /** Releases the lock. */
   readonly close: () => Promise<void>;
 
-  private constructor(directory: StorageDirectory, metadata: QueryMetadata, epoch: number, close: () => Promise<void>) {
+  private constructor(
+    directory: StorageDirectory,
+    metadata: QueryMetadata,
+    order: PartOrder,
+    epoch: number,
+    close: () => Promise<void>,
+  ) {
     this.directory = directory;
     this.metadata = metadata;
+    this.order = order;
     this.epoch = epoch;
     this.close = close;
   }
@@ -63,9 +75,17 @@ export class Checkpoint {
       );
     }
     try {
-      const metadata = await loadMetadata(directory, shape, defaults);
-      requireMatch(directory.path, metadata, shape);
-      return new Checkpoint(directory, metadata, await claimEpoch(directory), unlock);
+      const stored = await loadMetadata(directory, shape, defaults);
+      const order = requireMatch(directory.path, stored, shape);
+      const epoch = await claimEpoch(directory);
+      // The query may have added names or topics, which the next run must find.
+      const metadata = {
+        ...stored,
+        sources: order.sources.map((index) => shape.sources[index]!),
+        operators: order.operators.map((index) => shape.operators[index]!),
+      };
+      if (!sameOffset(metadata, stored)) await directory.write("metadata", encodeRecord(metadata));
+      return new Checkpoint(directory, metadata, order, epoch, unlock);
     } catch (error) {
       await unlock();
       throw error;
@@ -113,21 +133,25 @@ async function loadMetadata(directory: StorageDirectory, shape: QueryShape, defa
   return readRecord<QueryMetadata>(directory, "metadata");
 }
 
-function requireMatch(path: string, stored: QueryMetadata, shape: QueryShape): void {
-  const comparisons = [
-    ["the format version", stored.formatVersion, FORMAT_VERSION],
-    ["the sources", `[${stored.sources.join(", ")}]`, `[${shape.sources.join(", ")}]`],
-    ["the stateful operators", `[${stored.operators.join(", ")}]`, `[${shape.operators.join(", ")}]`],
-    ["numPartitions", stored.numPartitions, shape.numPartitions ?? stored.numPartitions],
-  ];
-  for (const [name, was, is] of comparisons) {
-    if (was === is) continue;
-    throw new VolleyError(
+function requireMatch(path: string, stored: QueryMetadata, shape: QueryShape): PartOrder {
+  const mismatch = (what: string, was: unknown, is: unknown) =>
+    new VolleyError(
       "CHECKPOINT_MISMATCH",
-      `the checkpoint ${path} was written with ${name} ${was}, but this query has ${is}. ` +
+      `the checkpoint ${path} was written with ${what} ${was}, but this query has ${is}. ` +
         "Undo the change, or use a new checkpointLocation",
     );
-  }
+  const orderOf = (what: string, was: readonly PartIdentity[], is: readonly PartIdentity[]) => {
+    const order = matchParts(was, is);
+    if (order !== undefined) return order;
+    throw mismatch(what, `[${was.map(describePart).join(", ")}]`, `[${is.map(describePart).join(", ")}]`);
+  };
+  const { formatVersion, numPartitions } = stored;
+  if (formatVersion !== FORMAT_VERSION) throw mismatch("the format version", formatVersion, FORMAT_VERSION);
+  const sources = orderOf("the sources", stored.sources, shape.sources);
+  const operators = orderOf("the stateful operators", stored.operators, shape.operators);
+  if (numPartitions !== (shape.numPartitions ?? numPartitions))
+    throw mismatch("numPartitions", numPartitions, shape.numPartitions);
+  return { sources, operators };
 }
 
 async function claimEpoch(directory: StorageDirectory): Promise<number> {

@@ -15,8 +15,8 @@ export function requireCount(value: unknown, name: string): void {
     throw invalidArgument(`${name} must be a positive integer, not ${showValue(value)}`);
 }
 
-export function requireOneOf(value: unknown, name: string, allowed: readonly string[]): void {
-  if (!allowed.includes(value as string))
+export function requireOneOf(value: unknown, name: string, allowed: readonly unknown[]): void {
+  if (!allowed.includes(value))
     throw invalidArgument(
       `${name} must be one of ${allowed.map((item) => showValue(item)).join(", ")}, not ${showValue(value)}`,
     );

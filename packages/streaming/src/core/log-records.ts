@@ -9,10 +9,12 @@ export interface BatchPlan {
   /** The batch reads each source from `start`, exclusive, to `end`, inclusive. */
   readonly start: readonly Offset[];
   readonly end: readonly Offset[];
-  /** W(n), which closes windows and fires timeouts. */
+  /** The least watermark of the query's inputs. */
   readonly watermark: number | null;
-  /** W(n - 1), by which rows are late. */
-  readonly lateWatermark: number | null;
+  /** For each stateful operator, W(n), which closes windows and fires timeouts. */
+  readonly stateWatermarks: readonly (number | null)[];
+  /** For each stateful operator, W(n - 1), by which rows are late. */
+  readonly lateWatermarks: readonly (number | null)[];
   /** The batch's processing time, in epoch milliseconds. */
   readonly clockMs: number;
 }
@@ -22,6 +24,7 @@ export interface BatchCommit {
   readonly batchId: number;
   readonly end: readonly Offset[];
   readonly watermark: number | null;
+  readonly stateWatermarks: readonly (number | null)[];
   /** For each `withWatermark`, the largest event time so far minus the delay. */
   readonly operatorWatermarks: readonly (number | null)[];
   /** The earliest processing-time timeout in the state. */

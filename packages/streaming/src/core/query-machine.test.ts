@@ -40,7 +40,8 @@ class World {
 
   /** Returns a function that executes one command of a new query, and returns whether the query continues. */
   start(): () => boolean {
-    const machine = new QueryMachine({ isStateful: true, initialOffsets: [0], intervalMs: 0 });
+    const flow = { isAfterState: [false], propagate: (watermark: number) => [watermark] };
+    const machine = new QueryMachine({ flow, initialOffsets: [0], intervalMs: 0 });
     let command = { kind: "recover" } as QueryCommand;
     return () => {
       if (command.kind !== "end") command = machine.step(this.execute(command));
@@ -71,7 +72,7 @@ it("batches cover the input exactly once, under any crashes and with two competi
       expect(offsets.at(-1)).toBe(available);
       expect(plans.map((plan) => plan.start[0])).toEqual(offsets.slice(0, -1));
       expect(plans.map((plan) => plan.watermark ?? 0)).toEqual(offsets.slice(0, -1));
-      expect(plans.slice(1).map((plan) => plan.lateWatermark)).toEqual(
+      expect(plans.slice(1).map((plan) => plan.lateWatermarks[0])).toEqual(
         plans.slice(0, -1).map((plan) => plan.watermark),
       );
       expect([...new Set(written)]).toEqual(plans);

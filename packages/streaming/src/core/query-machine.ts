@@ -8,8 +8,16 @@
 
 import { type BatchCommit, type BatchPlan, finiteOrNull, type Offset, sameOffset } from "./log-records.js";
 
+/** How the watermarks of a query reach its stateful operators. */
+export interface WatermarkFlow {
+  /** For each `withWatermark`, whether its rows have waited for another watermark. It then cannot hold that one back. */
+  readonly isAfterState: readonly boolean[];
+  /** Returns the watermark of each stateful operator, given the query's and that of each `withWatermark`. */
+  propagate(watermark: number, operatorWatermarks: readonly number[]): readonly number[];
+}
+
 export interface MachineSettings {
-  readonly isStateful: boolean;
+  readonly flow: WatermarkFlow;
   readonly initialOffsets: readonly Offset[];
   /** The least time between two triggers. */
   readonly intervalMs: number;
@@ -100,10 +108,10 @@ export class QueryMachine {
 
   #decide(end: readonly Offset[], isExhausted: boolean, nowMs: number): QueryCommand {
     const committed = this.#committed;
-    const { isStateful, intervalMs } = this.#settings;
-    const watermark = nextWatermark(committed);
-    const lateWatermark = committed?.watermark ?? null;
-    const hasProgress = !sameOffset(this.#start, end) || (isStateful && watermark !== lateWatermark);
+    const { flow, intervalMs } = this.#settings;
+    const watermarks = nextWatermarks(committed, flow);
+    const hasMoved = watermarks.stateWatermarks.some((time, index) => time !== watermarks.lateWatermarks[index]);
+    const hasProgress = !sameOffset(this.#start, end) || hasMoved;
     const hasTimeouts = (committed?.nextTimeoutMs ?? Number.POSITIVE_INFINITY) < nowMs && !this.#ranForTimeouts;
     // The second condition handles a clock that was set back.
     const isTriggered = nowMs >= this.#triggerAtMs || nowMs < this.#triggerAtMs - intervalMs;
@@ -117,17 +125,25 @@ export class QueryMachine {
     this.#triggerAtMs = nowMs + intervalMs;
     this.#ranForTimeouts = !hasProgress;
     const batchId = (committed?.batchId ?? -1) + 1;
-    this.#plan = { batchId, start: this.#start, end, watermark, lateWatermark, clockMs: nowMs };
+    this.#plan = { batchId, start: this.#start, end, ...watermarks, clockMs: nowMs };
     return { kind: "logOffsets", plan: this.#plan };
   }
 }
 
-/** The watermark never moves back, not even if a restart adds a `withWatermark` or increases a delay. */
-function nextWatermark(commit: BatchCommit | undefined): number | null {
-  if (commit === undefined) return null;
-  const candidates = commit.operatorWatermarks.map((time) => time ?? Number.NEGATIVE_INFINITY);
-  if (candidates.length === 0) return commit.watermark;
-  return finiteOrNull(Math.max(commit.watermark ?? Number.NEGATIVE_INFINITY, Math.min(...candidates)));
+/** A watermark never moves back, not even if a restart adds a `withWatermark` or increases a delay. */
+function nextWatermarks(commit: BatchCommit | undefined, { isAfterState, propagate }: WatermarkFlow) {
+  const orNever = (time: number | null | undefined) => time ?? Number.NEGATIVE_INFINITY;
+  const measured = commit?.operatorWatermarks.length === isAfterState.length ? commit.operatorWatermarks : [];
+  const times = isAfterState.map((_, index) => orNever(measured[index]));
+  const ofInputs = times.filter((_, index) => !isAfterState[index]);
+  const watermark = Math.max(orNever(commit?.watermark), ofInputs.length > 0 ? Math.min(...ofInputs) : orNever(null));
+  const propagated = propagate(watermark, times);
+  const lateWatermarks = propagated.map((_, index) => commit?.stateWatermarks[index] ?? null);
+  return {
+    watermark: finiteOrNull(watermark),
+    stateWatermarks: propagated.map((time, index) => finiteOrNull(Math.max(time, orNever(lateWatermarks[index])))),
+    lateWatermarks,
+  };
 }
 
 function commitOf(plan: BatchPlan, outcome: BatchOutcome, previous: BatchCommit | undefined): BatchCommit {
@@ -137,6 +153,7 @@ function commitOf(plan: BatchPlan, outcome: BatchOutcome, previous: BatchCommit 
     batchId: plan.batchId,
     end: plan.end,
     watermark: plan.watermark,
+    stateWatermarks: plan.stateWatermarks,
     operatorWatermarks: outcome.operatorWatermarks.map((time, index) =>
       finiteOrNull(Math.max(time, earlier[index] ?? Number.NEGATIVE_INFINITY)),
     ),

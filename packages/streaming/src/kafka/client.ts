@@ -30,9 +30,9 @@ export function clientOptions(servers: readonly string[]) {
   };
 }
 
-/** Creates a client for requests about offsets and metadata. It never joins its group. */
+/** Creates a client for requests about offsets and metadata. It never joins its group, and creates no topic. */
 export function createConsumer(servers: readonly string[], groupId = "volley"): Kafka.Consumer {
-  return new (loadKafka().Consumer)({ ...clientOptions(servers), groupId });
+  return new (loadKafka().Consumer)({ ...clientOptions(servers), groupId, autocreateTopics: false });
 }
 
 /** Runs requests to Kafka, and converts the client's errors to KAFKA_FAILED. */

@@ -6,7 +6,7 @@ import type { Offset } from "../core/log-records.js";
 import { BuiltInSource, type ReaderContext, type SourceReader } from "../sources/source.js";
 import { createConsumer, parseList, READ_COMMITTED, request } from "./client.js";
 import { limitOffsets, rangesBetween, type TopicOffsets } from "./offset-ranges.js";
-import { type KafkaRecord, readRange } from "./read-range.js";
+import { type KafkaRecord, readRange, type TopicIds } from "./read-range.js";
 
 /** The options of `kafkaSource`. */
 export interface KafkaSourceOptions {
@@ -20,6 +20,14 @@ export interface KafkaSourceOptions {
   readonly maxOffsetsPerTrigger?: number | undefined;
 }
 
+/** The source's offset. */
+interface Position {
+  readonly offsets: TopicOffsets;
+  readonly topicIds: TopicIds;
+  /** Where the batch that ends here starts, if it is the first to read some topic or partition. */
+  readonly start?: TopicOffsets | undefined;
+}
+
 /** The special timestamps of Kafka's ListOffsets request. */
 const POSITIONS = { earliest: -2n, latest: -1n };
 
@@ -27,7 +35,8 @@ const POSITIONS = { earliest: -2n, latest: -1n };
  * Creates a source of the committed records of Kafka topics. Each Kafka partition is read by one task, and offsets are
  * stored in the checkpoint, not in a consumer group. It needs the package `@platformatic/kafka` 1.x.
  *
- * @throws KAFKA_FAILED from the query, if no broker is reachable or unread records have been deleted
+ * @throws KAFKA_FAILED from the query, if no broker is reachable, a topic is missing or was recreated, or unread records
+ * have been deleted
  * @example readStream(vc, kafkaSource({ bootstrapServers: "localhost:9092", subscribe: "clicks" }))
  * @see Spark's Kafka source
  */
@@ -38,7 +47,7 @@ export function kafkaSource(options: KafkaSourceOptions): BuiltInSource<KafkaRec
 class KafkaSource extends BuiltInSource<KafkaRecord> {
   readonly kind = "kafkaSource";
   readonly #servers: readonly string[];
-  readonly #topics: readonly string[];
+  override readonly locations: readonly string[];
   readonly #startingOffsets: keyof typeof POSITIONS;
   readonly #maxOffsets: number;
 
@@ -49,7 +58,7 @@ class KafkaSource extends BuiltInSource<KafkaRecord> {
     requireOneOf(startingOffsets, "kafkaSource: startingOffsets", Object.keys(POSITIONS));
     requireCount(maxOffsetsPerTrigger, "kafkaSource: maxOffsetsPerTrigger");
     this.#servers = parseList(bootstrapServers, "kafkaSource: bootstrapServers");
-    this.#topics = parseList(subscribe, "kafkaSource: subscribe");
+    this.locations = parseList(subscribe, "kafkaSource: subscribe");
     this.#startingOffsets = startingOffsets;
     this.#maxOffsets = maxOffsetsPerTrigger ?? Number.POSITIVE_INFINITY;
   }
@@ -65,34 +74,68 @@ class KafkaSource extends BuiltInSource<KafkaRecord> {
 
   open({ context }: ReaderContext): SourceReader<KafkaRecord> {
     const consumer = createConsumer(this.#servers);
-    let available: TopicOffsets | undefined;
+    let available: Position | undefined;
     return {
       limitToAvailable: async () => {
         available = await this.#listOffsets(consumer, "latest");
       },
       poll: async (offset) => {
-        const start = offset as TopicOffsets;
+        const previous = offset as Position;
         const latest = available ?? (await this.#listOffsets(consumer, "latest"));
-        requireNotRewound(start, latest);
-        return limitOffsets(start, latest, this.#maxOffsets);
+        requireSameTopics(previous, latest);
+        requireNotRewound(previous.offsets, latest.offsets);
+        const start = await this.#withNewPartitions(consumer, previous.offsets, latest.offsets);
+        const offsets = limitOffsets(start, latest.offsets, this.#maxOffsets);
+        if (offsets === start) return previous;
+        const topicIds = { ...previous.topicIds, ...latest.topicIds };
+        return { offsets, topicIds, ...(start !== previous.offsets && { start }) } satisfies Position;
       },
       read: async (start, end) => {
-        const ranges = rangesBetween(start as TopicOffsets, end as TopicOffsets);
-        return createSourceAsync(context, ranges, readRange.bind(undefined, this.#servers), { name: "kafkaSource" });
+        const { offsets, topicIds, start: first = (start as Position).offsets } = end as Position;
+        const ranges = rangesBetween(first, offsets);
+        return createSourceAsync(context, ranges, readRange.bind(undefined, this.#servers, topicIds), {
+          name: "kafkaSource",
+        });
       },
       close: () => consumer.close(),
     };
   }
 
+  /** A topic or partition that the checkpoint does not know starts at its earliest retained offset. */
+  async #withNewPartitions(consumer: Consumer, known: TopicOffsets, latest: TopicOffsets): Promise<TopicOffsets> {
+    if (Object.entries(latest).every(([topic, { length }]) => known[topic]?.length === length)) return known;
+    const { offsets } = await this.#listOffsets(consumer, "earliest");
+    const added = Object.entries(offsets).map(([topic, earliest]) => [
+      topic,
+      earliest.map((offset, partition) => known[topic]?.[partition] ?? offset),
+    ]);
+    return { ...known, ...Object.fromEntries(added) };
+  }
+
   /** "latest" is the start of the oldest open transaction, so that a batch never depends on its outcome. */
-  #listOffsets(consumer: Consumer, position: keyof typeof POSITIONS): Promise<TopicOffsets> {
-    const topics = [...this.#topics];
+  #listOffsets(consumer: Consumer, position: keyof typeof POSITIONS): Promise<Position> {
+    const topics = [...this.locations];
     return request(this.#servers, `list the offsets of ${topics.join(", ")}`, async () => {
       const options = { topics, timestamp: POSITIONS[position], isolationLevel: READ_COMMITTED };
+      // The client's cache would hide new partitions, new leaders and recreated topics.
+      const metadata = await consumer.metadata({ topics, forceUpdate: true });
       const offsets = await consumer.listOffsets(options);
-      return Object.fromEntries(topics.map((topic) => [topic, offsets.get(topic)?.map(Number) ?? []]));
+      return {
+        offsets: Object.fromEntries(topics.map((topic) => [topic, offsets.get(topic)?.map(Number) ?? []])),
+        topicIds: Object.fromEntries(topics.map((topic) => [topic, metadata.topics.get(topic)!.id])),
+      };
     });
   }
+}
+
+function requireSameTopics(previous: Position, latest: Position): void {
+  const recreated = Object.entries(latest.topicIds).find(([topic, id]) => id !== (previous.topicIds[topic] ?? id));
+  if (recreated === undefined) return;
+  throw new VolleyError(
+    "KAFKA_FAILED",
+    `the topic "${recreated[0]}" was deleted and created again, so the checkpoint's offsets do not apply to it. ` +
+      "Use a new checkpointLocation",
+  );
 }
 
 function requireNotRewound(start: TopicOffsets, latest: TopicOffsets): void {

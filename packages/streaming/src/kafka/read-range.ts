@@ -29,17 +29,26 @@ export interface OffsetRange {
   readonly end: number;
 }
 
+/** For each topic, the id that Kafka gave it. A recreated topic has another id, and its offsets start again. */
+export type TopicIds = Readonly<Record<string, string>>;
+
 const FETCH_BYTES = 4 << 20;
 const FETCH_WAIT_MS = 5000;
 const LOG_APPEND_TIME_FLAG = 1 << 3;
 
-export async function* readRange(servers: readonly string[], range: OffsetRange): AsyncGenerator<KafkaRecord> {
+export async function* readRange(
+  servers: readonly string[],
+  topicIds: TopicIds,
+  range: OffsetRange,
+): AsyncGenerator<KafkaRecord> {
   const { topic, partition, end } = range;
   const consumer = createConsumer(servers);
   TaskContext.get()?.addTaskCompletionListener(() => consumer.close());
   for (let position = range.start; position < end; ) {
     const action = `read partition ${partition} of the topic "${topic}" at offset ${position}`;
-    const { records, abortedTransactions } = await request(servers, action, () => fetch(consumer, range, position));
+    const { records, abortedTransactions } = await request(servers, action, () =>
+      fetch(consumer, range, topicIds[topic]!, position),
+    );
     const last = records?.at(-1);
     if (records === undefined || last === undefined)
       throw new VolleyError("KAFKA_FAILED", `cannot ${action}: the partition ends before offset ${end}`);
@@ -60,7 +69,7 @@ export async function* readRange(servers: readonly string[], range: OffsetRange)
 }
 
 /** Uses the raw request, because `Consumer.fetch` filters transactions incorrectly. Version 13 needs Kafka 3.1. */
-async function fetch(consumer: Consumer, { topic, partition }: OffsetRange, position: number) {
+async function fetch(consumer: Consumer, { topic, partition }: OffsetRange, topicId: string, position: number) {
   const metadata = await consumer.metadata({ topics: [topic], autocreateTopics: false });
   const topicMetadata = metadata.topics.get(topic);
   const leader = metadata.brokers.get(topicMetadata?.partitions[partition]?.leader ?? -1);
@@ -72,7 +81,7 @@ async function fetch(consumer: Consumer, { topic, partition }: OffsetRange, posi
     currentLeaderEpoch: -1,
     lastFetchedEpoch: -1,
   };
-  const topics = [{ topicId: topicMetadata.id, partitions: [wanted] }];
+  const topics = [{ topicId, partitions: [wanted] }];
   const connection = await consumer.connections.get(leader);
   const { api } = loadKafka().fetchV13;
   // The session id 0 and the epoch -1 ask for a fetch without a session.

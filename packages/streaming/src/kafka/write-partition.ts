@@ -69,7 +69,7 @@ class PartitionWriter {
     // This fences earlier attempts and completes or aborts their transaction, so the offset cannot change afterwards.
     this.#transaction = await this.#producer.beginTransaction();
     const { topic, batchId } = this.#target;
-    await this.#group.metadata({ topics: [topic] });
+    await this.#group.metadata({ topics: [topic], autocreateTopics: true });
     const committed = await this.#group.listCommittedOffsets({ topics: [{ topic, partitions: [0] }] });
     return (committed.get(topic)?.[0] ?? -1n) <= batchId;
   }

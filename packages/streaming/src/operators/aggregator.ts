@@ -1,11 +1,13 @@
 import type { Partitioner, RDD } from "volley";
-import { deserialize, serialize } from "volley/extend";
+import { deserialize, isRecord, serialize } from "volley/extend";
 
 type Combine = (a: unknown, b: unknown) => unknown;
 
 /** Turns rows into a total. `add` and `merge` may modify their first argument. */
 export interface Aggregator {
   readonly name: "count" | "reduce" | "aggregate";
+  /** The name, with the type of the totals if that is known. A restart must not change it. */
+  readonly signature: string;
   readonly create: (row: unknown) => unknown;
   readonly add: Combine;
   readonly merge: Combine;
@@ -13,6 +15,7 @@ export interface Aggregator {
 
 export const COUNT: Aggregator = {
   name: "count",
+  signature: "count",
   create: () => 1,
   add: (total) => (total as number) + 1,
   merge: (a, b) => (a as number) + (b as number),
@@ -20,17 +23,32 @@ export const COUNT: Aggregator = {
 
 /** The first row is copied because it may belong to several windows, and `f` may modify its first argument. */
 export function reducer(f: Combine): Aggregator {
-  return { name: "reduce", create: copyOf, add: f, merge: f };
+  return { name: "reduce", signature: "reduce", create: copyOf, add: f, merge: f };
 }
 
-export function directory(zero: unknown, seqOp: Combine, combOp: Combine): Aggregator {
-  return { name: "aggregate", create: (row) => seqOp(copyOf(zero), row), add: seqOp, merge: combOp };
+export function folding(zero: unknown, seqOp: Combine, combOp: Combine): Aggregator {
+  return {
+    name: "aggregate",
+    signature: `aggregate(${describeShape(zero)})`,
+    create: (row) => seqOp(copyOf(zero), row),
+    add: seqOp,
+    merge: combOp,
+  };
 }
 
 /** Computes each key's total of one batch, combining on the map side. */
 export function combine(pairs: RDD<[unknown, unknown]>, aggregator: Aggregator, partitioner: Partitioner) {
   const { create, add, merge } = aggregator;
   return pairs.combineByKey(create as never, add as never, merge as never, partitioner) as RDD<[unknown, unknown]>;
+}
+
+/** Describes the structure of a zero. Its collections are empty, so they say nothing about their elements. */
+function describeShape(zero: unknown): string {
+  if (typeof zero !== "object" || zero === null) return zero === null ? "null" : typeof zero;
+  if (Array.isArray(zero)) return `[${zero.map(describeShape).join(", ")}]`;
+  if (!isRecord(zero)) return zero.constructor.name;
+  const fields = Object.keys(zero).sort();
+  return `{${fields.map((name) => `${name}: ${describeShape(zero[name])}`).join(", ")}}`;
 }
 
 function copyOf(value: unknown): unknown {

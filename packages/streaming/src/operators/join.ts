@@ -25,6 +25,8 @@ export function intervalJoin(leftKey: RowFunction, rightKey: RowFunction, settin
     signature: `join(${settings.joinType}, ${settings.beforeMs}, ${settings.afterMs})`,
     isAggregation: false,
     needsEventTime: true,
+    // A row that is exactly at the bound can still be emitted, and must not count as late.
+    outputDelayMs: Math.max(settings.beforeMs, settings.afterMs) + 1,
     outputModes: ["append"],
     shuffle([left, right], tools) {
       const keyed = (rows: unknown, key: RowFunction) => keyTimedRows(dropLateRows(rows as RDD<unknown>, tools), key);

@@ -16,7 +16,7 @@ interface Session {
 export function sessionTotals(key: RowFunction, gapMs: number, aggregator: Aggregator): StatefulOperator {
   return {
     name: "sessionWindow",
-    signature: `sessionWindow(${gapMs}).${aggregator.name}`,
+    signature: `sessionWindow(${gapMs}).${aggregator.signature}`,
     isAggregation: true,
     needsEventTime: true,
     outputModes: ["append"],

@@ -38,6 +38,8 @@ export interface StatefulOperator {
   readonly isAggregation: boolean;
   /** Whether its input must have event time. */
   readonly needsEventTime: boolean;
+  /** How much older than its watermark the rows that it emits later can be. The default is 0. */
+  readonly outputDelayMs?: number;
   readonly outputModes: readonly OutputMode[];
   /** Returns the input of each key. `parents` has the batch's rows, as `[time, row]` if the stream has event time. */
   shuffle(parents: readonly RDD<unknown>[], tools: ShuffleTools): RDD<[unknown, unknown]>;

@@ -37,7 +37,7 @@ export function windowRow(key: unknown, start: number, end: number, value: unkno
 export function keyTotals(key: RowFunction, aggregator: Aggregator): StatefulOperator {
   return {
     name: aggregator.name,
-    signature: aggregator.name,
+    signature: aggregator.signature,
     isAggregation: true,
     needsEventTime: false,
     outputModes: ["update", "complete"],
@@ -61,7 +61,7 @@ function keyTotalLogic(merge: Aggregator["merge"], { outputMode }: BatchInfo): S
 export function windowTotals(key: RowFunction, windows: Windows, aggregator: Aggregator): StatefulOperator {
   return {
     name: "window",
-    signature: `window(${windows.sizeMs}, ${windows.slideMs}).${aggregator.name}`,
+    signature: `window(${windows.sizeMs}, ${windows.slideMs}).${aggregator.signature}`,
     isAggregation: true,
     needsEventTime: true,
     outputModes: ["append", "update", "complete"],

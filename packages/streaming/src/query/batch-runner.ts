@@ -29,7 +29,7 @@ export interface BatchResult {
   readonly numStateRows: number;
 }
 
-interface RunningBatch extends ShuffleTools {
+interface RunningBatch extends Omit<ShuffleTools, "batch"> {
   readonly plan: BatchPlan;
   readonly versions: readonly string[];
   readonly newVersions: readonly string[];
@@ -92,17 +92,11 @@ export class BatchRunner {
   }
 
   #begin(plan: BatchPlan, versions: readonly string[]): RunningBatch {
-    const { context, outputMode, checkpoint } = this.#parts;
+    const { context, checkpoint } = this.#parts;
     return {
       plan,
       versions,
       newVersions: this.#stores.size === 0 ? [] : nextStateVersions(versions, plan.batchId, checkpoint.epoch),
-      batch: {
-        outputMode,
-        watermark: plan.watermark ?? Number.NEGATIVE_INFINITY,
-        lateWatermark: plan.lateWatermark ?? Number.NEGATIVE_INFINITY,
-        clockMs: plan.clockMs,
-      },
       partitioner: new HashPartitioner(checkpoint.metadata.numPartitions),
       meters: new Meters(context),
       windowed: new Set(),
@@ -118,7 +112,7 @@ export class BatchRunner {
       case "watermark": {
         const meter = running.meters.create(`eventTime ${this.#parts.stream.watermarks.indexOf(node)}`);
         const assign = assignEventTime.bind(undefined, node.eventTime, meter);
-        return parents[0]!.mapPartitionsWithIndex(assign) as RDD<unknown>;
+        return node.site.attribute(() => parents[0]!.mapPartitionsWithIndex(assign) as RDD<unknown>);
       }
       case "stateful":
         return this.#materialize(this.#updateState(node, parents, running));
@@ -136,10 +130,18 @@ export class BatchRunner {
 
   #updateState(node: StatefulNode, parents: RDD<unknown>[], running: RunningBatch): RDD<unknown> {
     const { operator } = node;
+    const { stateWatermarks, lateWatermarks, clockMs } = running.plan;
+    const index = this.#parts.stream.stateful.indexOf(node);
+    const batch = {
+      outputMode: this.#parts.outputMode,
+      watermark: stateWatermarks[index] ?? Number.NEGATIVE_INFINITY,
+      lateWatermark: lateWatermarks[index] ?? Number.NEGATIVE_INFINITY,
+      clockMs,
+    };
     return (this.#stores.get(node) as StateStore).update({
       name: operator.name,
-      input: operator.shuffle(parents, running),
-      createLogic: operator.logic(running.batch),
+      input: operator.shuffle(parents, { ...running, batch }),
+      createLogic: operator.logic(batch),
       versions: running.versions,
       newVersion: running.newVersions.at(-1) as string,
       meters: running.meters,

@@ -5,10 +5,12 @@ import { userFunctionError } from "volley/extend";
 import type { Checkpoint } from "../checkpoint/checkpoint.js";
 import type { BatchCommit, BatchPlan, Offset } from "../core/log-records.js";
 import { type QueryCommand, type QueryEvent, QueryMachine } from "../core/query-machine.js";
+import { setCurrentQuery } from "../sinks/current-query.js";
 import type { SourceReader } from "../sources/source.js";
 import { Alarm } from "./alarm.js";
 import { type BatchResult, BatchRunner } from "./batch-runner.js";
 import type { StreamPlan } from "./stream-plan.js";
+import { watermarkFlow } from "./watermarks.js";
 import type { QuerySettings } from "./write-options.js";
 
 /**
@@ -37,6 +39,7 @@ export interface ExecutionParts {
   readonly settings: QuerySettings;
   readonly checkpoint: Checkpoint;
   readonly signal: AbortSignal;
+  readonly warn: (message: string) => void;
   readonly onProgress: (progress: StreamingQueryProgress) => void;
 }
 
@@ -64,7 +67,7 @@ export class QueryExecution {
     const { outputMode, intervalMs } = settings;
     const { initialOffsets } = checkpoint.metadata;
     this.#parts = parts;
-    this.#machine = new QueryMachine({ isStateful: stream.stateful.length > 0, initialOffsets, intervalMs });
+    this.#machine = new QueryMachine({ flow: watermarkFlow(stream), initialOffsets, intervalMs });
     this.#runner = new BatchRunner({ context, stream, outputMode, checkpoint, signal, readers: this.#readers });
     signal.addEventListener("abort", () => this.#alarm.wake());
   }
@@ -77,6 +80,7 @@ export class QueryExecution {
   /** Resolves when the sources are exhausted. Rejects if the query fails or is stopped. */
   async run(recovered: QueryEvent): Promise<void> {
     this.#openReaders();
+    setCurrentQuery(this.#parts.context, this.#parts.checkpoint.metadata);
     for (let command = this.#machine.step(recovered); command.kind !== "end"; ) {
       // A batch that the sink has finished is committed even if the query is stopping, so that it is not repeated.
       if (command.kind !== "logCommit") this.#parts.signal.throwIfAborted();
@@ -98,14 +102,14 @@ export class QueryExecution {
   }
 
   #openReaders(): void {
-    const { context, stream, settings, checkpoint, signal } = this.#parts;
+    const { context, stream, settings, checkpoint, signal, warn } = this.#parts;
     const { directory, epoch, metadata } = checkpoint;
     const wake = () => {
       if (settings.intervalMs === 0) this.#alarm.wake();
     };
     for (const [index, { source }] of stream.sources.entries()) {
       const log = { directory, epoch, prefix: `sources/${index}` };
-      this.#readers.push(source.open({ context, numPartitions: metadata.numPartitions, log, signal, wake }));
+      this.#readers.push(source.open({ context, numPartitions: metadata.numPartitions, log, signal, wake, warn }));
     }
   }
 

@@ -1,6 +1,7 @@
 /** The description of a stream, as a graph of immutable nodes, and the checks that a query runs before it starts. */
 
 import type { RDD } from "volley";
+import type { CallSite } from "volley/extend";
 import { invalidArgument } from "../core/arguments.js";
 import type { RowFunction } from "../operators/event-time.js";
 import type { OutputMode, StatefulOperator } from "../operators/stateful-operator.js";
@@ -15,6 +16,7 @@ interface NodeBase {
 export interface SourceNode extends NodeBase {
   readonly kind: "source";
   readonly source: BuiltInSource<unknown>;
+  readonly name?: string;
 }
 
 export interface StatelessNode extends NodeBase {
@@ -25,17 +27,19 @@ export interface StatelessNode extends NodeBase {
 export interface WatermarkNode extends NodeBase {
   readonly kind: "watermark";
   readonly eventTime: RowFunction;
+  readonly site: CallSite;
   readonly delayMs: number;
 }
 
 export interface StatefulNode extends NodeBase {
   readonly kind: "stateful";
   readonly operator: StatefulOperator;
+  readonly name?: string;
 }
 
 export type StreamNode = SourceNode | StatelessNode | WatermarkNode | StatefulNode;
 
-/** A query's nodes. Each appears once, after its parents, and its position identifies it in the checkpoint. */
+/** A query's nodes. Each appears once, after its parents. While it runs, `sources` and `stateful` are in checkpoint order. */
 export interface StreamPlan {
   readonly nodes: readonly StreamNode[];
   readonly sources: readonly SourceNode[];
@@ -63,16 +67,22 @@ export function planStream(output: StreamNode, outputMode: OutputMode): StreamPl
   for (const node of stateful) checkOperator(node, outputMode);
   if (outputMode === "append" && nodes.some((node) => node.kind === "watermark" && waitsForWindows(node))) {
     throw invalidArgument(
-      'withWatermark cannot follow a window in outputMode "append", because the least watermark counts, so no window ' +
-        "would ever close. Remove it: the totals of windows have event time, which map, filter and flatMap keep",
+      'withWatermark cannot follow a window in outputMode "append", because it would delay every result by ' +
+        "another window. Remove it: the totals of windows have event time, which map, filter and flatMap keep",
     );
   }
   if (outputMode === "complete" && !stateful.some(isAggregation))
     throw invalidArgument('outputMode "complete" needs count, reduce or aggregate. Use "append" for other streams');
+  const sources = nodes.filter((node) => node.kind === "source");
+  if (new Set(sources.map(({ source }) => source)).size < sources.length)
+    throw invalidArgument("the query reads a source twice. Call readStream and name once, and use the result twice");
+  const names = [...sources, ...stateful].flatMap(({ name }) => name ?? []);
+  const repeated = names.find((name, index) => names.indexOf(name) < index);
+  if (repeated !== undefined) throw invalidArgument(`two parts of the query have the name "${repeated}"`);
   return {
     nodes,
     stateful,
-    sources: nodes.filter((node) => node.kind === "source"),
+    sources,
     watermarks: nodes.filter((node) => node.kind === "watermark"),
   };
 }

@@ -4,6 +4,7 @@ import { randomUUID } from "node:crypto";
 import { type VolleyContext, VolleyError } from "volley";
 import { fileSystem, postEvent, type StorageDirectory } from "volley/extend";
 import { Checkpoint } from "../checkpoint/checkpoint.js";
+import { describePart, findAmbiguous } from "../checkpoint/match-parts.js";
 import type { QueryEvent } from "../core/query-machine.js";
 import { ATTACH, type AttachableSink, CHECK } from "../sinks/sink.js";
 import { QueryExecution, type StreamingQueryProgress } from "./query-execution.js";
@@ -61,7 +62,13 @@ export async function startQuery(
   try {
     checkpoint = await openCheckpoint(context, directory, stream, settings);
     const recovered: QueryEvent = { kind: "recovered", ...(await checkpoint.recover()) };
-    query = new RunningQuery({ context, stream, settings, checkpoint, recovered, close });
+    const { sources, operators } = checkpoint.order;
+    const ordered = {
+      ...stream,
+      sources: sources.map((index) => stream.sources[index]!),
+      stateful: operators.map((index) => stream.stateful[index]!),
+    };
+    query = new RunningQuery({ context, stream: ordered, settings, checkpoint, recovered, close });
   } catch (error) {
     await close();
     throw error;
@@ -81,16 +88,12 @@ function openCheckpoint(
   stream: StreamPlan,
   { numPartitions }: QuerySettings,
 ): Promise<Checkpoint> {
-  const sources = stream.sources.map(({ source }) => source);
-  const operators = stream.stateful.map(({ operator }) => operator.signature);
-  return Checkpoint.open(
-    directory,
-    { sources: sources.map(({ kind }) => kind), operators, numPartitions },
-    async () => ({
-      numPartitions: numPartitions ?? context.defaultParallelism,
-      initialOffsets: await Promise.all(sources.map((source) => source.initialOffset(context))),
-    }),
-  );
+  const sources = stream.sources.map(({ source: { kind, locations }, name }) => ({ kind, locations, name }));
+  const operators = stream.stateful.map(({ operator, name }) => ({ kind: operator.signature, locations: [], name }));
+  return Checkpoint.open(directory, { sources, operators, numPartitions }, async () => ({
+    numPartitions: numPartitions ?? context.defaultParallelism,
+    initialOffsets: await Promise.all(stream.sources.map(({ source }) => source.initialOffset(context))),
+  }));
 }
 
 interface QueryParts {
@@ -118,12 +121,22 @@ class RunningQuery implements StreamingQuery {
   #isActive = true;
   #failure: { readonly error: unknown } | undefined;
   #awaitingTermination = 0;
+  #hasDroppedRows = false;
 
   constructor(parts: QueryParts) {
     this.id = parts.checkpoint.metadata.queryId;
     this.#context = parts.context;
     const onProgress = (progress: StreamingQueryProgress) => this.#report(progress);
-    this.#execution = new QueryExecution({ ...parts, signal: this.#stopping.signal, onProgress });
+    const warn = (message: string) => this.#log("warn", message);
+    const { sources, operators } = parts.checkpoint.metadata;
+    const ambiguous = findAmbiguous(sources) ?? findAmbiguous(operators);
+    if (ambiguous !== undefined && parts.settings.checkpointLocation !== undefined) {
+      warn(
+        `has more than one ${describePart(ambiguous)}, which its checkpoint tells apart only by their order in the ` +
+          'code. Call .name("...") on each, so that reordering them cannot swap their offsets or state',
+      );
+    }
+    this.#execution = new QueryExecution({ ...parts, signal: this.#stopping.signal, onProgress, warn });
     this.#ended = this.#run(parts);
   }
 
@@ -208,6 +221,14 @@ class RunningQuery implements StreamingQuery {
 
   #report(progress: StreamingQueryProgress): void {
     if (this.#progress.push(progress) > RECENT_PROGRESS_MAX) this.#progress.shift();
+    if (progress.numRowsDroppedByWatermark > 0 && !this.#hasDroppedRows) {
+      this.#hasDroppedRows = true;
+      this.#log(
+        "warn",
+        `dropped ${progress.numRowsDroppedByWatermark} late rows in batch ${progress.batchId}. Increase the delay of ` +
+          "withWatermark to keep such rows. numRowsDroppedByWatermark in the progress reports counts further ones",
+      );
+    }
     const metrics = Object.fromEntries(Object.entries(progress).filter(([, value]) => Number.isFinite(value)));
     postEvent(this.#context, { kind: "libraryProgress", library: "streaming", id: this.id, metrics });
   }

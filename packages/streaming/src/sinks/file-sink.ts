@@ -1,7 +1,8 @@
 import { randomUUID } from "node:crypto";
-import type { RDD, SaveCsvOptions, SaveParquetOptions, SaveRecordsOptions } from "volley";
+import { type RDD, type SaveCsvOptions, type SaveParquetOptions, type SaveRecordsOptions, VolleyError } from "volley";
 import { checkSaveOptions, FORMAT_OPTIONS, fileSystem, type StorageDirectory } from "volley/extend";
 import { checkFileOptions, requirePath } from "../core/arguments.js";
+import { currentQuery } from "./current-query.js";
 import { type AttachableSink, CHECK, type Sink } from "./sink.js";
 
 type WriterOptions<O> = Omit<O, "schema" | "mode" | "signal">;
@@ -18,6 +19,9 @@ export type FileSinkOptions<T = unknown> = {
 
 type Save = (path: string) => Promise<void>;
 
+/** The file in a sink's directory that holds the id of its query. */
+const OWNER_FILE = "_QUERY";
+
 const SAVE_METHODS = {
   csv: "saveAsCsvFile",
   json: "saveAsJsonFile",
@@ -28,13 +32,14 @@ const SAVE_METHODS = {
 /**
  * Creates a sink that saves each batch as the subdirectory `batch-00000000`, `batch-00000001` and so on: with
  * `saveAsTextFile`, or with the writer of `format`. Every row is written exactly once, because a batch that is already
- * there is skipped. Use one directory per checkpoint. Readers such as `parquetFile` read the committed batches of the
+ * there is skipped. The directory belongs to one checkpoint. Readers such as `parquetFile` read the committed batches of the
  * directory as one table.
  *
  * On a local disk, a batch is saved under a hidden name and then renamed, so a `batch-` directory is always complete.
  * S3 cannot rename, so there a batch is complete once its `_SUCCESS` object exists.
  *
  * @throws INVALID_ARGUMENT from `writeStream`, if the format cannot store a field of `schema`
+ * @throws OUTPUT_EXISTS from the query, if the directory has the batches of another checkpoint
  * @example fileSink("orders", { format: "parquet", schema: Order, partitionBy: ["day"] })
  */
 export function fileSink<T = unknown>(path: string | URL, options?: FileSinkOptions<T>): Sink<T> {
@@ -55,6 +60,7 @@ export function fileSink<T = unknown>(path: string | URL, options?: FileSinkOpti
     },
     async addBatch(rdd, batchId) {
       const directory = fileSystem(rdd.context).directory(path);
+      await claim(directory, currentQuery(rdd.context, "fileSink").queryId);
       const name = `batch-${String(batchId).padStart(8, "0")}`;
       const saveBatch: Save = (target) => save(rdd, target);
       if (directory.rename === undefined) await saveInPlace(saveBatch, directory, name);
@@ -62,6 +68,18 @@ export function fileSink<T = unknown>(path: string | URL, options?: FileSinkOpti
     },
   };
   return sink;
+}
+
+/** Another checkpoint numbers its batches from 0 too, so its batches would be taken for repeated ones and skipped. */
+async function claim(directory: StorageDirectory, queryId: string): Promise<void> {
+  if (new TextDecoder().decode(await directory.read(OWNER_FILE)) === queryId) return;
+  if (!(await directory.list()).some((name) => name.startsWith("batch-")))
+    return directory.write(OWNER_FILE, new TextEncoder().encode(queryId));
+  throw new VolleyError(
+    "OUTPUT_EXISTS",
+    `${directory.path} has the batches of another streaming query. Continue that query with its checkpointLocation, ` +
+      "or give fileSink an empty directory",
+  );
 }
 
 async function saveAndRename(

@@ -1,3 +1,5 @@
+import { resolve } from "node:path";
+import { fileURLToPath } from "node:url";
 import {
   type FileFormat,
   type ReadColumnsOptions,
@@ -9,14 +11,17 @@ import {
 import { FORMAT_OPTIONS, fileSystem, type InputFile, readRecordFiles } from "volley/extend";
 import { encodeRecord, readRecord } from "../checkpoint/checksum.js";
 import { removeOldEntries, sequenceOf } from "../checkpoint/retention.js";
-import { checkFileOptions, requireCount, requirePath } from "../core/arguments.js";
+import { checkFileOptions, requireCount, requireOneOf, requirePath } from "../core/arguments.js";
 import type { Offset } from "../core/log-records.js";
+import { identify, type ReadFile, versionOf } from "./file-identity.js";
 import { BuiltInSource, type ReaderContext, type SourceReader } from "./source.js";
 
 /** The options of `fileSource`. */
 export interface FileSourceOptions {
   /** The largest number of files in one batch. There is no limit by default. */
   readonly maxFilesPerTrigger?: number | undefined;
+  /** Skips, with a warning, the files of an unfinished batch that have been removed. By default they fail the query. */
+  readonly ignoreMissingFiles?: boolean | undefined;
 }
 
 type ReaderOptions<O> = Omit<O, "minPartitions">;
@@ -32,6 +37,7 @@ export type RecordSourceOptions<T> = FileSourceOptions &
 interface Settings {
   readonly path: string;
   readonly maxFiles: number;
+  readonly ignoreMissingFiles: boolean;
   /** Undefined for lines of text. */
   readonly format: FileFormat | undefined;
   readonly readerOptions: ReadRecordsOptions<unknown>;
@@ -39,11 +45,11 @@ interface Settings {
 
 /** An entry of the source's log. An offset is the name of an entry. */
 interface FileEntry {
-  readonly files: readonly string[];
+  readonly files: readonly ReadFile[];
   /** The `key=value` directories of each file, which depend on the path that was listed. Text files have none. */
   readonly partitionValues?: readonly InputFile["partitionValues"][];
-  /** The files of earlier batches: the name of the previous entry, or their paths if this entry compacts the log. */
-  readonly earlier: string | readonly string[];
+  /** The files of earlier batches: the name of the previous entry, or those files if this entry compacts the log. */
+  readonly earlier: string | readonly ReadFile[];
 }
 
 const COMPACTION_INTERVAL = 20;
@@ -51,7 +57,7 @@ const COMPACTION_INTERVAL = 20;
 /**
  * Creates a source of the lines of each new file in a directory, oldest file first. Each file is read once, so write it
  * under another name and rename it when it is complete. Subdirectories, empty files and names that start with `.` or `_`
- * are ignored. Compressed files are decompressed as in `textFile`.
+ * are ignored. A file that replaces another is new. Compressed files are decompressed as in `textFile`.
  *
  * @param path a local directory, an `s3://` URL or a glob
  * @throws FILE_NOT_FOUND from `writeStream`, if a local directory does not exist
@@ -77,12 +83,14 @@ export function fileSource(
   options: FileSourceOptions & { readonly format?: FileFormat } = {},
 ): BuiltInSource<unknown> {
   requirePath(path, "fileSource: the directory");
-  checkFileOptions(options, "fileSource", ["maxFilesPerTrigger"], FORMAT_OPTIONS.read);
-  const { format, maxFilesPerTrigger, ...readerOptions } = options;
+  checkFileOptions(options, "fileSource", ["maxFilesPerTrigger", "ignoreMissingFiles"], FORMAT_OPTIONS.read);
+  const { format, maxFilesPerTrigger, ignoreMissingFiles = false, ...readerOptions } = options;
+  requireOneOf(ignoreMissingFiles, "fileSource: ignoreMissingFiles", [true, false]);
   requireCount(maxFilesPerTrigger, "fileSource: maxFilesPerTrigger");
   return new FileSource({
     path: String(path),
     maxFiles: maxFilesPerTrigger ?? Number.POSITIVE_INFINITY,
+    ignoreMissingFiles,
     format,
     readerOptions,
   });
@@ -90,10 +98,13 @@ export function fileSource(
 
 class FileSource extends BuiltInSource<unknown> {
   readonly kind = "fileSource";
+  override readonly locations: readonly string[];
   readonly #settings: Settings;
 
   constructor(settings: Settings) {
     super();
+    const path = settings.path.startsWith("file:") ? fileURLToPath(settings.path) : settings.path;
+    this.locations = [path.includes("://") ? path.replace(/\/+$/, "") : resolve(path)];
     this.#settings = settings;
   }
 
@@ -118,7 +129,9 @@ class FileReader implements SourceReader<unknown> {
   readonly #query: ReaderContext;
   readonly #settings: Settings;
   /** The files that were read up to the offset `#position`. */
-  #seen = new Set<string>();
+  #seen = new Map<string, ReadFile>();
+  /** The files about whose modification this run has warned. */
+  readonly #modified = new Set<string>();
   #position: Offset = null;
   /** With `availableNow`, the listing at the start of the query. */
   #frozenListing: readonly InputFile[] | undefined;
@@ -137,19 +150,18 @@ class FileReader implements SourceReader<unknown> {
     await this.#seekTo(start);
     const listing = this.#frozenListing ?? (await listDirectory(this.#query.context, this.#settings, true));
     // A file that is written in place is empty at first, and reading it then would lose all its lines.
-    const files = listing
-      .filter(({ path, size }) => size > 0 && !this.#seen.has(path))
-      .sort((a, b) => (a.modifiedMs ?? 0) - (b.modifiedMs ?? 0))
-      .slice(0, this.#settings.maxFiles);
+    const unread: InputFile[] = [];
+    for (const file of listing) if (file.size > 0 && (await this.#isNew(file))) unread.push(file);
+    const files = unread.sort((a, b) => (a.modifiedMs ?? 0) - (b.modifiedMs ?? 0)).slice(0, this.#settings.maxFiles);
     if (files.length === 0) return start;
     const sequence = start === null ? 0 : sequenceOf(start as string) + 1;
     // Compaction forgets the files that no longer exist, so the log is never much larger than the directory's listing.
     const earlier =
       sequence % COMPACTION_INTERVAL === 0
-        ? listing.map(({ path }) => path).filter((path) => this.#seen.has(path))
+        ? listing.flatMap(({ path }) => this.#seen.get(path) ?? [])
         : (start as string);
     const directories = this.#settings.format && { partitionValues: files.map((file) => file.partitionValues ?? []) };
-    const entry = { files: files.map(({ path }) => path), ...directories, earlier };
+    const entry = { files: await Promise.all(files.map(identify)), ...directories, earlier };
     this.#pending = { name: `${sequence}-${this.#query.log.epoch}`, entry };
     return this.#pending.name;
   }
@@ -165,26 +177,64 @@ class FileReader implements SourceReader<unknown> {
     const { context, numPartitions } = this.#query;
     const { format, readerOptions } = this.#settings;
     const { files, partitionValues } = await this.#entry(end as string);
-    const paths = files.map(escapeWildcards);
+    const listed = await this.#list(files);
+    const inputs = listed.flatMap((file, at) => (file ? { ...file, partitionValues: partitionValues?.[at] } : []));
+    if (inputs.length === 0) return context.emptyRDD();
+    const paths = inputs.map(({ path }) => escapeWildcards(path));
     if (format === undefined) return context.textFile(paths, numPartitions);
-    const listed = await fileSystem(context).listFiles(paths);
-    const inputs = listed.map((file, index) => ({ ...file, partitionValues: partitionValues?.[index] }));
     return readRecordFiles(context, format, inputs, "fileSource", { ...readerOptions, minPartitions: numPartitions });
+  }
+
+  async #isNew(file: InputFile): Promise<boolean> {
+    const read = this.#seen.get(file.path);
+    if (read === undefined) return true;
+    if (read.version === versionOf(file)) return false;
+    if (read.inode === undefined) return true;
+    const { inode = read.inode } = await identify(file);
+    if (inode !== read.inode) return true;
+    if (!this.#modified.has(file.path)) {
+      this.#modified.add(file.path);
+      this.#query.warn(
+        `does not read ${file.path} again, although it was modified after it had been read. ` +
+          "Write new rows to a file with a hidden name, and rename it when it is complete",
+      );
+    }
+    return false;
+  }
+
+  /** Lists the files of a batch. Those that are missing, and may be ignored, are undefined. */
+  async #list(files: readonly ReadFile[]): Promise<(InputFile | undefined)[]> {
+    try {
+      return await fileSystem(this.#query.context).listFiles(files.map(({ path }) => escapeWildcards(path)));
+    } catch (cause) {
+      if (!VolleyError.is(cause, "FILE_NOT_FOUND")) throw cause;
+      if (files.length > 1) {
+        const half = files.length >> 1;
+        return [...(await this.#list(files.slice(0, half))), ...(await this.#list(files.slice(half)))];
+      }
+      const problem = `${files[0]!.path}, which belongs to an unfinished batch and has been removed`;
+      if (!this.#settings.ignoreMissingFiles) {
+        const advice = "Restore it, or skip it by giving fileSource the option ignoreMissingFiles: true";
+        throw new VolleyError("FILE_NOT_FOUND", `fileSource cannot read ${problem}. ${advice}`, { cause });
+      }
+      this.#query.warn(`skips ${problem}`);
+      return [undefined];
+    }
   }
 
   /** Follows the log backwards from `offset`, to the current position or to a compacted entry. */
   async #seekTo(offset: Offset): Promise<void> {
-    const added: (readonly string[])[] = [];
+    const added: (readonly ReadFile[])[] = [];
     for (let name = offset; name !== this.#position; ) {
       const { files, earlier } = await this.#entry(name as string);
       added.push(files);
       if (typeof earlier !== "string") {
-        this.#seen = new Set(earlier);
+        this.#seen = new Map(earlier.map((file) => [file.path, file]));
         break;
       }
       name = earlier;
     }
-    for (const path of added.flat()) this.#seen.add(path);
+    for (const file of added.reverse().flat()) this.#seen.set(file.path, file);
     this.#position = offset;
     this.#pending = undefined;
   }

@@ -32,6 +32,7 @@ export interface ReaderContext {
   readonly signal: AbortSignal;
   /** Tells an idle query that there may be new rows. */
   readonly wake: () => void;
+  readonly warn: (message: string) => void;
 }
 
 export interface SourceLog {
@@ -59,6 +60,8 @@ export interface SourceReader<T> {
 export abstract class BuiltInSource<T> {
   /** @internal The name that is stored in the checkpoint. */
   abstract readonly kind: string;
+  /** @internal The directory or the topics. A checkpoint is only valid for a source that shares one of them. */
+  readonly locations: readonly string[] = [];
   /** Only carries the type of the rows. It has no value. */
   declare readonly rowType?: T;
 

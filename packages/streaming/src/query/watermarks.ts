@@ -1,0 +1,38 @@
+/**
+ * Propagates watermarks from the sources to each stateful operator. A join emits rows that are older than its own
+ * watermark, so the operators after it must lag behind, or they would drop those rows as late.
+ *
+ * @see Spark's PropagateWatermarkSimulator
+ */
+
+import type { WatermarkFlow } from "../core/query-machine.js";
+import type { StreamNode, StreamPlan } from "./stream-plan.js";
+
+/** The watermark of rows that no `withWatermark` precedes. It holds nothing back. */
+const NONE = Number.POSITIVE_INFINITY;
+
+export function watermarkFlow({ nodes, watermarks, stateful }: StreamPlan): WatermarkFlow {
+  const afterWatermark = new Set<StreamNode>();
+  const afterState = new Set<StreamNode>();
+  for (const node of nodes) {
+    const hasWatermark = node.parents.some((parent) => afterWatermark.has(parent));
+    if (hasWatermark || node.kind === "watermark") afterWatermark.add(node);
+    if ((hasWatermark && node.kind === "stateful") || node.parents.some((parent) => afterState.has(parent)))
+      afterState.add(node);
+  }
+  return {
+    isAfterState: watermarks.map((node) => afterState.has(node)),
+    propagate(watermark, operatorWatermarks) {
+      const outputs = new Map<StreamNode, number>();
+      const inputOf = (node: StreamNode) => Math.min(NONE, ...node.parents.map((parent) => outputs.get(parent)!));
+      for (const node of nodes) {
+        let output = inputOf(node);
+        if (node.kind === "stateful") output -= node.operator.outputDelayMs ?? 0;
+        else if (node.kind === "watermark")
+          output = afterState.has(node) ? Math.min(output, operatorWatermarks[watermarks.indexOf(node)]!) : watermark;
+        outputs.set(node, output);
+      }
+      return stateful.map((node) => Math.min(inputOf(node), watermark));
+    },
+  };
+}

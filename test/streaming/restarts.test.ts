@@ -1,0 +1,153 @@
+/** Changes to a query, its input or its output between two runs must not lose or repeat rows without an error. */
+
+import { appendFileSync, cpSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { gzipSync } from "node:zlib";
+import { beforeEach, expect, it, onTestFinished } from "vitest";
+import {
+  type DataStream,
+  fileSink,
+  fileSource,
+  memorySink,
+  memorySource,
+  readStream,
+  type WriteStreamOptions,
+} from "volley/streaming";
+import { AVAILABLE_NOW, addFile, allRows, savedLines, sharedContext, sorted, temporaryDirectories } from "./kit.ts";
+
+const context = sharedContext();
+const newDirectory = temporaryDirectories();
+let checkpointLocation: string;
+beforeEach(() => {
+  checkpointLocation = newDirectory();
+});
+
+/** Runs a query on the test's checkpoint, and returns the rows that it emitted. */
+async function run<T>(stream: DataStream<T>, options: Partial<WriteStreamOptions<T>> = {}): Promise<T[]> {
+  const sink = memorySink<T>();
+  await (await stream.writeStream({ sink, checkpointLocation, trigger: AVAILABLE_NOW, ...options })).awaitTermination();
+  return sorted(allRows(sink));
+}
+
+function collectWarnings(): string[] {
+  const warnings: string[] = [];
+  const listener = {
+    onEvent(event: { kind: string; level?: string; message?: string }) {
+      if (event.kind === "log" && event.level === "warn") warnings.push(event.message!);
+    },
+  };
+  context().addListener(listener);
+  onTestFinished(() => context().removeListener(listener));
+  return warnings;
+}
+
+const linesOf = (directory: string, options = {}) => readStream(context(), fileSource(directory, options));
+const MISMATCH = { code: "CHECKPOINT_MISMATCH" };
+
+it("finds reordered file sources, and rejects a moved one", async () => {
+  const [web, app, moved] = [newDirectory(), newDirectory(), newDirectory()];
+  addFile(web, "1", ["web"]);
+  expect(await run(linesOf(web).union(linesOf(app)))).toEqual(["web"]);
+  addFile(app, "1", ["app"]);
+  expect(await run(linesOf(app).union(linesOf(`${web}/`)))).toEqual(["app"]);
+  cpSync(web, moved, { recursive: true });
+  await expect(run(linesOf(moved).union(linesOf(app)))).rejects.toMatchObject(MISMATCH);
+});
+
+it("finds sources and state by their names, which can be added later", async () => {
+  const warnings = collectWarnings();
+  const [few, many] = [memorySource<string>(), memorySource<string>()];
+  const count = (rows: DataStream<string>) => rows.groupByKey((row) => row).count();
+  const named = (source: typeof few, name: string) =>
+    count(readStream(context(), source).name(name)).name(`count of ${name}`);
+  const options = { outputMode: "update" } as const;
+  few.addData(["a"]);
+  many.addData(["b", "b", "b"]);
+  await run(count(readStream(context(), few)).union(count(readStream(context(), many))), options);
+  expect(warnings.splice(0)).toEqual([expect.stringContaining("more than one memorySource")]);
+  expect(await run(named(few, "few").union(named(many, "many")), options)).toEqual([]);
+
+  few.addData(["a"]);
+  many.addData(["b"]);
+  expect(await run(named(many, "many").union(named(few, "few")), options)).toEqual([
+    { key: "a", value: 2 },
+    { key: "b", value: 4 },
+  ]);
+  await expect(run(named(many, "many").union(named(few, "other")), options)).rejects.toMatchObject(MISMATCH);
+  await expect(run(named(many, "few").union(named(few, "few")), options)).rejects.toThrow('the name "few"');
+  expect(warnings).toEqual([]);
+});
+
+it.each<[unknown, unknown]>([
+  [0, { sum: 0 }],
+  [0, 0n],
+  [{ sum: 0 }, { sum: 0, count: 0 }],
+  [[], new Set()],
+])("rejects an aggregate whose zero changes from %o to %o", async (before, after) => {
+  const source = memorySource<number>();
+  const totals = (zero: unknown) =>
+    readStream(context(), source)
+      .groupByKey(String)
+      .aggregate(
+        zero,
+        (total) => total,
+        (total) => total,
+      );
+  await run(totals(before), { outputMode: "update" });
+  await expect(run(totals(after), { outputMode: "update" })).rejects.toMatchObject(MISMATCH);
+});
+
+it("refuses to write to the directory of another checkpoint", async () => {
+  const [input, output] = [newDirectory(), newDirectory()];
+  addFile(input, "1", ["monday"]);
+  await run(linesOf(input), { sink: fileSink(output) });
+  addFile(input, "2", ["tuesday"]);
+  for (const other of [newDirectory(), undefined]) {
+    const second = run(linesOf(input), { sink: fileSink(output), checkpointLocation: other });
+    await expect(second).rejects.toMatchObject({ code: "OUTPUT_EXISTS" });
+  }
+  await run(linesOf(input), { sink: fileSink(output) });
+  expect(savedLines(output)).toEqual(["monday", "tuesday"]);
+});
+
+it("reads a file that replaces another, and warns about one that is modified in place", async () => {
+  const warnings = collectWarnings();
+  const input = newDirectory();
+  for (const day of ["monday", "tuesday", "wednesday"]) {
+    if (day === "wednesday") rmSync(join(input, "export"));
+    addFile(input, "export", [day]);
+    expect(await run(linesOf(input))).toEqual([day]);
+    expect(await run(linesOf(input))).toEqual([]);
+  }
+  expect(warnings).toEqual([]);
+  appendFileSync(join(input, "export"), "thursday\n");
+  expect(await run(linesOf(input))).toEqual([]);
+  expect(warnings).toEqual([expect.stringContaining("modified after it had been read")]);
+});
+
+it("continues with its state after a bad file was removed, if it is told to", async () => {
+  const input = newDirectory();
+  const counts = (options = {}) => run(linesOf(input, options).groupByKey(String).count(), { outputMode: "update" });
+  addFile(input, "1", ["row"]);
+  await counts();
+  writeFileSync(join(input, "2.gz"), gzipSync("row\n".repeat(1000)).subarray(0, 25));
+  addFile(input, "3", ["row"]);
+  await expect(counts()).rejects.toThrow("2.gz");
+  rmSync(join(input, "2.gz"));
+  await expect(counts()).rejects.toThrow("ignoreMissingFiles: true");
+  const warnings = collectWarnings();
+  expect(await counts({ ignoreMissingFiles: true })).toEqual([{ key: "row", value: 2 }]);
+  expect(warnings).toEqual([expect.stringContaining("2.gz")]);
+});
+
+it("warns once about late rows", async () => {
+  const warnings = collectWarnings();
+  const source = memorySource<number>();
+  const rows = readStream(context(), source).withWatermark(Number, 0).dropDuplicatesWithinWatermark(Number);
+  await using query = await rows.writeStream({ sink: memorySink() });
+  for (const time of [100, 1, 2]) {
+    source.addData([time]);
+    await query.processAllAvailable();
+  }
+  expect(warnings).toEqual([expect.stringContaining("dropped 1 late rows")]);
+});
