@@ -28,6 +28,11 @@ it("fits, evaluates and summarizes a DataFrame", async () => {
   expect(await correlation(points, "features")).toEqual([[1]]);
 });
 
+it("names rdd() if a DataFrame is passed to parallelize", () => {
+  // @ts-expect-error: a DataFrame is not iterable
+  expect(() => vc.parallelize(points)).toThrow("await df.rdd()");
+});
+
 it("checks the columns of a DataFrame at compile time and at run time", async () => {
   // @ts-expect-error: the DataFrame has no label
   const fitting = linearRegression({}).fit(points.drop("label"));

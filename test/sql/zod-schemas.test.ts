@@ -3,9 +3,9 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { gzipSync } from "node:zlib";
-import { describe, expect, expectTypeOf, it } from "vitest";
+import { describe, expect, expectTypeOf, it, onTestFinished, vi } from "vitest";
 import type { BadRecord, RowSchema } from "volley";
-import { coalesce, collectList, explode, lag, max, SqlSession, sum, upper, Window, when } from "volley/sql";
+import { coalesce, collectList, explode, lag, max, SqlSession, sum, udf, upper, Window, when } from "volley/sql";
 import { z } from "zod";
 import { datasetFile } from "../../examples/data/vega.ts";
 import { errorOf, startFixture } from "./fixture.ts";
@@ -298,4 +298,64 @@ describe("a CSV schema of type names", () => {
     expect(await read(bare, ["0", "1"], false)).toEqual([{ 0: 1, 1: 2 }]);
     expect((await errorOf(read(bare, ["store", "2023"], false))).code).toBe("INVALID_DATA");
   });
+});
+
+it("rejects a zod schema with keys that JavaScript reorders if the file has no header", async () => {
+  const path = file("headerless.csv", "7,100\n");
+  const options = { header: false, schema: z.object({ store: z.int(), 2023: z.int() }) };
+  expect(() => vc.csvFile(path, options)).toThrow(/order 2023, store/);
+  await expect(async () => session.read.csv(path, options).collect()).rejects.toThrow(/order 2023, store/);
+  const numbered = { header: false, schema: z.object({ 1: z.int(), 2: z.int() }) };
+  expect(await sameRows("csv", path, numbered)).toEqual([{ 1: 7, 2: 100 }]);
+});
+
+it("does not drop the duplicates of a list that takes the place of a Set", async () => {
+  const sets = session.createDataFrame([{ tags: new Set(["a"]) }], z.object({ tags: z.set(z.string()) }));
+  expect(await session.sql`select tags from ${sets}`.first()).toEqual({ tags: new Set(["a"]) });
+  expect(await session.sql`select tags || tags as tags from ${sets}`.first()).toEqual({ tags: ["a", "a"] });
+  const union = session.sql`select tags from ${sets} union all select ['b', 'b']`;
+  expect(await errorOf(union.collect())).toMatchObject({ message: expect.stringMatching(/"tags".*duplicates/) });
+});
+
+it("says that SQL cannot store a union of objects", () => {
+  const event = z.union([z.object({ a: z.int() }), z.object({ b: z.int() })]);
+  expect(() => session.createDataFrame([], z.object({ event }))).toThrow(/"event", because it is a union/);
+});
+
+it("warns once if a reader and a writer run the same transform", async () => {
+  const warn = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
+  onTestFinished(() => warn.mockRestore());
+  const schema = z.object({ cents: z.number().transform((dollars) => dollars * 100) });
+  const rows = vc.csvFile(file("dollars.csv", "cents\n2\n"), { schema });
+  await rows.saveAsJsonFile(join(directory, "once"), { schema: z.object({ cents: z.number() }) });
+  expect(warn).not.toHaveBeenCalled();
+  await rows.saveAsJsonFile(join(directory, "twice"), { schema: schema.extend({ note: z.string().optional() }) });
+  vc.jsonFile(join(directory, "twice"), { schema });
+  expect(warn.mock.calls).toEqual([[expect.stringMatching(/field "cents".*runs twice/), "VolleyWarning"]]);
+});
+
+it("stores the unlisted fields of a nested loose object", async () => {
+  const schema = z.object({ items: z.array(z.looseObject({ id: z.number() })) });
+  const rows = [{ items: [{ id: 1, note: "kept" }] }];
+  await vc.parallelize(rows).saveAsParquetFile(join(directory, "loose"), { schema });
+  expect(await vc.parquetFile(join(directory, "loose"), { schema }).collect()).toEqual(rows);
+});
+
+it("keeps a leading U+FEFF in the nested arguments of a user-defined function", async () => {
+  const text = "\uFEFFa";
+  const rows = [
+    { id: 1, list: [text], struct: { text, list: [text] }, map: new Map([[text, text]]) },
+    { id: 2, list: null, struct: null, map: null },
+  ];
+  const describeAll = udf(
+    (...values) => JSON.stringify(values.map((value) => (value instanceof Map ? [...value] : value))),
+    {
+      args: ["varchar[]", "struct(text varchar, list varchar[])", "map(varchar, varchar)"],
+      returns: "varchar",
+    },
+  );
+  const frame = session.createDataFrame(rows).orderBy("id");
+  const [first, second] = await frame.select((c) => ({ json: describeAll(c.list, c.struct, c.map) })).collect();
+  expect(JSON.parse(first!.json!)).toEqual([[text], { text, list: [text] }, [[text, text]]]);
+  expect(second).toEqual({ json: null });
 });

@@ -65,6 +65,7 @@ export {
   readFile,
   readFileRange,
   readObject,
+  reorderedKeys,
   requirePeer,
   requireStorable,
   requireText,

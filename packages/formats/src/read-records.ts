@@ -9,11 +9,13 @@ import {
   onlyStatesTypes,
   type Planner,
   packRanges,
+  reorderedKeys,
   splitFiles,
   typeOfSchema,
 } from "volley/extend";
 import { GivenOptions } from "./options.js";
 import { findReference, type InputPartition, type ReadSettings, readPartition } from "./read-task.js";
+import { warnOfRepeatedTransforms } from "./repeated-transforms.js";
 
 /** The largest range, as in `textFile`. */
 const PARTITION_BYTES_MAX = 32 << 20;
@@ -44,6 +46,16 @@ function readSettings(format: FileFormat, given: GivenOptions): ReadSettings {
   const type = schema === undefined ? undefined : typeOfSchema(schema, "in");
   if (format !== "json" && type !== undefined && (type.kind !== "struct" || type.isTuple === true))
     throw given.invalid("schema must describe an object, such as z.object({ id: z.number() })");
+  if (format === "csv" && type?.kind === "struct" && !given.flag("header")) {
+    const names = type.fields.map(({ name }) => name);
+    const [key] = reorderedKeys(names);
+    if (key !== undefined)
+      throw given.invalid(
+        `without a header, the schema goes by position, and has the order ${names.join(", ")}. ` +
+          `JavaScript moves keys such as "${key}" to the front of an object. Use names such as "y${key}"`,
+      );
+  }
+  warnOfRepeatedTransforms(schema, "reader", given.method);
   return {
     format,
     type,

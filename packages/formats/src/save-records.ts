@@ -16,6 +16,7 @@ import {
 } from "volley/extend";
 import { ARROW } from "./arrow/arrow-types.js";
 import { GivenOptions } from "./options.js";
+import { warnOfRepeatedTransforms } from "./repeated-transforms.js";
 import { inferPartitionType, isTyped, type SaveSettings, writePartition } from "./save-task.js";
 
 const METHODS: Readonly<Record<FileFormat, string>> = {
@@ -73,6 +74,7 @@ function saveSettings(format: FileFormat, given: GivenOptions): SaveSettings {
   };
   if (settings.partitionBy.includes("")) throw given.invalid("partitionBy must not contain an empty name");
   if (settings.schema !== undefined) requireStorableRows(typeOfSchema(settings.schema, "out"), settings, given);
+  warnOfRepeatedTransforms(settings.schema, "writer", given.method);
   return settings;
 }
 
@@ -82,7 +84,8 @@ function columnFinder(rdd: RDD<unknown>, settings: SaveSettings, given: GivenOpt
   const declared = schema === undefined ? undefined : typeOfSchema(schema, "out");
   const known = declared?.kind === "struct" ? declared : NO_FIELDS;
   const isComplete = (type: StructType) => !isTyped(format) || !containsKind(type, "unknown");
-  if (known === declared && known.otherFields !== "kept" && isComplete(known)) {
+  const lacksFields = isTyped(format) ? keepsOtherFields(known) : known.otherFields === "kept";
+  if (known === declared && !lacksFields && isComplete(known)) {
     const columns = storedColumns(known, settings, given);
     return () => columns;
   }
@@ -94,6 +97,13 @@ function columnFinder(rdd: RDD<unknown>, settings: SaveSettings, given: GivenOpt
     if (inferred !== undefined) return storedColumns(inferred, settings, given);
     return known.fields.filter(({ name }) => !partitionBy.includes(name));
   };
+}
+
+/** Whether an object at any depth may have fields that the schema does not list. */
+function keepsOtherFields(type: ValueType): boolean {
+  if (type.kind === "struct")
+    return type.otherFields === "kept" || type.fields.some((field) => keepsOtherFields(field.type));
+  return type.kind === "list" ? keepsOtherFields(type.item) : type.kind === "map" && keepsOtherFields(type.value);
 }
 
 function requireStorableRows(type: ValueType, settings: SaveSettings, given: GivenOptions): void {

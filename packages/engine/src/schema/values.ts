@@ -70,3 +70,12 @@ export function childPath(parent: string, name: string): string {
 export function describeValueAt(path: string, value: unknown): string {
   return `${path === "" ? "the row is" : `field ${JSON.stringify(path)} has the value`} ${describeRecord(value)}`;
 }
+
+/**
+ * Returns those of an object's keys that may not be where they were written: JavaScript lists keys such as "2023" first.
+ * Keys that number all fields, from 0 or 1, are in the intended order.
+ */
+export function reorderedKeys(keys: readonly string[]): string[] {
+  const isNumbering = [0, 1].some((first) => keys.every((key, index) => key === String(first + index)));
+  return keys.length === 1 || isNumbering ? [] : keys.filter((key) => /^(?:0|[1-9]\d{0,9})$/.test(key));
+}

@@ -31,6 +31,7 @@ import {
   isUnicode,
   isValidDate,
   kindOf,
+  reorderedKeys,
 } from "@volley/engine/schema/values.js";
 import { requirePeer } from "@volley/storage/require-peer.js";
 import { CsvQuotes } from "./csv-quotes.js";
@@ -74,6 +75,7 @@ export {
   readFile,
   readFileRange,
   readObject,
+  reorderedKeys,
   requirePeer,
   requireStorable,
   requireText,

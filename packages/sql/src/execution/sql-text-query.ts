@@ -39,6 +39,7 @@ export async function resolveText(query: TextQuery, builder: QueryBuilder): Prom
     tables.push({ name, sql: resolved.sql });
     for (const [column, type] of resolved.declared ?? []) if (!declared.has(column)) declared.set(column, type);
   }
+  forgetComputedCollections(tree, declared);
   declareAliases(tree, declared);
   const [body] = await analyzer.print([bindNames(tree, query, builder)]);
   const sql = tables.length === 0 ? `SELECT * FROM (${body})` : withTables(tables, body as string);
@@ -47,6 +48,14 @@ export async function resolveText(query: TextQuery, builder: QueryBuilder): Prom
   const names = generated.map((name) => builder.restoreNames(name));
   if (names.every((name, index) => name === generated[index])) return { sql, names, declared };
   return { sql: `SELECT * FROM (${sql}) AS renamed(${names.map(quoteName).join(", ")})`, names, declared };
+}
+
+/** A computed list or map that takes the name of a column is not converted like it, which could merge its elements. */
+function forgetComputedCollections(tree: QueryTree, declared: Map<string, ValueType>): void {
+  for (const { alias = "", column_names } of findAll(tree, isExpression)) {
+    const kind = declared.get(alias.toLowerCase())?.kind;
+    if (column_names === undefined && (kind === "list" || kind === "map")) declared.delete(alias.toLowerCase());
+  }
 }
 
 /** In SQL text, the type from a zod schema goes with the name of a column, and passes to an alias of that column. */

@@ -5,7 +5,7 @@ import { resolveTypes } from "../analysis/schema.js";
 import { GENERATED_PREFIX } from "../base/sql-text.js";
 import { scalarFunction, type UserFunction } from "../task/user-functions.js";
 import { keepByteOrderMarks } from "../types/byte-order-mark.js";
-import { type SqlType, transferType } from "../types/sql-type.js";
+import { listType, type SqlType, transferType } from "../types/sql-type.js";
 
 let lastId = 0;
 
@@ -37,8 +37,10 @@ export class FunctionDefinition {
     const parameters = args.map((_, index) => `argument${index + 1}`);
     const casts = args.map((type, index) => {
       const cast = `CAST(CAST(${parameters[index]} AS ${type.sql}) AS ${transferType(type).sql})`;
-      // The expression for a nested value would evaluate the argument more than once.
-      return type.id === "VARCHAR" ? keepByteOrderMarks(cast, type) : cast;
+      const kept = keepByteOrderMarks(cast, type);
+      if (kept === cast || type.id !== "STRUCT") return kept;
+      // The expression for a struct would evaluate the argument once per field, but that for a list does not.
+      return `list_extract(${keepByteOrderMarks(`list_value(${cast})`, listType(type))}, 1)`;
     });
     const body = `CAST(${signature.name}(${casts.join(", ")}) AS ${returns.sql})`;
     await analyzer.query(`CREATE MACRO ${this.macro}(${parameters.join(", ")}) AS ${body}`);

@@ -1,7 +1,6 @@
 import { VolleyError } from "volley";
+import { reorderedKeys } from "volley/extend";
 
-/** JavaScript lists the keys of this form first and in ascending order, wherever they were written. */
-const ARRAY_INDEX = /^(?:0|[1-9]\d{0,9})$/;
 const BY_NAME = "To match columns by name, pass a zod schema";
 
 /**
@@ -19,9 +18,7 @@ export function requireSchemaOrder(
   const inFile = (header ?? []).map(normalize);
   const renamed = names.filter((name, index) => normalize(name) !== inFile[index]);
   const moved = renamed.filter((name) => inFile.includes(normalize(name)));
-  // Names that number the columns, from 0 or 1, are in the intended order.
-  const isNumbering = [0, 1].some((first) => names.every((name, index) => name === String(first + index)));
-  const reordered = names.length === 1 || isNumbering ? undefined : renamed.find((name) => ARRAY_INDEX.test(name));
+  const reordered = reorderedKeys(names).find((name) => renamed.includes(name));
   if (moved.length < 2 && reordered === undefined) return;
 
   const found = header === undefined ? "is read without a header" : `has the columns ${header.join(", ")}`;

@@ -57,7 +57,7 @@ function nonNullToJs(
       const element = toJs(childType(type), options, declaredItem(declared));
       const toArray = ({ items }: DuckDBListValue) => items.map((item) => element(item));
       return declared?.kind === "list" && declared.isSet === true
-        ? (list: DuckDBListValue) => new Set(toArray(list))
+        ? (list: DuckDBListValue) => toSet(toArray(list), options)
         : toArray;
     }
     case "MAP": {
@@ -91,5 +91,15 @@ function toInteger(value: bigint, { bigints, label }: ToJsOptions): bigint | num
     "SQL_UNSAFE_INTEGER",
     `${label} has the value ${value}, which a number cannot hold exactly. ` +
       "Pass { bigints: true } to the action, or cast the value to DOUBLE or VARCHAR",
+  );
+}
+
+/** A union or `coalesce` can put the lists of another column into one that the schema declares as a Set. */
+function toSet(items: readonly unknown[], { label }: ToJsOptions): Set<unknown> {
+  const set = new Set(items);
+  if (set.size === items.length) return set;
+  throw new VolleyError(
+    "INVALID_DATA",
+    `${label} is declared with z.set(), but has a list with duplicates. Declare it with z.array() to keep them`,
   );
 }

@@ -35,6 +35,10 @@ function requireFixedType(type: ValueType, path: string, method: string): void {
     const subject = path === "" ? "the rows" : `field ${JSON.stringify(path)}`;
     return new VolleyError("INVALID_ARGUMENT", `${method}: SQL cannot store ${subject}, because ${problem}`);
   };
+  if (type.kind === "unknown" && type.alternatives !== undefined)
+    throw reject(
+      "it is a union of different shapes. Describe it with one type, such as an object with optional fields",
+    );
   if (type.kind === "unknown")
     throw reject("the schema does not state one type for it. After a transform, state it as in .pipe(z.number())");
   if (type.kind === "list") requireFixedType(type.item, `${path}[]`, method);

@@ -36,6 +36,7 @@ import { parallelize } from "@volley/engine/operators/sources/parallelize.js";
 import { range } from "@volley/engine/operators/sources/range.js";
 import { textFile } from "@volley/engine/operators/sources/text-file.js";
 import {
+  hasRddMethod,
   requireActionOptions,
   requireFunction,
   requireInteger,
@@ -203,6 +204,7 @@ export class VolleyContext {
       data === undefined ||
       typeof data[Symbol.iterator] !== "function"
     ) {
+      if (hasRddMethod(data)) throwInvalid("parallelize takes rows, not a DataFrame; convert it with await df.rdd()");
       throwInvalid(
         `parallelize takes an array or another iterable of rows, not ${typeof data === "string" ? "a string; split it first" : String(data)}`,
       );
