@@ -1,3 +1,4 @@
+import { CallSite, optionsToCallSite } from "@volley/engine/lib/call-site.js";
 import { checkOptions, SIGNAL_RULE } from "@volley/engine/lib/check-options.js";
 import { type ErrorCode, VolleyError } from "@volley/engine/lib/errors.js";
 import type { RDD } from "@volley/engine/rdd/rdd.js";
@@ -26,7 +27,7 @@ export interface RunSettings {
 export class Run<Report = never> {
   /** The function that the user called, for errors and the web UI. */
   readonly name: string;
-  /** The options to pass to every action. */
+  /** The options to pass to every action, whose job and errors then show `name` and the user's line. */
   readonly action: ActionOptions;
   /** The user's progress callback, if there is one. */
   readonly onProgress: ((report: Report) => unknown) | undefined;
@@ -47,6 +48,7 @@ export class Run<Report = never> {
     checkOptions(options, name, rules, { code });
     this.name = name;
     this.action = options.signal === undefined ? {} : { signal: options.signal };
+    optionsToCallSite.set(this.action, new CallSite(name));
     this.onProgress = (options as Record<string, (report: Report) => unknown>)[callback];
     this.#callbackName = callback;
   }

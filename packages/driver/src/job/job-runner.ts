@@ -7,7 +7,7 @@ import { decodeRows } from "@volley/engine/columnar/block-reader.js";
 import { isExchange, parentsFirst } from "@volley/engine/compiler/lineage-traversal.js";
 import type { Sink } from "@volley/engine/compiler/operator.js";
 import type { PrepareTools } from "@volley/engine/compiler/prepare-tools.js";
-import type { CallSite } from "@volley/engine/lib/call-site.js";
+import { type CallSite, optionsToCallSite } from "@volley/engine/lib/call-site.js";
 import { withCallSite } from "@volley/engine/lib/call-site-errors.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import type { Optimizations } from "@volley/engine/lib/optimizations.js";
@@ -88,7 +88,9 @@ export class JobRunner {
    * Runs a job and calls `onResult` with each partition's block as it arrives. Closures are captured synchronously. The
    * promise resolves to the partition indices in the requested order.
    */
-  run(request: JobRequest, onResult: OnResult): Promise<readonly number[]> {
+  run(given: JobRequest, onResult: OnResult): Promise<readonly number[]> {
+    const site = given.options && optionsToCallSite.get(given.options);
+    const request = site === undefined ? given : { ...given, site };
     this.wasUsed = true;
     const labels = this.#dependencies.labels();
     const { signal } = request.options ?? {};

@@ -56,6 +56,12 @@ function isForeign(file: string): boolean {
   return file.startsWith("node:") || file.startsWith("<") || file === "native";
 }
 
+/**
+ * The call sites of library functions that run jobs, by the options object that they pass to every action. Such a job
+ * is named after the function that the user called instead of after the action.
+ */
+export const optionsToCallSite = new WeakMap<object, CallSite>();
+
 export class CallSite {
   /** The call site whose `attribute` method is running. */
   static #enclosing: CallSite | undefined;
