@@ -80,8 +80,8 @@ describe.each(Object.entries(MODELS))("a random multigraph with %s", (_, model) 
     const landmarks = [source, model.ids[35]!, model.ids[55]!];
     const actual = await valuesOf(graph.shortestPaths(landmarks));
     for (const [node, lengths] of hopsFrom) {
-      const reached = landmarks.filter((landmark) => lengths[landmark] !== undefined);
-      expect(actual.get(idOf(node))).toEqual(new Map(reached.map((landmark) => [landmark, lengths[landmark]])));
+      const reached = landmarks.filter((landmark) => lengths[String(landmark)] !== undefined);
+      expect(actual.get(idOf(node))).toEqual(new Map(reached.map((landmark) => [landmark, lengths[String(landmark)]])));
     }
   });
 
@@ -208,6 +208,30 @@ describe("pregel", () => {
     await result.unpersist();
     expect(await valuesOf(result)).toEqual(new Map(Array.from({ length: 46 }, (_, n) => [n, n])));
   });
+});
+
+it.each([1, 1237])("finds the components of long paths in few supersteps, with ids in steps of %i", async (step) => {
+  // Two paths, of the positions below 3,000 and of the others. The step is coprime to the number of ids.
+  const idOf = (position: number) => (position * step + 17) % 5000;
+  const positions = Array.from({ length: 5000 }, (_, position) => position);
+  const edges = positions
+    .filter((at) => at !== 0 && at !== 3000)
+    .map((at) => ({ srcId: idOf(at), dstId: idOf(at - 1), attr: 0 }));
+  let supersteps = 0;
+  const result = await Graph.fromEdges(vc.parallelize(edges, 5), 0).connectedComponents({
+    onSuperstep: () => supersteps++,
+  });
+  const labels = [positions.slice(0, 3000), positions.slice(3000)].map((path) => Math.min(...path.map(idOf)));
+  expect(await valuesOf(result)).toEqual(new Map(positions.map((at) => [idOf(at), labels[Number(at >= 3000)]])));
+  expect(supersteps).toBeLessThan(16);
+});
+
+it("rejects ids of another type than the graph's, which would match nothing", async () => {
+  const graph = Graph.fromEdges(vc.parallelize([{ srcId: 1n, dstId: 2n, attr: 0 }], 1), 0);
+  await expect(graph.bfs(1 as never)).rejects.toThrow("bigints");
+  await expect(graph.shortestPaths([1 as never])).rejects.toMatchObject({ code: "INVALID_DATA" });
+  const joined = graph.joinVertices(vc.parallelize([[1, 5]], 1) as never, () => 1);
+  await expect(joined.numVertices()).rejects.toMatchObject({ code: "INVALID_DATA" });
 });
 
 it("every algorithm returns an empty graph for an empty graph", async () => {

@@ -30,6 +30,7 @@ function randomModel(seed: number, idOf: (n: number) => VertexId, numPartitions:
 
 export const MODELS: Record<string, Model> = {
   "integer ids": randomModel(1, (n) => (n % 2 === 0 ? -7 * n + 3 : 2 ** 52 + 11 * n), 3, 3000),
+  "bigint ids": randomModel(3, (n) => (n % 2 === 0 ? BigInt(-7 * n + 3) : 2n ** 62n + BigInt(n)), 2, 40),
   "string ids": randomModel(2, (n) => `${["é", "Z", "a", "😀", ""][n % 5]}${n}`, 2, 40),
 };
 
@@ -51,7 +52,7 @@ export async function valuesOf<Id extends VertexId, V, E>(graph: Graph<Id, V, E>
 
 /** Makes rows comparable regardless of their order. */
 export function unordered(rows: readonly unknown[]): string[] {
-  return rows.map((row) => JSON.stringify(row)).sort();
+  return rows.map((row) => JSON.stringify(row, (_, value) => (typeof value === "bigint" ? `${value}n` : value))).sort();
 }
 
 export async function rowsOf<T>(rdd: RDD<T>): Promise<string[]> {

@@ -39,6 +39,18 @@ it("survives killed executors with a checkpoint directory, and keeps one checkpo
   expect(readdirSync(join(directory, application!)).filter((name) => name.startsWith("rdd-"))).toHaveLength(1);
 });
 
+it("starts again if an executor dies with a local checkpoint", { timeout: 300_000 }, async () => {
+  const vc = await startCluster({ logLevel: "silent" });
+  const supersteps: number[] = [];
+  const onSuperstep = ({ superstep }: SuperstepReport) => {
+    supersteps.push(superstep);
+    if (superstep === 33) for (const pid of pidsOf(vc)) process.kill(pid, "SIGKILL");
+  };
+  expect(await valuesOf(pathGraph(vc, 36, 2).bfs(0, { onSuperstep }))).toEqual(distances(36));
+  expect(supersteps).toEqual(Array.from({ length: 36 }, (_, n) => n + 1));
+  expect(vc.getPersistentRDDs().size).toBe(0);
+});
+
 it("keeps the driver's memory level", { timeout: 1_800_000 }, async () => {
   const length = Number(process.env.GRAPH_SUPERSTEPS ?? 400);
   const vc = await startCluster({}, 1);

@@ -195,7 +195,7 @@ const loop = (id: unknown) => ({ srcId: id, dstId: id, attr: 0 });
 
 it.each<[text: string, vertices: unknown[], edges: unknown[]]>([
   ["1.5", [], [loop(1.5)]],
-  ["2n", [[2n, 0]], []],
+  ["2n", [[2n, 0]], [loop(1)]],
   ["[1, 2]", [], [[1, 2]]],
   ['"b"', [], [{ srcId: 1, dstId: "b" }]],
   ['"c"', [], [loop(1), loop("c")]],

@@ -1,10 +1,11 @@
 import { type ActionOptions, HashPartitioner, type RDD, type VolleyContext } from "volley";
 import { defaultHashPartitioner, releaseRdd, requireRdd, retainRdd } from "volley/extend";
-import { connectedComponents, stronglyConnectedComponents } from "./algorithms/components.js";
+import { connectedComponents } from "./algorithms/components.js";
 import { labelPropagation } from "./algorithms/label-propagation.js";
 import { type PageRankOptions, pageRank, type StaticPageRankOptions } from "./algorithms/page-rank.js";
 import { distancesFrom, shortestPaths } from "./algorithms/paths.js";
 import { type PregelOptions, pregel } from "./algorithms/pregel.js";
+import { stronglyConnectedComponents } from "./algorithms/strong-components.js";
 import { type AlgorithmOptions, Supersteps } from "./algorithms/supersteps.js";
 import { localClusteringCoefficient, triangleCount } from "./algorithms/triangles.js";
 import { buildGraph, type GraphData, joinVertices, mapEdgePartitions, mapVertices } from "./operators/graph-data.js";
@@ -62,7 +63,7 @@ export class Graph<Id extends VertexId, V, E> {
    * id is listed more than once, one of its attributes is used.
    *
    * @example Graph.from(vc.parallelize([[1, "Ada"]]), vc.parallelize([{ srcId: 1, dstId: 2, attr: 0.5 }]), "unknown")
-   * @throws INVALID_OPTION; INVALID_DATA from the action, unless the ids are all safe integers or all strings
+   * @throws INVALID_OPTION; INVALID_DATA from the action, unless the ids are all safe integers, all bigints or all strings
    */
   static from<Id extends VertexId, V, E>(
     vertices: RDD<[Id, V]> | RDD<readonly [Id, V]>,
@@ -363,7 +364,10 @@ export class Graph<Id extends VertexId, V, E> {
     return this.#execute(run, (graph) => pageRank(run, graph, { tol }, options));
   }
 
-  /** Labels each vertex with the lowest id that it is connected to, ignoring the direction of edges. */
+  /**
+   * Labels each vertex with the lowest id that it is connected to, ignoring the direction of edges. The number of
+   * supersteps grows with the logarithm of the length of the paths.
+   */
   async connectedComponents(options: AlgorithmOptions = {}): Promise<Graph<Id, Id, E>> {
     const run = new Supersteps("connectedComponents", options);
     return this.#execute(run, (graph) => connectedComponents(run, graph));
@@ -440,7 +444,7 @@ export class Graph<Id extends VertexId, V, E> {
    */
   async sssp(
     source: Id,
-    weight: (edge: Edge<Id, E>) => number,
+    weight: (edge: Edge<Id, E>) => number | bigint,
     options: AlgorithmOptions = {},
   ): Promise<Graph<Id, number, E>> {
     requireFunction(weight, "the second argument of sssp");
@@ -448,7 +452,7 @@ export class Graph<Id extends VertexId, V, E> {
     return this.#execute(run, (graph) => distancesFrom(run, graph, source, weight as (edge: unknown) => number));
   }
 
-  /** The built-in algorithms are written once for both types of ids, so their types are less specific than the graph's. */
+  /** The built-in algorithms are written once for all types of ids, so their types are less specific than the graph's. */
   async #execute<V2, Computed>(
     run: Supersteps,
     algorithm: (graph: GraphData<VertexId, unknown, unknown>) => Promise<RDD<VertexPartition<VertexId, Computed>>>,

@@ -1,79 +1,50 @@
-/** Connected and strongly connected components. Both label a vertex with the lowest id in its component. */
+/**
+ * Connected components by alternating large-star and small-star steps (Kiveris et al., 2014). A round about halves the
+ * length of every path, and the rounds end when each vertex has one parent, which has none itself.
+ */
 
-import { type GraphData, mapVertices, withoutEdgeAttrs } from "../operators/graph-data.js";
-import { valuesOf } from "../partitions/arrays.js";
+import type { RDD } from "volley";
+import { mapBatches } from "volley/extend";
+import { type GraphData, shuffle } from "../operators/graph-data.js";
+import { add } from "../operators/messaging.js";
+import { flatMapPartition, rowsOf, zipWithBlocks } from "../operators/partition-rdds.js";
+import type { Addressed } from "../partitions/input-blocks.js";
+import {
+  answerRequests,
+  concatenateLinks,
+  contractEdges,
+  type Links,
+  lowestParents,
+  requestParents,
+  shortenLinks,
+} from "../partitions/links.js";
 import type { VertexId } from "../partitions/types.js";
-import type { VertexPartition } from "../partitions/vertex-partition.js";
-import { iterate, type VertexProgram } from "./pregel.js";
+import { mapVertexAttrs } from "../partitions/vertex-partition.js";
 import type { Supersteps } from "./supersteps.js";
 
-function lower(a: VertexId, b: VertexId): VertexId {
-  return b < a ? b : a;
-}
-
-const LOWEST_LABEL: VertexProgram<VertexId, VertexId, unknown, VertexId> = {
-  sendMsg(edge) {
-    if (edge.srcAttr < edge.dstAttr) edge.sendToDst(edge.srcAttr);
-    else if (edge.dstAttr < edge.srcAttr) edge.sendToSrc(edge.dstAttr);
-  },
-  mergeMsg: lower,
-  vprog: (_id, label, message) => lower(label, message),
-};
-
 export async function connectedComponents(run: Supersteps, graph: GraphData<VertexId, unknown, unknown>) {
-  const start = mapVertices(run.name, withoutEdgeAttrs(run.name, graph), (id) => id);
-  return (await iterate(run, start, LOWEST_LABEL)).vertices;
-}
+  const { name } = run;
+  const { partitioner } = graph;
+  const receive = (blocks: RDD<Addressed<Links>>): RDD<Links> =>
+    mapBatches(shuffle(name, blocks, partitioner), (batches) => [concatenateLinks(rowsOf(batches))], { name });
 
-/** The lowest id that reaches a vertex, and the lowest id that the vertex reaches. */
-type Reach = readonly [ancestor: VertexId, descendant: VertexId];
-
-interface SccState {
-  readonly reach: Reach;
-  /** The vertex's `reach` in the previous round. Only the edges within a group are followed. */
-  readonly group: Reach | undefined;
-}
-
-function lowerReach(a: Reach, b: Reach): Reach {
-  return [lower(a[0], b[0]), lower(a[1], b[1])];
-}
-
-const LOWEST_REACH: VertexProgram<VertexId, SccState, unknown, Reach> = {
-  sendMsg({ srcAttr: src, dstAttr: dst, sendToSrc, sendToDst }) {
-    if (src.group?.[0] !== dst.group?.[0] || src.group?.[1] !== dst.group?.[1]) return;
-    if (src.reach[0] < dst.reach[0]) sendToDst([src.reach[0], dst.reach[1]]);
-    if (dst.reach[1] < src.reach[1]) sendToSrc([src.reach[0], dst.reach[1]]);
-  },
-  mergeMsg: lowerReach,
-  vprog: (_id, { reach, group }, message) => ({ reach: lowerReach(reach, message), group }),
-};
-
-/** A vertex that both reaches and is reached by its lowest ancestor is in that ancestor's component. */
-function isResolved({ reach }: SccState): boolean {
-  return reach[0] === reach[1];
-}
-
-function startNextRound(id: VertexId, state: SccState): SccState {
-  return { reach: isResolved(state) ? state.reach : [id, id], group: state.reach };
-}
-
-function countUnresolved({ attrs }: VertexPartition<VertexId, SccState>): number {
-  return Array.from(valuesOf(attrs)).filter((state) => !isResolved(state)).length;
-}
-
-/**
- * Each round spreads the lowest id both along and against the edges. The vertices of a component end with the same two
- * ids, so the next round can treat each pair of ids as a separate graph. A round resolves at least one component in
- * each of these groups.
- */
-export async function stronglyConnectedComponents(run: Supersteps, graph: GraphData<VertexId, unknown, unknown>) {
-  const structure = withoutEdgeAttrs(run.name, graph);
-  let current = mapVertices(run.name, structure, (id): SccState => ({ reach: [id, id], group: undefined }));
+  let links = receive(flatMapPartition(name, run.persist(graph.edges), contractEdges));
   for (;;) {
-    current = await iterate(run, current, LOWEST_REACH);
-    const unresolved = await run.summarize(current.vertices, countUnresolved);
-    if (unresolved.every((count) => count === 0)) break;
-    current = mapVertices(run.name, current, startNextRound);
+    const changed = (await run.advance(links, (own) => own.changed)).reduce(add, 0);
+    if (changed === 0) break;
+    await run.report(changed);
+    const requests = flatMapPartition(name, links, (own, index) =>
+      requestParents(own, index, partitioner.numPartitions),
+    );
+    const answers = zipWithBlocks(name, links, shuffle(name, requests, partitioner), answerRequests);
+    links = receive(
+      zipWithBlocks(name, links, shuffle(name, answers, partitioner), (own, received, index) =>
+        shortenLinks(own, received, index, partitioner.numPartitions),
+      ),
+    );
   }
-  return mapVertices(run.name, current, (_id, { reach }) => reach[0]).vertices;
+  return zipWithBlocks(name, graph.vertices, links, (vertices, [own]) => {
+    const roots = lowestParents(own!);
+    return [mapVertexAttrs(vertices, (id) => roots.get(id) ?? id)];
+  });
 }

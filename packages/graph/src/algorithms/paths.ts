@@ -3,6 +3,7 @@
 import { VolleyError } from "volley";
 import { showValue } from "volley/extend";
 import { type GraphData, mapEdgePartitions, mapVertices, withoutEdgeAttrs } from "../operators/graph-data.js";
+import { requireId } from "../partitions/checks.js";
 import { edgesOf, mapEdgeAttrs } from "../partitions/edge-partition.js";
 import type { Edge, VertexId } from "../partitions/types.js";
 import { iterate, type VertexProgram } from "./pregel.js";
@@ -18,9 +19,9 @@ const DISTANCE_FROM_SOURCE: VertexProgram<VertexId, number, number, number> = {
   activeDirection: "out",
 };
 
-function checkedWeight<E>(edge: Edge<VertexId, E>, weightOf: (edge: Edge<VertexId, E>) => number): number {
+function checkedWeight<E>(edge: Edge<VertexId, E>, weightOf: (edge: Edge<VertexId, E>) => number | bigint): number {
   const weight = weightOf(edge);
-  if (typeof weight === "number" && weight >= 0) return weight;
+  if ((typeof weight === "number" || typeof weight === "bigint") && weight >= 0) return Number(weight);
   const which = `the edge from ${showValue(edge.srcId)} to ${showValue(edge.dstId)}`;
   throw new VolleyError(
     "INVALID_DATA",
@@ -32,7 +33,7 @@ export async function distancesFrom<E>(
   run: Supersteps,
   graph: GraphData<VertexId, unknown, E>,
   source: VertexId,
-  weightOf: (edge: Edge<VertexId, E>) => number,
+  weightOf: (edge: Edge<VertexId, E>) => number | bigint,
 ) {
   await run.requireSource(graph.vertices, source);
   const weighted = mapEdgePartitions(run.name, graph, (edges) =>
@@ -68,7 +69,12 @@ export async function shortestPaths(
   graph: GraphData<VertexId, unknown, unknown>,
   landmarks: Set<VertexId>,
 ) {
+  const samples = [...new Map(Array.from(landmarks, (id) => [typeof id, id])).values()];
   const structure = withoutEdgeAttrs(run.name, graph);
-  const start = mapVertices(run.name, structure, (id): Hops => new Map(landmarks.has(id) ? [[id, 0]] : []));
+  const start = mapVertices(run.name, structure, (id): Hops => {
+    // A landmark of another type, such as 1 instead of 1n, would silently be unreachable.
+    for (const sample of samples) requireId(sample, id);
+    return new Map(landmarks.has(id) ? [[id, 0]] : []);
+  });
   return (await iterate(run, start, HOPS_TO_LANDMARKS)).vertices;
 }

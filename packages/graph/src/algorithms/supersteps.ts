@@ -25,6 +25,8 @@ export interface AlgorithmOptions {
 const CHECKPOINT_INTERVAL = 10;
 /** A shorter run keeps its whole lineage, so it survives the loss of an executor without a checkpoint directory. */
 const FIRST_CHECKPOINT = 20;
+/** A cluster that loses a local checkpoint more often than this in one run needs a checkpoint directory. */
+const MAX_RESTARTS = 5;
 
 /**
  * The supersteps of one algorithm: a sequence of states that are each computed from the previous one. This class
@@ -37,6 +39,8 @@ export class Supersteps {
   #checkpoint: RDD<unknown> | undefined;
   #steps = 0;
   #supersteps = 0;
+  /** A run that has started again does not repeat its reports. */
+  #reported = 0;
 
   /** `ownOptions` names the options that the algorithm has in addition to the common ones. */
   constructor(name: string, options: AlgorithmOptions, ownOptions: readonly string[] = []) {
@@ -48,13 +52,29 @@ export class Supersteps {
     return this.#run.name;
   }
 
-  /** Runs `algorithm`, and returns `graph` with the vertices that it computed. */
+  /**
+   * Runs `algorithm`, and returns `graph` with the vertices that it computed. If a local checkpoint is lost with its
+   * executor, `algorithm` is called again.
+   */
   async execute<Id, V, E, V2>(
     graph: GraphData<Id, V, E>,
     algorithm: () => Promise<RDD<VertexPartition<Id, V2>>>,
   ): Promise<GraphData<Id, V2, E>> {
-    const vertices = await this.#run.execute(async () => this.#storeResult(await algorithm(), graph.partitioner));
-    return { ...graph, vertices };
+    for (let restarts = 0; ; restarts++) {
+      try {
+        const vertices = await this.#run.execute(async () => this.#storeResult(await algorithm(), graph.partitioner));
+        return { ...graph, vertices };
+      } catch (error) {
+        // Before the first checkpoint, the lost block belongs to the input, which another attempt would miss too.
+        if (!VolleyError.is(error, "BLOCK_LOST") || this.#checkpoint === undefined) throw error;
+        if (restarts === MAX_RESTARTS) {
+          const problem = `${this.name} lost its checkpoint with an executor ${restarts + 1} times`;
+          throw new VolleyError("BLOCK_LOST", `${problem}; call setCheckpointDir first`, { cause: error });
+        }
+        this.#state = this.#checkpoint = undefined;
+        this.#steps = this.#supersteps = 0;
+      }
+    }
   }
 
   /** Persists an RDD until the run ends. */
@@ -78,21 +98,24 @@ export class Supersteps {
     return flatMapPartition(this.name, partitions, (partition) => [summarize(partition)]).collect(this.#run.action);
   }
 
-  report(activeVertices: number): Promise<void> {
-    return this.#run.report({ superstep: ++this.#supersteps, activeVertices });
+  async report(activeVertices: number): Promise<void> {
+    if (++this.#supersteps > this.#reported) await this.#run.report({ superstep: ++this.#reported, activeVertices });
   }
 
   /** Throws INVALID_ARGUMENT unless `source` is a vertex or the graph is empty. */
   async requireSource<Id, V>(vertices: RDD<VertexPartition<Id, V>>, source: Id): Promise<void> {
-    requireArgument(isVertexId(source), `the source of ${this.name}`, "a safe integer or a string", source);
+    requireArgument(isVertexId(source), `the source of ${this.name}`, "a safe integer, a bigint or a string", source);
     const parts = await this.summarize(vertices, ({ ids }) => ({
-      isEmpty: ids.length === 0,
+      sample: ids[0],
       hasSource: (ids as Id[]).includes(source),
     }));
-    if (parts.some((part) => part.hasSource) || parts.every((part) => part.isEmpty)) return;
+    if (parts.some((part) => part.hasSource) || parts.every((part) => part.sample === undefined)) return;
+    const { sample } = parts.find((part) => part.sample !== undefined)!;
+    const hint =
+      typeof sample === typeof source ? "" : `, whose ids are ${typeof sample}s such as ${showValue(sample)}`;
     throw new VolleyError(
       "INVALID_ARGUMENT",
-      `the source ${showValue(source)} of ${this.name} is not a vertex of the graph`,
+      `the source ${showValue(source)} of ${this.name} is not a vertex of the graph${hint}`,
     );
   }
 

@@ -26,16 +26,19 @@ export function gather<T>(values: ArrayLike<T>, indices: Int32Array): Column<T> 
   return result;
 }
 
-/** Integer ids are stored in a Float64Array, and string ids in an ordinary array. */
+/** Ids that are numbers are stored in a Float64Array, and others in an ordinary array. */
 export type Ids<Id> = ArrayLike<Id> & Iterable<Id>;
 
 export function toIds<Id extends VertexId>(ids: Id[]): Ids<Id> {
-  return typeof ids[0] === "string" ? ids : (new Float64Array(ids as number[]) as unknown as Ids<Id>);
+  return typeof ids[0] === "string" || typeof ids[0] === "bigint"
+    ? ids
+    : (new Float64Array(ids as number[]) as unknown as Ids<Id>);
 }
 
 export function sortedIds<Id extends VertexId>(ids: Iterable<Id>): Ids<Id> {
+  const list = toIds([...ids]) as Id[];
   // The default order is numeric for a Float64Array, and that of `<` for strings.
-  return (toIds([...ids]) as Id[]).sort();
+  return typeof list[0] === "bigint" ? list.sort((a, b) => (a < b ? -1 : Number(a > b))) : list.sort();
 }
 
 export function indexIds<Id>(ids: Ids<Id>): Map<Id, number> {

@@ -29,15 +29,21 @@ export function requireKnownOptions(options: object, method: string, known: read
 }
 
 export function isVertexId(value: unknown): value is VertexId {
-  return typeof value === "string" || Number.isSafeInteger(value);
+  return typeof value === "string" || typeof value === "bigint" || Number.isSafeInteger(value);
 }
 
 /** Requires a valid id that has the same type as `sample`, which is another id of the graph if one is known. */
 export function requireId(id: unknown, sample: VertexId | undefined): void {
   if (!isVertexId(id))
-    throw new VolleyError("INVALID_DATA", `a vertex id must be a safe integer or a string, not ${showValue(id)}`);
+    throw new VolleyError(
+      "INVALID_DATA",
+      `a vertex id must be a safe integer, a bigint or a string, not ${showValue(id)}`,
+    );
   if (sample !== undefined && typeof id !== typeof sample) {
     const found = `${showValue(sample)} and ${showValue(id)}`;
-    throw new VolleyError("INVALID_DATA", `vertex ids must be all integers or all strings, but there are ${found}`);
+    throw new VolleyError(
+      "INVALID_DATA",
+      `vertex ids must be all numbers, all bigints or all strings, but there are ${found}`,
+    );
   }
 }

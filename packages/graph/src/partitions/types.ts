@@ -1,5 +1,5 @@
-/** The ids of one graph are either all safe integers or all strings. They are ordered by `<`. */
-export type VertexId = number | string;
+/** The ids of one graph are all safe integers, all bigints or all strings. They are ordered by `<`. */
+export type VertexId = number | bigint | string;
 
 /** A directed edge. */
 export interface Edge<Id, E> {

@@ -69,12 +69,14 @@ export function mapVertexAttrs<Id, V, V2>(
   return { ...vertices, attrs: toColumn(Array.from(vertices.ids, (id, vertex) => f(id, values[vertex] as V))) };
 }
 
-export function joinVertexAttrs<Id, V, U, V2>(
+export function joinVertexAttrs<Id extends VertexId, V, U, V2>(
   vertices: VertexPartition<Id, V>,
   blocks: readonly InputBlock<Id, U>[],
   matched: (id: Id, attr: V, value: U) => V2,
   unmatched: (id: Id, attr: V) => V2,
 ): VertexPartition<Id, V2> {
+  // Ids of another type, such as 1 instead of 1n, would silently match nothing.
+  requireOneIdType([{ sampleId: vertices.ids[0] }, ...blocks]);
   const idToValue = attrsById(blocks);
   return mapVertexAttrs(vertices, (id, attr) =>
     idToValue.has(id) ? matched(id, attr, idToValue.get(id) as U) : unmatched(id, attr),
