@@ -28,6 +28,8 @@ export const COMMANDS = {
     graph: command("volley/graph next to GraphX", "run bench/graph.ts"),
     mapreduce: command("volley/mapreduce next to reduceByKey", "run bench/mapreduce.ts"),
     ml: command("volley/ml next to Spark", "run bench/ml.ts"),
+    boosting: command("the AUC of boosted trees next to scikit-learn", "run bench/boosting.ts"),
+    "near-duplicates": command("the recall and the scaling of MinHash", "run bench/near-duplicates.ts"),
     sql: command("TPC-H next to DuckDB", "run bench/sql.ts"),
     streaming: command("a streaming batch next to Spark", "run bench/streaming.ts"),
     ui: command("the cost of the web UI", "run bench/ui.ts"),

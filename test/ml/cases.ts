@@ -21,6 +21,7 @@ function cases(stage: string, data: Case["data"], common: object, variants: obje
 
 const from = (inputCol: string) => ({ inputCol, outputCol: "output" });
 const PRECISE = { tol: 1e-10, maxIter: 500 };
+const WEIGHTED = { weightCol: "weight" };
 const PENALTIES = [
   { regParam: 0.05, elasticNetParam: 0.5 },
   {},
@@ -62,6 +63,20 @@ export const EXACT_CASES: Case[] = [
   ...cases("decisionTreeRegressor", "table", { labelCol: "amount", minInstancesPerNode: 8 }, [{}, { maxBins: 1000 }]),
   ...cases("gbtClassifier", "table", { maxIter: 7, maxDepth: 2, minInstancesPerNode: 8 }),
   ...cases("gbtRegressor", "table", { labelCol: "amount", maxIter: 12, maxDepth: 2, stepSize: 0.3 }),
+  ...cases("nGram", "records", from("words"), [{}, { n: 3 }]),
+  ...cases("stopWordsRemover", "records", from("words"), [{}, { stopWords: ["volley", "spark"], caseSensitive: true }]),
+  ...cases("normalizer", "table", from("features"), [{}, { p: 1 }, { p: 3.5 }]),
+  ...cases("indexToString", "records", from("category"), [{ labels: ["a", "b", "c", "d", "e"] }]),
+  ...cases("quantileDiscretizer", "records", { ...from("height"), relativeError: 1e-5 }, [{ numBuckets: 7 }, {}]),
+  ...cases("oneHotEncoder", "records", { ...from("category"), handleInvalid: "keep" }, [{}, { dropLast: false }]),
+  ...cases("linearRegression", "table", { labelCol: "amount", ...WEIGHTED, ...PRECISE }, PENALTIES.slice(0, 2), 1e-4),
+  ...cases("linearRegression", "wide", { labelCol: "amount", ...WEIGHTED, ...PRECISE }, PENALTIES.slice(0, 1), 1e-4),
+  ...cases("logisticRegression", "table", { regParam: 0.1, ...WEIGHTED, ...PRECISE }, [{}, { labelCol: "kind" }], 1e-4),
+  ...cases("naiveBayes", "records", WEIGHTED, [
+    { featuresCol: "counts" },
+    { featuresCol: "flags", modelType: "bernoulli" },
+  ]),
+  ...cases("naiveBayes", "table", { ...WEIGHTED, modelType: "gaussian" }, [{}], 1e-5),
   ...cases("fpGrowth", "records", { minSupport: 0.05, minConfidence: 0.6 }),
 ];
 
@@ -97,5 +112,13 @@ export const EVALUATOR_CASES: Case[] = [
     { labelCol: "kind" },
     metrics("f1", "accuracy", "weightedPrecision", "weightedRecall", "logLoss"),
   ),
-  ...cases("clusteringEvaluator", "blobs", { predictionCol: "cluster" }),
+  ...cases("clusteringEvaluator", "blobs", { predictionCol: "cluster" }, [{}, WEIGHTED]),
+  ...cases("regressionEvaluator", "scored", { predictionCol: "score", ...WEIGHTED }, metrics("rmse", "mae", "r2")),
+  ...cases("binaryClassificationEvaluator", "scored", WEIGHTED, metrics("areaUnderROC")),
+  ...cases(
+    "multiclassClassificationEvaluator",
+    "scored",
+    { labelCol: "kind", metricLabel: 1, ...WEIGHTED },
+    metrics("f1", "accuracy", "logLoss", "precisionByLabel", "recallByLabel", "fMeasureByLabel"),
+  ),
 ];

@@ -79,4 +79,30 @@ const scored = times(500, () => {
   };
 });
 
-export const DATA = { table, wide, records, blobs, ratings, scored };
+/** Adds fractional weights, of which some are 0. */
+const weighted = <T>(rows: readonly T[]) => rows.map((row, index) => ({ ...row, weight: ((index * 7) % 11) / 4 }));
+
+/** The categories of the first feature have no useful order. The second feature is more often missing in class 2. */
+const messy = times(1500, (index) => {
+  const [category, x, y] = [Math.floor(random() * 12), noise(), noise()];
+  const isMissing = random() < 0.25;
+  const effect = [2, -1, 0.5, -2, 1, 0][category % 6]!;
+  const scores = [effect + noise(), x + y + noise(), 2 * Number(isMissing) - 0.5 + noise()];
+  return {
+    features: [category, isMissing ? Number.NaN : x, y],
+    amount: 2 * effect + (isMissing ? 3 : x) + y + noise() / 2,
+    label: Number(scores[0]! + scores[2]! > 0.5),
+    kind: scores.indexOf(Math.max(...scores)),
+    isHeldOut: index % 3 === 0,
+  };
+});
+
+export const DATA = {
+  table: weighted(table),
+  wide: weighted(wide),
+  records: weighted(records),
+  blobs: weighted(blobs),
+  ratings,
+  scored: weighted(scored),
+  messy,
+};

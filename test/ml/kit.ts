@@ -17,10 +17,16 @@ export function useContext(master = "local[2]"): () => VolleyContext {
   return () => vc;
 }
 
+const NOT_FINITE = new Map<unknown, number>([
+  ["nan", Number.NaN],
+  ["inf", Infinity],
+  ["-inf", -Infinity],
+]);
+
 /** Returns a recorded answer. */
 export function answer<T = unknown>(name: string): T {
   const text = readFileSync(new URL("oracle/answers.json", import.meta.url), "utf8");
-  const answers = JSON.parse(text, (_, value) => (value === "nan" ? Number.NaN : value));
+  const answers = JSON.parse(text, (_, value) => NOT_FINITE.get(value) ?? value);
   if (!(name in answers)) throw new Error(`no answer is recorded for ${name}; run npm run record ml`);
   return answers[name];
 }

@@ -14,7 +14,12 @@ describe("bad input", () => {
   const sparse = (indices: number[]) => ({ size: 2, indices: Int32Array.from(indices), values: Float64Array.of(1, 1) });
 
   it.each<[string, Row, unknown, string[]]>([
-    ["linearRegression", {}, { features: [1, Number.NaN], label: 0 }, ['"features"', "NaN at index 1"]],
+    [
+      "linearRegression",
+      {},
+      { features: [1, Number.NaN], label: 0 },
+      ['"features"', "NaN at index 1", "imputer", "during linearRegression.fit"],
+    ],
     ["linearRegression", {}, { features: [1, 2], label: null }, ['"label"', "null"]],
     ["linearRegression", {}, { features: [1e300, 2], label: 1 }, ['"features"', "1e+300"]],
     ["kMeans", {}, { features: [1, 2, 3] }, ['"features"', "size 2", "size 3"]],
@@ -26,7 +31,14 @@ describe("bad input", () => {
     ["logisticRegression", {}, { ...GOOD, label: 0.5 }, ['"label"', "0.5"]],
     ["logisticRegression", { family: "binomial" }, { ...GOOD, label: 2 }, ['"label"', "has 2"]],
     ["randomForestClassifier", {}, { ...GOOD, label: -1 }, ['"label"', "-1"]],
-    ["gbtClassifier", {}, { ...GOOD, label: 2 }, ['"label"', "has 2"]],
+    [
+      "gbtClassifier",
+      {},
+      { ...GOOD, label: "late" },
+      ['"label"', 'row: { features: [1, 2], label: "late" }', "stringIndexer"],
+    ],
+    ["gbtClassifier", { categoricalFeatures: [1] }, { features: [1, 2.5], label: 1 }, ["2.5", "categoricalFeatures"]],
+    ["decisionTreeRegressor", { weightCol: "label" }, { ...GOOD, label: -1 }, ['"label"', "weights", "-1"]],
     ["naiveBayes", {}, { features: [1, -3], label: 1 }, ['"features"', "-3"]],
     ["naiveBayes", { modelType: "bernoulli" }, GOOD, ['"features"', "has 2"]],
     ["pca", { inputCol: "features", outputCol: "out", k: 3 }, GOOD, ['"features"', "k is 3"]],

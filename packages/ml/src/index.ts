@@ -2,12 +2,14 @@
 
 export { type NaiveBayesModel, type NaiveBayesParams, naiveBayes } from "./bayes/naive-bayes.js";
 export { type KMeansModel, type KMeansParams, type KMeansSummary, kMeans } from "./clustering/k-means.js";
-export type { Id } from "./data/columns.js";
-export { type SparseVector, toArray, type Vector } from "./data/vector.js";
+export type { Id, Numeric } from "./data/columns.js";
+export { type SparseVector, toArray, type Vector, type VectorLike } from "./data/vector.js";
 export {
   type BinaryClassificationEvaluatorParams,
   binaryClassificationEvaluator,
 } from "./evaluation/binary-classification-evaluator.js";
+export type { ClassMetrics } from "./evaluation/class-metrics.js";
+export { type ClassificationReport, classificationReport } from "./evaluation/classification-report.js";
 export { type ClusteringEvaluatorParams, clusteringEvaluator } from "./evaluation/clustering-evaluator.js";
 export type { Evaluator } from "./evaluation/evaluator.js";
 export {
@@ -21,10 +23,19 @@ export { type CountVectorizerModel, type CountVectorizerParams, countVectorizer 
 export { type HashingTFParams, hashingTF } from "./features/hashing-tf.js";
 export { type IdfModel, type IdfParams, idf } from "./features/idf.js";
 export { type ImputerInput, type ImputerModel, type ImputerParams, imputer } from "./features/imputer.js";
+export { type IndexToStringModel, type IndexToStringParams, indexToString } from "./features/index-to-string.js";
 export { type MinMaxScalerModel, type MinMaxScalerParams, minMaxScaler } from "./features/min-max-scaler.js";
+export { type NGramParams, nGram } from "./features/n-gram.js";
+export { type NormalizerParams, normalizer } from "./features/normalizer.js";
 export { type OneHotEncoderModel, type OneHotEncoderParams, oneHotEncoder } from "./features/one-hot-encoder.js";
 export { type PcaModel, type PcaParams, pca } from "./features/pca.js";
+export {
+  type QuantileDiscretizerModel,
+  type QuantileDiscretizerParams,
+  quantileDiscretizer,
+} from "./features/quantile-discretizer.js";
 export { type StandardScalerModel, type StandardScalerParams, standardScaler } from "./features/standard-scaler.js";
+export { ENGLISH_STOP_WORDS, type StopWordsRemoverParams, stopWordsRemover } from "./features/stop-words-remover.js";
 export { type StringIndexerModel, type StringIndexerParams, stringIndexer } from "./features/string-indexer.js";
 export { type TokenizerParams, tokenizer } from "./features/tokenizer.js";
 export { type VectorAssemblerParams, vectorAssembler } from "./features/vector-assembler.js";
@@ -35,7 +46,7 @@ export {
   type LogisticRegressionParams,
   logisticRegression,
 } from "./linear/logistic-regression.js";
-export { type LoadedModel, loadModel, modelFromJSON } from "./model/model.js";
+export { type LoadedModel, type LoadOptions, loadModel, modelFromJSON } from "./model/model.js";
 export type {
   AnyStage,
   Classifier,
@@ -72,6 +83,14 @@ export type { FrequentItemset, Item } from "./patterns/frequent-itemsets.js";
 export { type AlsModel, type AlsParams, type AlsStage, als } from "./recommendation/als.js";
 export type { Factor } from "./recommendation/factorize.js";
 export type { Recommendation, Recommendations } from "./recommendation/recommend.js";
+export {
+  bucketedRandomProjectionLSH,
+  type LshModel,
+  type LshParams,
+  minHashLSH,
+  type RandomProjectionParams,
+  type SimilarPair,
+} from "./similarity/lsh.js";
 export { correlation } from "./statistics/correlation.js";
 export { summarize } from "./statistics/summarize.js";
 export type { Summary } from "./tasks/moments.js";
@@ -89,7 +108,7 @@ export type {
   TreeEnsembleRegressor,
   TreeParams,
 } from "./trees/ensemble.js";
-export { type GbtParams, gbtClassifier, gbtRegressor } from "./trees/gradient-boosting.js";
+export { type GbtFields, type GbtParams, gbtClassifier, gbtRegressor } from "./trees/gradient-boosting.js";
 export { type RandomForestParams, randomForestClassifier, randomForestRegressor } from "./trees/random-forest.js";
 export {
   type CrossValidatorModel,
@@ -97,6 +116,16 @@ export {
   crossValidator,
   type ParamGrid,
 } from "./workflow/cross-validator.js";
+export {
+  defineStage,
+  type ElementOf,
+  type EstimatorDefinition,
+  type EstimatorFactory,
+  type MultipleInputParams,
+  type TransformerDefinition,
+  type TransformerFactory,
+  type UserModel,
+} from "./workflow/define-stage.js";
 export { pipeline } from "./workflow/pipeline.js";
 export type {
   Pipeline,

@@ -12,8 +12,10 @@ from pyspark.ml.stat import Correlation, Summarizer
 from pyspark.ml.tuning import CrossValidator, ParamGridBuilder
 from pyspark.sql import SparkSession, functions
 from sklearn.cluster import KMeans
+from sklearn.ensemble import HistGradientBoostingClassifier, HistGradientBoostingRegressor
 from sklearn.linear_model import Lasso, LogisticRegression
-from sklearn.metrics import roc_auc_score
+from sklearn.metrics import confusion_matrix, log_loss, mean_squared_error, precision_recall_fscore_support, roc_auc_score
+from sklearn.tree import DecisionTreeClassifier, DecisionTreeRegressor
 
 MODULES = [classification, clustering, evaluation, feature, fpm, recommendation, regression]
 CLASSES = {name.lower(): getattr(module, name) for module in MODULES for name in module.__all__}
@@ -50,7 +52,7 @@ def to_frame(rows):
     def convert(name, value):
         if name in VECTOR_COLUMNS:
             return Vectors.dense(value)
-        return float(value) if isinstance(value, int) and name not in ("user", "item", "fold") else value
+        return float(value) if type(value) is int and name not in ("user", "item", "fold") else value
 
     converted = [{"position": i, **{k: convert(k, v) for k, v in row.items()}} for i, row in enumerate(rows)]
     return spark.createDataFrame(converted).cache()
@@ -72,7 +74,9 @@ def plain(value):
 
 
 def create(case):
-    return CLASSES[case["stage"].lower()](**case["params"])
+    stage = CLASSES[case["stage"].lower()](**case["params"])
+    # Spark merges leaves that predict the same class by default, which changes their probabilities.
+    return stage.setParams(pruneTree=False) if stage.hasParam("pruneTree") else stage
 
 
 def fit(stage, frame):
@@ -88,6 +92,8 @@ def exact_answer(case):
     rows = [row.asDict() for row in head.select(added).collect()]
     if case["stage"] == "imputer":
         fields["surrogate"] = model.surrogateDF.first()[0]
+    if case["stage"] == "quantileDiscretizer":
+        fields["splits"] = model.getSplits()
     if case["stage"] == "pca":
         # The sign of a component is arbitrary. Volley makes its largest element positive.
         components = model.pc.toArray().T
@@ -125,10 +131,62 @@ def cross_validation():
     return {"avgMetrics": model.avgMetrics, "coefficients": model.bestModel.coefficients}
 
 
-def scikit_learn():
-    def column(data, name):
-        return np.array([row[name] for row in questions["data"][data]])
+def column(data, name):
+    """JSON has null for NaN, which NumPy converts back."""
+    return np.array([row[name] for row in questions["data"][data]], dtype=float)
 
+
+def scikit_learn_trees():
+    """Predictions of single trees for their first training rows, and held-out losses of histogram boosting."""
+    table, weights = column("table", "features"), column("table", "weight")
+    messy, held_out = column("messy", "features"), column("messy", "isHeldOut") == 1
+    limits = {"max_depth": 3, "min_samples_leaf": 8, "random_state": 0}
+    kept = weights > 0
+    classifier = DecisionTreeClassifier(**limits).fit(table[kept], column("table", "kind")[kept], weights[kept])
+    regressor = DecisionTreeRegressor(**limits).fit(table[kept], column("table", "amount")[kept], weights[kept])
+    with_missing = DecisionTreeRegressor(**limits).fit(messy, column("messy", "amount"))
+
+    def boost(booster, name):
+        model = booster(max_iter=30, max_depth=3, categorical_features=[0], early_stopping=False)
+        labels = column("messy", name)
+        model.fit(messy[~held_out], labels[~held_out])
+        if name == "amount":
+            return mean_squared_error(labels[held_out], model.predict(messy[held_out]))
+        return log_loss(labels[held_out], model.predict_proba(messy[held_out]))
+
+    return {
+        "weightedClassifier": classifier.predict_proba(table[kept][:40]),
+        "weightedRegressor": regressor.predict(table[kept][:40]),
+        "withMissing": with_missing.predict(messy[:40]),
+        "label": boost(HistGradientBoostingClassifier, "label"),
+        "kind": boost(HistGradientBoostingClassifier, "kind"),
+        "amount": boost(HistGradientBoostingRegressor, "amount"),
+    }
+
+
+def spark_categories_and_validation():
+    """A tree that splits categories into subsets, and boosting that stops early."""
+    rows = [{**row, "features": [row["features"][0], row["features"][2]]} for row in questions["data"]["messy"]]
+    frame = to_frame(rows)
+    frame = feature.VectorIndexer(inputCol="features", outputCol="indexed", maxCategories=12).fit(frame).transform(frame)
+    common = {"featuresCol": "indexed", "labelCol": "amount", "maxDepth": 3}
+    tree = regression.DecisionTreeRegressor(**common).fit(frame)
+    boosted = regression.GBTRegressor(**common, maxIter=40, validationIndicatorCol="isHeldOut", validationTol=0.003).fit(frame)
+    head = frame.where(frame.position < 40)
+    predictions = {name: [row.prediction for row in model.transform(head).collect()] for name, model in [("tree", tree), ("boosted", boosted)]}
+    return {**predictions, "numTrees": boosted.getNumTrees}
+
+
+def scikit_learn_report():
+    pair, weights = (column("scored", "kind"), column("scored", "prediction")), column("scored", "weight")
+    metrics = precision_recall_fscore_support(*pair, sample_weight=weights)
+    return {
+        "confusionMatrix": confusion_matrix(*pair, sample_weight=weights),
+        **dict(zip(["precision", "recall", "f1", "support"], metrics)),
+    }
+
+
+def scikit_learn():
     table, points = column("table", "features"), column("blobs", "features")
     lasso = Lasso(alpha=0.05, tol=1e-14, max_iter=100_000).fit(table, column("table", "amount"))
     logistic = LogisticRegression(C=1 / (0.02 * len(table)), solver="newton-cholesky", tol=1e-12)
@@ -145,10 +203,13 @@ def scikit_learn():
     }
 
 
-frames = {name: to_frame(rows) for name, rows in questions["data"].items()}
+frames = {name: to_frame(rows) for name, rows in questions["data"].items() if name != "messy"}
 answers = {
     "versions": {"pyspark": pyspark.__version__, "scikit-learn": sklearn.__version__},
     "scikit-learn": scikit_learn(),
+    "scikit-learn trees": scikit_learn_trees(),
+    "scikit-learn report": scikit_learn_report(),
+    "categories and validation": spark_categories_and_validation(),
     "statistics": statistics(),
     "crossValidator": cross_validation(),
     **{case["name"]: create(case).evaluate(frames[case["data"]]) for case in questions["evaluators"]},

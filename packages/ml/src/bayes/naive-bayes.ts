@@ -1,21 +1,25 @@
 import { z } from "zod";
 import { type Block, copyRow } from "../data/block.js";
 import { columnError, MAX_CLASSES } from "../data/columns.js";
-import { addInto, dot, forEachNonZero, sum, toArray, toRows, type Vector } from "../data/vector.js";
+import { addInto, argMax, dot, forEachNonZero, sum, toArray, toRows, type Vector } from "../data/vector.js";
 import { softmax } from "../math/functions.js";
 import { defineModel } from "../model/kinds.js";
 import { createStage } from "../model/model.js";
 import { classifierStep } from "../model/predictions.js";
-import { learnerColumns, matrix, numbers, parseParams } from "../model/schemas.js";
+import { matrix, numbers, parseParams, supervisedColumns } from "../model/schemas.js";
 import type { Classifier, Learner, LearnerParams } from "../model/types.js";
 import { classSums } from "../tasks/class-sums.js";
-import { cacheDataset, type Dataset } from "../tasks/dataset.js";
-import { type Aggregator, aggregate } from "../tasks/kernel.js";
+import { cacheCompactDataset, type Dataset, expand } from "../tasks/dataset.js";
+import { type Aggregator, aggregate, withArgs } from "../tasks/kernel.js";
 import type { FitRun } from "../tasks/run.js";
 
 /** The parameters of `naiveBayes`. */
-export interface NaiveBayesParams<Features extends string, Label extends string, Prediction extends string>
-  extends LearnerParams<Features, Label, Prediction> {
+export interface NaiveBayesParams<
+  Features extends string,
+  Label extends string,
+  Prediction extends string,
+  Weight extends string = never,
+> extends LearnerParams<Features, Label, Prediction, Weight> {
   /** Features are counts ("multinomial"), 0 or 1 ("bernoulli"), or any numbers ("gaussian"). Default: "multinomial". */
   readonly modelType?: "multinomial" | "bernoulli" | "gaussian" | undefined;
   /** The count that is added to every class and feature. A Gaussian model ignores it. Default: 1. */
@@ -34,8 +38,14 @@ export interface NaiveBayesModel<Features extends string, Label extends string, 
 }
 
 const modelType = z.enum(["multinomial", "bernoulli", "gaussian"]).default("multinomial");
-const PARAMS = { ...learnerColumns, modelType, smoothing: z.number().min(0).default(1) };
-const DATA = { ...learnerColumns, modelType, pi: numbers.refine((pi) => pi.length > 0), theta: matrix, sigma: matrix };
+const PARAMS = { ...supervisedColumns, modelType, smoothing: z.number().min(0).default(1) };
+const DATA = {
+  ...supervisedColumns,
+  modelType,
+  pi: numbers.refine((pi) => pi.length > 0),
+  theta: matrix,
+  sigma: matrix,
+};
 
 type Settings = z.output<z.ZodObject<typeof PARAMS>>;
 type Data = z.output<z.ZodObject<typeof DATA>>;
@@ -54,58 +64,58 @@ export function naiveBayes<
   Features extends string = "features",
   Label extends string = "label",
   Prediction extends string = "prediction",
+  Weight extends string = never,
 >(
-  params?: NaiveBayesParams<Features, Label, Prediction>,
-): NoInfer<Learner<Features, Label, NaiveBayesModel<Features, Label, Prediction>>> {
+  params?: NaiveBayesParams<Features, Label, Prediction, Weight>,
+): NoInfer<Learner<Features, Label | Weight, NaiveBayesModel<Features, Label | Weight, Prediction>>> {
   const settings = parseParams("naiveBayes", params, PARAMS);
   return createStage("naiveBayes", async (run, rows) => {
-    const dataset = await cacheDataset(run, rows, { ...settings, maxClasses: MAX_CLASSES });
+    const columns = { ...settings, maxClasses: MAX_CLASSES, checkFeatures: withArgs(checkFeatures, settings) };
+    const dataset = await cacheCompactDataset(run, rows, columns);
     const fit = settings.modelType === "gaussian" ? fitGaussian : fitDiscrete;
     return model({ ...settings, ...(await fit(run, dataset, settings)) });
   });
 }
 
 async function fitDiscrete(run: FitRun, dataset: Dataset, settings: Settings): Promise<Omit<Data, keyof Settings>> {
-  const { classCounts, count, size } = dataset;
+  const { classCounts, weight, fullSize } = dataset;
   const { smoothing } = settings;
-  await aggregate(run, dataset.blocks, featureCheck, settings);
   const logShare = (part: number, total: number, outcomes: number) =>
     part + smoothing === 0 ? -Infinity : Math.log(part + smoothing) - Math.log(total + outcomes * smoothing);
   const theta = (await classSums(run, dataset)).map((sums, label) => {
-    const [total, outcomes] = settings.modelType === "bernoulli" ? [classCounts[label]!, 2] : [sum(sums), size];
-    return sums.map((ofFeature) => logShare(ofFeature, total, outcomes));
+    const [total, outcomes] = settings.modelType === "bernoulli" ? [classCounts[label]!, 2] : [sum(sums), fullSize];
+    const shares = sums.map((ofFeature) => logShare(ofFeature, total, outcomes));
+    return expand(dataset, shares, logShare(0, total, outcomes));
   });
-  return { pi: classCounts.map((ofClass) => logShare(ofClass, count, classCounts.length)), theta, sigma: [] };
+  // Smoothing must not give a chance to a class without rows, such as 0 if the labels start at 1.
+  const numClasses = classCounts.filter((ofClass) => ofClass > 0).length;
+  const pi = classCounts.map((ofClass) => (ofClass === 0 ? -Infinity : logShare(ofClass, weight, numClasses)));
+  return { pi, theta, sigma: [] };
 }
 
 async function fitGaussian(run: FitRun, dataset: Dataset): Promise<Omit<Data, keyof Settings>> {
-  const { blocks, classCounts, count, features } = dataset;
-  const perRow = (sums: number[], label: number) => sums.map((total) => total / Math.max(classCounts[label]!, 1));
+  const { blocks, classCounts, weight, features, populationShare } = dataset;
+  const perRow = (sums: number[], label: number) => sums.map((total) => total / (classCounts[label] || 1));
   const theta = (await classSums(run, dataset)).map(perRow);
   const variances = toRows(await aggregate(run, blocks, squaredDeviations, theta), theta.length).map(perRow);
-  const largestVariance = (features.variance.reduce((a, b) => Math.max(a, b), 0) * (count - 1)) / count;
+  const largestVariance = features.variance.reduce((a, b) => Math.max(a, b), 0) * populationShare;
   const epsilon = VARIANCE_SMOOTHING * (largestVariance || 1);
   return {
-    pi: classCounts.map((ofClass) => Math.log(ofClass / count)),
-    theta,
-    sigma: variances.map((ofClass) => ofClass.map((variance) => variance + epsilon)),
+    pi: classCounts.map((ofClass) => Math.log(ofClass / weight)),
+    theta: theta.map((means) => expand(dataset, means)),
+    sigma: variances.map((ofClass) => expand(dataset, ofClass).map((variance) => variance + epsilon)),
   };
 }
 
-function checkFeatures(values: Vector, { featuresCol, modelType }: FeatureRule): void {
+function checkFeatures({ featuresCol, modelType }: FeatureRule, values: Vector, row?: unknown): void {
   if (modelType === "gaussian") return;
   forEachNonZero(values, (_, value) => {
     if (modelType === "bernoulli" ? value === 1 : value > 0) return;
     const expected = modelType === "bernoulli" ? "only 0 and 1" : "no negative numbers";
-    throw columnError(featuresCol, `must contain ${expected} for ${modelType} naive Bayes, but a row has ${value}`);
+    const problem = `must contain ${expected} for ${modelType} naive Bayes, but a row has ${value}`;
+    throw columnError(featuresCol, problem, row, 'modelType: "gaussian" accepts any numbers');
   });
 }
-
-const featureCheck: Aggregator<FeatureRule, Block, null> = {
-  zero: () => null,
-  add: (_, block, rule) => checkFeatures(block.values, rule),
-  merge: () => null,
-};
 
 const squaredDeviations: Aggregator<number[][], Block, Float64Array> = {
   zero: (means) => new Float64Array(means.length * means[0]!.length),
@@ -113,7 +123,8 @@ const squaredDeviations: Aggregator<number[][], Block, Float64Array> = {
     const values = new Float64Array(block.size);
     for (const [row, label] of block.labels.entries()) {
       copyRow(block, row, values);
-      for (let j = 0; j < values.length; j++) sums[label * block.size + j]! += (values[j]! - means[label]![j]!) ** 2;
+      for (let j = 0; j < values.length; j++)
+        sums[label * block.size + j]! += block.weights[row]! * (values[j]! - means[label]![j]!) ** 2;
     }
   },
   merge: addInto,
@@ -140,10 +151,12 @@ const model = defineModel("naiveBayes", DATA, {
     theta.length === pi.length && (modelType !== "gaussian" || sigma.length === pi.length),
   step(data) {
     const likelihoods = data.theta.map((theta, label) => LIKELIHOODS[data.modelType](theta, data.sigma[label] ?? []));
-    return classifierStep(data, data.theta[0]!.length, (features) => {
-      checkFeatures(features, data);
+    return classifierStep(data, data.theta[0]!.length, (features, row) => {
+      checkFeatures(data, features, row);
       const rawPrediction = likelihoods.map((likelihood, label) => data.pi[label]! + likelihood(features));
-      return { rawPrediction, probability: softmax(rawPrediction) };
+      // Without smoothing, a row can be impossible in every class. The priors then decide.
+      const scores = rawPrediction.some((score) => score > -Infinity) ? rawPrediction : data.pi;
+      return { rawPrediction, probability: softmax(scores), prediction: argMax(scores) };
     });
   },
 });

@@ -26,7 +26,14 @@ export async function parallelCenters(run: FitRun, dataset: Dataset, k: number, 
   centers = await topUp(run, dataset, centers, k, seed);
   if (centers.length <= k) return centers;
   const { sizes } = await aggregate(run, dataset.blocks, assignRows, { centers, withSums: false });
-  return clusterLocally(centers, sizes, k, createRandom(seed, "local"));
+  // Sparse candidates have few features between them, and the driver needs to compare only those.
+  const used = [...centers[0]!.keys()].filter((j) => centers.some((center) => center[j] !== 0));
+  const points = centers.map((center) => Float64Array.from(used, (j) => center[j]!));
+  return clusterLocally(points, sizes, k, createRandom(seed, "local")).map((point) => {
+    const center = new Float64Array(dataset.size);
+    for (const [position, j] of used.entries()) center[j] = point[position]!;
+    return center;
+  });
 }
 
 async function topUp(
@@ -67,6 +74,7 @@ interface Sample {
 /** The rows with the smallest exponential keys are a weighted sample (Efraimidis and Spirakis), found in one pass. */
 const weightedSample: Aggregator<Draw, Block, Sample> = {
   zero: ({ count }) => ({ count, entries: [] }),
+  maxBytes: ({ count, centers }) => count * (centers[0]?.byteLength ?? 8),
   add({ count, entries }, block, { centers, seed }) {
     const random = createRandom(seed, "centers", centers.length, block.partition, block.firstRow);
     const offer = (row: number, weight: number) => {

@@ -1,13 +1,13 @@
 import { z } from "zod";
 import { readVector, wrongSize } from "../data/columns.js";
-import { argMax, dot, isSparse, sizeOf, toArray, type Vector } from "../data/vector.js";
+import { argMax, dot, isSparse, sizeOf, toArray, type Vector, type VectorLike } from "../data/vector.js";
 import { squaredDistance } from "../math/functions.js";
 import { defineModel } from "../model/kinds.js";
 import { createStage } from "../model/model.js";
 import { regressorStep } from "../model/predictions.js";
 import { invalidOption, learnerColumns, matrix, numbers, parseParams, seed } from "../model/schemas.js";
 import type { Column, FeatureModel, Stage } from "../model/types.js";
-import { cacheDataset, type Dataset } from "../tasks/dataset.js";
+import { cacheCompactDataset, type Dataset, expand } from "../tasks/dataset.js";
 import { aggregate } from "../tasks/kernel.js";
 import type { FitRun } from "../tasks/run.js";
 import { parallelCenters, randomCenters } from "./initial-centers.js";
@@ -45,7 +45,7 @@ export interface KMeansSummary {
 
 /** The model of `kMeans`. */
 export interface KMeansModel<Features extends string, Prediction extends string>
-  extends FeatureModel<Features, Vector, Prediction, number> {
+  extends FeatureModel<Features, VectorLike, Prediction, number> {
   /** The center of each cluster. */
   readonly clusterCenters: number[][];
   /** The outcome of training. */
@@ -72,18 +72,21 @@ const PARAMS = {
  */
 export function kMeans<Features extends string = "features", Prediction extends string = "prediction">(
   params?: KMeansParams<Features, Prediction>,
-): NoInfer<Stage<Column<Features, Vector>, KMeansModel<Features, Prediction>>> {
+): NoInfer<Stage<Column<Features, VectorLike>, KMeansModel<Features, Prediction>>> {
   const settings = parseParams("kMeans", params, PARAMS);
   const given = settings.initialCenters && parseCenters(settings.initialCenters);
   const k = settings.k ?? given?.length ?? 2;
   if (given !== undefined && given.length !== k)
     throw invalidOption("kMeans", `k is ${k}, but initialCenters has ${given.length} centers`);
   return createStage("kMeans", async (run, rows) => {
-    const dataset = await cacheDataset(run, rows, settings);
-    if (given !== undefined && given[0]!.length !== dataset.size)
-      throw wrongSize(settings.featuresCol, given[0]!.length, dataset.size);
+    const inCenters = given?.flatMap((center) => [...center.keys()].filter((j) => center[j] !== 0));
+    const dataset = await cacheCompactDataset(run, rows, settings, inCenters);
+    const { featureIds, fullSize } = dataset;
+    if (given !== undefined && given[0]!.length !== fullSize)
+      throw wrongSize(settings.featuresCol, given[0]!.length, fullSize);
     const initialize = settings.initMode === "random" ? randomCenters : parallelCenters;
-    const centers = given ?? (await initialize(run, dataset, k, settings.seed));
+    const restrict = (center: Float64Array) => (featureIds ? Float64Array.from(featureIds, (j) => center[j]!) : center);
+    const centers = given?.map(restrict) ?? (await initialize(run, dataset, k, settings.seed));
     return model({ ...settings, ...(await iterate(run, dataset, centers, settings)) });
   });
 }
@@ -100,10 +103,11 @@ function parseCenters(centers: readonly unknown[]): Float64Array[] {
 
 async function iterate(
   run: FitRun,
-  { blocks, size }: Dataset,
+  dataset: Dataset,
   centers: readonly Float64Array[],
   { maxIter, tol }: { maxIter: number; tol: number },
 ): Promise<{ clusterCenters: number[][]; summary: KMeansSummary }> {
+  const { blocks, size } = dataset;
   let numIter = 0;
   let trainingCost: number | undefined;
   for (let isMoving = true; isMoving && numIter < maxIter; ) {
@@ -118,7 +122,7 @@ async function iterate(
   }
   const { sizes, cost } = await aggregate(run, blocks, assignRows, { centers, withSums: false });
   return {
-    clusterCenters: centers.map((center) => Array.from(center)),
+    clusterCenters: centers.map((center) => expand(dataset, center)),
     summary: { trainingCost: trainingCost ?? cost, clusterSizes: Array.from(sizes), numIter },
   };
 }

@@ -1,6 +1,6 @@
 /** Blocks: a few thousand feature vectors and their labels, packed into typed arrays. */
 
-import { isSparse, sizeOf, type Vector } from "./vector.js";
+import { isSparse, lowerBound, sizeOf, type Vector } from "./vector.js";
 
 /** The layout of a block's rows: row after row if `offsets` is empty, and compressed sparse rows (CSR) otherwise. */
 export interface BlockLayout {
@@ -15,6 +15,8 @@ export interface BlockLayout {
   /** The feature of each value. */
   readonly indices: Int32Array;
   readonly labels: Float64Array;
+  /** The weight of each row, which is above 0. */
+  readonly weights: Float64Array;
 }
 
 export interface Block extends BlockLayout {
@@ -33,6 +35,7 @@ export function isDense(block: BlockLayout): boolean {
 export class BlockBuilder {
   readonly #vectors: Vector[] = [];
   readonly #labels: number[] = [];
+  readonly #weights: number[] = [];
   #valueCount = 0;
 
   get rowCount(): number {
@@ -43,7 +46,8 @@ export class BlockBuilder {
     return this.rowCount >= MAX_ROWS || this.#valueCount >= MAX_VALUES;
   }
 
-  add(vector: Vector, label: number): void {
+  add(vector: Vector, label: number, weight: number): void {
+    this.#weights.push(weight);
     this.#vectors.push(vector);
     this.#labels.push(label);
     this.#valueCount += isSparse(vector) ? vector.values.length : vector.length;
@@ -66,7 +70,8 @@ export class BlockBuilder {
       if (isCsr) offsets[row + 1] = end;
     }
     const size = sizeOf(this.#vectors[0]!);
-    return { partition, firstRow, rowCount, size, offsets, indices, values, labels: Float64Array.from(this.#labels) };
+    const [labels, weights] = [new Float64Array(this.#labels), new Float64Array(this.#weights)];
+    return { partition, firstRow, rowCount, size, offsets, indices, values, labels, weights };
   }
 }
 
@@ -114,14 +119,38 @@ export function squaredDistanceOfRow(block: Block, row: number, point: Float64Ar
   return Math.max(total + squaredNorm, 0);
 }
 
-/** Visits the values that a block stores, which include zeros, with their features and their positions in `values`. */
-export function forEachValue(block: Block, visit: (feature: number, value: number, position: number) => void): void {
-  const { values, indices, size } = block;
-  if (!isDense(block)) {
-    for (let at = 0; at < values.length; at++) visit(indices[at]!, values[at]!, at);
-    return;
+/** Visits the values that a block stores, which include zeros, with their features, positions in `values` and rows. */
+export function forEachValue(
+  block: Block,
+  visit: (feature: number, value: number, position: number, row: number) => void,
+): void {
+  const { values, indices, offsets, size, rowCount } = block;
+  for (let row = 0; row < rowCount; row++) {
+    if (isDense(block)) for (let j = 0, at = row * size; j < size; j++, at++) visit(j, values[at]!, at, row);
+    else for (let at = offsets[row]!; at < offsets[row + 1]!; at++) visit(indices[at]!, values[at]!, at, row);
   }
-  for (let start = 0; start < values.length; start += size) {
-    for (let feature = 0; feature < size; feature++) visit(feature, values[start + feature]!, start + feature);
+}
+
+/** Keeps only some features, given in ascending order, and numbers them from 0. */
+export function selectFeatures(block: Block, features: Int32Array): Block {
+  const size = features.length;
+  if (isDense(block)) {
+    const values = new Float64Array(block.rowCount * size);
+    for (let row = 0; row < block.rowCount; row++)
+      for (let j = 0; j < size; j++) values[row * size + j] = block.values[row * block.size + features[j]!]!;
+    return { ...block, size, values };
   }
+  const [indices, values] = [new Int32Array(block.values.length), new Float64Array(block.values.length)];
+  const offsets = new Int32Array(block.rowCount + 1);
+  let end = 0;
+  for (let row = 0; row < block.rowCount; row++) {
+    for (let at = block.offsets[row]!; at < block.offsets[row + 1]!; at++) {
+      const index = lowerBound(features, block.indices[at]!);
+      if (features[index] !== block.indices[at]) continue;
+      indices[end] = index;
+      values[end++] = block.values[at]!;
+    }
+    offsets[row + 1] = end;
+  }
+  return { ...block, size, offsets, indices: indices.slice(0, end), values: values.slice(0, end) };
 }

@@ -1,4 +1,4 @@
-/** Reads columns from rows. Every reader throws INVALID_DATA, with the column and the value, if the value is wrong. */
+/** Reads columns from rows. Every reader throws INVALID_DATA, with the column and the row, if the value is wrong. */
 
 import { VolleyError } from "volley";
 import { showValue } from "volley/extend";
@@ -7,22 +7,49 @@ import { type SparseVector, sizeOf, type Vector } from "./vector.js";
 export type Row = Record<string, unknown>;
 
 /** The id of a user or an item: a string or an integer. */
-export type Id = string | number;
+export type Id = string | number | bigint;
+
+/** What a numeric column may hold. Booleans count as 0 and 1, and a bigint as the nearest number. */
+export type Numeric = number | bigint | boolean;
 
 /** Models allocate memory for each class up to the largest label, so a larger label is treated as a mistake. */
 export const MAX_CLASSES = 10_000;
 
-export function columnError(column: string, problem: string): VolleyError {
-  return new VolleyError("INVALID_DATA", `the column "${column}" ${problem}`);
+const FOR_MISSING =
+  'fill it with imputer, or drop the row with filter or with handleInvalid: "skip" in vectorAssembler';
+const FOR_STRING = "convert categories with stringIndexer";
+const FOR_SCALAR = "combine numbers into a vector with vectorAssembler";
+
+/** `advice` names the stage or the option that handles the problem. */
+export function columnError(column: string, problem: string, row?: unknown, advice?: string): VolleyError {
+  const lines = [`the column "${column}" ${problem}${advice === undefined ? "" : `; ${advice}`}`];
+  if (row !== undefined) lines.push(`  row: ${showValue({ ...(row as Row) })}`);
+  return new VolleyError("INVALID_DATA", lines.join("\n"));
 }
 
-export function wrongValue(row: Row, column: string, expected: string): VolleyError {
-  if (column in row) return columnError(column, `must contain ${expected}, but a row has ${showValue(row[column])}`);
-  return columnError(column, `is missing (undefined) in a row with the columns ${showValue(Object.keys(row))}`);
+export function wrongValue(row: Row, column: string, expected: string, advice?: string): VolleyError {
+  if (column in row)
+    return columnError(column, `must contain ${expected}, but a row has ${showValue(row[column])}`, row, advice);
+  return columnError(column, `is missing (undefined) in a row with the columns ${showValue(Object.keys(row))}`, row);
 }
 
-export function wrongSize(column: string, expected: number, actual: number): VolleyError {
-  return columnError(column, `must contain vectors of size ${expected}, but a row has a vector of size ${actual}`);
+export function wrongSize(column: string, expected: number, actual: number, row?: unknown): VolleyError {
+  const problem = `must contain vectors of size ${expected}, but a row has a vector of size ${actual}`;
+  return columnError(column, problem, row);
+}
+
+export function isMissing(value: unknown): boolean {
+  return value === null || value === undefined || Number.isNaN(value);
+}
+
+function adviceFor(value: unknown): string | undefined {
+  if (typeof value === "string") return FOR_STRING;
+  return isMissing(value) ? FOR_MISSING : undefined;
+}
+
+/** Converts booleans and bigints to numbers, and returns other values as they are. */
+export function toNumber(value: unknown): unknown {
+  return typeof value === "boolean" || typeof value === "bigint" ? Number(value) : value;
 }
 
 export function asRow(value: unknown): Row {
@@ -40,49 +67,72 @@ export function readPresent(row: unknown, column: string): unknown {
   return columns[column];
 }
 
-/** Reads a finite number. Booleans count as 0 and 1. */
+/** Reads a finite number. */
 export function readNumber(row: unknown, column: string): number {
-  const value = asRow(row)[column];
-  if (Number.isFinite(value) || typeof value === "boolean") return Number(value);
-  throw wrongValue(asRow(row), column, "finite numbers");
+  const value = toNumber(asRow(row)[column]);
+  if (Number.isFinite(value)) return value as number;
+  throw wrongValue(asRow(row), column, "finite numbers", adviceFor(value));
+}
+
+/** Reads the weight of a row, which is 1 if there is no such column. */
+export function readWeight(row: unknown, column: string | undefined): number {
+  if (column === undefined) return 1;
+  const weight = readNumber(row, column);
+  if (weight >= 0) return weight;
+  throw wrongValue(asRow(row), column, "weights of at least 0");
 }
 
 /** Reads an integer from 0 to `count - 1`. `noun` names such values in the error. */
-export function readIndex(row: unknown, column: string, count: number, noun: string): number {
-  const value = asRow(row)[column];
-  const index = typeof value === "boolean" ? Number(value) : (value as number);
+export function readIndex(row: unknown, column: string, count: number, noun: string, advice?: string): number {
+  const index = toNumber(asRow(row)[column]) as number;
   if (Number.isInteger(index) && index >= 0 && index < count) return Math.abs(index);
-  throw wrongValue(asRow(row), column, `${noun}, which are integers from 0 to ${count - 1}`);
+  const fallback = isMissing(index) ? "drop such rows with filter" : FOR_STRING;
+  throw wrongValue(asRow(row), column, `${noun}, which are integers from 0 to ${count - 1}`, advice ?? fallback);
 }
 
 export function readId(row: unknown, column: string): Id {
   const value = asRow(row)[column];
-  if (typeof value === "string") return value;
-  // Adding zero turns -0 into 0.
-  if (Number.isSafeInteger(value)) return (value as number) + 0;
+  if (typeof value === "string" || typeof value === "bigint" || Number.isSafeInteger(value)) return idKey(value as Id);
   throw wrongValue(asRow(row), column, "strings or integers");
+}
+
+/** Returns the form in which ids are compared, so that 1n and 1 are the same id. */
+export function idKey(id: Id): Id {
+  // Adding zero turns -0 into 0.
+  return typeof id !== "string" && Number.isSafeInteger(Number(id)) ? Number(id) + 0 : id;
 }
 
 /** Orders numbers before strings, and each by `<`. */
 export function compareIds(a: Id, b: Id): number {
-  if (typeof a !== typeof b) return typeof a === "number" ? -1 : 1;
+  if ((typeof a === "string") !== (typeof b === "string")) return typeof a === "string" ? 1 : -1;
   return a < b ? -1 : Number(a > b);
 }
 
 export function readStrings(row: unknown, column: string): readonly string[] {
   const value = asRow(row)[column];
   if (Array.isArray(value) && value.findIndex((element) => typeof element !== "string") < 0) return value;
-  throw wrongValue(asRow(row), column, "arrays of strings");
+  const advice = typeof value === "string" ? "split text with tokenizer" : undefined;
+  throw wrongValue(asRow(row), column, "arrays of strings", advice);
 }
 
-/** Reads a vector of finite numbers, which must have the given size if there is one. */
-export function readVector(row: unknown, column: string, size?: number): Vector {
+/**
+ * Reads a vector of finite numbers, which must have the given size if there is one. With `allowsMissing` it may also
+ * have NaN, to which null is converted.
+ */
+export function readVector(row: unknown, column: string, size?: number, allowsMissing = false): Vector {
   const value = asRow(row)[column];
-  if (isList(value)) checkFinite(column, value);
-  else if (hasSparseFields(value)) checkSparse(column, value);
-  else throw wrongValue(asRow(row), column, "vectors (a Float64Array, a number[] or { size, indices, values })");
-  if (size !== undefined && sizeOf(value) !== size) throw wrongSize(column, size, sizeOf(value));
-  return value;
+  let vector: Vector;
+  if (isList(value)) vector = finiteValues(row, column, value, allowsMissing);
+  else if (hasSparseFields(value)) {
+    checkIndices(row, column, value);
+    const values = finiteValues(row, column, value.values, allowsMissing, value.indices);
+    vector = values === value.values ? value : { ...value, values: Float64Array.from(values) };
+  } else {
+    const expected = "vectors (a Float64Array, a number[] or { size, indices, values })";
+    throw wrongValue(asRow(row), column, expected, typeof toNumber(value) === "number" ? FOR_SCALAR : undefined);
+  }
+  if (size !== undefined && sizeOf(vector) !== size) throw wrongSize(column, size, sizeOf(vector), row);
+  return vector;
 }
 
 function isList(value: unknown): value is number[] {
@@ -94,27 +144,44 @@ function hasSparseFields(value: unknown): value is SparseVector {
   return Number.isInteger(size) && size >= 0 && isList(indices) && isList(values);
 }
 
-function checkFinite(column: string, values: ArrayLike<number>, indices?: Int32Array): void {
+/** Returns `values` itself unless an element has to be converted. */
+function finiteValues(
+  row: unknown,
+  column: string,
+  values: Float64Array | number[],
+  allowsMissing: boolean,
+  indices?: Int32Array,
+): Float64Array | number[] {
+  let result = values;
   for (let i = 0; i < values.length; i++) {
-    if (Number.isFinite(values[i])) continue;
-    const found = `${showValue(values[i])} at index ${indices?.[i] ?? i}`;
-    throw columnError(column, `must contain vectors of finite numbers, but a row has ${found}`);
+    const value: unknown = values[i];
+    if (Number.isFinite(value) || (allowsMissing && Number.isNaN(value))) continue;
+    const isConvertible =
+      typeof value === "bigint" ? Number.isFinite(Number(value)) : allowsMissing && isMissing(value);
+    if (!isConvertible) {
+      const found = `${showValue(value)} at index ${indices?.[i] ?? i}`;
+      throw columnError(
+        column,
+        `must contain vectors of finite numbers, but a row has ${found}`,
+        row,
+        adviceFor(value),
+      );
+    }
+    if (result === values) result = Array.from(values);
+    result[i] = Number(value ?? Number.NaN);
   }
+  return result;
 }
 
-function checkSparse(column: string, { size, indices, values }: SparseVector): void {
+function checkIndices(row: unknown, column: string, { size, indices, values }: SparseVector): void {
   if (indices.length !== values.length)
-    throw columnError(column, `has a sparse vector with ${indices.length} indices but ${values.length} values`);
+    throw columnError(column, `has a sparse vector with ${indices.length} indices but ${values.length} values`, row);
   let previous = -1;
   for (const index of indices) {
     if (!Number.isInteger(index) || index <= previous || index >= size) {
       const rule = `indices must ascend and be below the size, ${size}`;
-      throw columnError(
-        column,
-        `has a sparse vector with the index ${showValue(index)} in ${showValue(indices)}; ${rule}`,
-      );
+      throw columnError(column, `has a sparse vector with the index ${showValue(index)}`, row, rule);
     }
     previous = index;
   }
-  checkFinite(column, values, indices);
 }

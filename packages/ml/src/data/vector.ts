@@ -10,8 +10,11 @@ export interface SparseVector {
   readonly values: Float64Array;
 }
 
-/** A vector of finite numbers. Every stage accepts all three forms. */
+/** A vector of finite numbers. Trees also accept NaN as a missing value. Every stage accepts all three forms. */
 export type Vector = Float64Array | readonly number[] | SparseVector;
+
+/** What a vector column may hold. 64-bit integers, as read from Parquet, are converted to the nearest numbers. */
+export type VectorLike = Vector | readonly (number | bigint)[] | BigInt64Array | BigUint64Array;
 
 export function isSparse(vector: Vector): vector is SparseVector {
   return "indices" in vector;

@@ -1,23 +1,30 @@
 import { z } from "zod";
-import { asRow, readIndex, wrongValue } from "../data/columns.js";
+import { asRow, type Numeric, readIndex, readWeight, toNumber, wrongValue } from "../data/columns.js";
 import { elementAt, sizeOf, sum, type Vector } from "../data/vector.js";
-import { column, learnerColumns, parseParams } from "../model/schemas.js";
+import { column, learnerColumns, parseParams, weightCol } from "../model/schemas.js";
 import type { Column } from "../model/types.js";
 import { type Aggregator, aggregatePartitions, applyKernel, type Consumer, withArgs } from "../tasks/kernel.js";
 import { noRows } from "../tasks/run.js";
 import { createEvaluator, type Evaluator } from "./evaluator.js";
 
 /** The parameters of `binaryClassificationEvaluator`. */
-export interface BinaryClassificationEvaluatorParams<Label extends string, Raw extends string> {
+export interface BinaryClassificationEvaluatorParams<
+  Label extends string,
+  Raw extends string,
+  Weight extends string = never,
+> {
   /** The area under the ROC curve, or under the precision-recall curve. Default: "areaUnderROC". */
   readonly metricName?: "areaUnderROC" | "areaUnderPR" | undefined;
   /** The column of true classes, 0 and 1. Default: "label". */
   readonly labelCol?: Label | undefined;
+  /** The column of row weights. By default, every row has the weight 1. */
+  readonly weightCol?: Weight | undefined;
   /** The column of scores for class 1: numbers, or vectors whose element 1 is the score. Default: "rawPrediction". */
   readonly rawPredictionCol?: Raw | undefined;
 }
 
 const PARAMS = {
+  weightCol,
   metricName: z.enum(["areaUnderROC", "areaUnderPR"]).default("areaUnderROC"),
   labelCol: learnerColumns.labelCol,
   rawPredictionCol: column.default("rawPrediction"),
@@ -33,9 +40,13 @@ type Counts = [negatives: number, positives: number];
  * @example await binaryClassificationEvaluator({ labelCol: "churned" }).evaluate(predictions)
  * @see Spark's BinaryClassificationEvaluator
  */
-export function binaryClassificationEvaluator<Label extends string = "label", Raw extends string = "rawPrediction">(
-  params?: BinaryClassificationEvaluatorParams<Label, Raw>,
-): NoInfer<Evaluator<Column<Label, number | boolean> & Column<Raw, Vector | number>>> {
+export function binaryClassificationEvaluator<
+  Label extends string = "label",
+  Raw extends string = "rawPrediction",
+  Weight extends string = never,
+>(
+  params?: BinaryClassificationEvaluatorParams<Label, Raw, Weight>,
+): NoInfer<Evaluator<Column<Label | Weight, Numeric> & Column<Raw, Vector | Numeric>>> {
   const settings = parseParams("binaryClassificationEvaluator", params, PARAMS);
   const { metricName } = settings;
   return createEvaluator("binaryClassificationEvaluator", true, async (run, rows) => {
@@ -46,7 +57,7 @@ export function binaryClassificationEvaluator<Label extends string = "label", Ra
     for (const counts of await aggregatePartitions(run, descending, classTotals, undefined).collect(run.action))
       starts.push(addClassCounts(starts.at(-1)!, counts));
     const totals = starts.at(-1)!;
-    if (sum(totals) === 0) throw noRows(run);
+    if (sum(totals) === 0) throw noRows(run, settings.weightCol);
     // Spark's results if only one class occurs.
     if (totals[1] === 0) return 0;
     if (totals[0] === 0) return 1;
@@ -55,14 +66,15 @@ export function binaryClassificationEvaluator<Label extends string = "label", Ra
 }
 
 /** Scores may be infinite, as those of a model that was fitted to one class are. */
-function scoreRow({ labelCol, rawPredictionCol }: Settings, row: unknown): [score: number, counts: Counts] {
+function scoreRow({ labelCol, rawPredictionCol, weightCol }: Settings, row: unknown): [score: number, counts: Counts] {
   const raw = asRow(row)[rawPredictionCol];
   const isPair = typeof raw === "object" && raw !== null && sizeOf(raw as Vector) === 2;
-  const score = isPair ? elementAt(raw as Vector, 1) : raw;
+  const score = isPair ? elementAt(raw as Vector, 1) : toNumber(raw);
   if (typeof score !== "number" || Number.isNaN(score))
     throw wrongValue(asRow(row), rawPredictionCol, "numbers or vectors of two numbers");
   const label = readIndex(row, labelCol, 2, "classes");
-  return [score, [1 - label, label]];
+  const weight = readWeight(row, weightCol);
+  return [score, [weight * (1 - label), weight * label]];
 }
 
 function addClassCounts(a: Counts, b: Counts): Counts {
@@ -89,6 +101,7 @@ function integrateCurve(
   let area = 0;
   return {
     add(counts) {
+      if (sum(counts) === 0) return;
       const after = addClassCounts(before, counts);
       if (metricName === "areaUnderROC") {
         area += ((counts[0] / negatives) * (before[1] + after[1])) / positives / 2;

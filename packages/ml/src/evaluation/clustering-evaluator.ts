@@ -1,25 +1,32 @@
 import { z } from "zod";
 import { type Block, squaredDistanceOfRow } from "../data/block.js";
-import { columnError, MAX_CLASSES } from "../data/columns.js";
-import { addInto, dot, type Vector } from "../data/vector.js";
-import { learnerColumns, parseParams } from "../model/schemas.js";
+import { columnError, MAX_CLASSES, type Numeric } from "../data/columns.js";
+import { addInto, dot, type VectorLike } from "../data/vector.js";
+import { learnerColumns, parseParams, weightCol } from "../model/schemas.js";
 import type { Column } from "../model/types.js";
 import { classSums } from "../tasks/class-sums.js";
-import { cacheDataset } from "../tasks/dataset.js";
+import { cacheCompactDataset } from "../tasks/dataset.js";
 import { type Aggregator, aggregate } from "../tasks/kernel.js";
 import { createEvaluator, type Evaluator } from "./evaluator.js";
 
 /** The parameters of `clusteringEvaluator`. */
-export interface ClusteringEvaluatorParams<Features extends string, Prediction extends string> {
+export interface ClusteringEvaluatorParams<
+  Features extends string,
+  Prediction extends string,
+  Weight extends string = never,
+> {
   /** The only metric is "silhouette". */
   readonly metricName?: "silhouette" | undefined;
   /** The column of points. Default: "features". */
   readonly featuresCol?: Features | undefined;
   /** The column of cluster indices. Default: "prediction". */
   readonly predictionCol?: Prediction | undefined;
+  /** The column of row weights. By default, every row has the weight 1. */
+  readonly weightCol?: Weight | undefined;
 }
 
 const PARAMS = {
+  weightCol,
   metricName: z.literal("silhouette").default("silhouette"),
   featuresCol: learnerColumns.featuresCol,
   predictionCol: learnerColumns.predictionCol,
@@ -27,6 +34,7 @@ const PARAMS = {
 
 /** A point's mean squared distance to a cluster's points is its squared distance to the center, plus the spread. */
 interface Cluster {
+  /** The total weight of the points. */
   readonly size: number;
   readonly center: Float64Array;
   readonly squaredNorm: number;
@@ -41,24 +49,33 @@ interface Cluster {
  * @example await clusteringEvaluator().evaluate(model.transform(points))
  * @see Spark's ClusteringEvaluator
  */
-export function clusteringEvaluator<Features extends string = "features", Prediction extends string = "prediction">(
-  params?: ClusteringEvaluatorParams<Features, Prediction>,
-): NoInfer<Evaluator<Column<Features, Vector> & Column<Prediction, number>>> {
-  const { featuresCol, predictionCol } = parseParams("clusteringEvaluator", params, PARAMS);
+export function clusteringEvaluator<
+  Features extends string = "features",
+  Prediction extends string = "prediction",
+  Weight extends string = never,
+>(
+  params?: ClusteringEvaluatorParams<Features, Prediction, Weight>,
+): NoInfer<Evaluator<Column<Features, VectorLike> & Column<Prediction | Weight, Numeric>>> {
+  const { featuresCol, predictionCol, weightCol } = parseParams("clusteringEvaluator", params, PARAMS);
   return createEvaluator("clusteringEvaluator", true, async (run, rows) => {
-    const dataset = await cacheDataset(run, rows, { featuresCol, labelCol: predictionCol, maxClasses: MAX_CLASSES });
-    const { blocks, classCounts, count } = dataset;
-    if (classCounts.includes(count))
+    const dataset = await cacheCompactDataset(run, rows, {
+      featuresCol,
+      weightCol,
+      labelCol: predictionCol,
+      maxClasses: MAX_CLASSES,
+    });
+    const { blocks, classCounts, weight } = dataset;
+    if (classCounts.filter((size) => size > 0).length === 1)
       throw columnError(predictionCol, `has only the cluster ${classCounts.length - 1}, but the silhouette needs two`);
     const clusters = (await classSums(run, dataset)).map((sums, index): Cluster => {
       const size = classCounts[index]!;
-      const center = Float64Array.from(sums, (total) => total / Math.max(size, 1));
+      const center = Float64Array.from(sums, (total) => total / (size || 1));
       return { size, center, squaredNorm: dot(center, center), spread: 0 };
     });
     const spreads = await aggregate(run, blocks, clusterSpreads, clusters);
     for (const [index, cluster] of clusters.entries()) cluster.spread = spreads[index]!;
     const [total] = await aggregate(run, blocks, silhouetteSum, clusters);
-    return total! / count;
+    return total! / weight;
   });
 }
 
@@ -71,7 +88,7 @@ const clusterSpreads: Aggregator<readonly Cluster[], Block, Float64Array> = {
   add(spreads, block, clusters) {
     for (const [row, index] of block.labels.entries()) {
       const { center, squaredNorm, size } = clusters[index]!;
-      spreads[index]! += squaredDistanceOfRow(block, row, center, squaredNorm) / size;
+      spreads[index]! += (block.weights[row]! * squaredDistanceOfRow(block, row, center, squaredNorm)) / size;
     }
   },
   merge: addInto,
@@ -82,14 +99,15 @@ const silhouetteSum: Aggregator<readonly Cluster[], Block, Float64Array> = {
   add(total, block, clusters) {
     for (const [row, index] of block.labels.entries()) {
       const own = clusters[index]!;
-      if (own.size === 1) continue;
+      const weight = block.weights[row]!;
+      if (own.size === weight) continue;
       // The point's distance to itself does not count.
-      const inside = (meanDistance(block, row, own) * own.size) / (own.size - 1);
+      const inside = (meanDistance(block, row, own) * own.size) / (own.size - weight);
       let outside = Infinity;
       for (const other of clusters) {
         if (other !== own && other.size > 0) outside = Math.min(outside, meanDistance(block, row, other));
       }
-      if (inside !== outside) total[0]! += (outside - inside) / Math.max(inside, outside);
+      if (inside !== outside) total[0]! += (weight * (outside - inside)) / Math.max(inside, outside);
     }
   },
   merge: addInto,

@@ -1,14 +1,23 @@
 import { z } from "zod";
-import { MAX_CLASSES, readIndex, readVector } from "../data/columns.js";
-import { elementAt, sizeOf, sum, type Vector } from "../data/vector.js";
-import { column, learnerColumns, parseParams } from "../model/schemas.js";
+import { type Numeric, readIndex, readVector, readWeight } from "../data/columns.js";
+import { addInto, dot, elementAt, sizeOf, sum, type Vector } from "../data/vector.js";
+import { column, learnerColumns, parseParams, weightCol } from "../model/schemas.js";
 import type { Column } from "../model/types.js";
-import { type Aggregator, aggregate, increment, mergeCounts } from "../tasks/kernel.js";
+import { type Aggregator, aggregate } from "../tasks/kernel.js";
 import { noRows } from "../tasks/run.js";
+import { classMetrics, countConfusion } from "./class-metrics.js";
 import { createEvaluator, type Evaluator } from "./evaluator.js";
 
-/** A metric of `multiclassClassificationEvaluator`. F1, precision and recall are weighted by the sizes of the classes. */
-export type MulticlassMetric = "f1" | "accuracy" | "weightedPrecision" | "weightedRecall" | "logLoss";
+/** A metric of `multiclassClassificationEvaluator`. "f1" and the "weighted" metrics average the classes by their sizes. */
+export type MulticlassMetric =
+  | "f1"
+  | "accuracy"
+  | "weightedPrecision"
+  | "weightedRecall"
+  | "precisionByLabel"
+  | "recallByLabel"
+  | "fMeasureByLabel"
+  | "logLoss";
 
 /** The parameters of `multiclassClassificationEvaluator`. */
 export interface MulticlassClassificationEvaluatorParams<
@@ -16,11 +25,16 @@ export interface MulticlassClassificationEvaluatorParams<
   Prediction extends string,
   Probability extends string,
   Metric extends MulticlassMetric,
+  Weight extends string = never,
 > {
   /** The metric. Default: "f1". */
   readonly metricName?: Metric | undefined;
   /** The column of true classes. Default: "label". */
   readonly labelCol?: Label | undefined;
+  /** The column of row weights. By default, every row has the weight 1. */
+  readonly weightCol?: Weight | undefined;
+  /** The class whose precision, recall or F1 score the metrics that end in "ByLabel" measure. Default: 0. */
+  readonly metricLabel?: number | undefined;
   /** The column of predicted classes, which "logLoss" does not read. Default: "prediction". */
   readonly predictionCol?: Prediction | undefined;
   /** The column of probabilities, which only "logLoss" reads. Default: "probability". */
@@ -28,7 +42,20 @@ export interface MulticlassClassificationEvaluatorParams<
 }
 
 const PARAMS = {
-  metricName: z.enum(["f1", "accuracy", "weightedPrecision", "weightedRecall", "logLoss"]).default("f1"),
+  metricName: z
+    .enum([
+      "f1",
+      "accuracy",
+      "weightedPrecision",
+      "weightedRecall",
+      "precisionByLabel",
+      "recallByLabel",
+      "fMeasureByLabel",
+      "logLoss",
+    ])
+    .default("f1"),
+  metricLabel: z.int().min(0).default(0),
+  weightCol,
   labelCol: learnerColumns.labelCol,
   predictionCol: learnerColumns.predictionCol,
   probabilityCol: column.default("probability"),
@@ -48,58 +75,48 @@ export function multiclassClassificationEvaluator<
   Prediction extends string = "prediction",
   Probability extends string = "probability",
   Metric extends MulticlassMetric = "f1",
+  Weight extends string = never,
 >(
-  params?: MulticlassClassificationEvaluatorParams<Label, Prediction, Probability, Metric>,
+  params?: MulticlassClassificationEvaluatorParams<Label, Prediction, Probability, Metric, Weight>,
 ): NoInfer<
   Evaluator<
-    Column<Label, number | boolean> &
-      (Metric extends "logLoss" ? Column<Probability, Vector> : Column<Prediction, number>)
+    Column<Label | Weight, Numeric> &
+      (Metric extends "logLoss" ? Column<Probability, Vector> : Column<Prediction, Numeric>)
   >
 > {
   const settings = parseParams("multiclassClassificationEvaluator", params, PARAMS);
-  const { metricName } = settings;
+  const { metricName, metricLabel } = settings;
   return createEvaluator("multiclassClassificationEvaluator", metricName !== "logLoss", async (run, rows) => {
-    const { actual, predicted, correct, logLoss } = await aggregate(run, rows, classOutcomes, settings);
-    const count = sum(actual.values());
-    if (count === 0) throw noRows(run);
-    if (metricName === "logLoss") return logLoss / count;
-    // Classes without a correct prediction contribute 0 to every metric.
-    const weighted = Array.from(correct, ([label, hits]) => {
-      const [size, guesses] = [actual.get(label)!, predicted.get(label)!];
-      if (metricName === "f1") return (2 * hits * size) / (size + guesses);
-      return metricName === "weightedPrecision" ? (hits * size) / guesses : hits;
-    });
-    return sum(weighted) / count;
+    if (metricName === "logLoss") {
+      const [loss, weight] = await aggregate(run, rows, logLossSums, settings);
+      if (weight === 0) throw noRows(run, settings.weightCol);
+      return loss! / weight!;
+    }
+    const confusion = await aggregate(run, rows, countConfusion, settings);
+    if (confusion.size === 0) throw noRows(run, settings.weightCol);
+    const { precision, recall, f1, support, accuracy } = classMetrics(confusion);
+    const weighted = (ofClasses: number[]) => dot(ofClasses, support) / sum(support);
+    return {
+      accuracy,
+      f1: weighted(f1),
+      weightedPrecision: weighted(precision),
+      weightedRecall: accuracy,
+      precisionByLabel: precision[metricLabel] ?? 0,
+      recallByLabel: recall[metricLabel] ?? 0,
+      fMeasureByLabel: f1[metricLabel] ?? 0,
+    }[metricName];
   });
 }
 
-interface Outcomes {
-  /** The numbers of rows by class. */
-  readonly actual: Map<number, number>;
-  readonly predicted: Map<number, number>;
-  readonly correct: Map<number, number>;
-  logLoss: number;
-}
-
-const classOutcomes: Aggregator<z.output<z.ZodObject<typeof PARAMS>>, unknown, Outcomes> = {
-  zero: () => ({ actual: new Map(), predicted: new Map(), correct: new Map(), logLoss: 0 }),
-  add(outcomes, row, { metricName, labelCol, predictionCol, probabilityCol }) {
-    const label = readIndex(row, labelCol, MAX_CLASSES, "classes");
-    increment(outcomes.actual, label);
-    if (metricName === "logLoss") {
-      const probabilities = readVector(row, probabilityCol);
-      const probability = elementAt(probabilities, readIndex(row, labelCol, sizeOf(probabilities), "classes"));
-      outcomes.logLoss -= Math.log(Math.min(Math.max(probability, EPSILON), 1 - EPSILON));
-      return;
-    }
-    const prediction = readIndex(row, predictionCol, MAX_CLASSES, "classes");
-    increment(outcomes.predicted, prediction);
-    if (prediction === label) increment(outcomes.correct, label);
+/** Sums the weighted losses and the weights. */
+const logLossSums: Aggregator<z.output<z.ZodObject<typeof PARAMS>>, unknown, Float64Array> = {
+  zero: () => new Float64Array(2),
+  add(sums, row, { labelCol, probabilityCol, weightCol }) {
+    const probabilities = readVector(row, probabilityCol);
+    const probability = elementAt(probabilities, readIndex(row, labelCol, sizeOf(probabilities), "classes"));
+    const weight = readWeight(row, weightCol);
+    sums[0]! -= weight * Math.log(Math.min(Math.max(probability, EPSILON), 1 - EPSILON));
+    sums[1]! += weight;
   },
-  merge: (a, b) => ({
-    actual: mergeCounts(a.actual, b.actual),
-    predicted: mergeCounts(a.predicted, b.predicted),
-    correct: mergeCounts(a.correct, b.correct),
-    logLoss: a.logLoss + b.logLoss,
-  }),
+  merge: addInto,
 };

@@ -1,4 +1,4 @@
-import { readPresent, wrongValue } from "../data/columns.js";
+import { readPresent, toNumber, wrongValue } from "../data/columns.js";
 import { lowerBound } from "../data/vector.js";
 import { defineModel } from "../model/kinds.js";
 import { createModel } from "../model/model.js";
@@ -34,22 +34,30 @@ const PARAMS = {
  */
 export function bucketizer<In extends string, Out extends string, H extends HandleInvalid = "error">(
   params: BucketizerParams<In, Out, H>,
-): NoInfer<FeatureModel<In, number | MissingUnder<H>, Out, number, DroppedUnder<H>>> {
-  return createModel(model(parseParams("bucketizer", params, PARAMS)));
+): NoInfer<FeatureModel<In, number | bigint | MissingUnder<H>, Out, number, DroppedUnder<H>>> {
+  return createModel(bucketizerModel(parseParams("bucketizer", params, PARAMS)));
 }
 
-const model = defineModel("bucketizer", PARAMS, {
+export const bucketizerModel = defineModel("bucketizer", PARAMS, {
+  categories: ({ splits, handleInvalid }) => ({ count: splits.length - 1 + Number(handleInvalid === "keep") }),
   step({ inputCol, outputCol, splits, handleInvalid }) {
     const bucketCount = splits.length - 1;
     const [first, last] = [splits[0]!, splits[bucketCount]!];
     return (row) => {
-      const value = readPresent(row, inputCol) ?? Number.NaN;
+      const value = toNumber(readPresent(row, inputCol)) ?? Number.NaN;
       if (Number.isNaN(value) && handleInvalid !== "error") {
         row[outputCol] = bucketCount;
         return handleInvalid === "keep";
       }
       if (typeof value !== "number" || !(value >= first && value <= last))
-        throw wrongValue(row, inputCol, `numbers within the splits, from ${first} to ${last}`);
+        throw wrongValue(
+          row,
+          inputCol,
+          `numbers within the splits, from ${first} to ${last}`,
+          Number.isNaN(value)
+            ? 'set handleInvalid to "keep" or "skip" to allow it'
+            : "use -Infinity and Infinity as the outer splits",
+        );
       const position = lowerBound(splits, value);
       row[outputCol] = splits[position] === value && position < bucketCount ? position : position - 1;
       return true;

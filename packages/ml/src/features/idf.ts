@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { readVector } from "../data/columns.js";
-import { multiplyElements, type Vector } from "../data/vector.js";
+import { multiplyElements, type Vector, type VectorLike } from "../data/vector.js";
 import { defineModel } from "../model/kinds.js";
 import { createStage } from "../model/model.js";
 import { featureColumns, numbers, parseParams } from "../model/schemas.js";
@@ -14,7 +14,7 @@ export interface IdfParams<In extends string, Out extends string> extends Featur
 }
 
 /** The model of `idf`. */
-export interface IdfModel<In extends string, Out extends string> extends FeatureModel<In, Vector, Out, Vector> {
+export interface IdfModel<In extends string, Out extends string> extends FeatureModel<In, VectorLike, Out, Vector> {
   /** The weight of each term: ln((n + 1) / (df + 1)), where it occurs in df of n rows. */
   readonly idf: number[];
 }
@@ -29,7 +29,7 @@ const PARAMS = { ...featureColumns, minDocFreq: z.int().min(0).default(0) };
  */
 export function idf<In extends string, Out extends string>(
   params: IdfParams<In, Out>,
-): NoInfer<Stage<Column<In, Vector>, IdfModel<In, Out>>> {
+): NoInfer<Stage<Column<In, VectorLike>, IdfModel<In, Out>>> {
   const settings = parseParams("idf", params, PARAMS);
   return createStage("idf", async (run, rows) => {
     const { count, numNonZeros } = await summarizeColumn(run, rows, settings.inputCol);

@@ -1,6 +1,6 @@
 import type { RDD } from "volley";
 import { z } from "zod";
-import { asRow, columnError, readNumber } from "../data/columns.js";
+import { asRow, columnError, isMissing, readNumber } from "../data/columns.js";
 import { defineModel } from "../model/kinds.js";
 import { createStage } from "../model/model.js";
 import { featureColumns, parseParams } from "../model/schemas.js";
@@ -15,7 +15,7 @@ export interface ImputerParams<In extends string, Out extends string> extends Fe
 }
 
 /** A row whose column may be absent, null or undefined. */
-export type ImputerInput<In extends string> = object & Partial<Column<In, number | null | undefined>>;
+export type ImputerInput<In extends string> = object & Partial<Column<In, number | bigint | null | undefined>>;
 
 /** The model of `imputer`. */
 export interface ImputerModel<In extends string, Out extends string>
@@ -53,7 +53,7 @@ export function imputer<In extends string, Out extends string>(
 /** Returns the row's value, or nothing if it is missing. */
 function knownValues(column: string, row: unknown): number[] {
   const value = asRow(row)[column];
-  return value === null || value === undefined || Number.isNaN(value) ? [] : [readNumber(row, column)];
+  return isMissing(value) ? [] : [readNumber(row, column)];
 }
 
 async function median(run: FitRun, values: RDD<number>, count: number): Promise<number> {

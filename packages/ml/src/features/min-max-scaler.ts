@@ -1,11 +1,12 @@
 import { z } from "zod";
 import { readVector } from "../data/columns.js";
-import { toArray, type Vector } from "../data/vector.js";
+import { toArray, type VectorLike } from "../data/vector.js";
 import { defineModel } from "../model/kinds.js";
 import { createStage } from "../model/model.js";
 import { featureColumns, invalidOption, numbers, parseParams } from "../model/schemas.js";
 import type { Column, FeatureModel, FeatureParams, Stage } from "../model/types.js";
 import { summarizeColumn } from "../tasks/dataset.js";
+import { isConstant } from "../tasks/moments.js";
 
 /** The parameters of `minMaxScaler`. */
 export interface MinMaxScalerParams<In extends string, Out extends string> extends FeatureParams<In, Out> {
@@ -17,7 +18,7 @@ export interface MinMaxScalerParams<In extends string, Out extends string> exten
 
 /** The model of `minMaxScaler`. */
 export interface MinMaxScalerModel<In extends string, Out extends string>
-  extends FeatureModel<In, Vector, Out, number[]> {
+  extends FeatureModel<In, VectorLike, Out, number[]> {
   /** The smallest value of each feature. */
   readonly originalMin: number[];
   /** The largest value of each feature. */
@@ -35,7 +36,7 @@ const PARAMS = { ...featureColumns, min: z.number().default(0), max: z.number().
  */
 export function minMaxScaler<In extends string, Out extends string>(
   params: MinMaxScalerParams<In, Out>,
-): NoInfer<Stage<Column<In, Vector>, MinMaxScalerModel<In, Out>>> {
+): NoInfer<Stage<Column<In, VectorLike>, MinMaxScalerModel<In, Out>>> {
   const settings = parseParams("minMaxScaler", params, PARAMS);
   if (settings.min >= settings.max)
     throw invalidOption("minMaxScaler", `min (${settings.min}) must be less than max (${settings.max})`);
@@ -53,7 +54,11 @@ const model = defineModel(
     step({ inputCol, outputCol, min, max, originalMin, originalMax }) {
       const scale = (value: number, index: number) => {
         const range = originalMax[index]! - originalMin[index]!;
-        return min + (max - min) * (range === 0 ? 0.5 : (value - originalMin[index]!) / range);
+        return (
+          min +
+          (max - min) *
+            (isConstant(originalMin[index]!, originalMax[index]!) ? 0.5 : (value - originalMin[index]!) / range)
+        );
       };
       return (row) => {
         row[outputCol] = toArray(readVector(row, inputCol, originalMin.length)).map(scale);

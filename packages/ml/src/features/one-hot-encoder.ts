@@ -1,27 +1,35 @@
 import { z } from "zod";
-import { readIndex } from "../data/columns.js";
+import { isMissing, type Numeric, readIndex, readPresent, toNumber } from "../data/columns.js";
 import { countIndices, type SparseVector } from "../data/vector.js";
+import { categoriesOf } from "../model/categories.js";
 import { defineModel } from "../model/kinds.js";
 import { createStage } from "../model/model.js";
 import { featureColumns, parseParams } from "../model/schemas.js";
-import type { Column, FeatureModel, FeatureParams, Stage } from "../model/types.js";
+import type { Column, FeatureModel, FeatureParams, MissingUnder, Stage } from "../model/types.js";
 import { type Aggregator, aggregate } from "../tasks/kernel.js";
 import { noRows } from "../tasks/run.js";
 
 /** The parameters of `oneHotEncoder`. */
-export interface OneHotEncoderParams<In extends string, Out extends string> extends FeatureParams<In, Out> {
+export interface OneHotEncoderParams<In extends string, Out extends string, H extends "error" | "keep" = "error">
+  extends FeatureParams<In, Out> {
   /** Encodes the last category as all zeros, so that the elements are linearly independent. Default: true. */
   readonly dropLast?: boolean | undefined;
+  /** What to do with null and with larger indices than `fit` saw. "keep" adds a last category for them. Default: "error". */
+  readonly handleInvalid?: H | undefined;
 }
 
 /** The model of `oneHotEncoder`. */
-export interface OneHotEncoderModel<In extends string, Out extends string>
-  extends FeatureModel<In, number, Out, SparseVector> {
-  /** The number of categories: one more than the largest that `fit` saw. */
+export interface OneHotEncoderModel<In extends string, Out extends string, H extends "error" | "keep" = "error">
+  extends FeatureModel<In, Numeric | MissingUnder<H>, Out, SparseVector> {
+  /** The number of categories: those of the preceding indexer, or else one more than the largest that `fit` saw. */
   readonly categorySize: number;
 }
 
-const PARAMS = { ...featureColumns, dropLast: z.boolean().default(true) };
+const PARAMS = {
+  ...featureColumns,
+  dropLast: z.boolean().default(true),
+  handleInvalid: z.enum(["error", "keep"]).default("error"),
+};
 
 /** The indices of a sparse vector are 32-bit integers. */
 const MAX_CATEGORIES = 2 ** 31 - 1;
@@ -32,20 +40,23 @@ const MAX_CATEGORIES = 2 ** 31 - 1;
  * @example oneHotEncoder({ inputCol: "countryIndex", outputCol: "countryVector" })
  * @see Spark's OneHotEncoder
  */
-export function oneHotEncoder<In extends string, Out extends string>(
-  params: OneHotEncoderParams<In, Out>,
-): NoInfer<Stage<Column<In, number>, OneHotEncoderModel<In, Out>>> {
+export function oneHotEncoder<In extends string, Out extends string, H extends "error" | "keep" = "error">(
+  params: OneHotEncoderParams<In, Out, H>,
+): NoInfer<Stage<Column<In, Numeric | MissingUnder<H>>, OneHotEncoderModel<In, Out, H>>> {
   const settings = parseParams("oneHotEncoder", params, PARAMS);
   return createStage("oneHotEncoder", async (run, rows) => {
-    const { categorySize } = await aggregate(run, rows, categoryRange, settings.inputCol);
+    const { categorySize } = await aggregate(run, rows, categoryRange, settings);
     if (categorySize === 0) throw noRows(run);
-    return model({ ...settings, categorySize });
+    // An indexer may reserve an index that no training row has.
+    const reserved = categoriesOf(rows, settings.inputCol)?.count ?? 0;
+    return model({ ...settings, categorySize: Math.max(categorySize, reserved) });
   });
 }
 
-const categoryRange: Aggregator<string, unknown, { categorySize: number }> = {
+const categoryRange: Aggregator<{ inputCol: string; handleInvalid: string }, unknown, { categorySize: number }> = {
   zero: () => ({ categorySize: 0 }),
-  add(range, row, column) {
+  add(range, row, { inputCol: column, handleInvalid }) {
+    if (handleInvalid === "keep" && isMissing(readPresent(row, column))) return;
     range.categorySize = Math.max(range.categorySize, readIndex(row, column, MAX_CATEGORIES, "categories") + 1);
   },
   merge: (a, b) => (a.categorySize > b.categorySize ? a : b),
@@ -55,10 +66,16 @@ const model = defineModel(
   "oneHotEncoder",
   { ...PARAMS, categorySize: z.int().min(1) },
   {
-    step({ inputCol, outputCol, dropLast, categorySize }) {
-      const size = dropLast ? categorySize - 1 : categorySize;
+    step({ inputCol, outputCol, dropLast, handleInvalid, categorySize }) {
+      const keeps = handleInvalid === "keep";
+      const size = categorySize + Number(keeps) - Number(dropLast);
+      const advice = 'set handleInvalid of oneHotEncoder to "keep" to allow new categories';
       return (row) => {
-        const category = readIndex(row, inputCol, categorySize, "the categories that fit saw");
+        const value = toNumber(readPresent(row, inputCol));
+        const isKept = keeps && (isMissing(value) || (Number.isInteger(value) && (value as number) >= categorySize));
+        const category = isKept
+          ? categorySize
+          : readIndex(row, inputCol, categorySize, "the categories that fit saw", advice);
         row[outputCol] = countIndices(size, category < size ? [category] : [], true);
       };
     },

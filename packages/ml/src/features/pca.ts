@@ -1,7 +1,7 @@
 import { EigenvalueDecomposition } from "ml-matrix";
 import { z } from "zod";
 import { columnError, readVector } from "../data/columns.js";
-import { argMax, dot, type Vector } from "../data/vector.js";
+import { argMax, dot, type VectorLike } from "../data/vector.js";
 import { normalize } from "../math/functions.js";
 import { defineModel } from "../model/kinds.js";
 import { createStage } from "../model/model.js";
@@ -17,7 +17,7 @@ export interface PcaParams<In extends string, Out extends string> extends Featur
 }
 
 /** The model of `pca`. */
-export interface PcaModel<In extends string, Out extends string> extends FeatureModel<In, Vector, Out, number[]> {
+export interface PcaModel<In extends string, Out extends string> extends FeatureModel<In, VectorLike, Out, number[]> {
   /** The k principal components as unit vectors. The element with the largest magnitude in each is positive. */
   readonly pc: number[][];
   /** Each component's share of the total variance, in descending order. */
@@ -35,7 +35,7 @@ const PARAMS = { ...featureColumns, k: z.int().min(1) };
  */
 export function pca<In extends string, Out extends string>(
   params: PcaParams<In, Out>,
-): NoInfer<Stage<Column<In, Vector>, PcaModel<In, Out>>> {
+): NoInfer<Stage<Column<In, VectorLike>, PcaModel<In, Out>>> {
   const settings = parseParams("pca", params, PARAMS);
   const { inputCol, k } = settings;
   return createStage("pca", async (run, rows) => {

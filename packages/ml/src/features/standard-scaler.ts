@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { readVector } from "../data/columns.js";
-import { multiplyElements, toArray, type Vector } from "../data/vector.js";
+import { multiplyElements, toArray, type Vector, type VectorLike } from "../data/vector.js";
 import { defineModel } from "../model/kinds.js";
 import { createStage } from "../model/model.js";
 import { featureColumns, numbers, parseParams } from "../model/schemas.js";
@@ -17,7 +17,7 @@ export interface StandardScalerParams<In extends string, Out extends string> ext
 
 /** The model of `standardScaler`. */
 export interface StandardScalerModel<In extends string, Out extends string>
-  extends FeatureModel<In, Vector, Out, Vector> {
+  extends FeatureModel<In, VectorLike, Out, Vector> {
   /** The mean of each feature. */
   readonly mean: number[];
   /** The sample standard deviation (n - 1) of each feature. */
@@ -34,7 +34,7 @@ const PARAMS = { ...featureColumns, withMean: z.boolean().default(false), withSt
  */
 export function standardScaler<In extends string, Out extends string>(
   params: StandardScalerParams<In, Out>,
-): NoInfer<Stage<Column<In, Vector>, StandardScalerModel<In, Out>>> {
+): NoInfer<Stage<Column<In, VectorLike>, StandardScalerModel<In, Out>>> {
   const settings = parseParams("standardScaler", params, PARAMS);
   return createStage("standardScaler", async (run, rows) => {
     const { mean, std } = await summarizeColumn(run, rows, settings.inputCol);

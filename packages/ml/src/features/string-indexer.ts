@@ -1,6 +1,15 @@
 import { showValue } from "volley/extend";
 import { z } from "zod";
-import { asRow, columnError, compareIds, readPresent, wrongValue } from "../data/columns.js";
+import {
+  asRow,
+  columnError,
+  compareIds,
+  isMissing,
+  type Numeric,
+  readPresent,
+  toNumber,
+  wrongValue,
+} from "../data/columns.js";
 import { defineModel } from "../model/kinds.js";
 import { createStage } from "../model/model.js";
 import { featureColumns, handleInvalid, parseParams } from "../model/schemas.js";
@@ -25,12 +34,13 @@ export interface StringIndexerParams<In extends string, Out extends string, H ex
 
 /** The model of `stringIndexer`. */
 export interface StringIndexerModel<In extends string, Out extends string, H extends HandleInvalid = "error">
-  extends FeatureModel<In, string | MissingUnder<H>, Out, number, DroppedUnder<H>> {
+  extends FeatureModel<In, string | Numeric | MissingUnder<H>, Out, number, DroppedUnder<H>> {
   /** The string of each index: the most frequent first, and ties in alphabetical order. */
   readonly labels: string[];
 }
 
 const PARAMS = { ...featureColumns, handleInvalid };
+const ADVICE = 'set handleInvalid of stringIndexer to "keep" or "skip" to allow it';
 
 /**
  * Replaces strings by indices from 0, in order of descending frequency.
@@ -40,7 +50,7 @@ const PARAMS = { ...featureColumns, handleInvalid };
  */
 export function stringIndexer<In extends string, Out extends string, H extends HandleInvalid = "error">(
   params: StringIndexerParams<In, Out, H>,
-): NoInfer<Stage<Column<In, string | MissingUnder<H>>, StringIndexerModel<In, Out, H>>> {
+): NoInfer<Stage<Column<In, string | Numeric | MissingUnder<H>>, StringIndexerModel<In, Out, H>>> {
   const settings = parseParams("stringIndexer", params, PARAMS);
   return createStage("stringIndexer", async (run, rows) => {
     const counts = await aggregate(run, rows, categoryCounts, settings);
@@ -59,9 +69,9 @@ interface Settings {
 /** As in Spark, numbers and booleans are converted to strings. */
 function readCategory(row: unknown, { inputCol, handleInvalid }: Settings): string | undefined {
   const value = readPresent(row, inputCol);
-  if (typeof value === "string" || typeof value === "boolean" || Number.isFinite(value)) return String(value);
-  if ((value === null || value === undefined) && handleInvalid !== "error") return undefined;
-  throw wrongValue(asRow(row), inputCol, "strings");
+  if (typeof value === "string" || Number.isFinite(toNumber(value))) return String(value);
+  if (isMissing(value) && handleInvalid !== "error") return undefined;
+  throw wrongValue(asRow(row), inputCol, "strings", isMissing(value) ? ADVICE : undefined);
 }
 
 const categoryCounts: Aggregator<Settings, unknown, Map<string | undefined, number>> = {
@@ -74,14 +84,19 @@ const model = defineModel(
   "stringIndexer",
   { ...PARAMS, labels: z.array(z.string()) },
   {
+    categories: ({ labels, handleInvalid }) => ({ labels, count: labels.length + Number(handleInvalid === "keep") }),
     step(data) {
       const indices = new Map<string | undefined, number>(data.labels.map((label, index) => [label, index]));
       return (row) => {
         const category = readCategory(row, data);
         const index = indices.get(category);
         if (index === undefined && data.handleInvalid === "error") {
-          const advice = 'set handleInvalid to "keep" or "skip" to allow it';
-          throw columnError(data.inputCol, `has the category ${showValue(category)}, which fit did not see; ${advice}`);
+          throw columnError(
+            data.inputCol,
+            `has the category ${showValue(category)}, which fit did not see`,
+            row,
+            ADVICE,
+          );
         }
         row[data.outputCol] = index ?? data.labels.length;
         return index !== undefined || data.handleInvalid === "keep";

@@ -33,7 +33,8 @@ const model = defineModel("tokenizer", PARAMS, {
     const stride = new RegExp(`${pattern.source}|`, pattern.flags).exec("")!.length;
     return (row) => {
       const text = row[inputCol];
-      if (typeof text !== "string") throw wrongValue(row, inputCol, "strings");
+      if (typeof text !== "string")
+        throw wrongValue(row, inputCol, "strings", "drop such rows with filter, or convert them with map");
       const pieces = text.toLowerCase().split(pattern);
       const tokens = pieces.filter((_, index) => index % stride === 0);
       while (text !== "" && tokens.at(-1) === "") tokens.pop();

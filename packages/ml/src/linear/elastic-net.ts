@@ -6,13 +6,17 @@
 
 import { z } from "zod";
 import { type Evaluation, minimize } from "../math/minimize.js";
-import { fraction, learnerColumns } from "../model/schemas.js";
+import { fraction, supervisedColumns } from "../model/schemas.js";
 import type { LearnerParams } from "../model/types.js";
 import type { FitRun } from "../tasks/run.js";
 
 /** The parameters that linear and logistic regression share. */
-export interface LinearParams<Features extends string, Label extends string, Prediction extends string>
-  extends LearnerParams<Features, Label, Prediction> {
+export interface LinearParams<
+  Features extends string,
+  Label extends string,
+  Prediction extends string,
+  Weight extends string = never,
+> extends LearnerParams<Features, Label, Prediction, Weight> {
   /** The strength of the penalty on the coefficients. The intercept is never penalized. Default: 0. */
   readonly regParam?: number | undefined;
   /** The mix of penalties, from 0 (L2, ridge) to 1 (L1, lasso). Default: 0. */
@@ -28,7 +32,7 @@ export interface LinearParams<Features extends string, Label extends string, Pre
 }
 
 export const LINEAR_PARAMS = {
-  ...learnerColumns,
+  ...supervisedColumns,
   regParam: z.number().min(0).default(0),
   elasticNetParam: fraction.default(0),
   maxIter: z.int().min(0).default(100),

@@ -4,9 +4,9 @@ import type { Evaluation } from "../math/minimize.js";
 import { defineModel } from "../model/kinds.js";
 import { createStage } from "../model/model.js";
 import { regressorStep } from "../model/predictions.js";
-import { learnerColumns, numbers, parseParams } from "../model/schemas.js";
+import { numbers, parseParams, supervisedColumns } from "../model/schemas.js";
 import type { Learner, Regressor } from "../model/types.js";
-import { cacheDataset, type Dataset } from "../tasks/dataset.js";
+import { cacheCompactDataset, type Dataset, expand } from "../tasks/dataset.js";
 import type { FitRun } from "../tasks/run.js";
 import { scatterMatrix } from "../tasks/scatter-matrix.js";
 import { fitElasticNet, LINEAR_PARAMS, type LinearParams, type LinearSettings } from "./elastic-net.js";
@@ -38,20 +38,22 @@ export function linearRegression<
   Features extends string = "features",
   Label extends string = "label",
   Prediction extends string = "prediction",
+  Weight extends string = never,
 >(
-  params?: LinearParams<Features, Label, Prediction>,
-): NoInfer<Learner<Features, Label, LinearRegressionModel<Features, Label, Prediction>>> {
+  params?: LinearParams<Features, Label, Prediction, Weight>,
+): NoInfer<Learner<Features, Label | Weight, LinearRegressionModel<Features, Label | Weight, Prediction>>> {
   const settings = parseParams("linearRegression", params, LINEAR_PARAMS);
   return createStage("linearRegression", async (run, rows) => {
-    const weights = await fitWeights(run, await cacheDataset(run, rows, settings), settings);
-    return model({ ...settings, coefficients: weights.slice(0, -1), intercept: weights.at(-1)! });
+    const dataset = await cacheCompactDataset(run, rows, settings);
+    const weights = await fitWeights(run, dataset, settings);
+    return model({ ...settings, coefficients: expand(dataset, weights.slice(0, -1)), intercept: weights.at(-1)! });
   });
 }
 
 async function fitWeights(run: FitRun, dataset: Dataset, settings: LinearSettings): Promise<number[]> {
-  const { count, size, features, label } = dataset;
+  const { size, fullSize, features, label, populationShare } = dataset;
   if (label.std === 0 && (settings.fitIntercept || label.mean === 0)) return [...zeros(size), label.mean];
-  const correction = size <= MAX_FEATURES_FOR_POPULATION_STD ? Math.sqrt((count - 1) / count) : 1;
+  const correction = fullSize <= MAX_FEATURES_FOR_POPULATION_STD ? Math.sqrt(populationShare) : 1;
   const problem = {
     mean: features.mean,
     std: features.std.map((deviation) => deviation * correction),
@@ -70,14 +72,14 @@ async function fitWeights(run: FitRun, dataset: Dataset, settings: LinearSetting
 
 /** Returns a function that computes the loss without the rows: the error's variance plus its squared mean, halved. */
 async function lossFromScatterMatrix(run: FitRun, dataset: Dataset): Promise<(weights: Float64Array) => Evaluation> {
-  const { count, size } = dataset;
+  const { weight, size } = dataset;
   const means = [...dataset.features.mean, dataset.label.mean];
   const scatter = await scatterMatrix(run, dataset, means);
   return (weights) => {
     // The error is the intercept plus the product of these factors with the features and the label.
     const factors = weights.with(size, -1);
     const meanError = dot(factors, means) + weights[size]!;
-    const covariances = scatter.map((row) => dot(factors, row) / count);
+    const covariances = scatter.map((row) => dot(factors, row) / weight);
     return {
       loss: Math.max(dot(factors, covariances) + meanError ** 2, 0) / 2,
       gradient: weights.map((_, j) => (j === size ? meanError : covariances[j]! + meanError * means[j]!)),
@@ -87,7 +89,7 @@ async function lossFromScatterMatrix(run: FitRun, dataset: Dataset): Promise<(we
 
 const model = defineModel(
   "linearRegression",
-  { ...learnerColumns, coefficients: numbers, intercept: z.number() },
+  { ...supervisedColumns, coefficients: numbers, intercept: z.number() },
   {
     step: (data) => regressorStep(data, data.coefficients.length, (x) => dot(x, data.coefficients) + data.intercept),
   },

@@ -5,16 +5,20 @@ import { sigmoid, softmax } from "../math/functions.js";
 import { defineModel } from "../model/kinds.js";
 import { createStage } from "../model/model.js";
 import { classifierStep } from "../model/predictions.js";
-import { fraction, learnerColumns, matrix, numbers, parseParams } from "../model/schemas.js";
+import { fraction, matrix, numbers, parseParams, supervisedColumns } from "../model/schemas.js";
 import type { Classifier, Learner } from "../model/types.js";
-import { cacheDataset, type Dataset } from "../tasks/dataset.js";
+import { cacheCompactDataset, type Dataset, expand } from "../tasks/dataset.js";
 import type { FitRun } from "../tasks/run.js";
 import { fitElasticNet, LINEAR_PARAMS, type LinearParams, type LinearSettings } from "./elastic-net.js";
 import { meanLoss } from "./losses.js";
 
 /** The parameters of `logisticRegression`. */
-export interface LogisticRegressionParams<Features extends string, Label extends string, Prediction extends string>
-  extends LinearParams<Features, Label, Prediction> {
+export interface LogisticRegressionParams<
+  Features extends string,
+  Label extends string,
+  Prediction extends string,
+  Weight extends string = never,
+> extends LinearParams<Features, Label, Prediction, Weight> {
   /** "auto" is binomial for up to two classes, and multinomial (softmax) above. Default: "auto". */
   readonly family?: "auto" | "binomial" | "multinomial" | undefined;
   /** A binomial model predicts 1 if its probability is above this. Default: 0.5. */
@@ -30,7 +34,7 @@ export interface LogisticRegressionModel<Features extends string, Label extends 
   readonly intercept: number;
   /** A row of weights for each class, or a single row if the model is binomial. */
   readonly coefficientMatrix: number[][];
-  /** The intercept for each row of `coefficientMatrix`. It is infinite if all training rows had one class. */
+  /** The intercept for each row of `coefficientMatrix`. It is infinite for a class that had all or none of the training rows. */
   readonly interceptVector: number[];
 }
 
@@ -52,18 +56,19 @@ export function logisticRegression<
   Features extends string = "features",
   Label extends string = "label",
   Prediction extends string = "prediction",
+  Weight extends string = never,
 >(
-  params?: LogisticRegressionParams<Features, Label, Prediction>,
-): NoInfer<Learner<Features, Label, LogisticRegressionModel<Features, Label, Prediction>>> {
+  params?: LogisticRegressionParams<Features, Label, Prediction, Weight>,
+): NoInfer<Learner<Features, Label | Weight, LogisticRegressionModel<Features, Label | Weight, Prediction>>> {
   const settings = parseParams("logisticRegression", params, PARAMS);
   return createStage("logisticRegression", async (run, rows) => {
     const maxClasses = settings.family === "binomial" ? 2 : MAX_CLASSES;
-    const dataset = await cacheDataset(run, rows, { ...settings, maxClasses });
+    const dataset = await cacheCompactDataset(run, rows, { ...settings, maxClasses });
     const isMultinomial = settings.family === "multinomial" || dataset.classCounts.length > 2;
     const weights = await (isMultinomial ? fitMultinomial : fitBinomial)(run, dataset, settings);
     return model({
       ...settings,
-      coefficientMatrix: weights.map((row) => row.slice(0, -1)),
+      coefficientMatrix: weights.map((row) => expand(dataset, row.slice(0, -1))),
       interceptVector: weights.map((row) => row.at(-1)!),
     });
   });
@@ -78,12 +83,13 @@ async function fitBinomial(run: FitRun, dataset: Dataset, settings: LinearSettin
 }
 
 async function fitMultinomial(run: FitRun, dataset: Dataset, settings: LinearSettings): Promise<number[][]> {
-  const { count, size } = dataset;
-  const counts = dataset.classCounts.length > 1 ? dataset.classCounts : [count, 0];
-  if (settings.fitIntercept && counts.includes(count))
-    return counts.map((ofClass) => [...zeros(size), ofClass === count ? Infinity : 0]);
+  const { weight, size } = dataset;
+  const counts = dataset.classCounts.length > 1 ? dataset.classCounts : [weight, 0];
+  if (settings.fitIntercept && counts.filter((ofClass) => ofClass > 0).length === 1)
+    return counts.map((ofClass) => [...zeros(size), ofClass > 0 ? Infinity : 0]);
   const evaluate = (weights: Float64Array) => meanLoss(run, dataset, { loss: "softmax", weights });
-  const problem = { ...dataset.features, evaluate, intercepts: counts.map(Math.log1p) };
+  const intercepts = counts.map((ofClass) => Math.log1p((ofClass * dataset.count) / weight));
+  const problem = { ...dataset.features, evaluate, intercepts };
   const weights = toRows(await fitElasticNet(run, settings, problem), counts.length);
 
   // Adding a constant to a weight of every class changes no probability. Like Spark, center those that are not penalized.
@@ -91,12 +97,13 @@ async function fitMultinomial(run: FitRun, dataset: Dataset, settings: LinearSet
     const mean = sum(weights.map((row) => row[j]!)) / weights.length;
     for (const row of weights) row[j]! -= mean;
   }
-  return weights;
+  // A class without rows must never be predicted, however far a row is from the training data.
+  return weights.map((row, label) => (counts[label] === 0 ? [...zeros(size), -Infinity] : row));
 }
 
 const model = defineModel(
   "logisticRegression",
-  { ...learnerColumns, threshold: fraction, coefficientMatrix: matrix.min(1), interceptVector: numbers },
+  { ...supervisedColumns, threshold: fraction, coefficientMatrix: matrix.min(1), interceptVector: numbers },
   {
     isConsistent: (data) => data.coefficientMatrix.length === data.interceptVector.length,
     fields: ({ coefficientMatrix, interceptVector }) =>

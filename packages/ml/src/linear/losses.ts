@@ -39,8 +39,8 @@ interface Args {
   readonly weights: Float64Array;
 }
 
-export async function meanLoss(run: FitRun, { blocks, count }: Dataset, args: Args): Promise<Evaluation> {
-  const means = (await aggregate(run, blocks, lossSums, args)).map((total) => total / count);
+export async function meanLoss(run: FitRun, { blocks, weight }: Dataset, args: Args): Promise<Evaluation> {
+  const means = (await aggregate(run, blocks, lossSums, args)).map((total) => total / weight);
   return { loss: means.at(-1)!, gradient: means.subarray(0, -1) };
 }
 
@@ -55,10 +55,11 @@ const lossSums: Aggregator<Args, Block, Float64Array> = {
     for (let row = 0; row < block.rowCount; row++) {
       for (let k = 0, from = 0; k < outputs.length; k++, from += size + 1)
         outputs[k] = dotRow(block, row, weights, from) + weights[from + size]!;
-      total += lossOfRow(outputs, labels[row]!);
+      const weight = block.weights[row]!;
+      total += weight * lossOfRow(outputs, labels[row]!);
       for (let k = 0, from = 0; k < outputs.length; k++, from += size + 1) {
-        addRow(block, row, outputs[k]!, sums, from);
-        sums[from + size]! += outputs[k]!;
+        addRow(block, row, weight * outputs[k]!, sums, from);
+        sums[from + size]! += weight * outputs[k]!;
       }
     }
     sums[weights.length]! += total;

@@ -8,8 +8,8 @@ export type Random = () => number;
  * Returns a generator that is determined by its keys. Tasks derive their generators from the user's seed and the
  * identity of the data, so a retry draws the same numbers.
  */
-export function createRandom(...keys: readonly (string | number)[]): Random {
-  const bytes = Buffer.from(JSON.stringify(keys));
+export function createRandom(...keys: readonly (string | number | bigint)[]): Random {
+  const bytes = Buffer.from(JSON.stringify(keys.map((key) => (typeof key === "bigint" ? `${key}n` : key))));
   const generator = xoroshiro128plusFromState([1, 2, 3, 4].map((word) => murmurhash.v3(bytes, word) | 0));
   return () => (generator.next() >>> 0) / 2 ** 32;
 }

@@ -9,7 +9,7 @@ import { fileURLToPath } from "node:url";
 import { type RDD, type VolleyContext, VolleyError } from "volley";
 import { showValue } from "volley/extend";
 import { withArgs } from "../tasks/kernel.js";
-import { decodeModel, encodeModel } from "./format.js";
+import { decodeModel, decodeValue, encodeModel, encodeValue } from "./format.js";
 import type { ModelData } from "./kinds.js";
 
 /** Writes a local model to a local path directly. Everything else is a job of `context`, which fitted the model. */
@@ -59,9 +59,9 @@ async function writeLocally(directory: string, header: string): Promise<void> {
 }
 
 function formatSavedRow(index: number, row: unknown): string {
-  return `${index}\t${JSON.stringify(row)}`;
+  return `${index}\t${JSON.stringify(encodeValue(row))}`;
 }
 
 function parseSavedRow(prefix: string, line: string): unknown[] {
-  return line.startsWith(prefix) ? [JSON.parse(line.slice(prefix.length))] : [];
+  return line.startsWith(prefix) ? [decodeValue(JSON.parse(line.slice(prefix.length)))] : [];
 }

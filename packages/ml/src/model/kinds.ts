@@ -15,6 +15,16 @@ export interface ModelData {
   readonly outputCol?: string;
   readonly featuresCol?: string;
   readonly labelCol?: string;
+  readonly weightCol?: string;
+  readonly validationIndicatorCol?: string;
+  readonly predictionCol?: string;
+}
+
+/** What is known about a column of category indices. */
+export interface Categories {
+  /** The number of indices, including one that is reserved for invalid values. */
+  readonly count: number;
+  readonly labels?: readonly string[];
 }
 
 /** Adds a model's columns to a row, in place. Returns false to drop the row. */
@@ -28,6 +38,8 @@ export interface ModelKind<Data> {
   transform?(data: Data, rows: RDD<unknown>): RDD<unknown>;
   /** Returns the public fields and methods that the model has in addition to its data. */
   fields?(data: Data): object;
+  /** Describes `outputCol`, if it holds category indices. */
+  categories?(data: Data): Categories;
   /** Checks what the schema cannot, such as the agreement of lengths. */
   isConsistent?(data: Data): boolean;
 }
@@ -42,7 +54,10 @@ export function defineModel<Shape extends z.ZodRawShape>(
 ): (data: z.output<z.ZodObject<Shape>>) => ModelData {
   kinds.set(kind, { ...(definition as ModelKind<unknown>), schema: z.object(shape) });
   const names = Object.keys(shape);
-  return (data) => ({ kind, ...Object.fromEntries(names.map((name) => [name, (data as Row)[name]])) });
+  return (data) => {
+    const given = names.filter((name) => (data as Row)[name] !== undefined);
+    return { kind, ...Object.fromEntries(given.map((name) => [name, (data as Row)[name]])) };
+  };
 }
 
 export function kindOf(data: ModelData): ModelKind<ModelData> {

@@ -8,6 +8,7 @@ import { decodeModel, encodeModel } from "./format.js";
 import { kindOf, type ModelData } from "./kinds.js";
 import { isLocal, rowFunction, transformRows } from "./row-function.js";
 import type { Columns, Model, ModelJSON } from "./types.js";
+import { attachCode } from "./user-model.js";
 
 /** The context that fitted or loaded each model. It is not a property, because closures cannot capture a context. */
 const contexts = new WeakMap<object, VolleyContext>();
@@ -64,12 +65,18 @@ export async function fitPart(run: FitRun, stage: unknown, rows: RDD<unknown>): 
   if (model instanceof FittedModel) return model.modelData;
   throw new VolleyError(
     "INVALID_ARGUMENT",
-    `${run.name}: a stage returned ${showValue(model)}, not a model of volley/ml`,
+    `${run.name}: a stage returned ${showValue(model)}, not a model of volley/ml; create your own stages with defineStage`,
   );
 }
 
 export function isStage(value: unknown): boolean {
   return typeof Object(value).fit === "function";
+}
+
+/** The options of `modelFromJSON` and `loadModel`. */
+export interface LoadOptions {
+  /** The results of `defineStage` that the model uses. A saved model has their names and states, but not their code. */
+  readonly stages?: readonly { readonly stageName: string }[] | undefined;
 }
 
 /** A model whose columns and fields the compiler does not know. */
@@ -83,8 +90,8 @@ export type LoadedModel = Model<Columns<object, Record<string, any>>> & Record<s
  * @throws INVALID_DATA if the data is not a model, or has another version of the format
  * @example const predict = modelFromJSON(JSON.parse(text)).toFunction()
  */
-export function modelFromJSON<M = LoadedModel>(json: unknown): NoInfer<M> {
-  return createModel(decodeModel(json));
+export function modelFromJSON<M = LoadedModel>(json: unknown, options: LoadOptions = {}): NoInfer<M> {
+  return createModel(attachCode(decodeModel(json), "modelFromJSON", options));
 }
 
 /**
@@ -95,8 +102,12 @@ export function modelFromJSON<M = LoadedModel>(json: unknown): NoInfer<M> {
  * @example const model = await loadModel(vc, "models/churn")
  * @see Spark's MLReadable.load
  */
-export async function loadModel<M = LoadedModel>(context: VolleyContext, path: string | URL): Promise<NoInfer<M>> {
+export async function loadModel<M = LoadedModel>(
+  context: VolleyContext,
+  path: string | URL,
+  options: LoadOptions = {},
+): Promise<NoInfer<M>> {
   if (typeof Object(context).textFile !== "function")
     throw new VolleyError("INVALID_ARGUMENT", `loadModel takes a VolleyContext and a path, not ${showValue(context)}`);
-  return createModel<M>(await readModel(context, path), context);
+  return createModel<M>(attachCode(await readModel(context, path), "loadModel", options), context);
 }

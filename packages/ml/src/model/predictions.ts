@@ -1,34 +1,41 @@
 /** The row functions of supervised models. */
 
-import { readVector } from "../data/columns.js";
+import { type Row, readVector } from "../data/columns.js";
 import { argMax, type Vector } from "../data/vector.js";
 import type { Step } from "./kinds.js";
 
 interface PredictionColumns {
   readonly featuresCol: string;
   readonly predictionCol: string;
+  /** Whether features may be NaN. */
+  readonly allowsMissing?: boolean;
 }
 
-interface Classification {
+export interface Classification {
   readonly rawPrediction: number[];
   readonly probability: number[];
   /** By default, the class with the highest raw prediction. */
   readonly prediction?: number;
 }
 
-export function regressorStep(columns: PredictionColumns, size: number, predict: (features: Vector) => number): Step {
+export function regressorStep(
+  columns: PredictionColumns,
+  size: number,
+  predict: (features: Vector, row: Row) => number,
+): Step {
   return (row) => {
-    row[columns.predictionCol] = predict(readVector(row, columns.featuresCol, size));
+    row[columns.predictionCol] = predict(readVector(row, columns.featuresCol, size, columns.allowsMissing), row);
   };
 }
 
 export function classifierStep(
   columns: PredictionColumns,
   size: number,
-  classify: (features: Vector) => Classification,
+  classify: (features: Vector, row: Row) => Classification,
 ): Step {
   return (row) => {
-    const { rawPrediction, probability, prediction } = classify(readVector(row, columns.featuresCol, size));
+    const features = readVector(row, columns.featuresCol, size, columns.allowsMissing);
+    const { rawPrediction, probability, prediction } = classify(features, row);
     row.rawPrediction = rawPrediction;
     row.probability = probability;
     row[columns.predictionCol] = prediction ?? argMax(rawPrediction);

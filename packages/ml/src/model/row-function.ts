@@ -3,6 +3,7 @@
 import type { RDD } from "volley";
 import { asRow, type Row } from "../data/columns.js";
 import { withArgs } from "../tasks/kernel.js";
+import { inheritCategories } from "./categories.js";
 import { kindOf, leavesOf, type ModelData, type Step } from "./kinds.js";
 
 /** The prepared steps of each model. They are kept apart from the data, so that closures capture only the data. */
@@ -17,8 +18,8 @@ export function rowFunction(data: ModelData): (row: unknown) => Row | undefined 
 }
 
 export function transformRows(data: ModelData, rows: RDD<unknown>): RDD<unknown> {
-  if (isLocal(data)) return rows.map(rowFunction(data)).filter(isKept);
-  if (data.stages === undefined) return kindOf(data).transform!(data, rows);
+  if (isLocal(data)) return inheritCategories(rows.map(rowFunction(data)).filter(isKept), rows, data);
+  if (data.stages === undefined) return inheritCategories(kindOf(data).transform!(data, rows), rows, data);
   return data.stages.reduce((result, stage) => transformRows(stage, result), rows);
 }
 
@@ -36,7 +37,7 @@ function isKept(row: Row | undefined): boolean {
 }
 
 /**
- * A stage that only prepares a label, such as an indexer of class names, is skipped for rows that lack its input.
+ * A stage that only prepares a label or a weight, such as an indexer of class names, is skipped for rows that lack its input.
  * Predictions therefore need no label. `PipelineInput` does the same analysis on types.
  */
 function prepareSteps(data: ModelData): Step[] {
@@ -46,14 +47,15 @@ function prepareSteps(data: ModelData): Step[] {
     .toReversed()
     .map((leaf): Step => {
       const step = kindOf(leaf).step!(leaf);
-      const { inputCol, inputCols = [], outputCol, featuresCol, labelCol } = leaf;
-      if (inputCol !== undefined && labels.has(outputCol!) && !needed.has(outputCol)) {
-        labels.add(inputCol);
-        return (row) => row[inputCol] === undefined || step(row);
+      const { inputCol, outputCol, featuresCol, labelCol, weightCol, validationIndicatorCol } = leaf;
+      const inputs = leaf.inputCols ?? (inputCol === undefined ? [] : [inputCol]);
+      if (outputCol !== undefined && labels.has(outputCol) && !needed.has(outputCol)) {
+        for (const column of inputs) labels.add(column);
+        return (row) => inputs.some((column) => row[column] === undefined) || step(row);
       }
       needed.delete(outputCol);
-      for (const column of [inputCol, featuresCol, ...inputCols]) needed.add(column);
-      if (labelCol !== undefined) labels.add(labelCol);
+      for (const column of [featuresCol, ...inputs]) needed.add(column);
+      for (const column of [labelCol, weightCol, validationIndicatorCol]) if (column !== undefined) labels.add(column);
       return step;
     });
   return steps.reverse();

@@ -18,6 +18,11 @@ export const learnerColumns = {
   predictionCol: column.default("prediction"),
 };
 
+export const weightCol = column.optional();
+
+/** The columns of a supervised learner. Its model keeps the name of the weights, as it does that of the label. */
+export const supervisedColumns = { ...learnerColumns, weightCol };
+
 export const seed = z.int().default(0);
 export const fraction = z.number().min(0).max(1);
 export const handleInvalid = z.enum(["error", "skip", "keep"]).default("error");

@@ -2,7 +2,8 @@
 
 import type { RDD } from "volley";
 import type { RddLike } from "volley/extend";
-import type { Vector } from "../data/vector.js";
+import type { Numeric } from "../data/columns.js";
+import type { VectorLike } from "../data/vector.js";
 import type { FitOptions } from "../tasks/run.js";
 
 /** A row with the given column, or with each of a union of columns. A name that is not a literal cannot be checked. */
@@ -24,7 +25,7 @@ export interface ModelColumns {
   readonly input: object;
   /** The columns that the model adds. */
   readonly output: object;
-  /** The name of the column that only training reads, or `never`. */
+  /** The names of the columns that only training reads, or `never`. */
   readonly label: string;
   /** `undefined` if the model drops some rows, or `never`. */
   readonly dropped: undefined;
@@ -41,7 +42,7 @@ export interface Columns<
   readonly input: Input;
   /** The columns that the model adds. */
   readonly output: Output;
-  /** The name of the column that only training reads. */
+  /** The names of the columns that only training reads. */
   readonly label: Label;
   /** The result of the model's function for a dropped row. */
   readonly dropped: Dropped;
@@ -54,7 +55,7 @@ export interface Stage<Input, M> {
   /**
    * Trains on an RDD or a DataFrame, on the executors, and resolves with the model. Nothing stays persisted, even after a failure.
    *
-   * @throws INVALID_DATA, with the column and the value, if a row is invalid
+   * @throws INVALID_DATA, with the column and the row, if a row is invalid
    * @throws EMPTY_COLLECTION if there are no rows
    * @throws CANCELLED if `signal` is aborted
    * @example const model = await kMeans({ k: 3 }).fit(points, { onIteration: ({ loss }) => console.log(loss) })
@@ -74,7 +75,7 @@ export interface DistributedModel<C extends ModelColumns = ModelColumns> {
   /**
    * Lazily adds the model's columns to each row. For a DataFrame, pass `await df.rdd()`.
    *
-   * @throws INVALID_DATA from the action, with the column and the value, if a row is invalid
+   * @throws INVALID_DATA from the action, with the column and the row, if a row is invalid
    * @example await model.transform(rows).collect()
    * @see Spark's Transformer.transform
    */
@@ -161,30 +162,37 @@ export type MissingUnder<H extends HandleInvalid> = H extends "error" ? never : 
 export type DroppedUnder<H extends HandleInvalid> = H extends "skip" ? undefined : never;
 
 /** The columns of a supervised learner. */
-export interface LearnerParams<Features extends string, Label extends string, Prediction extends string> {
+export interface LearnerParams<
+  Features extends string,
+  Label extends string,
+  Prediction extends string,
+  Weight extends string = never,
+> {
   /** The column of feature vectors. Default: "features". */
   readonly featuresCol?: Features | undefined;
   /** The column to learn. Classes are integers from 0, and booleans count as 0 and 1. Default: "label". */
   readonly labelCol?: Label | undefined;
   /** The column to add. Default: "prediction". */
   readonly predictionCol?: Prediction | undefined;
+  /** The column of row weights, which are at least 0. By default, every row has the weight 1. */
+  readonly weightCol?: Weight | undefined;
 }
 
-/** A supervised learner of the model `M`. */
+/** A supervised learner of the model `M`. `Label` names all columns that only training reads. */
 export type Learner<Features extends string, Label extends string, M> = Stage<
-  Column<Features, Vector> & Column<Label, number | boolean>,
+  Column<Features, VectorLike> & Column<Label, Numeric>,
   M
 >;
 
 /** A model that predicts a number. */
 export type Regressor<Features extends string, Label extends string, Prediction extends string> = Model<
-  Columns<Column<Features, Vector>, Column<Prediction, number>, Label>
+  Columns<Column<Features, VectorLike>, Column<Prediction, number>, Label>
 >;
 
 /** A model that predicts a class, and adds a score and a probability for each class. */
 export type Classifier<Features extends string, Label extends string, Prediction extends string> = Model<
   Columns<
-    Column<Features, Vector>,
+    Column<Features, VectorLike>,
     Column<Prediction, number> & { rawPrediction: number[]; probability: number[] },
     Label
   >

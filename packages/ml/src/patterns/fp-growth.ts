@@ -1,5 +1,6 @@
 import type { RddLike } from "volley/extend";
 import { z } from "zod";
+import { idKey } from "../data/columns.js";
 import { defineModel } from "../model/kinds.js";
 import { createStage } from "../model/model.js";
 import { column, fraction, learnerColumns, parseParams } from "../model/schemas.js";
@@ -75,8 +76,9 @@ export function fpGrowth<Items extends string = "items", Prediction extends stri
 
 /** Every subset of a frequent itemset is frequent and lists its items in the same order, so the lookups succeed. */
 function findRules(itemsets: readonly FrequentItemset[], rowCount: number, minConfidence: number): AssociationRule[] {
-  const frequencies = new Map(itemsets.map(({ items, freq }) => [JSON.stringify(items), freq]));
-  const frequencyOf = (items: Item[]) => frequencies.get(JSON.stringify(items))!;
+  const keyOf = (items: readonly Item[]) => JSON.stringify(items.map((item) => `${typeof item}:${item}`));
+  const frequencies = new Map(itemsets.map(({ items, freq }) => [keyOf(items), freq]));
+  const frequencyOf = (items: Item[]) => frequencies.get(keyOf(items))!;
   const rules: AssociationRule[] = [];
   for (const { items, freq } of itemsets) {
     if (items.length === 1) continue;
@@ -91,7 +93,7 @@ function findRules(itemsets: readonly FrequentItemset[], rowCount: number, minCo
   return rules.sort((a, b) => b.confidence - a.confidence);
 }
 
-const items = z.array(z.union([z.string(), z.number()]));
+const items = z.array(z.union([z.string(), z.number(), z.bigint()]));
 
 const model = defineModel(
   "fpGrowth",
@@ -104,10 +106,12 @@ const model = defineModel(
   },
   {
     step: (data) => (row) => {
-      const present = new Set(readItems(row, data.itemsCol));
-      const rules = data.associationRules.filter(({ antecedent }) => antecedent.every((item) => present.has(item)));
+      const present = new Set(readItems(row, data.itemsCol).map(idKey));
+      const rules = data.associationRules.filter(({ antecedent }) =>
+        antecedent.every((item) => present.has(idKey(item))),
+      );
       const consequents = new Set(rules.flatMap(({ consequent }) => consequent));
-      row[data.predictionCol] = [...consequents].filter((item) => !present.has(item));
+      row[data.predictionCol] = [...consequents].filter((item) => !present.has(idKey(item)));
     },
   },
 );

@@ -8,7 +8,7 @@ import { type FitRun, noRows } from "../tasks/run.js";
 import { mineGroup, mineInRounds, sendPrefixes } from "./item-groups.js";
 
 /** An item of a transaction. */
-export type Item = string | number;
+export type Item = string | number | bigint;
 
 /** Items that often occur together. */
 export interface FrequentItemset<T = Item> {
@@ -23,7 +23,8 @@ const MAX_TREE_NODES = 500_000;
 
 export function readItems(row: unknown, column: string): Item[] {
   const items = asRow(row)[column];
-  if (!Array.isArray(items) || items.findIndex((item) => typeof item !== "string" && !Number.isFinite(item)) >= 0)
+  const isWrong = (item: unknown) => typeof item !== "string" && typeof item !== "bigint" && !Number.isFinite(item);
+  if (!Array.isArray(items) || items.findIndex(isWrong) >= 0)
     throw wrongValue(asRow(row), column, "arrays of strings or numbers");
   return items;
 }

@@ -1,7 +1,7 @@
 import { RDD } from "volley";
 import type { RddLike } from "volley/extend";
 import { z } from "zod";
-import { asRow, type Id, type Row, readId } from "../data/columns.js";
+import { asRow, type Id, idKey, type Numeric, type Row, readId } from "../data/columns.js";
 import { dot } from "../data/vector.js";
 import { defineModel } from "../model/kinds.js";
 import { createStage } from "../model/model.js";
@@ -57,11 +57,11 @@ export interface AlsModel<User extends string, Item extends string, Prediction e
 /** The stage that `als` returns. */
 export interface AlsStage<User extends string, Item extends string, Rating extends string, Prediction extends string>
   extends Pick<
-    Stage<Column<User | Item, Id> & Column<Rating, number>, AlsModel<User, Item, Prediction>>,
+    Stage<Column<User | Item, Id> & Column<Rating, Numeric>, AlsModel<User, Item, Prediction>>,
     "stageTypes"
   > {
   /** Works like `Stage.fit`. The model's ids have the types of those in the rows. */
-  fit<R extends Column<User | Item, Id> & Column<Rating, number>>(
+  fit<R extends Column<User | Item, Id> & Column<Rating, Numeric>>(
     rows: RddLike<R>,
     options?: FitOptions,
   ): Promise<AlsModel<User, Item, Prediction, ValueOfColumn<R, User, Id>, ValueOfColumn<R, Item, Id>>>;
@@ -128,7 +128,7 @@ const model = defineModel(
 type WithUser = [row: Row, user: number[] | undefined];
 
 function keyFactor({ id, features }: Factor): [Id, number[]] {
-  return [id, features];
+  return [idKey(id), features];
 }
 
 function keyByUser(userCol: string, row: unknown): [Id, Row] {

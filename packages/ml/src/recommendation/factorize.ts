@@ -42,7 +42,7 @@ const ITERATIONS_PER_CHECKPOINT = 10;
 
 export async function factorize(
   run: FitRun,
-  { byUser, byItem, count, numPartitions }: Ratings,
+  { byUser, byItem, count, numPartitions, hasBigints }: Ratings,
   settings: Settings,
 ): Promise<{ userFactors: RDD<Factor>; itemFactors: RDD<Factor> }> {
   const { name } = run;
@@ -70,13 +70,13 @@ export async function factorize(
 
   // The model reads its factors from the output of a last shuffle. Unlike a cache, that is released automatically when
   // the model is no longer used.
-  const publish = async ({ ratings, factors }: Side) => {
+  const publish = async ({ ratings, factors }: Side, isBigint: boolean) => {
     const blocks = mapBatches([ratings, factors], attachIds, { name });
     const shuffle = shuffleBlocks(blocks, numPartitions, { name });
     await shuffle.runMapStage(run.action);
-    return shuffle.rdd.flatMap(withArgs(factorRows, settings.rank));
+    return shuffle.rdd.flatMap(withArgs(factorRows, { rank: settings.rank, isBigint }));
   };
-  return { userFactors: await publish(users), itemFactors: await publish(items!) };
+  return { userFactors: await publish(users, hasBigints[0]), itemFactors: await publish(items!, hasBigints[1]) };
 }
 
 function rowsOf<T>(batches: Iterable<Batch<T>>): T[] {
@@ -159,7 +159,13 @@ function attachIds(
   return [[partition, { ids: rowsOf(ratingBatches)[0]!.ids, factors: rowsOf(factorBatches)[0]!.factors }]];
 }
 
-function* factorRows(rank: number, { ids, factors }: LabeledFactors): Generator<Factor> {
+function* factorRows(
+  { rank, isBigint }: { rank: number; isBigint: boolean },
+  { ids, factors }: LabeledFactors,
+): Generator<Factor> {
   for (const [index, id] of ids.entries())
-    yield { id, features: Array.from(factors.subarray(index * rank, (index + 1) * rank)) };
+    yield {
+      id: isBigint && typeof id === "number" ? BigInt(id) : id,
+      features: Array.from(factors.subarray(index * rank, (index + 1) * rank)),
+    };
 }

@@ -6,7 +6,7 @@
 
 import type { RDD } from "volley";
 import { partitionOfKey, shuffleBlocks } from "volley/extend";
-import { compareIds, type Id, readId, readNumber } from "../data/columns.js";
+import { asRow, compareIds, type Id, readId, readNumber } from "../data/columns.js";
 import { type Aggregator, aggregate, applyKernel, type Consumer, inChunks } from "../tasks/kernel.js";
 import { type FitRun, noRows } from "../tasks/run.js";
 
@@ -29,6 +29,8 @@ export interface Ratings {
   readonly byItem: RDD<RatingBlock>;
   readonly count: number;
   readonly numPartitions: number;
+  /** Whether the ids of the users and of the items were bigints, which the model then returns too. */
+  readonly hasBigints: InputChunk["hasBigints"];
 }
 
 interface RatingColumns {
@@ -44,6 +46,10 @@ interface Chunk {
   readonly ratings: number[];
 }
 
+interface InputChunk extends Chunk {
+  readonly hasBigints: [users: boolean, items: boolean];
+}
+
 const RATINGS_PER_CHUNK = 16_384;
 /** A task holds one block and the factors that it refers to, so more ratings get more partitions. */
 const RATINGS_PER_PARTITION = 200_000;
@@ -51,7 +57,7 @@ const RATINGS_PER_PARTITION = 200_000;
 /** Returns both layouts, which are persisted until the run ends. */
 export async function layOutRatings(run: FitRun, rows: RDD<unknown>, columns: RatingColumns): Promise<Ratings> {
   const chunks = run.persist(applyKernel(run.name, rows, packRatings, columns));
-  const { count } = await aggregate(run, chunks, ratingCount, undefined);
+  const { count, hasBigints } = await aggregate(run, chunks, ratingCount, undefined);
   if (count === 0) throw noRows(run);
   const numPartitions = Math.max(rows.context.defaultParallelism, Math.ceil(count / RATINGS_PER_PARTITION));
   const groupBy = async (side: "user" | "item") => {
@@ -62,29 +68,34 @@ export async function layOutRatings(run: FitRun, rows: RDD<unknown>, columns: Ra
   };
   const [byUser, byItem] = [await groupBy("user"), await groupBy("item")];
   await run.unpersist(chunks);
-  return { byUser, byItem, count, numPartitions };
+  return { byUser, byItem, count, numPartitions, hasBigints };
 }
 
 function emptyChunk(): Chunk {
   return { own: [], other: [], ratings: [] };
 }
 
-function packRatings({ userCol, itemCol, ratingCol }: RatingColumns, emit: (chunk: Chunk) => void): Consumer<unknown> {
+function packRatings(
+  { userCol, itemCol, ratingCol }: RatingColumns,
+  emit: (chunk: InputChunk) => void,
+): Consumer<unknown> {
   return inChunks(RATINGS_PER_CHUNK, (rows) =>
     emit({
       own: rows.map((row) => readId(row, userCol)),
       other: rows.map((row) => readId(row, itemCol)),
       ratings: rows.map((row) => readNumber(row, ratingCol)),
+      hasBigints: [typeof asRow(rows[0])[userCol] === "bigint", typeof asRow(rows[0])[itemCol] === "bigint"],
     }),
   );
 }
 
-const ratingCount: Aggregator<undefined, Chunk, { count: number }> = {
-  zero: () => ({ count: 0 }),
+const ratingCount: Aggregator<undefined, InputChunk, { count: number; hasBigints: InputChunk["hasBigints"] }> = {
+  zero: () => ({ count: 0, hasBigints: [false, false] }),
   add(total, chunk) {
+    if (total.count === 0) total.hasBigints = chunk.hasBigints;
     total.count += chunk.ratings.length;
   },
-  merge: (a, b) => ({ count: a.count + b.count }),
+  merge: (a, b) => ({ count: a.count + b.count, hasBigints: (a.count > 0 ? a : b).hasBigints }),
 };
 
 function routeRatings(

@@ -1,7 +1,7 @@
 import type { ActionOptions } from "volley";
 import type { RddLike } from "volley/extend";
 import { z } from "zod";
-import type { Vector } from "../data/vector.js";
+import type { VectorLike } from "../data/vector.js";
 import { column, parseParams } from "../model/schemas.js";
 import type { Column } from "../model/types.js";
 import { cacheDataset } from "../tasks/dataset.js";
@@ -18,7 +18,7 @@ import { rankFeatures } from "./ranks.js";
  * @example const matrix = await correlation(rows, "features", "spearman")
  * @see Spark's Correlation.corr
  */
-export function correlation<Name extends string, Row extends Column<Name, Vector>>(
+export function correlation<Name extends string, Row extends Column<Name, VectorLike>>(
   rows: RddLike<Row>,
   col: Name,
   method: "pearson" | "spearman" = "pearson",

@@ -1,6 +1,6 @@
 import type { ActionOptions } from "volley";
 import type { RddLike } from "volley/extend";
-import type { Vector } from "../data/vector.js";
+import type { VectorLike } from "../data/vector.js";
 import { column, parseParams } from "../model/schemas.js";
 import type { Column } from "../model/types.js";
 import { summarizeColumn } from "../tasks/dataset.js";
@@ -15,7 +15,7 @@ import { startRun } from "../tasks/run.js";
  * @example const { mean, std } = await summarize(rows, "features")
  * @see Spark's Summarizer
  */
-export function summarize<Name extends string, Row extends Column<Name, Vector>>(
+export function summarize<Name extends string, Row extends Column<Name, VectorLike>>(
   rows: RddLike<Row>,
   col: Name,
   options: ActionOptions = {},

@@ -4,7 +4,7 @@
  */
 
 import { type RDD, TaskContext } from "volley";
-import { type Batch, mapBatchesAsync } from "volley/extend";
+import { type Batch, deserialize, estimateSize, mapBatchesAsync, serialize, shuffleBlocks } from "volley/extend";
 import type { FitRun } from "./run.js";
 
 /** Consumes the items of one partition. Their typed arrays may be views of the cache, and must not be modified. */
@@ -30,10 +30,14 @@ export interface Aggregator<Args, T, State> {
   finish?(state: State): void;
   /** May modify and return `a`. */
   merge(a: State, b: State): State;
+  /** The size to which a state may grow. By default, that of `zero`. */
+  maxBytes?(args: Args): number;
 }
 
-/** With more partitions than this, executors merge the states first, so that the driver receives only a few. */
-const MAX_STATES_ON_DRIVER = 16;
+/** The driver or a task merges at most this many states. With more partitions, executors merge them in rounds. */
+const MAX_STATES_PER_MERGE = 16;
+/** The driver receives fewer states if they are large: at most this many bytes, or else a single state. */
+const MAX_BYTES_ON_DRIVER = 32 << 20;
 
 /** Binds the arguments of a top-level function. Unlike a closure, the result captures nothing else. */
 export function withArgs<Args, Rest extends unknown[], Result>(
@@ -91,12 +95,26 @@ export async function aggregate<Args, T, State>(
   args: Args,
 ): Promise<State> {
   const numPartitions = await rdd.getNumPartitions(run.action);
-  if (numPartitions === 0) return aggregator.zero(args, 0);
-  const states = aggregatePartitions(run, rdd, aggregator, args);
-  const merge = withArgs(mergeStates<State>, aggregator);
-  if (numPartitions <= MAX_STATES_ON_DRIVER) return (await states.collect(run.action)).reduce((a, b) => merge(a, b));
-  const depth = Math.ceil(Math.log(numPartitions) / Math.log(MAX_STATES_ON_DRIVER));
-  return states.treeReduce(merge, depth, run.action);
+  const zero = aggregator.zero(args, 0);
+  if (numPartitions === 0) return zero;
+  const fitting = Math.floor(MAX_BYTES_ON_DRIVER / (aggregator.maxBytes?.(args) ?? estimateSize(zero)));
+  const maxStates = Math.min(Math.max(fitting, 1), MAX_STATES_PER_MERGE);
+  let states = aggregatePartitions(run, rdd, aggregator, args);
+  for (let count = numPartitions; count > maxStates; ) {
+    const groupSize = Math.min(Math.max(Math.ceil(count / maxStates), 4), MAX_STATES_PER_MERGE);
+    count = Math.ceil(count / groupSize);
+    const groups = shuffleBlocks(applyKernel(run.name, states, sendState<State>, groupSize), count, { name: run.name });
+    states = applyKernel(run.name, groups.rdd, mergeStates<State>, aggregator);
+  }
+  return (await states.collect(run.action)).reduce((a, b) => aggregator.merge(a, b));
+}
+
+function sendState<State>(
+  groupSize: number,
+  emit: (sent: [number, State]) => void,
+  partition: number,
+): Consumer<State> {
+  return { add: (state) => emit([Math.floor(partition / groupSize), state]) };
 }
 
 function foldPartition<Args, T, State>(
@@ -114,8 +132,19 @@ function foldPartition<Args, T, State>(
   };
 }
 
-function mergeStates<State>(aggregator: { merge(a: State, b: State): State }, a: State, b: State): State {
-  return aggregator.merge(a, b);
+function mergeStates<State>(
+  aggregator: { merge(a: State, b: State): State },
+  emit: (state: State) => void,
+): Consumer<State> {
+  let merged: State | undefined;
+  return {
+    add(state) {
+      // The arrays of a shuffled state are read-only views, and `merge` may keep and later modify them.
+      const copy = deserialize(serialize(state)) as State;
+      merged = merged === undefined ? copy : aggregator.merge(merged, copy);
+    },
+    end: () => emit(merged!),
+  };
 }
 
 /** Groups the items of a partition into arrays, and calls `flush` with each. */

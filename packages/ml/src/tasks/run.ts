@@ -7,6 +7,8 @@ export interface IterationReport {
   readonly iteration: number;
   /** The value of the objective on the training rows. Each learner documents its own. */
   readonly loss: number;
+  /** The loss on the validation rows, if boosting has `validationIndicatorCol`. */
+  readonly validationLoss?: number;
 }
 
 /** The options of `fit`. */
@@ -31,6 +33,7 @@ export async function startRun<Row, T>(
   return run.execute(() => withRdd(rows, name, run.action, (rdd) => body(run, rdd as RDD<unknown>)));
 }
 
-export function noRows(run: FitRun): VolleyError {
-  return new VolleyError("EMPTY_COLLECTION", `${run.name} needs at least one row, but the RDD is empty`);
+export function noRows(run: FitRun, weightCol?: string): VolleyError {
+  const orWeightless = weightCol === undefined ? "" : ` or all weights in the column "${weightCol}" are 0`;
+  return new VolleyError("EMPTY_COLLECTION", `${run.name} needs at least one row, but the RDD is empty${orWeightless}`);
 }

@@ -13,13 +13,13 @@ const MAX_FEATURES = 4096;
 interface Sums {
   /** The lower triangle, row after row. */
   readonly products: Float64Array;
-  /** Centering would make sparse rows dense. Their products are summed raw, and corrected with their sum and count. */
+  /** Centering would make sparse rows dense. Their products are summed raw, and corrected with their sum and weight. */
   readonly sparseSum: Float64Array;
   sparseCount: number;
 }
 
 /**
- * Returns the sum over all rows of `(x - center)(x - center)^T`. If `center` has one element more than there are
+ * Returns the weighted sum over all rows of `(x - center)(x - center)^T`. If `center` has one element more than there are
  * features, the label is the last element of `x`.
  */
 export async function scatterMatrix(run: FitRun, dataset: Dataset, center: readonly number[]): Promise<number[][]> {
@@ -51,30 +51,35 @@ const scatterSums: Aggregator<readonly number[], Block, Sums> = {
   }),
 };
 
-function addDense({ products }: Sums, { values, labels, rowCount, size }: Block, center: readonly number[]): void {
+function addDense(
+  { products }: Sums,
+  { values, labels, weights, rowCount, size }: Block,
+  center: readonly number[],
+): void {
   const deviations = new Float64Array(center.length);
   for (let row = 0; row < rowCount; row++) {
     for (let i = 0, at = 0; i < deviations.length; i++) {
       const deviation = (i < size ? values[row * size + i]! : labels[row]!) - center[i]!;
       deviations[i] = deviation;
-      for (let j = 0; j <= i; j++) products[at++]! += deviation * deviations[j]!;
+      const weighted = weights[row]! * deviation;
+      for (let j = 0; j <= i; j++) products[at++]! += weighted * deviations[j]!;
     }
   }
 }
 
-function addSparse(sums: Sums, { values, indices, offsets, labels, rowCount, size }: Block): void {
+function addSparse(sums: Sums, { values, indices, offsets, labels, weights, rowCount, size }: Block): void {
   const { products, sparseSum } = sums;
   /** Adds the products of variable `i` with itself and with the stored values in `[from, to)`. */
-  const addProducts = (i: number, value: number, from: number, to: number) => {
+  const addProducts = (i: number, value: number, weight: number, from: number, to: number) => {
     const start = (i * (i + 1)) / 2;
-    for (let at = from; at < to; at++) products[start + indices[at]!]! += value * values[at]!;
-    products[start + i]! += value * value;
-    sparseSum[i]! += value;
+    for (let at = from; at < to; at++) products[start + indices[at]!]! += weight * value * values[at]!;
+    products[start + i]! += weight * value * value;
+    sparseSum[i]! += weight * value;
   };
   for (let row = 0; row < rowCount; row++) {
     const [from, to] = [offsets[row]!, offsets[row + 1]!];
-    for (let at = from; at < to; at++) addProducts(indices[at]!, values[at]!, from, at);
-    if (sparseSum.length > size) addProducts(size, labels[row]!, from, to);
+    for (let at = from; at < to; at++) addProducts(indices[at]!, values[at]!, weights[row]!, from, at);
+    if (sparseSum.length > size) addProducts(size, labels[row]!, weights[row]!, from, to);
+    sums.sparseCount += weights[row]!;
   }
-  sums.sparseCount += rowCount;
 }

@@ -2,57 +2,65 @@
 
 import type { RDD } from "volley";
 import { type Block, type BlockLayout, forEachValue } from "../data/block.js";
-import { lowerBound, sum } from "../data/vector.js";
+import { lowerBound } from "../data/vector.js";
+import { chooseThresholds } from "../math/value-sketch.js";
 import type { Dataset } from "../tasks/dataset.js";
-import { type Aggregator, aggregate, applyKernel, type Consumer } from "../tasks/kernel.js";
+import { applyKernel, type Consumer } from "../tasks/kernel.js";
+import { sketchFeatures } from "../tasks/quantiles.js";
 import type { FitRun } from "../tasks/run.js";
-import { addValues, chooseThresholds, emptySketch, mergeSketches, type ValueSketch } from "./value-sketch.js";
 
-/** A value is in bin `b` if it is above threshold `b - 1` and at most threshold `b`. */
+/**
+ * Bin 0 holds missing values. Category `c` is in bin `c + 1`. An ordered value is in bin `b + 1` if it is above
+ * threshold `b - 1` and at most threshold `b`.
+ */
 export interface BinnedBlock extends BlockLayout {
   readonly bins: Uint8Array | Uint16Array;
-  /** In boosting, the sum of some of the trees for each row. Empty while there are none. */
+  /** In boosting, the sums of some of the trees, row after row. Empty while there are none. */
   readonly margins: Float64Array;
 }
 
-export interface BinnedDataset {
-  readonly blocks: RDD<BinnedBlock>;
-  readonly thresholds: readonly (readonly number[])[];
-  /** The number of bins of each feature. A constant feature has one. */
+export interface Binning {
+  /** Null for a categorical feature. */
+  readonly thresholds: readonly (readonly number[] | null)[];
+  /** The number of bins of each feature, including that of missing values. */
   readonly binCounts: Int32Array;
   /** The bin of each feature's zero, which sparse rows do not store. */
   readonly zeroBins: Int32Array;
 }
 
-/** Spark samples at least this many rows for its thresholds. Up to this many distinct values, ours are exact. */
-const MAX_BUCKETS = 10_000;
-/** With many features each gets fewer buckets, which bounds the memory of a task's sketches. */
-const MAX_TOTAL_BUCKETS = 1 << 19;
+export interface BinnedDataset extends Binning {
+  readonly blocks: RDD<BinnedBlock>;
+}
 
-/** Returns the binned rows, which are persisted until the run ends. */
-export async function binDataset(run: FitRun, dataset: Dataset, maxBins: number): Promise<BinnedDataset> {
-  const { count, size } = dataset;
-  const maxBuckets = Math.max(4 * maxBins, bucketsPerFeature(dataset.features.numNonZeros));
-  const { sketches } = await aggregate(run, dataset.blocks, featureSketches, maxBuckets);
-  const thresholds = Array.from({ length: size }, (_, feature) => {
-    const sketch = sketches.get(feature);
-    return sketch === undefined ? [] : chooseThresholds(sketch, count, Math.min(maxBins, count));
-  });
-  const blocks = run.persist(applyKernel(run.name, dataset.blocks, binBlocks, { thresholds, maxBins }));
-  await blocks.count(run.action);
-  await run.unpersist(dataset.blocks);
+export const MISSING_BIN = 0;
+/** Bins are 16-bit integers, one of which is for missing values. */
+export const MAX_VALUE_BINS = 65_535;
+/** A threshold misses its quantile by at most the rows of one bin divided by this. */
+const BUCKETS_PER_BIN = 8;
+
+export async function chooseBins(
+  run: FitRun,
+  dataset: Dataset,
+  { maxBins, categoricalFeatures }: { maxBins: number; categoricalFeatures: readonly number[] },
+): Promise<Binning> {
+  const { count, featureIds, features } = dataset;
+  const categorical = new Set(categoricalFeatures);
+  const sketches = await sketchFeatures(run, dataset, BUCKETS_PER_BIN * maxBins, 2 * maxBins);
+  const thresholds = sketches.map((sketch, j) =>
+    categorical.has(featureIds?.[j] ?? j) ? null : chooseThresholds(sketch, Math.min(maxBins, count, MAX_VALUE_BINS)),
+  );
   return {
-    blocks,
     thresholds,
-    binCounts: Int32Array.from(thresholds, ({ length }) => length + 1),
-    zeroBins: Int32Array.from(thresholds, (ofFeature) => lowerBound(ofFeature, 0)),
+    binCounts: Int32Array.from(thresholds, (ofFeature, j) => (ofFeature?.length ?? features.max[j]!) + 2),
+    zeroBins: Int32Array.from(thresholds, (ofFeature) => lowerBound(ofFeature ?? [], 0) + 1),
   };
 }
 
-function bucketsPerFeature(numNonZeros: readonly number[]): number {
-  let buckets = MAX_BUCKETS;
-  while (sum(numNonZeros.map((count) => Math.min(count, buckets))) > MAX_TOTAL_BUCKETS) buckets >>= 1;
-  return buckets;
+/** Returns the binned rows, which are persisted until the run ends. */
+export async function binBlocks(run: FitRun, source: RDD<Block>, binning: Binning): Promise<BinnedDataset> {
+  const blocks = run.persist(applyKernel(run.name, source, binValues, binning));
+  await blocks.count(run.action);
+  return { ...binning, blocks };
 }
 
 export function binAt(block: BinnedBlock, row: number, feature: number, zeroBins: Int32Array): number {
@@ -63,48 +71,17 @@ export function binAt(block: BinnedBlock, row: number, feature: number, zeroBins
   return position < end && indices[position] === feature ? bins[position]! : zeroBins[feature]!;
 }
 
-interface Sketches {
-  readonly maxBuckets: number;
-  readonly sketches: Map<number, ValueSketch>;
-  /** The values that are not in a sketch yet. They are added in bulk, because that takes a pass over the sketch. */
-  readonly pending: Map<number, number[]>;
-}
-
-const featureSketches: Aggregator<number, Block, Sketches> = {
-  zero: (maxBuckets) => ({ maxBuckets, sketches: new Map(), pending: new Map() }),
-  add(state, block) {
-    forEachValue(block, (feature, value) => {
-      if (value === 0) return;
-      const values = state.pending.get(feature);
-      if (values === undefined) state.pending.set(feature, [value]);
-      else if (values.push(value) >= state.maxBuckets) flush(state, feature);
-    });
-  },
-  merge(a, b) {
-    for (const [feature, sketch] of b.sketches)
-      a.sketches.set(feature, mergeSketches(a.sketches.get(feature) ?? emptySketch(), sketch, a.maxBuckets));
-    return a;
-  },
-  finish(state) {
-    for (const feature of state.pending.keys()) flush(state, feature);
-  },
-};
-
-function flush({ sketches, pending, maxBuckets }: Sketches, feature: number): void {
-  sketches.set(feature, addValues(sketches.get(feature) ?? emptySketch(), pending.get(feature)!, maxBuckets));
-  pending.delete(feature);
-}
-
-function binBlocks(
-  { thresholds, maxBins }: { thresholds: readonly number[][]; maxBins: number },
-  emit: (block: BinnedBlock) => void,
-): Consumer<Block> {
+function binValues({ thresholds, binCounts }: Binning, emit: (block: BinnedBlock) => void): Consumer<Block> {
+  const fitsInBytes = binCounts.every((count) => count <= 256);
   return {
     add(block) {
       const { values, ...layout } = block;
-      const bins = maxBins <= 256 ? new Uint8Array(values.length) : new Uint16Array(values.length);
+      const bins = fitsInBytes ? new Uint8Array(values.length) : new Uint16Array(values.length);
       forEachValue(block, (feature, value, position) => {
-        bins[position] = lowerBound(thresholds[feature]!, value);
+        const ofFeature = thresholds[feature]!;
+        const bin = 1 + (ofFeature === null ? value : lowerBound(ofFeature, value));
+        // Validation rows can have categories that the training rows lack.
+        bins[position] = Number.isNaN(value) || bin >= binCounts[feature]! ? MISSING_BIN : bin;
       });
       emit({ ...layout, bins, margins: new Float64Array(0) });
     },

@@ -1,7 +1,6 @@
 import { normalize } from "../math/functions.js";
 import { defineModel } from "../model/kinds.js";
 import { createStage } from "../model/model.js";
-import { classifierStep } from "../model/predictions.js";
 import { parseParams } from "../model/schemas.js";
 import type { Classifier, Learner, Regressor } from "../model/types.js";
 import {
@@ -12,6 +11,7 @@ import {
   REGRESSION_TREE_PARAMS,
   type TreeEnsembleFields,
   type TreeParams,
+  treeClassifierStep,
 } from "./ensemble.js";
 import { fitForest, forestRegressorStep } from "./forest.js";
 import { depthOf, predictWithTree } from "./tree.js";
@@ -24,7 +24,7 @@ export interface DecisionTreeFields extends TreeEnsembleFields {
   readonly numNodes: number;
 }
 
-/** The model of `decisionTreeClassifier`. Its raw prediction is the number of training rows of each class in the leaf. */
+/** The model of `decisionTreeClassifier`. Its raw prediction is the weight of the training rows of each class in the leaf. */
 export interface DecisionTreeClassificationModel<
   Features extends string,
   Label extends string,
@@ -44,7 +44,7 @@ const ONE_TREE = {
 };
 
 /**
- * A classification tree. It treats every feature as ordered. An iteration is a level of the tree, and the loss is the
+ * A classification tree. Features may be NaN, for missing values. An iteration is a level of the tree, and the loss is the
  * mean impurity of the leaves.
  *
  * @example const { depth, featureImportances } = await decisionTreeClassifier({ maxDepth: 4 }).fit(rows)
@@ -54,9 +54,10 @@ export function decisionTreeClassifier<
   Features extends string = "features",
   Label extends string = "label",
   Prediction extends string = "prediction",
+  Weight extends string = never,
 >(
-  params?: TreeParams<Features, Label, Prediction, "gini" | "entropy">,
-): NoInfer<Learner<Features, Label, DecisionTreeClassificationModel<Features, Label, Prediction>>> {
+  params?: TreeParams<Features, Label, Prediction, "gini" | "entropy", Weight>,
+): NoInfer<Learner<Features, Label | Weight, DecisionTreeClassificationModel<Features, Label | Weight, Prediction>>> {
   const settings = parseParams("decisionTreeClassifier", params, CLASSIFICATION_TREE_PARAMS);
   return createStage("decisionTreeClassifier", async (run, rows) =>
     classifier(await fitForest(run, rows, settings, ONE_TREE)),
@@ -64,7 +65,7 @@ export function decisionTreeClassifier<
 }
 
 /**
- * A regression tree. It treats every feature as ordered. An iteration is a level of the tree, and the loss is the mean
+ * A regression tree. Features may be NaN, for missing values. An iteration is a level of the tree, and the loss is the mean
  * squared error.
  *
  * @example const model = await decisionTreeRegressor({ labelCol: "price", minInstancesPerNode: 20 }).fit(rows)
@@ -74,9 +75,10 @@ export function decisionTreeRegressor<
   Features extends string = "features",
   Label extends string = "label",
   Prediction extends string = "prediction",
+  Weight extends string = never,
 >(
-  params?: TreeParams<Features, Label, Prediction, "variance">,
-): NoInfer<Learner<Features, Label, DecisionTreeRegressionModel<Features, Label, Prediction>>> {
+  params?: TreeParams<Features, Label, Prediction, "variance", Weight>,
+): NoInfer<Learner<Features, Label | Weight, DecisionTreeRegressionModel<Features, Label | Weight, Prediction>>> {
   const settings = parseParams("decisionTreeRegressor", params, REGRESSION_TREE_PARAMS);
   return createStage("decisionTreeRegressor", async (run, rows) =>
     regressor(await fitForest(run, rows, settings, ONE_TREE)),
@@ -91,7 +93,7 @@ const classifier = defineModel("decisionTreeClassifier", ENSEMBLE_DATA, {
   isConsistent: hasWellFormedTrees,
   fields,
   step: (data) =>
-    classifierStep(data, data.featureImportances.length, (features) => {
+    treeClassifierStep(data, (features) => {
       const counts = predictWithTree(data.trees[0]!, features);
       return { rawPrediction: [...counts], probability: normalize(counts) };
     }),

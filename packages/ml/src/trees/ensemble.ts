@@ -1,21 +1,35 @@
 /** The parameters and the model data that decision trees, forests and boosted trees share. */
 
 import { z } from "zod";
-import { zeros } from "../data/vector.js";
+import { type Vector, zeros } from "../data/vector.js";
 import { normalize } from "../math/functions.js";
-import { learnerColumns, numbers, seed } from "../model/schemas.js";
+import type { Step } from "../model/kinds.js";
+import { type Classification, classifierStep, regressorStep } from "../model/predictions.js";
+import { numbers, seed, supervisedColumns } from "../model/schemas.js";
 import type { Classifier, LearnerParams, Regressor } from "../model/types.js";
-import type { BinnedDataset } from "./binning.js";
+import { type Dataset, expand } from "../tasks/dataset.js";
+import type { Binning } from "./binning.js";
 import type { GrownTree } from "./growing-tree.js";
 import { isWellFormed, LEAF, type Tree, treeSchema } from "./tree.js";
+import { checkCategories } from "./tree-input.js";
 
 /** The parameters of every tree learner. `Impurity` lists the impurities that the learner supports. */
-export interface TreeParams<Features extends string, Label extends string, Prediction extends string, Impurity>
-  extends LearnerParams<Features, Label, Prediction> {
+export interface TreeParams<
+  Features extends string,
+  Label extends string,
+  Prediction extends string,
+  Impurity,
+  Weight extends string = never,
+> extends LearnerParams<Features, Label, Prediction, Weight> {
   /** The largest number of splits on a path from the root, at most 30. Default: 5. */
   readonly maxDepth?: number | undefined;
   /** Each feature is cut into this many ranges. With no more distinct values, every split is tried. Default: 32. */
   readonly maxBins?: number | undefined;
+  /**
+   * The indices of the features that are categories without an order, numbered from 0 as by `stringIndexer`. A split
+   * sends any subset of them to each side, whatever `maxBins` is. Default: none.
+   */
+  readonly categoricalFeatures?: readonly number[] | undefined;
   /** The smallest number of rows in each child of a split. Default: 1. */
   readonly minInstancesPerNode?: number | undefined;
   /** The smallest decrease in impurity for which a node is split. Default: 0. */
@@ -42,8 +56,11 @@ export interface TreeEnsembleRegressor<Features extends string, Label extends st
   extends Regressor<Features, Label, Prediction>,
     TreeEnsembleFields {}
 
+const categoricalFeatures = z.array(z.int().min(0)).default([]);
+
 const TREE_PARAMS = {
-  ...learnerColumns,
+  ...supervisedColumns,
+  categoricalFeatures,
   maxDepth: z.int().min(0).max(30).default(5),
   maxBins: z.int().min(2).max(65_536).default(32),
   minInstancesPerNode: z.int().min(1).default(1),
@@ -57,7 +74,12 @@ export const subsamplingRate = z.number().gt(0).max(1).default(1);
 
 export type TreeSettings = z.output<z.ZodObject<typeof CLASSIFICATION_TREE_PARAMS | typeof REGRESSION_TREE_PARAMS>>;
 
-export const ENSEMBLE_DATA = { ...learnerColumns, trees: z.array(treeSchema).min(1), featureImportances: numbers };
+export const ENSEMBLE_DATA = {
+  ...supervisedColumns,
+  categoricalFeatures,
+  trees: z.array(treeSchema).min(1),
+  featureImportances: numbers,
+};
 
 export type EnsembleData = z.output<z.ZodObject<typeof ENSEMBLE_DATA>>;
 
@@ -65,10 +87,11 @@ export function hasWellFormedTrees({ trees, featureImportances }: EnsembleData):
   return trees.every((tree) => isWellFormed(tree, featureImportances.length));
 }
 
-/** Converts the thresholds from bins to values, and sums the importances, each tree's multiplied by its weight. */
+/** Converts bins to values and features to the user's, and sums the importances, each tree's multiplied by its weight. */
 export function toEnsemble(
   grown: readonly GrownTree[],
-  { thresholds }: BinnedDataset,
+  dataset: Dataset,
+  { thresholds }: Binning,
   weightOf: (tree: GrownTree) => number,
 ): { trees: Tree[]; featureImportances: number[] } {
   const totals = zeros(thresholds.length);
@@ -78,11 +101,30 @@ export function toEnsemble(
   }
   const trees = grown.map(({ tree }) => ({
     ...tree,
-    threshold: tree.feature.map((feature, node) =>
-      feature === LEAF ? 0 : thresholds[feature]![tree.threshold[node]!]!,
-    ),
+    feature: tree.feature.map((feature) => (feature === LEAF ? LEAF : (dataset.featureIds?.[feature] ?? feature))),
+    threshold: tree.feature.map((feature, node) => {
+      const [ofFeature, bin] = [thresholds[feature], tree.threshold[node]!];
+      // After the first or the last bin, a split separates the missing values from all others.
+      return ofFeature ? (ofFeature[bin - 1] ?? (bin === 0 ? -Infinity : Infinity)) : 0;
+    }),
+    categories: tree.categories.map((bins) => bins?.map((bin) => bin - 1) ?? null),
   }));
-  return { trees, featureImportances: normalize(totals) };
+  return { trees, featureImportances: expand(dataset, normalize(totals)) };
+}
+
+export function treeRegressorStep(data: EnsembleData, predict: (features: Vector) => number): Step {
+  return regressorStep({ ...data, allowsMissing: true }, data.featureImportances.length, checked(data, predict));
+}
+
+export function treeClassifierStep(data: EnsembleData, classify: (features: Vector) => Classification): Step {
+  return classifierStep({ ...data, allowsMissing: true }, data.featureImportances.length, checked(data, classify));
+}
+
+function checked<T>(data: EnsembleData, predict: (features: Vector) => T): (features: Vector, row: unknown) => T {
+  return (features, row) => {
+    checkCategories(data, features, row);
+    return predict(features);
+  };
 }
 
 /** Centering matters only for labels far from zero. Others are left alone, so that sums of integers stay exact. */

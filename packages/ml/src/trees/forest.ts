@@ -4,14 +4,12 @@ import type { RDD } from "volley";
 import { MAX_CLASSES } from "../data/columns.js";
 import { sum } from "../data/vector.js";
 import type { Step } from "../model/kinds.js";
-import { regressorStep } from "../model/predictions.js";
-import { cacheDataset } from "../tasks/dataset.js";
 import type { FitRun } from "../tasks/run.js";
-import { binDataset } from "./binning.js";
-import { type EnsembleData, regressionCenter, type TreeSettings, toEnsemble } from "./ensemble.js";
+import { type EnsembleData, regressionCenter, type TreeSettings, toEnsemble, treeRegressorStep } from "./ensemble.js";
 import { growTrees } from "./grow-trees.js";
 import type { Sampling } from "./histograms.js";
 import { predictWithTree } from "./tree.js";
+import { prepareRows } from "./tree-input.js";
 
 interface ForestShape {
   readonly numTrees: number;
@@ -26,25 +24,24 @@ export async function fitForest(
   { numTrees, sampling, featuresPerNode }: ForestShape,
 ): Promise<EnsembleData> {
   const maxClasses = settings.impurity === "variance" ? undefined : MAX_CLASSES;
-  const dataset = await cacheDataset(run, rows, { ...settings, maxClasses });
-  const binned = await binDataset(run, dataset, settings.maxBins);
+  const { dataset, binned } = await prepareRows(run, rows, { ...settings, maxClasses });
   const grown = await growTrees(run, binned, {
     ...settings,
     treeIds: Array.from({ length: numTrees }, (_, id) => id),
     numClasses: maxClasses === undefined ? 0 : Math.max(dataset.classCounts.length, 2),
+    isWeighted: settings.weightCol !== undefined,
     center: regressionCenter(dataset.label),
     featuresPerNode: featuresPerNode(dataset.size),
     sampling,
     onLevel: (level, impurity) => run.report({ iteration: level, loss: impurity }),
   });
   // Every tree has the same share of the importances.
-  return { ...settings, ...toEnsemble(grown, binned, ({ importances }) => 1 / sum(importances.values())) };
+  return { ...settings, ...toEnsemble(grown, dataset, binned, ({ importances }) => 1 / sum(importances.values())) };
 }
 
 export function forestRegressorStep(data: EnsembleData): Step {
-  return regressorStep(
+  return treeRegressorStep(
     data,
-    data.featureImportances.length,
     (features) => sum(data.trees.map((tree) => predictWithTree(tree, features)[0]!)) / data.trees.length,
   );
 }

@@ -62,7 +62,8 @@ export async function growTrees(run: FitRun, data: BinnedDataset, growth: Growth
 /** Returns a function that chooses the candidate features of a node. */
 function layoutChooser({ binCounts }: BinnedDataset, growth: Growth): (node: OpenNode) => HistogramLayout {
   const { featuresPerNode, maxDepth, sampling } = growth;
-  const layOut = (features: Int32Array) => layOutHistogram(features, binCounts, statisticsWidth(growth.numClasses));
+  const width = statisticsWidth(growth.numClasses) + Number(growth.isWeighted);
+  const layOut = (features: Int32Array) => layOutHistogram(features, binCounts, width);
   if (maxDepth === 0 || featuresPerNode >= binCounts.length) {
     const shared = layOut(Int32Array.from(maxDepth === 0 ? [] : binCounts.keys()));
     return () => shared;
@@ -91,17 +92,27 @@ function* groupByMemory(
 
 /** Runs one job for the histograms of some nodes, splits them, and returns the children that may split again. */
 async function splitNodes(run: FitRun, data: BinnedDataset, growth: Growth, group: Candidate[]): Promise<OpenNode[]> {
-  const { numClasses, center, sampling, boosting } = growth;
+  const { numClasses, isWeighted, center, sampling, boosting } = growth;
   const { blocks, zeroBins } = data;
   const layouts = group.map(({ layout }) => layout);
   const starts = new Int32Array(group.length);
   for (let index = 1; index < group.length; index++) starts[index] = starts[index - 1]! + layouts[index - 1]!.length;
-  const request = { trees: requestsByTree(group), layouts, starts, numClasses, center, zeroBins, sampling, boosting };
+  const request = {
+    trees: requestsByTree(group),
+    layouts,
+    starts,
+    numClasses,
+    isWeighted,
+    center,
+    zeroBins,
+    sampling,
+    boosting,
+  };
   const sums = await aggregate(run, blocks, histogramSums, request);
 
   return group.flatMap(({ tree, node, layout }, index) => {
     const histogram = sums.subarray(starts[index], starts[index]! + layout.length);
-    const split = findBestSplit(histogram, layout, zeroBins, growth);
+    const split = findBestSplit(histogram, layout, data, growth);
     const children = tree.update(node, histogram.slice(0, statisticsWidth(numClasses)), split);
     return children.map((child) => ({ tree, node: child }));
   });

@@ -1,4 +1,4 @@
-import { argMax, sum } from "../data/vector.js";
+import { sum } from "../data/vector.js";
 import { normalize } from "../math/functions.js";
 import { type Impurity, impurityOf, noiseOf, type Split, weightOf } from "./split-search.js";
 import { LEAF, type Tree } from "./tree.js";
@@ -12,7 +12,7 @@ interface Node {
 /** A tree whose thresholds are still bins. */
 export interface GrownTree {
   readonly tree: Tree;
-  /** For each feature that the tree uses, the gains of its splits, weighted by their numbers of rows. */
+  /** For each feature that the tree uses, the gains of its splits, multiplied by the weights of their rows. */
   readonly importances: Map<number, number>;
 }
 
@@ -44,6 +44,8 @@ export class GrowingTree {
       feature: this.#nodes.map(({ split }) => split?.feature ?? LEAF),
       threshold: this.#nodes.map(({ split }) => split?.bin ?? 0),
       left: this.#nodes.map(({ left }) => left ?? 0),
+      missing: this.#nodes.map(({ split }) => split?.missing ?? 0),
+      categories: this.#nodes.map(({ split }) => split?.categories ?? null),
       value: [],
     };
   }
@@ -55,16 +57,20 @@ export class GrowingTree {
     return sum(leaves.map(({ statistics }, index) => shares[index]! * impurityOf(statistics, this.#impurity)));
   }
 
-  /** Prunes the tree and flattens it. `center` is the number that was subtracted from regression targets. */
+  /**
+   * Flattens the tree. `center` is the number that was subtracted from regression targets. Unlike Spark's default, leaves
+   * that predict the same class are not merged, because their probabilities differ.
+   */
   finish(center: number): GrownTree {
-    if (this.#impurity !== "variance") this.#prune();
-    const tree: Tree = { feature: [], threshold: [], left: [], value: [] };
+    const tree: Tree = { feature: [], threshold: [], left: [], missing: [], categories: [], value: [] };
     const importances = new Map<number, number>();
     const queue = [this.#nodes[0]!];
     for (const { statistics, split, left } of queue) {
       const weight = weightOf(statistics, this.#impurity);
       const isRegression = this.#impurity === "variance";
-      tree.value.push(isRegression ? [center + statistics[1]! / Math.max(weight, 1)] : [...statistics]);
+      tree.value.push(isRegression ? [center + statistics[1]! / (weight || 1)] : Array.from(statistics, withoutNoise));
+      tree.missing.push(split?.missing ?? 0);
+      tree.categories.push(split?.categories ?? null);
       tree.feature.push(split?.feature ?? LEAF);
       tree.threshold.push(split?.bin ?? 0);
       tree.left.push(split === undefined ? 0 : queue.length);
@@ -74,15 +80,9 @@ export class GrowingTree {
     }
     return { tree, importances };
   }
+}
 
-  /** Like Spark, merges sibling leaves that predict the same class, from the bottom up. */
-  #prune(): void {
-    for (let node = this.#nodes.length - 1; node >= 0; node--) {
-      const { statistics, left } = this.#nodes[node]!;
-      if (left === undefined) continue;
-      const [a, b] = [this.#nodes[left]!, this.#nodes[left + 1]!];
-      if (a.split === undefined && b.split === undefined && argMax(a.statistics) === argMax(b.statistics))
-        this.#nodes[node] = { statistics };
-    }
-  }
+/** The weights of a right child are differences, which rounding can make negative. */
+function withoutNoise(weight: number): number {
+  return Math.max(weight, 0);
 }

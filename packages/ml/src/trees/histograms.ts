@@ -1,7 +1,7 @@
 /**
  * The distributed pass of tree growth. For each node that may split, it sums the statistics of the node's rows: in total,
  * and for every bin of every candidate feature. The statistics are the weight of each class, or for regression the sums
- * of the weights, the targets and the squared targets.
+ * of the weights, the targets and the squared targets. If rows have weights, the number of rows follows.
  */
 
 import { isDense } from "../data/block.js";
@@ -9,7 +9,7 @@ import { addInto, lowerBound } from "../data/vector.js";
 import { createRandom, poissonSampler } from "../math/random.js";
 import type { Aggregator } from "../tasks/kernel.js";
 import type { BinnedBlock } from "./binning.js";
-import { type Boosting, targetsOf } from "./targets.js";
+import { type Boosting, type Targets, targetsOf } from "./targets.js";
 import { leafOfRow, type Tree } from "./tree.js";
 
 /** The layout of a node's histogram, which starts with the totals. Nodes with the same features share one. */
@@ -44,6 +44,7 @@ export interface HistogramRequest {
   readonly starts: Int32Array;
   /** 0 for regression. */
   readonly numClasses: number;
+  readonly isWeighted: boolean;
   /** Regression subtracts this from each target, so that the sums of squares do not lose precision. */
   readonly center: number;
   readonly zeroBins: Int32Array;
@@ -55,9 +56,7 @@ export function statisticsWidth(numClasses: number): number {
   return numClasses === 0 ? 3 : numClasses;
 }
 
-/** Leaves out constant features, which cannot split. */
-export function layOutHistogram(candidates: Int32Array, binCounts: Int32Array, width: number): HistogramLayout {
-  const features = candidates.filter((feature) => binCounts[feature]! > 1);
+export function layOutHistogram(features: Int32Array, binCounts: Int32Array, width: number): HistogramLayout {
   let length = width;
   const offsets = features.map((feature) => {
     const offset = length;
@@ -72,7 +71,7 @@ export const histogramSums: Aggregator<HistogramRequest, BinnedBlock, Float64Arr
   zero: ({ starts, layouts }) => new Float64Array(starts.at(-1)! + layouts.at(-1)!.length),
   add(sums, block, request) {
     const targets = targetsOf(block, request.boosting);
-    for (const tree of request.trees) addRowsOfTree(sums, block, targets, tree, request);
+    for (const tree of request.trees) addRowsOfTree(sums, block, targets[tree.id % targets.length]!, tree, request);
   },
   merge: addInto,
 };
@@ -80,22 +79,24 @@ export const histogramSums: Aggregator<HistogramRequest, BinnedBlock, Float64Arr
 function addRowsOfTree(
   sums: Float64Array,
   block: BinnedBlock,
-  targets: Float64Array,
+  { targets, weights }: Targets,
   { id, tree, histogramOfNode }: TreeRequest,
-  { layouts, starts, numClasses, center, zeroBins, sampling }: HistogramRequest,
+  { layouts, starts, numClasses, isWeighted, center, zeroBins, sampling }: HistogramRequest,
 ): void {
-  const width = statisticsWidth(numClasses);
-  const drawWeight = weightSampler(sampling, id, block);
+  const width = statisticsWidth(numClasses) + Number(isWeighted);
+  const drawCopies = rowSampler(sampling, id, block);
   const findBins = isDense(block) ? findDenseBins : findSparseBins;
   // The first position stays 0, which is that of the totals.
   const positions = new Int32Array(Math.min(block.size, block.bins.length) + 1);
   for (let row = 0; row < block.rowCount; row++) {
-    const weight = drawWeight();
-    if (weight === 0) continue;
+    const copies = drawCopies();
+    if (copies === 0) continue;
+    const weight = copies * weights[row]!;
     const histogram = histogramOfNode[leafOfRow(tree, block, row, zeroBins)]!;
     if (histogram < 0) continue;
     const count = findBins(block, row, layouts[histogram]!, width, positions);
     const start = starts[histogram]!;
+    if (isWeighted) for (let i = 0; i < count; i++) sums[start + positions[i]! + width - 1]! += copies;
     if (numClasses > 0) {
       const ofClass = start + (targets[row]! | 0);
       for (let i = 0; i < count; i++) sums[ofClass + positions[i]!]! += weight;
@@ -138,8 +139,8 @@ function findSparseBins(
   return count;
 }
 
-/** The weights are drawn again in each pass instead of being stored. The same keys yield the same weights. */
-function weightSampler({ seed, rate, withReplacement }: Sampling, treeId: number, block: BinnedBlock): () => number {
+/** How often each row is in a tree's sample is drawn again in each pass. The same keys yield the same sample. */
+function rowSampler({ seed, rate, withReplacement }: Sampling, treeId: number, block: BinnedBlock): () => number {
   if (rate === 1 && !withReplacement) return () => 1;
   const random = createRandom(seed, "rows", treeId, block.partition, block.firstRow);
   return withReplacement ? poissonSampler(random, rate) : () => Number(random() < rate);

@@ -4,7 +4,6 @@ import { sum, zeros } from "../data/vector.js";
 import { normalize } from "../math/functions.js";
 import { defineModel } from "../model/kinds.js";
 import { createStage } from "../model/model.js";
-import { classifierStep } from "../model/predictions.js";
 import { parseParams } from "../model/schemas.js";
 import type { Learner } from "../model/types.js";
 import type { FitRun } from "../tasks/run.js";
@@ -19,13 +18,19 @@ import {
   type TreeEnsembleRegressor,
   type TreeParams,
   type TreeSettings,
+  treeClassifierStep,
 } from "./ensemble.js";
 import { fitForest, forestRegressorStep } from "./forest.js";
 import { predictWithTree } from "./tree.js";
 
 /** The parameters of a random forest. */
-export interface RandomForestParams<Features extends string, Label extends string, Prediction extends string, Impurity>
-  extends TreeParams<Features, Label, Prediction, Impurity> {
+export interface RandomForestParams<
+  Features extends string,
+  Label extends string,
+  Prediction extends string,
+  Impurity,
+  Weight extends string = never,
+> extends TreeParams<Features, Label, Prediction, Impurity, Weight> {
   /** The number of trees. Default: 20. */
   readonly numTrees?: number | undefined;
   /**
@@ -69,9 +74,10 @@ export function randomForestClassifier<
   Features extends string = "features",
   Label extends string = "label",
   Prediction extends string = "prediction",
+  Weight extends string = never,
 >(
-  params?: RandomForestParams<Features, Label, Prediction, "gini" | "entropy">,
-): NoInfer<Learner<Features, Label, TreeEnsembleClassifier<Features, Label, Prediction>>> {
+  params?: RandomForestParams<Features, Label, Prediction, "gini" | "entropy", Weight>,
+): NoInfer<Learner<Features, Label | Weight, TreeEnsembleClassifier<Features, Label | Weight, Prediction>>> {
   const settings = parseParams("randomForestClassifier", params, { ...CLASSIFICATION_TREE_PARAMS, ...FOREST_PARAMS });
   return createStage("randomForestClassifier", async (run, rows) => classifier(await fit(run, rows, settings)));
 }
@@ -87,9 +93,10 @@ export function randomForestRegressor<
   Features extends string = "features",
   Label extends string = "label",
   Prediction extends string = "prediction",
+  Weight extends string = never,
 >(
-  params?: RandomForestParams<Features, Label, Prediction, "variance">,
-): NoInfer<Learner<Features, Label, TreeEnsembleRegressor<Features, Label, Prediction>>> {
+  params?: RandomForestParams<Features, Label, Prediction, "variance", Weight>,
+): NoInfer<Learner<Features, Label | Weight, TreeEnsembleRegressor<Features, Label | Weight, Prediction>>> {
   const settings = parseParams("randomForestRegressor", params, { ...REGRESSION_TREE_PARAMS, ...FOREST_PARAMS });
   return createStage("randomForestRegressor", async (run, rows) => regressor(await fit(run, rows, settings)));
 }
@@ -119,7 +126,7 @@ function subsetSize({ featureSubsetStrategy, numTrees, impurity }: ForestSetting
 const classifier = defineModel("randomForestClassifier", ENSEMBLE_DATA, {
   isConsistent: hasWellFormedTrees,
   step: (data) =>
-    classifierStep(data, data.featureImportances.length, (features) => {
+    treeClassifierStep(data, (features) => {
       const votes = zeros(data.trees[0]!.value[0]!.length);
       for (const tree of data.trees) {
         const counts = predictWithTree(tree, features);

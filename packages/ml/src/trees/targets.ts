@@ -1,22 +1,30 @@
-/** The values that trees are fitted to: labels, or in boosting the negative gradient of the loss. */
+/** The values that trees are fitted to: labels, or in boosting the steps that reduce the loss. */
 
-import { addInto, sum } from "../data/vector.js";
-import { softplus } from "../math/functions.js";
+import { addInto } from "../data/vector.js";
+import { softmax, softplus } from "../math/functions.js";
 import type { Aggregator, Consumer } from "../tasks/kernel.js";
 import type { BinnedBlock } from "./binning.js";
 import { leafOfRow, type Tree } from "./tree.js";
 
-/** An ensemble whose prediction, the margin, is a weighted sum of trees. */
+/** An ensemble whose predictions, the margins, are weighted sums of trees. The trees add to each margin in turn. */
 export interface Boosting {
-  readonly loss: keyof typeof LOSSES;
+  readonly loss: keyof typeof SPARK_LOSSES | "softmax";
+  /** The margins before the first tree: one for each class with "softmax", and otherwise a single 0. */
+  readonly intercepts: readonly number[];
   /** The trees that the `margins` of the blocks do not include yet. Their thresholds are bins. */
   readonly trees: readonly Tree[];
   readonly weights: readonly number[];
   readonly zeroBins: Int32Array;
 }
 
-/** Spark's losses. The logistic one treats the classes as -1 and 1. */
-const LOSSES = {
+/** The target and the weight of each row of a block. */
+export interface Targets {
+  readonly targets: Float64Array;
+  readonly weights: Float64Array;
+}
+
+/** Trees are fitted to the negative gradients of these losses. The logistic one treats the classes as -1 and 1. */
+const SPARK_LOSSES = {
   squared: {
     first: (label: number) => label,
     value: (label: number, margin: number) => (label - margin) ** 2,
@@ -29,19 +37,57 @@ const LOSSES = {
   },
 };
 
-export function targetsOf(block: BinnedBlock, boosting: Boosting | undefined): Float64Array {
-  if (boosting === undefined) return block.labels;
-  const { first, descent } = LOSSES[boosting.loss];
-  if (boosting.trees.length === 0 && block.margins.length === 0) return block.labels.map(first);
-  return marginsOf(block, boosting).map((margin, row) => descent(block.labels[row]!, margin));
+/** The Newton step of a row whose class is thought unlikely is huge. Its curvature is raised to limit the step to this. */
+const MAX_NEWTON_STEP = 20;
+const MIN_CURVATURE = 1e-12;
+
+/** Returns the targets of each margin. */
+export function targetsOf(block: BinnedBlock, boosting: Boosting | undefined): Targets[] {
+  const { labels, weights } = block;
+  if (boosting === undefined) return [{ targets: labels, weights }];
+  const margins = marginsOf(block, boosting);
+  if (boosting.loss === "softmax") return newtonSteps(block, margins, boosting.intercepts.length);
+  const { first, descent } = SPARK_LOSSES[boosting.loss];
+  const isFirst = boosting.trees.length === 0 && block.margins.length === 0;
+  for (let row = 0; row < margins.length; row++)
+    margins[row] = isFirst ? first(labels[row]!) : descent(labels[row]!, margins[row]!);
+  return [{ targets: margins, weights }];
 }
 
-function marginsOf(block: BinnedBlock, { trees, weights, zeroBins }: Boosting): Float64Array {
-  const margins = new Float64Array(block.rowCount);
-  margins.set(block.margins);
+/**
+ * With the targets -g / h and the weights h, for gradients g and curvatures h, a regression tree has the gains and the
+ * leaves of second-order boosting (Friedman, Hastie and Tibshirani, 2000).
+ */
+function newtonSteps({ rowCount, labels, weights }: BinnedBlock, margins: Float64Array, numClasses: number): Targets[] {
+  const steps = Array.from({ length: numClasses }, () => ({
+    targets: new Float64Array(rowCount),
+    weights: new Float64Array(rowCount),
+  }));
+  const odds = new Float64Array(numClasses);
+  for (let row = 0, at = 0; row < rowCount; row++, at += numClasses) {
+    let [max, total] = [-Infinity, 0];
+    for (let k = 0; k < numClasses; k++) max = Math.max(max, margins[at + k]!);
+    for (let k = 0; k < numClasses; k++) total += odds[k] = Math.exp(margins[at + k]! - max);
+    for (let k = 0; k < numClasses; k++) {
+      const probability = odds[k]! / total;
+      const descent = Number(labels[row] === k) - probability;
+      const curvature = Math.max(probability * (1 - probability), Math.abs(descent) / MAX_NEWTON_STEP, MIN_CURVATURE);
+      steps[k]!.targets[row] = descent / curvature;
+      steps[k]!.weights[row] = weights[row]! * curvature;
+    }
+  }
+  return steps;
+}
+
+function marginsOf(block: BinnedBlock, { intercepts, trees, weights, zeroBins }: Boosting): Float64Array {
+  const width = intercepts.length;
+  const margins = new Float64Array(block.rowCount * width);
+  if (block.margins.length > 0) margins.set(block.margins);
+  else for (let at = 0; at < margins.length; at++) margins[at] = intercepts[at % width]!;
   for (const [index, tree] of trees.entries()) {
     const values = tree.value.map(([mean]) => weights[index]! * mean!);
-    for (let row = 0; row < margins.length; row++) margins[row]! += values[leafOfRow(tree, block, row, zeroBins)]!;
+    for (let row = 0, at = index % width; row < block.rowCount; row++, at += width)
+      margins[at]! += values[leafOfRow(tree, block, row, zeroBins)]!;
   }
   return margins;
 }
@@ -51,12 +97,24 @@ export function storeMargins(boosting: Boosting, emit: (block: BinnedBlock) => v
   return { add: (block) => emit({ ...block, margins: marginsOf(block, boosting) }) };
 }
 
-/** Sums the loss of all rows, in an array of one element. */
+/** A validation row whose class has no training rows has at most the loss of this probability. */
+const MIN_PROBABILITY = 1e-15;
+
+/** Sums the weighted losses and the weights of all rows. */
 export const boostingLoss: Aggregator<Boosting, BinnedBlock, Float64Array> = {
-  zero: () => new Float64Array(1),
-  add(total, block, boosting) {
-    const { value } = LOSSES[boosting.loss];
-    total[0]! += sum(marginsOf(block, boosting).map((margin, row) => value(block.labels[row]!, margin)));
+  zero: () => new Float64Array(2),
+  add(totals, block, boosting) {
+    const { loss, intercepts } = boosting;
+    const margins = marginsOf(block, boosting);
+    const lossOf = (label: number, row: number) => {
+      if (loss !== "softmax") return SPARK_LOSSES[loss].value(label, margins[row]!);
+      const probabilities = softmax(intercepts.map((_, k) => margins[row * intercepts.length + k]!));
+      return -2 * Math.log(Math.max(probabilities[label] ?? 0, MIN_PROBABILITY));
+    };
+    for (let row = 0; row < block.rowCount; row++) {
+      totals[0]! += block.weights[row]! * lossOf(block.labels[row]!, row);
+      totals[1]! += block.weights[row]!;
+    }
   },
   merge: addInto,
 };

@@ -1,23 +1,30 @@
 import { type RDD, VolleyError } from "volley";
 import { showValue } from "volley/extend";
 import { z } from "zod";
-import { readIndex } from "../data/columns.js";
+import type { Numeric } from "../data/columns.js";
 import { argMax, zeros } from "../data/vector.js";
 import type { Evaluator } from "../evaluation/evaluator.js";
-import { createRandom } from "../math/random.js";
+import { inheritCategories } from "../model/categories.js";
 import { defineModel } from "../model/kinds.js";
 import { createModel, createStage, fitPart, isStage } from "../model/model.js";
 import { transformRows } from "../model/row-function.js";
 import { column, invalidOption, nestedModels, numbers, parseParams, seed } from "../model/schemas.js";
 import type { AnyStage, Column, ColumnsOf, CompositeModel, InputOf, ModelOf, Stage } from "../model/types.js";
-import { applyKernel, type Consumer, withArgs } from "../tasks/kernel.js";
+import { withArgs } from "../tasks/kernel.js";
 import { type FitRun, noRows } from "../tasks/run.js";
+import { assignFolds } from "./folds.js";
 
 /** The values to try for each parameter. */
 export type ParamGrid<Params> = { readonly [Name in keyof Params]: readonly Params[Name][] };
 
 /** The parameters of `crossValidator`. */
-export interface CrossValidatorParams<Params, S extends AnyStage, Evaluated, Fold extends string> {
+export interface CrossValidatorParams<
+  Params,
+  S extends AnyStage,
+  Evaluated,
+  Fold extends string,
+  Stratum extends string = never,
+> {
   /** Creates the stage for one combination of parameters. */
   readonly estimator: (params: Params) => S;
   /** The values to try for each parameter. Every combination is tried. They are saved with the model as JSON. */
@@ -28,6 +35,8 @@ export interface CrossValidatorParams<Params, S extends AnyStage, Evaluated, Fol
   readonly numFolds?: number | undefined;
   /** A column with each row's fold, from 0 to `numFolds - 1`. By default, rows are assigned at random. */
   readonly foldCol?: Fold | undefined;
+  /** A column of classes, usually the label. Every fold gets the same number of rows of each, to within one. */
+  readonly stratifyCol?: Stratum | undefined;
   /** The seed for assigning rows to folds. Default: 0. */
   readonly seed?: number | undefined;
 }
@@ -51,11 +60,11 @@ const PARAMS = {
   ),
   numFolds: z.int().min(2).default(3),
   foldCol: column.optional(),
+  stratifyCol: column.optional(),
   seed,
 };
 
 type Settings = z.output<z.ZodObject<typeof PARAMS>>;
-type FoldRule = Pick<Settings, "numFolds" | "foldCol" | "seed">;
 
 /**
  * Chooses parameters by k-fold cross-validation, and fits the best ones to all rows. `onIteration` receives the
@@ -69,15 +78,26 @@ type FoldRule = Pick<Settings, "numFolds" | "foldCol" | "seed">;
  * })
  * @see Spark's CrossValidator
  */
-export function crossValidator<const Params extends object, S extends AnyStage, Evaluated, Fold extends string = never>(
-  params: CrossValidatorParams<Params, S, Evaluated, Fold>,
+export function crossValidator<
+  const Params extends object,
+  S extends AnyStage,
+  Evaluated,
+  Fold extends string = never,
+  Stratum extends string = never,
+>(
+  params: CrossValidatorParams<Params, S, Evaluated, Fold, Stratum>,
 ): NoInfer<
   Stage<
-    InputOf<S> & Omit<Evaluated, keyof ColumnsOf<ModelOf<S>>["output"]> & Column<Fold, number>,
+    InputOf<S> &
+      Omit<Evaluated, keyof ColumnsOf<ModelOf<S>>["output"]> &
+      Column<Fold, Numeric> &
+      Column<Stratum, string | Numeric>,
     CrossValidatorModel<Params, ModelOf<S>>
   >
 > {
   const settings = parseParams("crossValidator", params, PARAMS);
+  if (settings.foldCol !== undefined && settings.stratifyCol !== undefined)
+    throw invalidOption("crossValidator", "foldCol already assigns the folds, so stratifyCol cannot be used with it");
   const grid = combinations(settings.paramGrid);
   const candidates = grid.map((combination) => {
     const stage = settings.estimator({ ...combination });
@@ -103,10 +123,9 @@ async function crossValidate(
   run: FitRun,
   rows: RDD<unknown>,
   candidates: readonly unknown[],
-  { evaluator, numFolds, foldCol, seed }: Settings,
+  { evaluator, numFolds, foldCol, stratifyCol, seed }: Settings,
 ): Promise<number[]> {
-  // Persisting the assignment keeps the folds disjoint even if the order of the rows is not reproducible.
-  const assigned = run.persist(applyKernel(run.name, rows, assignFolds, { numFolds, foldCol, seed }));
+  const assigned = await assignFolds(run, rows, { numFolds, foldCol, stratifyCol, seed });
   const sizes = await assigned.countByKey(run.action);
   if (sizes.size === 0) throw noRows(run);
   if (sizes.size < numFolds) {
@@ -115,7 +134,8 @@ async function crossValidate(
   }
   const totals = zeros(candidates.length);
   for (let fold = 0; fold < numFolds; fold++) {
-    const select = (isHeldOut: boolean) => assigned.filter(withArgs(isOnSide, { fold, isHeldOut })).values();
+    const select = (isHeldOut: boolean) =>
+      inheritCategories(assigned.filter(withArgs(isOnSide, { fold, isHeldOut })).values(), rows);
     for (const [index, stage] of candidates.entries()) {
       const fitted = await fitPart(run, stage, select(false));
       totals[index]! += await evaluator.evaluate(transformRows(fitted, select(true)), run.action);
@@ -123,17 +143,6 @@ async function crossValidate(
   }
   await run.unpersist(assigned);
   return totals.map((total) => total / numFolds);
-}
-
-function assignFolds(
-  { numFolds, foldCol, seed }: FoldRule,
-  emit: (assigned: [fold: number, row: unknown]) => void,
-  partition: number,
-): Consumer<unknown> {
-  const random = createRandom(seed, "folds", partition);
-  const foldOf = (row: unknown) =>
-    foldCol === undefined ? Math.floor(random() * numFolds) : readIndex(row, foldCol, numFolds, "folds");
-  return { add: (row) => emit([foldOf(row), row]) };
 }
 
 function isOnSide({ fold, isHeldOut }: { fold: number; isHeldOut: boolean }, assigned: [number, unknown]): boolean {

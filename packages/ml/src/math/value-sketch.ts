@@ -1,7 +1,8 @@
 /**
- * A mergeable summary of one feature's values, from which split candidates are chosen. It counts every distinct value
+ * A mergeable summary of one feature's values, from which quantiles are chosen. It sums the weight of every distinct value
  * until there are too many, and then drops low bits of the values until few enough remain. Unlike a sample, the result
- * depends only on the values, so a tree is the same however the rows are partitioned.
+ * depends only on the values, so a tree is the same however the rows are partitioned. Clustered values can end up in one
+ * bucket. `crowdedBuckets` finds such buckets, and `splitBuckets` replaces them by sketches of their own values.
  */
 
 import { lowerBound, sum } from "../data/vector.js";
@@ -41,10 +42,18 @@ function append(sketch: ValueSketch, min: number, max: number, count: number): v
   }
 }
 
-export function addValues(sketch: ValueSketch, values: readonly number[], maxBuckets: number): ValueSketch {
+/** `weights` is empty if all are 1. */
+export function addValues(
+  sketch: ValueSketch,
+  values: readonly number[],
+  weights: readonly number[],
+  maxBuckets: number,
+): ValueSketch {
   const added = emptySketch(sketch.droppedBits);
   const sorted = new Float64Array(values).sort();
-  for (let i = 0; i < sorted.length; i++) append(added, sorted[i]!, sorted[i]!, 1);
+  const counts = new Float64Array(sorted.length).fill(weights.length === 0 ? 1 : 0);
+  for (const [i, weight] of weights.entries()) counts[lowerBound(sorted, values[i]!)]! += weight;
+  for (let i = 0; i < sorted.length; i++) append(added, sorted[i]!, sorted[i]!, counts[i]!);
   return mergeSketches(sketch, added, maxBuckets);
 }
 
@@ -67,18 +76,50 @@ function coarsen(sketch: ValueSketch, maxBuckets: number): ValueSketch {
   return mergeSketches(sketch, emptySketch(droppedBits), maxBuckets);
 }
 
-/**
- * Returns at most `maxBins - 1` ascending thresholds for a sketch of the non-zero values among `rowCount` rows. Like
- * Spark's, they are the midpoints between all adjacent values, or between those closest to the quantiles.
- */
-export function chooseThresholds(sketch: ValueSketch, rowCount: number, maxBins: number): number[] {
-  const zeroCount = rowCount - sum(sketch.counts);
-  const position = lowerBound(sketch.min, 0);
-  const withZero = (values: number[], zero: number) => (zeroCount > 0 ? values.toSpliced(position, 0, zero) : values);
-  const [min, max, counts] = [withZero(sketch.min, 0), withZero(sketch.max, 0), withZero(sketch.counts, zeroCount)];
+/** Returns the positions of the buckets that have several values and weigh more than `maxCount`. */
+export function crowdedBuckets({ min, max, counts }: ValueSketch, maxCount: number): number[] {
+  return [...counts.keys()].filter((bucket) => counts[bucket]! > maxCount && min[bucket]! < max[bucket]!);
+}
 
+/** Replaces buckets by the buckets of finer sketches. The result cannot be merged any more. */
+export function splitBuckets(sketch: ValueSketch, bucketToSketch: ReadonlyMap<number, ValueSketch>): ValueSketch {
+  const split = (field: "min" | "max" | "counts") =>
+    sketch[field].flatMap((value, bucket) => bucketToSketch.get(bucket)?.[field] ?? value);
+  return { ...sketch, min: split("min"), max: split("max"), counts: split("counts") };
+}
+
+/** Adds a bucket of zeros to a sketch of non-zero values, so that its weight becomes `total`. */
+export function withZeros(sketch: ValueSketch, total: number): ValueSketch {
+  const zeroCount = total - sum(sketch.counts);
+  // Sums of fractional weights differ by rounding.
+  if (zeroCount <= total * 1e-12) return sketch;
+  const position = lowerBound(sketch.min, 0);
+  const insert = (values: number[], zero: number) => values.toSpliced(position, 0, zero);
+  return {
+    ...sketch,
+    min: insert(sketch.min, 0),
+    max: insert(sketch.max, 0),
+    counts: insert(sketch.counts, zeroCount),
+  };
+}
+
+/** Returns the `parts - 1` values that divide the weight into equal parts. Each is the lowest that reaches its share. */
+export function chooseQuantiles({ max, counts }: ValueSketch, parts: number): number[] {
+  const total = sum(counts);
+  let [bucket, reached] = [0, counts[0]!];
+  return Array.from({ length: parts - 1 }, (_, part) => {
+    while (reached * parts < (part + 1) * total && bucket < counts.length - 1) reached += counts[++bucket]!;
+    return max[bucket]!;
+  });
+}
+
+/**
+ * Returns at most `maxBins - 1` ascending thresholds. Like Spark's, they are the midpoints between all adjacent values,
+ * or between those closest to the quantiles.
+ */
+export function chooseThresholds({ min, max, counts }: ValueSketch, maxBins: number): number[] {
   const thresholds: number[] = [];
-  const stride = rowCount / maxBins;
+  const stride = sum(counts) / maxBins;
   let target = stride;
   let below = 0;
   for (let i = 1; i < counts.length && thresholds.length < maxBins - 1; i++) {
