@@ -96,9 +96,7 @@ it("the web UI uses the certificate too, and requires no client certificate", as
   const { cookie } = await get(link);
   expect(cookie).toMatch(/; Secure$/);
   expect(await vc.range(0, 100, 1, 4).sum()).toBe(4_950);
-  expect((await get(new URL("/overview", link).href, cookie.split(";")[0])).text).toMatch(
-    /sum at tls\.test\.ts:\d+/,
-  );
+  expect((await get(new URL("/overview", link).href, cookie.split(";")[0])).text).toMatch(/sum at tls\.test\.ts:\d+/);
   await vc.stop();
   expect(vc.uiWebUrl).toBeUndefined();
   await expect(get(link)).rejects.toThrow();
@@ -234,6 +232,7 @@ describe("an executor that registers with a driver over TLS", () => {
         report: () => ({ epoch: 1, applicationId: "app" }),
         locations: unreachable,
         block: unreachable,
+        calls: unreachable,
         usesTorrent: unreachable,
         pieces: unreachable,
         lock: unreachable,
@@ -309,6 +308,7 @@ describe("an executor that registers with a driver over TLS", () => {
         usesTorrent: () => false,
         pieces: () => expect.unreachable(),
         lock: () => expect.unreachable(),
+        calls: () => expect.unreachable(),
         block: () => undefined,
       },
       {

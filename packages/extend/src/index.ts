@@ -10,6 +10,7 @@ export {
 } from "@volley/engine/lib/check-options.js";
 export type { ErrorRow as ErrorDefinition } from "@volley/engine/lib/errors.js";
 export { requireActionOptions, requireInteger, requireRdd } from "@volley/engine/rdd/arguments.js";
+export { checkAsyncOptions } from "@volley/engine/rdd/async-options.js";
 export { FORMAT_OPTIONS } from "@volley/engine/rdd/file-formats.js";
 export type { FileSystem, ListFilesOptions, StorageDirectory } from "@volley/engine/rdd/file-system.js";
 export type { LibraryEvent } from "@volley/engine/rdd/rdd-context.js";
@@ -18,10 +19,12 @@ export type { ZodSchema } from "@volley/engine/schema/from-zod.js";
 export type { InferenceOptions } from "@volley/engine/schema/infer.js";
 export type { Destination } from "@volley/engine/schema/storable.js";
 export type { DecimalType, Field, ScalarKind, StructType, ValueType } from "@volley/engine/schema/type.js";
+export { claimDirectory, type DirectoryClaim, lastEntry } from "@volley/storage/claim-directory.js";
 export { alignCsvRanges, packRanges, splitFiles } from "./file-ranges.js";
 export { fileSystem } from "./file-system.js";
 export { type LinePosition, withLinePositions } from "./line-positions.js";
 export { type BatchesOf, type BatchOptions, mapBatches, mapBatchesAsync } from "./map-batches.js";
+export { mapValuesAsync } from "./map-values-async.js";
 export type { Planner } from "./planner.js";
 export { postEvent } from "./post-event.js";
 export { checkSaveOptions, readRecordFiles } from "./record-files.js";
@@ -34,6 +37,7 @@ export { createSource, createSourceAsync, type Splits } from "./source.js";
 export {
   bytesOf,
   CsvQuotes,
+  checkedPayload,
   childPath,
   compareKeys,
   completeType,
@@ -78,6 +82,7 @@ export {
   UNKNOWN_TYPE,
   unscaledDecimal,
   userFunctionError,
+  withChecksum,
   writeObject,
 } from "./task/api.js";
 export type { Batch } from "./task/batches.js";

@@ -1,6 +1,14 @@
 import { type AsyncOptions, type RDD, VolleyContext } from "volley";
-import { CallSite, checkOptions, type RddLike, showValue, userFunctionError } from "volley/extend";
-import { invalidArgument, requireCount, requireFunction, requireOneOf, requireText } from "./core/arguments.js";
+import {
+  CallSite,
+  checkAsyncOptions,
+  checkOptions,
+  mapValuesAsync,
+  type RddLike,
+  showValue,
+  userFunctionError,
+} from "volley/extend";
+import { invalidArgument, requireFunction, requireOneOf, requireText } from "./core/arguments.js";
 import { type Duration, parseDuration } from "./core/duration.js";
 import { KeyedStream } from "./keyed-stream.js";
 import { deduplicate, deduplicateWithinWatermark } from "./operators/deduplicate.js";
@@ -115,14 +123,16 @@ export class DataStream<T> {
     );
   }
 
-  /** Like `map`, for an asynchronous function. At most `concurrency` calls run at once per partition. */
-  mapAsync<U>(f: (row: T) => U | PromiseLike<U>, options: AsyncOptions = {}): DataStream<U> {
+  /** Like `map`, for an asynchronous function, with the options of `RDD.mapAsync`. A rate limit holds across batches. */
+  mapAsync<U, E = never>(
+    f: (row: T) => U | PromiseLike<U>,
+    options: AsyncOptions<T, E> = {},
+  ): DataStream<U | NoInfer<E>> {
     requireFunction(f, "mapAsync");
-    checkOptions(options, "mapAsync", ["concurrency"]);
-    requireCount(options.concurrency, "mapAsync: concurrency");
+    checkAsyncOptions(options, "mapAsync");
     return this.#mapRows(
-      (rows) => rows.mapAsync(f as never, options),
-      (pairs) => pairs.mapAsync(async (pair) => [pair[0], await f(pair[1])], options),
+      (rows) => rows.mapAsync(f as never, options as AsyncOptions),
+      (pairs) => mapValuesAsync(pairs as never, f, options) as never,
     );
   }
 

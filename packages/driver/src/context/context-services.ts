@@ -29,6 +29,7 @@ import {
   type RddSettings,
   type SaveRequest,
 } from "@volley/engine/rdd/rdd-context.js";
+import type { Memo } from "@volley/engine/runtime/calls/call-host.js";
 import { registeredNameOf } from "@volley/engine/runtime/known-classes.js";
 import { saveOutput } from "@volley/storage/commit/save-output.js";
 import { sweepCheckpoints } from "@volley/storage/commit/sweep-checkpoints.js";
@@ -284,6 +285,7 @@ export class ContextServices implements RddServices {
       const inputs = [...parents];
       const node = Object.freeze({ id: this.#rddIds++, kind, inputs, params, site, partitioner: options?.partitioner });
       const { shape } = operatorOf(node);
+      this.jobs.repeatedCalls.onNodeCreated(node);
       if (shape !== "source" && !this.jobs.wasUsed) this.#lastTransformation = site;
       if (shape === "exchange" || shape === "source")
         this.#cleaner.watch(node, shape === "exchange", shape === "source");
@@ -436,6 +438,11 @@ export class ContextServices implements RddServices {
     } catch (error) {
       throw withCallSite(error, request.site);
     }
+  }
+
+  async openMemo(path: string | URL, source: string, site: CallSite): Promise<Memo> {
+    this.assertRunning();
+    return this.driver.memos.open(this.fileSystem.directory(path), source, site);
   }
 
   postEvent(event: LibraryEvent): void {

@@ -25,6 +25,7 @@ import { type CaptureValues, JobCapture } from "./job-capture.js";
 import { JobDescriptions } from "./job-descriptions.js";
 import { currentEnvironment, withEnvironment } from "./job-environment.js";
 import type { MetadataStore } from "./metadata-store.js";
+import { RepeatedCalls } from "./repeated-calls.js";
 import { type MapStagePlan, RetainedStages } from "./retained-stages.js";
 import { RowsRead } from "./rows-read.js";
 import { SliceEncoder } from "./slice-encoder.js";
@@ -55,6 +56,7 @@ export interface JobRunnerDependencies {
 export class JobRunner {
   readonly #dependencies: JobRunnerDependencies;
   readonly stages: RetainedStages;
+  readonly repeatedCalls: RepeatedCalls;
   readonly #sources = new WeakSet<RddNode>();
   readonly #sliceEncoder: SliceEncoder;
   readonly #rowsRead: RowsRead;
@@ -74,6 +76,9 @@ export class JobRunner {
   constructor(dependencies: JobRunnerDependencies) {
     this.#dependencies = dependencies;
     const { driver, classes } = dependencies;
+    this.repeatedCalls = new RepeatedCalls(dependencies.metadata, (message) =>
+      driver.events.append({ kind: "log", level: "warn", message }),
+    );
     this.#sliceEncoder = new SliceEncoder(classes);
     this.#descriptions = new JobDescriptions(driver.events);
     this.#rowsRead = new RowsRead((shuffleId) => driver.rowsVersion(shuffleId));
@@ -192,6 +197,7 @@ export class JobRunner {
     const reason = this.#inProgress.get(labels);
     if (reason !== undefined) throw cancelledError(job, reason);
     const done = this.stages.use(job.stages, capture);
+    const forgetCalls = this.repeatedCalls.onJob(request.node, partitions, request.site);
     try {
       this.#descriptions.postStages(job);
       await this.#dependencies.driver.runJob(job, {
@@ -204,6 +210,9 @@ export class JobRunner {
       });
       if (request.action !== undefined) this.#rowsRead.check(request.action, job.stages.at(-1) as PlannedStage);
       return partitions;
+    } catch (error) {
+      forgetCalls();
+      throw error;
     } finally {
       done();
     }

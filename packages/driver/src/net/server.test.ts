@@ -35,6 +35,7 @@ beforeAll(async () => {
       block: (id) => (id.kind === "broadcast" && [1, 3].includes(id.broadcastId) ? Uint8Array.of(1, 2) : undefined),
       usesTorrent: (id) => id.kind === "broadcast" && id.broadcastId === 3,
       lock: () => ({ isGranted: true, mustCommit: false, holders: [] }),
+      calls: async () => ({}),
       pieces: () => ({ bytes: 2, pieceBytes: 1, assignment: { kind: "wait" } }),
     },
     {
@@ -114,6 +115,7 @@ const ROUTES: readonly (readonly [string, string])[] = [
   ["POST", "/v1/locations"],
   ["POST", "/v1/pieces"],
   ["POST", "/v1/locks"],
+  ["POST", "/v1/calls"],
   ["GET", "/v1/blocks/broadcast_1"],
   ["GET", "/v1/unknown"],
   ["GET", "/"],

@@ -13,6 +13,9 @@ import { type BlockId, parseBlockName } from "@volley/engine/wire/block-id.js";
 import { decodeFrames, FRAMES_TYPE } from "@volley/engine/wire/frames.js";
 import { CRC_HEADER, REPORT_BYTES_MAX } from "@volley/engine/wire/limits.js";
 import {
+  type CallsReply,
+  type CallsRequest,
+  CallsRequestSchema,
   type LocationsReply,
   type LocationsRequest,
   LocationsRequestSchema,
@@ -50,6 +53,8 @@ export interface DriverServices {
   report(request: ReportRequest, frames: readonly Uint8Array[]): ReportReply;
   locations(request: LocationsRequest): LocationsReply;
   lock(request: LockRequest): LockReply;
+  /** Unlike the others, this handler may wait for storage. */
+  calls(request: CallsRequest): Promise<CallsReply>;
   /** Returns the bytes of a block stored on the driver. */
   block(id: BlockId): Uint8Array | undefined;
   /** Whether the block must be fetched in pieces (torrent broadcast). */
@@ -217,6 +222,9 @@ function addRoutes(app: FastifyInstance, services: DriverServices, { s3Settings 
   app.post("/v1/locks", json, (request, reply) => {
     sendJson(reply, services.lock(parseMessage(LockRequestSchema, request.body as string)));
   });
+  app.post("/v1/calls", json, async (request) =>
+    services.calls(parseMessage(CallsRequestSchema, request.body as string)),
+  );
   app.post("/v1/locations", json, (request, reply) => {
     sendJson(reply, services.locations(parseMessage(LocationsRequestSchema, request.body as string)));
   });

@@ -101,6 +101,17 @@ export const EventSchema = z.discriminatedUnion("kind", [
   }),
   z.object({ ...base, kind: z.literal("stageSkipped"), stageId: count, tasks: count, jobIds: z.array(count) }),
   z.object({ ...base, kind: z.literal("taskStart"), ...task }),
+  /** The rows so far of a running task's asynchronous operators. `rows` is the size of their input, if it is known. */
+  z.object({
+    ...base,
+    kind: z.literal("taskProgress"),
+    taskId: count,
+    stageId: count,
+    rowsDone: count,
+    rowsFailed: count,
+    rowsReused: count,
+    rows: count.optional(),
+  }),
   z.object({
     ...base,
     kind: z.literal("taskEnd"),

@@ -5,6 +5,7 @@
  */
 
 import type { VolleyEvent } from "./events.js";
+import { formatRows, RowProgress } from "./row-progress.js";
 import { formatDuration } from "./units.js";
 
 /** Stages that finish sooner are never shown. */
@@ -27,6 +28,7 @@ interface StageProgress {
   readonly name: string;
   readonly tasks: number;
   readonly startedMs: number;
+  readonly rows: RowProgress;
   active: number;
   done: number;
 }
@@ -51,6 +53,7 @@ export class ProgressLine {
         name: event.name,
         tasks: event.tasks,
         startedMs: event.timeMs,
+        rows: new RowProgress(event),
         active: 0,
         done: 0,
       });
@@ -58,9 +61,12 @@ export class ProgressLine {
     } else if (event.kind === "stageCompleted") {
       this.#stages.delete(event.stageId);
       if (this.#stages.size === 0) this.#pause();
+    } else if (event.kind === "taskProgress") {
+      this.#stages.get(event.stageId)?.rows.add(event);
     } else if (event.kind === "taskStart" || event.kind === "taskEnd") {
       const stage = this.#stages.get(event.stageId);
       if (stage === undefined) return;
+      if (event.kind === "taskEnd") stage.rows.add(event);
       stage.active += event.kind === "taskStart" ? 1 : -1;
       if (event.kind === "taskEnd" && event.outcome === "succeeded") stage.done++;
     }
@@ -102,6 +108,9 @@ function formatEstimate({ tasks, done, startedMs }: StageProgress, now: number):
 
 function formatStage(stage: StageProgress, width: number, now: number): string {
   const { stageId, name, tasks, active, done } = stage;
+  const rows = stage.rows.summary();
+  // The rows of asynchronous calls say more than the tasks, and need the room of the bar.
+  if (rows !== undefined) return `[Stage ${stageId}: ${formatRows(rows)}]`.slice(0, width);
   const estimate = width < ESTIMATE_WIDTH_MIN ? "" : formatEstimate(stage, now);
   const tail = `(${done} + ${Math.max(0, active)}) / ${tasks}${estimate}]`;
   // Names come from user code, so replace control characters before writing to the terminal.

@@ -41,6 +41,7 @@ import { LagFreeClock } from "./lag-free-clock.js";
 import { type RunJobOptions, RunningJob } from "./running-job.js";
 import type { MapOutputLocation, SchedulerCore } from "./scheduler-core.js";
 import { DriverServicesImpl } from "./services/driver-services.js";
+import type { Memos } from "./services/memos.js";
 import { onceAborted } from "./signal-fan-out.js";
 
 /** The interval between ticks, which is the time resolution of speculation, delay scheduling and heartbeat timeouts. */
@@ -398,6 +399,10 @@ export class Driver {
     return count;
   }
 
+  get memos(): Memos {
+    return this.#services.memos;
+  }
+
   // --- shutdown -------------------------------------------------------------------------------------------------------------------
 
   /** Stops all executors, rejects running jobs and closes the server. Repeated calls return the same promise. */
@@ -416,6 +421,7 @@ export class Driver {
       this.events.append({ kind: "log", level: "warn", message });
     }
     for (const job of this.#jobs.all()) this.#jobs.end(job, cancelledError(job.plan, reason));
+    await this.memos.close();
     this.#blocks.clear();
     this.#envelopes.clear();
     this.events.append({ kind: "applicationEnd" });

@@ -1,6 +1,7 @@
 /** The JSON that the server sends to the pages in `packages/ui`, and that a report embeds. Times are epoch ms. */
 
 import type { EventOf } from "../observe/events.js";
+import type { RowSummary } from "../observe/row-progress.js";
 
 /** `unfinished` means that the log ends before the job, stage or task does. */
 export type State =
@@ -43,6 +44,8 @@ export interface Stage {
   readonly attempts: Record<"running" | "succeeded" | "failed" | "killed", number>;
   /** Totals over the successful attempts. */
   readonly totals: Metrics;
+  /** The progress of asynchronous calls, including those of running tasks. */
+  rows?: RowSummary | undefined;
 }
 
 export interface Executor {

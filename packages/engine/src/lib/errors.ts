@@ -19,6 +19,16 @@ export interface ErrorRow {
 
 export const ERRORS = {
   USER_FUNCTION_FAILED: { blame: "user", retry: true, doc: "A user function threw. `cause` is the original error." },
+  CALL_TIMED_OUT: {
+    blame: "environment",
+    retry: true,
+    doc: "A call of an asynchronous function took longer than `timeoutMs`.",
+  },
+  MEMO_IN_USE: {
+    blame: "user",
+    retry: false,
+    doc: "Another application is using the path of `memoize`, or has taken it over.",
+  },
   PROMISE_IN_SYNC_FUNCTION: {
     blame: "user",
     retry: false,

@@ -1,60 +1,51 @@
 /** Methods that take asynchronous functions. Concurrency is limited per partition, and results keep the row order. */
 
 import { CallSite } from "../lib/call-site.js";
-import { checkOptions } from "../lib/check-options.js";
 import { count } from "../operators/actions/count.js";
-import { filterAsync, flatMapAsync, mapAsync } from "../operators/narrow/map-async.js";
 import { foreachPartitionAsync, mapPartitionsAsync } from "../operators/narrow/map-partitions-async.js";
 import type { TaskContext } from "../runtime/task-context.js";
-import {
-  rejectIndexParameter,
-  requireActionOptions,
-  requireAnyFunction,
-  requireInteger,
-  throwInvalid,
-} from "./arguments.js";
+import { requireActionOptions, requireAnyFunction, requireInteger, throwInvalid } from "./arguments.js";
+import { type AsyncOptions, callNode } from "./async-options.js";
 import type { RDD } from "./rdd.js";
 import { derive, RddBase } from "./rdd-base.js";
 import type { ActionOptions } from "./rdd-context.js";
 import type { Row } from "./row-types.js";
 
-/** High enough to hide a service's latency, but low enough not to overload it when many tasks run at once. */
-const CONCURRENCY_DEFAULT = 8;
-/** More pending calls would only hold more rows in memory, with no benefit. */
-const CONCURRENCY_MAX = 10_000;
-
-/** Options for the methods that take asynchronous functions. */
-export interface AsyncOptions {
-  /** The maximum number of concurrent calls per partition. Defaults to 8. */
-  readonly concurrency?: number | undefined;
-}
-
 /** The rows of one partition. They can be read once, with `for` or with `for await`. */
 export interface PartitionRows<T> extends IterableIterator<T>, AsyncIterable<T> {}
-
-function concurrencyOf(f: unknown, options: AsyncOptions, method: string): number {
-  requireAnyFunction(f, method);
-  rejectIndexParameter(f, method);
-  const { concurrency = CONCURRENCY_DEFAULT } = options;
-  requireInteger(concurrency, method, "concurrency", 1, CONCURRENCY_MAX);
-  return concurrency;
-}
-
-function validatedConcurrency(f: unknown, options: AsyncOptions, method: string): number {
-  checkOptions(options, method, ["concurrency"]);
-  return concurrencyOf(f, options, method);
-}
 
 export abstract class Async<T> extends RddBase {
   /**
    * Like `map`, but `f` may be asynchronous. At most `concurrency` calls run at once per partition, and the row order
-   * is preserved. A rejection fails the task with an error that identifies the row. Not in Spark.
+   * is preserved. A rejection fails the task with an error that identifies the row. The options add retries, a timeout, a
+   * rate limit and stored results; see docs/guide/calls.md. Not in Spark.
    *
    * @example urls.mapAsync(async (url) => (await fetch(url)).status, { concurrency: 4 })
+   * @example tickets.mapAsync(classify, { retry: {}, memoize: { path: "memo/classify", key: (ticket) => ticket.id } })
    */
-  mapAsync<U extends Row>(f: (row: T) => U | PromiseLike<U>, options: AsyncOptions = {}): RDD<U> {
-    const concurrency = validatedConcurrency(f, options, "mapAsync");
-    return derive(this, new CallSite("mapAsync"), (make, parent) => mapAsync(make, parent, { f, concurrency }));
+  mapAsync<U extends Row, E extends Row = never>(
+    f: (row: T) => U | PromiseLike<U>,
+    options: AsyncOptions<T, E> = {},
+  ): RDD<U | NoInfer<E>> {
+    const site = new CallSite("mapAsync");
+    return derive(this, site, () => callNode(this, site, { kind: "map" }, f, options));
+  }
+
+  /**
+   * Like `mapAsync`, but `f` receives up to `size` rows and returns one result for each, in the same order.
+   * `concurrency`, `retry`, `timeoutMs` and `rateLimit` apply to calls, and `onError` and `memoize` to rows. Not in Spark.
+   *
+   * @example texts.mapChunksAsync(64, async (chunk) => (await model.get()).embed(chunk))
+   * @throws INVALID_DATA from the action, if a result has another length than its chunk
+   */
+  mapChunksAsync<U extends Row, E extends Row = never>(
+    size: number,
+    f: (rows: T[]) => ArrayLike<U> | PromiseLike<ArrayLike<U>>,
+    options: AsyncOptions<T, E> = {},
+  ): RDD<Awaited<U> | NoInfer<E>> {
+    requireInteger(size, "mapChunksAsync", "size", 1);
+    const site = new CallSite("mapChunksAsync");
+    return derive(this, site, () => callNode(this, site, { kind: "map", chunkSize: size }, f, options));
   }
 
   /**
@@ -63,12 +54,12 @@ export abstract class Async<T> extends RddBase {
    *
    * @example urls.flatMapAsync(async (url) => (await (await fetch(url)).text()).split("\n"))
    */
-  flatMapAsync<U extends Row>(
+  flatMapAsync<U extends Row, E extends Row = never>(
     f: (row: T) => Iterable<U> | AsyncIterable<U> | PromiseLike<Iterable<U> | AsyncIterable<U>>,
-    options: AsyncOptions = {},
-  ): RDD<U> {
-    const concurrency = validatedConcurrency(f, options, "flatMapAsync");
-    return derive(this, new CallSite("flatMapAsync"), (make, parent) => flatMapAsync(make, parent, { f, concurrency }));
+    options: AsyncOptions<T, Iterable<E>> = {},
+  ): RDD<U | NoInfer<E>> {
+    const site = new CallSite("flatMapAsync");
+    return derive(this, site, () => callNode(this, site, { kind: "flatMap" }, f, options));
   }
 
   /**
@@ -76,9 +67,9 @@ export abstract class Async<T> extends RddBase {
    *
    * @example urls.filterAsync(async (url) => (await fetch(url)).ok, { concurrency: 4 })
    */
-  filterAsync(f: (row: T) => unknown, options: AsyncOptions = {}): RDD<T> {
-    const concurrency = validatedConcurrency(f, options, "filterAsync");
-    return derive(this, new CallSite("filterAsync"), (make, parent) => filterAsync(make, parent, { f, concurrency }));
+  filterAsync(f: (row: T) => unknown, options: AsyncOptions<T, unknown> = {}): RDD<T> {
+    const site = new CallSite("filterAsync");
+    return derive(this, site, () => callNode(this, site, { kind: "filter" }, f, options));
   }
 
   /**
@@ -91,14 +82,10 @@ export abstract class Async<T> extends RddBase {
    * @example await rows.foreachAsync((row) => store.put(row.id, row), { concurrency: 16 })
    * @see Spark's RDD.foreach
    */
-  async foreachAsync(f: (row: T) => unknown, options: AsyncOptions & ActionOptions = {}): Promise<void> {
-    checkOptions(options, "foreachAsync", ["concurrency", "signal"]);
-    const concurrency = concurrencyOf(f, options, "foreachAsync");
-    const { signal } = options;
-    requireActionOptions({ signal }, "foreachAsync");
+  async foreachAsync(f: (row: T) => unknown, options: AsyncOptions<T, unknown> & ActionOptions = {}): Promise<void> {
     const site = new CallSite("foreachAsync");
-    const node = mapAsync(this.services.nodeFactoryAt(site), this.node, { f, concurrency });
-    await this.services.runJob({ node, sink: count(), site, options: { signal }, isFinal: true });
+    const node = callNode(this, site, { kind: "foreach" }, f, options);
+    await this.services.runJob({ node, sink: count(), site, options: { signal: options.signal }, isFinal: true });
   }
 
   /**

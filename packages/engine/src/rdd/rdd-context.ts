@@ -6,6 +6,7 @@ import type { CallSite } from "../lib/call-site.js";
 import type { Optimizations } from "../lib/optimizations.js";
 import type { NodeFactory, RddNode } from "../lineage/node.js";
 import { StorageLevel } from "../lineage/storage-level.js";
+import type { Memo } from "../runtime/calls/call-host.js";
 import type { Formats } from "./file-formats.js";
 import type { FileSystem } from "./file-system.js";
 
@@ -156,6 +157,8 @@ export interface RddServices {
   readonly fileSystem: FileSystem;
   /** Returns `volley/formats`, which is loaded on first use. */
   formats(): Formats;
+  /** Takes over a directory of memoized results for the operator at `site`. `source` identifies its function. */
+  openMemo(path: string | URL, source: string, site: CallSite): Promise<Memo>;
   postEvent(event: LibraryEvent): void;
   /** Directory for reliable checkpoints; undefined when unset. */
   readonly checkpointDir: string | undefined;

@@ -15,6 +15,7 @@ import { LateHashPartitioner } from "../lineage/late-hash-partitioner.js";
 import { HashPartitioner, Partitioner, RangePartitioner } from "../lineage/partitioner.js";
 import { StatCounter } from "../lineage/stat-counter.js";
 import { StorageLevel } from "../lineage/storage-level.js";
+import { Resource } from "./resource.js";
 import { TaskContext } from "./task-context.js";
 
 const REGISTERED: Readonly<Record<string, object>> = {
@@ -34,6 +35,7 @@ const REGISTERED: Readonly<Record<string, object>> = {
   DoubleAccumulator,
   CollectionAccumulator,
   Broadcast,
+  Resource,
   VolleyError,
   StorageLevel,
   TaskContext,

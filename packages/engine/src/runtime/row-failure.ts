@@ -3,8 +3,11 @@ export class RowFailure {
   readonly #brand = true;
   readonly row: unknown;
   readonly error: unknown;
+  /** Whether the task must not be retried. */
+  readonly isPermanent: boolean;
 
-  constructor(row: unknown, error: unknown) {
+  constructor(row: unknown, error: unknown, isPermanent = false) {
+    this.isPermanent = isPermanent;
     this.row = row;
     this.error = error;
   }

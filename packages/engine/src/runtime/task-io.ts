@@ -11,6 +11,7 @@ import type { ErrorDetails } from "../lib/errors.js";
 import { type FailedFetch, VolleyError } from "../lib/errors.js";
 import type { StorageLevel } from "../lineage/storage-level.js";
 import type { BlockId } from "../wire/block-id.js";
+import type { CallSession, CountInput } from "./calls/call-host.js";
 import type { FrequentKey } from "./shuffle/key-sampler.js";
 import type { SpillHistory } from "./spill/spill-history.js";
 import type { DirectoryHandle, InputCodec } from "./stored-files.js";
@@ -133,6 +134,10 @@ export interface TaskMetrics {
   cacheHits: number;
   cacheMisses: number;
   resultBytes: number;
+  /** The rows of asynchronous operators whose calls succeeded, whose calls failed, and that had a stored result. */
+  rowsDone?: number;
+  rowsFailed?: number;
+  rowsReused?: number;
   /** Counts by RDD id, such as `cacheHits.7`. */
   [byRdd: `${CacheOutcome}.${number}`]: number;
 }
@@ -196,6 +201,8 @@ export interface TaskIo {
   readObject?(directory: DirectoryHandle, name: string): Uint8Array | undefined;
   /** Creates or replaces an object, atomically and durably. */
   writeObject?(directory: DirectoryHandle, name: string, bytes: Uint8Array): void;
+  /** Called by each asynchronous operator. A host without timers supports no option but `concurrency` and `onError`. */
+  startCalls?(countInput: CountInput | undefined): CallSession;
   createSpill(): SpillFile;
   /** Creates the private directory of the task or of its slot, if necessary, and returns its path. */
   scratchDirectory?(scope: "task" | "slot"): string;

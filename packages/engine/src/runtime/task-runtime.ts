@@ -66,7 +66,7 @@ export class TaskRuntime {
   failed(error: unknown, pipeline: RunningPipeline, site: number, record: unknown): unknown {
     const at = site === 0 ? undefined : pipeline.firstSite + site - 1;
     return RowFailure.is(error)
-      ? userFailure(error.error, this.io, at, error.row)
+      ? userFailure(error.error, this.io, at, error.row, error.isPermanent)
       : userFailure(error, this.io, at, record);
   }
 }

@@ -26,17 +26,29 @@ const PASSED_THROUGH: ReadonlySet<ErrorCode> = new Set<ErrorCode>([
   "INTERNAL",
 ]);
 
+export function isTaskError(error: unknown): boolean {
+  return VolleyError.is(error) && PASSED_THROUGH.has(error.code);
+}
+
 /**
  * `site` is the user function's index in the stage, or undefined outside user code. An error that already has task
  * details is returned unchanged.
  */
-export function userFailure(error: unknown, io: TaskIo, site: number | undefined, record: unknown): unknown {
+export function userFailure(
+  error: unknown,
+  io: TaskIo,
+  site: number | undefined,
+  record: unknown,
+  isPermanent = false,
+): unknown {
+  const permanence = isPermanent ? { isPermanent } : {};
   if (VolleyError.is(error)) {
     if (error.details.partition !== undefined || PASSED_THROUGH.has(error.code)) return error;
     return new VolleyError(error.code, error.message, {
       ...(error.cause === undefined ? {} : { cause: error.cause }),
       details: {
         ...error.details,
+        ...permanence,
         ...failureDetails(io, site, record),
         inputFile: record === undefined ? undefined : io.inputFile,
       },
@@ -50,7 +62,7 @@ export function userFailure(error: unknown, io: TaskIo, site: number | undefined
   }
   return new VolleyError("USER_FUNCTION_FAILED", describeThrown(error), {
     cause: error,
-    details: { ...failureDetails(io, site, record), inputFile: io.inputFile },
+    details: { ...failureDetails(io, site, record), ...permanence, inputFile: io.inputFile },
   });
 }
 

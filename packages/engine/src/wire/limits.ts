@@ -18,3 +18,7 @@ export const MAP_OUTPUT_INDEX_BYTES_MAX = 32 << 20;
 export const JSON_DEPTH_MAX = 64;
 /** zlib's crc32 of a served block, in decimal. */
 export const CRC_HEADER = "x-volley-crc32";
+/** The permits of a rate limit that one request can ask for. */
+export const PERMITS_MAX = 2_000;
+/** The files of memoized results that one request can remove. */
+export const MEMO_FILES_MAX = 256;

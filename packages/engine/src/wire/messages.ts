@@ -24,12 +24,14 @@
  * - POST /v1/pieces: PiecesRequest -> PiecesReply (which broadcast piece to fetch next, and from where)
  * - POST /v1/locations: LocationsRequest -> LocationsReply (locations of blocks and map outputs)
  * - POST /v1/locks: LockRequest -> LockReply (whether a task may compute a cached partition; released by a report)
+ * - POST /v1/calls: CallsRequest -> CallsReply (rate limits, progress and memoized files of asynchronous operators)
  */
 
 import { z } from "zod";
 import { ERROR_CODE_PATTERN, ERROR_FIELDS_MAX, type ErrorCode, type SerializedError } from "../lib/errors.js";
+import { MEMO_FILES_MAX, PERMITS_MAX } from "./limits.js";
 
-export const WIRE_VERSION = 26;
+export const WIRE_VERSION = 27;
 /** The maximum number of metrics per task. Tasks have a few dozen, and the driver retains them with its events. */
 const METRICS_MAX = 256;
 
@@ -374,6 +376,50 @@ export const LockReplySchema = z.strictObject({
   /** Executors that have a copy of the partition. */
   holders: z.array(ExecutorAddressSchema),
 });
+const memoId = count;
+const milliseconds = z.number().min(0);
+export const CallsRequestSchema = z.strictObject({
+  executorId: shortString,
+  epoch: count,
+  taskId: count,
+  request: z.discriminatedUnion("op", [
+    z.strictObject({
+      op: z.literal("permits"),
+      limitId: count,
+      intervalMs: z.number().positive(),
+      count: count.min(1).max(PERMITS_MAX),
+      /** Set if the task cannot use its full share: the time over which it expects to make `count` calls. */
+      spreadMs: milliseconds.optional(),
+    }),
+    /** `rows` is the size of the task's input, if known. */
+    z.strictObject({
+      op: z.literal("progress"),
+      rowsDone: count,
+      rowsFailed: count,
+      rowsReused: count,
+      rows: count.optional(),
+    }),
+    /** Asks for the exclusive use of a range of key hashes until the task ends. */
+    z.strictObject({ op: z.literal("claimMemo"), memoId, from: count, until: count }),
+    z.strictObject({ op: z.literal("listMemo"), memoId, from: count, until: count }),
+    /** Fails if another application has taken over the directory. */
+    z.strictObject({ op: z.literal("checkMemo"), memoId }),
+    z.strictObject({
+      op: z.literal("removeMemoFiles"),
+      memoId,
+      names: z.array(shortString).max(MEMO_FILES_MAX),
+      /** Set for a damaged file: the number of results that were intact. */
+      recovered: count.optional(),
+    }),
+  ]),
+});
+export const CallsReplySchema = z.strictObject({
+  /** The times from now at which calls are permitted. */
+  delaysMs: z.array(milliseconds).optional(),
+  isGranted: z.boolean().optional(),
+  names: z.array(shortString).optional(),
+  failure: z.strictObject({ code: z.string().regex(ERROR_CODE_PATTERN), message: z.string() }).optional(),
+});
 /** Asks which broadcast piece to fetch next. Lists the pieces that the executor has and those that it is fetching. */
 export const PiecesRequestSchema = z.strictObject({
   executorId: shortString,
@@ -425,6 +471,8 @@ export const MapOutputIndexSchema = z.strictObject({
 });
 
 export type ExecutorAddress = z.infer<typeof ExecutorAddressSchema>;
+export type CallsRequest = z.infer<typeof CallsRequestSchema>;
+export type CallsReply = z.infer<typeof CallsReplySchema>;
 export type LockRequest = z.infer<typeof LockRequestSchema>;
 export type LockReply = z.infer<typeof LockReplySchema>;
 export type LockRelease = z.infer<typeof LockReleaseSchema>;

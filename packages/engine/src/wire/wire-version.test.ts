@@ -37,6 +37,7 @@ const VERSION_TO_HASH: Readonly<Record<number, string>> = {
   24: "39b300ca0917b2e9",
   25: "8e9f98c451f8ab32",
   26: "065a5c5c179aa2db",
+  27: "7bee5fb1d647317e",
 };
 
 /**

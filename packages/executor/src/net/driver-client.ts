@@ -3,8 +3,10 @@
  * up to the caller: this client makes one attempt, or two if a keep-alive socket turns out to be closed.
  */
 
+import { setTimeout as sleep } from "node:timers/promises";
 import { crc32 as zlibCrc32 } from "node:zlib";
 import { type ErrorCode, type Failure, VolleyError } from "@volley/engine/lib/errors.js";
+import { withRetries } from "@volley/engine/lib/retry.js";
 import {
   type CodeReply,
   CodeReplySchema,
@@ -17,6 +19,9 @@ import { decodeFrames, encodeFrames, FRAMES_TYPE } from "@volley/engine/wire/fra
 import { parseBoundedJson } from "@volley/engine/wire/json-depth.js";
 import { CRC_HEADER } from "@volley/engine/wire/limits.js";
 import {
+  type CallsReply,
+  CallsReplySchema,
+  type CallsRequest,
   type LocationsReply,
   LocationsReplySchema,
   type LocationsRequest,
@@ -51,6 +56,7 @@ const CONNECT_TIMEOUT_MS = 5_000;
 const KEEP_ALIVE_MS = 30_000;
 /** One connection for reports, and the rest for blocks and other requests. */
 const CONNECTIONS_MAX = 6;
+const CALLS_RETRY = { attempts: 6, minDelayMs: 100, maxDelayMs: 2_000 };
 
 /** An error response contains only a code and a short message. */
 const ERROR_RESPONSE_BYTES_MAX = 16 << 10;
@@ -100,6 +106,20 @@ export class DriverClient {
 
   lock(request: LockRequest): Promise<LockReply> {
     return this.#postJson("/v1/locks", request, LockReplySchema);
+  }
+
+  /** Waits out a short outage, because a failed task would repeat its calls. */
+  async calls(request: CallsRequest): Promise<CallsReply> {
+    const when = (error: unknown) => VolleyError.is(error, "FETCH_FAILED");
+    const post = () => this.#postJson("/v1/calls", request, CallsReplySchema);
+    const policy = { ...CALLS_RETRY, when: request.request.op === "progress" ? () => false : when };
+    const host = { sleep: (ms: number) => sleep(ms, undefined, { ref: false }), random: Math.random };
+    const reply = await withRetries(post, policy, host).catch((cause: unknown) => {
+      // The scheduler would interpret FETCH_FAILED as a lost map output.
+      throw new VolleyError("BLOCK_LOST", "the driver did not answer a request of an asynchronous operator", { cause });
+    });
+    if (reply.failure !== undefined) throw new VolleyError(reply.failure.code as ErrorCode, reply.failure.message);
+    return reply;
   }
 
   pieces(request: PiecesRequest): Promise<PiecesReply> {

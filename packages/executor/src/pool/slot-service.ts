@@ -6,7 +6,7 @@ import { StorageLevel } from "@volley/engine/lineage/storage-level.js";
 import { TaskFetchError } from "@volley/engine/runtime/task-io.js";
 import type { TaskSpec } from "@volley/engine/runtime/task-spec.js";
 import { type BlockId, blockName, parseBlockName } from "@volley/engine/wire/block-id.js";
-import type { MapStatus } from "@volley/engine/wire/messages.js";
+import type { CallsReply, CallsRequest, MapStatus } from "@volley/engine/wire/messages.js";
 import type { BlockManager } from "../blocks/block-manager.js";
 import { segmentChunks } from "../blocks/segment-chunks.js";
 import { ChildProgram } from "../io/child-program.js";
@@ -105,6 +105,8 @@ export class SlotService {
         return this.#nextChunks(request.stream);
       case "openFile":
         return { stream: this.#open(slotId, this.#dependencies.files.open(request.split)) };
+      case "calls":
+        return this.#calls(task, request.request);
       case "readObject":
         return this.#dependencies.files.readObject(request.directory, request.name);
       case "writeObject":
@@ -141,6 +143,15 @@ export class SlotService {
   close(): void {
     this.#dependencies.files.close();
     for (const [stream, { slotId }] of this.#streams) this.closeStream(slotId, stream);
+  }
+
+  #calls({ taskId }: TaskSpec, request: CallsRequest["request"]): CallsReply | Promise<CallsReply> {
+    const { driver, executorId, epoch } = this.#dependencies;
+    const reply = driver.calls({ executorId, epoch: epoch(), taskId, request });
+    if (request.op !== "progress") return reply;
+    // The task does not wait for a report of progress, and the next one replaces a lost one.
+    reply.catch(() => undefined);
+    return {};
   }
 
   #block(name: string): BlockLocation | Promise<BlockLocation> {

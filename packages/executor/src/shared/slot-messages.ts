@@ -12,6 +12,7 @@ import type { DirectoryHandle } from "@volley/engine/runtime/stored-files.js";
 import type { FileSplit, MapOutput, SegmentChunks, TaskMetrics } from "@volley/engine/runtime/task-io.js";
 import type { StageSpec, TaskSpec } from "@volley/engine/runtime/task-spec.js";
 import type { CodeReply, FileRequest } from "@volley/engine/wire/cluster.js";
+import type { CallsReply, CallsRequest } from "@volley/engine/wire/messages.js";
 
 /** Indices of the Int32 cells that a slot shares with the main thread. */
 export const CONTROL = {
@@ -212,6 +213,7 @@ export type SlotRequest =
       readonly partPath: string;
       readonly isLast: boolean;
     }
+  | { readonly op: "calls"; readonly request: CallsRequest["request"] }
   | { readonly op: "readObject"; readonly directory: DirectoryHandle; readonly name: string }
   | {
       readonly op: "writeObject";
@@ -252,6 +254,7 @@ export interface SlotReplies {
     | { readonly outputs: readonly LocalOutput[]; readonly generation: number };
   nextChunks: { readonly chunks: readonly Uint8Array[]; readonly done: boolean };
   openFile: { readonly stream: number };
+  calls: CallsReply;
   readObject: Uint8Array | undefined;
   writeObject: undefined;
   uploadPart: undefined;

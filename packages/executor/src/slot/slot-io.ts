@@ -9,12 +9,14 @@ import { assert } from "@volley/engine/lib/assert.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { isRemote, isS3Url } from "@volley/engine/lib/locations.js";
 import type { StorageLevel } from "@volley/engine/lineage/storage-level.js";
+import type { CallSession, CountInput } from "@volley/engine/runtime/calls/call-host.js";
 import { attemptOutputName } from "@volley/engine/runtime/output-name.js";
 import { SpillHistory } from "@volley/engine/runtime/spill/spill-history.js";
 import type { DirectoryHandle } from "@volley/engine/runtime/stored-files.js";
 import type { FileSplit, OutputFile, SpillFile, TaskIo, TaskMetrics } from "@volley/engine/runtime/task-io.js";
 import type { TaskSpec } from "@volley/engine/runtime/task-spec.js";
 import { type BlockId, blockName } from "@volley/engine/wire/block-id.js";
+import { TaskCalls } from "../calls/task-calls.js";
 import { DriverDestination, seesInput } from "../io/driver-files.js";
 import { TaskMapOutput } from "../io/map-output-file.js";
 import { AttemptOutput, LocalDestination, type OutputDestination } from "../io/output-file.js";
@@ -80,6 +82,7 @@ export class SlotIo implements TaskIo {
   readonly #open = new Set<{ dispose(): void }>();
   /** Cached partitions that this task is computing. */
   readonly #locked = new Set<string>();
+  #calls: TaskCalls | undefined;
   #mapOutput: TaskMapOutput | undefined;
   #scratch: { dispose(): void } | undefined;
 
@@ -173,6 +176,14 @@ export class SlotIo implements TaskIo {
 
   writeObject(directory: DirectoryHandle, name: string, bytes: Uint8Array): void {
     this.#channel.ask({ op: "writeObject", directory, name, bytes: this.shared(bytes) });
+  }
+
+  startCalls(countInput: CountInput | undefined): CallSession {
+    this.#calls ??= new TaskCalls(this, (request) => this.#channel.ask({ op: "calls", request }));
+    const session = this.#calls.start(countInput);
+    // An operator whose output is abandoned may never finish.
+    this.#owned({ dispose: session.close });
+    return session;
   }
 
   createSpill(): SpillFile {

@@ -33,6 +33,7 @@ import {
   kindOf,
   reorderedKeys,
 } from "@volley/engine/schema/values.js";
+import { checkedPayload, withChecksum } from "@volley/storage/checksum.js";
 import { requirePeer } from "@volley/storage/require-peer.js";
 import { CsvQuotes } from "./csv-quotes.js";
 import { readFile, readFileRange, readObject, writeObject } from "./files.js";
@@ -44,6 +45,7 @@ import { deserialize, partitionOfKey, serialize } from "./values.js";
 export {
   bytesOf,
   CsvQuotes,
+  checkedPayload,
   childPath,
   compareKeys,
   completeType,
@@ -88,5 +90,6 @@ export {
   UNKNOWN_TYPE,
   unscaledDecimal,
   userFunctionError,
+  withChecksum,
   writeObject,
 };

@@ -1,8 +1,6 @@
 /** The core's semantics of keys and values, for libraries that hash, sort or store them themselves. */
 
-import type { ClassRegistry } from "@volley/engine/columnar/types.js";
-import { decodeValue, encodeValue } from "@volley/engine/columnar/values/value-codec.js";
-import { VolleyError } from "@volley/engine/lib/errors.js";
+import { decodeValue, encodeValue, NO_CLASSES } from "@volley/engine/columnar/values/value-codec.js";
 import { hashKey, partitionOfHash } from "@volley/engine/lib/hash.js";
 
 /**
@@ -13,14 +11,6 @@ import { hashKey, partitionOfHash } from "@volley/engine/lib/hash.js";
 export function partitionOfKey(key: unknown, numPartitions: number): number {
   return partitionOfHash(hashKey(key), numPartitions);
 }
-
-/** Class ids are valid only within one application, and serialized values may outlive it. */
-const NO_CLASSES: ClassRegistry = {
-  idOf: () => undefined,
-  byId: () => {
-    throw new VolleyError("BLOCK_CORRUPT", "the bytes contain a class instance, so `serialize` did not produce them");
-  },
-};
 
 /**
  * Serializes a value as the core serializes rows, preserving `undefined`, `-0`, bigints, Dates, typed arrays, Maps,

@@ -14,11 +14,11 @@
 
 import { randomUUID } from "node:crypto";
 import { VolleyError } from "volley";
-import type { StorageDirectory } from "volley/extend";
+import { claimDirectory, type DirectoryClaim, lastEntry, type StorageDirectory } from "volley/extend";
 import { type BatchCommit, type BatchPlan, type Offset, sameOffset } from "../core/log-records.js";
 import { damaged, encodeRecord, readRecord } from "./checksum.js";
 import { describePart, matchParts, type PartIdentity } from "./match-parts.js";
-import { removeOldEntries, sequenceOf } from "./retention.js";
+import { removeOldEntries } from "./retention.js";
 
 const FORMAT_VERSION = 2;
 
@@ -50,34 +50,32 @@ export class Checkpoint {
   readonly epoch: number;
   /** Releases the lock. */
   readonly close: () => Promise<void>;
+  readonly #claim: DirectoryClaim;
 
-  private constructor(
-    directory: StorageDirectory,
-    metadata: QueryMetadata,
-    order: PartOrder,
-    epoch: number,
-    close: () => Promise<void>,
-  ) {
+  private constructor(directory: StorageDirectory, metadata: QueryMetadata, order: PartOrder, claim: DirectoryClaim) {
     this.directory = directory;
     this.metadata = metadata;
     this.order = order;
-    this.epoch = epoch;
-    this.close = close;
+    this.epoch = claim.epoch;
+    this.close = claim.release;
+    this.#claim = claim;
   }
 
   /** Takes over the directory. A query that does not match is rejected before it can fence another. */
   static async open(directory: StorageDirectory, shape: QueryShape, defaults: Defaults): Promise<Checkpoint> {
-    const unlock = directory.lock === undefined ? async () => {} : await directory.lock();
-    if (unlock === undefined) {
+    let stored!: QueryMetadata;
+    let order!: PartOrder;
+    const claim = await claimDirectory(directory, async () => {
+      stored = await loadMetadata(directory, shape, defaults);
+      order = requireMatch(directory.path, stored, shape);
+    });
+    if (claim === undefined) {
       throw new VolleyError(
         "CHECKPOINT_IN_USE",
         `another query is using the checkpoint ${directory.path}. Stop it, or use another checkpointLocation`,
       );
     }
     try {
-      const stored = await loadMetadata(directory, shape, defaults);
-      const order = requireMatch(directory.path, stored, shape);
-      const epoch = await claimEpoch(directory);
       // The query may have added names or topics, which the next run must find.
       const metadata = {
         ...stored,
@@ -85,16 +83,16 @@ export class Checkpoint {
         operators: order.operators.map((index) => shape.operators[index]!),
       };
       if (!sameOffset(metadata, stored)) await directory.write("metadata", encodeRecord(metadata));
-      return new Checkpoint(directory, metadata, order, epoch, unlock);
+      return new Checkpoint(directory, metadata, order, claim);
     } catch (error) {
-      await unlock();
+      await claim.release();
       throw error;
     }
   }
 
   /** Throws CHECKPOINT_IN_USE if another query has started on this checkpoint since this one did. */
   async requireOwnership(): Promise<void> {
-    if ((await lastEntry(this.directory, "epochs")) <= this.epoch) return;
+    if (!(await this.#claim.isFenced())) return;
     throw new VolleyError(
       "CHECKPOINT_IN_USE",
       `a newer query has taken over the checkpoint ${this.directory.path}. Give each query its own checkpointLocation`,
@@ -152,17 +150,4 @@ function requireMatch(path: string, stored: QueryMetadata, shape: QueryShape): P
   if (numPartitions !== (shape.numPartitions ?? numPartitions))
     throw mismatch("numPartitions", numPartitions, shape.numPartitions);
   return { sources, operators };
-}
-
-async function claimEpoch(directory: StorageDirectory): Promise<number> {
-  let epoch = (await lastEntry(directory, "epochs")) + 1;
-  while (!(await directory.create(`epochs/${epoch}`, encodeRecord({ startedAt: new Date() })))) epoch++;
-  for (const name of await directory.list("epochs"))
-    if (sequenceOf(name) < epoch) await directory.remove(`epochs/${name}`);
-  return epoch;
-}
-
-/** Returns -1 for an empty log. */
-async function lastEntry(directory: StorageDirectory, log: string): Promise<number> {
-  return Math.max(-1, ...(await directory.list(log)).filter((name) => /^\d+$/.test(name)).map(Number));
 }

@@ -1,6 +1,6 @@
 import { setImmediate, setTimeout } from "node:timers/promises";
-import { checkOptions, deserialize, serialize, showValue, userFunctionError } from "volley/extend";
-import { verified, withChecksum } from "../checkpoint/checksum.js";
+import { checkOptions, deserialize, serialize, showValue, userFunctionError, withChecksum } from "volley/extend";
+import { verified } from "../checkpoint/checksum.js";
 import { removeOldEntries, sequenceOf } from "../checkpoint/retention.js";
 import { invalidArgument, requireCount } from "../core/arguments.js";
 import type { Offset } from "../core/log-records.js";

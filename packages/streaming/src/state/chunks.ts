@@ -3,8 +3,8 @@
  * a chunk that a batch does not change is copied without being encoded again.
  */
 
-import { type DirectoryHandle, deserialize, readObject, serialize, writeObject } from "volley/extend";
-import { verified, withChecksum } from "../checkpoint/checksum.js";
+import { type DirectoryHandle, deserialize, readObject, serialize, withChecksum, writeObject } from "volley/extend";
+import { verified } from "../checkpoint/checksum.js";
 
 const CHUNK_ENTRIES = 2048;
 const LENGTH_BYTES = 4;

@@ -84,6 +84,10 @@ export class LocalContext implements RddServices {
   /** Nothing is checkpointed here: files and cached blocks belong to executors. */
   onCheckpointRequested(): void {}
 
+  openMemo(): never {
+    throw new Error("memoize needs a real context");
+  }
+
   /** The stage and partition of every task that has run. */
   readonly ran: { readonly stage: string; readonly partition: number }[] = [];
   /** The compiler passes that have been applied to any stage. */

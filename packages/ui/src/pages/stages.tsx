@@ -1,3 +1,4 @@
+import { formatRows } from "@volley/driver/observe/row-progress.js";
 import { formatBytes, formatCount, formatDuration } from "@volley/driver/observe/units.js";
 import type { Overview, Stage, Task, TaskDetails } from "@volley/driver/ui/page-data.js";
 import { AdviceList, adviceAbout } from "../components/advice.js";
@@ -59,13 +60,14 @@ export function StageTable({ stages, nowMs }: { stages: readonly Stage[]; nowMs:
   );
 }
 
-function TaskCounts({ stage: { attempts, numTasks, state } }: { stage: Stage }) {
+function TaskCounts({ stage: { attempts, numTasks, state, rows } }: { stage: Stage }) {
   if (state === "skipped") return <>–</>;
   const others = (["running", "failed", "killed"] as const).filter((name) => attempts[name] > 0);
   return (
     <>
       <ProgressBar done={Math.min(attempts.succeeded, numTasks)} total={numTasks} state={state} />
       {others.map((name) => `, ${attempts[name]} ${name}`)}
+      {rows && <div class="muted">Rows: {formatRows(state === "running" ? rows : { ...rows, leftMs: undefined })}</div>}
     </>
   );
 }

@@ -38,6 +38,7 @@ import { textFile } from "@volley/engine/operators/sources/text-file.js";
 import {
   hasRddMethod,
   requireActionOptions,
+  requireAnyFunction,
   requireFunction,
   requireInteger,
   requireNumber,
@@ -57,6 +58,7 @@ import { RDD } from "@volley/engine/rdd/rdd.js";
 import type { ActionOptions } from "@volley/engine/rdd/rdd-context.js";
 import type { Row } from "@volley/engine/rdd/row-types.js";
 import { unionNode } from "@volley/engine/rdd/set-operations.js";
+import { Resource } from "@volley/engine/runtime/resource.js";
 import type { Table } from "apache-arrow";
 import { type Paths, pathList, type TextFileOptions, textFormat } from "./source-arguments.js";
 import { type ContextParts, startContext } from "./start-context.js";
@@ -457,6 +459,20 @@ export class VolleyContext {
   broadcast<T>(value: T): Broadcast<T> {
     this.services.assertRunning();
     return this.services.shared.broadcast(value);
+  }
+
+  /**
+   * Declares a value that is expensive to create, such as a model or a client. Each slot calls `create` when a function
+   * first calls `get()`, and keeps the value across tasks and jobs. `dispose` runs when the context stops. If `create`
+   * fails, so does the task, regardless of `retry` and `onError`, and the next task tries again. Not in Spark.
+   *
+   * @example const model = vc.resource(() => loadModel(), (m) => m.dispose()); texts.mapAsync(async (t) => (await model.get()).embed(t))
+   */
+  resource<T>(create: () => T, dispose?: (value: Awaited<T>) => unknown): Resource<T> {
+    this.services.assertRunning();
+    requireAnyFunction(create, "resource");
+    if (dispose !== undefined) requireAnyFunction(dispose, "resource");
+    return new Resource(`vc.resource ${this.services.shared.nextId()}`, create, dispose);
   }
 
   /**

@@ -1,9 +1,12 @@
 /** The driver's handlers for the requests of executors. */
 
 import { isIP } from "node:net";
+import { VolleyError } from "@volley/engine/lib/errors.js";
 import type { BlockId } from "@volley/engine/wire/block-id.js";
 import { isLoopback } from "@volley/engine/wire/loopback.js";
 import type {
+  CallsReply,
+  CallsRequest,
   LocationsReply,
   LocationsRequest,
   LockReply,
@@ -22,9 +25,10 @@ import { Broadcasts } from "../blocks/broadcasts.js";
 import type { DriverBlocks } from "../blocks/driver-blocks.js";
 import { PartitionLocks } from "../blocks/partition-locks.js";
 import type { ExecutorLink } from "../executors/executor-link.js";
-
 import type { ServicesDependencies } from "./dependencies.js";
 import { Locations } from "./locations.js";
+import { Memos } from "./memos.js";
+import { RateLimits } from "./rate-limits.js";
 import { Reports } from "./reports.js";
 
 /** Lower ports are privileged. No executor listens there, and a registration must not direct requests to them. */
@@ -35,6 +39,8 @@ export class DriverServicesImpl implements DriverServices {
   readonly #broadcasts: Broadcasts;
   readonly #locations: Locations;
   readonly #reports: Reports;
+  readonly #rateLimits = new RateLimits();
+  readonly memos = new Memos((message) => this.#dependencies.events.append({ kind: "log", level: "warn", message }));
   readonly #locks = new PartitionLocks<ExecutorLink>(
     (link) => this.#dependencies.registry.get(link.identity.executorId) === link,
   );
@@ -97,6 +103,25 @@ export class DriverServicesImpl implements DriverServices {
       mustCommit: config.speculation === true,
       holders: core.blockLocations(block).flatMap((executorId) => registry.get(executorId)?.client.address ?? []),
     };
+  }
+
+  async calls({ executorId, epoch, taskId, request }: CallsRequest): Promise<CallsReply> {
+    this.#checkEpoch({ executorId, epoch });
+    const { registry, events, now } = this.#dependencies;
+    const link = registry.get(executorId) as ExecutorLink;
+    const description = link.taskDescriptions.get(taskId);
+    if (description === undefined) return { failure: { code: "CANCELLED", message: "the task has ended" } };
+    const task = { taskId, isRunning: () => registry.get(executorId) === link && link.taskDescriptions.has(taskId) };
+    if (request.op === "permits") return { delaysMs: this.#rateLimits.grant(request, task, now()) };
+    if (request.op === "progress") {
+      const { op: _, ...counts } = request;
+      events.append({ kind: "taskProgress", taskId, stageId: description.stageId, ...counts });
+      return {};
+    }
+    return this.memos.serve(request, task).catch((error: unknown) => {
+      if (error instanceof HttpError || !VolleyError.is(error)) throw error;
+      return { failure: { code: error.code, message: error.message } };
+    });
   }
 
   usesTorrent(id: BlockId, bytes: Uint8Array): boolean {

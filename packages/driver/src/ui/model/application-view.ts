@@ -83,6 +83,8 @@ export class ApplicationView {
         return this.#jobs.stageCompleted(event);
       case "taskStart":
         return this.#taskStarted(event);
+      case "taskProgress":
+        return this.#jobs.taskProgressed(event);
       case "taskEnd":
         return this.#taskEnded(event);
       case "rddPersisted":

@@ -1,5 +1,6 @@
 import type { EventOf } from "../../observe/events.js";
 import { evictFinished } from "../../observe/retention.js";
+import { RowProgress } from "../../observe/row-progress.js";
 import { type Bar, type Job, METRICS, type Stage, type State, type Task } from "../page-data.js";
 import { StageTasks } from "./stage-tasks.js";
 
@@ -18,6 +19,7 @@ interface JobEntry {
 export class JobsView {
   readonly #jobs = new Map<number, JobEntry>();
   readonly #stages = new Map<number, Stage>();
+  readonly #rows = new WeakMap<Stage, RowProgress>();
   readonly #tasks = new Map<number, StageTasks>();
 
   jobStarted({ jobId, description, group, stageIds, timeMs }: EventOf<"jobStart">): void {
@@ -56,6 +58,7 @@ export class JobsView {
     stage.endMs = undefined;
     stage.state = "running";
     stage.runs++;
+    this.#rows.set(stage, new RowProgress(event));
     // A skipped stage runs after all if its output is lost.
     for (const jobId of event.jobIds) this.#jobs.get(jobId)?.skipped.delete(stageId);
     if (!this.#tasks.has(stageId)) this.#tasks.set(stageId, new StageTasks());
@@ -77,9 +80,19 @@ export class JobsView {
     stage.endMs = timeMs;
   }
 
+  taskProgressed(event: EventOf<"taskProgress" | "taskEnd">): void {
+    const stage = this.#stages.get(event.stageId);
+    const progress = stage && this.#rows.get(stage);
+    if (stage?.state !== "running" || progress === undefined) return;
+    progress.add(event);
+    const rows = progress.summary();
+    if (rows !== undefined) stage.rows = rows;
+  }
+
   taskEnded(event: EventOf<"taskEnd">, bar: Bar): void {
     const stage = this.#stages.get(event.stageId);
     if (stage === undefined) return;
+    this.taskProgressed(event);
     const task = taskOf(event);
     this.#tasks.get(event.stageId)?.add(task, bar);
     if (bar.state === "succeeded") for (const name of METRICS) stage.totals[name] += task[name];

@@ -2,6 +2,7 @@
  * Serializes and deserializes a single value. Columns store many such values consecutively; see ValueEncoder and
  * ValueDecoder.
  */
+import { VolleyError } from "../../lib/errors.js";
 import type { ClassRegistry } from "../types.js";
 import { ValueDecoder } from "./value-decoder.js";
 import { ValueEncoder } from "./value-encoder.js";
@@ -19,3 +20,11 @@ export function decodeValue(bytes: Uint8Array, classes: ClassRegistry): unknown 
   decoder.attach(bytes);
   return decoder.decode(0, bytes.length);
 }
+
+/** For values that may outlive the application. Class ids are valid only within one. */
+export const NO_CLASSES: ClassRegistry = {
+  idOf: () => undefined,
+  byId: () => {
+    throw new VolleyError("BLOCK_CORRUPT", "the bytes contain a class instance, so `serialize` did not produce them");
+  },
+};

@@ -1,57 +1,48 @@
-import type { PartitionOperator } from "../../compiler/operator.js";
+import type { OperatorEmitter } from "../../compiler/emit/operator-emitter.js";
+import type { Expression } from "../../compiler/ir/expression.js";
+import type { EmitNext, PartitionOperator } from "../../compiler/operator.js";
 import { defineOperator } from "../../compiler/operator-registry.js";
 import type { NodeFactory, RddNode } from "../../lineage/node.js";
+import type { CallKind, CallSettings } from "../../runtime/calls/caller.js";
 
-interface MapAsyncParams {
+export interface CallParams {
   readonly f: (row: never) => unknown;
-  /** The maximum number of concurrent calls per partition. */
-  readonly concurrency: number;
+  readonly settings: CallSettings;
 }
 
-const common = {
+const operator = defineOperator<CallParams, PartitionOperator<CallParams>>({
+  kind: "mapAsync",
   label: "MapPartitionsRDD",
   shape: "partition",
   async: true,
-  bindings: ({ f, concurrency }: MapAsyncParams) => [f, concurrency],
-} as const;
-
-const mapAsyncOperator = defineOperator<MapAsyncParams, PartitionOperator<MapAsyncParams>>({
-  ...common,
-  kind: "mapAsync",
+  bindings: ({ f, settings }) => [f, settings],
+  codeParams: ({ settings }) => settings.kind,
   emit: (e, next) =>
-    e.iterate(`t.rows.mapAsync(${e.input(0)}, ${e.binding(0)}, ${e.binding(1)}, ($p, $r) => $p)`, next),
+    emitEach(e, `t.rows.call(${e.input(0)}, ${e.binding(0)}, ${e.binding(1)})`, (output) =>
+      emitOutput(e, e.params.settings.kind, output, next),
+    ),
 });
 
-const flatMapAsyncOperator = defineOperator<MapAsyncParams, PartitionOperator<MapAsyncParams>>({
-  ...common,
-  kind: "flatMapAsync",
-  emit(e, next) {
-    // Drain an async generator inside its call, so that the generators of several rows run concurrently.
-    const gathered = `async ($r) => { const $a = await ${e.binding(0)}($r); return $a?.[Symbol.asyncIterator] === undefined ? $a : t.rows.gather($a); }`;
-    e.iterate(`t.rows.mapAsync(${e.input(0)}, ${gathered}, ${e.binding(1)}, ($p, $r) => $p)`, (row) =>
-      e.unnest(e.materialize(row), next),
-    );
-  },
-});
-
-const filterAsyncOperator = defineOperator<MapAsyncParams, PartitionOperator<MapAsyncParams>>({
-  ...common,
-  kind: "filterAsync",
-  emit: (e, next) =>
-    e.iterate(`t.rows.mapAsync(${e.input(0)}, ${e.binding(0)}, ${e.binding(1)}, ($p, $r) => [$p, $r])`, (row) => {
-      e.w.block(`if (${e.code(row)}[0])`, () => next(e.assign(`${e.code(row)}[1]`)));
-    }),
-});
-
-/** Maps each row with an async function, preserving order. At most `concurrency` calls run at once. */
-export function mapAsync(make: NodeFactory, parent: RddNode, params: MapAsyncParams): RddNode {
-  return make(mapAsyncOperator.kind, [parent], params);
+/** Loops over the elements of the arrays that `arrays` yields. */
+export function emitEach<P>(e: OperatorEmitter<P>, arrays: string, next: EmitNext): void {
+  e.iterate(arrays, (array) => {
+    const element = e.fresh("output");
+    e.loop(`for (const ${element} of ${e.code(array)})`, () => next(e.assign(element)));
+  });
 }
 
-export function flatMapAsync(make: NodeFactory, parent: RddNode, params: MapAsyncParams): RddNode {
-  return make(flatMapAsyncOperator.kind, [parent], params);
+/** Passes on the rows that the output of one call stands for. */
+export function emitOutput<P>(e: OperatorEmitter<P>, kind: CallKind, output: Expression, next: EmitNext): void {
+  if (kind === "flatMap") e.unnest(e.materialize(output), next);
+  else next(output);
 }
 
-export function filterAsync(make: NodeFactory, parent: RddNode, params: MapAsyncParams): RddNode {
-  return make(filterAsyncOperator.kind, [parent], params, { partitioner: parent.partitioner });
+/** Calls an asynchronous function for each row or chunk, and preserves the order of the rows. */
+export function mapAsync(make: NodeFactory, parent: RddNode, params: CallParams): RddNode {
+  return make(
+    operator.kind,
+    [parent],
+    params,
+    params.settings.kind === "filter" ? { partitioner: parent.partitioner } : {},
+  );
 }

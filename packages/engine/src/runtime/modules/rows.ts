@@ -3,11 +3,15 @@
 import type { ClassRegistry } from "../../columnar/types.js";
 import { mapPartitionAsync } from "../async-partition.js";
 import { BorrowedIterators } from "../borrowed-iterators.js";
+import { callMemoized, memoHash } from "../calls/call-memoized.js";
+import { callRows } from "../calls/call-rows.js";
+import type { CallSettings } from "../calls/caller.js";
 import { ChunkedRows, emptyChunk } from "../chunked-rows.js";
-import { mapAsyncOrdered } from "../map-async-ordered.js";
 import { RowBuffer } from "../spill/row-buffer.js";
 import type { TaskIo } from "../task-io.js";
 import { windows } from "../windows.js";
+
+type Call = (argument: unknown) => unknown;
 
 const ARRAY_ITERATOR = Array.prototype[Symbol.iterator];
 
@@ -16,6 +20,7 @@ export class TaskRows {
   readonly emptyChunk = emptyChunk;
   readonly windows = windows;
   readonly mapPartitionAsync = mapPartitionAsync;
+  readonly memoHash = memoHash;
   readonly borrowed = new BorrowedIterators();
   readonly #io: TaskIo;
   readonly #classes: ClassRegistry;
@@ -35,14 +40,14 @@ export class TaskRows {
     return new RowBuffer(this.#io, this.#classes, site, rows);
   }
 
-  /** Calls an async function for each row, at most `concurrency` at a time, and yields the results in row order. */
-  mapAsync(
-    rows: Iterable<unknown> | AsyncIterable<unknown>,
-    f: (row: unknown) => unknown,
-    concurrency: number,
-    result: (value: unknown, row: unknown) => unknown,
-  ): AsyncIterable<unknown> {
-    return mapAsyncOrdered(rows, f, concurrency, result, this.#io);
+  /** Calls an async function for each row or chunk, and yields arrays of outputs in row order. */
+  call(rows: Iterable<unknown> | AsyncIterable<unknown>, f: Call, settings: CallSettings): AsyncIterable<unknown> {
+    return callRows(rows, f, settings, this.#io);
+  }
+
+  /** Like `call`, for the keys that have no stored result. */
+  callMemoized(rows: Iterable<never>, f: Call, settings: CallSettings, plan: never): AsyncIterable<unknown> {
+    return callMemoized(rows, f, settings, plan, this.#io);
   }
 
   /** All rows of an input that may be asynchronous. */

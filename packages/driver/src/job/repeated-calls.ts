@@ -1,0 +1,105 @@
+/** Warns before a job calls an asynchronous function for a partition that has been computed already. */
+
+import { isExchange, parentsFirst } from "@volley/engine/compiler/lineage-traversal.js";
+import { operatorOf } from "@volley/engine/compiler/operator-registry.js";
+import type { PlanMetadata } from "@volley/engine/compiler/plan-metadata.js";
+import type { CallSite } from "@volley/engine/lib/call-site.js";
+import type { RddNode } from "@volley/engine/lineage/node.js";
+import { StorageLevel } from "@volley/engine/lineage/storage-level.js";
+
+const ASYNC_KINDS: ReadonlySet<string> = new Set(["mapAsync", "mapPartitionsAsync"]);
+
+export class RepeatedCalls {
+  readonly #metadata: PlanMetadata;
+  readonly #warn: (message: string) => void;
+  /** The partitions that jobs have computed, of asynchronous operators, persisted RDDs and shuffles. */
+  readonly #computed = new WeakMap<RddNode, Set<number>>();
+  readonly #warnedSites = new Set<string>();
+  #hasAsyncNodes = false;
+
+  constructor(metadata: PlanMetadata, warn: (message: string) => void) {
+    this.#metadata = metadata;
+    this.#warn = warn;
+  }
+
+  /** Applications without asynchronous operators skip the walk of the lineage. */
+  onNodeCreated(node: RddNode): void {
+    this.#hasAsyncNodes ||= ASYNC_KINDS.has(node.kind);
+  }
+
+  /** Records the partitions that a job computes. Returns a function that forgets them, for a job that fails. */
+  onJob(root: RddNode, partitions: readonly number[], action: CallSite): () => void {
+    const leadsToCalls = this.#nodesAfterCalls(root);
+    const added: [Set<number>, number][] = [];
+    const isFirstTime = (node: RddNode, partition: number): boolean => {
+      const computed = this.#computed.get(node) ?? new Set();
+      if (computed.has(partition)) return false;
+      this.#computed.set(node, computed.add(partition));
+      added.push([computed, partition]);
+      return true;
+    };
+    const tasks = leadsToCalls.has(root) ? [...new Set(partitions)].map((partition) => [root, partition] as const) : [];
+    for (let task = tasks.pop(); task !== undefined; task = tasks.pop()) {
+      // The operators of one task share a partition that they both read.
+      const seen = new Set<string>();
+      const stack = [task];
+      for (let next = stack.pop(); next !== undefined; next = stack.pop()) {
+        const [node, partition] = next;
+        if (!leadsToCalls.has(node) || seen.has(`${node.id} ${partition}`)) continue;
+        seen.add(`${node.id} ${partition}`);
+        if (isExchange(node)) {
+          const count = isFirstTime(node, 0) ? this.#metadata.numPartitions(node.inputs[0]!) : 0;
+          for (let index = 0; index < count; index++) tasks.push([node.inputs[0]!, index]);
+          continue;
+        }
+        const isPersisted = this.#metadata.storageLevel(node) !== StorageLevel.NONE;
+        // A cached partition is recorded under a negative number, because it may have been computed before it was persisted.
+        if (isPersisted && !isFirstTime(node, -1 - partition)) continue;
+        if (ASYNC_KINDS.has(node.kind) && !isFirstTime(node, partition)) this.#warnOnce(node, action);
+        for (const parent of parentPartitionsOf(node, partition, this.#metadata)) stack.push(parent);
+      }
+    }
+    return () => {
+      for (const [computed, partition] of added) computed.delete(partition);
+    };
+  }
+
+  #nodesAfterCalls(root: RddNode): ReadonlySet<RddNode> {
+    const found = new Set<RddNode>();
+    if (!this.#hasAsyncNodes) return found;
+    const isCheckpointed = (node: RddNode) => this.#metadata.checkpoint(node) !== undefined;
+    for (const node of parentsFirst([root], (at) => (isCheckpointed(at) ? [] : at.inputs))) {
+      if (!isCheckpointed(node) && (ASYNC_KINDS.has(node.kind) || node.inputs.some((input) => found.has(input))))
+        found.add(node);
+    }
+    return found;
+  }
+
+  #warnOnce(node: RddNode, action: CallSite): void {
+    const site = String(node.site);
+    if (this.#warnedSites.has(site)) return;
+    this.#warnedSites.add(site);
+    const remedy =
+      node.kind === "mapAsync"
+        ? "Call cache() on its result, or pass the option memoize"
+        : "Call cache() on its result";
+    this.#warn(
+      `the function passed to ${site} is called twice for the same rows, because ${action} evaluates them again. ${remedy}`,
+    );
+  }
+}
+
+/** Returns the partitions that a partition of a narrow operator is computed from. */
+function parentPartitionsOf(node: RddNode, partition: number, metadata: PlanMetadata): (readonly [RddNode, number])[] {
+  const operator = operatorOf(node);
+  let parents = [{ input: 0, partition }];
+  if (operator.shape === "partition") parents = operator.inputs?.(node, partition, metadata).flat() ?? parents;
+  else if (operator.shape === "alias" && operator.parent !== undefined)
+    parents = [operator.parent(node, partition, metadata)];
+  else if (operator.shape === "alias") {
+    const parent = parents[0]!;
+    while (parent.partition >= metadata.numPartitions(node.inputs[parent.input]!))
+      parent.partition -= metadata.numPartitions(node.inputs[parent.input++]!);
+  }
+  return parents.map((parent) => [node.inputs[parent.input]!, parent.partition]);
+}

@@ -1,0 +1,110 @@
+/**
+ * The directories of `memoize` that the application has opened. The driver holds their locks, and lists and removes
+ * their files. Only tasks read and write results.
+ */
+
+import type { CallSite } from "@volley/engine/lib/call-site.js";
+import { VolleyError } from "@volley/engine/lib/errors.js";
+import type { StorageDirectory } from "@volley/engine/rdd/file-system.js";
+import type { HashRange, Memo } from "@volley/engine/runtime/calls/call-host.js";
+import type { CallsReply, CallsRequest } from "@volley/engine/wire/messages.js";
+import { claimDirectory, type DirectoryClaim } from "@volley/storage/claim-directory.js";
+import { type MemoFile, overlaps, parseMemoFile, RESULTS_DIRECTORY } from "@volley/storage/memo-file.js";
+import { HttpError } from "../../net/http-error.js";
+import type { Requester } from "./rate-limits.js";
+
+type MemoRequest = Extract<CallsRequest["request"], { memoId: number }>;
+
+interface OpenMemo {
+  readonly directory: StorageDirectory;
+  readonly claim: DirectoryClaim;
+  readonly checkedSources: Set<string>;
+  /** Two tasks that worked on the same keys at once would both make their calls. */
+  users: (HashRange & Requester)[];
+  /** Requests run one at a time, because a listing during a removal could miss both a file and its replacement. */
+  queue: Promise<unknown>;
+}
+
+export class Memos {
+  readonly #warn: (message: string) => void;
+  readonly #pathToId = new Map<string, Promise<number>>();
+  readonly #memos: OpenMemo[] = [];
+
+  constructor(warn: (message: string) => void) {
+    this.#warn = warn;
+  }
+
+  /** Takes over a directory until the application stops. `source` identifies the function of the operator at `site`. */
+  async open(directory: StorageDirectory, source: string, site: CallSite): Promise<Memo> {
+    const { path } = directory;
+    const opening = this.#pathToId.get(path) ?? this.#claim(directory);
+    this.#pathToId.set(path, opening);
+    const memoId = await opening.catch((error: unknown) => {
+      this.#pathToId.delete(path);
+      throw error;
+    });
+    const { checkedSources } = this.#memos[memoId]!;
+    if (!checkedSources.has(source)) {
+      checkedSources.add(source);
+      if ((await listFiles(directory)).some((file) => file.source !== source))
+        this.#warn(
+          `the source of the function passed to ${site} has changed since results were stored in ${path}. They are still used. If the function now returns other results, choose a new path for memoize`,
+        );
+    }
+    return { memoId, directory: directory.handle, source };
+  }
+
+  async #claim(directory: StorageDirectory): Promise<number> {
+    const claim = await claimDirectory(directory);
+    if (claim === undefined) throw inUse(`another application is using ${directory.path}`);
+    return this.#memos.push({ directory, claim, checkedSources: new Set(), users: [], queue: Promise.resolve() }) - 1;
+  }
+
+  async serve(request: MemoRequest, task: Requester): Promise<CallsReply> {
+    const memo = this.#memos[request.memoId];
+    if (memo === undefined) throw new HttpError(404, "PROTOCOL", "the application has not opened this directory");
+    if (request.op === "claimMemo") {
+      memo.users = memo.users.filter((user) => user.taskId !== task.taskId && user.isRunning());
+      if (memo.users.some((user) => overlaps(user, request))) return { isGranted: false };
+      memo.users.push({ ...task, from: request.from, until: request.until });
+      return { isGranted: true };
+    }
+    if (await memo.claim.isFenced()) throw inUse(`a newer application has taken over ${memo.directory.path}`);
+    if (request.op === "checkMemo") return {};
+    const reply = memo.queue.then(async () => {
+      if (request.op === "removeMemoFiles") return this.#remove(memo.directory, request);
+      return {
+        names: (await listFiles(memo.directory)).filter((file) => overlaps(file, request)).map(({ name }) => name),
+      };
+    });
+    // The requester receives the error.
+    memo.queue = reply.catch(() => undefined);
+    return reply;
+  }
+
+  async #remove(directory: StorageDirectory, { names, recovered }: MemoRequest & { op: "removeMemoFiles" }) {
+    const files = names.flatMap((name) => parseMemoFile(name) ?? []);
+    await Promise.all(files.map(({ name }) => directory.remove(`${RESULTS_DIRECTORY}/${name}`)));
+    for (const { name, results } of recovered === undefined ? [] : files)
+      this.#warn(
+        `the memoized file ${directory.path}/${RESULTS_DIRECTORY}/${name} is damaged. ${recovered} of its ${results} results were intact and have been moved to a new file. The calls for the others are repeated`,
+      );
+    return {};
+  }
+
+  async close(): Promise<void> {
+    await Promise.allSettled(this.#pathToId.values());
+    for (const { claim } of this.#memos.splice(0)) await claim.release();
+  }
+}
+
+async function listFiles(directory: StorageDirectory): Promise<MemoFile[]> {
+  return (await directory.list(RESULTS_DIRECTORY)).flatMap((name) => parseMemoFile(name) ?? []);
+}
+
+function inUse(problem: string): VolleyError {
+  return new VolleyError(
+    "MEMO_IN_USE",
+    `${problem}. Run one application at a time, or give each its own path for memoize`,
+  );
+}

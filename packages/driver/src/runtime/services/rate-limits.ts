@@ -1,0 +1,60 @@
+/**
+ * The application's rate limits. A limit divides time into evenly spaced moments, and gives each to at most one task.
+ * Tasks ask for the moments of a short period at once.
+ */
+
+import type { CallsRequest } from "@volley/engine/wire/messages.js";
+
+/** A longer period saves requests, but wastes more permits when a slot has no further calls to make. */
+const PERIOD_MS = 200;
+
+/** A task that has made a request. */
+export interface Requester {
+  readonly taskId: number;
+  isRunning(): boolean;
+}
+
+interface Limit {
+  /** The time of moment 0. */
+  readonly originMs: number;
+  readonly intervalMs: number;
+  readonly taken: Set<number>;
+  lastTaken: number;
+  /** The tasks that use all of their permits, which share the limit equally. */
+  readonly saturated: Map<number, Requester>;
+}
+
+type PermitsRequest = Extract<CallsRequest["request"], { op: "permits" }>;
+
+export class RateLimits {
+  readonly #idToLimit = new Map<number, Limit>();
+
+  /** Returns the times from now at which the task may make a call. There is at least one. */
+  grant({ limitId, intervalMs, count, spreadMs }: PermitsRequest, task: Requester, nowMs: number): number[] {
+    for (const [id, limit] of this.#idToLimit)
+      if (nowMs >= limit.originMs + (limit.lastTaken + 1) * limit.intervalMs) this.#idToLimit.delete(id);
+    const limit = this.#idToLimit.get(limitId) ?? {
+      ...{ originMs: nowMs, intervalMs, lastTaken: 0 },
+      ...{ taken: new Set<number>(), saturated: new Map<number, Requester>() },
+    };
+    this.#idToLimit.set(limitId, limit);
+    const { originMs, taken, saturated } = limit;
+    const first = Math.ceil((nowMs - originMs) / limit.intervalMs);
+    for (const moment of taken) if (moment < first) taken.delete(moment);
+    for (const [taskId, other] of saturated) if (taskId === task.taskId || !other.isRunning()) saturated.delete(taskId);
+    const stride = Math.max(saturated.size + 1, Math.min(spreadMs ?? 0, PERIOD_MS) / limit.intervalMs / count);
+    if (spreadMs === undefined) saturated.set(task.taskId, task);
+    const granted = Math.max(1, Math.min(count, Math.round(PERIOD_MS / limit.intervalMs / stride)));
+    let moment = first;
+    // The first free moment anchors the others, so that they stay spread out when the limit is booked ahead.
+    while (taken.has(moment)) moment++;
+    const anchor = moment;
+    return Array.from({ length: granted }, (_, index) => {
+      moment = Math.max(moment, anchor + Math.floor(index * stride));
+      while (taken.has(moment)) moment++;
+      taken.add(moment);
+      limit.lastTaken = Math.max(limit.lastTaken, moment);
+      return Math.max(0, originMs + moment * limit.intervalMs - nowMs);
+    });
+  }
+}

@@ -1,0 +1,105 @@
+/**
+ * An asynchronous operator with `memoize`. One shuffle sorts the rows by the hash of their keys, the next stage makes the
+ * calls, and a second shuffle returns the results to the positions of their rows.
+ */
+
+import { tuple } from "../../compiler/ir/expression.js";
+import type { CustomRowOperator, PartitionOperator } from "../../compiler/operator.js";
+import { defineOperator } from "../../compiler/operator-registry.js";
+import type { NodeFactory, RddNode } from "../../lineage/node.js";
+import { RangePartitioner } from "../../lineage/partitioner.js";
+import type { Memo } from "../../runtime/calls/call-host.js";
+import { hashRangeOf } from "../../runtime/calls/call-memoized.js";
+import type { CallKind } from "../../runtime/calls/caller.js";
+import { type CallParams, emitEach, emitOutput } from "../narrow/map-async.js";
+import { partitionBy } from "./partition-by.js";
+
+/** A row's position is its partition times this number, plus its index in the partition. */
+const POSITIONS_PER_PARTITION = 2 ** 32;
+
+/** Both shuffles have as many partitions as the input, which may not be known until its files are listed. */
+interface Layout {
+  readonly byHash: RangePartitioner;
+  readonly byPosition: RangePartitioner;
+  numPartitions: number;
+}
+
+interface KeyParams {
+  readonly key: (row: never) => unknown;
+  readonly kind: CallKind;
+  readonly layout: Layout;
+}
+
+interface MemoizedParams extends CallParams {
+  readonly open: () => Promise<Memo>;
+}
+
+type RestoreParams = Omit<KeyParams, "key">;
+
+const keyOperator = defineOperator<KeyParams, CustomRowOperator<KeyParams>>({
+  kind: "memoize.key",
+  label: "MapPartitionsRDD",
+  shape: "row",
+  bindings: ({ key }) => [key],
+  codeParams: ({ kind }) => kind,
+  async prepare({ inputs, params: { layout } }, tools) {
+    const count = await tools.prepared(inputs[0]!);
+    const bounds = (until: (partition: number) => number) =>
+      Array.from({ length: Math.max(0, count - 1) }, (_, partition) => until(partition) - 1);
+    layout.numPartitions = count;
+    layout.byHash.setBounds(bounds((partition) => hashRangeOf(partition, count).until));
+    layout.byPosition.setBounds(bounds((partition) => (partition + 1) * POSITIONS_PER_PARTITION));
+  },
+  emit(e) {
+    const position = e.let("position");
+    e.w.line(`${position} = ${e.partition()} * ${POSITIONS_PER_PARTITION};`);
+    return {
+      row(row, next) {
+        e.mark(row);
+        const key = e.assign(`${e.binding(0)}(${row.name}${e.params.kind === "mapValues" ? "[1]" : ""})`);
+        next(tuple(e.assign(`t.rows.memoHash(${key.name})`), e.assign(`[${position}++, ${key.name}, ${row.name}]`)));
+      },
+    };
+  },
+});
+
+const callOperator = defineOperator<MemoizedParams, PartitionOperator<MemoizedParams>>({
+  kind: "memoize.call",
+  label: "MemoizedRDD",
+  shape: "partition",
+  async: true,
+  bindings: ({ f, settings }) => [f, settings],
+  codeParams: () => undefined,
+  prepare: (node) => node.params.open(),
+  lateBindings: (node, metadata) => [{ memo: metadata.prepared(node), numPartitions: metadata.numPartitions(node) }],
+  emit: (e, next) =>
+    emitEach(e, `t.rows.callMemoized(${e.input(0)}, ${e.binding(0)}, ${e.binding(1)}, ${e.late(0)})`, next),
+});
+
+const restoreOperator = defineOperator<RestoreParams, PartitionOperator<RestoreParams>>({
+  kind: "memoize.restore",
+  label: "MapPartitionsRDD",
+  shape: "partition",
+  codeParams: ({ kind }) => kind,
+  // A range partitioner has one partition even if the input has none.
+  partitions: (node) => node.params.layout.numPartitions,
+  emit: (e, next) =>
+    e.iterate(e.input(0), (pair) => emitOutput(e, e.params.kind, e.assign(`${e.code(pair)}[1]`), next)),
+});
+
+/** Like `mapAsync`, but calls the function only for the keys that have no stored result. */
+export function memoized(make: NodeFactory, parent: RddNode, key: KeyParams["key"], params: MemoizedParams): RddNode {
+  const { kind } = params.settings;
+  const ranges = () => new RangePartitioner(1, { node: parent });
+  const layout: Layout = { byHash: ranges(), byPosition: ranges(), numPartitions: 0 };
+  const sorted = { order: { compare: undefined, ascending: true } };
+  const keyed = make(keyOperator.kind, [parent], { key, kind, layout });
+  const called = make(callOperator.kind, [partitionBy(make, keyed, layout.byHash, sorted)], params);
+  const restored = partitionBy(make, called, layout.byPosition, sorted);
+  return make(
+    restoreOperator.kind,
+    [restored],
+    { kind, layout },
+    kind === "filter" ? { partitioner: parent.partitioner } : {},
+  );
+}

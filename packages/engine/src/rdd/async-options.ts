@@ -1,0 +1,151 @@
+/** The options of the methods that call an asynchronous function for each row, and the lineage that they result in. */
+
+import type { CallSite } from "../lib/call-site.js";
+import { checkedAt } from "../lib/call-site-errors.js";
+import { checkOptions, type OptionRule, SIGNAL_RULE } from "../lib/check-options.js";
+import { hashString } from "../lib/hash.js";
+import { isHttpUrl } from "../lib/locations.js";
+import { DELAY_MS_MAX, type RetryPolicy } from "../lib/retry.js";
+import type { RddNode } from "../lineage/node.js";
+import { mapAsync } from "../operators/narrow/map-async.js";
+import { memoized } from "../operators/shuffle/memoize.js";
+import type { RateLimit } from "../runtime/calls/call-host.js";
+import type { CallKind, CallSettings } from "../runtime/calls/caller.js";
+import {
+  rejectIndexParameter,
+  requireAnyFunction,
+  requireFunction,
+  requireInteger,
+  throwInvalid,
+} from "./arguments.js";
+import type { RddBase } from "./rdd-base.js";
+
+/** High enough to hide a service's latency, but low enough not to overload it when many tasks run at once. */
+const CONCURRENCY_DEFAULT = 8;
+/** More pending calls would only hold more rows in memory, with no benefit. */
+const CONCURRENCY_MAX = 10_000;
+const RETRY_DEFAULTS = { attempts: 5, minDelayMs: 200, maxDelayMs: 30_000 };
+
+/** How a failed call is repeated. The delay doubles after each attempt, with jitter. */
+export interface RetryOptions {
+  /** The number of attempts, including the first. Defaults to 5. */
+  readonly attempts?: number | undefined;
+  /** The shortest delay. Defaults to 200. */
+  readonly minDelayMs?: number | undefined;
+  /** The longest delay, unless the error's `retryAfterMs` is longer. Defaults to 30,000. */
+  readonly maxDelayMs?: number | undefined;
+  /** Returns whether to try again after this error. By default, every error is retried. */
+  // biome-ignore lint/suspicious/noExplicitAny: as in Promise.catch, the caller knows what its function throws
+  readonly when?: ((error: any) => unknown) | undefined;
+}
+
+/** Options for the methods that take asynchronous functions. `T` is the row, and `E` is the result of `onError`. */
+export interface AsyncOptions<T = unknown, E = never> {
+  /** The maximum number of concurrent calls per task. Defaults to 8. */
+  readonly concurrency?: number | undefined;
+  /** Repeats a failed call instead of its task. If the last attempt fails and there is no `onError`, the job fails. */
+  readonly retry?: RetryOptions | undefined;
+  /** An attempt that takes longer fails with CALL_TIMED_OUT, and its result is ignored. There is no default. */
+  readonly timeoutMs?: number | undefined;
+  /**
+   * Allows `calls` attempts per `perMs` milliseconds across all executors, evenly spread. Operators that are given the
+   * same object share the limit.
+   */
+  readonly rateLimit?: { readonly calls: number; readonly perMs: number } | undefined;
+  /** Provides the result for a row whose last attempt has failed. */
+  // biome-ignore lint/suspicious/noExplicitAny: as in Promise.catch, the caller knows what its function throws
+  readonly onError?: ((error: any, row: T) => E | PromiseLike<E>) | undefined;
+  /**
+   * Stores each successful result under its row's key in the directory `path`, on disk or in S3. The function is never
+   * called for a key that has a result, also in later runs. Keys are compared by value.
+   */
+  readonly memoize?: { readonly path: string | URL; readonly key: (row: T) => unknown } | undefined;
+}
+
+const FUNCTION: OptionRule = [(value) => typeof value === "function", "a function"];
+const COUNT: OptionRule = [(value) => Number.isSafeInteger(value) && (value as number) > 0, "a positive integer"];
+const DELAY: OptionRule = [
+  (value) => typeof value === "number" && value >= 0 && value <= DELAY_MS_MAX,
+  `a number from 0 to ${DELAY_MS_MAX}`,
+];
+const DURATION: OptionRule = [(value) => DELAY[0](value) && value !== 0, `a positive number up to ${DELAY_MS_MAX}`];
+const DIRECTORY: OptionRule = [
+  (value) => (typeof value === "string" || value instanceof URL) && value !== "" && !isHttpUrl(String(value)),
+  "the path of a directory or an s3:// URL",
+];
+
+/** Throws INVALID_ARGUMENT unless `options` are valid options of `mapAsync`. */
+export function checkAsyncOptions(options: AsyncOptions<never, unknown>, method: string, isAction = false): void {
+  const nested = { retry: undefined, rateLimit: undefined, memoize: undefined };
+  const rules = { concurrency: undefined, timeoutMs: DURATION, onError: FUNCTION, ...nested };
+  checkOptions(options, method, isAction ? { ...rules, signal: SIGNAL_RULE } : rules);
+  const { concurrency = CONCURRENCY_DEFAULT, retry, rateLimit, memoize } = options;
+  requireInteger(concurrency, method, "concurrency", 1, CONCURRENCY_MAX);
+  if (retry !== undefined) {
+    checkOptions(retry, `${method}: retry`, { attempts: COUNT, minDelayMs: DELAY, maxDelayMs: DELAY, when: FUNCTION });
+    const { minDelayMs, maxDelayMs } = retryPolicyOf(retry);
+    if (minDelayMs > maxDelayMs) throwInvalid(`${method}: retry: minDelayMs must not be greater than maxDelayMs`);
+  }
+  if (rateLimit !== undefined)
+    checkOptions(
+      rateLimit,
+      `${method}: rateLimit`,
+      { calls: COUNT, perMs: DURATION },
+      { required: ["calls", "perMs"] },
+    );
+  if (memoize !== undefined) {
+    checkOptions(memoize, `${method}: memoize`, { path: DIRECTORY, key: FUNCTION }, { required: ["path", "key"] });
+    requireFunction(memoize.key, `${method}: memoize: key`);
+  }
+}
+
+/** A default delay gives way to the one that the user has set. */
+function retryPolicyOf({
+  attempts = RETRY_DEFAULTS.attempts,
+  minDelayMs,
+  maxDelayMs,
+  when,
+}: RetryOptions): RetryPolicy {
+  return {
+    attempts,
+    minDelayMs: minDelayMs ?? Math.min(RETRY_DEFAULTS.minDelayMs, maxDelayMs ?? DELAY_MS_MAX),
+    maxDelayMs: maxDelayMs ?? Math.max(RETRY_DEFAULTS.maxDelayMs, minDelayMs ?? 0),
+    when,
+  };
+}
+
+const optionToLimitId = new WeakMap<object, number>();
+let limitIds = 0;
+
+function rateLimitOf(option: Omit<RateLimit, "limitId">): RateLimit {
+  if (!optionToLimitId.has(option)) optionToLimitId.set(option, limitIds++);
+  return { limitId: optionToLimitId.get(option)!, calls: option.calls, perMs: option.perMs };
+}
+
+/** Validates the arguments of an asynchronous method, and creates the node that makes its calls. */
+export function callNode(
+  { services, node }: RddBase,
+  site: CallSite,
+  { kind, chunkSize }: { readonly kind: CallKind; readonly chunkSize?: number },
+  f: (row: never) => unknown,
+  options: AsyncOptions<never, unknown>,
+): RddNode {
+  checkedAt(site, () => checkAsyncOptions(options, site.operator, kind === "foreach"));
+  requireAnyFunction(f, site.operator);
+  rejectIndexParameter(f, site.operator);
+  const { concurrency = CONCURRENCY_DEFAULT, retry, timeoutMs, rateLimit, onError, memoize } = options;
+  const settings: CallSettings = {
+    ...{ kind, concurrency, chunkSize, timeoutMs },
+    retry: retry && retryPolicyOf(retry),
+    rateLimit: rateLimit && rateLimitOf(rateLimit),
+    onError: onError as CallSettings["onError"],
+  };
+  const make = services.nodeFactoryAt(site);
+  if (memoize === undefined) return mapAsync(make, node, { f, settings });
+  const source = (hashString(Function.prototype.toString.call(f)) >>> 0).toString(16).padStart(8, "0");
+  return memoized(make, node, memoize.key, {
+    f,
+    settings,
+    open: services.openMemo.bind(services, memoize.path, source, site),
+  });
+}

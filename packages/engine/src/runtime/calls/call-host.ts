@@ -1,0 +1,60 @@
+/** What the asynchronous operators need from the host of their task: timers, rate limits and stored results. */
+
+import type { RetryHost } from "../../lib/retry.js";
+import type { DirectoryHandle } from "../stored-files.js";
+
+/** A limit that is shared by all calls with the same `limitId`. */
+export interface RateLimit {
+  readonly limitId: number;
+  readonly calls: number;
+  readonly perMs: number;
+}
+
+/** A directory of memoized results that the driver has opened. */
+export interface Memo {
+  readonly memoId: number;
+  readonly directory: DirectoryHandle;
+  /** A hash of the function's source, as eight hexadecimal digits. */
+  readonly source: string;
+}
+
+/** The key hashes from `from` (inclusive) to `until` (exclusive). */
+export interface HashRange {
+  readonly from: number;
+  readonly until: number;
+}
+
+/** A task's access to the memoized results of one range of key hashes. */
+export interface MemoStore {
+  /** The average size of a stored result in bytes, or undefined if there is none. */
+  averageBytes(): number | undefined;
+  /** Visits the stored results that have one of the wanted hashes, all of which are in `range`. */
+  find(
+    range: HashRange,
+    wanted: ReadonlyMap<number, unknown>,
+    visit: (hash: number, key: unknown, value: unknown) => void,
+  ): void;
+  /** Stores a result within about a second. Throws if it cannot be serialized, or if an earlier write failed. */
+  add(hash: number, key: unknown, value: unknown): void;
+  /** Stores the added results now. */
+  flush(): void;
+  /** Merges small files. */
+  compact(): void;
+}
+
+/** The services for one operator in one task. Its waits reject when the task is cancelled. */
+export interface CallSession extends RetryHost {
+  /** Resolves when the limit allows one more call. */
+  permit(limit: RateLimit): Promise<void>;
+  /** Calls `expire` after a delay, and returns a function that cancels it. */
+  deadline(milliseconds: number, expire: () => void): () => void;
+  /** Waits until no other task uses the range. */
+  openMemo(memo: Memo, range: HashRange): Promise<MemoStore>;
+  /** Adds rows to the task's progress. */
+  count(outcome: "rowsDone" | "rowsFailed" | "rowsReused", rows: number): void;
+  /** Rejects the current waits and all later ones, and stops reporting progress. */
+  close(): void;
+}
+
+/** Returns the number of an operator's input rows, if it can be determined before `hasTime` returns false. */
+export type CountInput = (hasTime: () => boolean) => number | undefined;

@@ -1,0 +1,46 @@
+/** The runtime of the asynchronous operators without `memoize`. */
+
+import type { TaskIo } from "../task-io.js";
+import { Caller, type CallSettings, outputOf } from "./caller.js";
+import { CountedInput } from "./counted-input.js";
+
+type Rows<T> = Iterable<T> | AsyncIterable<T>;
+
+/** Yields the output of each call, in the order of the rows. */
+export async function* callRows(
+  rows: Rows<unknown>,
+  f: (argument: unknown) => unknown,
+  settings: CallSettings,
+  io: TaskIo,
+): AsyncGenerator<readonly unknown[]> {
+  const { kind, chunkSize } = settings;
+  const counted = Symbol.asyncIterator in rows ? undefined : new CountedInput(rows, io.memory);
+  const caller = new Caller(f, settings, io, (hasTime) => counted?.count(hasTime));
+  const outputsOf = async (chunk: readonly unknown[]): Promise<unknown[]> => {
+    const outcome = await caller.call(chunk);
+    const outputs: unknown[] = [];
+    for (const [index, row] of chunk.entries()) {
+      const value = outcome.values === undefined ? await caller.recover(outcome.error, row) : outcome.values[index];
+      if (kind !== "filter" || value) outputs.push(outputOf(kind, row, value));
+    }
+    return outputs;
+  };
+  try {
+    const input = counted ?? rows;
+    yield* chunkSize === undefined
+      ? caller.inOrder(input, (row) => outputsOf([row]))
+      : caller.inOrder(chunksOf(input, chunkSize), outputsOf);
+  } finally {
+    caller.close();
+  }
+}
+
+export async function* chunksOf<T>(rows: Rows<T>, size: number): AsyncGenerator<T[]> {
+  let chunk: T[] = [];
+  for await (const row of rows) {
+    if (chunk.push(row) < size) continue;
+    yield chunk;
+    chunk = [];
+  }
+  if (chunk.length > 0) yield chunk;
+}

@@ -1,0 +1,63 @@
+import type { TaskIo } from "../task-io.js";
+
+export interface OrderLimits {
+  /** The maximum number of unsettled calls. */
+  readonly concurrency: number;
+  /** The maximum number of calls whose results have not been yielded. Above `concurrency`, others overtake a slow call. */
+  readonly window: number;
+}
+
+interface Pending<U> {
+  readonly result: Promise<U>;
+  isSettled: boolean;
+}
+
+/**
+ * Calls `f` for each item concurrently, and yields the results in the order of the items. No call starts after one has
+ * failed. `interrupt` is called if the iteration ends while calls are pending.
+ */
+export async function* mapInOrder<T, U>(
+  items: Iterable<T> | AsyncIterable<T>,
+  f: (item: T) => Promise<U>,
+  { concurrency, window }: OrderLimits,
+  io: TaskIo,
+  interrupt: () => void,
+): AsyncGenerator<U> {
+  // A ring would save the shifts, but the window is small and the calls are asynchronous.
+  const pending: Pending<U>[] = [];
+  let active = 0;
+  let hasFailed = false;
+  let wake: (() => void) | undefined;
+  const start = (item: T): void => {
+    const call = { result: f(item), isSettled: false };
+    const settle = () => {
+      call.isSettled = true;
+      active--;
+      wake?.();
+    };
+    // A rejection is rethrown when its turn comes.
+    call.result.then(settle, () => {
+      hasFailed = true;
+      settle();
+    });
+    active++;
+    pending.push(call);
+  };
+  try {
+    for await (const item of items) {
+      io.checkCancelled();
+      if (hasFailed) break;
+      start(item);
+      while (pending.length > 0) {
+        if (hasFailed || pending.length >= window || pending[0]!.isSettled) yield await pending.shift()!.result;
+        else if (active < concurrency) break;
+        else await new Promise<void>((resolve) => (wake = resolve));
+      }
+    }
+    while (pending.length > 0) yield await pending.shift()!.result;
+  } finally {
+    // No call may keep running after the partition has failed or been abandoned.
+    if (pending.length > 0) interrupt();
+    await Promise.allSettled(pending.map(({ result }) => result));
+  }
+}

@@ -1,0 +1,134 @@
+/** The host of a task's asynchronous operators: timers that cancellation interrupts, and reports of progress. */
+
+import { setMaxListeners } from "node:events";
+import { VolleyError } from "@volley/engine/lib/errors.js";
+import { DELAY_MS_MAX } from "@volley/engine/lib/retry.js";
+import type { CallSession, CountInput } from "@volley/engine/runtime/calls/call-host.js";
+import type { TaskIo } from "@volley/engine/runtime/task-io.js";
+import type { AskDriver } from "./ask-driver.js";
+import { waitForPermit } from "./permits.js";
+import { TaskMemoStore } from "./task-memo-store.js";
+
+const REPORT_INTERVAL_MS = 500;
+/** The time that each report may spend on counting the input. */
+const COUNTING_MS = 25;
+/** How often a task asks for a range of keys that another task is using. */
+const CLAIM_INTERVAL_MS = 100;
+/** Tasks replace `Math.random` with a seeded generator, whose sequence must not depend on retries. */
+const { random } = Math;
+
+type Io = TaskIo & Required<Pick<TaskIo, "readObject" | "writeObject" | "cancellation">>;
+
+export class TaskCalls {
+  readonly #io: Io;
+  readonly #ask: AskDriver;
+  /** Of a chain of operators, the first in the data flow starts last. Only its rows count as done. */
+  #leader: { readonly countInput: CountInput | undefined; readonly rowsBefore: number } | undefined;
+  #reportAt = performance.now() + REPORT_INTERVAL_MS;
+
+  constructor(io: Io, ask: AskDriver) {
+    this.#io = io;
+    this.#ask = ask;
+  }
+
+  start(countInput: CountInput | undefined): CallSession {
+    const { metrics, cancellation } = this.#io;
+    const { signal } = cancellation;
+    const leader = { countInput, rowsBefore: (metrics.rowsDone ?? 0) + (metrics.rowsFailed ?? 0) };
+    this.#leader = leader;
+    const waits = new Waits();
+    const ticker = setInterval(() => this.#reportIfDue(), REPORT_INTERVAL_MS / 2).unref();
+    const close = () => {
+      clearInterval(ticker);
+      signal.removeEventListener("abort", close);
+      waits.interrupt();
+    };
+    // Each operator of the task adds a listener.
+    setMaxListeners(0, signal);
+    if (signal.aborted) close();
+    else signal.addEventListener("abort", close);
+    return {
+      close,
+      random,
+      deadline,
+      sleep: (milliseconds) => waits.sleep(milliseconds),
+      permit: (limit) => waits.wait((resolve, reject) => waitForPermit(limit, { ask: this.#ask, resolve, reject })),
+      count: (outcome, rows) => {
+        if (this.#leader === leader || outcome === "rowsFailed") metrics[outcome] = (metrics[outcome] ?? 0) + rows;
+        // A function that computes without waiting keeps the ticker from running.
+        this.#reportIfDue();
+      },
+      openMemo: async (memo, range) => {
+        while (!this.#ask({ op: "claimMemo", memoId: memo.memoId, ...range }).isGranted)
+          await waits.sleep(CLAIM_INTERVAL_MS);
+        const store = new TaskMemoStore(memo, range, this.#io, this.#ask);
+        store.list();
+        signal.addEventListener("abort", () => store.hurry());
+        return store;
+      },
+    };
+  }
+
+  #reportIfDue(): void {
+    const now = performance.now();
+    if (now < this.#reportAt) return;
+    this.#reportAt = now + REPORT_INTERVAL_MS;
+    const { countInput, rowsBefore } = this.#leader!;
+    const rows = countInput?.(() => performance.now() < now + COUNTING_MS);
+    const { rowsDone = 0, rowsFailed = 0, rowsReused = 0 } = this.#io.metrics;
+    try {
+      this.#ask({
+        op: "progress",
+        rowsDone,
+        rowsFailed,
+        rowsReused,
+        rows: rows === undefined ? rows : rowsBefore + rows,
+      });
+    } catch (error) {
+      // The task notices its cancellation by itself.
+      if (!VolleyError.is(error, "CANCELLED")) throw error;
+    }
+  }
+}
+
+/** If the thread was blocked past the deadline, a response that has arrived in the meantime is handled first. */
+function deadline(milliseconds: number, expire: () => void): () => void {
+  const timer = setTimeout(() => setImmediate(expire), milliseconds);
+  return () => clearTimeout(timer);
+}
+
+class Waits {
+  readonly #interrupts = new Set<() => void>();
+  #isInterrupted = false;
+
+  /** `begin` starts the wait, and returns a function that abandons it. */
+  async wait(begin: (resolve: () => void, reject: (error: unknown) => void) => () => void): Promise<void> {
+    if (this.#isInterrupted) throw interrupted();
+    let interrupt = () => {};
+    await new Promise<void>((resolve, reject) => {
+      const abandon = begin(resolve, reject);
+      interrupt = () => {
+        abandon();
+        reject(interrupted());
+      };
+      this.#interrupts.add(interrupt);
+    }).finally(() => this.#interrupts.delete(interrupt));
+  }
+
+  sleep(milliseconds: number): Promise<void> {
+    return this.wait((resolve) => {
+      // A timer may run up to a millisecond early.
+      const timer = setTimeout(resolve, Math.min(DELAY_MS_MAX, Math.ceil(milliseconds) + 1));
+      return () => clearTimeout(timer);
+    });
+  }
+
+  interrupt(): void {
+    this.#isInterrupted = true;
+    for (const interrupt of this.#interrupts) interrupt();
+  }
+}
+
+function interrupted(): VolleyError {
+  return new VolleyError("CANCELLED", "the task was cancelled");
+}

@@ -1,0 +1,18 @@
+import { CallSite } from "@volley/engine/lib/call-site.js";
+import { type AsyncOptions, callNode } from "@volley/engine/rdd/async-options.js";
+import type { RDD } from "@volley/engine/rdd/rdd.js";
+import { baseOf, derive } from "@volley/engine/rdd/rdd-base.js";
+
+/**
+ * Like `mapAsync`, for the values of pairs. `onError` and `memoize.key` also receive only the value.
+ *
+ * @example mapValuesAsync(pairs, (url) => download(url), { retry: {} })
+ */
+export function mapValuesAsync<K, V, U, E = never>(
+  pairs: RDD<readonly [K, V]>,
+  f: (value: V) => U | PromiseLike<U>,
+  options: AsyncOptions<V, E> = {},
+): RDD<[K, U | E]> {
+  const site = new CallSite("mapAsync");
+  return derive(pairs, site, () => callNode(baseOf(pairs), site, { kind: "mapValues" }, f, options));
+}

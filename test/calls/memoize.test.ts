@@ -1,0 +1,133 @@
+import { readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
+import { VolleyContext, type VolleyOptions } from "volley";
+import { INSTALL_TIMEOUT_MS } from "../kit/install.ts";
+import { MASTERS, onEveryMaster } from "../kit/masters.ts";
+import { startMinio } from "../kit/minio.ts";
+import { PACKAGE_ENTRY, ScriptProcess } from "../kit/script-process.ts";
+import { countingServer, temporaryDirectory, upTo, warningsOf } from "./counting-server.ts";
+
+vi.setConfig({ testTimeout: 120_000 });
+const memoAt = (path = temporaryDirectory()) => ({ path, key: (id: number) => id });
+const doubled = (ids: number[]) => ids.map((id) => 2 * id);
+
+async function start(options: VolleyOptions = {}): Promise<VolleyContext> {
+  const vc = await VolleyContext.create({ master: "local[1]", ...options });
+  onTestFinished(() => vc.stop());
+  return vc;
+}
+
+onEveryMaster("memoize", (context) => {
+  it("calls each key once, across samples, actions, inputs and partitionings, and keeps the rows in place", async () => {
+    const { call, calls } = await countingServer();
+    const [memoize, warnings] = [memoAt(), warningsOf(context())];
+    const ids = context().parallelize(upTo(900).map((n) => (n % 2 === 0 ? 7 : (n * 31) % 200)), 5);
+    const results = ids.mapAsync(call, { memoize });
+    expect(await results.sortBy((n) => n).count()).toBe(900);
+    expect(await results.glom().collect()).toEqual((await ids.glom().collect()).map(doubled));
+    expect(calls).toHaveLength(100);
+    const more = [1, 7].map((partitions) => context().range(0, 300, 1, partitions).mapAsync(call, { memoize }).collect());
+    expect(await Promise.all(more)).toEqual([doubled(upTo(300)), doubled(upTo(300))]);
+    expect(calls).toHaveLength(300);
+    expect(await context().emptyRDD<number>().mapAsync(call, { memoize }).glom().collect()).toEqual([]);
+    expect(warnings).toEqual([]);
+  });
+
+  it("keeps the results of a failed job, and does not store those of onError", async () => {
+    const { call, calls } = await countingServer((id, n) => (id === 5 && n < 3 ? 500 : 200));
+    const [ids, memoize] = [context().range(0, 50, 1, 1), memoAt()];
+    await expect(ids.mapAsync(call, { memoize, retry: { attempts: 1 } }).count()).rejects.toThrow("status 500");
+    expect((await ids.mapAsync(call, { memoize, onError: () => null }).collect())[5]).toBeNull();
+    expect(await ids.mapAsync(call, { memoize }).collect()).toEqual(doubled(upTo(50)));
+    expect(calls).toHaveLength(52);
+  });
+
+  it("works with every asynchronous method, and with composite keys", async () => {
+    const { call, calls } = await countingServer();
+    const ids = context().range(4);
+    const [a, b, c] = [memoAt(), memoAt(), memoAt()];
+    const byParity = { ...memoAt(), key: (id: number) => ({ parity: id % 2, on: new Date(0) }) };
+    const vectors = (chunk: number[]) => Promise.all(chunk.map(async (id) => Float32Array.of(await call(id % 2))));
+    for (const _ of [1, 2]) {
+      expect(await ids.filterAsync(call, { memoize: a }).collect()).toEqual([1, 2, 3]);
+      expect(await ids.flatMapAsync(async (id) => new Set([id, await call(id)]), { memoize: b }).collect()).toEqual([0, 1, 2, 2, 4, 3, 6]);
+      await ids.foreachAsync(call, { memoize: c });
+      expect(await ids.mapChunksAsync(3, vectors, { memoize: byParity }).collect()).toEqual([0, 2, 0, 2].map((n) => Float32Array.of(n)));
+    }
+    expect(calls).toHaveLength(14);
+  });
+
+  it("rejects a missing key and a result that cannot be stored", async () => {
+    const ids = context().range(3);
+    await expect(ids.mapAsync(async (id) => id, { memoize: { ...memoAt(), key: () => undefined } }).count()).rejects.toThrow("memoize.key returned undefined");
+    class Label {}
+    await expect(ids.mapAsync(async () => new Label(), { memoize: memoAt() }).count()).rejects.toThrow("only plain data");
+  });
+
+  it("compacts files, recovers the intact results of a damaged one, and warns about a changed function", async () => {
+    const { call, calls } = await countingServer();
+    const [memoize, warnings] = [memoAt(), warningsOf(context())];
+    const run = (count: number) => context().range(0, count, 1, 1).mapAsync(call, { memoize }).collect();
+    for (let count = 10; count <= 80; count += 10) await run(count);
+    const files = readdirSync(join(memoize.path, "results")).map((name) => join(memoize.path, "results", name));
+    expect(files.length).toBeLessThan(4);
+    const bytes = readFileSync(files[0]!);
+    bytes[4]! ^= 0xff;
+    writeFileSync(files[0]!, bytes);
+    expect(await run(80)).toEqual(doubled(upTo(80)));
+    expect(calls).toHaveLength(81);
+    expect(await context().range(80).mapAsync(async () => 0, { memoize }).collect()).toEqual(doubled(upTo(80)));
+    expect(warnings).toEqual([expect.stringContaining(`${files[0]} is damaged`), expect.stringContaining("choose a new path")]);
+  });
+});
+
+it("rejects a second application on a local path until the first has stopped", async () => {
+  const memoize = memoAt();
+  const run = (vc: VolleyContext) => vc.range(3).mapAsync(async (id) => id, { memoize }).count();
+  const [first, second] = [await start(), await start()];
+  await run(first);
+  await expect(run(second)).rejects.toMatchObject({ code: "MEMO_IN_USE" });
+  await first.stop();
+  expect(await run(second)).toBe(3);
+});
+
+it("lets a newer application on S3 reuse the results and fence the older", { timeout: INSTALL_TIMEOUT_MS }, async () => {
+  const minio = await startMinio();
+  onTestFinished(minio.stop);
+  const { call, calls } = await countingServer();
+  const run = (vc: VolleyContext, count: number) => vc.range(count).mapAsync(call, { memoize: memoAt("s3://test/memo") }).collect();
+  const [older, newer] = [await start({ s3: minio.options }), await start({ s3: minio.options })];
+  await run(older, 200);
+  expect(await run(newer, 220)).toEqual(doubled(upTo(220)));
+  await expect(run(older, 300)).rejects.toMatchObject({ code: "MEMO_IN_USE" });
+  expect(calls).toHaveLength(220);
+});
+
+describe.each(MASTERS)("memoize after SIGKILL on %s", (master) => {
+  it.each(["driver", "executor"])("of the %s repeats no call that is older than two seconds", async (victim) => {
+    const { url, calls, received, timesOf } = await countingServer(() => 200, 50);
+    const directory = temporaryDirectory();
+    const [script, pidFile] = [join(directory, "script.mjs"), join(directory, "pid")];
+    writeFileSync(
+      script,
+      `import { appendFileSync } from "node:fs";
+      import { VolleyContext } from ${JSON.stringify(PACKAGE_ENTRY)};
+      const [master, url, path, pidFile] = process.argv.slice(2);
+      const vc = await VolleyContext.create({ master });
+      const call = async (id) => (appendFileSync(pidFile, process.pid + " "), (await fetch(url + "/" + id)).json());
+      console.log(await vc.range(0, 400, 1, 2).mapAsync(call, { concurrency: 2, memoize: { path, key: (id) => id } }).sum());
+      await vc.stop();`,
+    );
+    const run = () => new ScriptProcess(script, [master, url, join(directory, "memo"), pidFile], temporaryDirectory(), 100_000, () => {});
+    const first = run();
+    await received(280);
+    const killedAtMs = performance.now();
+    process.kill(victim === "driver" ? first.child.pid! : Number.parseInt(readFileSync(pidFile, "utf8"), 10), "SIGKILL");
+    const end = await first.ended;
+    expect((victim === "driver" ? await run().ended : end).lines).toEqual(["159600"]);
+    const old = calls.filter(({ atMs }) => atMs < killedAtMs - 2_000);
+    expect(old.length).toBeGreaterThan(0);
+    expect(old.filter(({ id }) => timesOf(id).length > 1)).toEqual([]);
+  });
+});
