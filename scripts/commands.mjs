@@ -22,6 +22,7 @@ export const COMMANDS = {
     passes: command("the gain of each optimization", "run bench/passes.ts"),
     startup: command("imports and a small script", "node bench/startup.mjs"),
     "first-answer": command("the time from the tarball to a first answer", "run bench/first-answer.ts"),
+    calls: command("resuming, rate limits and memoized results of mapAsync", "run bench/calls.ts"),
     cluster: command("external executors and encryption", "run bench/cluster.ts"),
     consensus: command("commits per second and failover, next to etcd", "run bench/consensus.ts"),
     formats: command("CSV and Parquet next to Spark and DuckDB", "run bench/formats.ts"),

@@ -22,12 +22,17 @@ onEveryMaster("memoize", (context) => {
   it("calls each key once, across samples, actions, inputs and partitionings, and keeps the rows in place", async () => {
     const { call, calls } = await countingServer();
     const [memoize, warnings] = [memoAt(), warningsOf(context())];
-    const ids = context().parallelize(upTo(900).map((n) => (n % 2 === 0 ? 7 : (n * 31) % 200)), 5);
+    const ids = context().parallelize(
+      upTo(900).map((n) => (n % 2 === 0 ? 7 : (n * 31) % 200)),
+      5,
+    );
     const results = ids.mapAsync(call, { memoize });
     expect(await results.sortBy((n) => n).count()).toBe(900);
     expect(await results.glom().collect()).toEqual((await ids.glom().collect()).map(doubled));
     expect(calls).toHaveLength(100);
-    const more = [1, 7].map((partitions) => context().range(0, 300, 1, partitions).mapAsync(call, { memoize }).collect());
+    const more = [1, 7].map((partitions) =>
+      context().range(0, 300, 1, partitions).mapAsync(call, { memoize }).collect(),
+    );
     expect(await Promise.all(more)).toEqual([doubled(upTo(300)), doubled(upTo(300))]);
     expect(calls).toHaveLength(300);
     expect(await context().emptyRDD<number>().mapAsync(call, { memoize }).glom().collect()).toEqual([]);
@@ -51,18 +56,26 @@ onEveryMaster("memoize", (context) => {
     const vectors = (chunk: number[]) => Promise.all(chunk.map(async (id) => Float32Array.of(await call(id % 2))));
     for (const _ of [1, 2]) {
       expect(await ids.filterAsync(call, { memoize: a }).collect()).toEqual([1, 2, 3]);
-      expect(await ids.flatMapAsync(async (id) => new Set([id, await call(id)]), { memoize: b }).collect()).toEqual([0, 1, 2, 2, 4, 3, 6]);
+      expect(await ids.flatMapAsync(async (id) => new Set([id, await call(id)]), { memoize: b }).collect()).toEqual([
+        0, 1, 2, 2, 4, 3, 6,
+      ]);
       await ids.foreachAsync(call, { memoize: c });
-      expect(await ids.mapChunksAsync(3, vectors, { memoize: byParity }).collect()).toEqual([0, 2, 0, 2].map((n) => Float32Array.of(n)));
+      expect(await ids.mapChunksAsync(3, vectors, { memoize: byParity }).collect()).toEqual(
+        [0, 2, 0, 2].map((n) => Float32Array.of(n)),
+      );
     }
     expect(calls).toHaveLength(14);
   });
 
   it("rejects a missing key and a result that cannot be stored", async () => {
     const ids = context().range(3);
-    await expect(ids.mapAsync(async (id) => id, { memoize: { ...memoAt(), key: () => undefined } }).count()).rejects.toThrow("memoize.key returned undefined");
+    await expect(
+      ids.mapAsync(async (id) => id, { memoize: { ...memoAt(), key: () => undefined } }).count(),
+    ).rejects.toThrow("memoize.key returned undefined");
     class Label {}
-    await expect(ids.mapAsync(async () => new Label(), { memoize: memoAt() }).count()).rejects.toThrow("only plain data");
+    await expect(ids.mapAsync(async () => new Label(), { memoize: memoAt() }).count()).rejects.toThrow(
+      "only plain data",
+    );
   });
 
   it("compacts files, recovers the intact results of a damaged one, and warns about a changed function", async () => {
@@ -77,14 +90,26 @@ onEveryMaster("memoize", (context) => {
     writeFileSync(files[0]!, bytes);
     expect(await run(80)).toEqual(doubled(upTo(80)));
     expect(calls).toHaveLength(81);
-    expect(await context().range(80).mapAsync(async () => 0, { memoize }).collect()).toEqual(doubled(upTo(80)));
-    expect(warnings).toEqual([expect.stringContaining(`${files[0]} is damaged`), expect.stringContaining("choose a new path")]);
+    expect(
+      await context()
+        .range(80)
+        .mapAsync(async () => 0, { memoize })
+        .collect(),
+    ).toEqual(doubled(upTo(80)));
+    expect(warnings).toEqual([
+      expect.stringContaining(`${files[0]} is damaged`),
+      expect.stringContaining("choose a new path"),
+    ]);
   });
 });
 
 it("rejects a second application on a local path until the first has stopped", async () => {
   const memoize = memoAt();
-  const run = (vc: VolleyContext) => vc.range(3).mapAsync(async (id) => id, { memoize }).count();
+  const run = (vc: VolleyContext) =>
+    vc
+      .range(3)
+      .mapAsync(async (id) => id, { memoize })
+      .count();
   const [first, second] = [await start(), await start()];
   await run(first);
   await expect(run(second)).rejects.toMatchObject({ code: "MEMO_IN_USE" });
@@ -92,11 +117,17 @@ it("rejects a second application on a local path until the first has stopped", a
   expect(await run(second)).toBe(3);
 });
 
-it("lets a newer application on S3 reuse the results and fence the older", { timeout: INSTALL_TIMEOUT_MS }, async () => {
+it("lets a newer application on S3 reuse the results and fence the older", {
+  timeout: INSTALL_TIMEOUT_MS,
+}, async () => {
   const minio = await startMinio();
   onTestFinished(minio.stop);
   const { call, calls } = await countingServer();
-  const run = (vc: VolleyContext, count: number) => vc.range(count).mapAsync(call, { memoize: memoAt("s3://test/memo") }).collect();
+  const run = (vc: VolleyContext, count: number) =>
+    vc
+      .range(count)
+      .mapAsync(call, { memoize: memoAt("s3://test/memo") })
+      .collect();
   const [older, newer] = [await start({ s3: minio.options }), await start({ s3: minio.options })];
   await run(older, 200);
   expect(await run(newer, 220)).toEqual(doubled(upTo(220)));
@@ -119,11 +150,21 @@ describe.each(MASTERS)("memoize after SIGKILL on %s", (master) => {
       console.log(await vc.range(0, 400, 1, 2).mapAsync(call, { concurrency: 2, memoize: { path, key: (id) => id } }).sum());
       await vc.stop();`,
     );
-    const run = () => new ScriptProcess(script, [master, url, join(directory, "memo"), pidFile], temporaryDirectory(), 100_000, () => {});
+    const run = () =>
+      new ScriptProcess(
+        script,
+        [master, url, join(directory, "memo"), pidFile],
+        temporaryDirectory(),
+        100_000,
+        () => {},
+      );
     const first = run();
     await received(280);
     const killedAtMs = performance.now();
-    process.kill(victim === "driver" ? first.child.pid! : Number.parseInt(readFileSync(pidFile, "utf8"), 10), "SIGKILL");
+    process.kill(
+      victim === "driver" ? first.child.pid! : Number.parseInt(readFileSync(pidFile, "utf8"), 10),
+      "SIGKILL",
+    );
     const end = await first.ended;
     expect((victim === "driver" ? await run().ended : end).lines).toEqual(["159600"]);
     const old = calls.filter(({ atMs }) => atMs < killedAtMs - 2_000);

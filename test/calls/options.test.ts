@@ -10,7 +10,9 @@ const retry = { minDelayMs: 1, maxDelayMs: 5 };
 
 onEveryMaster("the options of asynchronous functions", (context) => {
   it("retries only the failed calls, and waits for retryAfterMs", async () => {
-    const { call, calls, timesOf } = await countingServer((id, n) => (id === 7 && n === 1 ? 429 : id % 10 === 0 && n < 3 ? 500 : 200));
+    const { call, calls, timesOf } = await countingServer((id, n) =>
+      id === 7 && n === 1 ? 429 : id % 10 === 0 && n < 3 ? 500 : 200,
+    );
     expect(await context().range(100).mapAsync(call, { retry }).collect()).toEqual(upTo(100).map((id) => 2 * id));
     expect(calls).toHaveLength(121);
     expect(timesOf(7)[1]! - timesOf(7)[0]!).toBeGreaterThanOrEqual(300);
@@ -53,16 +55,27 @@ onEveryMaster("the options of asynchronous functions", (context) => {
     const { call, calls } = await countingServer((id) => (id === 4 ? 500 : 200));
     const ids = context().range(0, 10, 1, 1);
     const f = (chunk: number[]) => call(chunk[0]!).then(() => chunk.splice(0));
-    expect(await ids.mapChunksAsync(4, f, { retry, onError: (_, id) => -id }).collect()).toEqual([0, 1, 2, 3, -4, -5, -6, -7, 8, 9]);
+    expect(await ids.mapChunksAsync(4, f, { retry, onError: (_, id) => -id }).collect()).toEqual([
+      0, 1, 2, 3, -4, -5, -6, -7, 8, 9,
+    ]);
     expect(calls).toHaveLength(7);
-    await expect(ids.mapChunksAsync(4, async (chunk) => chunk.slice(1)).count()).rejects.toThrow(/length 3 for a chunk of length 4/);
+    await expect(ids.mapChunksAsync(4, async (chunk) => chunk.slice(1)).count()).rejects.toThrow(
+      /length 3 for a chunk of length 4/,
+    );
   });
 
   it("shares one rate limit among executors and jobs, and counts retries", async () => {
     const { call, calls } = await countingServer((id, n) => (id % 2 === 0 && n === 1 ? 500 : 200));
     const options = { retry, rateLimit: { calls: 50, perMs: 1_000 } };
     const start = performance.now();
-    await Promise.all([0, 50].map((from) => context().range(from, from + 50).mapAsync(call, options).count()));
+    await Promise.all(
+      [0, 50].map((from) =>
+        context()
+          .range(from, from + 50)
+          .mapAsync(call, options)
+          .count(),
+      ),
+    );
     expect(calls).toHaveLength(150);
     // A busy machine delays calls, but none can arrive before its turn.
     for (const [index, { atMs }] of calls.entries()) expect(atMs - start).toBeGreaterThanOrEqual(20 * index);
@@ -101,19 +114,32 @@ onEveryMaster("the options of asynchronous functions", (context) => {
           controller.abort();
       },
     });
-    const f = (id: number) => (id === 5 ? new Promise((resolve) => TaskContext.get()!.signal.addEventListener("abort", resolve)) : call(id));
-    const job = context().range(0, 900, 1, 1).foreachAsync(f, { concurrency: 1, onError: () => {}, signal: controller.signal });
+    const f = (id: number) =>
+      id === 5 ? new Promise((resolve) => TaskContext.get()!.signal.addEventListener("abort", resolve)) : call(id);
+    const job = context()
+      .range(0, 900, 1, 1)
+      .foreachAsync(f, { concurrency: 1, onError: () => {}, signal: controller.signal });
     await expect(job).rejects.toMatchObject({ code: "CANCELLED" });
   });
 
   it("warns once, with the user's line, about calls that are made twice", async () => {
     const warnings = warningsOf(context());
     const ids = context().range(30);
-    await ids.mapAsync(async (id) => ({ id })).cache().sortBy(({ id }) => id).collect();
+    await ids
+      .mapAsync(async (id) => ({ id }))
+      .cache()
+      .sortBy(({ id }) => id)
+      .collect();
     await ids.mapAsync(async (id) => id).take(25);
     expect(warnings).toEqual([]);
-    for (const _ of [1, 2]) await ids.mapAsync(async (id) => -id).sortBy((id) => id).collect();
-    expect(warnings).toEqual([expect.stringMatching(/mapAsync at options.test.ts:\d+ is called twice.*cache\(\).*memoize/)]);
+    for (const _ of [1, 2])
+      await ids
+        .mapAsync(async (id) => -id)
+        .sortBy((id) => id)
+        .collect();
+    expect(warnings).toEqual([
+      expect.stringMatching(/mapAsync at options.test.ts:\d+ is called twice.*cache\(\).*memoize/),
+    ]);
     await ids.mapAsync(async (id) => ({ id })).saveAsParquetFile(join(temporaryDirectory(), "out"));
     expect(warnings).toHaveLength(2);
   });
@@ -128,13 +154,17 @@ onEveryMaster("the options of asynchronous functions", (context) => {
     { memoize: { path: "memo" } },
     { memoize: { path: "https://example.com", key: String } },
   ])("rejects %j", (options) => {
-    expect(() => context().range(1).mapAsync(async (id) => id, options as never)).toThrow(expect.objectContaining({ code: "INVALID_ARGUMENT" }));
+    expect(() =>
+      context()
+        .range(1)
+        .mapAsync(async (id) => id, options as never),
+    ).toThrow(expect.objectContaining({ code: "INVALID_ARGUMENT" }));
   });
 });
 
 it("creates a resource once per slot, again after a failure, and disposes of it", async () => {
   const log = join(temporaryDirectory(), "log");
-  const vc = await VolleyContext.create({ master: "local[1,2]", logLevel: "error" });
+  const vc = await VolleyContext.create({ master: "local[1]", logLevel: "error" });
   const model = vc.resource(
     async () => {
       const isFirst = !existsSync(log);
@@ -144,7 +174,11 @@ it("creates a resource once per slot, again after a failure, and disposes of it"
     },
     ({ factor }) => appendFileSync(log, `dispose ${factor}`),
   );
-  const sum = () => vc.range(0, 40, 1, 4).mapAsync(async (n) => n * (await model.get()).factor, { retry, onError: () => 0 }).sum();
+  const sum = () =>
+    vc
+      .range(0, 40, 1, 4)
+      .mapAsync(async (n) => n * (await model.get()).factor, { retry, onError: () => 0 })
+      .sum();
   expect([await sum(), await sum()]).toEqual([2340, 2340]);
   expect(() => model.get()).toThrow(/only on executors/);
   await vc.stop();

@@ -81,6 +81,7 @@ describe("a stopped context rejects", () => {
     union: () => vc.union([rdd]),
     broadcast: () => vc.broadcast(1),
     longAccumulator: () => vc.longAccumulator(),
+    resource: () => vc.resource(() => 1),
     register: () => vc.collectionAccumulator(),
     addFile: () => vc.addFile(FILE),
     addPackage: () => vc.addPackage("volley"),
