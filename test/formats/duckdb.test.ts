@@ -287,3 +287,13 @@ describe.each(["csv", "json", "parquet"] as const)("key=value directories of %s"
     expect(read.sort((a, b) => a.id - b.id)).toEqual(rows);
   });
 });
+
+it("reads a shredded VARIANT, but rejects one whose values would change", async () => {
+  const variant = (value: string) => copy(`select 1 id, {'a': ${value}}::variant payload`, ".parquet");
+  expect(await vc.parquetFile(await variant("'text'")).collect()).toEqual([{ id: 1, payload: { a: "text" } }]);
+  for (const value of ["12.50::decimal(6, 2)", "date '2026-01-05'"]) {
+    const path = await variant(value);
+    await expect(vc.parquetFile(path).collect()).rejects.toThrow('"payload" is a VARIANT');
+    expect(await vc.parquetFile(path, { columns: ["id"] }).collect()).toEqual([{ id: 1 }]);
+  }
+});

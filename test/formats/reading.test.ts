@@ -1,4 +1,4 @@
-import { appendFileSync, readFileSync } from "node:fs";
+import { appendFileSync, mkdirSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { parse } from "csv-parse/sync";
@@ -92,6 +92,57 @@ describe("jsonFile", () => {
       { id: 12345678901234567890n, n: 1e20, at: new Date("2026-01-01") },
       { id: 7n, n: 2, at: null },
     ]);
+  });
+});
+
+describe("input that could be misread", () => {
+  it("keeps every digit of a JSON integer, unless a number holds it", async () => {
+    const path = put("long.json", '{"id":1500000000000000121,"in":[ -9007199254740993],"n":123450000000000000000}');
+    const exact = { id: 1500000000000000121n, in: [-9007199254740993n] };
+    expect(await vc.jsonFile(path).first()).toEqual({ ...exact, n: 123450000000000000000n });
+    expect(await vc.jsonFile(path, { schema: z.looseObject({ n: z.number() }) }).first()).toEqual({
+      ...exact,
+      n: 1.2345e20,
+    });
+    await expect(vc.jsonFile(path, { schema: z.object({ id: z.number() }) }).first()).rejects.toThrow('field "id"');
+    const csv = put("long.csv", "n\n123450000000000000000\n9007199254740992\n9007199254740993\n");
+    const numbers = vc.csvFile(csv, { schema: z.object({ n: z.number() }), badRecords: "skip" });
+    expect(await numbers.collect()).toEqual([{ n: 1.2345e20 }, { n: 2 ** 53 }]);
+  });
+
+  it.each([
+    ["csvFile", "größe\nMöller \x80\n"],
+    ["jsonFile", '{"größe":"Möller \x80"}'],
+  ] as const)("%s rejects invalid UTF-8, and reads it with an encoding", async (method, text) => {
+    const path = put(`windows-${method}`, Buffer.from(text, "latin1"));
+    await expect(vc[method](path, { badRecords: "skip" }).collect()).rejects.toThrow("not valid UTF-8");
+    expect(await vc[method](path, { encoding: "windows-1252" }).collect()).toEqual([{ größe: "Möller €" }]);
+    expect(await vc[method](put(`valid-${method}`, text.replace("\x80", "\ufffd"))).count()).toBe(1);
+    expect(() => vc[method](path, { encoding: "shift_jis" })).toThrow("one byte per character");
+  });
+
+  it.each([JSON.stringify([{ name: "a", age: 1 }]), JSON.stringify({ name: "a", age: 1 }, null, 2)])(
+    "does not skip a whole file that is one JSON value (%#)",
+    async (text) => {
+      const rows = vc.jsonFile(put(`whole-${text.length}.json`, text), { schema: Person, badRecords: "skip" });
+      await expect(rows.count()).rejects.toThrow("one value per line");
+    },
+  );
+
+  it.each([
+    ["_delta_log/0.json", "Delta Lake"],
+    [".hoodie/hoodie.properties", "Hudi"],
+    ["_spark_metadata/0", "Spark"],
+    ["metadata/v1.metadata.json", "Iceberg"],
+  ])("neither reads nor changes a directory with the log %s", async (log, format) => {
+    const [table, rows] = [newPath(""), vc.parallelize([{ id: 1 }], 1)];
+    await rows.saveAsParquetFile(table);
+    mkdirSync(dirname(join(table, log)));
+    appendFileSync(join(table, log), "{}");
+    await expect(vc.parquetFile(table).count()).rejects.toThrow(format);
+    for (const mode of ["append", "overwrite"] as const)
+      await expect(rows.saveAsParquetFile(table, { mode })).rejects.toThrow(format);
+    expect(readFileSync(join(table, log), "utf8")).toBe("{}");
   });
 });
 

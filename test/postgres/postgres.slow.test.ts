@@ -292,6 +292,11 @@ describe("writing", () => {
       code: "POSTGRES_TABLE_NOT_FOUND",
     });
     await expect(saveToPostgres(numbers(1, 1), { url, table: "parent", mode: "overwrite" })).rejects.toThrow("child");
+    await sql(`
+      CREATE TABLE whole (n int PRIMARY KEY) PARTITION BY RANGE (n);
+      CREATE TABLE part PARTITION OF whole FOR VALUES FROM (0) TO (10);
+      CREATE TABLE note (n int REFERENCES part ON DELETE CASCADE)`);
+    await expect(saveToPostgres(numbers(1, 1), { url, table: "whole", mode: "overwrite" })).rejects.toThrow("note");
   });
 
   it("succeeds if the connection is lost after the server has committed", async () => {

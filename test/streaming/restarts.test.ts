@@ -4,6 +4,7 @@ import { appendFileSync, cpSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { beforeEach, expect, it, onTestFinished } from "vitest";
+import type { VolleyListener } from "volley";
 import {
   type DataStream,
   fileSink,
@@ -31,9 +32,9 @@ async function run<T>(stream: DataStream<T>, options: Partial<WriteStreamOptions
 
 function collectWarnings(): string[] {
   const warnings: string[] = [];
-  const listener = {
-    onEvent(event: { kind: string; level?: string; message?: string }) {
-      if (event.kind === "log" && event.level === "warn") warnings.push(event.message!);
+  const listener: VolleyListener = {
+    onEvent(event) {
+      if (event.kind === "log" && event.level === "warn") warnings.push(event.message);
     },
   };
   context().addListener(listener);

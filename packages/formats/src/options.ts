@@ -1,7 +1,7 @@
 /** Validates the options of the formats. The core has already rejected unknown options. */
 
 import { Accumulator, type BadRecordsOption, VolleyError } from "volley";
-import { isZodSchema, showValue, type ZodSchema } from "volley/extend";
+import { isZodSchema, showValue, singleByteDecoder, type ZodSchema } from "volley/extend";
 
 /** The options that the user passed to `method`. */
 export class GivenOptions {
@@ -26,6 +26,17 @@ export class GivenOptions {
 
   flag(name: "header" | "multiLine"): boolean {
     return this.#get(name, true, (value) => typeof value === "boolean", "true or false");
+  }
+
+  /** Returns undefined for UTF-8. */
+  encoding(): string | undefined {
+    const isUtf8 = (value: unknown) => typeof value === "string" && /^utf-?8$/i.test(value);
+    const isValid = (value: unknown) => isUtf8(value) || (typeof value === "string" && !!singleByteDecoder(value));
+    const expected = '"utf-8" or an encoding with one byte per character, such as "windows-1252"';
+    const encoding = this.#get("encoding", "utf-8", isValid, expected);
+    if (isUtf8(encoding)) return undefined;
+    this.#get("nullValue", "", (value) => /^\p{ASCII}*$/u.test(String(value)), "ASCII unless the encoding is UTF-8");
+    return encoding;
   }
 
   names(name: "columns" | "partitionBy"): readonly string[] | undefined {

@@ -56,15 +56,17 @@ function readSettings(format: FileFormat, given: GivenOptions): ReadSettings {
       );
   }
   warnOfRepeatedTransforms(schema, "reader", given.method);
+  const encoding = given.encoding();
   return {
     format,
+    encoding,
     type,
     schema: schema === undefined || onlyStatesTypes(schema) ? undefined : schema,
     columns: given.names("columns"),
     badRecords: given.badRecords(),
     csv:
       format === "csv"
-        ? { ...given.csvCharacters(), header: given.flag("header"), multiLine: given.flag("multiLine") }
+        ? { ...given.csvCharacters(), encoding, header: given.flag("header"), multiLine: given.flag("multiLine") }
         : undefined,
   };
 }

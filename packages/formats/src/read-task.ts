@@ -16,6 +16,8 @@ export interface FormatSettings {
 
 export interface ReadSettings extends FormatSettings, RowOptions {
   readonly badRecords: BadRecordsOption;
+  /** The encoding of a text format, unless it is UTF-8. */
+  readonly encoding: string | undefined;
 }
 
 export interface InputPartition {
@@ -31,7 +33,7 @@ function readerOf({ format }: FormatSettings): FormatReader<unknown> {
 
 export function* readPartition(settings: ReadSettings, { ranges, reference }: InputPartition): Generator<unknown> {
   const context = { ...settings, reference, badRecords: new BadRecords(settings.badRecords) };
-  for (const range of ranges) yield* readerOf(settings).read(range, context, settings.csv);
+  for (const range of ranges) yield* readerOf(settings).read(range, context, settings.csv ?? settings);
 }
 
 /** Returns the columns of the first file that has any, as the task's only row. */

@@ -11,9 +11,14 @@ import { TAG_COLUMN } from "./staging-table.js";
 const STATUS_CHECKS_MAX = 20;
 const STATUS_CHECK_INTERVAL_MS = 500;
 
+/** Deleting from a table also deletes from its partitions and other descendants. */
 const CASCADES_QUERY = `
+  WITH RECURSIVE emptied (id) AS (
+    SELECT $1::regclass::oid UNION SELECT inhrelid FROM pg_inherits JOIN emptied ON inhparent = id
+  )
   SELECT conrelid::regclass::text AS name FROM pg_constraint
-  WHERE contype = 'f' AND confrelid = $1::regclass AND conrelid <> confrelid AND confdeltype IN ('c', 'n', 'd')`;
+  WHERE contype = 'f' AND confdeltype IN ('c', 'n', 'd')
+    AND confrelid IN (SELECT id FROM emptied) AND conrelid NOT IN (SELECT id FROM emptied)`;
 
 /** An overwrite deletes all rows, which must not silently change another table. */
 export async function rejectCascades(connection: Connection, target: Table): Promise<void> {

@@ -1,5 +1,6 @@
 /** Converts PostgreSQL's text format to the values that Parquet files also produce. */
 
+import { parseJson } from "volley/extend";
 import { loadPeer } from "./connection.js";
 
 /** Throws RangeError if JavaScript cannot represent the value. */
@@ -47,7 +48,7 @@ export function createParsers(arrayTypes: readonly ArrayType[]): ReadonlyMap<num
   ]);
   for (const oid of [INT2, INT4, OID, FLOAT4, FLOAT8]) parsers.set(oid, Number);
   for (const oid of [DATE, TIMESTAMP, TIMESTAMPTZ]) parsers.set(oid, parseTimestamp);
-  for (const oid of [JSON_TEXT, JSONB]) parsers.set(oid, (text) => JSON.parse(text));
+  for (const oid of [JSON_TEXT, JSONB]) parsers.set(oid, parseJson);
   const splitArray = getTypeParser(TEXT_ARRAY_OID as never) as Parser;
   for (const { array, element } of arrayTypes) {
     const parseElement = parsers.get(element) ?? String;

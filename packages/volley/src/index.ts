@@ -30,6 +30,7 @@ export type {
   ReadColumnsOptions,
   ReadCsvOptions,
   ReadRecordsOptions,
+  ReadTextRecordsOptions,
   RowSchema,
   SaveCsvOptions,
   SaveParquetOptions,

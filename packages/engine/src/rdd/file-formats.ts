@@ -44,8 +44,14 @@ export interface ReadRecordsOptions<T> {
   readonly minPartitions?: number | undefined;
 }
 
+/** The options of `jsonFile`, which `csvFile` also has. */
+export interface ReadTextRecordsOptions<T> extends ReadRecordsOptions<T> {
+  /** "utf-8" (the default), or an encoding with one byte per character, such as "windows-1252". */
+  readonly encoding?: string | undefined;
+}
+
 /** The options of `csvFile`. */
-export interface ReadCsvOptions<T> extends ReadRecordsOptions<T> {
+export interface ReadCsvOptions<T> extends ReadTextRecordsOptions<T> {
   /** Whether each file begins with the column names (the default). If not, they are the schema's, or `_c0`, `_c1`... */
   readonly header?: boolean | undefined;
   /** The field separator, one ASCII character. The default is a comma. */
@@ -93,8 +99,8 @@ const SAVE_OPTIONS = ["schema", "partitionBy", "codec"];
 /** The names of each format's options, apart from `minPartitions`, `mode` and `signal`. */
 export const FORMAT_OPTIONS: Readonly<Record<"read" | "save", Readonly<Record<FileFormat, readonly string[]>>>> = {
   read: {
-    csv: [...READ_OPTIONS, "header", "sep", "quote", "nullValue", "multiLine"],
-    json: READ_OPTIONS,
+    csv: [...READ_OPTIONS, "encoding", "header", "sep", "quote", "nullValue", "multiLine"],
+    json: [...READ_OPTIONS, "encoding"],
     parquet: [...READ_OPTIONS, "columns"],
     arrow: [...READ_OPTIONS, "columns"],
   },

@@ -4,7 +4,7 @@
  */
 
 import { normalizeDecimal } from "./decimal.js";
-import { textParser } from "./text-values.js";
+import { exactNumber, numberOfDigits, textParser } from "./text-values.js";
 import { isNumeric, type StructType, type ValueType } from "./type.js";
 import { entriesOf, fieldOf, isRecord } from "./values.js";
 
@@ -59,7 +59,7 @@ function scalarConverter(type: ValueType, source: Source): Converter {
   const parse = isNative ? undefined : keepsStrings ? String : textParser(type);
   if (isNumeric(type.kind)) {
     return (value) => {
-      if (typeof value === "bigint") return source === "json" ? Number(value) : exactNumber(value);
+      if (typeof value === "bigint") return source === "json" ? numberOfDigits(value) : exactNumber(value);
       return typeof value === "string" && parse !== undefined ? parse(value) : value;
     };
   }
@@ -68,11 +68,6 @@ function scalarConverter(type: ValueType, source: Source): Converter {
     if (typeof value === "string") return parse(value);
     return type.kind === "bigint" && Number.isSafeInteger(value) ? BigInt(value as number) : value;
   };
-}
-
-function exactNumber(value: bigint): number | bigint {
-  const number = Number(value);
-  return Number.isSafeInteger(number) || BigInt(number) === value ? number : value;
 }
 
 function structConverter({ fields, isTuple }: StructType, converterOf: (type: ValueType) => Converter): Converter {

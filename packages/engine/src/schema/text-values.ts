@@ -25,8 +25,21 @@ export function textParser(type: ValueType): ((text: string) => unknown) | undef
 }
 
 /** `Number` alone would also accept an empty string, spaces and hexadecimal. */
-function parseNumber(text: string): number | string {
-  return NUMBER.test(text) ? Number(text) : text;
+function parseNumber(text: string): number | bigint | string {
+  if (!NUMBER.test(text)) return text;
+  const number = Number(text);
+  return Math.abs(number) > Number.MAX_SAFE_INTEGER && INTEGER.test(text) ? numberOfDigits(BigInt(text)) : number;
+}
+
+/** Converts an integer to a number if that is exact, and otherwise returns it unchanged. */
+export function exactNumber(value: bigint): number | bigint {
+  const number = Number(value);
+  return Number.isFinite(number) && BigInt(number) === value ? number : value;
+}
+
+/** Like `exactNumber`, for an integer from text. Writers print the shortest digits of a double, which are not exact. */
+export function numberOfDigits(value: bigint): number | bigint {
+  return String(Number(value)) === String(value) ? Number(value) : exactNumber(value);
 }
 
 /** Returns the text that CSV holds for a scalar that is not null, or undefined if the value has no text form. */

@@ -7,6 +7,7 @@ import { showValue } from "@volley/engine/lib/show-value.js";
 import { estimateSize } from "@volley/engine/lib/size-estimate.js";
 import { requireText } from "@volley/engine/runtime/text/file-signatures.js";
 import { formatRow } from "@volley/engine/runtime/text/format-row.js";
+import { singleByteDecoder } from "@volley/engine/runtime/text/text-encodings.js";
 import { converterTo } from "@volley/engine/schema/convert.js";
 import { decimalText, unscaledDecimal } from "@volley/engine/schema/decimal.js";
 import {
@@ -18,6 +19,7 @@ import {
 } from "@volley/engine/schema/from-zod.js";
 import { TypeInference } from "@volley/engine/schema/infer.js";
 import { toJsonValue } from "@volley/engine/schema/json-values.js";
+import { parseJson } from "@volley/engine/schema/parse-json.js";
 import { requireStorable } from "@volley/engine/schema/storable.js";
 import { formatScalar, textParser } from "@volley/engine/schema/text-values.js";
 import { completeType, containsKind, describeKind, isNumeric, UNKNOWN_TYPE } from "@volley/engine/schema/type.js";
@@ -72,6 +74,7 @@ export {
   KeyMap,
   kindOf,
   onlyStatesTypes,
+  parseJson,
   partitionDirectory,
   partitionOfKey,
   readFile,
@@ -83,6 +86,7 @@ export {
   requireText,
   serialize,
   showValue,
+  singleByteDecoder,
   TypeInference,
   textParser,
   toJsonValue,

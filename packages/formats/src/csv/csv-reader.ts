@@ -7,6 +7,7 @@ import { CsvScanner, type CsvSyntax } from "./csv-scanner.js";
 
 export interface CsvReadSettings extends CsvSyntax {
   readonly header: boolean;
+  readonly encoding: string | undefined;
 }
 
 interface Header {
@@ -19,7 +20,7 @@ const TEXT_AFTER_QUOTE = "it has text after its closing quote";
 
 export const csvReader: FormatReader<CsvReadSettings> = {
   *read(range, context, settings) {
-    const window = new TextWindow(range);
+    const window = new TextWindow(range, { encoding: settings.encoding });
     try {
       const scanner = new CsvScanner(window, settings);
       const header = headerOf(range, scanner, context, settings);
@@ -78,7 +79,10 @@ function headerOf(range: FileRange, scanner: CsvScanner, { type }: ReadContext, 
 }
 
 function readFileHeader(file: InputFile, settings: CsvReadSettings): Header | undefined {
-  const window = new TextWindow({ file, start: 0, length: file.size }, { expectedLength: 1 << 16 });
+  const window = new TextWindow(
+    { file, start: 0, length: file.size },
+    { expectedLength: 1 << 16, encoding: settings.encoding },
+  );
   try {
     return scanHeader(new CsvScanner(window, settings), settings.header);
   } finally {

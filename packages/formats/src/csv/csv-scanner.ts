@@ -61,7 +61,7 @@ export class CsvScanner {
   }
 
   recordText(): string {
-    return this.#window.decode(
+    return this.#window.excerpt(
       this.#recordStart,
       Math.min(this.#recordEnd, this.#recordStart + 4 * BAD_TEXT_LENGTH_MAX),
     );
@@ -168,7 +168,7 @@ export class CsvScanner {
 
   #unclosedQuote(field: number, start: number, end: number): Error {
     const window = this.#window;
-    const text = JSON.stringify(window.decode(start, Math.min(end, start + 40)));
+    const text = JSON.stringify(window.excerpt(start, Math.min(end, start + 40)));
     const limit = end === window.bytes.length ? "before the end of the file" : "on its line, and multiLine is false";
     const reason = `field ${field + 1}, which begins with ${text}, has an unclosed quote: it is not closed ${limit}`;
     return invalidRecord(window.positionOf(window.at), reason);

@@ -1,12 +1,12 @@
 /** Reads JSON Lines: one value per line. Blank lines are skipped. */
 
 import {
-  containsKind,
   converterTo,
   describeValueAt,
   fieldOf,
   type InputFile,
   isRecord,
+  parseJson,
   showValue,
   UNKNOWN_TYPE,
 } from "volley/extend";
@@ -15,22 +15,18 @@ import type { Column, FormatReader, ReadContext } from "../read/format-reader.js
 import { parseRow, type RowBuilder, rowBuilder } from "../read/row-builder.js";
 import { TextWindow } from "../read/text-window.js";
 
-/** A string or a number. Matching strings keeps the digits in them from being taken for numbers. */
-const STRING_OR_NUMBER = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
-const LONG_INTEGER = /^-?\d{16,}$/;
 const BOM_BYTES = 3;
-const BIGINT_MARKER = "\u0000bigint";
+const INDENT_BYTES_MAX = 16;
 /** The first line of an array that spans several lines: `[` alone, or followed by the first object. */
 const ARRAY_START = /^\s*\[\s*(?:\{(?:.*\}\s*,)?\s*)?$/;
 const NOT_JSON_LINES =
-  "the file is one JSON array, but jsonFile reads one value per line. " +
+  "the file is one JSON array or object, but jsonFile reads one value per line. " +
   "Read it with wholeTextFiles(path).flatMap(([, text]) => JSON.parse(text))";
 
-export const jsonReader: FormatReader<undefined> = {
-  *read(range, context) {
+export const jsonReader: FormatReader<{ readonly encoding: string | undefined }> = {
+  *read(range, context, { encoding }) {
     const build = valueBuilder(range.file, context);
-    const needsExactIntegers = context.type !== undefined && containsKind(context.type, "bigint");
-    const window = new TextWindow(range);
+    const window = new TextWindow(range, { encoding });
     try {
       while (window.hasRecord()) {
         const end = window.findLineEnd();
@@ -43,11 +39,18 @@ export const jsonReader: FormatReader<undefined> = {
         const line = window.decode(start, end);
         window.at = next;
         if (line.trim() === "") continue;
-        const value = parseLine(line, needsExactIntegers);
-        // Skipping the bad lines of such a file would silently lose most of its rows.
-        if (value instanceof Rejection && window.positionOf(start).offset <= BOM_BYTES && ARRAY_START.test(line))
-          throw invalidRecord(window.positionOf(start), NOT_JSON_LINES);
+        const value = parseLine(line);
         const row = value instanceof Rejection ? value : build(value);
+        // Skipping the bad lines of a file that is one JSON value would silently lose most or all of its rows.
+        if (row instanceof Rejection && window.positionOf(start).offset <= BOM_BYTES) {
+          const position = window.positionOf(start);
+          const isArrayOfRows = Array.isArray(value) && isRecord(value[0]) && !window.hasRecord();
+          const isIndentedObject = line.trim() === "{" && /^\s+"/.test(window.excerpt(next, next + INDENT_BYTES_MAX));
+          if (isArrayOfRows || isIndentedObject || (value instanceof Rejection && ARRAY_START.test(line)))
+            throw invalidRecord(position, NOT_JSON_LINES);
+          context.badRecords.report(position, row, () => line);
+          continue;
+        }
         if (row instanceof Rejection) context.badRecords.report(window.positionOf(start), row, () => line);
         else yield row;
       }
@@ -57,27 +60,14 @@ export const jsonReader: FormatReader<undefined> = {
   },
 };
 
-function parseLine(line: string, needsExactIntegers: boolean): unknown {
+function parseLine(line: string): unknown {
   try {
-    const value: unknown = JSON.parse(line);
-    return needsExactIntegers && /\d{16}/.test(line) ? parseWithBigints(line) : value;
+    return parseJson(line);
   } catch (error) {
     return new Rejection(
       `the line ${showValue(line)} is not valid JSON: ${(error as Error).message}. Each line must be a complete value`,
     );
   }
-}
-
-/** `JSON.parse` rounds integers above 2^53, and its reviver cannot see their digits before Node 21. */
-function parseWithBigints(line: string): unknown {
-  const marked = line.replace(STRING_OR_NUMBER, (token) =>
-    LONG_INTEGER.test(token) && !Number.isSafeInteger(Number(token))
-      ? JSON.stringify({ [BIGINT_MARKER]: token })
-      : token,
-  );
-  return JSON.parse(marked, (_, value: unknown) =>
-    isRecord(value) && BIGINT_MARKER in value ? BigInt(value[BIGINT_MARKER] as string) : value,
-  );
 }
 
 /** Returns a function that turns a parsed line into a row. */

@@ -6,6 +6,7 @@
 
 import type { SchemaElement, SchemaTree } from "hyparquet";
 import { isListLike } from "hyparquet/src/schema.js";
+import { VolleyError } from "volley";
 import { decimalText } from "volley/extend";
 import { dateOfDays, dateOfTicks } from "../read/stored-dates.js";
 
@@ -48,7 +49,7 @@ function itemDecoder(node: SchemaTree): ValueDecoder {
   const [repeated, sibling] = node.children;
   if (repeated === undefined) return scalarDecoder(node.element);
   const annotation = annotationOf(node.element);
-  if (annotation === "VARIANT") return { type: "variant" };
+  if (annotation === "VARIANT") return variantDecoder(node);
   if (sibling !== undefined || repeated.element.repetition_type !== "REPEATED") return structDecoder(node);
   const [first, second] = repeated.children;
   if (isListLike(node)) return listDecoder(first === undefined ? itemDecoder(repeated) : decoderOf(first));
@@ -59,6 +60,26 @@ function itemDecoder(node: SchemaTree): ValueDecoder {
   }
   const isMap = MAP_ANNOTATIONS.has(annotation) && first !== undefined && second !== undefined;
   return isMap ? unwrapping(repeated, mapDecoder(first, second)) : structDecoder(node);
+}
+
+/**
+ * hyparquet assembles a VARIANT from its shredded columns before they could be converted here, so a decimal would lose
+ * its scale and a date would be a number.
+ */
+function variantDecoder(node: SchemaTree): ValueDecoder {
+  const needsConversion = ({ element, children }: SchemaTree): boolean =>
+    children.length > 0
+      ? children.some(needsConversion)
+      : ["decimal", "Date"].includes(scalarDecoder(element).type) || annotationOf(element) === "TIME";
+  if (!needsConversion(node)) return { type: "variant" };
+  const convert = () => {
+    throw new VolleyError(
+      "FILE_UNSUPPORTED",
+      `the Parquet column "${node.path.join(".")}" is a VARIANT with shredded decimals, dates or times, which Volley ` +
+        "cannot read. Leave it out with the option columns or a schema, or write it as JSON",
+    );
+  };
+  return { type: "variant", convert };
 }
 
 function unwrapping({ element }: SchemaTree, decoder: ValueDecoder): ValueDecoder {

@@ -3,8 +3,8 @@
  * first such line and may extend past the range to finish the last one. Lines end at \n, \r\n or \r.
  */
 
-import { isAscii } from "node:buffer";
-import { type FileRange, readFile, requireText } from "volley/extend";
+import { isAscii, isUtf8 } from "node:buffer";
+import { type FileRange, readFile, requireText, showValue, singleByteDecoder } from "volley/extend";
 import { invalidRecord, type RecordPosition } from "./bad-records.js";
 
 export const LF = 10;
@@ -15,6 +15,8 @@ const RECORD_BYTES_MAX = 64 << 20;
 const BYTE_ORDER_MARK = Buffer.from("\ufeff");
 
 interface WindowOptions {
+  /** A single-byte encoding. The default is UTF-8. */
+  readonly encoding?: string | undefined;
   /** How many bytes to fetch ahead from a remote file. The default is the whole range. */
   readonly expectedLength?: number;
   /** Replaces the file system in tests. */
@@ -28,6 +30,7 @@ export class TextWindow {
   /** Whether `bytes` reaches the end of the file. */
   isAtEndOfFile = false;
   readonly #path: string;
+  readonly #decodeSingleBytes: ((bytes: Uint8Array) => string) | undefined;
   readonly #chunks: Iterator<Uint8Array>;
   /** The file offsets of `bytes[0]` and of the end of the range. */
   #offset: number;
@@ -36,8 +39,12 @@ export class TextWindow {
   #latin1: string | undefined;
   #isAscii = false;
 
-  constructor({ file, start, length }: FileRange, { expectedLength = length + 1, readFrom }: WindowOptions = {}) {
+  constructor(
+    { file, start, length }: FileRange,
+    { expectedLength = length + 1, readFrom, encoding }: WindowOptions = {},
+  ) {
     this.#path = file.path;
+    this.#decodeSingleBytes = encoding === undefined ? undefined : singleByteDecoder(encoding);
     // Whether a line begins at `start` depends on the byte before it.
     this.#offset = Math.max(0, start - 1);
     this.#end = length === file.size ? Number.POSITIVE_INFINITY : start + length;
@@ -101,11 +108,25 @@ export class TextWindow {
     return index;
   }
 
-  /** Decodes UTF-8. As in `textFile`, invalid bytes become U+FFFD. */
+  /** Throws INVALID_DATA for invalid UTF-8. It is not a bad record, because the whole file has another encoding. */
   decode(from: number, until: number): string {
+    const text = this.excerpt(from, until);
+    if (this.#isAscii || this.#decodeSingleBytes !== undefined || !text.includes("\ufffd")) return text;
+    if (isUtf8(this.bytes.subarray(from, until))) return text;
+    throw invalidRecord(
+      this.positionOf(from),
+      `${showValue(text)} is not valid UTF-8. Set the option encoding, for example to "windows-1252"`,
+    );
+  }
+
+  /** Decodes text for a message. It may end inside a character, so invalid bytes become U+FFFD. */
+  excerpt(from: number, until: number): string {
     if (!this.#isAscii) {
       for (let index = from; index < until; index++)
-        if (this.bytes[index]! > 127) return this.bytes.toString("utf8", from, until);
+        if (this.bytes[index]! > 127)
+          return (
+            this.#decodeSingleBytes?.(this.bytes.subarray(from, until)) ?? this.bytes.toString("utf8", from, until)
+          );
     }
     this.#latin1 ??= this.bytes.toString("latin1");
     return this.#latin1.slice(from, until);

@@ -9,6 +9,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { appendDirectoryName } from "@volley/engine/runtime/output-name.js";
 import { mapBounded } from "../bounded-concurrency.js";
 import { errorCode } from "../file-store.js";
+import { rejectLoggedTarget } from "../listing/table-logs.js";
 import { deadOwner, outputExists, removeDirectories } from "./claim-target.js";
 import { createDirectories } from "./create-directories.js";
 import { appendedManifest, encodeManifest, MANIFEST_BYTES_MAX, SUCCESS_NAME, TEMPORARY_NAME } from "./manifest.js";
@@ -46,6 +47,7 @@ export class ReplaceJob implements Output {
     return outputStep(target, async () => {
       try {
         await recoverTarget(target, this.#options);
+        await rejectLoggedTarget(target, store);
         await this.#existingNames();
         await createDirectories(dirname(target), store, this.#createdParents);
         await store.mkdir(this.#staging);

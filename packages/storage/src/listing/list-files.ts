@@ -27,10 +27,11 @@ import { absolutePath, joinPath, plainPath, splitAtCommas } from "./input-paths.
 import { fileNotFound } from "./not-found.js";
 import { isPartitionDirectory, partitionValuesOf } from "./partition-directories.js";
 import { combineFiles, splitFiles } from "./splits.js";
+import { rejectLoggedInput } from "./table-logs.js";
 
 /**
  * Returns the splits grouped by partition. Rejects with FILE_NOT_FOUND, FILE_UNREADABLE (no permission, not a file, or
- * a nested directory), FILE_UNSUPPORTED (an unsupported compression format), INPUT_INCOMPLETE (incomplete saved output) or
+ * a nested directory), FILE_UNSUPPORTED (an unsupported compression or table format), INPUT_INCOMPLETE (incomplete saved output) or
  * INVALID_ARGUMENT (no path, an invalid pattern, or an unknown scheme).
  */
 export async function listFiles(
@@ -161,6 +162,9 @@ async function findPath(path: string, store: ListingStore): Promise<FoundPath | 
 async function filesAt({ path, stat }: FoundPath, options: FindOptions, store: ListingStore): Promise<InputFile[]> {
   if (stat?.kind !== "directory") return [await inputFile(path, stat, store)];
   const names = [...(await unreadable(path, store.list(path)))].sort();
+  // Callers that skip or enter every subdirectory want files, not a table.
+  if (options.subdirectories !== "skip" && options.subdirectories !== "all")
+    await unreadable(path, rejectLoggedInput(path, names, store));
   // As in Spark, a partition directory is not hidden by a key that starts with an underscore.
   const isVisible = (name: string) => !isHidden(name) || (entersSubdirectories(options) && isPartitionDirectory(name));
   const batches =

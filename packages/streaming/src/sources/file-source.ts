@@ -5,6 +5,7 @@ import {
   type ReadColumnsOptions,
   type ReadCsvOptions,
   type ReadRecordsOptions,
+  type ReadTextRecordsOptions,
   type VolleyContext,
   VolleyError,
 } from "volley";
@@ -30,7 +31,7 @@ type ReaderOptions<O> = Omit<O, "minPartitions">;
 export type RecordSourceOptions<T> = FileSourceOptions &
   (
     | ({ readonly format: "csv" } & ReaderOptions<ReadCsvOptions<T>>)
-    | ({ readonly format: "json" } & ReaderOptions<ReadRecordsOptions<T>>)
+    | ({ readonly format: "json" } & ReaderOptions<ReadTextRecordsOptions<T>>)
     | ({ readonly format: "parquet" | "arrow" } & ReaderOptions<ReadColumnsOptions<T>>)
   );
 

@@ -53,6 +53,7 @@ import {
   type ReadColumnsOptions,
   type ReadCsvOptions,
   type ReadRecordsOptions,
+  type ReadTextRecordsOptions,
 } from "@volley/engine/rdd/file-formats.js";
 import { RDD } from "@volley/engine/rdd/rdd.js";
 import type { ActionOptions } from "@volley/engine/rdd/rdd-context.js";
@@ -291,7 +292,7 @@ export class VolleyContext {
    * @throws INVALID_DATA from the action, for a line that is not valid JSON or that the schema rejects
    * @see Spark's DataFrameReader.json
    */
-  jsonFile<T = unknown>(paths: Paths, options: ReadRecordsOptions<T> = {}): RDD<T> {
+  jsonFile<T = unknown>(paths: Paths, options: ReadTextRecordsOptions<T> = {}): RDD<T> {
     return this.#records("json", paths, options);
   }
 

@@ -58,3 +58,15 @@ export function searchableBytes(separator: string, encoding: string): Buffer | u
   const bytes = Array.from(separator, (character) => characters.indexOf(character));
   return bytes.includes(-1) ? undefined : Buffer.from(bytes);
 }
+
+/**
+ * Returns a decoder for an encoding that extends ASCII with one byte per character, such as "windows-1252". The text can
+ * then be split at ASCII bytes before it is decoded. Returns undefined for any other label.
+ *
+ * @example singleByteDecoder("latin1")?.(Uint8Array.of(0xfc)) // "ü"
+ */
+export function singleByteDecoder(label: string): ((bytes: Uint8Array) => string) | undefined {
+  const encoding = canonicalEncoding(label);
+  if (encoding === undefined || MULTIBYTE.has(encoding) || /^(utf-|iso-2022)/.test(encoding)) return undefined;
+  return chunkDecoder(encoding);
+}
