@@ -26,6 +26,9 @@ async function loadModel(): Promise<Extractor> {
   return pipeline("feature-extraction", "Xenova/all-MiniLM-L6-v2", options);
 }
 
+// Download the model once, because executors that fill the same cache at the same time would damage it.
+await (await loadModel()).dispose();
+
 // The native addon of ONNX Runtime supports one thread per process, so each executor has one slot.
 const vc = await VolleyContext.create({ master: "local-cluster[2,1,1024]", appName: "embeddings" });
 const model = vc.resource(loadModel, (extractor) => extractor.dispose());
