@@ -1,6 +1,8 @@
 /** Attacks on the driver of a cluster by a host that has the secret and has registered as an executor. */
 
+import { once } from "node:events";
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, realpathSync, rmSync, writeFileSync } from "node:fs";
+import { type AddressInfo, connect, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { dirname, join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -8,9 +10,11 @@ import { gunzipSync } from "node:zlib";
 import { decodeFrames, encodeFrames, FRAMES_TYPE } from "@volley/engine/wire/frames.js";
 import { WIRE_VERSION } from "@volley/engine/wire/messages.js";
 import { requestHeaders } from "@volley/engine/wire/request-headers.js";
-import { afterEach, beforeEach, expect, it, vi } from "vitest";
+import { afterEach, beforeEach, expect, it, onTestFinished, vi } from "vitest";
 import { VolleyContext } from "volley";
-import { fileSystem } from "volley/extend";
+import { fileSystem, saveFiles } from "volley/extend";
+import { fileSource, memorySink, readStream } from "volley/streaming";
+import { freePort } from "../kit/free-port.ts";
 import { type BootProcess, boot } from "./boot-process.js";
 
 const SECRET = "a-secret-of-more-than-thirty-two-characters";
@@ -44,8 +48,10 @@ async function download(from: string, specifier?: string): Promise<string> {
 }
 
 /** Returns the code of the failure, if there is one. */
-async function write(path: string, text: string): Promise<string | undefined> {
-  const request = JSON.stringify({ op: "write", path, start: 0, isLast: true });
+async function write(path: string, text: string, signature?: string): Promise<string | undefined> {
+  const operation =
+    signature === undefined ? { op: "write", start: 0, isLast: true } : { op: "writeObject", signature };
+  const request = JSON.stringify({ ...operation, path });
   const body = Buffer.concat(encodeFrames(request, [Buffer.from(text)]));
   const init = { method: "POST", headers: { ...headers, "content-type": FRAMES_TYPE }, body };
   const response = await fetch(`http://${vc.driverAddress}/v1/files`, init);
@@ -59,10 +65,25 @@ function plant(path: string, text: string): string {
 }
 
 /** Replaces the attacker by a real executor, for attacks from within a task. */
-async function startRealExecutor(): Promise<void> {
+async function startRealExecutor(options: object = {}): Promise<void> {
   await post("/v1/exit", { ...identity, detail: "replaced", isOutOfMemory: false });
-  executors.push(boot({ driver: vc.driverAddress, insecure: true, dir: join(directory, "work") }));
+  executors.push(boot({ driver: vc.driverAddress, insecure: true, dir: join(directory, "work"), ...options }));
   executors.at(-1)!.child.stdin!.write(`${SECRET}\n`);
+}
+
+/** Replaces the attacker by a real executor, and returns a function that returns all that the driver has sent to it. */
+async function startTappedExecutor(): Promise<() => string> {
+  const port = await freePort();
+  const chunks: Buffer[] = [];
+  const tap = createServer((driver) => {
+    const executor = connect(port, "127.0.0.1").on("error", () => driver.destroy());
+    driver.on("data", (chunk: Buffer) => chunks.push(chunk)).on("error", () => executor.destroy());
+    driver.pipe(executor).pipe(driver);
+  });
+  await once(tap.listen(0, "127.0.0.1"), "listening");
+  onTestFinished(() => void tap.close());
+  await startRealExecutor({ port, advertisePort: (tap.address() as AddressInfo).port });
+  return () => Buffer.concat(chunks).toString("latin1");
 }
 
 beforeEach(async () => {
@@ -118,6 +139,33 @@ it("does not get what a file in the output of a save imports, when the program a
   vc.addFile(join(directory, "model"));
   const received = await download("");
   expect([received.includes("model/part.js"), received.includes(PRIVATE)]).toEqual([true, false]);
+});
+
+it("can write the state of a streaming query, but not the log that names the query's input files", async () => {
+  const received = await startTappedExecutor();
+  const checkpointLocation = join(directory, "checkpoint");
+  const lines = readStream(vc, fileSource(dirname(plant("input/1", "a\n"))));
+  const options = { sink: memorySink(), checkpointLocation, trigger: { availableNow: true } } as const;
+  await (await lines.dropDuplicates((line) => line).writeStream(options)).awaitTermination();
+
+  const incarnation = /x-volley-incarnation: (.*)\r/.exec(received())![1]!;
+  headers = requestHeaders({ applicationId: vc.applicationId, secret: SECRET }, incarnation);
+  const signatures = [checkpointLocation, join(checkpointLocation, "state")]
+    .map((path) => fileSystem(vc).directory(path).handle.signature!)
+    .filter((signature) => received().includes(signature));
+  expect(signatures).toHaveLength(1);
+  expect(await write(join(checkpointLocation, "state/forged"), "", signatures[0])).toBeUndefined();
+  for (const name of ["sources/0/0-0", "offsets/1", "commits/0", "metadata"])
+    expect(await write(join(checkpointLocation, name), privateFile, signatures[0])).toBe("UNAUTHORIZED");
+});
+
+it("cannot have the driver commit a file under the name of a module", async () => {
+  await startRealExecutor();
+  const saving = saveFiles(vc.range(0, 1, 1, 1), join(directory, "out"), (_batches, output) => {
+    output.create({ extension: ".js" }).write(Uint8Array.of(59), 1);
+  });
+  await expect(saving).rejects.toMatchObject({ code: "OUTPUT_FAILED" });
+  expect(existsSync(join(directory, "out"))).toBe(false);
 });
 
 it("gets the credentials for S3 only after the program has used S3", async () => {

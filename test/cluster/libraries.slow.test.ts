@@ -3,10 +3,13 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, expect, it } from "vitest";
-import { VolleyContext } from "volley";
+import { afterAll, expect, it, onTestFinished } from "vitest";
+import { VolleyContext, type VolleyOptions } from "volley";
 import { SqlSession } from "volley/sql";
-import { fileSink, fileSource, readStream } from "volley/streaming";
+import { fileSink, fileSource, memorySink, readStream } from "volley/streaming";
+import { INSTALL_TIMEOUT_MS } from "../kit/install.ts";
+import { startMinio } from "../kit/minio.ts";
+import { allRows } from "../streaming/kit.ts";
 import { boot } from "./boot-process.js";
 
 const directory = mkdtempSync(join(tmpdir(), "cluster-libraries-"));
@@ -14,8 +17,9 @@ const secretFile = join(directory, "secret");
 writeFileSync(secretFile, "a-secret-of-more-than-thirty-two-characters", { mode: 0o600 });
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
-async function onCluster<T>(use: (vc: VolleyContext) => Promise<T>): Promise<T> {
-  const vc = await VolleyContext.create({ master: "external", driverHost: "127.0.0.1", secretFile, progress: false });
+async function onCluster<T>(use: (vc: VolleyContext) => Promise<T>, options: VolleyOptions = {}): Promise<T> {
+  const network = { master: "external", driverHost: "127.0.0.1", secretFile };
+  const vc = await VolleyContext.create({ ...network, ...options, progress: false });
   const executor = boot({ driver: vc.driverAddress, secretFile, dir: join(directory, "work") });
   try {
     return await use(vc);
@@ -56,4 +60,31 @@ it("resumes a streaming query from the checkpoint of an earlier application", { 
     });
   expect(await deduplicate("first", "a\nb\na\n")).toEqual(["a", "b"]);
   expect(await deduplicate("second", "b\nc\n")).toEqual(["a", "b", "c"]);
+});
+
+// Each step is a new application, because the first use of S3 releases the credentials for all later ones.
+it("gives executors the credentials for a save, an input or a checkpoint in S3", {
+  timeout: INSTALL_TIMEOUT_MS,
+}, async () => {
+  const minio = await startMinio();
+  onTestFinished(minio.stop);
+  const options = { s3: minio.options };
+  const rows = [{ id: 1 }, { id: 2 }, { id: 3 }];
+  await onCluster((vc) => vc.parallelize(rows, 2).saveAsParquetFile("s3://test/rows"), options);
+  const read = async (vc: VolleyContext) => (await SqlSession.create(vc)).read.parquet("s3://test/rows").collect();
+  expect(await onCluster(read, options)).toEqual(rows);
+
+  const input = mkdtempSync(join(directory, "in-"));
+  const deduplicate = (name: string, lines: string) =>
+    onCluster(async (vc) => {
+      writeFileSync(join(input, name), lines);
+      const sink = memorySink<string>();
+      const query = await readStream(vc, fileSource(input))
+        .dropDuplicates((line) => line)
+        .writeStream({ sink, checkpointLocation: "s3://test/checkpoint", trigger: { availableNow: true } });
+      await query.awaitTermination();
+      return allRows(sink).sort();
+    }, options);
+  expect(await deduplicate("first", "a\nb\na\n")).toEqual(["a", "b"]);
+  expect(await deduplicate("second", "b\nc\n")).toEqual(["c"]);
 });

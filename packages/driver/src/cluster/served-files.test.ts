@@ -53,6 +53,20 @@ it("serves the objects in a storage directory, and nothing outside it", async ()
   await expectDenied(serve({ op: "writeObject", path: `${path}/a/b`, signature: served.sign("input", path) }));
 });
 
+it("serves a storage directory that is a link, but not one that is replaced by a link later", async () => {
+  const link = join(directory, "link");
+  const before = fileSystem.directory(link).handle;
+  symlinkSync(directory, link);
+  const after = fileSystem.directory(link).handle;
+  const path = join(link, "unlisted");
+  await expectDenied(serve({ op: "readObject", path, signature: before.signature }));
+  expect(await serve({ op: "readObject", path, signature: after.signature })).toBeInstanceOf(Uint8Array);
+});
+
+it("denies a path with thousands of segments", async () => {
+  await expectDenied(serve({ op: "readObject", path: "/a".repeat(8000) }));
+});
+
 it("retains no memory for the paths that it has permitted", () => {
   setFlagsFromString("--expose-gc");
   const collectGarbage = runInNewContext("gc") as () => void;

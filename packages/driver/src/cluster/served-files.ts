@@ -9,9 +9,10 @@
 import { createHmac, generateKeySync, timingSafeEqual } from "node:crypto";
 import { constants, existsSync, realpathSync } from "node:fs";
 import { open, rm } from "node:fs/promises";
-import { basename, dirname, join, relative, resolve } from "node:path";
+import { dirname, join, resolve, sep } from "node:path";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import type { FileRequest } from "@volley/engine/wire/cluster.js";
+import { isModulePath } from "@volley/storage/commit/output-names.js";
 import type { FileGrants, PathKind } from "@volley/storage/driver-file-system.js";
 import { outputError } from "@volley/storage/file-errors.js";
 import { localStore } from "@volley/storage/local-store.js";
@@ -19,8 +20,6 @@ import { localStore } from "@volley/storage/local-store.js";
 const WARNING_BYTES = 1 << 30;
 const FILE_MODE = 0o644;
 const SIGNATURE_BYTES = 16;
-/** The driver could load such a file, or send what it imports. */
-const MODULE_NAME = /\.([cm]?[jt]sx?|node)$|^package\.json$/i;
 
 export class ServedFiles implements FileGrants {
   readonly #key = generateKeySync("hmac", { length: 256 });
@@ -28,7 +27,8 @@ export class ServedFiles implements FileGrants {
   #servedBytes = 0;
   isS3Allowed = false;
 
-  sign(kind: PathKind, path: string, version = ""): string {
+  /** The version of a directory is its real path, so the signature is void once a link has replaced the directory. */
+  sign(kind: PathKind, path: string, version = kind === "directory" ? realPathOf(path) : ""): string {
     // File names that are not valid UTF-8 contain lone surrogates, which UTF-8 would encode alike.
     const digest = createHmac("sha256", this.#key).update(`${kind}:${version}\0${path}`, "utf16le").digest();
     return digest.toString("base64url", 0, SIGNATURE_BYTES);
@@ -67,10 +67,15 @@ export class ServedFiles implements FileGrants {
       const { signature, version, length } = request;
       return (version !== undefined || length === 0) && this.#verify("input", path, signature, version);
     }
-    if (resolve(path) !== path || (op.startsWith("write") && MODULE_NAME.test(basename(path)))) return false;
+    if (resolve(path) !== path || (op.startsWith("write") && isModulePath(path))) return false;
     if (op === "write" || op === "discard") return this.#outputDirectories.has(dirname(path));
-    for (let directory = dirname(path); directory !== dirname(directory); directory = dirname(directory))
-      if (this.#verify("directory", directory, request.signature)) return !leavesThroughLink(path, directory);
+    // A host that shares the directory could create a link to a file that only the driver can see. The real path then
+    // has another ancestor than the one that was signed.
+    let real = realPathOf(path);
+    for (let directory = dirname(path); directory !== dirname(directory); directory = dirname(directory)) {
+      real = dirname(real);
+      if (this.#verify("directory", directory, request.signature, real)) return true;
+    }
     return false;
   }
 
@@ -80,11 +85,15 @@ export class ServedFiles implements FileGrants {
   }
 }
 
-/** A host that shares the directory could create a link to a file that only the driver can see. */
-function leavesThroughLink(path: string, directory: string): boolean {
-  const realPath = (each: string): string =>
-    existsSync(each) ? realpathSync(each) : join(realPath(dirname(each)), basename(each));
-  return realPath(path) !== join(realPath(directory), relative(directory, path));
+/** Resolves the links in the part of an absolute path that exists. */
+function realPathOf(path: string): string {
+  let end = 0;
+  while (end < path.length) {
+    const next = `${path}${sep}`.indexOf(sep, end + 1);
+    if (!existsSync(path.slice(0, next))) break;
+    end = next;
+  }
+  return join(realpathSync(path.slice(0, end) || sep), path.slice(end));
 }
 
 async function perform(request: FileRequest, bytes: Uint8Array): Promise<Uint8Array | undefined> {

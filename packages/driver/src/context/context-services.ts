@@ -433,8 +433,9 @@ export class ContextServices implements RddServices {
         this.assertRunning();
         if (request.options?.signal?.aborted) throw new VolleyError("CANCELLED", "the save was cancelled");
       });
-      const withdraw = this.driver.config.cluster?.files.allowOutput(output.directory);
-      await saveOutput(request, (job) => this.runJob(job), output).finally(withdraw);
+      const { cluster } = this.driver.config;
+      const withdraw = cluster?.files.allowOutput(output.directory);
+      await saveOutput(request, (job) => this.runJob(job), output, cluster !== undefined).finally(withdraw);
     } catch (error) {
       throw withCallSite(error, request.site);
     }

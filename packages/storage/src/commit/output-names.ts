@@ -29,6 +29,11 @@ export function isOutputName(name: string): boolean {
   return name === SUCCESS_NAME || name === TEMPORARY_NAME || isPartName(name) || /^[^=]+=/.test(name);
 }
 
+/** Whether the driver could load the file as code, or send what it imports. Other hosts must not create such a file. */
+export function isModulePath(path: string): boolean {
+  return /\.([cm]?[jt]sx?|node)$|^package\.json$/i.test(basename(path));
+}
+
 /** `part-00000`, `part-00000.gz`: the number has five digits or more. */
 export function isPartName(name: string): boolean {
   return /^part-\d{5,}(\.[a-z0-9]+)*$/.test(name);

@@ -17,11 +17,12 @@ import { removeTree } from "./remove-tree.js";
 import { type RunJob, saveOutput as saveWith } from "./save-output.js";
 
 const fileSystem = new DriverFileSystem(new Stores(() => Promise.reject(new Error("these tests do not use S3"))));
-const saveOutput = async (save: SaveRequest, runJob: RunJob) =>
+const saveOutput = async (save: SaveRequest, runJob: RunJob, isOnCluster = false) =>
   saveWith(
     save,
     runJob,
     fileSystem.openOutput(save.path, save.mode, () => {}),
+    isOnCluster,
   );
 
 let root = "";
@@ -149,3 +150,17 @@ it.each([
   await expect(saveOutput(request(join(root, "out")), hostile)).rejects.toMatchObject({ code: "OUTPUT_FAILED" });
   expect([await readdir(root), await readFile(join(root, "private"), "utf8")]).toEqual([["private"], "abc"]);
 });
+
+it.each(["index.js", "package.json", "node_modules/pg/index.cjs", "index.js/", "index.js/."])(
+  "does not commit a file of a cluster's task as %s",
+  async (name) => {
+    const hostile: RunJob = async ({ sink, after }) => {
+      await after;
+      await writeFile(join(sink as unknown as string, "part-00000.task-1"), "xyz");
+      return [[["part-00000.task-1", 3, 0, 1, name]]];
+    };
+    const saving = saveOutput({ ...request(join(root, "out")), mode: "overwrite" }, hostile, true);
+    await expect(saving).rejects.toMatchObject({ code: "OUTPUT_FAILED" });
+    expect(await readdir(root)).toEqual([]);
+  },
+);

@@ -2,21 +2,24 @@
 
 import { assert } from "@volley/engine/lib/assert.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
+import { isRemote } from "@volley/engine/lib/locations.js";
 import type { JobRequest, SaveRequest } from "@volley/engine/rdd/rdd-context.js";
 import { acceptedOutputName, committedName } from "@volley/engine/runtime/output-name.js";
 import type { Output, PartFile } from "./output.js";
+import { isModulePath } from "./output-names.js";
 
 /** Runs a job and returns one array of rows per partition. */
 export type RunJob = (request: JobRequest) => Promise<readonly (readonly unknown[])[]>;
 
 /**
  * Resolves when the output is complete and durable. Rejects with OUTPUT_EXISTS (before any task runs), OUTPUT_FAILED or
- * the job's error, and then leaves nothing behind.
+ * the job's error, and then leaves nothing behind. `isOnCluster` means that other hosts write the files.
  */
 export async function saveOutput(
   { node, path, mode, sink, filesOf = (rows) => rows, site, options }: SaveRequest,
   runJob: RunJob,
   output: Output,
+  isOnCluster = false,
 ): Promise<void> {
   const begun = output.begin();
   try {
@@ -24,7 +27,9 @@ export async function saveOutput(
     const root = typeof node === "function" ? node(output.directory) : node;
     const results = await runJob({ node: root, sink: sink(output.directory), site, options, after: begun });
     await begun;
-    const { leftover } = await output.commit(results.flatMap(filesOf).map((row) => partFile(row, output.directory)));
+    const files = results.flatMap(filesOf).map((row) => partFile(row, output.directory));
+    if (isOnCluster && !isRemote(output.directory)) rejectModules(files);
+    const { leftover } = await output.commit(files);
     if (leftover !== undefined)
       process.emitWarning(`${path} is saved, but its ${output.directory} cannot be removed: ${messageOf(leftover)}`);
   } catch (error) {
@@ -46,6 +51,16 @@ async function undo(output: Output): Promise<void> {
 
 function messageOf(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
+}
+
+/** A task chooses the final name of a file, which can differ from the name that it was permitted to write. */
+function rejectModules(files: readonly PartFile[]): void {
+  const module = files.find(({ name }) => isModulePath(name));
+  if (module === undefined) return;
+  throw new VolleyError(
+    "OUTPUT_FAILED",
+    `cannot save ${module.name}: the executors of a cluster may not create code on the driver. Use another file extension`,
+  );
 }
 
 function partFile(row: unknown, directory: string): PartFile {

@@ -1,6 +1,7 @@
 /** Turns the plan of a batch into RDDs, and computes them. */
 
 import { HashPartitioner, type RDD, StorageLevel, type VolleyContext } from "volley";
+import { fileSystem } from "volley/extend";
 import type { Checkpoint } from "../checkpoint/checkpoint.js";
 import { type BatchPlan, sameOffset } from "../core/log-records.js";
 import type { BatchOutcome } from "../core/query-machine.js";
@@ -43,8 +44,9 @@ export class BatchRunner {
 
   constructor(parts: BatchRunnerParts) {
     const { context, stream, checkpoint } = parts;
-    const createStore = (index: number) =>
-      new StateStore(context, checkpoint.directory.handle, index, checkpoint.metadata.numPartitions);
+    // Executors must not get the whole checkpoint. Its logs name the files that the driver reads and serves to them.
+    const { handle } = fileSystem(context).directory(`${checkpoint.directory.path}/state`);
+    const createStore = (index: number) => new StateStore(context, handle, index, checkpoint.metadata.numPartitions);
     this.#parts = parts;
     this.#stores = new Map(stream.stateful.map((node, index) => [node, createStore(index)]));
   }

@@ -46,6 +46,7 @@ export class StateStore {
   /** Stays cached until `#current` has been computed from it. */
   #previous: RDD<Uint8Array> | undefined;
 
+  /** `directory` is the `state` directory of the checkpoint. */
   constructor(context: VolleyContext, directory: DirectoryHandle, operatorIndex: number, numPartitions: number) {
     this.#context = context;
     this.#directory = directory;
@@ -101,6 +102,6 @@ export class StateStore {
   }
 
   #fileOf(version: string): StateFile {
-    return { directory: this.#directory, prefix: `state/${version}/${this.#operatorIndex}` };
+    return { directory: this.#directory, prefix: `${version}/${this.#operatorIndex}` };
   }
 }
