@@ -63,8 +63,9 @@ it("serves a storage directory that is a link, but not one that is replaced by a
   expect(await serve({ op: "readObject", path, signature: after.signature })).toBeInstanceOf(Uint8Array);
 });
 
-it("denies a path with thousands of segments", async () => {
-  await expectDenied(serve({ op: "readObject", path: "/a".repeat(8000) }));
+it("denies an object whose path has too many segments to check", async () => {
+  const { path, signature } = fileSystem.directory(directory).handle;
+  await expectDenied(serve({ op: "readObject", path: path + "/a".repeat(500), signature }));
 });
 
 it("retains no memory for the paths that it has permitted", () => {

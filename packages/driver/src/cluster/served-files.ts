@@ -20,6 +20,8 @@ import { localStore } from "@volley/storage/local-store.js";
 const WARNING_BYTES = 1 << 30;
 const FILE_MODE = 0o644;
 const SIGNATURE_BYTES = 16;
+/** Each ancestor of an object is checked, so one request with a very deep path would block the driver for seconds. */
+const SEGMENTS_MAX = 128;
 
 export class ServedFiles implements FileGrants {
   readonly #key = generateKeySync("hmac", { length: 256 });
@@ -69,6 +71,7 @@ export class ServedFiles implements FileGrants {
     }
     if (resolve(path) !== path || (op.startsWith("write") && isModulePath(path))) return false;
     if (op === "write" || op === "discard") return this.#outputDirectories.has(dirname(path));
+    if (path.split(sep).length > SEGMENTS_MAX) return false;
     // A host that shares the directory could create a link to a file that only the driver can see. The real path then
     // has another ancestor than the one that was signed.
     let real = realPathOf(path);
