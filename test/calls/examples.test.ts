@@ -33,5 +33,5 @@ it("the embeddings example saves unit vectors that reflect meaning", { timeout: 
   const vectorOf = (word: string) => rows.find((row) => row.word === word)!.embedding;
   const similarity = (a: string, b: string) => vectorOf(a).reduce((sum, x, i) => sum + x * vectorOf(b)[i]!, 0);
   expect(similarity("diet", "diet")).toBeCloseTo(1, 3);
-  expect(similarity("diet", "balanced_diet")).toBeGreaterThan(similarity("diet", "chow"));
+  expect(similarity("low-fat_diet", "low-sodium_diet")).toBeGreaterThan(similarity("low-fat_diet", "tuck"));
 });

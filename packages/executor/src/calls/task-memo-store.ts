@@ -3,7 +3,8 @@
  * have been written to another. A task that finds a file missing therefore only has to list the files again.
  */
 
-import { decodeValue, encodeValue, NO_CLASSES } from "@volley/engine/columnar/values/value-codec.js";
+import { encodeValue, NO_CLASSES } from "@volley/engine/columnar/values/value-codec.js";
+import { ValueDecoder } from "@volley/engine/columnar/values/value-decoder.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { isRemote } from "@volley/engine/lib/locations.js";
 import type { HashRange, Memo, MemoStore } from "@volley/engine/runtime/calls/call-host.js";
@@ -73,9 +74,11 @@ export class TaskMemoStore implements MemoStore {
         this.find(range, wanted, visit);
         return;
       }
+      const decoder = new ValueDecoder(NO_CLASSES);
+      decoder.attach(entries);
       forEachEntry(entries, (hash, start, end) => {
         if (hash < range.from || hash >= range.until || !wanted.has(hash)) return;
-        const [key, value] = decodeValue(entries.subarray(start, end), NO_CLASSES) as [unknown, unknown];
+        const [key, value] = decoder.decode(start, end) as [unknown, unknown];
         visit(hash, key, value);
       });
     }
