@@ -10,7 +10,6 @@ export {
 } from "@volley/engine/lib/check-options.js";
 export type { ErrorRow as ErrorDefinition } from "@volley/engine/lib/errors.js";
 export { requireActionOptions, requireInteger, requireRdd } from "@volley/engine/rdd/arguments.js";
-export { checkAsyncOptions } from "@volley/engine/rdd/async-options.js";
 export { FORMAT_OPTIONS } from "@volley/engine/rdd/file-formats.js";
 export type { FileSystem, ListFilesOptions, StorageDirectory } from "@volley/engine/rdd/file-system.js";
 export type { LibraryEvent } from "@volley/engine/rdd/rdd-context.js";
@@ -24,7 +23,7 @@ export { alignCsvRanges, packRanges, splitFiles } from "./file-ranges.js";
 export { fileSystem } from "./file-system.js";
 export { type LinePosition, withLinePositions } from "./line-positions.js";
 export { type BatchesOf, type BatchOptions, mapBatches, mapBatchesAsync } from "./map-batches.js";
-export { mapValuesAsync } from "./map-values-async.js";
+export { checkAsyncOptions, mapValuesAsync } from "./map-values-async.js";
 export type { Planner } from "./planner.js";
 export { postEvent } from "./post-event.js";
 export { checkSaveOptions, readRecordFiles } from "./record-files.js";

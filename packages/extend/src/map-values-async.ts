@@ -1,5 +1,5 @@
 import { CallSite } from "@volley/engine/lib/call-site.js";
-import { type AsyncOptions, callNode } from "@volley/engine/rdd/async-options.js";
+import { type AsyncOptions, callNode, requireAsyncOptions } from "@volley/engine/rdd/async-options.js";
 import type { RDD } from "@volley/engine/rdd/rdd.js";
 import { baseOf, derive } from "@volley/engine/rdd/rdd-base.js";
 
@@ -15,4 +15,9 @@ export function mapValuesAsync<K, V, U, E = never>(
 ): RDD<[K, U | E]> {
   const site = new CallSite("mapAsync");
   return derive(pairs, site, () => callNode(baseOf(pairs), site, { kind: "mapValues" }, f, options));
+}
+
+/** Throws INVALID_ARGUMENT unless `options` are valid options of `mapAsync`. `method` is the function that the user called. */
+export function checkAsyncOptions(options: AsyncOptions<never, unknown>, method: string): void {
+  requireAsyncOptions(options, method, false);
 }

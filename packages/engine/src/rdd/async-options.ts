@@ -75,7 +75,7 @@ const DIRECTORY: OptionRule = [
 ];
 
 /** Throws INVALID_ARGUMENT unless `options` are valid options of `mapAsync`. */
-export function checkAsyncOptions(options: AsyncOptions<never, unknown>, method: string, isAction = false): void {
+export function requireAsyncOptions(options: AsyncOptions<never, unknown>, method: string, isAction: boolean): void {
   const nested = { retry: undefined, rateLimit: undefined, memoize: undefined };
   const rules = { concurrency: undefined, timeoutMs: DURATION, onError: FUNCTION, ...nested };
   checkOptions(options, method, isAction ? { ...rules, signal: SIGNAL_RULE } : rules);
@@ -130,7 +130,7 @@ export function callNode(
   f: (row: never) => unknown,
   options: AsyncOptions<never, unknown>,
 ): RddNode {
-  checkedAt(site, () => checkAsyncOptions(options, site.operator, kind === "foreach"));
+  checkedAt(site, () => requireAsyncOptions(options, site.operator, kind === "foreach"));
   requireAnyFunction(f, site.operator);
   rejectIndexParameter(f, site.operator);
   const { concurrency = CONCURRENCY_DEFAULT, retry, timeoutMs, rateLimit, onError, memoize } = options;
