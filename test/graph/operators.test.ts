@@ -101,7 +101,7 @@ describe.each(Object.entries(MODELS))("a random multigraph with %s", (_, model) 
   });
 
   it("joins rows to vertices", async () => {
-    const absent = typeof ids[0] === "string" ? "absent" : 1;
+    const absent = typeof ids[0] === "string" ? "absent" : typeof ids[0] === "bigint" ? 1n : 1;
     const rows = new Map([...ids.slice(0, 20), absent].map((id, index) => [id, index]));
     const rdd = vc.parallelize([...rows], 2);
     expect(await valuesOf(graph.joinVertices(rdd, (_id, attr, value) => attr + value))).toEqual(

@@ -3,7 +3,7 @@ import { isRecord } from "./values.js";
 /** A string or a number. Matching strings keeps the digits in them from being taken for numbers. */
 const STRING_OR_NUMBER = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
 const LONG_INTEGER = /^-?\d{16,}$/;
-/** Most texts have no value that begins with 16 digits, and are parsed only once. */
+/** Most documents have no value that begins with 16 digits, and are parsed only once. */
 const MAY_HAVE_LONG_INTEGER = /(?:^|[:,[])\s*-?\d{16}/;
 const BIGINT_MARKER = "\u0000bigint";
 
