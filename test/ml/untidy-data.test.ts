@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
-import { VolleyContext } from "volley";
+import { type RDD, VolleyContext, type VolleyListener } from "volley";
 import * as ml from "volley/ml";
 import { DATA } from "./data.ts";
 import { answer, create, differences, errorWith, type Row, toSparse, useContext } from "./kit.ts";
@@ -140,4 +140,62 @@ it("spreads a rare class evenly over stratified folds", async () => {
     [25, 1],
     [25, 1],
   ]);
+});
+
+it.each([
+  ["huge", () => 1e200],
+  ["dominant", (i: number) => (i === 1 ? 1e17 : 1)],
+])("%s weights do not make features look constant", async (_, weightOf) => {
+  const rows = times(4, (i) => ({ features: [i + 1], label: 2 * i + 2, weight: weightOf(i) }));
+  const { coefficients } = await ml.linearRegression({ weightCol: "weight" }).fit(rddOf(rows));
+  expect(coefficients[0]).toBeCloseTo(2, 4);
+});
+
+it("boosting accepts a class that occurs only in validation rows", async () => {
+  const rows = times(12, (i) => ({ features: [i % 2], label: i % 2, isHeldOut: i > 7 }));
+  const stage = ml.gbtClassifier({ maxIter: 2, validationIndicatorCol: "isHeldOut" });
+  const model = await stage.fit(rddOf([...rows, { features: [0], label: 2, isHeldOut: true }]));
+  expect(model.numTrees).toBe(2);
+  expect(rows.map((row) => model.toFunction()(row).prediction)).toEqual(rows.map(({ label }) => label));
+});
+
+it("the state of a user's stage tells undefined from null", async () => {
+  const frequency = ml.defineStage({
+    name: "frequency",
+    fit: (values: RDD<string | null | undefined>) => values.countByValue(),
+    transform: (value, counts) => counts.get(value) ?? 0,
+  });
+  const rows = [undefined, undefined, null, "a"].map((city) => ({ city }));
+  const model = await frequency({ inputCol: "city", outputCol: "count" }).fit(rddOf(rows));
+  const restored = ml.modelFromJSON<typeof model>(JSON.stringify(model), { stages: [frequency] });
+  expect(rows.map((row) => restored.toFunction()(row).count)).toEqual([2, 2, 1, 1]);
+});
+
+it("errors for labels and weights give advice that applies to them", async () => {
+  const fit = (row: object) =>
+    ml.linearRegression({ weightCol: "w" }).fit(rddOf([{ features: [1], label: 1, w: 1, ...row }]));
+  await expect(fit({ label: null })).rejects.toThrow(/"label".*; drop such rows with filter\n {2}row:/);
+  for (const w of [-1, Number.NaN, "2"]) await expect(fit({ w })).rejects.toThrow(/"w".*; weightCol takes/);
+});
+
+it("warns of results that are not what they seem", async () => {
+  const warnings: string[] = [];
+  const listener: VolleyListener = {
+    onEvent: (event) => void (event.kind === "log" && event.level === "warn" && warnings.push(event.message)),
+  };
+  context().addListener(listener);
+  const rows = rddOf(times(4, (i) => ({ features: [1, i], label: 0, rawPrediction: i })));
+  const projections = (bucketLength: number) =>
+    ml.bucketedRandomProjectionLSH({ inputCol: "features", outputCol: "hashes", bucketLength });
+  for (const bucketLength of [0.01, 2]) projections(bucketLength).approxSimilarityJoin(rows, rows, 2);
+  for (const fitIntercept of [false, true]) await ml.linearRegression({ fitIntercept }).fit(rows);
+  await ml.binaryClassificationEvaluator().evaluate(rows);
+  await expect
+    .poll(() => warnings)
+    .toEqual([
+      expect.stringContaining("raise bucketLength"),
+      expect.stringContaining("constant at index 0"),
+      expect.stringContaining("only the class 0"),
+    ]);
+  context().removeListener(listener);
 });

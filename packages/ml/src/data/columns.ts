@@ -17,6 +17,7 @@ export const MAX_CLASSES = 10_000;
 
 const FOR_MISSING =
   'fill it with imputer, or drop the row with filter or with handleInvalid: "skip" in vectorAssembler';
+const FOR_MISSING_LABEL = "drop such rows with filter";
 const FOR_STRING = "convert categories with stringIndexer";
 const FOR_SCALAR = "combine numbers into a vector with vectorAssembler";
 
@@ -42,9 +43,9 @@ export function isMissing(value: unknown): boolean {
   return value === null || value === undefined || Number.isNaN(value);
 }
 
-function adviceFor(value: unknown): string | undefined {
+function adviceFor(value: unknown, ifMissing = FOR_MISSING): string | undefined {
   if (typeof value === "string") return FOR_STRING;
-  return isMissing(value) ? FOR_MISSING : undefined;
+  return isMissing(value) ? ifMissing : undefined;
 }
 
 /** Converts booleans and bigints to numbers, and returns other values as they are. */
@@ -67,26 +68,36 @@ export function readPresent(row: unknown, column: string): unknown {
   return columns[column];
 }
 
-/** Reads a finite number. */
-export function readNumber(row: unknown, column: string): number {
+/** Reads a finite number. `ifMissing` is the advice for null and NaN. */
+export function readNumber(row: unknown, column: string, ifMissing?: string): number {
   const value = toNumber(asRow(row)[column]);
   if (Number.isFinite(value)) return value as number;
-  throw wrongValue(asRow(row), column, "finite numbers", adviceFor(value));
+  throw wrongValue(asRow(row), column, "finite numbers", adviceFor(value, ifMissing));
+}
+
+/** Reads the label of a regression, for which the options of the feature stages do not help. */
+export function readTarget(row: unknown, column: string): number {
+  return readNumber(row, column, FOR_MISSING_LABEL);
 }
 
 /** Reads the weight of a row, which is 1 if there is no such column. */
 export function readWeight(row: unknown, column: string | undefined): number {
   if (column === undefined) return 1;
-  const weight = readNumber(row, column);
-  if (weight >= 0) return weight;
-  throw wrongValue(asRow(row), column, "weights of at least 0");
+  const weight = toNumber(asRow(row)[column]) as number;
+  if (Number.isFinite(weight) && weight >= 0) return weight;
+  throw wrongValue(
+    asRow(row),
+    column,
+    "weights of at least 0",
+    "weightCol takes finite numbers, and 0 leaves a row out",
+  );
 }
 
 /** Reads an integer from 0 to `count - 1`. `noun` names such values in the error. */
 export function readIndex(row: unknown, column: string, count: number, noun: string, advice?: string): number {
   const index = toNumber(asRow(row)[column]) as number;
   if (Number.isInteger(index) && index >= 0 && index < count) return Math.abs(index);
-  const fallback = isMissing(index) ? "drop such rows with filter" : FOR_STRING;
+  const fallback = isMissing(index) ? FOR_MISSING_LABEL : FOR_STRING;
   throw wrongValue(asRow(row), column, `${noun}, which are integers from 0 to ${count - 1}`, advice ?? fallback);
 }
 

@@ -4,7 +4,7 @@ import { elementAt, sizeOf, sum, type Vector } from "../data/vector.js";
 import { column, learnerColumns, parseParams, weightCol } from "../model/schemas.js";
 import type { Column } from "../model/types.js";
 import { type Aggregator, aggregatePartitions, applyKernel, type Consumer, withArgs } from "../tasks/kernel.js";
-import { noRows } from "../tasks/run.js";
+import { noRows, warn } from "../tasks/run.js";
 import { createEvaluator, type Evaluator } from "./evaluator.js";
 
 /** The parameters of `binaryClassificationEvaluator`. */
@@ -58,9 +58,13 @@ export function binaryClassificationEvaluator<
       starts.push(addClassCounts(starts.at(-1)!, counts));
     const totals = starts.at(-1)!;
     if (sum(totals) === 0) throw noRows(run, settings.weightCol);
-    // Spark's results if only one class occurs.
-    if (totals[1] === 0) return 0;
-    if (totals[0] === 0) return 1;
+    if (totals.includes(0)) {
+      // Spark's result is the class that occurs.
+      const only = Number(totals[0] === 0);
+      const problem = `the column "${settings.labelCol}" has only the class ${only}, so the result ${only} says nothing about the scores`;
+      warn(rows, run.name, `${problem}; in crossValidator, set stratifyCol to spread a rare class over the folds`);
+      return only;
+    }
     return sum(await applyKernel(run.name, descending, integrateCurve, { metricName, starts }).collect(run.action));
   });
 }

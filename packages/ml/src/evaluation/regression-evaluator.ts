@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { type Numeric, readNumber, readWeight } from "../data/columns.js";
+import { type Numeric, readNumber, readTarget, readWeight } from "../data/columns.js";
 import { learnerColumns, parseParams, weightCol } from "../model/schemas.js";
 import type { Column } from "../model/types.js";
 import { type Aggregator, aggregate } from "../tasks/kernel.js";
@@ -63,8 +63,8 @@ interface Sums {
 const errorSums: Aggregator<z.output<z.ZodObject<typeof PARAMS>>, unknown, Sums> = {
   zero: () => ({ count: 0, squared: 0, absolute: 0, labels: emptyMoments(1) }),
   add(sums, row, { labelCol, predictionCol, weightCol }) {
-    const label = readNumber(row, labelCol);
-    const error = readNumber(row, predictionCol) - label;
+    const label = readTarget(row, labelCol);
+    const error = readNumber(row, predictionCol, 'drop such rows, with coldStartStrategy: "drop" in als') - label;
     const weight = readWeight(row, weightCol);
     if (weight === 0) return;
     sums.count += weight;

@@ -8,7 +8,8 @@ import { z } from "zod";
 import { type Evaluation, minimize } from "../math/minimize.js";
 import { fraction, supervisedColumns } from "../model/schemas.js";
 import type { LearnerParams } from "../model/types.js";
-import type { FitRun } from "../tasks/run.js";
+import type { Dataset } from "../tasks/dataset.js";
+import { type FitRun, warn } from "../tasks/run.js";
 
 /** The parameters that linear and logistic regression share. */
 export interface LinearParams<
@@ -54,6 +55,19 @@ export interface LinearProblem {
   /** The typical size of an output, by which the problem is scaled and the L2 penalty is divided. Default: 1. */
   readonly outputScale?: number;
   readonly historySize?: number;
+}
+
+/** A column of ones is a common substitute for an intercept, but constant features get the coefficient 0. */
+export function warnOfConstantFeature(
+  run: FitRun,
+  dataset: Dataset,
+  { fitIntercept, featuresCol }: LinearSettings,
+): void {
+  const { mean, std } = dataset.features;
+  const index = std.findIndex((deviation, j) => deviation === 0 && mean[j] !== 0);
+  if (fitIntercept || index < 0) return;
+  const problem = `the column "${featuresCol}" is constant at index ${dataset.featureIds?.[index] ?? index}, which gets the coefficient 0`;
+  warn(dataset.blocks, run.name, `${problem}; set fitIntercept to true to fit a constant term`);
 }
 
 /** Spark's number of corrections for L-BFGS. */

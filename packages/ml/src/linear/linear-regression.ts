@@ -9,7 +9,13 @@ import type { Learner, Regressor } from "../model/types.js";
 import { cacheCompactDataset, type Dataset, expand } from "../tasks/dataset.js";
 import type { FitRun } from "../tasks/run.js";
 import { scatterMatrix } from "../tasks/scatter-matrix.js";
-import { fitElasticNet, LINEAR_PARAMS, type LinearParams, type LinearSettings } from "./elastic-net.js";
+import {
+  fitElasticNet,
+  LINEAR_PARAMS,
+  type LinearParams,
+  type LinearSettings,
+  warnOfConstantFeature,
+} from "./elastic-net.js";
 import { meanLoss } from "./losses.js";
 
 /** The model of `linearRegression`. */
@@ -45,6 +51,7 @@ export function linearRegression<
   const settings = parseParams("linearRegression", params, LINEAR_PARAMS);
   return createStage("linearRegression", async (run, rows) => {
     const dataset = await cacheCompactDataset(run, rows, settings);
+    warnOfConstantFeature(run, dataset, settings);
     const weights = await fitWeights(run, dataset, settings);
     return model({ ...settings, coefficients: expand(dataset, weights.slice(0, -1)), intercept: weights.at(-1)! });
   });

@@ -9,7 +9,13 @@ import { fraction, matrix, numbers, parseParams, supervisedColumns } from "../mo
 import type { Classifier, Learner } from "../model/types.js";
 import { cacheCompactDataset, type Dataset, expand } from "../tasks/dataset.js";
 import type { FitRun } from "../tasks/run.js";
-import { fitElasticNet, LINEAR_PARAMS, type LinearParams, type LinearSettings } from "./elastic-net.js";
+import {
+  fitElasticNet,
+  LINEAR_PARAMS,
+  type LinearParams,
+  type LinearSettings,
+  warnOfConstantFeature,
+} from "./elastic-net.js";
 import { meanLoss } from "./losses.js";
 
 /** The parameters of `logisticRegression`. */
@@ -64,6 +70,7 @@ export function logisticRegression<
   return createStage("logisticRegression", async (run, rows) => {
     const maxClasses = settings.family === "binomial" ? 2 : MAX_CLASSES;
     const dataset = await cacheCompactDataset(run, rows, { ...settings, maxClasses });
+    warnOfConstantFeature(run, dataset, settings);
     const isMultinomial = settings.family === "multinomial" || dataset.classCounts.length > 2;
     const weights = await (isMultinomial ? fitMultinomial : fitBinomial)(run, dataset, settings);
     return model({

@@ -1,7 +1,7 @@
 /**
  * The serialized form of models. JSON lacks some values, so they are written as tagged objects:
- * `{ "$number": "Infinity" }`, `{ "$regexp": [source, flags] }`, `$bigint`, `$date`, `$map`, `$set`, `$object` for an
- * object whose own keys look like tags, and `{ "$rdd": 0 }` for an RDD that is saved separately.
+ * `{ "$number": "Infinity" }`, `{ "$regexp": [source, flags] }`, `$bigint`, `$date`, `$map`, `$set`, `$undefined`,
+ * `$object` for an object whose own keys look like tags, and `{ "$rdd": 0 }` for an RDD that is saved separately.
  * Increase VERSION with every change to this file or to the shape of a kind that older readers would misread.
  */
 
@@ -28,7 +28,9 @@ export function encodeValue(root: unknown, rdds: RDD<unknown>[] = [], reject?: (
     if (typeof value !== "object" || value === null) return value;
     if (ArrayBuffer.isView(value)) reject?.(value);
     if (Array.isArray(value) || ArrayBuffer.isView(value))
-      return Array.from(value as unknown[], (element) => encode(element) ?? null);
+      return Array.from(value as unknown[], (element) =>
+        element === undefined ? { $undefined: true } : (encode(element) ?? null),
+      );
     if (value instanceof RegExp) return { $regexp: [value.source, value.flags] };
     if (value instanceof Date) return { $date: encode(value.getTime()) };
     if (value instanceof Map) return { $map: encode([...value]) };
@@ -60,6 +62,7 @@ export function decodeValue(root: unknown, openRdd?: (index: number) => RDD<unkn
     if (typeof value !== "object" || value === null) return value;
     if (Array.isArray(value)) return value.map(decode);
     if ("$number" in value) return Number(value.$number);
+    if ("$undefined" in value) return undefined;
     if ("$regexp" in value) return parseRegExp(value.$regexp as [string, string]);
     if ("$bigint" in value && /^-?\d+$/.test(String(value.$bigint))) return BigInt(String(value.$bigint));
     if ("$date" in value) return new Date(Number(decode(value.$date)));

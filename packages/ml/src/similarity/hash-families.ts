@@ -153,11 +153,16 @@ const TARGET_RECALL = 0.99;
 /** Longer bands would take more hashing, and hardly remove more candidates. */
 const MAX_BAND_SIZE = 16;
 
+/** Returns the probability that a pair shares a bucket in some table. */
+export function recallOf(collisionProbability: number, numHashTables: number, bandSize: number): number {
+  return 1 - (1 - collisionProbability ** bandSize) ** numHashTables;
+}
+
 /** Returns the largest number of hash values per table that reaches the target recall, or else 1. */
 export function chooseBandSize(collisionProbability: number, numHashTables: number): number {
-  const recallOf = (bandSize: number) => 1 - (1 - collisionProbability ** bandSize) ** numHashTables;
   let bandSize = 1;
-  while (bandSize < MAX_BAND_SIZE && recallOf(bandSize + 1) >= TARGET_RECALL) bandSize++;
+  while (bandSize < MAX_BAND_SIZE && recallOf(collisionProbability, numHashTables, bandSize + 1) >= TARGET_RECALL)
+    bandSize++;
   return bandSize;
 }
 

@@ -12,7 +12,8 @@ import type { SparseVector } from "../data/vector.js";
 import { createRandom } from "../math/random.js";
 import { applyKernel, type Consumer, withArgs } from "../tasks/kernel.js";
 import { type Found, lookUp } from "../tasks/look-up.js";
-import { bucketFinder, chooseBandSize, familyOf, fingerprint, type LshSettings } from "./hash-families.js";
+import { warn } from "../tasks/run.js";
+import { bucketFinder, chooseBandSize, familyOf, fingerprint, type LshSettings, recallOf } from "./hash-families.js";
 
 export interface JoinSettings extends LshSettings {
   readonly bandSize?: number | undefined;
@@ -28,6 +29,8 @@ interface Join extends JoinSettings {
 const NAME = "approxSimilarityJoin";
 /** The mean number of rows in a full chunk. A row is sent once for each chunk of the other side. */
 const ROWS_PER_CHUNK = 512;
+/** A join warns if it may find a smaller share of the pairs at its threshold. */
+const MIN_RECALL = 0.9;
 
 type Side = 0 | 1;
 type Sizes = [ofA: number, ofB: number];
@@ -44,6 +47,7 @@ interface Member {
 
 export function similarityJoin(a: RDD<unknown>, b: RDD<unknown>, settings: JoinSettings): RDD<unknown> {
   const join: Join = { ...settings, isSelfJoin: a === b };
+  warnOfLowRecall(a, settings);
   const ofSides = <T>(kernel: (args: Join & { side: Side }, emit: (item: T) => void) => Consumer<unknown>) =>
     a.context.union(
       (join.isSelfJoin ? [a] : [a, b]).map((rows, side) =>
@@ -56,6 +60,16 @@ export function similarityJoin(a: RDD<unknown>, b: RDD<unknown>, settings: JoinS
   const bucketsById = lookUp(NAME, sizes, entries).flatMap(toMembership).reduceByKey(mergeBuckets);
   const members = applyKernel(NAME, lookUp(NAME, bucketsById, ofSides(identifyRows)), sendToCells, join);
   return members.groupByKey().flatMap(withArgs(compareCell, join));
+}
+
+/** A user who sets `bandSize` has chosen the recall. Vectors of size 1 are the worst case of random projections. */
+function warnOfLowRecall(rows: RDD<unknown>, settings: JoinSettings): void {
+  const { threshold, numHashTables, bandSize, bucketLength } = settings;
+  const recall = recallOf(familyOf(settings).collisionProbability(threshold, 1), numHashTables, 1);
+  if (bandSize !== undefined || recall >= MIN_RECALL) return;
+  const problem = `it may find only ${Math.round(100 * recall)}% of the pairs near the threshold ${threshold}`;
+  const options = bucketLength === undefined ? "numHashTables" : "bucketLength or numHashTables";
+  warn(rows, NAME, `${problem}; lower the threshold, or raise ${options}`);
 }
 
 /** The lowest bit is the side. Different vectors may share an id, which only adds candidates. */

@@ -2,7 +2,7 @@
 
 import type { RDD } from "volley";
 import { type Block, BlockBuilder, selectFeatures } from "../data/block.js";
-import { columnError, readIndex, readNumber, readVector, readWeight, wrongSize } from "../data/columns.js";
+import { columnError, readIndex, readTarget, readVector, readWeight, wrongSize } from "../data/columns.js";
 import { lowerBound, sizeOf, type Vector } from "../data/vector.js";
 import {
   addBlock,
@@ -128,7 +128,9 @@ function describe(blocks: RDD<Block>, totals: Totals, columns: DatasetColumns, f
   const { count, weight, size: fullSize } = totals;
   const size = featureIds?.length ?? fullSize;
   // Spark's unbiased estimate for weighted rows.
-  const divisor = weight - totals.squaredWeights / weight;
+  const unbiased = weight - totals.squaredWeights / weight;
+  // Extreme weights make it cancel or overflow, and every feature would then look constant.
+  const divisor = unbiased > 0 || count === 1 ? unbiased : weight;
   const positionOf = (feature: number) => (featureIds === undefined ? feature : lowerBound(featureIds, feature));
   const features = toSummary(arrangeMoments(totals.features, size, positionOf), weight, divisor);
   const labels = toSummary(totals.labels, weight, divisor);
@@ -180,7 +182,7 @@ function packRows(columns: DatasetColumns, emit: (block: Block) => void, partiti
 
 function readLabel(row: unknown, { labelCol, maxClasses }: DatasetColumns): number {
   if (labelCol === undefined) return 0;
-  return maxClasses === undefined ? readNumber(row, labelCol) : readIndex(row, labelCol, maxClasses, "classes");
+  return maxClasses === undefined ? readTarget(row, labelCol) : readIndex(row, labelCol, maxClasses, "classes");
 }
 
 const blockTotals: Aggregator<DatasetColumns, Block, Totals> = {

@@ -77,7 +77,7 @@ export function toSummary(moments: Moments, count: number, divisor = count - 1):
   const max = numNonZeros.map((nonZeros, i) => Math.max(moments.max[i]!, nonZeros < count ? 0 : -Infinity));
   const variance = numNonZeros.map((nonZeros, i) => {
     if (divisor <= 0 || isConstant(min[i]!, max[i]!)) return 0;
-    const fromZeros = ((nonZeros * (count - nonZeros)) / count) * moments.mean[i]! * moments.mean[i]!;
+    const fromZeros = nonZeros * ((count - nonZeros) / count) * moments.mean[i]! * moments.mean[i]!;
     return (moments.squares[i]! + fromZeros) / divisor;
   });
   const mean = numNonZeros.map((nonZeros, i) => moments.mean[i]! * (nonZeros / count));

@@ -1,5 +1,5 @@
 import { type RDD, VolleyError } from "volley";
-import { type RddLike, Run, withRdd } from "volley/extend";
+import { postEvent, type RddLike, Run, withRdd } from "volley/extend";
 
 /** The progress of an iterative `fit`. */
 export interface IterationReport {
@@ -31,6 +31,11 @@ export async function startRun<Row, T>(
 ): Promise<T> {
   const run: FitRun = new Run(name, options, { callback: "onIteration" });
   return run.execute(() => withRdd(rows, name, run.action, (rdd) => body(run, rdd as RDD<unknown>)));
+}
+
+/** Logs that a result is probably not what the user expects. */
+export function warn({ context }: Pick<RDD<unknown>, "context">, name: string, problem: string): void {
+  postEvent(context, { kind: "log", level: "warn", message: `${name}: ${problem}` });
 }
 
 export function noRows(run: FitRun, weightCol?: string): VolleyError {

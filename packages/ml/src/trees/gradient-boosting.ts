@@ -150,9 +150,8 @@ async function boost(
   const training = new MarginCache(run, binned.blocks);
   const { blocks: _, ...binning } = binned;
   const isMulticlass = dataset.classCounts.length > 2;
-  const validationColumns = treeColumns({ ...columns, maxClasses: maxClasses && (isMulticlass ? maxClasses : 2) });
   const validation =
-    indicator === undefined ? undefined : await prepareValidation(run, side(1), validationColumns, dataset, binning);
+    indicator === undefined ? undefined : await prepareValidation(run, side(1), treeColumns(columns), dataset, binning);
 
   const loss = maxClasses === undefined ? "squared" : isMulticlass ? "softmax" : "logistic";
   const intercepts = isMulticlass ? dataset.classCounts.map((ofClass) => Math.log(ofClass / dataset.weight)) : [0];

@@ -107,6 +107,7 @@ export const boostingLoss: Aggregator<Boosting, BinnedBlock, Float64Array> = {
     const { loss, intercepts } = boosting;
     const margins = marginsOf(block, boosting);
     const lossOf = (label: number, row: number) => {
+      if (loss === "logistic" && label > 1) return -2 * Math.log(MIN_PROBABILITY);
       if (loss !== "softmax") return SPARK_LOSSES[loss].value(label, margins[row]!);
       const probabilities = softmax(intercepts.map((_, k) => margins[row * intercepts.length + k]!));
       return -2 * Math.log(Math.max(probabilities[label] ?? 0, MIN_PROBABILITY));
