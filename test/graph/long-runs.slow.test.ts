@@ -51,6 +51,38 @@ it("starts again if an executor dies with a local checkpoint", { timeout: 300_00
   expect(vc.getPersistentRDDs().size).toBe(0);
 });
 
+it("runs again if an executor dies after a run with local checkpoints", { timeout: 300_000 }, async () => {
+  const vc = await startCluster({ logLevel: "silent" });
+  const controller = new AbortController();
+  let reports = 0;
+  const options = { signal: controller.signal, onSuperstep: () => reports++ };
+  const result = await pathGraph(vc, 22, 2).reverse().shortestPaths([0], options);
+  controller.abort();
+  const hops = result.vertices.mapValues((toLandmarks) => toLandmarks.get(0)!);
+  const sorted = hops.sortByKey();
+  await sorted.count();
+
+  process.kill(pidsOf(vc)[0]!, "SIGKILL");
+  const visits = vc.longAccumulator();
+  const [rows] = await Promise.all([sorted.collect(), hops.foreach(() => visits.add(1))]);
+  expect(rows).toEqual([...distances(22)]);
+  expect(visits.value).toBe(23);
+
+  for (const pid of pidsOf(vc)) process.kill(pid, "SIGKILL");
+  expect(new Map(await hops.collect())).toEqual(distances(22));
+  expect(reports).toBe(22);
+  expect(vc.getPersistentRDDs().size).toBe(0);
+});
+
+it("does not replace a lost result by a different one", { timeout: 300_000 }, async () => {
+  const vc = await startCluster({ logLevel: "silent" }, 1);
+  let weight = 1;
+  const result = await pathGraph(vc, 22, 1).sssp(0, () => weight);
+  weight = 2;
+  for (const pid of pidsOf(vc)) process.kill(pid, "SIGKILL");
+  await expect(valuesOf(result)).rejects.toMatchObject({ code: "NONDETERMINISTIC_OUTPUT" });
+});
+
 it("keeps the driver's memory level", { timeout: 1_800_000 }, async () => {
   const length = Number(process.env.GRAPH_SUPERSTEPS ?? 400);
   const vc = await startCluster({}, 1);

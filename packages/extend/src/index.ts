@@ -27,6 +27,7 @@ export { checkAsyncOptions, mapValuesAsync } from "./map-values-async.js";
 export type { Planner } from "./planner.js";
 export { postEvent } from "./post-event.js";
 export { checkSaveOptions, readRecordFiles } from "./record-files.js";
+export { onBlockLost, refillCheckpoint } from "./recovery.js";
 export { replicate } from "./replicate.js";
 export { releaseRdd, retainRdd } from "./retain.js";
 export { Run, type RunSettings } from "./run.js";

@@ -41,6 +41,9 @@ export interface JobLabels {
 
 type OnResult = (partition: number, bytes: Uint8Array) => void;
 
+/** How often a job continues after RDDs in its lineage have been recovered. */
+const MAX_RECOVERIES = 3;
+
 export interface JobRunnerDependencies {
   readonly driver: Driver;
   readonly metadata: MetadataStore;
@@ -193,7 +196,37 @@ export class JobRunner {
     await request.after;
     await this.#prepare(request.node, capture, request, labels);
     const partitions = this.#partitionsOf(request);
-    const job = this.#plan(request, capture, partitions);
+    const delivered = new Set<number>();
+    for (let recoveries = 0; ; recoveries++) {
+      // Finished partitions do not run again, so their side effects and accumulator updates are not repeated.
+      const remaining = partitions.filter((partition) => !delivered.has(partition));
+      const job = this.#plan(request, capture, remaining);
+      const checkRows = () => this.#rowsRead.check(delivered, job.stages.at(-1)!);
+      try {
+        await this.#runPlanned(job, remaining, request, capture, labels, (partition, bytes) => {
+          if (delivered.size === 0) checkRows();
+          delivered.add(partition);
+          onResult(partition, bytes);
+        });
+        if (remaining.length < partitions.length) checkRows();
+        return partitions;
+      } catch (error) {
+        if (!VolleyError.is(error, "BLOCK_LOST") || recoveries === MAX_RECOVERIES) throw error;
+        const recoverable = this.#dependencies.metadata.recoveries(request.node);
+        if (recoverable.length === 0) throw error;
+        for (const recover of recoverable) await recover({ signal: request.options?.signal });
+      }
+    }
+  }
+
+  async #runPlanned(
+    job: PlannedJob,
+    partitions: readonly number[],
+    request: JobRequest,
+    capture: JobCapture,
+    labels: JobLabels,
+    onResult: OnResult,
+  ): Promise<void> {
     const reason = this.#inProgress.get(labels);
     if (reason !== undefined) throw cancelledError(job, reason);
     const done = this.stages.use(job.stages, capture);
@@ -209,7 +242,6 @@ export class JobRunner {
         isFinal: request.isFinal,
       });
       if (request.action !== undefined) this.#rowsRead.check(request.action, job.stages.at(-1) as PlannedStage);
-      return partitions;
     } catch (error) {
       forgetCalls();
       throw error;

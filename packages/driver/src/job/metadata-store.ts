@@ -49,6 +49,13 @@ export class MetadataStore implements PlanMetadata {
     return this.#settingsOf(node).checkpointed?.node;
   }
 
+  /** Returns the functions that recover the RDDs which `root` is computed from. */
+  recoveries(root: RddNode): NonNullable<RddSettings["recover"]>[] {
+    const recoverOf = (node: RddNode) => this.#settingsOf(node).recover;
+    const parentsOf = (node: RddNode) => (recoverOf(node) === undefined ? node.inputs : []);
+    return parentsFirst([root], parentsOf).flatMap((node) => recoverOf(node) ?? []);
+  }
+
   isPrepared(node: RddNode): boolean {
     return this.#cached.has(node);
   }

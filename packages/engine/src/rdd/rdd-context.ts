@@ -69,6 +69,8 @@ export interface RddSettings {
   checkpointed: { readonly node: RddNode; readonly path: string | undefined } | undefined;
   /** The checkpoint has replaced the node's inputs, so the RDD can no longer be computed from its parents. */
   isLineageTruncated: boolean;
+  /** Makes the RDD computable again, with the same rows, after a job on it has failed with BLOCK_LOST. */
+  recover?: ((options: ActionOptions) => Promise<void>) | undefined;
 }
 
 /** Returns the default settings for a new RDD. */

@@ -1,5 +1,15 @@
-import { type HashPartitioner, type RDD, VolleyError } from "volley";
-import { fileSystem, Run, showValue, shuffleBlocks } from "volley/extend";
+import { createHash } from "node:crypto";
+import { type ActionOptions, type HashPartitioner, type RDD, VolleyError } from "volley";
+import {
+  type BlockShuffle,
+  fileSystem,
+  onBlockLost,
+  Run,
+  refillCheckpoint,
+  serialize,
+  showValue,
+  shuffleBlocks,
+} from "volley/extend";
 import type { GraphData } from "../operators/graph-data.js";
 import { flatMapPartition } from "../operators/partition-rdds.js";
 import { isVertexId, requireArgument } from "../partitions/checks.js";
@@ -28,12 +38,33 @@ const FIRST_CHECKPOINT = 20;
 /** A cluster that loses a local checkpoint more often than this in one run needs a checkpoint directory. */
 const MAX_RESTARTS = 5;
 
+/** The result of a long run without a checkpoint directory. */
+interface StoredResult<P> {
+  readonly result: BlockShuffle<P>;
+  /** The local checkpoint that the map stage of `result` reads. It was unpersisted when the run ended. */
+  readonly checkpoint: RDD<P>;
+  /** Partitions of two runs may be mixed only if they are equal, but functions and inputs can change in between. */
+  readonly digests: readonly (string | undefined)[];
+}
+
+/** Returns undefined if the attributes are instances of the user's classes, which `serialize` does not accept. */
+function digestOf({ ids, attrs }: VertexPartition<unknown, unknown>): string | undefined {
+  try {
+    return createHash("sha256")
+      .update(serialize([ids, attrs]))
+      .digest("base64");
+  } catch (error) {
+    if (VolleyError.is(error, "ROW_NOT_TRANSFERABLE")) return undefined;
+    throw error;
+  }
+}
+
 /**
  * The supersteps of one algorithm: a sequence of states that are each computed from the previous one. This class
  * persists the current state, checkpoints at intervals, and releases everything at the end.
  */
 export class Supersteps {
-  readonly #run: Run<SuperstepReport>;
+  #run: Run<SuperstepReport>;
   #state: RDD<unknown> | undefined;
   /** A local checkpoint consists of its persisted partitions, so it is kept until the next one exists. */
   #checkpoint: RDD<unknown> | undefined;
@@ -54,16 +85,57 @@ export class Supersteps {
 
   /**
    * Runs `algorithm`, and returns `graph` with the vertices that it computed. If a local checkpoint is lost with its
-   * executor, `algorithm` is called again.
+   * executor, during the run or later, `algorithm` is called again.
    */
   async execute<Id, V, E, V2>(
     graph: GraphData<Id, V, E>,
     algorithm: () => Promise<RDD<VertexPartition<Id, V2>>>,
   ): Promise<GraphData<Id, V2, E>> {
+    const vertices = await this.#withRestarts(async () => {
+      const computed = await algorithm();
+      const result = await this.#storeResult(computed, graph.partitioner);
+      if (this.#checkpoint !== undefined && computed.getCheckpointFile() === undefined) {
+        const digests = await this.summarize(computed, digestOf);
+        onBlockLost(result.rdd, (options) =>
+          this.#recover({ result, checkpoint: computed, digests }, algorithm, options),
+        );
+      }
+      return result.rdd;
+    });
+    return { ...graph, vertices };
+  }
+
+  /** Computes the lost partitions of a result by running the algorithm again. */
+  async #recover<Id, V>(
+    { result, checkpoint, digests }: StoredResult<VertexPartition<Id, V>>,
+    algorithm: () => Promise<RDD<VertexPartition<Id, V>>>,
+    options: ActionOptions,
+  ): Promise<void> {
+    try {
+      // Another action may have recovered the result already.
+      await result.runMapStage(options);
+      return;
+    } catch (error) {
+      if (!VolleyError.is(error, "BLOCK_LOST")) throw error;
+    }
+    // The signal and the callback of the first run have ended with it.
+    this.#run = new Run(this.name, options, { callback: "onSuperstep" });
+    await this.#withRestarts(async () => {
+      const computed = this.persist(await algorithm());
+      const again = await this.summarize(computed, digestOf);
+      if (again.some((digest, index) => digest === undefined || digest !== digests[index])) {
+        const problem = `the result of ${this.name} was lost with an executor, and a second run could not be shown to have the same result`;
+        throw new VolleyError("NONDETERMINISTIC_OUTPUT", `${problem}; call setCheckpointDir first`);
+      }
+      await refillCheckpoint(this.persist(checkpoint), computed, this.#run.action);
+      await result.runMapStage(this.#run.action);
+    });
+  }
+
+  async #withRestarts<T>(body: () => Promise<T>): Promise<T> {
     for (let restarts = 0; ; restarts++) {
       try {
-        const vertices = await this.#run.execute(async () => this.#storeResult(await algorithm(), graph.partitioner));
-        return { ...graph, vertices };
+        return await this.#run.execute(body);
       } catch (error) {
         // Before the first checkpoint, the lost block belongs to the input, which another attempt would miss too.
         if (!VolleyError.is(error, "BLOCK_LOST") || this.#checkpoint === undefined) throw error;
@@ -71,6 +143,7 @@ export class Supersteps {
           const problem = `${this.name} lost its checkpoint with an executor ${restarts + 1} times`;
           throw new VolleyError("BLOCK_LOST", `${problem}; call setCheckpointDir first`, { cause: error });
         }
+      } finally {
         this.#state = this.#checkpoint = undefined;
         this.#steps = this.#supersteps = 0;
       }
@@ -123,7 +196,7 @@ export class Supersteps {
    * Writes the result to a shuffle in which every partition stays where it is. Unlike a persisted RDD, it does not have
    * to be released by the caller, and cannot be lost by a call to `unpersist`.
    */
-  async #storeResult<P>(vertices: RDD<P>, partitioner: HashPartitioner): Promise<RDD<P>> {
+  async #storeResult<P>(vertices: RDD<P>, partitioner: HashPartitioner): Promise<BlockShuffle<P>> {
     const blocks = flatMapPartition(this.name, vertices, (partition, index) => [[index, partition] as const]);
     // After a long run, the result should not keep the last supersteps and their shuffles alive.
     if (this.#checkpoint !== undefined && vertices !== this.#checkpoint) {
@@ -134,7 +207,7 @@ export class Supersteps {
     if (vertices.isCheckpointed && vertices.getCheckpointFile() === undefined) this.#markCheckpoint(blocks);
     const result = shuffleBlocks(blocks, partitioner, { name: this.name });
     await result.runMapStage(this.#run.action);
-    return result.rdd;
+    return result;
   }
 
   /** Only a checkpoint in a directory survives the loss of an executor. */
