@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { readdirSync, readFileSync, truncateSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { VolleyContext, type VolleyOptions } from "volley";
@@ -67,6 +67,82 @@ onEveryMaster("memoize", (context) => {
     expect(calls).toHaveLength(14);
   });
 
+  it("warns before take or first makes the calls for all rows", async () => {
+    const warnings = warningsOf(context());
+    const warningsAtCalls: number[] = [];
+    const { call } = await countingServer(() => {
+      warningsAtCalls.push(warnings.length);
+      return 200;
+    });
+    const memoized = () => context().range(6).mapAsync(call, { memoize: memoAt() });
+    const results = memoized().filter((n) => n > 8);
+    expect([await results.take(1), await results.first()]).toEqual([[10], 10]);
+    expect(warningsAtCalls).toEqual(new Array(6).fill(1));
+    await memoized()
+      .sortBy((n) => n)
+      .take(1);
+    expect(warnings).toEqual([expect.stringMatching(/^take at .* mapAsync at memoize.test.ts:\d+ for all rows/)]);
+    await memoized().first();
+    expect(warnings).toHaveLength(2);
+  });
+
+  it("warns if two functions of one job share a path", async () => {
+    const [options, warnings] = [{ memoize: memoAt() }, warningsOf(context())];
+    const ids = context()
+      .range(3)
+      .mapAsync(async (id) => id, options);
+    await ids.mapAsync(async (id) => id + 100, options).count();
+    expect(warnings).toEqual([expect.stringContaining("each uses the results of the other")]);
+  });
+
+  it("does not return the reduced results of another method", async () => {
+    const { call, calls } = await countingServer();
+    const [ids, reduced, whole] = [context().range(3), { memoize: memoAt() }, { memoize: memoAt() }];
+    await ids.foreachAsync(call, reduced);
+    await expect(ids.mapAsync(call, reduced).collect()).rejects.toThrow("were stored by foreachAsync");
+    await ids.mapAsync(call, whole).count();
+    expect(await ids.filterAsync(call, whole).collect()).toEqual([1, 2]);
+    expect(calls).toHaveLength(6);
+  });
+
+  it("stores a result under the key that its row had before the call", async () => {
+    const { call, calls } = await countingServer();
+    const memoize = { ...memoAt(), key: (chat: { messages: number[] }) => chat.messages };
+    const chats = context()
+      .range(3)
+      .map((id) => ({ messages: [id] }));
+    for (const _ of [1, 2])
+      await chats.mapAsync(async ({ messages }) => messages.push(await call(messages[0]!)), { memoize }).count();
+    expect(calls).toHaveLength(3);
+  });
+
+  it("does not store a result of flatMapAsync that is not iterable", async () => {
+    const { call } = await countingServer((_, attempt) => (attempt === 1 ? 500 : 200));
+    const memoize = memoAt();
+    const items = (id: number) =>
+      call(id).then(
+        (n) => [n],
+        () => undefined as never,
+      );
+    const run = () => context().range(4, 5).flatMapAsync(items, { memoize }).collect();
+    await expect(run()).rejects.toMatchObject({ code: "NOT_ITERABLE", details: { record: "4" } });
+    expect(await run()).toEqual([8]);
+  });
+
+  it("reports a truncated file once, although several tasks read it", async () => {
+    const [memoize, warnings] = [memoAt(), warningsOf(context())];
+    const run = (partitions: number) =>
+      context()
+        .range(0, 20, 1, partitions)
+        .mapAsync(async (id) => id, { memoize })
+        .collect();
+    await run(1);
+    const results = join(memoize.path, "results");
+    truncateSync(join(results, readdirSync(results)[0]!), 100);
+    expect(await run(4)).toEqual(upTo(20));
+    expect(warnings).toEqual([expect.stringContaining("is damaged")]);
+  });
+
   it("rejects a missing key and a result that cannot be stored", async () => {
     const ids = context().range(3);
     await expect(
@@ -115,6 +191,14 @@ it("rejects a second application on a local path until the first has stopped", a
   await expect(run(second)).rejects.toMatchObject({ code: "MEMO_IN_USE" });
   await first.stop();
   expect(await run(second)).toBe(3);
+});
+
+it("gives tasks access only to the subdirectory of results", async () => {
+  const path = temporaryDirectory();
+  const { services } = (await start()).range(1) as unknown as {
+    services: { openMemo(path: string, source: string): Promise<unknown> };
+  };
+  expect(await services.openMemo(path, "00000000")).toMatchObject({ directory: { path: join(path, "results") } });
 });
 
 it("lets a newer application on S3 reuse the results and fence the older", {

@@ -38,6 +38,13 @@ onEveryMaster("the options of asynchronous functions", (context) => {
     expect(timesOf(1)).toHaveLength(1);
   });
 
+  it("fails the job if `when` throws, instead of passing that error to onError", async () => {
+    const { call, calls } = await countingServer(() => 500);
+    const options = { retry: { when: (error: { response: Response }) => !error.response.ok }, onError: () => null };
+    await expect(context().range(1).mapAsync(call, options).collect()).rejects.toThrow("reading 'ok'");
+    expect(calls).toHaveLength(1);
+  });
+
   it("applies the options to flatMapAsync, filterAsync and foreachAsync", async () => {
     const { call, calls } = await countingServer((id, n) => (id === 1 || n % 2 === 1 ? 500 : 200));
     const ids = context().range(3);

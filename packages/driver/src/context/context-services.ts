@@ -35,6 +35,7 @@ import { saveOutput } from "@volley/storage/commit/save-output.js";
 import { sweepCheckpoints } from "@volley/storage/commit/sweep-checkpoints.js";
 import { DriverFileSystem } from "@volley/storage/driver-file-system.js";
 import { absolutePath, joinPath } from "@volley/storage/listing/input-paths.js";
+import { RESULTS_DIRECTORY } from "@volley/storage/memo-file.js";
 import { Stores } from "@volley/storage/stores.js";
 import type * as Arrow from "apache-arrow";
 import { type CapturedEnvelope, captureEnvelope } from "../capture/capture.js";
@@ -443,7 +444,10 @@ export class ContextServices implements RddServices {
 
   async openMemo(path: string | URL, source: string, site: CallSite): Promise<Memo> {
     this.assertRunning();
-    return this.driver.memos.open(this.fileSystem.directory(path), source, site);
+    const directory = this.fileSystem.directory(path);
+    // Executors get no access to the lock, or to other files that the user keeps in the directory.
+    const { handle } = this.fileSystem.directory(`${directory.path}/${RESULTS_DIRECTORY}`);
+    return { memoId: await this.driver.memos.open(directory, source, site), directory: handle, source };
   }
 
   postEvent(event: LibraryEvent): void {

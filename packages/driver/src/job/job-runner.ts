@@ -230,6 +230,9 @@ export class JobRunner {
     const reason = this.#inProgress.get(labels);
     if (reason !== undefined) throw cancelledError(job, reason);
     const done = this.stages.use(job.stages, capture);
+    // Libraries call isEmpty before they read all rows.
+    if (request.sink.operator.kind === "take" && request.site.operator !== "isEmpty")
+      this.repeatedCalls.onTake(request.node, request.site, (id) => this.#dependencies.driver.isShuffleComplete(id));
     const forgetCalls = this.repeatedCalls.onJob(request.node, partitions, request.site);
     try {
       this.#descriptions.postStages(job);

@@ -1,4 +1,7 @@
-/** Warns before a job calls an asynchronous function for a partition that has been computed already. */
+/**
+ * Warns before a job calls an asynchronous function more often than its user expects: for a partition that has been
+ * computed already, or for rows that the action does not return.
+ */
 
 import { isExchange, parentsFirst } from "@volley/engine/compiler/lineage-traversal.js";
 import { operatorOf } from "@volley/engine/compiler/operator-registry.js";
@@ -62,6 +65,17 @@ export class RepeatedCalls {
     return () => {
       for (const [computed, partition] of added) computed.delete(partition);
     };
+  }
+
+  /** Called for a job that reads only the first rows of `root`. The shuffle of `memoize` computes all of them. */
+  onTake(root: RddNode, action: CallSite, isShuffleComplete: (shuffleId: number) => boolean): void {
+    const endsStage = (node: RddNode) => isExchange(node) || this.#metadata.checkpoint(node) !== undefined;
+    for (const node of parentsFirst([root], (at) => (endsStage(at) ? [] : at.inputs))) {
+      if (!isExchange(node) || node.inputs[0]!.kind !== "memoize.call" || isShuffleComplete(node.id)) continue;
+      this.#warn(
+        `${action} calls the function passed to ${node.site} for all rows that have no stored result, not only for the rows that it returns, because memoize shuffles the rows. To try the function on a few rows, reduce its input first, for example with vc.parallelize(await input.take(5))`,
+      );
+    }
   }
 
   #nodesAfterCalls(root: RddNode): ReadonlySet<RddNode> {

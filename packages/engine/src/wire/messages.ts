@@ -31,7 +31,7 @@ import { z } from "zod";
 import { ERROR_CODE_PATTERN, ERROR_FIELDS_MAX, type ErrorCode, type SerializedError } from "../lib/errors.js";
 import { MEMO_FILES_MAX, PERMITS_MAX } from "./limits.js";
 
-export const WIRE_VERSION = 27;
+export const WIRE_VERSION = 28;
 /** The maximum number of metrics per task. Tasks have a few dozen, and the driver retains them with its events. */
 const METRICS_MAX = 256;
 
@@ -383,6 +383,8 @@ export const CallsRequestSchema = z.strictObject({
   epoch: count,
   taskId: count,
   request: z.discriminatedUnion("op", [
+    /** Asks only for the driver's time. */
+    z.strictObject({ op: z.literal("clock") }),
     z.strictObject({
       op: z.literal("permits"),
       limitId: count,
@@ -414,8 +416,10 @@ export const CallsRequestSchema = z.strictObject({
   ]),
 });
 export const CallsReplySchema = z.strictObject({
-  /** The times from now at which calls are permitted. */
-  delaysMs: z.array(milliseconds).optional(),
+  /** The time on the driver's monotonic clock. */
+  nowMs: milliseconds.optional(),
+  /** The times on that clock at which calls are permitted. */
+  timesMs: z.array(milliseconds).optional(),
   isGranted: z.boolean().optional(),
   names: z.array(shortString).optional(),
   failure: z.strictObject({ code: z.string().regex(ERROR_CODE_PATTERN), message: z.string() }).optional(),

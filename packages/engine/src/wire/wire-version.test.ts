@@ -38,6 +38,7 @@ const VERSION_TO_HASH: Readonly<Record<number, string>> = {
   25: "8e9f98c451f8ab32",
   26: "065a5c5c179aa2db",
   27: "7bee5fb1d647317e",
+  28: "f237310618304999",
 };
 
 /**

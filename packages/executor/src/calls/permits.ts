@@ -1,28 +1,44 @@
 /**
  * A slot's share of a rate limit. The driver hands out permits in batches, each for a certain moment. A permit that is
- * not used in time expires, so calls never catch up in a burst.
+ * not used in time expires. The period is stretched by more than a permit is valid for, so that no window of the
+ * period's length holds too many calls, however late timers and replies are.
  */
 
 import { DELAY_MS_MAX } from "@volley/engine/lib/retry.js";
 import type { RateLimit } from "@volley/engine/runtime/calls/call-host.js";
 import { PERMITS_MAX } from "@volley/engine/wire/limits.js";
 import type { AskDriver } from "./ask-driver.js";
+import { DriverClock } from "./driver-clock.js";
 
-/** Allows for late timers. The next batch is requested this long before the current one ends. */
-const VALID_MS = 40;
-/** Calls reach the server with varying delays, so the period is stretched by this share, up to MARGIN_MS_MAX. */
-const MARGIN = 0.04;
+/** The next batch is requested this long before the current one ends. */
+const PREFETCH_MS = 40;
+/** The period is stretched by this share, within the two bounds. Timers are not precise enough for a smaller margin. */
+const MARGIN = 0.05;
+const MARGIN_MS_MIN = 5;
 const MARGIN_MS_MAX = 500;
+/** The share of the margin that allows for late timers. The rest allows for varying network delays. */
+const VALID_SHARE = 0.8;
+/** Late calls are not bunched over more than this time, or half the interval if that is longer. */
+const BUNCH_MS_MAX = 40;
 /** The number of limits whose unused permits are kept for the slot's next task. */
 const LIMITS_MAX = 64;
 
 export interface Waiter {
   readonly ask: AskDriver;
-  resolve(): void;
+  /** Makes the call. It starts synchronously, because its permit could expire before a later microtask runs. */
+  start(): void;
   reject(error: unknown): void;
 }
 
 const idToPermits = new Map<number, Permits>();
+const clock = new DriverClock();
+
+/** Returns the time between two permits, and the time for which each is valid. */
+function timingOf({ calls, perMs }: RateLimit): { intervalMs: number; validMs: number } {
+  const marginMs = Math.max(MARGIN_MS_MIN, Math.min(MARGIN * perMs, MARGIN_MS_MAX));
+  const intervalMs = (perMs + marginMs) / calls;
+  return { intervalMs, validMs: Math.min(VALID_SHARE * marginMs, Math.max(BUNCH_MS_MAX, intervalMs / 2)) };
+}
 
 /** Queues a waiter for a permit. Returns a function that withdraws it. */
 export function waitForPermit(limit: RateLimit, waiter: Waiter): () => void {
@@ -33,7 +49,7 @@ export function waitForPermit(limit: RateLimit, waiter: Waiter): () => void {
 
 class Permits {
   readonly #waiters = new Map<Waiter, RateLimit>();
-  /** The moments of the unused permits, the latest first. */
+  /** The moments of the unused permits on the driver's clock, the latest first. */
   #times: number[] = [];
   #timer: NodeJS.Timeout | undefined;
   /** These describe the time since the last request, and determine the next one. */
@@ -55,39 +71,45 @@ class Permits {
 
   #serve(): void {
     this.#timer = undefined;
-    const now = performance.now();
-    while (this.#waiters.size > 0 && (this.#times.at(-1) ?? Number.POSITIVE_INFINITY) <= now) {
-      if (this.#times.pop()! < now - VALID_MS) {
+    const dueUntil = clock.now();
+    while (this.#waiters.size > 0 && (this.#times.at(-1) ?? Number.POSITIVE_INFINITY) <= dueUntil) {
+      const [waiter, limit] = this.#waiters.entries().next().value!;
+      // The clock is read again, because the previous call may have blocked the thread.
+      if (this.#times.pop()! < clock.now() - timingOf(limit).validMs) {
         this.#hasExpired = true;
         continue;
       }
-      const waiter = this.#waiters.keys().next().value!;
       this.#waiters.delete(waiter);
       this.#used++;
-      waiter.resolve();
+      waiter.start();
     }
     if (this.#waiters.size === 0) return;
-    const runsOut = this.#times.length === 0 || (this.#used > 1 && this.#times[0]! < now + VALID_MS);
+    const now = clock.now();
+    const runsOut = this.#times.length === 0 || (this.#used > 1 && this.#times[0]! < now + PREFETCH_MS);
     // A request blocks the thread, so the calls that were just permitted start first.
     if (runsOut) this.#timer = setTimeout(() => this.#request(), 0);
-    else this.#timer = setTimeout(() => this.#serve(), Math.min(DELAY_MS_MAX, Math.ceil(this.#times.at(-1)! - now)));
+    else
+      this.#timer = setTimeout(
+        () => this.#serve(),
+        Math.max(0, Math.min(DELAY_MS_MAX, Math.ceil(this.#times.at(-1)! - now))),
+      );
   }
 
   /** Asks for twice as many permits if all were used, and otherwise for slightly more than were used. */
   #request(): void {
-    const [{ ask }, { limitId, calls, perMs }] = this.#waiters.entries().next().value!;
+    const [{ ask }, limit] = this.#waiters.entries().next().value!;
     const wanted = this.#hasExpired ? Math.ceil(1.1 * this.#used) : 2 * this.#granted;
     try {
-      const { delaysMs = [] } = ask({
+      const { timesMs = [] } = clock.ask(ask, {
         op: "permits",
-        limitId,
-        intervalMs: (perMs + Math.min(MARGIN * perMs, MARGIN_MS_MAX)) / calls,
+        limitId: limit.limitId,
+        intervalMs: timingOf(limit).intervalMs,
         count: Math.min(PERMITS_MAX, Math.max(this.#waiters.size, wanted)),
         spreadMs: this.#hasExpired ? performance.now() - this.#requestedAt : undefined,
       });
       const now = performance.now();
-      this.#times = [...this.#times, ...delaysMs.map((delayMs) => now + delayMs)].sort((a, b) => b - a);
-      [this.#requestedAt, this.#granted, this.#used, this.#hasExpired] = [now, delaysMs.length, 0, false];
+      this.#times = [...this.#times, ...timesMs].sort((a, b) => b - a);
+      [this.#requestedAt, this.#granted, this.#used, this.#hasExpired] = [now, timesMs.length, 0, false];
     } catch (error) {
       for (const waiter of this.#waiters.keys()) waiter.reject(error);
       this.#waiters.clear();

@@ -52,7 +52,17 @@ export class TaskCalls {
       random,
       deadline,
       sleep: (milliseconds) => waits.sleep(milliseconds),
-      permit: (limit) => waits.wait((resolve, reject) => waitForPermit(limit, { ask: this.#ask, resolve, reject })),
+      withPermit: async (limit, call) => {
+        let result: ReturnType<typeof call>;
+        await waits.wait((resolve, reject) => {
+          const start = () => {
+            result = call();
+            resolve();
+          };
+          return waitForPermit(limit, { ask: this.#ask, start, reject });
+        });
+        return result!;
+      },
       count: (outcome, rows) => {
         if (this.#leader === leader || outcome === "rowsFailed") metrics[outcome] = (metrics[outcome] ?? 0) + rows;
         // A function that computes without waiting keeps the ticker from running.

@@ -7,7 +7,7 @@ import { encodeValue, NO_CLASSES } from "@volley/engine/columnar/values/value-co
 import { ValueDecoder } from "@volley/engine/columnar/values/value-decoder.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { isRemote } from "@volley/engine/lib/locations.js";
-import type { HashRange, Memo, MemoStore } from "@volley/engine/runtime/calls/call-host.js";
+import type { HashRange, Memo, MemoStore, StoredResult } from "@volley/engine/runtime/calls/call-host.js";
 import type { TaskIo } from "@volley/engine/runtime/task-io.js";
 import { MEMO_FILES_MAX } from "@volley/engine/wire/limits.js";
 import { checkedPayload, withChecksum } from "@volley/storage/checksum.js";
@@ -18,7 +18,6 @@ import {
   newMemoFile,
   overlaps,
   parseMemoFile,
-  RESULTS_DIRECTORY,
   recoverEntries,
 } from "@volley/storage/memo-file.js";
 import type { AskDriver } from "./ask-driver.js";
@@ -78,14 +77,13 @@ export class TaskMemoStore implements MemoStore {
       decoder.attach(entries);
       forEachEntry(entries, (hash, start, end) => {
         if (hash < range.from || hash >= range.until || !wanted.has(hash)) return;
-        const [key, value] = decoder.decode(start, end) as [unknown, unknown];
-        visit(hash, key, value);
+        visit(hash, decoder.decode(start, end) as StoredResult);
       });
     }
   }
 
-  add(hash: number, key: unknown, value: unknown): void {
-    const entry = encodeEntry(hash, serialize(key, value));
+  add(hash: number, result: StoredResult): void {
+    const entry = encodeEntry(hash, serialize(result));
     if (this.#unwritten.push(entry) === 1) {
       this.#flushAt = performance.now() + FLUSH_AFTER_MS;
       this.#timer = setTimeout(() => this.#flushInBackground(), FLUSH_AFTER_MS);
@@ -152,7 +150,7 @@ export class TaskMemoStore implements MemoStore {
   #write(entries: readonly Uint8Array[], source: string): void {
     const payload = Buffer.concat(entries);
     const file = newMemoFile(payload, source);
-    this.#objects.writeObject(this.#memo.directory, `${RESULTS_DIRECTORY}/${file.name}`, withChecksum([payload]));
+    this.#objects.writeObject(this.#memo.directory, file.name, withChecksum([payload]));
     this.#files.push(file);
   }
 
@@ -164,7 +162,7 @@ export class TaskMemoStore implements MemoStore {
 
   /** Returns undefined if the file has been replaced, which includes a damaged file. */
   #read(file: MemoFile): Uint8Array | undefined {
-    const bytes = this.#objects.readObject(this.#memo.directory, `${RESULTS_DIRECTORY}/${file.name}`);
+    const bytes = this.#objects.readObject(this.#memo.directory, file.name);
     if (bytes === undefined) return undefined;
     const entries = checkedPayload(bytes);
     if (entries?.length === file.bytes) return entries;
@@ -176,14 +174,14 @@ export class TaskMemoStore implements MemoStore {
   #listWithout({ name }: MemoFile): void {
     this.list();
     if (!this.#files.some((file) => file.name === name)) return;
-    const path = `${this.#memo.directory.path}/${RESULTS_DIRECTORY}/${name}`;
+    const path = `${this.#memo.directory.path}/${name}`;
     throw new VolleyError("FILE_UNREADABLE", `${path} is listed, but cannot be read`, { details: { path } });
   }
 }
 
-function serialize(key: unknown, value: unknown): Uint8Array {
+function serialize(result: StoredResult): Uint8Array {
   try {
-    return encodeValue([key, value], NO_CLASSES);
+    return encodeValue(result, NO_CLASSES);
   } catch (cause) {
     const message = `memoize stores only plain data, without functions or instances of your classes: ${(cause as Error).message}`;
     throw new VolleyError(VolleyError.is(cause) ? cause.code : "INVALID_DATA", message, { cause });

@@ -107,12 +107,15 @@ export class DriverServicesImpl implements DriverServices {
 
   async calls({ executorId, epoch, taskId, request }: CallsRequest): Promise<CallsReply> {
     this.#checkEpoch({ executorId, epoch });
-    const { registry, events, now } = this.#dependencies;
+    const { registry, events } = this.#dependencies;
     const link = registry.get(executorId) as ExecutorLink;
     const description = link.taskDescriptions.get(taskId);
     if (description === undefined) return { failure: { code: "CANCELLED", message: "the task has ended" } };
     const task = { taskId, isRunning: () => registry.get(executorId) === link && link.taskDescriptions.has(taskId) };
-    if (request.op === "permits") return { delaysMs: this.#rateLimits.grant(request, task, now()) };
+    // The scheduler's clock leaves out the driver's pauses, so executors could not follow it.
+    const nowMs = performance.now();
+    if (request.op === "clock") return { nowMs };
+    if (request.op === "permits") return { nowMs, timesMs: this.#rateLimits.grant(request, task, nowMs) };
     if (request.op === "progress") {
       const { op: _, ...counts } = request;
       events.append({ kind: "taskProgress", taskId, stageId: description.stageId, ...counts });

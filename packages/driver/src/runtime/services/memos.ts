@@ -6,7 +6,7 @@
 import type { CallSite } from "@volley/engine/lib/call-site.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import type { StorageDirectory } from "@volley/engine/rdd/file-system.js";
-import type { HashRange, Memo } from "@volley/engine/runtime/calls/call-host.js";
+import type { HashRange } from "@volley/engine/runtime/calls/call-host.js";
 import type { CallsReply, CallsRequest } from "@volley/engine/wire/messages.js";
 import { claimDirectory, type DirectoryClaim } from "@volley/storage/claim-directory.js";
 import { type MemoFile, overlaps, parseMemoFile, RESULTS_DIRECTORY } from "@volley/storage/memo-file.js";
@@ -18,7 +18,8 @@ type MemoRequest = Extract<CallsRequest["request"], { memoId: number }>;
 interface OpenMemo {
   readonly directory: StorageDirectory;
   readonly claim: DirectoryClaim;
-  readonly checkedSources: Set<string>;
+  /** The first operator of each function that has used the directory. */
+  readonly sourceToSite: Map<string, CallSite>;
   /** Two tasks that worked on the same keys at once would both make their calls. */
   users: (HashRange & Requester)[];
   /** Requests run one at a time, because a listing during a removal could miss both a file and its replacement. */
@@ -34,8 +35,11 @@ export class Memos {
     this.#warn = warn;
   }
 
-  /** Takes over a directory until the application stops. `source` identifies the function of the operator at `site`. */
-  async open(directory: StorageDirectory, source: string, site: CallSite): Promise<Memo> {
+  /**
+   * Takes over a directory until the application stops, and returns its id. `source` identifies the function of the
+   * operator at `site`.
+   */
+  async open(directory: StorageDirectory, source: string, site: CallSite): Promise<number> {
     const { path } = directory;
     const opening = this.#pathToId.get(path) ?? this.#claim(directory);
     this.#pathToId.set(path, opening);
@@ -43,21 +47,27 @@ export class Memos {
       this.#pathToId.delete(path);
       throw error;
     });
-    const { checkedSources } = this.#memos[memoId]!;
-    if (!checkedSources.has(source)) {
-      checkedSources.add(source);
-      if ((await listFiles(directory)).some((file) => file.source !== source))
+    const { sourceToSite } = this.#memos[memoId]!;
+    if (!sourceToSite.has(source)) {
+      const [other] = sourceToSite.values();
+      sourceToSite.set(source, site);
+      // The other function may not have stored anything yet.
+      if (other !== undefined)
+        this.#warn(
+          `${other} and ${site} have different functions, but both store their results in ${path}, so each uses the results of the other. If the functions return different results, choose a new path for memoize`,
+        );
+      else if ((await listFiles(directory)).some((file) => file.source !== source))
         this.#warn(
           `the source of the function passed to ${site} has changed since results were stored in ${path}. They are still used. If the function now returns other results, choose a new path for memoize`,
         );
     }
-    return { memoId, directory: directory.handle, source };
+    return memoId;
   }
 
   async #claim(directory: StorageDirectory): Promise<number> {
     const claim = await claimDirectory(directory);
     if (claim === undefined) throw inUse(`another application is using ${directory.path}`);
-    return this.#memos.push({ directory, claim, checkedSources: new Set(), users: [], queue: Promise.resolve() }) - 1;
+    return this.#memos.push({ directory, claim, sourceToSite: new Map(), users: [], queue: Promise.resolve() }) - 1;
   }
 
   async serve(request: MemoRequest, task: Requester): Promise<CallsReply> {
@@ -83,7 +93,9 @@ export class Memos {
   }
 
   async #remove(directory: StorageDirectory, { names, recovered }: MemoRequest & { op: "removeMemoFiles" }) {
-    const files = names.flatMap((name) => parseMemoFile(name) ?? []);
+    // Several tasks may find the same damaged file. Only the first one's request is reported.
+    const existing = recovered === undefined ? undefined : new Set(await directory.list(RESULTS_DIRECTORY));
+    const files = names.filter((name) => existing?.has(name) ?? true).flatMap((name) => parseMemoFile(name) ?? []);
     await Promise.all(files.map(({ name }) => directory.remove(`${RESULTS_DIRECTORY}/${name}`)));
     for (const { name, results } of recovered === undefined ? [] : files)
       this.#warn(

@@ -4,9 +4,15 @@
  */
 
 import type { CallsRequest } from "@volley/engine/wire/messages.js";
+import { HttpError } from "../../net/http-error.js";
 
 /** A longer period saves requests, but wastes more permits when a slot has no further calls to make. */
 const PERIOD_MS = 200;
+/** With a shorter interval, the numbers of the moments could exceed the safe integers. */
+const INTERVAL_MS_MIN = 0.001;
+/** These bound the memory that a hostile executor can occupy, and are far above what tasks ask for. */
+const LIMITS_MAX = 10_000;
+const BOOKED_MAX = 1_000_000;
 
 /** A task that has made a request. */
 export interface Requester {
@@ -28,13 +34,23 @@ type PermitsRequest = Extract<CallsRequest["request"], { op: "permits" }>;
 
 export class RateLimits {
   readonly #idToLimit = new Map<number, Limit>();
+  readonly #limitsMax: number;
 
-  /** Returns the times from now at which the task may make a call. There is at least one. */
+  constructor(limitsMax = LIMITS_MAX) {
+    this.#limitsMax = limitsMax;
+  }
+
+  /** Returns the times at which the task may make a call. There is at least one. */
   grant({ limitId, intervalMs, count, spreadMs }: PermitsRequest, task: Requester, nowMs: number): number[] {
-    for (const [id, limit] of this.#idToLimit)
+    let booked = 0;
+    for (const [id, limit] of this.#idToLimit) {
       if (nowMs >= limit.originMs + (limit.lastTaken + 1) * limit.intervalMs) this.#idToLimit.delete(id);
+      else booked += limit.taken.size;
+    }
+    if (booked >= BOOKED_MAX || (this.#idToLimit.size >= this.#limitsMax && !this.#idToLimit.has(limitId)))
+      throw new HttpError(422, "PROTOCOL", "too many rate limits or permits are in use");
     const limit = this.#idToLimit.get(limitId) ?? {
-      ...{ originMs: nowMs, intervalMs, lastTaken: 0 },
+      ...{ originMs: nowMs, intervalMs: Math.max(INTERVAL_MS_MIN, intervalMs), lastTaken: 0 },
       ...{ taken: new Set<number>(), saturated: new Map<number, Requester>() },
     };
     this.#idToLimit.set(limitId, limit);
@@ -54,7 +70,7 @@ export class RateLimits {
       while (taken.has(moment)) moment++;
       taken.add(moment);
       limit.lastTaken = Math.max(limit.lastTaken, moment);
-      return Math.max(0, originMs + moment * limit.intervalMs - nowMs);
+      return originMs + moment * limit.intervalMs;
     });
   }
 }

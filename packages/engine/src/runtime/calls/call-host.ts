@@ -13,6 +13,7 @@ export interface RateLimit {
 /** A directory of memoized results that the driver has opened. */
 export interface Memo {
   readonly memoId: number;
+  /** The subdirectory that holds the files of results. */
   readonly directory: DirectoryHandle;
   /** A hash of the function's source, as eight hexadecimal digits. */
   readonly source: string;
@@ -24,6 +25,9 @@ export interface HashRange {
   readonly until: number;
 }
 
+/** `reducedBy` is the kind of the operator, if it has stored only the part of the result that it uses. */
+export type StoredResult = readonly [key: unknown, value: unknown, reducedBy?: string];
+
 /** A task's access to the memoized results of one range of key hashes. */
 export interface MemoStore {
   /** The average size of a stored result in bytes, or undefined if there is none. */
@@ -32,10 +36,10 @@ export interface MemoStore {
   find(
     range: HashRange,
     wanted: ReadonlyMap<number, unknown>,
-    visit: (hash: number, key: unknown, value: unknown) => void,
+    visit: (hash: number, result: StoredResult) => void,
   ): void;
   /** Stores a result within about a second. Throws if it cannot be serialized, or if an earlier write failed. */
-  add(hash: number, key: unknown, value: unknown): void;
+  add(hash: number, result: StoredResult): void;
   /** Stores the added results now. */
   flush(): void;
   /** Merges small files. */
@@ -44,8 +48,8 @@ export interface MemoStore {
 
 /** The services for one operator in one task. Its waits reject when the task is cancelled. */
 export interface CallSession extends RetryHost {
-  /** Resolves when the limit allows one more call. */
-  permit(limit: RateLimit): Promise<void>;
+  /** Starts `call` at a moment that the limit allows, and returns its result. `call` must not throw synchronously. */
+  withPermit<T>(limit: RateLimit, call: () => Promise<T>): Promise<T>;
   /** Calls `expire` after a delay, and returns a function that cancels it. */
   deadline(milliseconds: number, expire: () => void): () => void;
   /** Waits until no other task uses the range. */

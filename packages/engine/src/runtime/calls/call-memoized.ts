@@ -4,11 +4,13 @@
  * windows, and only the results of one window are in memory.
  */
 
+import { decodeValue, encodeValue, NO_CLASSES } from "../../columnar/values/value-codec.js";
 import { VolleyError } from "../../lib/errors.js";
 import { hashKey } from "../../lib/hash.js";
 import { keysEqual } from "../../lib/keys-equal.js";
 import { showValue } from "../../lib/show-value.js";
 import { estimateSize } from "../../lib/size-estimate.js";
+import { checkedIterable } from "../checked-iterable.js";
 import { RowFailure } from "../row-failure.js";
 import type { TaskIo } from "../task-io.js";
 import type { HashRange, Memo, MemoStore } from "./call-host.js";
@@ -29,7 +31,7 @@ type KeyedRow = readonly [hash: number, rest: readonly [position: number, key: u
 /** A distinct key, with the first row that has it. */
 interface Entry {
   readonly hash: number;
-  readonly key: unknown;
+  key: unknown;
   readonly row: unknown;
   /** Another key with the same hash. */
   readonly next: Entry | undefined;
@@ -75,9 +77,14 @@ export async function* callMemoized(
       const entries = window.map((row) => entryFor(row, hashToEntry));
       const range = { from: entries[0]!.hash, until: entries.at(-1)!.hash + 1 };
       last = hashToEntry.get(range.until - 1);
-      store.find(range, hashToEntry, (hash, key, value) => {
+      store.find(range, hashToEntry, (hash, [key, value, reducedBy]) => {
         const entry = findEntry(hashToEntry.get(hash), key);
         if (entry?.state !== "missing") return;
+        if (reducedBy !== undefined && reducedBy !== settings.kind)
+          throw new VolleyError(
+            "INVALID_ARGUMENT",
+            `the results in ${memo.directory.path} were stored by ${reducedBy}Async, which keeps only the part of a result that it uses. Give this operator its own path for memoize`,
+          );
         entry.state = "stored";
         entry.value = value;
       });
@@ -127,13 +134,21 @@ function findEntry(first: Entry | undefined, key: unknown): Entry | undefined {
 async function callMissing(entries: readonly Entry[], caller: Caller, settings: CallSettings, store: MemoStore) {
   const missing = new Set(entries.filter(({ state }) => state === "missing"));
   caller.count("rowsReused", entries.filter(({ state }) => state === "stored").length);
+  const reducedBy =
+    settings.kind === "map" || settings.kind === "mapValues" ? ([] as const) : ([settings.kind] as const);
   const call = async (chunk: readonly Entry[]): Promise<void> => {
+    // A key may be a part of its row, which the function may modify.
+    for (const entry of chunk)
+      if (typeof entry.key === "object") entry.key = decodeValue(encodeValue(entry.key, NO_CLASSES), NO_CLASSES);
     const outcome = await caller.call(chunk.map(({ row }) => row));
     for (const [index, entry] of chunk.entries()) {
       entry.state = outcome.values === undefined ? "failed" : "called";
       entry.value = outcome.values === undefined ? outcome.error : outcome.values[index];
+      if (entry.state === "failed") continue;
       try {
-        if (entry.state === "called") store.add(entry.hash, entry.key, entry.value);
+        // Once stored, an unusable result would fail every later run.
+        if (settings.kind === "flatMap") checkedIterable(entry.value);
+        store.add(entry.hash, [entry.key, entry.value, ...reducedBy]);
       } catch (error) {
         throw new RowFailure(entry.row, error);
       }

@@ -75,6 +75,7 @@ export class Caller {
       this.count("rowsDone", rows.length);
       return { values };
     } catch (error) {
+      if (RowFailure.is(error)) throw error;
       if (onError === undefined || endsTask(error)) throw this.#failure(rows[0], error);
       this.count("rowsFailed", rows.length);
       return { error };
@@ -98,13 +99,25 @@ export class Caller {
 
   #attemptWithRetries(rows: readonly unknown[], retry: RetryPolicy): Promise<ArrayLike<unknown>> {
     const { when = () => true } = retry;
-    const policy = { ...retry, when: (error: unknown) => !endsTask(error) && when(error) };
-    return withRetries(() => this.#attempt(rows), policy, this.session);
+    const mayRetry = async (error: unknown): Promise<unknown> => {
+      try {
+        return !endsTask(error) && (await when(error));
+      } catch (thrown) {
+        // `onError` would hide this defect, and turn a temporary failure into a lost result.
+        throw this.#failure(rows[0], thrown);
+      }
+    };
+    return withRetries(() => this.#attempt(rows), { ...retry, when: mayRetry }, this.session);
   }
 
-  async #attempt(rows: readonly unknown[]): Promise<ArrayLike<unknown>> {
-    const { rateLimit, timeoutMs } = this.#settings;
-    if (rateLimit !== undefined) await this.session.permit(rateLimit);
+  #attempt(rows: readonly unknown[]): Promise<ArrayLike<unknown>> {
+    const { rateLimit } = this.#settings;
+    const call = () => this.#invokeWithTimeout(rows);
+    return rateLimit === undefined ? call() : this.session.withPermit(rateLimit, call);
+  }
+
+  #invokeWithTimeout(rows: readonly unknown[]): Promise<ArrayLike<unknown>> {
+    const { timeoutMs } = this.#settings;
     if (timeoutMs === undefined) return this.#invoke(rows);
     return new Promise((resolve, reject) => {
       const cancel = this.session.deadline(timeoutMs, () =>

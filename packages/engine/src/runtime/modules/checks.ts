@@ -1,6 +1,7 @@
 /** `t.checks` in generated code: validates rows and the results of user functions. */
 
 import { VolleyError } from "../../lib/errors.js";
+import { checkedIterable, describeKind } from "../checked-iterable.js";
 
 export class RowChecks {
   fractionOf(fractions: { get(key: unknown): unknown }, key: unknown): number {
@@ -46,17 +47,7 @@ export class RowChecks {
   /** Validates the iterable returned by a flatMap or mapPartitions function. */
   iterable(value: unknown): Iterable<unknown> {
     this.noPromise(value);
-    if (
-      value !== null &&
-      value !== undefined &&
-      typeof (value as { [Symbol.iterator]?: unknown })[Symbol.iterator] === "function"
-    ) {
-      return value as Iterable<unknown>;
-    }
-    throw new VolleyError(
-      "NOT_ITERABLE",
-      `the function must return an iterable (an array, a Set, a generator, ...), but returned ${describeKind(value)}`,
-    );
+    return checkedIterable(value);
   }
 
   /** Closes a user's iterator after a failure. Errors from closing are ignored so that the failure is reported. */
@@ -67,14 +58,4 @@ export class RowChecks {
       // `for...of` does the same: the first error counts.
     }
   }
-}
-
-function describeKind(value: unknown): string {
-  if (value === null || value === undefined) return String(value);
-  if (Array.isArray(value)) return `an array of ${value.length}`;
-  if (typeof value === "object")
-    return `an object of class ${value.constructor?.name || Reflect.get(value, Symbol.toStringTag) || "null"}`;
-  if (typeof value === "string")
-    return `the string ${JSON.stringify(value.length > 40 ? `${value.slice(0, 40)}…` : value)}`;
-  return `the ${typeof value} ${String(value)}`;
 }

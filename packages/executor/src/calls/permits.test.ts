@@ -1,0 +1,40 @@
+import { expect, it, onTestFinished, vi } from "vitest";
+import type { AskDriver } from "./ask-driver.js";
+import { waitForPermit } from "./permits.js";
+
+it("holds the limit in every window although timers, replies and calls are late", () => {
+  let [nowMs, seed, freeAtMs] = [0, 1, 0];
+  const random = () => (seed = (seed * 48_271) % 2_147_483_647) / 2_147_483_647;
+  const stall = (chance: number) => void (nowMs += random() < chance ? 150 * random() : 0);
+  // The driver's clock has another origin than the slot's.
+  const driverNow = () => nowMs + 5_000;
+  const ask: AskDriver = (request) => {
+    const reply = { nowMs: driverNow(), timesMs: [] as number[] };
+    if (request.op === "permits") {
+      freeAtMs = Math.max(freeAtMs, driverNow());
+      for (; reply.timesMs.length < Math.min(request.count, 400); freeAtMs += request.intervalMs)
+        reply.timesMs.push(freeAtMs);
+    }
+    stall(0.3);
+    return reply;
+  };
+  let timer: { run: () => void; atMs: number } | undefined;
+  vi.spyOn(performance, "now").mockImplementation(() => nowMs);
+  vi.stubGlobal("setTimeout", (run: () => void, delayMs: number) => (timer = { run, atMs: nowMs + delayMs }));
+  onTestFinished(() => void vi.restoreAllMocks().unstubAllGlobals());
+
+  const limit = { limitId: 0, calls: 200, perMs: 100 };
+  const times: number[] = [];
+  const start = () => {
+    times.push(nowMs);
+    stall(0.001);
+  };
+  for (let call = 0; call < 20_000; call++) waitForPermit(limit, { ask, start, reject: expect.unreachable });
+  while (times.length < 20_000) {
+    nowMs = Math.max(nowMs, timer!.atMs) + 3 * random();
+    stall(0.01);
+    timer!.run();
+  }
+  const spans = times.slice(limit.calls).map((atMs, index) => atMs - times[index]!);
+  expect(Math.min(...spans)).toBeGreaterThanOrEqual(limit.perMs);
+});
