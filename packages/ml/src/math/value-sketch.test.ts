@@ -24,7 +24,7 @@ it("counts weights and the zeros that it has not seen", () => {
 
 it("resolves a cluster by splitting its bucket", () => {
   const cluster = Array.from({ length: 96 }, (_, i) => 1e9 + i);
-  const coarse = sketchOf([1, 1e3, 1e6, 1e12, ...cluster], 8);
+  const coarse = sketchOf([1, 1e3, 1e6, 1e12, ...cluster], 5);
   const crowded = crowdedBuckets(coarse, 10);
   expect(crowded).toEqual([3]);
   expect(chooseQuantiles(splitBuckets(coarse, new Map([[3, sketchOf(cluster, 96)]])), 2)).toEqual([1e9 + 46]);

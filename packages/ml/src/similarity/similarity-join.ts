@@ -1,7 +1,7 @@
 /**
  * Finds the pairs of rows that share a bucket and are closer than a threshold.
  *
- * Most buckets hold a single row, so at first only fingerprints are shuffled, and rows travel only to buckets in which
+ * Most buckets hold a single row, so at first only fingerprints are shuffled, and rows are sent only to buckets in which
  * they have a partner. There, each side is cut into chunks, and every pair of chunks is a cell that is compared on its
  * own. No step holds more than a cell, however many rows a bucket has.
  */
