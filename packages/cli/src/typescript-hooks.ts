@@ -1,24 +1,28 @@
 /**
- * Module hooks that run TypeScript in projects without tsx.
+ * Module hooks that run TypeScript in projects without tsx. They work with `module.register`, which makes the next hook
+ * asynchronous, and with `module.registerHooks`, which does not.
  * See https://nodejs.org/api/module.html#customization-hooks.
  */
 
-import { existsSync } from "node:fs";
-import { readFile } from "node:fs/promises";
+import { existsSync, readFileSync } from "node:fs";
 import type { LoadHook, ResolveHook } from "node:module";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { removeTypes } from "./remove-types.js";
 
 /** As in tsc, a TypeScript file may import `./file.ts` as `./file.js` or `./file`. */
-export const resolve: ResolveHook = async (specifier, context, nextResolve) => {
+export const resolve: ResolveHook = (specifier, context, nextResolve) => {
   const { parentURL } = context;
   if (/^volley($|\/)/.test(specifier)) {
-    try {
-      return await nextResolve(specifier);
-    } catch (error) {
+    const resolveOwn = (error: unknown) => {
       if ((error as NodeJS.ErrnoException).code !== "ERR_MODULE_NOT_FOUND") throw error;
       // A script outside any project uses the package that provides the command.
       return nextResolve(specifier, { ...context, parentURL: pathToFileURL(__filename).href });
+    };
+    try {
+      const resolved = nextResolve(specifier);
+      return resolved instanceof Promise ? resolved.catch(resolveOwn) : resolved;
+    } catch (error) {
+      return resolveOwn(error);
     }
   }
   if (parentURL === undefined || !isTypeScript(parentURL) || !specifier.startsWith(".")) return nextResolve(specifier);
@@ -27,10 +31,10 @@ export const resolve: ResolveHook = async (specifier, context, nextResolve) => {
   return nextResolve(found ?? specifier);
 };
 
-export const load: LoadHook = async (url, _context, nextLoad) => {
+export const load: LoadHook = (url, _context, nextLoad) => {
   if (!isTypeScript(url)) return nextLoad(url);
   const filePath = fileURLToPath(url);
-  const source = removeTypes(await readFile(filePath, "utf8"), filePath);
+  const source = removeTypes(readFileSync(filePath, "utf8"), filePath);
   return { format: filePath.endsWith(".cts") ? "commonjs" : "module", source, shortCircuit: true };
 };
 
