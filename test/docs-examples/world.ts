@@ -26,6 +26,12 @@ class ByUser extends Partitioner {
   }
 }
 
+/** A model whose embedding of a string, or of each string in a chunk, is its length. */
+function loadModel() {
+  const embed = (input: string | string[]) => (Array.isArray(input) ? input.map((text) => text.length) : input.length);
+  return { embed, dispose() {} };
+}
+
 /** The files that examples read, in the working directory. */
 export function writeFiles(): void {
   const files: Record<string, string | Uint8Array> = {
@@ -131,6 +137,11 @@ export async function createWorld(vc: VolleyContext): Promise<Record<string, unk
     lookUp: (rows: Iterable<unknown>, text: string) => [...rows].map(() => text),
     open: () => ({ insert: (_row: unknown) => {}, close: () => {} }),
     store: { put: (_id: number, _row: unknown) => {} },
+    tickets: vc.parallelize([{ id: 1 }, { id: 2 }], 2),
+    classify: async (ticket: { id: number }) => ticket.id % 2,
+    texts: vc.parallelize(["one", "two"], 2),
+    loadModel,
+    model: vc.resource(loadModel),
     listener: {},
     process: { stdin: Readable.from(["first\n", "second\n"]) },
     console: { log: () => {} },

@@ -49,7 +49,21 @@ describe("Spark", () => {
     else expect(metric).toBeLessThan(1.05 * Math.max(...ofSpark));
   });
 
-  it.each(EVALUATOR_CASES)("$stage $params", async (question) => {
+  const weightedR2 = EVALUATOR_CASES.find(({ params }) => params["metricName"] === "r2" && "weightCol" in params)!;
+
+  it("the weighted r2 follows scikit-learn's definition, whereas Spark scales the sum of squares of the labels", async () => {
+    const rows = DATA.scored;
+    const total = (term: (row: (typeof rows)[number]) => number) =>
+      rows.reduce((sum, row) => sum + row.weight * term(row), 0);
+    const weights = total(() => 1);
+    const mean = total((row) => row.label) / weights;
+    const unexplained = total((row) => (row.label - row.score) ** 2) / total((row) => (row.label - mean) ** 2);
+    expect(await create(weightedR2).evaluate(rddOf(rows))).toBeCloseTo(1 - unexplained, 9);
+    const scale = (weights - 1) / (weights - total((row) => row.weight) / weights);
+    expect(answer(nameOf(weightedR2))).toBeCloseTo(1 - unexplained / scale, 9);
+  });
+
+  it.each(EVALUATOR_CASES.filter((question) => question !== weightedR2))("$stage $params", async (question) => {
     const data: readonly object[] = DATA[question.data];
     expect(await create(question).evaluate(rddOf(data))).toBeCloseTo(answer(nameOf(question)), 9);
   });

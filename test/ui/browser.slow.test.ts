@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
-import { VolleyContext } from "volley";
+import { type RDD, VolleyContext } from "volley";
 import { postEvent } from "volley/extend";
 import { SqlSession } from "volley/sql";
 import { memorySink, memorySource, readStream } from "volley/streaming";
@@ -22,11 +22,13 @@ const logs = join(directory, "logs");
 const reportFile = join(directory, "report.html");
 let browser: Browser;
 let vc: VolleyContext;
+/** The partitions of an unreachable RDD are freed by any garbage collection, and the storage page must show them. */
+let pairs: RDD<[number, number]>;
 
 /** Job 0 writes a shuffle, job 1 reuses it, job 2 hits the cache, and job 3 fails. */
 async function runJobs(): Promise<void> {
   const weights = new Float64Array(4_096).fill(1);
-  const pairs = vc
+  pairs = vc
     .range(0, 1_000, 1, 4)
     .map((n): [number, number] => [n % 10, weights[n]!])
     .cache()

@@ -72,8 +72,13 @@ export function fileSink<T = unknown>(path: string | URL, options?: FileSinkOpti
 
 /** Another checkpoint numbers its batches from 0 too, so its batches would be taken for repeated ones and skipped. */
 async function claim(directory: StorageDirectory, queryId: string): Promise<void> {
-  if (new TextDecoder().decode(await directory.read(OWNER_FILE)) === queryId) return;
-  if (!(await directory.list()).some((name) => name.startsWith("batch-")))
+  const owner = new TextDecoder().decode(await directory.read(OWNER_FILE));
+  if (owner === queryId) return;
+  const batches = (await directory.list()).filter((name) => name.startsWith("batch-"));
+  // In S3, an unfinished first batch that no query owns is replaced, not skipped.
+  const isAbandoned = async (name: string) =>
+    owner === "" && directory.rename === undefined && !(await directory.list(name)).includes("_SUCCESS");
+  if (batches.length === 0 || (batches.length === 1 && (await isAbandoned(batches[0]!))))
     return directory.write(OWNER_FILE, new TextEncoder().encode(queryId));
   throw new VolleyError(
     "OUTPUT_EXISTS",
