@@ -18,12 +18,12 @@ const READERS: Readonly<Record<string, string>> = {
   "volley/src/local/start-driver.ts": "a part of an application's id",
   "cli/src/daemon.ts": "the times in the log",
   "cluster/src/standalone/leader.ts": "the submission time of an application",
-  "driver/src/files/output/output.ts": "a part of the names of appended files",
+  "storage/src/commit/output.ts": "a part of the names of appended files",
   "storage/src/s3/s3-store.ts": "the modification time of an object if the server omits it",
-  "streaming/src/checkpoint/checkpoint.ts": "the start time recorded with an epoch",
+  "storage/src/claim-directory.ts": "the start time recorded with an epoch",
   // These do decide by the wall clock, because they compare times across processes or hosts.
   "cluster/src/kubernetes/cleanup.ts": "the age of an abandoned application's resources",
-  "driver/src/files/output/s3-claim.ts": "the lease of another host on an S3 output",
+  "storage/src/commit/s3-claim.ts": "the lease of another host on an S3 output",
   "streaming/src/query/query-execution.ts": "processing time, which triggers and timeouts are defined by",
 };
 
