@@ -159,9 +159,18 @@ describe("reading", () => {
     });
     await rows.getNumPartitions();
     const sessions = () => sql("SELECT count(*) FROM pg_stat_activity WHERE application_name = 'other'");
-    expect(await sessions()).toBe("1");
+    await expect.poll(sessions, POLL).toBe("1");
     await other.stop();
     await expect.poll(sessions, POLL).toBe("0");
+  });
+
+  it("keeps more snapshots than the server has connections, each of its own moment", async () => {
+    await sql("CREATE TABLE growing AS SELECT generate_series(1, 2) AS id");
+    const read = () => postgresTable(vc, { url, table: "growing", partitionColumn: "id", numPartitions: 2 });
+    const early = Array.from({ length: Number(await sql("SHOW max_connections")) + 5 }, read);
+    await Promise.all(early.map((rdd) => rdd.getNumPartitions()));
+    await sql("INSERT INTO growing VALUES (3)");
+    expect([await read().count(), await early[0]!.count(), await early.at(-1)!.count()]).toEqual([3, 2, 2]);
   });
 
   it("streams a result that would not fit in memory", async () => {
@@ -282,6 +291,36 @@ describe("writing", () => {
     const saving = saveToPostgres(vc.parallelize([{ n: 1 }, bad as object], 2), { url, table, mode: "overwrite" });
     await expect(saving).rejects.toMatchObject({ code: "INVALID_DATA", message: expect.stringContaining(text) });
     expect(await summary(table)).toBe("1|1|-1");
+  });
+
+  it("upserts by key, and leaves the columns of missing fields unchanged", async () => {
+    await sql(`CREATE TABLE stock (shop int, item text, count int DEFAULT 0, note text, UNIQUE (item, shop) INCLUDE (note));
+      INSERT INTO stock VALUES (1, 'a', 5, 'old'), (1, 'b', 6, 'old'), (2, 'a', 7, 'old'), (3, 'a', 8, 'old')`);
+    const upsert = (rows: object[], key: string | string[] = ["shop", "item"]) =>
+      saveToPostgres(vc.parallelize(rows, 2), { url, table: "stock", mode: "upsert", key });
+    const [first, second] = [
+      { shop: 1, item: "a" },
+      { shop: 1, item: "b" },
+    ];
+    const rows = [
+      { ...first, count: 9 },
+      { ...second, note: null },
+      { shop: 2, item: "a" },
+      { shop: 2, item: "b" },
+    ];
+    await upsert(rows);
+    await upsert(rows);
+    await expect(
+      upsert([
+        { ...first, count: 1 },
+        { ...first, note: "x" },
+      ]),
+    ).rejects.toThrow("= (1,a)");
+    await expect(upsert([{ shop: 1, item: null }])).rejects.toThrow("must have a value");
+    await expect(upsert([first], "shop")).rejects.toThrow("CREATE UNIQUE INDEX");
+    await expect(saveToPostgres(numbers(1, 1), { url, table: "stock", mode: "upsert" })).rejects.toThrow("option key");
+    await expect(saveToPostgres(numbers(1, 1), { url, table: "stock", key: "shop" })).rejects.toThrow("needs mode");
+    expect(await sql("TABLE stock ORDER BY 1, 2")).toBe("1|a|9|old\n1|b|6|\n2|a|7|old\n2|b|0|\n3|a|8|old");
   });
 
   it("rejects a missing table, and an overwrite that would cascade", async () => {

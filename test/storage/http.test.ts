@@ -5,7 +5,7 @@ import type { AddressInfo } from "node:net";
 import { inspect } from "node:util";
 import { gzipSync } from "node:zlib";
 import { afterAll, beforeAll, beforeEach, expect, it } from "vitest";
-import { VolleyContext } from "volley";
+import { TaskContext, VolleyContext } from "volley";
 import { fileSystem } from "volley/extend";
 
 const LINES = Array.from({ length: 200_000 }, (_, i) => `line ${i} é`);
@@ -14,6 +14,7 @@ const TEXT = Buffer.from(`${LINES.join("\n")}\n`);
 const files = new Map<string, Buffer>();
 let sentBytes = 0;
 let failuresLeft = 0;
+let cutsLeft = 0;
 
 /** The first segment of the path selects the server's behaviour. */
 const server = createServer(({ url = "", headers }, response) => {
@@ -25,6 +26,13 @@ const server = createServer(({ url = "", headers }, response) => {
   if (failuresLeft-- > 0) return void response.writeHead(503).end();
   if (body === undefined) return void response.writeHead(404).end();
   response.setHeader("etag", `"${createHash("sha1").update(body).digest("hex")}"`);
+  if (headers.range !== "bytes=0-0" && cutsLeft-- > 0) {
+    const range = headers.range?.replace("=", " ");
+    if (kind === "ranges") response.writeHead(206, { "content-range": `${range}/${body.length}` });
+    return void response.write(body.subarray(0, kind === "ranges" ? 9 : 1e6 / (cutsLeft + 1)), () =>
+      response.destroy(),
+    );
+  }
   if (kind === "whole") return void response.end(body);
   if (kind === "chunked") return void response.writeHead(200).end(body);
   const [start = 0, last = 0] = (headers.range ?? "").slice("bytes=".length).split("-").map(Number);
@@ -72,6 +80,13 @@ it("reads compressed and empty files, and retries temporary failures", async () 
   failuresLeft = 2;
   expect(await vc.textFile(`http://${host}/ranges/b.txt.gz?v=*`).collect()).toEqual(["x", "y"]);
   expect(await vc.textFile(`http://${host}/ranges/empty,http://${host}/whole/b.txt.gz`).collect()).toEqual(["x", "y"]);
+});
+
+it.each(["ranges", "whole"])("repeats a request that is cut off, and not its task (%s)", async (kind) => {
+  cutsLeft = 4;
+  const lines = vc.textFile(`http://${host}/${kind}/a.txt`, 1);
+  expect((await lines.filter(() => TaskContext.get()!.attemptNumber === 0).collect()).join()).toBe(LINES.join());
+  expect(cutsLeft).toBeLessThan(0);
 });
 
 it.each(["ranges", "whole"])("fails without a retry if a file changes (%s)", async (kind) => {

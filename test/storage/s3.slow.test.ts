@@ -47,6 +47,28 @@ afterAll(async () => {
 });
 
 describe("reading", () => {
+  it("repeats requests that are throttled or cut off, and not their tasks", async () => {
+    const base = newTarget();
+    await vc.range(0, 4000, 1, 2).saveAsTextFile(base);
+    const urlToCount = new Map<string, number>();
+    const proxy = createServer(({ method, url = "", headers }, response) => {
+      const count = urlToCount.set(url, (urlToCount.get(url) ?? 0) + 1).get(url)!;
+      if (method === "GET" && count <= 4)
+        return void response.writeHead(503).end("<Error><Code>SlowDown</Code></Error>");
+      request(`${minio.options.endpoint}${url}`, { method, headers }, (reply) => {
+        response.writeHead(reply.statusCode!, reply.headers);
+        if (count > 5 || !url.includes("part-")) reply.pipe(response);
+        else reply.once("data", (bytes) => response.write(bytes.subarray(0, 9), () => response.destroy()));
+      }).end();
+    });
+    await once(proxy.listen(0, "127.0.0.1"), "listening");
+    const endpoint = `http://127.0.0.1:${(proxy.address() as AddressInfo).port}`;
+    const other = await VolleyContext.create({ master: "local[1]", s3: { ...minio.options, endpoint } });
+    onTestFinished(() => other.stop().finally(() => proxy.close().closeAllConnections()));
+    const firstAttempts = other.textFile(base, 1).filter(() => TaskContext.get()!.attemptNumber === 0);
+    expect(await firstAttempts.map(Number).sum()).toBe(7_998_000);
+  });
+
   it("lists files, directories, globs and lists of them", async () => {
     const base = newTarget();
     await put(`${base}/logs/`, Buffer.alloc(0));

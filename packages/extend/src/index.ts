@@ -63,6 +63,7 @@ export {
   isZodSchema,
   KeyMap,
   kindOf,
+  mergeRanges,
   onlyStatesTypes,
   parseJson,
   partitionDirectory,
@@ -91,5 +92,6 @@ export type { Batch } from "./task/batches.js";
 export type { FileRange } from "./task/csv-boundaries.js";
 export type { CsvDialect } from "./task/csv-quotes.js";
 export type { ReadFileOptions } from "./task/files.js";
+export type { ByteRange } from "./task/merged-ranges.js";
 export type { OutputFileOptions, OutputWriter, TaskOutput } from "./task/output.js";
 export { type RddLike, withRdd } from "./with-rdd.js";

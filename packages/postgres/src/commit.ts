@@ -7,6 +7,13 @@ import { Connection, quoteName } from "./connection.js";
 import { invalid, type SaveToPostgresOptions } from "./options.js";
 import type { SavePlan, StagedRows } from "./save-task.js";
 import { TAG_COLUMN } from "./staging-table.js";
+import { onConflictClause, rejectDuplicateKeys } from "./upsert.js";
+
+/**
+ * Runs first in the transaction that inserts the rows, so what it writes is committed together with them. If it returns
+ * false, the transaction is rolled back and the save succeeds without writing.
+ */
+export type BeforeInsert = (connection: Connection, target: Table) => Promise<boolean>;
 
 const STATUS_CHECKS_MAX = 20;
 const STATUS_CHECK_INTERVAL_MS = 500;
@@ -32,8 +39,11 @@ export async function commitRows(
   plan: SavePlan,
   staged: readonly StagedRows[],
   { url, mode, signal }: SaveToPostgresOptions,
+  beforeInsert: BeforeInsert | undefined,
 ): Promise<void> {
   await connection.begin("BEGIN ISOLATION LEVEL READ COMMITTED");
+  if ((await beforeInsert?.(connection, plan.target)) === false) return void (await connection.query("ROLLBACK"));
+  if (mode === "upsert") await rejectDuplicateKeys(connection, plan, staged);
   // Unlike TRUNCATE, DELETE leaves the rows to running readers. The lock blocks only other writers.
   if (mode === "overwrite")
     await connection.query(
@@ -57,7 +67,7 @@ export async function commitRows(
 /** All groups omit the same columns. */
 async function insertRows(
   connection: Connection,
-  { purpose, target, staging }: SavePlan,
+  { purpose, target, staging, key }: SavePlan,
   groups: readonly StagedRows[],
 ) {
   const columns = target.columns.filter(({ name, isGenerated }) => !isGenerated && !groups[0]?.omitted.includes(name));
@@ -69,7 +79,14 @@ async function insertRows(
   if (Number(count) !== groups.reduce((sum, group) => sum + group.count, 0))
     throw new VolleyError("POSTGRES_UNAVAILABLE", `cannot ${purpose}: the staging table has lost rows`);
   const into = names === "" ? target.name : `${target.name} (${names}) OVERRIDING SYSTEM VALUE`;
-  await connection.query(`INSERT INTO ${into} SELECT ${names} ${rows}`, tags);
+  const onConflict =
+    key.length === 0
+      ? ""
+      : onConflictClause(
+          key,
+          columns.map(({ name }) => name),
+        );
+  await connection.query(`INSERT INTO ${into} SELECT ${names} ${rows} ${onConflict}`, tags);
 }
 
 /** Asks for the outcome of a transaction whose connection was lost during COMMIT. */

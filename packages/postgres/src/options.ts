@@ -42,8 +42,10 @@ export interface SaveToPostgresOptions {
   readonly url: string;
   /** The exact name of an existing table, optionally after its schema and a dot, without quotes. */
   readonly table: string;
-  /** Whether the rows are added to the table's rows (the default) or replace them. */
-  readonly mode?: "append" | "overwrite" | undefined;
+  /** Whether the rows are added to the table's rows (the default), replace them all, or replace those with the same key. */
+  readonly mode?: "append" | "overwrite" | "upsert" | undefined;
+  /** For an upsert, the column or columns of the table's primary key or of a unique index. */
+  readonly key?: string | readonly string[] | undefined;
   /** A zod object that validates the rows. Its output is written, so other fields are dropped. */
   readonly schema?: RowSchema | undefined;
   /** Aborting it before the commit cancels the save, which then rejects with CANCELLED. */
@@ -51,18 +53,20 @@ export interface SaveToPostgresOptions {
 }
 
 const isText = (value: unknown): value is string => typeof value === "string" && value.trim() !== "";
+const isNames = (value: unknown) => Array.isArray(value) && value.length > 0 && value.every(isText);
 
 const RULES = {
   url: [(value) => isText(value) && /^postgres(ql)?:\/\//.test(value), "a URL that starts with postgres://"],
   table: [isText, "the name of a table"],
   query: [isText, "an SQL statement"],
   values: [Array.isArray, "an array"],
-  columns: [(value) => Array.isArray(value) && value.length > 0 && value.every(isText), "an array of column names"],
+  columns: [isNames, "an array of column names"],
   where: [isText, "an SQL condition"],
   partitionColumn: [isText, "the name of a column"],
   numPartitions: [(value) => Number.isSafeInteger(value) && (value as number) > 0, "a positive integer"],
   schema: [isZodSchema, "a schema of zod 4"],
-  mode: [(value) => value === "append" || value === "overwrite", '"append" or "overwrite"'],
+  mode: [(value) => ["append", "overwrite", "upsert"].includes(value as string), '"append", "overwrite" or "upsert"'],
+  key: [(value) => isText(value) || isNames(value), "the name of a column, or an array of names"],
   signal: [(value) => value instanceof AbortSignal, "an AbortSignal"],
 } satisfies Record<string, OptionRule>;
 
@@ -77,6 +81,14 @@ export function validateOptions(
 ): void {
   const rules = Object.fromEntries([...required, ...optional].map((name) => [name, RULES[name]]));
   checkOptions(options, method, rules, { required, hidesValues: true });
+}
+
+/** Returns the key columns of an upsert, and none for the other modes. Throws INVALID_ARGUMENT. */
+export function upsertKey(method: string, { mode, key }: Pick<SaveToPostgresOptions, "mode" | "key">): string[] {
+  if (mode === "upsert" && key === undefined)
+    throw invalid(`${method}: an upsert needs the option key, such as ["id"]`);
+  if (mode !== "upsert" && key !== undefined) throw invalid(`${method}: the option key needs mode: "upsert"`);
+  return [...new Set([key ?? []].flat())];
 }
 
 export function invalid(message: string): VolleyError {

@@ -14,7 +14,12 @@ import {
 } from "./options.js";
 import { rangeConditions } from "./ranges.js";
 import { type ReadSource, type ReadSplit, readRows } from "./read-task.js";
-import { BEGIN_READ, exportSnapshot, holdSnapshot } from "./snapshot.js";
+import { beginInSnapshot } from "./snapshot.js";
+import { exportSnapshot, type HeldSnapshot, releaseWhenCollected } from "./snapshot-holders.js";
+
+/** Planning takes a connection. A program that starts many reads at once plans this many at a time. */
+const PLANNING_CONNECTIONS_MAX = 4;
+const contextToPlans = new WeakMap<VolleyContext, Promise<unknown>[]>();
 
 /**
  * Reads a table or view as one object per row. With `partitionColumn`, tasks read ranges of that column in parallel.
@@ -40,19 +45,24 @@ export function postgresTable<T = PostgresRow>(context: VolleyContext, options: 
   const purpose = `read table ${quoteName(options.table)}`;
 
   // The RDD's lineage refers to this function for as long as the RDD can be computed.
-  const splits = async (): Promise<ReadSplit[]> => {
-    loadPeer("pg-cursor");
-    const connection = await Connection.open(url, purpose);
-    try {
-      const planned = await planTable(connection, settings);
-      if (planned.length > 1) holdSnapshot(context, connection, splits);
-      else await connection.close();
-      return planned;
-    } catch (error) {
-      await connection.close();
-      throw error;
-    }
-  };
+  const splits = (): Promise<ReadSplit[]> =>
+    inTurn(context, async () => {
+      loadPeer("pg-cursor");
+      const connection = await Connection.open(url, purpose);
+      let snapshot: HeldSnapshot | undefined;
+      try {
+        if (partitionColumn !== undefined) snapshot = await exportSnapshot(context, url, purpose);
+        const planned = await planTable(connection, settings, snapshot?.id);
+        if (planned.length > 1) releaseWhenCollected(splits, snapshot!);
+        else snapshot?.release();
+        return planned;
+      } catch (error) {
+        snapshot?.release();
+        throw error;
+      } finally {
+        await connection.close();
+      }
+    });
   return source(context, splits, { url, purpose, schema: options.schema as ZodSchema | undefined }, "postgresTable");
 }
 
@@ -76,23 +86,32 @@ function source<T>(context: VolleyContext, splits: Splits<ReadSplit>, from: Read
   return createSourceAsync(context, splits, readRows.bind(undefined, from), { name }) as RDD<T>;
 }
 
+function inTurn<T>(context: VolleyContext, plan: () => Promise<T>): Promise<T> {
+  const plans = contextToPlans.get(context) ?? [];
+  contextToPlans.set(context, plans);
+  const planned = Promise.resolve(plans.length < PLANNING_CONNECTIONS_MAX ? undefined : plans.shift()).then(plan);
+  plans.push(Promise.allSettled([planned]));
+  return planned;
+}
+
 type TableSettings = PostgresTableOptions<unknown> & { readonly numPartitions: number };
 
-async function planTable(connection: Connection, settings: TableSettings): Promise<ReadSplit[]> {
+async function planTable(
+  connection: Connection,
+  settings: TableSettings,
+  snapshotId: string | undefined,
+): Promise<ReadSplit[]> {
   const { where = "true", partitionColumn, numPartitions } = settings;
-  await connection.begin(BEGIN_READ);
   const table = await findTable(connection, settings.table);
   // The line break ends a comment at the end of the condition.
   const rows = `${table.name} WHERE (${where}\n)`;
   const query = `SELECT ${selectedColumns(table, settings).map(quoteName).join(", ")} FROM ${rows}`;
-  if (partitionColumn === undefined) return [{ query }];
+  if (partitionColumn === undefined || snapshotId === undefined) return [{ query }];
   const column = table.columns.find(({ name }) => name === partitionColumn);
   if (column === undefined) throw invalid(`partitionColumn: ${missingColumn(table, partitionColumn)}`);
-  const snapshot = await exportSnapshot(connection, table.name);
-  // Rolling back releases the lock on the table, which would block other sessions' DDL while the snapshot is held.
-  await connection.query("SAVEPOINT bounds");
+  const snapshot = { id: snapshotId, table: table.name };
+  await connection.begin(beginInSnapshot(snapshot));
   const conditions = await rangeConditions(connection, rows, column, numPartitions);
-  await connection.query("ROLLBACK TO SAVEPOINT bounds");
   if (conditions.length === 1) return [{ query }];
   return conditions.map((condition) => ({ query: `${query} AND (${condition})`, snapshot }));
 }

@@ -16,9 +16,11 @@ export interface SavePlan {
   readonly purpose: string;
   readonly target: Table;
   readonly staging: StagingTable;
+  /** The key columns of an upsert. It is empty in the other modes. */
+  readonly key: readonly string[];
 }
 
-/** The rows of one attempt that leave the same columns to their defaults. */
+/** The rows of one attempt that leave the same columns to their defaults or, in an update, unchanged. */
 export interface StagedRows {
   readonly tag: string;
   readonly omitted: readonly string[];
@@ -90,7 +92,7 @@ class CopyEncoder {
   }
 
   #checked(given: unknown): PostgresRow {
-    const { purpose, target } = this.#plan;
+    const { purpose, target, key } = this.#plan;
     const result = this.#schema?.safeParse(given) ?? { success: true, data: given };
     if (!result.success) throw invalidRow(purpose, describeIssue(result.error.issues, given));
     const row = result.data;
@@ -100,6 +102,9 @@ class CopyEncoder {
       if (!this.#known.has(name) && row[name] !== undefined)
         throw invalidValue(purpose, name, row[name], missingColumn(target, name));
     }
+    // NULL conflicts with nothing, so each run of the job would insert the row again.
+    const empty = key.find((name) => (fieldOf(row, name) ?? null) === null);
+    if (empty !== undefined) throw invalidValue(purpose, empty, row[empty], "the key of an upsert must have a value");
     return row;
   }
 
@@ -108,7 +113,7 @@ class CopyEncoder {
     const omitted: string[] = [];
     for (const { name, hasDefault, format } of this.#columns) {
       const value = fieldOf(row, name);
-      if (value === undefined && hasDefault) omitted.push(name);
+      if (value === undefined && (hasDefault || this.#plan.key.length > 0)) omitted.push(name);
       try {
         fields += `\t${format(value)}`;
       } catch (error) {

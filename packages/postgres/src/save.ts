@@ -9,37 +9,46 @@ import {
   type ZodSchema,
 } from "volley/extend";
 import { findTable, missingColumn, type Table } from "./catalog.js";
-import { commitRows, rejectCascades } from "./commit.js";
+import { type BeforeInsert, commitRows, rejectCascades } from "./commit.js";
 import { Connection, loadPeer, quoteName } from "./connection.js";
 import { requireStorableField } from "./format-values.js";
-import { type SaveToPostgresOptions, validateOptions } from "./options.js";
+import { type SaveToPostgresOptions, upsertKey, validateOptions } from "./options.js";
 import { type SavePlan, stageRows } from "./save-task.js";
-import { createStagingTable, dropStagingTable, newStagingTable } from "./staging-table.js";
+import { createStagingTable, dropStagingTable, newStagingTable, TAG_COLUMN } from "./staging-table.js";
+import { requireUniqueKey } from "./upsert.js";
 
 /**
  * Writes an RDD of objects or a DataFrame to an existing table, matching fields to columns by name.
- * A field that is missing or undefined takes the column's default.
+ * A field that is missing or undefined takes the column's default. An upsert updates the rows whose `key` exists, and
+ * leaves the columns of such fields unchanged.
  * Tasks COPY into a staging table, and one transaction then moves the rows of the accepted
  * attempts, so the table gets every row exactly once, or none.
  *
  * @throws POSTGRES_TABLE_NOT_FOUND, UNAUTHORIZED, POSTGRES_UNAVAILABLE or PACKAGE_UNAVAILABLE
  * @throws INVALID_DATA if a field has no column, a value does not fit its column, or a constraint is violated
+ * @throws INVALID_DATA if the key of an upsert is null or is the same in two rows
  * @throws INVALID_ARGUMENT before any task runs, if a column cannot store the type that `schema` gives its field
  * @example await saveToPostgres(totals, { url, table: "daily_totals", mode: "overwrite" })
  * @see Spark's DataFrameWriter.jdbc, which commits each partition separately
  */
 export async function saveToPostgres<T extends object>(rows: RddLike<T>, given: SaveToPostgresOptions): Promise<void> {
-  validateOptions("saveToPostgres", given, ["url", "table"], ["mode", "schema", "signal"]);
-  const options = { ...given };
-  return withRdd(rows, "saveToPostgres", options, (rdd) => save(rdd, options));
+  validateOptions("saveToPostgres", given, ["url", "table"], ["mode", "key", "schema", "signal"]);
+  const options = { ...given, key: given.key && upsertKey("saveToPostgres", given) };
+  return withRdd(rows, "saveToPostgres", options, (rdd) => saveRows(rdd, options, "saveToPostgres"));
 }
 
-async function save<T extends object>(rdd: RDD<T>, options: SaveToPostgresOptions): Promise<void> {
-  const name = "saveToPostgres";
+/** Implements `saveToPostgres` for options that have been validated. `name` is that of the calling function. */
+export async function saveRows<T extends object>(
+  rdd: RDD<T>,
+  options: SaveToPostgresOptions,
+  name: string,
+  beforeInsert?: BeforeInsert,
+): Promise<void> {
+  const key = upsertKey(name, options);
   let opening: Promise<OpenSave> | undefined;
   // The plan is a second input of the job. The job can therefore start, and read its captured variables, right now.
   const listPlans = async (planner: Planner) => {
-    opening ??= openSave(options);
+    opening ??= openSave(options, key);
     const { plan } = await opening;
     return new Array<SavePlan>(await planner.numPartitions(rdd)).fill(plan);
   };
@@ -48,7 +57,7 @@ async function save<T extends object>(rdd: RDD<T>, options: SaveToPostgresOption
     const stage = stageRows.bind(undefined, options.url, options.schema as ZodSchema | undefined);
     const staged = await mapBatchesAsync([rdd, plans], stage, { name }).collect({ signal: options.signal });
     const { connection, plan } = await (opening as Promise<OpenSave>);
-    await commitRows(connection, plan, staged, options);
+    await commitRows(connection, plan, staged, options, beforeInsert);
   } finally {
     // If opening failed, the job has reported that, and there is nothing to remove.
     await opening?.then(
@@ -63,7 +72,10 @@ interface OpenSave {
   readonly plan: SavePlan;
 }
 
-async function openSave({ url, table, mode, schema }: SaveToPostgresOptions): Promise<OpenSave> {
+async function openSave(
+  { url, table, mode, schema }: SaveToPostgresOptions,
+  key: readonly string[],
+): Promise<OpenSave> {
   loadPeer("pg-copy-streams");
   const purpose = `write to table ${quoteName(table)}`;
   const connection = await Connection.open(url, purpose);
@@ -71,9 +83,12 @@ async function openSave({ url, table, mode, schema }: SaveToPostgresOptions): Pr
     const target = await findTable(connection, table);
     if (schema !== undefined) requireStorableRows(schema as unknown as ZodSchema, target);
     if (mode === "overwrite") await rejectCascades(connection, target);
+    if (mode === "upsert") await requireUniqueKey(connection, target, key);
     const staging = newStagingTable(target);
     await createStagingTable(connection, staging, target);
-    return { connection, plan: { purpose, target, staging } };
+    // An upsert runs one statement for each combination of missing fields, and sparse rows have many.
+    if (mode === "upsert") await connection.query(`CREATE INDEX ON ${staging.schema}.${staging.name} (${TAG_COLUMN})`);
+    return { connection, plan: { purpose, target, staging, key } };
   } catch (error) {
     await connection.close();
     throw error;

@@ -1,6 +1,6 @@
 /** The snapshot that all partitions of a table read (see "Snapshot Synchronization Functions" in PostgreSQL's manual). */
 
-import { type VolleyContext, VolleyError } from "volley";
+import { VolleyError } from "volley";
 import type { Connection } from "./connection.js";
 
 export const BEGIN_READ = "BEGIN ISOLATION LEVEL REPEATABLE READ, READ ONLY";
@@ -19,42 +19,6 @@ const IS_REWRITTEN_QUERY = `
   SELECT FROM pg_class WHERE relfilenode <> 0 AND relfilenode IS DISTINCT FROM pg_relation_filenode(oid)
     AND (oid = $1::regclass OR oid IN (SELECT relid FROM pg_partition_tree($1::regclass)))
   UNION ALL SELECT WHERE NOT EXISTS (SELECT FROM pg_class WHERE oid = $1::regclass)`;
-
-/** The connections that keep each context's snapshots alive. */
-const holders = new WeakMap<VolleyContext, Set<Connection>>();
-const unusedSnapshots = new FinalizationRegistry<() => void>((release) => release());
-
-export async function exportSnapshot(connection: Connection, table: string): Promise<Snapshot> {
-  const [{ id }] = await connection.query<[{ id: string }]>("SELECT pg_export_snapshot() AS id");
-  return { id, table };
-}
-
-/** Keeps the connection open until the context stops or `owner` is garbage-collected. It does not keep Node running. */
-export function holdSnapshot(context: VolleyContext, connection: Connection, owner: object): void {
-  const held = holders.get(context) ?? trackHolders(context);
-  held.add(connection);
-  (connection.client as unknown as { unref(): void }).unref();
-  unusedSnapshots.register(owner, releaser(held, connection));
-}
-
-/** A separate function, so that the closure cannot retain the owner. */
-function releaser(held: Set<Connection>, connection: Connection): () => void {
-  return () => {
-    held.delete(connection);
-    void connection.close();
-  };
-}
-
-function trackHolders(context: VolleyContext): Set<Connection> {
-  const held = new Set<Connection>();
-  holders.set(context, held);
-  context.addListener({
-    onApplicationEnd() {
-      for (const connection of held) void connection.close();
-    },
-  });
-  return held;
-}
 
 export function beginInSnapshot({ id }: Snapshot): string {
   return `${BEGIN_READ}; SET TRANSACTION SNAPSHOT '${id}'`;

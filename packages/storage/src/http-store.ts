@@ -1,20 +1,21 @@
 /** Reads files from HTTP servers, in ranges if the server supports them (RFC 9110, section 14). */
 
 import { unescape as unescapeUrl } from "node:querystring";
-import { setTimeout as delay } from "node:timers/promises";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { withoutSecrets } from "@volley/engine/lib/locations.js";
 import type { InputFile } from "@volley/engine/runtime/stored-files.js";
 import { fileChanged, networkReason } from "./file-errors.js";
 import type { FileReader, StreamRequest } from "./object-store.js";
 import { readAhead } from "./read-ahead.js";
-
-const ATTEMPTS_MAX = 3;
-const FIRST_RETRY_DELAY_MS = 200;
+import { isTemporaryStatus, retryRequest, temporary, unanswered } from "./retry-request.js";
 
 /** Finds the size and version of a file. It uses GET, because a presigned URL does not allow HEAD. */
 export async function describeHttpFile(url: string): Promise<InputFile> {
   if (!URL.canParse(url)) throw new VolleyError("INVALID_ARGUMENT", `${withoutSecrets(url)} is not a valid URL`);
+  return retryRequest(() => describeOnce(url));
+}
+
+async function describeOnce(url: string): Promise<InputFile> {
   const path = withoutSecrets(url);
   const named = path === url ? { path } : { path, url };
   let response = await get(url, { range: "bytes=0-0" });
@@ -30,22 +31,43 @@ export async function describeHttpFile(url: string): Promise<InputFile> {
 }
 
 export const httpStore: FileReader = {
-  async readRange(file, start, length, signal) {
-    const bytes = new Uint8Array(length);
-    let filled = 0;
-    const chunks = file.isSequential
-      ? readSequentially({ file, start, signal })
-      : readPart(file, start, length, signal);
-    for await (const chunk of chunks) {
-      bytes.set(chunk.subarray(0, length - filled), filled);
-      filled += chunk.length;
-      if (filled >= length && file.isSequential) break;
-    }
-    if (filled < length) throw unreadable(file.path, "the response is truncated");
-    return bytes;
-  },
-  stream: (request) => (request.file.isSequential ? readSequentially(request) : readAhead(httpStore, request)),
+  readRange: (file, start, length, signal) => retryRequest(() => readRangeOnce(file, start, length, signal), signal),
+  stream: (request) => (request.file.isSequential ? readResuming(request) : readAhead(httpStore, request)),
 };
+
+async function readRangeOnce(file: InputFile, start: number, length: number, signal: AbortSignal | undefined) {
+  const bytes = new Uint8Array(length);
+  let filled = 0;
+  const chunks = file.isSequential ? readSequentially({ file, start, signal }) : readPart(file, start, length, signal);
+  for await (const chunk of chunks) {
+    bytes.set(chunk.subarray(0, length - filled), filled);
+    filled += chunk.length;
+    if (filled >= length && file.isSequential) break;
+  }
+  if (filled < length) throw temporary(unreadable(file.path, "the response is truncated"));
+  return bytes;
+}
+
+/** Without ranges, a download that is cut off starts again, and skips the bytes that have been delivered. */
+async function* readResuming({ file, start, signal }: StreamRequest): AsyncGenerator<Uint8Array> {
+  let position = start;
+  let chunks = readSequentially({ file, start, signal });
+  const nextChunk = () =>
+    chunks.next().catch((error: unknown) => {
+      chunks = readSequentially({ file, start: position, signal });
+      throw error;
+    });
+  try {
+    for (;;) {
+      const { done, value } = await retryRequest(nextChunk, signal);
+      if (done) return;
+      position += value.length;
+      yield value;
+    }
+  } finally {
+    await chunks.return();
+  }
+}
 
 async function* readPart(file: InputFile, start: number, length: number, signal: AbortSignal | undefined) {
   const range = `${start}-${start + length - 1}`;
@@ -79,20 +101,8 @@ async function getVersion(file: InputFile, headers: Record<string, string>, sign
   throw fileChanged(file.path);
 }
 
-/** Resolves with a response whose status is 200, 206 or 416. Network failures and temporary statuses are retried. */
-async function get(location: string, headers: Record<string, string>, signal?: AbortSignal): Promise<Response> {
-  for (let attempt = 1; ; attempt++) {
-    try {
-      return await getOnce(location, headers, signal);
-    } catch (error) {
-      const isTemporary = VolleyError.is(error, "FILE_UNREADABLE") && error.details.isPermanent !== true;
-      if (!isTemporary || attempt === ATTEMPTS_MAX || signal?.aborted) throw error;
-      await delay(FIRST_RETRY_DELAY_MS * attempt);
-    }
-  }
-}
-
-async function getOnce(location: string, given: Record<string, string>, signal: AbortSignal | undefined) {
+/** Resolves with a response whose status is 200, 206 or 416. */
+async function get(location: string, given: Record<string, string>, signal?: AbortSignal): Promise<Response> {
   const path = withoutSecrets(location);
   const url = new URL(location);
   const headers = new Headers(given);
@@ -106,21 +116,24 @@ async function getOnce(location: string, given: Record<string, string>, signal: 
     [url.username, url.password] = ["", ""];
   }
   const response = await fetch(url, { headers, signal: signal ?? null }).catch((error: unknown) => {
-    throw unreadable(path, networkReason(error));
+    throw unanswered(unreadable(path, networkReason(error)), error);
   });
   if ([200, 206, 416].includes(response.status)) return response;
   await response.body?.cancel();
-  throw statusError(path, response.status);
+  throw statusError(path, response);
 }
 
-function statusError(path: string, status: number): VolleyError {
+function statusError(path: string, { status, headers }: Response): VolleyError {
   const reason = `the server responded with status ${status}`;
   if (status === 412) return fileChanged(path);
   if (status === 404 || status === 410)
     return new VolleyError("FILE_NOT_FOUND", `there is no file ${path}: ${reason}`, { details: { path } });
   if (status === 401 || status === 403)
     return new VolleyError("UNAUTHORIZED", `access to ${path} is denied: ${reason}`, { details: { path } });
-  return unreadable(path, reason, status < 500 && status !== 408 && status !== 429);
+  if (!isTemporaryStatus(status)) return unreadable(path, reason, true);
+  return temporary(
+    Object.assign(unreadable(path, reason), { retryAfterMs: 1000 * Number(headers.get("retry-after")) }),
+  );
 }
 
 /** Without a usable Content-Length, the only way to learn the size is to download the file. */
@@ -139,7 +152,7 @@ async function* bodyOf(response: Response, path: string): AsyncGenerator<Uint8Ar
   try {
     if (response.body !== null) yield* response.body;
   } catch (error) {
-    throw unreadable(path, networkReason(error));
+    throw temporary(unreadable(path, networkReason(error)));
   }
 }
 

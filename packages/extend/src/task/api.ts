@@ -39,6 +39,7 @@ import { checkedPayload, withChecksum } from "@volley/storage/checksum.js";
 import { requirePeer } from "@volley/storage/require-peer.js";
 import { CsvQuotes } from "./csv-quotes.js";
 import { readFile, readFileRange, readObject, writeObject } from "./files.js";
+import { mergeRanges } from "./merged-ranges.js";
 import { partitionDirectory } from "./partition-directory.js";
 import { discardAccumulatorUpdates } from "./preview.js";
 import { userFunctionError } from "./user-function-error.js";
@@ -73,6 +74,7 @@ export {
   isZodSchema,
   KeyMap,
   kindOf,
+  mergeRanges,
   onlyStatesTypes,
   parseJson,
   partitionDirectory,

@@ -3,8 +3,9 @@
 import type { DecodedArray, RowGroup, SchemaTree } from "hyparquet";
 import { assembleNested } from "hyparquet/src/assemble.js";
 import { DEFAULT_PARSERS } from "hyparquet/src/convert.js";
+import type { ByteRange } from "volley/extend";
 import { damagedFile, decoding, type RandomAccess } from "../read/random-access.js";
-import { ColumnPages } from "./column-pages.js";
+import { ColumnPages, chunkStart } from "./column-pages.js";
 
 /** Nested values are assembled from their leaf columns for this many rows at a time. */
 const NESTED_BATCH_ROWS = 1024;
@@ -32,12 +33,21 @@ export class ColumnCursor {
     this.#column = column;
   }
 
-  startRowGroup({ columns }: RowGroup): void {
+  /** Returns the column's chunks in a row group that are small enough to be read at once. */
+  wholeChunks({ columns }: RowGroup): ByteRange[] {
+    return columns.flatMap(({ meta_data: chunk }) => {
+      const length = Number(chunk?.total_compressed_size);
+      const isWhole = chunk?.path_in_schema[0] === this.#column.element.name && length <= readAheadOf(columns);
+      return isWhole ? [{ start: chunkStart(chunk), length }] : [];
+    });
+  }
+
+  /** `input` reads the same file as the cursor's own. */
+  startRowGroup({ columns }: RowGroup, input: RandomAccess): void {
     const { name } = this.#column.element;
-    const readAheadBytes = Math.ceil(READ_AHEAD_BYTES / columns.length);
     this.#leaves = columns.flatMap(({ meta_data: chunk }) => {
       if (chunk?.path_in_schema[0] !== name) return [];
-      const pages = new ColumnPages(this.#input, chunk, this.#schemaPath(chunk.path_in_schema), readAheadBytes);
+      const pages = new ColumnPages(input, chunk, this.#schemaPath(chunk.path_in_schema), readAheadOf(columns));
       return [{ path: chunk.path_in_schema.join("."), pages, rows: [] }];
     });
     if (this.#leaves.length === 0) throw damagedFile(this.#input.path, `a row group lacks the column "${name}"`);
@@ -72,6 +82,10 @@ export class ColumnCursor {
     }
     return path;
   }
+}
+
+function readAheadOf(columns: RowGroup["columns"]): number {
+  return Math.ceil(READ_AHEAD_BYTES / columns.length);
 }
 
 /** The last decoded row is held back while there are more pages, because a list can continue on the next page. */

@@ -1,5 +1,5 @@
 import { type FileMetaData, parquetSchema, type RowGroup } from "hyparquet";
-import { converterTo, type FileRange } from "volley/extend";
+import { converterTo, type FileRange, mergeRanges } from "volley/extend";
 import { rowText } from "../read/bad-records.js";
 import type { Column, FormatReader, ReadContext } from "../read/format-reader.js";
 import { decoding, isInRange, type RandomAccess } from "../read/random-access.js";
@@ -36,12 +36,17 @@ function* readRows(input: RandomAccess, range: FileRange, context: ReadContext):
   // An empty RDD that was saved without a schema has no columns, and is compatible with any other file.
   if (columns.length === 0) return;
   const build = rowBuilder(range.file, columns, context);
+  const isRead = (group: RowGroup) => group.num_rows !== 0n && isInRange(range, midpointOf(group));
+  const chunks = metadata.row_groups
+    .filter(isRead)
+    .flatMap((group) => cursors.flatMap((one) => one.wholeChunks(group)));
+  const merging = { ...input, read: mergeRanges(chunks, input.read) };
   let end = 0;
   for (const group of metadata.row_groups) {
     const start = end;
     end += Number(group.num_rows);
-    if (start === end || !isInRange(range, midpointOf(group))) continue;
-    for (const cursor of cursors) cursor.startRowGroup(group);
+    if (!isRead(group)) continue;
+    for (const cursor of cursors) cursor.startRowGroup(group, merging);
     for (let offset = start; offset < end; offset++) {
       const row = build(undefined);
       if (row instanceof RejectedRow)

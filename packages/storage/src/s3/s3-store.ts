@@ -35,6 +35,7 @@ export class S3Store implements ObjectStore {
   readRange({ path, version }: InputFile, start: number, length: number, signal?: AbortSignal): Promise<Uint8Array> {
     return this.connection.request({
       path,
+      signal,
       async send(s3, object) {
         const request = { ...object, Range: `bytes=${start}-${start + length - 1}`, IfMatch: version };
         const { Body } = await s3.getObject(request, signal === undefined ? {} : { abortSignal: signal });

@@ -1,0 +1,46 @@
+/** Repeats a request to a remote store that has failed temporarily, which costs far less than repeating its task. */
+
+import { setTimeout as delay } from "node:timers/promises";
+import { withRetries } from "@volley/engine/lib/retry.js";
+
+/** The delays add up to between 21 and 43 seconds, which outlasts S3's throttling of a prefix. */
+const POLICY = { attempts: 10, minDelayMs: 50, maxDelayMs: 15_000 };
+/** A server that cannot be reached at all usually has a wrong address, which should be reported soon. */
+const UNREACHABLE_ATTEMPTS = 4;
+/** A server may ask for any delay in Retry-After. */
+const DELAY_MS_MAX = 60_000;
+
+const INTERRUPTED_CODE = /^(ECONNRESET|EPIPE|ECONNABORTED|EAI_AGAIN|UND_ERR_(SOCKET|RES_CONTENT_LENGTH_MISMATCH))$/;
+
+/** The errors after which a request is repeated, with the number of attempts that each allows. */
+const errorToAttempts = new WeakMap<object, number>();
+
+/** Rejects with the last error if it is not temporary, the attempts are used up, or `signal` is aborted. */
+export function retryRequest<T>(request: () => Promise<T>, signal?: AbortSignal): Promise<T> {
+  let made = 0;
+  let last: unknown;
+  const when = (error: unknown) => {
+    last = error;
+    return ++made < (errorToAttempts.get(error as object) ?? 0);
+  };
+  const sleep = (ms: number) =>
+    delay(Math.min(ms, DELAY_MS_MAX), undefined, { signal }).catch(() => Promise.reject(last));
+  return withRetries(request, { ...POLICY, when }, { sleep, random: Math.random });
+}
+
+export function isTemporaryStatus(status: number): boolean {
+  return status === 408 || status === 429 || (status >= 500 && status !== 501);
+}
+
+/** Marks the error of a response with a temporary status, or of one that was cut off. */
+export function temporary<E extends object>(error: E): E {
+  errorToAttempts.set(error, POLICY.attempts);
+  return error;
+}
+
+/** Marks the error of a request without a response. `cause` is what the HTTP client threw. */
+export function unanswered<E extends object>(error: E, cause: unknown): E {
+  const { code = "" } = ((cause as Error).cause ?? cause) as NodeJS.ErrnoException;
+  errorToAttempts.set(error, INTERRUPTED_CODE.test(code) ? POLICY.attempts : UNREACHABLE_ATTEMPTS);
+  return error;
+}
