@@ -57,6 +57,7 @@ export const COMMANDS = {
   },
   record: {
     spark: command("Spark's answers for RDD programs", "run-source test/spark/ask-spark.ts"),
+    delta: command("Delta tables that Spark writes", "run-source test/delta/record.ts"),
     hadoop: command("Hadoop's files and counters", "run-source test/mapreduce/hadoop/record.ts"),
     ml: command("the answers of spark.ml and scikit-learn", "run-source test/ml/oracle/record.ts"),
     streaming: command("the batches of Structured Streaming", "run-source test/streaming/spark/record.ts"),

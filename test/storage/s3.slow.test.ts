@@ -2,16 +2,18 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { createHash } from "node:crypto";
 import { once } from "node:events";
-import { writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { createServer, request } from "node:http";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { inspect } from "node:util";
 import { gzipSync } from "node:zlib";
+import { globSync } from "tinyglobby";
 import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { type SaveMode, TaskContext, VolleyContext } from "volley";
 import { fileSystem, readObject, writeObject } from "volley/extend";
+import { expectedRows, plainRows, unpackSparkTables } from "../delta/kit.ts";
 import { INSTALL_TIMEOUT_MS } from "../kit/install.ts";
 import { appears, blockUntil, temporaryDirectory } from "../kit/marker-files.ts";
 import { type Minio, startMinio } from "../kit/minio.ts";
@@ -223,4 +225,12 @@ describe("a driver that is killed", () => {
     await vc.parallelize(["again"], 1).saveAsTextFile(target);
     expect(await filesOf(target)).toEqual(["_SUCCESS", "part-00000"]);
   });
+});
+
+it.each(["history", "partitions"])("reads Spark's Delta table %s, and protects it from other methods", async (name) => {
+  const [table, target] = [join(unpackSparkTables(temporaryDirectory()), name), newTarget()];
+  for (const file of globSync("**", { cwd: table })) await put(`${target}/${file}`, readFileSync(join(table, file)));
+  expect(plainRows(await vc.deltaTable(target).collect())).toEqual(expectedRows(table));
+  await expect(vc.parquetFile(`${target}/*/*.parquet`).count()).rejects.toThrow("Delta Lake");
+  await expect(vc.parallelize(["a"], 1).saveAsTextFile(`${target}/day=9`)).rejects.toThrow("Delta Lake");
 });

@@ -10,6 +10,13 @@ export {
 } from "@volley/engine/lib/check-options.js";
 export type { ErrorRow as ErrorDefinition } from "@volley/engine/lib/errors.js";
 export { requireActionOptions, requireInteger, requireRdd } from "@volley/engine/rdd/arguments.js";
+export type {
+  DeletionVector,
+  DeltaField,
+  DeltaFile,
+  DeltaSnapshot,
+  DeltaType,
+} from "@volley/engine/rdd/delta-snapshot.js";
 export { FORMAT_OPTIONS } from "@volley/engine/rdd/file-formats.js";
 export type { FileSystem, ListFilesOptions, StorageDirectory } from "@volley/engine/rdd/file-system.js";
 export type { LibraryEvent } from "@volley/engine/rdd/rdd-context.js";
@@ -26,7 +33,7 @@ export { type BatchesOf, type BatchOptions, mapBatches, mapBatchesAsync } from "
 export { checkAsyncOptions, mapValuesAsync } from "./map-values-async.js";
 export type { Planner } from "./planner.js";
 export { postEvent } from "./post-event.js";
-export { checkSaveOptions, readRecordFiles } from "./record-files.js";
+export { checkSaveOptions, readDeltaSnapshot, readRecordFiles } from "./record-files.js";
 export { onBlockLost, refillCheckpoint } from "./recovery.js";
 export { replicate } from "./replicate.js";
 export { releaseRdd, retainRdd } from "./retain.js";

@@ -1,3 +1,4 @@
+import type { DeltaSnapshot } from "@volley/engine/rdd/delta-snapshot.js";
 import type { FileFormat, ReadCsvOptions } from "@volley/engine/rdd/file-formats.js";
 import type { RDD } from "@volley/engine/rdd/rdd.js";
 import type { ContextOfRdds } from "@volley/engine/rdd/rdd-context.js";
@@ -20,6 +21,21 @@ export function readRecordFiles<T>(
 ): RDD<T> {
   const formats = servicesOf(context, method).formats();
   return formats.readRecords(context, format, { files, method }, options.minPartitions ?? 1, options) as RDD<T>;
+}
+
+/**
+ * Reads the log of a Delta Lake table in one job, and returns the schema and the data files of a version, by default the
+ * latest. It fails like `deltaTable`.
+ *
+ * @example (await readDeltaSnapshot(vc, "s3://shop/orders", { version: 12 })).files.length
+ */
+export function readDeltaSnapshot(
+  context: ContextOfRdds,
+  path: string,
+  { version, signal }: { readonly version?: number | undefined; readonly signal?: AbortSignal | undefined } = {},
+): Promise<DeltaSnapshot> {
+  const formats = servicesOf(context, "readDeltaSnapshot").formats();
+  return formats.readDeltaSnapshot(context, path, version, (log: RDD<unknown>) => log.collect({ signal }));
 }
 
 /**

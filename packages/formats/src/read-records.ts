@@ -4,6 +4,7 @@ import { type FileFormat, type RDD, type VolleyContext, VolleyError } from "voll
 import {
   alignCsvRanges,
   createSource,
+  type FileRange,
   fileSystem,
   type InputFile,
   onlyStatesTypes,
@@ -13,6 +14,8 @@ import {
   splitFiles,
   typeOfSchema,
 } from "volley/extend";
+import { readDeltaPartition } from "./delta/delta-reader.js";
+import { readDeltaSnapshot } from "./delta/snapshot.js";
 import { GivenOptions } from "./options.js";
 import { findReference, type InputPartition, type ReadSettings, readPartition } from "./read-task.js";
 import { warnOfRepeatedTransforms } from "./repeated-transforms.js";
@@ -39,6 +42,24 @@ export function readRecords(
     return planPartitions(context, planner, listed, { minPartitions, packedMin }, settings);
   };
   return createSource(context, plan, readPartition.bind(undefined, settings), { name: given.method });
+}
+
+/** Implements `VolleyContext.deltaTable`. Call that instead. */
+export function readDelta(
+  context: VolleyContext,
+  path: string,
+  version: number | undefined,
+  minPartitions: number,
+  options: object,
+): RDD<unknown> {
+  const given = new GivenOptions("deltaTable", options);
+  const plan = async (planner: Planner) => {
+    const { files, columns } = await readDeltaSnapshot(context, path, version, (log) => planner.collect(log));
+    const packedMin = Math.max(minPartitions, context.defaultParallelism);
+    return pack(split(files, minPartitions), files, packedMin).map((ranges) => ({ ranges, columns }));
+  };
+  const read = readDeltaPartition.bind(undefined, readSettings("parquet", given));
+  return createSource(context, plan, read, { name: given.method });
 }
 
 function readSettings(format: FileFormat, given: GivenOptions): ReadSettings {
@@ -82,8 +103,7 @@ async function planPartitions(
   const files = format === "csv" || format === "json" ? listed.filter(({ size }) => size > 0) : listed;
   if (type === undefined) requireSamePartitionKeys(files);
 
-  const totalBytes = files.reduce((sum, { size }) => sum + size, 0);
-  let ranges = splitFiles(files, Math.min(PARTITION_BYTES_MAX, totalBytes / minPartitions));
+  let ranges = split(files, minPartitions);
   if (csv?.multiLine === true && csv.quote !== "") ranges = await alignCsvRanges(context, ranges, csv, planner);
 
   // CSV files have no types, so a schema alone decides whether they fit.
@@ -93,10 +113,20 @@ async function planPartitions(
         createSource(context, [files], findReference.bind(undefined, { format, csv }), { name: "readColumns" }),
       )
     : [];
+  return pack(ranges, files, packedMin).map((packed) => ({ ranges: packed, reference }));
+}
 
-  const totalCost = totalBytes + files.length * OPEN_COST_BYTES;
-  const partitionBytes = Math.min(PARTITION_BYTES_MAX, totalCost / packedMin);
-  return packRanges(ranges, partitionBytes, OPEN_COST_BYTES).map((packed) => ({ ranges: packed, reference }));
+function split(files: readonly InputFile[], minPartitions: number): FileRange[] {
+  return splitFiles(files, Math.min(PARTITION_BYTES_MAX, totalBytes(files) / minPartitions));
+}
+
+function pack(ranges: readonly FileRange[], files: readonly InputFile[], minPartitions: number): FileRange[][] {
+  const totalCost = totalBytes(files) + files.length * OPEN_COST_BYTES;
+  return packRanges(ranges, Math.min(PARTITION_BYTES_MAX, totalCost / minPartitions), OPEN_COST_BYTES);
+}
+
+function totalBytes(files: readonly InputFile[]): number {
+  return files.reduce((sum, { size }) => sum + size, 0);
 }
 
 function requireSamePartitionKeys(files: readonly InputFile[]): void {

@@ -14,7 +14,7 @@ import { openOutput } from "./commit/open-output.js";
 import type { Output } from "./commit/output.js";
 import { recoverInput } from "./commit/recover-input.js";
 import { absolutePath } from "./listing/input-paths.js";
-import { findFiles, listFiles } from "./listing/list-files.js";
+import { describeFiles, findFiles, listFiles } from "./listing/list-files.js";
 import { S3Listing } from "./listing/s3-listing.js";
 import { localFileStore } from "./local-file-store.js";
 import type { Stores } from "./stores.js";
@@ -50,6 +50,11 @@ export class DriverFileSystem implements FileSystem {
     const files = await this.#list((s3) =>
       findFiles([paths].flat().map(pathText), { subdirectories, raw }, localFileStore, s3),
     );
+    return files.map((file) => this.#signed("input", file));
+  }
+
+  async describeFiles(paths: readonly string[]): Promise<InputFile[]> {
+    const files = await describeFiles(paths, localFileStore, new S3Listing(this.#stores.s3));
     return files.map((file) => this.#signed("input", file));
   }
 

@@ -29,6 +29,7 @@ export type {
   FileFormat,
   ReadColumnsOptions,
   ReadCsvOptions,
+  ReadDeltaOptions,
   ReadRecordsOptions,
   ReadTextRecordsOptions,
   RowSchema,

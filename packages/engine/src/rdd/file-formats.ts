@@ -5,6 +5,7 @@
 
 import type * as Arrow from "apache-arrow";
 import type { InputFile } from "../runtime/stored-files.js";
+import type { DeltaSnapshot } from "./delta-snapshot.js";
 import type { ContextOfRdds, SaveOptions } from "./rdd-context.js";
 
 /** The formats of files of records. */
@@ -70,6 +71,12 @@ export interface ReadColumnsOptions<T> extends ReadRecordsOptions<T> {
   readonly columns?: readonly string[] | undefined;
 }
 
+/** The options of `deltaTable`. */
+export interface ReadDeltaOptions<T> extends ReadColumnsOptions<T> {
+  /** The number of the commit as of which the table is read. The default is the latest. */
+  readonly version?: number | undefined;
+}
+
 /** The options of `saveAsJsonFile` and `saveAsArrowFile`, which the other writers also have. */
 export interface SaveRecordsOptions<Codec = "gzip"> extends SaveOptions {
   /** Validates the rows, and determines the columns and their types. Without it, the first rows determine them. */
@@ -121,6 +128,13 @@ export interface Formats {
     count: number,
     options: object,
   ): unknown;
+  readDelta(context: ContextOfRdds, path: string, version: number | undefined, count: number, options: object): unknown;
+  readDeltaSnapshot(
+    context: ContextOfRdds,
+    path: string,
+    version: number | undefined,
+    collect: (log: never) => Promise<unknown[]>,
+  ): Promise<DeltaSnapshot>;
   saveRecords(rdd: object, format: FileFormat, path: string, options: SaveOptions): Promise<void>;
   checkSave(format: FileFormat, method: string, options: object): void;
   tableBuilder(

@@ -24,6 +24,12 @@ export interface FileSystem {
    */
   listFiles(paths: string | URL | readonly (string | URL)[], options?: ListFilesOptions): Promise<InputFile[]>;
   /**
+   * Returns one file for each path, without a `codec`. Unlike in `listFiles`, no character of a path is special.
+   *
+   * @throws FILE_NOT_FOUND if a file does not exist
+   */
+  describeFiles(paths: readonly string[]): Promise<InputFile[]>;
+  /**
    * Reads stored bytes, without decompression, into a buffer of their own. The result is shorter than `length` only if
    * the file ends first.
    *

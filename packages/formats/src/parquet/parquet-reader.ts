@@ -9,15 +9,18 @@ import { chunkStart } from "./column-pages.js";
 import { openParquet, readFooter } from "./parquet-footer.js";
 import { decoderOf, decodeValue, elementForDecoding } from "./parquet-types.js";
 
+/** How a table format changes what a Parquet file holds. */
+export interface ParquetView {
+  /** Renames and drops stored fields. */
+  readonly mapMetadata?: (stored: FileMetaData) => FileMetaData;
+  /** Returns the columns of the rows. */
+  readonly mapColumns?: (stored: Column<undefined>[]) => Column<undefined>[];
+  /** It is called with ascending row indexes. */
+  readonly isDeleted?: ((row: number) => boolean) | undefined;
+}
+
 export const parquetReader: FormatReader<undefined> = {
-  *read(range, context) {
-    const input = openParquet(range.file);
-    try {
-      yield* readRows(input, range, context);
-    } finally {
-      input.close();
-    }
-  },
+  read: (range, context) => readParquet(range, context, {}),
 
   describe(file) {
     const input = openParquet(file);
@@ -29,10 +32,20 @@ export const parquetReader: FormatReader<undefined> = {
   },
 };
 
-function* readRows(input: RandomAccess, range: FileRange, context: ReadContext): Generator<unknown> {
-  const metadata = readFooter(input);
+export function* readParquet(range: FileRange, context: ReadContext, view: ParquetView): Generator<unknown> {
+  const input = openParquet(range.file);
+  try {
+    yield* readRows(input, range, context, view);
+  } finally {
+    input.close();
+  }
+}
+
+function* readRows(input: RandomAccess, range: FileRange, context: ReadContext, view: ParquetView): Generator<unknown> {
+  const { mapMetadata = (same) => same, mapColumns = (same) => same, isDeleted } = view;
+  const metadata = decoding(input.path, () => mapMetadata(readFooter(input)));
   const cursors: ColumnCursor[] = [];
-  const columns = columnsOf(input, metadata, cursors);
+  const columns = mapColumns(columnsOf(input, metadata, cursors));
   // An empty RDD that was saved without a schema has no columns, and is compatible with any other file.
   if (columns.length === 0) return;
   const build = rowBuilder(range.file, columns, context);
@@ -48,6 +61,10 @@ function* readRows(input: RandomAccess, range: FileRange, context: ReadContext):
     if (!isRead(group)) continue;
     for (const cursor of cursors) cursor.startRowGroup(group, merging);
     for (let offset = start; offset < end; offset++) {
+      if (isDeleted?.(offset) === true) {
+        for (const cursor of cursors) cursor.next();
+        continue;
+      }
       const row = build(undefined);
       if (row instanceof RejectedRow)
         context.badRecords.report({ path: input.path, unit: "row", offset }, row, () => rowText(row.row));

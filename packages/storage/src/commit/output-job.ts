@@ -10,6 +10,7 @@
 import { basename, join } from "node:path";
 import { assert } from "@volley/engine/lib/assert.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
+import { rejectLoggedTarget, tableRoot } from "../listing/table-logs.js";
 import { claimTarget, releaseTarget } from "./claim-target.js";
 import { encodeManifest, SUCCESS_NAME, TEMPORARY_NAME } from "./manifest.js";
 import type { Output, PartFile } from "./output.js";
@@ -50,7 +51,9 @@ export class OutputJob implements Output {
     assert(this.#state === "new", `an output is begun once (it is ${this.#state})`);
     this.#state = "beginning";
     await outputStep(this.#options.target, async () => {
-      this.#createdParents = await claimTarget(this.#options.target, this.#options.owner, this.#options);
+      const { target, owner, store } = this.#options;
+      if (tableRoot(target) !== target) await rejectLoggedTarget(target, store);
+      this.#createdParents = await claimTarget(target, owner, this.#options);
     });
     this.#state = "open";
   }

@@ -9,7 +9,7 @@ import type { SaveMode } from "@volley/engine/rdd/rdd-context.js";
 import { appendDirectoryName } from "@volley/engine/runtime/output-name.js";
 import { mapBounded } from "../bounded-concurrency.js";
 import { S3Listing } from "../listing/s3-listing.js";
-import { rejectLoggedTarget } from "../listing/table-logs.js";
+import { rejectLoggedTarget, tableRoot } from "../listing/table-logs.js";
 import { S3_REQUESTS_MAX, type S3Store } from "../s3/s3-store.js";
 import { parseS3Url } from "../s3/s3-url.js";
 import { abortUpload, JOB_OPEN, listOpenUploads, type PendingUpload, readUpload, SAVE_STATE } from "../s3/uploads.js";
@@ -47,7 +47,8 @@ export class S3OutputJob implements Output {
     const names = await store.entries(target, { limit: 1 });
     if (mode !== "overwrite" && names.length === 0 && (await isObject(store, target)))
       throw outputExists(target, "it is not a directory");
-    if (!mustBeNew && names.length > 0) await rejectLoggedTarget(target, new S3Listing(store));
+    if ((!mustBeNew && names.length > 0) || tableRoot(target) !== target)
+      await rejectLoggedTarget(target, new S3Listing(store));
     if (mustBeNew && (await isObject(store, `${target}/${SUCCESS_NAME}`))) throw outputExists(target);
     while (!(await this.#claim.tryAcquire())) {
       if (mustBeNew) throw outputExists(target, "another job is writing it");

@@ -27,7 +27,7 @@ import { absolutePath, joinPath, plainPath, splitAtCommas } from "./input-paths.
 import { fileNotFound } from "./not-found.js";
 import { isPartitionDirectory, partitionValuesOf } from "./partition-directories.js";
 import { combineFiles, splitFiles } from "./splits.js";
-import { rejectLoggedInput } from "./table-logs.js";
+import { type ListedLogs, notingLogs, rejectLoggedInput, rejectLoggedRoot, tableRoot } from "./table-logs.js";
 
 /**
  * Returns the splits grouped by partition. Rejects with FILE_NOT_FOUND, FILE_UNREADABLE (no permission, not a file, or
@@ -69,6 +69,16 @@ export async function findFiles(
   return options.raw === true ? files : files.map((file) => ({ ...file, codec: codecOf(file.path) }));
 }
 
+/** Implements `FileSystem.describeFiles`. */
+export function describeFiles(paths: readonly string[], store: ListingStore, s3: ListingStore): Promise<InputFile[]> {
+  return mapBounded(paths.map(absolutePath), LOOKUPS_MAX, async (path) => {
+    const itsStore = isS3Url(path) ? s3 : store;
+    const found = await findPath(path, itsStore);
+    if (found === undefined) throw new VolleyError("FILE_NOT_FOUND", `${path} does not exist`, { details: { path } });
+    return inputFile(path, found.stat, itsStore);
+  });
+}
+
 /** A comma before a URL separates two inputs, unless it is in the query of an HTTP URL. */
 function splitBeforeUrls(written: string): string[] {
   return isHttpUrl(written) && written.includes("?") ? [written] : written.split(/,(?=(?:s3a?|https?):\/\/)/i);
@@ -88,13 +98,30 @@ async function piecesOf(written: string, store: ListingStore): Promise<readonly 
 
 async function filesOf(piece: string, options: FindOptions, store: ListingStore): Promise<InputFile[]> {
   if (isHttpUrl(piece)) return [await describeHttpFile(piece)];
-  const found = await pathsOf(piece, store);
+  const logs: ListedLogs = new Map();
+  const found = await pathsOf(piece, notingLogs(store, logs));
+  if (options.subdirectories !== "skip") await unreadable(piece, rejectPartsOfTables(piece, found, logs, store));
   const files = (await mapBounded(found, LOOKUPS_MAX, (each) => filesAt(each, options, store))).flat();
   // A pattern can match both a directory and a file in it.
   const distinct = [...new Map(files.map((file) => [file.path, file])).values()];
   if (!entersSubdirectories(options)) return distinct;
   const { directory } = await splitAtPattern(piece, store);
   return distinct.map((file) => ({ ...file, partitionValues: partitionValuesOf(file.path.slice(directory.length)) }));
+}
+
+/** A partition directory or a pattern must not bypass the log of a table. A file that is named exactly may. */
+async function rejectPartsOfTables(
+  piece: string,
+  found: readonly FoundPath[],
+  logs: ListedLogs,
+  store: ListingStore,
+): Promise<void> {
+  for (const [table, names] of logs)
+    if (found.some(({ path }) => path.startsWith(`${table}/`))) await rejectLoggedInput(table, names, store);
+  const path = absolutePath(piece);
+  const isPattern = found.some((other) => other.path !== path);
+  const start = isPattern ? (await splitAtPattern(piece, store)).directory : path;
+  if (tableRoot(start) !== start) await rejectLoggedRoot(tableRoot(start), store);
 }
 
 function entersSubdirectories({ subdirectories }: FindOptions): boolean {
@@ -162,9 +189,8 @@ async function findPath(path: string, store: ListingStore): Promise<FoundPath | 
 async function filesAt({ path, stat }: FoundPath, options: FindOptions, store: ListingStore): Promise<InputFile[]> {
   if (stat?.kind !== "directory") return [await inputFile(path, stat, store)];
   const names = [...(await unreadable(path, store.list(path)))].sort();
-  // Callers that skip or enter every subdirectory want files, not a table.
-  if (options.subdirectories !== "skip" && options.subdirectories !== "all")
-    await unreadable(path, rejectLoggedInput(path, names, store));
+  // Callers that skip every subdirectory want files, not a table.
+  if (options.subdirectories !== "skip") await unreadable(path, rejectLoggedInput(path, names, store));
   // As in Spark, a partition directory is not hidden by a key that starts with an underscore.
   const isVisible = (name: string) => !isHidden(name) || (entersSubdirectories(options) && isPartitionDirectory(name));
   const batches =

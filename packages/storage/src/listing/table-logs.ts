@@ -3,39 +3,86 @@
  * every file would give a wrong answer, and adding or replacing files would bypass the log.
  */
 
+import { basename, dirname } from "node:path";
 import { VolleyError } from "@volley/engine/lib/errors.js";
-import type { ListingStore } from "../file-store.js";
+import { errorCode, type ListingStore } from "../file-store.js";
 import { joinPath } from "./input-paths.js";
+import { isPartitionDirectory } from "./partition-directories.js";
 
+const DELTA = "a Delta Lake table";
 const LOG_TO_TABLE: Readonly<Record<string, string>> = {
-  _delta_log: "a Delta Lake table",
+  _delta_log: DELTA,
   ".hoodie": "a Hudi table",
   _spark_metadata: "the output of a Spark streaming query",
 };
+
+const LOG_NAMES = [...Object.keys(LOG_TO_TABLE), "metadata"];
+
+/** The directories that may have a log, with the names that suggest it. */
+export type ListedLogs = Map<string, string[]>;
+
+/** Returns a store that adds to `logs` while it lists, so that finding the logs costs no requests. */
+export function notingLogs(store: ListingStore, logs: ListedLogs): ListingStore {
+  return {
+    stat: (path) => store.stat(path),
+    occupied: (path) => store.occupied(path),
+    realPath: (path) => store.realPath(path),
+    checkReadable: (path) => store.checkReadable(path),
+    read: (path, bytesMax) => store.read(path, bytesMax),
+    async list(directory) {
+      const names = await store.list(directory);
+      const found = LOG_NAMES.filter((name) => names.includes(name));
+      if (found.length > 0) logs.set(directory, found);
+      return names;
+    },
+  };
+}
 
 /** `names` are the entries of the directory. Rejects with FILE_UNSUPPORTED if it has a log. */
 export async function rejectLoggedInput(path: string, names: readonly string[], store: ListingStore): Promise<void> {
   const table = await describeTable(path, names, store);
   if (table === undefined) return;
-  throw new VolleyError(
-    "FILE_UNSUPPORTED",
-    `${path} is ${table}. Only its log says which files are current, and Volley does not read that log. ` +
-      "Export the table as plain files with the engine that wrote it",
-    { details: { path } },
-  );
+  const advice =
+    table === DELTA
+      ? ". Read it with vc.deltaTable(path) or session.read.delta(path)"
+      : ", and Volley does not read that log. Export the table as plain files with the engine that wrote it";
+  throw new VolleyError("FILE_UNSUPPORTED", `${path} is ${table}. Only its log says which files are current${advice}`, {
+    details: { path },
+  });
 }
 
-/** Rejects with OUTPUT_EXISTS if the target of an append or overwrite has a log. */
+/** Like `rejectLoggedInput`, for a directory that has not been listed. */
+export async function rejectLoggedRoot(root: string, store: ListingStore): Promise<void> {
+  await rejectLoggedInput(root, await findLogs(root, store), store);
+}
+
+/** Rejects with OUTPUT_EXISTS if the target of a save has a log, or is a partition of a table that has one. */
 export async function rejectLoggedTarget(path: string, store: ListingStore): Promise<void> {
-  if ((await store.stat(path))?.kind !== "directory") return;
-  // Another save may replace the directory at any moment, so this looks up names instead of listing it.
-  const names: string[] = [];
-  for (const name of [...Object.keys(LOG_TO_TABLE), "metadata"])
-    if (await store.occupied(joinPath(path, name))) names.push(name);
-  const table = await describeTable(path, names, store);
+  const root = tableRoot(path);
+  const table = await describeTable(root, await findLogs(root, store), store);
   if (table === undefined) return;
-  const message = `cannot save to ${path}: it is ${table}, whose log Volley does not write. Save to another directory`;
+  const subject = root === path ? "it" : root;
+  const message = `cannot save to ${path}: ${subject} is ${table}, whose log Volley does not write. Save to another directory`;
   throw new VolleyError("OUTPUT_EXISTS", message, { details: { path } });
+}
+
+/** Returns the directory above the `key=value` directories at the end of a path. */
+export function tableRoot(directory: string): string {
+  return isPartitionDirectory(basename(directory)) ? tableRoot(dirname(directory)) : directory;
+}
+
+/** Another save may replace the directory at any moment, so this looks up names instead of listing it. */
+async function findLogs(path: string, store: ListingStore): Promise<string[]> {
+  const found = await Promise.all(
+    LOG_NAMES.map((name) =>
+      store.occupied(joinPath(path, name)).catch((error: unknown) => {
+        // A policy may grant access to only one partition of a table.
+        if (VolleyError.is(error, "UNAUTHORIZED") || errorCode(error) === "EACCES") return false;
+        throw error;
+      }),
+    ),
+  );
+  return LOG_NAMES.filter((_, index) => found[index]);
 }
 
 async function describeTable(path: string, names: readonly string[], store: ListingStore) {

@@ -52,6 +52,7 @@ import {
   FORMAT_OPTIONS,
   type ReadColumnsOptions,
   type ReadCsvOptions,
+  type ReadDeltaOptions,
   type ReadRecordsOptions,
   type ReadTextRecordsOptions,
 } from "@volley/engine/rdd/file-formats.js";
@@ -319,6 +320,28 @@ export class VolleyContext {
    */
   arrowFile<T = Record<string, unknown>>(paths: Paths, options: ReadColumnsOptions<T> = {}): RDD<T> {
     return this.#records("arrow", paths, options);
+  }
+
+  /**
+   * Returns the rows of a Delta Lake table, on disk or in S3, with the values of `parquetFile`. Partition columns have
+   * their declared types, and columns that were added later are null in older rows. The first action reads the log, and
+   * later actions of this RDD see the same version. See docs/guide/delta-lake.md.
+   *
+   * @example vc.deltaTable("s3://shop/orders", { version: 12, columns: ["id", "total"] })
+   * @throws FILE_NOT_FOUND from the action, if the table or the version does not exist, or its files have been vacuumed
+   * @throws FILE_UNSUPPORTED from the action, if the table needs a reader feature other than column mapping, deletion
+   *   vectors and timestamps without a time zone
+   * @see Delta Lake's PROTOCOL.md
+   */
+  deltaTable<T = Record<string, unknown>>(path: string | URL, options: ReadDeltaOptions<T> = {}): RDD<T> {
+    const method = "deltaTable";
+    checkOptions(options, method, [...FORMAT_OPTIONS.read.parquet, "version", "minPartitions"]);
+    const { version, minPartitions = this.defaultMinPartitions } = options;
+    requireInteger(minPartitions, method, "minPartitions", 1);
+    if (version !== undefined) requireInteger(version, method, "version", 0);
+    const location: unknown = path instanceof URL ? path.href : path;
+    if (typeof location !== "string" || location === "") throwInvalid(`${method} takes the path of one table`);
+    return this.services.formats().readDelta(this, location, version, minPartitions, options) as RDD<T>;
   }
 
   #records<T>(format: FileFormat, paths: Paths, options: ReadRecordsOptions<T>): RDD<T> {

@@ -1,0 +1,87 @@
+/**
+ * Presents a Parquet file with the schema of its table. Columns and nested fields may have been renamed, dropped or added
+ * since the file was written. See "Column Mapping" in Delta's PROTOCOL.md.
+ */
+
+import { type FileMetaData, parquetSchema, type SchemaElement, type SchemaTree } from "hyparquet";
+import type { DeltaField, DeltaType } from "volley/extend";
+
+/** A struct whose stored fields have all been dropped keeps one under this name, which tells whether it is null. */
+const PLACEHOLDER = "\0";
+
+/** Returns the metadata with the names that users see, and without the fields that the table does not have. */
+export function mapMetadata(metadata: FileMetaData, columns: readonly DeltaField[]): FileMetaData {
+  const root = parquetSchema(metadata);
+  if (
+    columns.some(({ id }) => id !== undefined) &&
+    root.children.every(({ element }) => element.field_id === undefined)
+  )
+    throw new Error("the table maps columns by id, but the file has no field ids");
+  const schema: SchemaElement[] = [];
+  const paths = new Map<string, string[]>();
+
+  // `typeOf` returns the type of this node, or of the node below it that holds the elements, keys or values.
+  const visit = (node: SchemaTree, path: string[], typeOf: (node: SchemaTree) => DeltaType | undefined): void => {
+    const type = typeOf(node);
+    const children =
+      type?.kind === "struct" && node.children.length > 0
+        ? mapFields(node, type.fields)
+        : node.children.map((child) => ({ child, name: child.element.name, typeOf: innerTypes(node, type) ?? typeOf }));
+    const name = path.at(-1) ?? node.element.name;
+    schema.push({ ...node.element, name, ...(children.length > 0 && { num_children: children.length }) });
+    paths.set(JSON.stringify(node.path), path);
+    for (const each of children) visit(each.child, [...path, each.name], each.typeOf);
+  };
+  visit(root, [], () => ({ kind: "struct", fields: columns }));
+
+  const row_groups = metadata.row_groups.map((group) => ({
+    ...group,
+    columns: group.columns.flatMap((chunk) => {
+      const path = paths.get(JSON.stringify(chunk.meta_data?.path_in_schema));
+      return path === undefined ? [] : [{ ...chunk, meta_data: { ...chunk.meta_data!, path_in_schema: path } }];
+    }),
+  }));
+  return { ...metadata, schema, row_groups };
+}
+
+function mapFields({ children }: SchemaTree, fields: readonly DeltaField[]) {
+  // Names are not case-sensitive, and CONVERT TO DELTA keeps files as they are.
+  const storedAs = ({ id, physicalName }: DeltaField) =>
+    id !== undefined
+      ? children.find(({ element }) => element.field_id === id)
+      : (children.find(({ element }) => element.name === physicalName) ??
+        children.find(({ element }) => element.name.toLowerCase() === physicalName.toLowerCase()));
+  const found = fields.flatMap((field) => {
+    const child = storedAs(field);
+    return child === undefined ? [] : [{ child, name: field.name, typeOf: (): DeltaType | undefined => field.type }];
+  });
+  return found.length > 0 ? found : [{ child: children[0]!, name: PLACEHOLDER, typeOf: () => undefined }];
+}
+
+/** Finds the nodes of a list or map that hold its values. Returns undefined if `type` is undefined. */
+function innerTypes(node: SchemaTree, type: DeltaType | undefined) {
+  if (type === undefined) return undefined;
+  const repeated = node.children[0]!;
+  const [first, second] = repeated.children;
+  const inner = new Map<SchemaTree | undefined, DeltaType>();
+  if (type.kind === "map") inner.set(first, type.key).set(second, type.value);
+  // See the backward-compatibility rules for lists in Parquet's LogicalTypes.md.
+  const hasTwoLevels = first === undefined || second !== undefined || /^array$|_tuple$/.test(repeated.element.name);
+  if (type.kind === "array") inner.set(hasTwoLevels ? repeated : first, type.element);
+  return (other: SchemaTree) => inner.get(other);
+}
+
+/** Returns a copy of a value in which every struct has the table's fields, in order. Missing ones are null. */
+export function withAllFields(value: unknown, type: DeltaType): unknown {
+  if (value === null || value === undefined) return null;
+  if (type.kind === "array") return (value as unknown[]).map((item) => withAllFields(item, type.element));
+  if (type.kind === "map") {
+    const entries = Array.from(value as Map<unknown, unknown>);
+    return new Map(entries.map(([key, item]) => [withAllFields(key, type.key), withAllFields(item, type.value)]));
+  }
+  if (type.kind !== "struct") return value;
+  const stored = value as Record<string, unknown>;
+  return Object.fromEntries(
+    type.fields.map(({ name, type }) => [name, Object.hasOwn(stored, name) ? withAllFields(stored[name], type) : null]),
+  );
+}

@@ -1,0 +1,83 @@
+/** Parses the schema in a table's metadata. See "Schema Serialization Format" in Delta's PROTOCOL.md. */
+
+import type { DeltaField, DeltaType } from "volley/extend";
+
+type TypeJson =
+  | string
+  | { type: "struct"; fields: { name: string; type: TypeJson; metadata?: Record<string, unknown> }[] }
+  | { type: "array"; elementType: TypeJson }
+  | { type: "map"; keyType: TypeJson; valueType: TypeJson }
+  | { type: "udt"; sqlType: TypeJson };
+
+/** The primitive types, with the types that the Parquet reader reports for them (see `ColumnInfo.type`). */
+export const PRIMITIVE_TYPES: Readonly<Record<string, string>> = {
+  string: "string",
+  byte: "number",
+  short: "number",
+  integer: "number",
+  long: "bigint",
+  float: "number",
+  double: "number",
+  boolean: "boolean",
+  binary: "Uint8Array",
+  date: "Date",
+  timestamp: "Date",
+  timestamp_ntz: "Date",
+  void: "null",
+};
+
+/** `mappingMode` is the property `delta.columnMapping.mode`. Throws an Error if the schema is invalid or unsupported. */
+export function parseColumns(schemaString: string, mappingMode: string): readonly DeltaField[] {
+  if (!["none", "name", "id"].includes(mappingMode)) throw new Error(`unsupported column mapping mode ${mappingMode}`);
+  const type = parseType(JSON.parse(schemaString) as TypeJson, mappingMode);
+  if (type.kind !== "struct") throw new Error("the schema of the table is not a struct");
+  return type.fields;
+}
+
+function parseType(json: TypeJson, mode: string): DeltaType {
+  if (typeof json === "string") {
+    const [, precision, scale] = /^decimal\((\d+), *(\d+)\)$/.exec(json) ?? [];
+    if (precision !== undefined) return { kind: "decimal", precision: Number(precision), scale: Number(scale) };
+    if (Object.hasOwn(PRIMITIVE_TYPES, json)) return { kind: "primitive", name: json };
+    throw new Error(`unsupported column type ${json}`);
+  }
+  switch (json.type) {
+    case "array":
+      return { kind: "array", element: parseType(json.elementType, mode) };
+    case "map":
+      return { kind: "map", key: parseType(json.keyType, mode), value: parseType(json.valueType, mode) };
+    // Spark's user-defined types, such as ML vectors, are stored as their underlying type, whose fields are not mapped.
+    case "udt":
+      return parseType(json.sqlType, "none");
+    case "struct": {
+      const fields = json.fields.map(({ name, type, metadata }) => {
+        const physicalName = mode === "none" ? name : metadata?.["delta.columnMapping.physicalName"];
+        const id = mode === "id" ? metadata?.["delta.columnMapping.id"] : undefined;
+        if (typeof physicalName !== "string" || (mode === "id" && typeof id !== "number"))
+          throw new Error(`the column "${name}" has no physical name or id, although the table maps columns`);
+        return { name, physicalName, id: id as number | undefined, type: parseType(type, mode) };
+      });
+      return { kind: "struct", fields };
+    }
+    default:
+      throw new Error(`unsupported column type ${JSON.stringify(json)}`);
+  }
+}
+
+/** Returns the type that the Parquet reader reports for the values of a column (see `ColumnInfo.type`). */
+export function describeType(type: DeltaType): string {
+  switch (type.kind) {
+    case "primitive":
+      return PRIMITIVE_TYPES[type.name]!;
+    case "decimal":
+      return "decimal";
+    case "array":
+      return `list<${describeType(type.element)}>`;
+    case "map":
+      return `map<${describeType(type.key)}, ${describeType(type.value)}>`;
+    case "struct": {
+      const fields = type.fields.map((field) => `${field.name}: ${describeType(field.type)}`);
+      return `struct<${fields.sort().join(", ")}>`;
+    }
+  }
+}

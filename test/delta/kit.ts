@@ -1,0 +1,33 @@
+/** The tables in spark-tables.tar.gz, which `npm run record delta` writes, and the rows that are recorded beside tables. */
+
+import { execFileSync } from "node:child_process";
+import { mkdirSync, readFileSync } from "node:fs";
+import { basename, dirname, join } from "node:path";
+import { globSync } from "tinyglobby";
+
+export function unpackSparkTables(directory: string): string {
+  mkdirSync(directory, { recursive: true });
+  execFileSync("tar", ["-xzf", join(import.meta.dirname, "spark-tables.tar.gz"), "-C", directory]);
+  return directory;
+}
+
+export function versionsOf(table: string): number[] {
+  const names = globSync(`${basename(table)}.*.json`, { cwd: dirname(table) });
+  return names.map((name) => Number(name.split(".").at(-2))).sort((a, b) => a - b);
+}
+
+export function expectedRows(table: string, version = versionsOf(table).at(-1)): string[] {
+  return plainRows(JSON.parse(readFileSync(`${table}.${version}.json`, "utf8")) as unknown[]);
+}
+
+/** Returns sorted JSON texts, which also show the order of the fields. */
+export function plainRows(rows: readonly unknown[]): string[] {
+  return rows.map((row) => JSON.stringify(row, plainValue)).sort();
+}
+
+/** Mirrors table_rows.py. */
+function plainValue(_: string, value: unknown): unknown {
+  if (typeof value === "bigint") return Number.isSafeInteger(Number(value)) ? Number(value) : String(value);
+  if (value instanceof Uint8Array) return Buffer.from(value).toString("hex");
+  return value instanceof Map ? [...value] : value;
+}
