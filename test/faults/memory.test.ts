@@ -82,16 +82,20 @@ describe.runIf(process.platform === "linux")("over four times the budget", () =>
     await expectWithinBudget(async () => [await counts.count(), await counts.values().sum()], [many, many]);
   }, 120_000);
 
-  it("distinct", async () => {
-    await expectWithinBudget(
-      () =>
-        rows()
-          .map(([, value]) => value)
-          .distinct(4)
-          .count(),
-      ROWS,
-    );
-  }, 120_000);
+  it.runIf(EVERY_CASE)(
+    "distinct",
+    async () => {
+      await expectWithinBudget(
+        () =>
+          rows()
+            .map(([, value]) => value)
+            .distinct(4)
+            .count(),
+        ROWS,
+      );
+    },
+    120_000,
+  );
 
   it("sortBy", async () => {
     const sorted = rows().sortBy(([, value]) => value, { numPartitions: 4 });
@@ -137,13 +141,17 @@ describe.runIf(process.platform === "linux")("over four times the budget", () =>
     await expectWithinBudget(() => left.cartesian(vc.range(0, 3, 1, 2)).count(), 3 * ROWS);
   }, 120_000);
 
-  it("cogroup of two sides that are both larger than memory", async () => {
-    const others = rows().mapValues((value) => `other ${value}`);
-    const sizes = rows()
-      .cogroup(others, 4)
-      .map(([, [left, right]]) => left.length * right.length);
-    await expectWithinBudget(() => sizes.sum(), KEYS * (ROWS / KEYS) ** 2);
-  }, 120_000);
+  it.runIf(EVERY_CASE)(
+    "cogroup of two sides that are both larger than memory",
+    async () => {
+      const others = rows().mapValues((value) => `other ${value}`);
+      const sizes = rows()
+        .cogroup(others, 4)
+        .map(([, [left, right]]) => left.length * right.length);
+      await expectWithinBudget(() => sizes.sum(), KEYS * (ROWS / KEYS) ** 2);
+    },
+    120_000,
+  );
 
   it("cartesian whose right side is larger than memory", async () => {
     const right = vc.range(0, ROWS, 1, 1).map(text);

@@ -3,6 +3,7 @@
 import { expect, it } from "vitest";
 import { VolleyContext } from "volley";
 import { bucketedRandomProjectionLSH, minHashLSH, modelFromJSON } from "volley/ml";
+import { EVERY_CASE } from "../kit/every-case.ts";
 import { DATA } from "./data.ts";
 import { errorWith, toSparse, useContext } from "./kit.ts";
 
@@ -76,7 +77,7 @@ it("returns every pair of a bucket that is cut into chunks", async () => {
   expect(sum / ((1099 * 1100) / 2) ** 2).toBeCloseTo(1, 9);
 });
 
-it("joins a bucket that is larger than the executor's memory", { timeout: 300_000 }, async () => {
+it.runIf(EVERY_CASE)("joins a bucket that is larger than the executor's memory", { timeout: 300_000 }, async () => {
   const vc = await VolleyContext.create({ master: "local-cluster[1,1,128]", progress: false });
   try {
     // 40,000 texts of 5,000 characters are 190 MiB.
