@@ -37,7 +37,10 @@ export interface FileSplit {
 
 /** The output of a map task: one segment per reduce partition, concatenated in memory or in a file. */
 export interface MapOutput {
-  /** All segments. Each is one or more independent blocks (Arrow IPC streams). Slots use a SharedArrayBuffer. */
+  /**
+   * All segments. Each is packed rows (packed-segments.ts), independent blocks (Arrow IPC streams), or both. An output
+   * with packed rows has an extra, last segment for their schemas. Slots use a SharedArrayBuffer.
+   */
   readonly bytes: Uint8Array | MapOutputFile;
   /**
    * The reduce partitions that have rows, in ascending order. Set only when there are few of them, in which case

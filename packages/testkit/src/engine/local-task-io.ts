@@ -100,8 +100,8 @@ export function localTaskIo(
       store.blocks.set(blockName(id), bytes);
       return true;
     },
-    *readSegments(shuffleId, reducePartition) {
-      for (const { bytes, partitions, offsets } of outputsOf(shuffleId)) {
+    *readSegments(shuffleId, reducePartition, mapRange) {
+      for (const { bytes, partitions, offsets } of outputsOf(shuffleId).slice(...(mapRange ?? []))) {
         const segment = segmentOf(partitions, reducePartition);
         const [from, until] = [offsets[segment] ?? 0, offsets[segment + 1] ?? 0];
         if (segment >= 0 && until > from) yield (bytes as Uint8Array).subarray(from, until);

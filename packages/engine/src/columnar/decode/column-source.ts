@@ -124,6 +124,13 @@ export class InMemorySource implements ColumnSource {
     this.#built = makers.map(() => undefined);
   }
 
+  /** Wraps columns that are already built. */
+  static of(columns: BuiltColumns): InMemorySource {
+    const source = new InMemorySource([{ node: 0, buffer: 0, make: () => undefined }]);
+    source.#built[0] = columns;
+    return source;
+  }
+
   get bodyBytes(): number {
     const buffers = this.#lazyColumns.flatMap((_, column) => this.#column(column).buffers);
     return buffers.reduce((sum, buffer) => sum + buffer.byteLength, 0);

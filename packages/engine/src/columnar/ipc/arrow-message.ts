@@ -9,7 +9,7 @@ export const METADATA_V5 = 4;
 export const MESSAGE_SCHEMA = 1;
 const MESSAGE_DICTIONARY = 2;
 const MESSAGE_RECORD_BATCH = 3;
-const CONTINUATION = 0xffffffff;
+export const CONTINUATION = 0xffffffff;
 const PREFIX_BYTES = 8;
 /** The end-of-stream marker. */
 export const END_OF_STREAM = new Uint8Array([255, 255, 255, 255, 0, 0, 0, 0]);

@@ -1,6 +1,5 @@
 /** `t.shuffle` in generated code: partitions rows, and writes and reads shuffle segments. */
 
-import { readBatches } from "../../columnar/block-reader.js";
 import type { BatchView, ClassRegistry } from "../../columnar/types.js";
 import type { KeyIndex } from "../../kernels/hash/key-index.js";
 import { keysOf, valuesOf } from "../../kernels/hash/pair-columns.js";
@@ -11,6 +10,7 @@ import { threeWayComparator } from "../../lib/three-way-comparator.js";
 import { rangeOf } from "../../lineage/partitioner.js";
 import type { AggregateStates } from "../aggregate/aggregate-states.js";
 import { type Groups, groupPairs } from "../aggregate/group-pairs.js";
+import { readSegmentBatches } from "../shuffle/packed-segments.js";
 import { SegmentWriter } from "../shuffle/segment-writer.js";
 import { writeTable } from "../shuffle/write-table.js";
 import { sortPairs } from "../spill/external-sort.js";
@@ -47,13 +47,9 @@ export class TaskShuffle {
   /** Batches of the segments of a reduce partition, in the order of the map partitions. */
   *segments(input: TaskInput, zeroCopy = false): Iterable<BatchView> {
     assert(input.kind === "shuffle", "a shuffle input");
-    for (const bytes of this.#io.readSegments(input.shuffleId, input.partition)) {
-      this.#io.checkCancelled();
-      this.#io.metrics.shuffleBytesRead += bytes.byteLength;
-      for (const batch of readBatches(bytes, this.#classes, zeroCopy)) {
-        this.#io.metrics.shuffleRowsRead += batch.rowCount;
-        yield batch;
-      }
+    for (const batch of readSegmentBatches(this.#io, this.#classes, input, zeroCopy)) {
+      this.#io.metrics.shuffleRowsRead += batch.rowCount;
+      yield batch;
     }
   }
 

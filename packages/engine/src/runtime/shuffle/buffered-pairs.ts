@@ -57,6 +57,8 @@ export interface PairSink {
   readonly separateKeys: boolean;
   /** Returns the writer for a partition's next pairs. */
   writerOf(partition: number): BlockWriter;
+  /** Returns a writer that takes the pairs of all these partitions in their present order, if there is one. */
+  packedWriter?(partitions: Uint32Array): BlockWriter | undefined;
 }
 
 export class BufferedPairs {
@@ -159,8 +161,13 @@ export class BufferedPairs {
   }
 
   #writeColumns(count: number): void {
-    const { numPartitions, batchBytes } = this.#sink;
-    const { slots, ends } = sortByPartition(this.#partitions.subarray(0, count), numPartitions);
+    const { batchBytes } = this.#sink;
+    const partitions = this.#partitions.subarray(0, count);
+    const packed = this.#sink.packedWriter?.(partitions);
+    // The packed writer has recorded the partitions, so all pairs are written as if they had the same one.
+    if (packed !== undefined) partitions.fill(0);
+    const numPartitions = packed === undefined ? this.#sink.numPartitions : 1;
+    const { slots, ends } = sortByPartition(partitions, numPartitions);
     const rows = new Uint32Array(count);
     for (let at = 0; at < count; at++) rows[at] = this.#rows[slots[at]!]!;
     const values = new BufferedValues(this.#pieces, this.#type as ColumnType, rows, this.#pieceRows);
@@ -172,7 +179,7 @@ export class BufferedPairs {
         const until = Math.min(end, from + step);
         const keys = new Array<unknown>(until - from);
         for (let at = from; at < until; at++) keys[at - from] = this.#keys[slots[at]!];
-        const writer = this.#sink.writerOf(partition);
+        const writer = packed ?? this.#sink.writerOf(partition);
         if (!isWorthIt || !this.#pushColumns(writer, keys, values, from)) {
           const decoded = values.decode(from, until, this.#classes);
           for (const [index, key] of keys.entries()) writer.pushPair(key, decoded[index]);

@@ -4,6 +4,7 @@ import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { decodeRows } from "../../columnar/block-reader.js";
 import type { MapOutput, SpillFile, TaskIo } from "../task-io.js";
+import { readSegmentBatches } from "./packed-segments.js";
 import { segmentOf } from "./segment-of.js";
 import { CHUNK_BYTES, SegmentWriter } from "./segment-writer.js";
 
@@ -66,6 +67,18 @@ function segment({ bytes, offsets }: MapOutput, partition: number): Uint8Array {
   return (bytes as Uint8Array).subarray(offsets[partition], offsets[partition + 1]);
 }
 
+function batches(outputs: readonly MapOutput[], partition: number) {
+  const readSegments: TaskIo["readSegments"] = (_, wanted) =>
+    outputs.flatMap((output) => {
+      const at = segmentOf(output.partitions, wanted);
+      return at < 0 ? [] : [segment(output, at)].filter(({ length }) => length > 0);
+    });
+  return [...readSegmentBatches({ ...io(0), readSegments }, CLASSES, { shuffleId: 0, partition }, false)];
+}
+
+const read = (outputs: readonly MapOutput[], partition: number) =>
+  batches(outputs, partition).flatMap((batch) => batch.rows());
+
 const bytesOf = ({ bytes }: MapOutput) => Buffer.from(bytes as Uint8Array);
 
 function* wide(count: number, partitions: number): Generator<[number, unknown, unknown]> {
@@ -114,9 +127,9 @@ describe("a map output", () => {
       [9_000, "b", 2],
       [7, "c", 3],
     ]);
-    expect(output.partitions).toEqual(Uint32Array.of(7, 9_000));
-    expect([...output.rows]).toEqual([2, 1]);
-    expect(decodeRows(segment(output, segmentOf(output.partitions, 9_000)), CLASSES)).toEqual([["b", 2]]);
+    expect(output.partitions).toEqual(Uint32Array.of(7, 9_000, 10_000));
+    expect([...output.rows]).toEqual([2, 1, 0]);
+    expect(read([output], 9_000)).toEqual([["b", 2]]);
     expect([6, 8, 9_999].map((partition) => segmentOf(output.partitions, partition))).toEqual([-1, -1, -1]);
     expect(written(io(MIB), 2, [[0, "a", 1]]).partitions).toBeUndefined();
   });
@@ -162,5 +175,63 @@ describe("a map output", () => {
     expect(most).toBeGreaterThan(4 * MIB);
     expect(most).toBeLessThanOrEqual(8 * MIB);
     expect(writer.finish().rows).toEqual(Float64Array.of(7_500, 7_500, 7_500, 7_500));
+  });
+});
+
+describe("a map output with many partitions", () => {
+  const pairs = (count: number, partitions: number) =>
+    Array.from({ length: count }, (_, index) => [index % partitions, index, index] as const);
+
+  test("takes few bytes per segment, and a reducer joins the segments into one batch", () => {
+    const output = written(io(MIB), 300, pairs(3_000, 300));
+    expect(output.bytes.byteLength).toBeLessThan(3_000 * 8 + 300 * 32);
+    expect(batches([output, output, output], 7).map(({ rowCount }) => rowCount)).toEqual([30]);
+  });
+
+  test("keeps the order of rows when they outgrow the packed format, with or without spills", () => {
+    const [roomy, tight] = [io(Number.POSITIVE_INFINITY), io(0)].map((task) => written(task, 40, wide(6_000, 40)));
+    expect(bytesOf(tight!).equals(bytesOf(roomy!))).toBe(true);
+    expect(tight!.checksums).toEqual(roomy!.checksums);
+    const own = [...wide(6_000, 40)].filter(([partition]) => partition === 3).map(([, key, value]) => [key, value]);
+    expect(read([tight!, roomy!], 3)).toEqual([...own, ...own]);
+  });
+
+  test("returns rows of any type", () => {
+    const leaves: fc.Arbitrary<unknown>[] = [
+      ...[fc.integer(), fc.double(), fc.boolean(), fc.string({ unit: "binary" }), fc.date(), fc.bigInt(-9n, 9n)],
+      ...[fc.uint8Array(), fc.float32Array(), fc.int16Array({ minLength: 3, maxLength: 3 }), fc.constant(null)],
+      ...[fc.constant({}), fc.constant(new Float64Array(0)), fc.jsonValue({ maxDepth: 1 })],
+    ];
+    const wrappers: ((inner: fc.Arbitrary<unknown>) => fc.Arbitrary<unknown>)[] = [
+      (inner) => fc.option(inner),
+      (inner) => fc.array(inner, { maxLength: 12 }),
+      (inner) => fc.tuple(inner, fc.string()),
+      (inner) => fc.record({ a: inner, b: fc.nat() }, { requiredKeys: ["b"], noNullPrototype: true }),
+    ];
+    const mapTask = fc
+      .tuple(fc.constantFrom(...leaves), fc.array(fc.constantFrom(...wrappers), { maxLength: 3 }))
+      .map(([leaf, around]) => around.reduce((inner, wrap) => wrap(inner), leaf))
+      .chain((value) => fc.array(fc.tuple(fc.nat(3), value), { maxLength: 20 }));
+    fc.assert(
+      fc.property(fc.array(mapTask, { maxLength: 2 }), (tasks) => {
+        const twice = tasks.flatMap((rows) => [rows, rows]);
+        const outputs = twice.map((rows) => {
+          const writer = new SegmentWriter(io(MIB), CLASSES, 32);
+          for (const [partition, row] of rows) writer.push(partition, row);
+          return writer.finish();
+        });
+        for (const partition of [0, 1, 2, 3]) {
+          const own = twice.flat().filter(([to]) => to === partition);
+          expect(read(outputs, partition)).toEqual(own.map(([, row]) => row));
+        }
+      }),
+      { seed: 43, numRuns: 600 },
+    );
+  });
+
+  test("fails with BLOCK_CORRUPT if a segment is truncated", () => {
+    const output = written(io(MIB), 32, pairs(320, 32));
+    const offsets = output.offsets.map((offset, at) => (at === 1 ? offset - 16 : offset));
+    expect(() => read([{ ...output, offsets }], 0)).toThrow(expect.objectContaining({ code: "BLOCK_CORRUPT" }));
   });
 });

@@ -5,6 +5,8 @@
  * verified in bounded memory. Encoded batches count as execution memory and are spilled when that runs out. At the end,
  * the segments are written to the map output in order. Batch and chunk boundaries do not depend on the available
  * memory, so neither do the bytes or the checksums.
+ *
+ * With many partitions, the first rows are encoded together and precede each segment's blocks (packed-segments.ts).
  */
 
 import { BlockWriter } from "../../columnar/block-writer.js";
@@ -12,10 +14,12 @@ import type { ColumnPlan } from "../../columnar/encode/column-plan.js";
 import type { RecordColumns, RecordShape } from "../../columnar/encode/record-columns.js";
 import type { BatchView, ClassRegistry } from "../../columnar/types.js";
 import { VolleyError } from "../../lib/errors.js";
+import { estimateSize } from "../../lib/size-estimate.js";
 import type { MapOutput, MapOutputSink, SegmentChunks, SpillFile, TaskIo } from "../task-io.js";
 import { BufferedPairs, type ValuePath } from "./buffered-pairs.js";
 import { KeyDigest } from "./key-digest.js";
 import { KeySampler } from "./key-sampler.js";
+import { type PackedSegments, SegmentPacker } from "./packed-segments.js";
 
 /** The encoded size at which a segment starts a new chunk. A reader holds one chunk in memory at a time. */
 export const CHUNK_BYTES = 8 << 20;
@@ -41,6 +45,12 @@ const FILE_BYTES_MIN = 1 << 20;
 const SPARSE_FRACTION = 0.5;
 /** The largest length that a message frame can encode. */
 const CHUNK_BYTES_MAX = 2 ** 32 - 1;
+/** With fewer partitions, the overhead of an Arrow stream per segment is negligible. */
+const PACKED_PARTITIONS_MIN = 32;
+/** If the first row is larger, rows are not packed, because the extra copies would cost more than the headers. */
+const PACKED_ROW_BYTES_MAX = 16 << 10;
+const NO_BYTES = new Uint8Array(0);
+const NO_CHUNKS: readonly BlockWriter[] = [];
 
 export class SegmentWriter {
   readonly #io: TaskIo;
@@ -50,7 +60,7 @@ export class SegmentWriter {
   readonly #writers: (BlockWriter | undefined)[];
   /** Chunks that are full, by partition. */
   readonly #full = new Map<number, BlockWriter[]>();
-  /** Partitions that have rows. */
+  /** Partitions that have a writer. */
   readonly #started = new Set<number>();
   /** The target size of a batch in bytes. */
   readonly batchBytes: number;
@@ -65,6 +75,10 @@ export class SegmentWriter {
   #reserved = 0;
   #spill: SpillFile | undefined;
   #spilledBatches = 0;
+  /** Takes all rows until it is full, and is then replaced by its result. */
+  #packer: SegmentPacker | undefined;
+  #packed: PackedSegments | undefined;
+  #hasRows = false;
 
   /** `separateKeys`: see BlockWriterOptions. */
   constructor(io: TaskIo, classes: ClassRegistry, numPartitions: number, separateKeys = false) {
@@ -74,21 +88,25 @@ export class SegmentWriter {
     this.#writers = new Array<BlockWriter | undefined>(numPartitions).fill(undefined);
     this.batchBytes = Math.min(BATCH_BYTES_MAX, Math.max(BATCH_BYTES_MIN, Math.floor(BUFFERED_BYTES / numPartitions)));
     this.#youngBytes = Math.max(YOUNG_BYTES_MIN, Math.floor(YOUNG_BYTES / numPartitions));
-    const writerOf = (partition: number) => this.#writers[partition] ?? this.#start(partition);
+    if (numPartitions >= PACKED_PARTITIONS_MIN) this.#packer = new SegmentPacker(io, classes, numPartitions, separateKeys);
+    const writerOf = (partition: number) => this.#writerOf(partition);
+    const packedWriter = (partitions: Uint32Array) => this.packedWriter(partitions);
     this.#bufferedPairs = new BufferedPairs(
-      { numPartitions, batchBytes: this.batchBytes, separateKeys: separateKeys, writerOf },
+      { numPartitions, batchBytes: this.batchBytes, separateKeys, writerOf, packedWriter },
       classes,
     );
   }
 
   push(partition: number, row: unknown): void {
-    (this.#writers[partition] ?? this.#start(partition)).push(row);
+    if (!this.#hasRows) this.#sampleFirst(row);
+    this.#writerOf(partition).push(row);
   }
 
   /** Writes the row [key, value] without allocating the array. */
   pushPair(partition: number, key: unknown, value: unknown): void {
     if (!this.#bufferedPairs.isEmpty) this.#bufferedPairs.send();
-    (this.#writers[partition] ?? this.#start(partition)).pushPair(key, value);
+    if (!this.#hasRows) this.#sampleFirst(value);
+    this.#writerOf(partition).pushPair(key, value);
   }
 
   /**
@@ -97,7 +115,7 @@ export class SegmentWriter {
    */
   records(partition: number, shape: RecordShape): RecordColumns {
     if (!this.#bufferedPairs.isEmpty) this.#bufferedPairs.send();
-    return (this.#writers[partition] ?? this.#start(partition)).records(shape);
+    return this.#writerOf(partition).records(shape);
   }
 
   /**
@@ -118,10 +136,38 @@ export class SegmentWriter {
    * or later batches will use too much memory.
    */
   pushKeyed(partition: number, keys: ColumnPlan, values: ArrayLike<unknown> | ColumnPlan | undefined): void {
-    (this.#writers[partition] ?? this.#start(partition)).pushKeyed(keys, values);
+    this.#endPacking();
+    this.#writerOf(partition).pushKeyed(keys, values);
+  }
+
+  /**
+   * Returns the writer to which the caller must add one row per entry of `partitions`, in that order. Returns undefined
+   * if the rows must be written partition by partition.
+   */
+  packedWriter(partitions: Uint32Array): BlockWriter | undefined {
+    const writer = this.#packer?.writerOfAll(partitions);
+    if (writer === undefined) this.#endPacking();
+    return writer;
+  }
+
+  #writerOf(partition: number): BlockWriter {
+    return this.#writers[partition] ?? this.#packer?.writerOf(partition) ?? this.#start(partition);
+  }
+
+  #sampleFirst(row: unknown): void {
+    this.#hasRows = true;
+    if (this.#packer !== undefined && estimateSize(row) > PACKED_ROW_BYTES_MAX) this.#endPacking();
+  }
+
+  #endPacking(): void {
+    if (this.#packer === undefined) return;
+    this.#packed = this.#packer.finish();
+    this.#packer = undefined;
+    if (this.#packed !== undefined) this.#reserveOrSpill(this.#packed.bytes.length);
   }
 
   #start(partition: number): BlockWriter {
+    this.#endPacking();
     const writer: BlockWriter = new BlockWriter(this.#classes, {
       batchBytes: Math.min(this.batchBytes, this.#youngBytes),
       separateKeys: this.#separateKeys,
@@ -152,7 +198,7 @@ export class SegmentWriter {
   #spillAll(): void {
     this.#spill ??= this.#io.createSpill();
     const spill = this.#spill;
-    for (const partition of this.#partitions()) {
+    for (const partition of this.#started) {
       for (const writer of this.#chunksOf(partition)) {
         writer.spill((body) => {
           spill.write(body);
@@ -165,19 +211,25 @@ export class SegmentWriter {
     this.#reserved = 0;
   }
 
-  /** Returns the partitions that have rows, in ascending order. */
+  /** Returns the segments that are not empty, in ascending order. */
   #partitions(): Uint32Array {
-    return Uint32Array.from(this.#started).sort();
+    if (this.#packed === undefined) return Uint32Array.from(this.#started).sort();
+    const { offsets } = this.#packed;
+    const partitions: number[] = [];
+    for (let at = 0; at + 1 < offsets.length; at++)
+      if (offsets[at]! < offsets[at + 1]! || this.#started.has(at)) partitions.push(at);
+    return Uint32Array.from(partitions);
   }
 
   #chunksOf(partition: number): readonly BlockWriter[] {
-    const [full, last] = [this.#full.get(partition) ?? [], this.#writers[partition]];
+    const [full, last] = [this.#full.get(partition) ?? NO_CHUNKS, this.#writers[partition]];
     return last === undefined ? full : [...full, last];
   }
 
   /** Concatenates all segments in memory, or in a file if memory is short or some batches have been spilled. */
   finish(): MapOutput {
     this.#bufferedPairs.send();
+    this.#endPacking();
     for (const partition of this.#started) this.#writers[partition]?.flush();
     const output = this.#fitsInMemory() ? this.#toMemory() : this.#toFile();
     this.#spill?.remove();
@@ -205,9 +257,9 @@ export class SegmentWriter {
   }
 
   #toMemory(): MapOutput {
-    let length = 0;
+    let length = this.#packed?.bytes.length ?? 0;
     const lengths = new Map<BlockWriter, number>();
-    for (const partition of this.#partitions()) {
+    for (const partition of this.#started) {
       for (const writer of this.#chunksOf(partition)) {
         const bytes = writer.close();
         lengths.set(writer, bytes);
@@ -216,11 +268,14 @@ export class SegmentWriter {
     }
     const bytes = this.#io.allocate(length);
     let at = 0;
-    return this.#buildOutput(bytes, (writer) => {
-      const chunk = bytes.subarray(at, at + (lengths.get(writer) as number));
-      writer.writeTo(chunk);
-      at += chunk.byteLength;
-      return { byteLength: chunk.byteLength, checksum: this.#io.crc32(chunk) };
+    return this.#buildOutput(bytes, (packed, writer) => {
+      const start = at;
+      bytes.set(packed, at);
+      at += packed.length;
+      if (writer === undefined) return { byteLength: packed.length, checksum: this.#io.crc32(packed) };
+      writer.writeTo(bytes.subarray(at, at + lengths.get(writer)!));
+      at += lengths.get(writer)!;
+      return { byteLength: at - start, checksum: this.#io.crc32(bytes.subarray(start, at)) };
     });
   }
 
@@ -231,11 +286,15 @@ export class SegmentWriter {
       for (const body of (spill as SpillFile).read([batchIndex])) return body;
       throw new Error("assertion failed: a spilled batch is in the spill file");
     };
-    return this.#buildOutput(sink, (writer) => {
+    return this.#buildOutput(sink, (packed, writer) => {
       this.#io.checkCancelled();
-      const byteLength = writer.close();
+      const byteLength = packed.length + (writer?.close() ?? 0);
       let checksum = 0;
-      for (const piece of writer.pieces(read)) {
+      if (packed.length > 0) {
+        checksum = this.#io.crc32(packed);
+        sink.write(packed);
+      }
+      for (const piece of writer?.pieces(read) ?? []) {
         checksum = this.#io.crc32(piece, checksum);
         sink.write(piece);
       }
@@ -243,14 +302,14 @@ export class SegmentWriter {
     });
   }
 
-  /** Builds the map output and its index. `write` appends the next chunk to `target`. */
+  /** Builds the map output and its index. `write` appends the next chunk to `target`: packed rows, then a block. */
   #buildOutput(
     target: Uint8Array | MapOutputSink,
-    write: (chunk: BlockWriter) => { readonly byteLength: number; readonly checksum: number },
+    write: (packed: Uint8Array, block: BlockWriter | undefined) => { readonly byteLength: number; readonly checksum: number },
   ): MapOutput {
     const started = this.#partitions();
     const partitions = started.length < this.#writers.length * SPARSE_FRACTION ? started : undefined;
-    const count = partitions?.length ?? this.#writers.length;
+    const count = partitions?.length ?? this.#packed?.rows.length ?? this.#writers.length;
     const offsets = new Float64Array(count + 1);
     const rows = new Float64Array(count);
     const checksums = new Uint32Array(count);
@@ -259,17 +318,23 @@ export class SegmentWriter {
     for (let segment = 0; segment < count; segment++) {
       const first = chunkChecksums.length;
       let end = offsets[segment]!;
-      for (const writer of this.#chunksOf(partitions === undefined ? segment : partitions[segment]!)) {
-        rows[segment] = rows[segment]! + writer.rowCount;
-        const { byteLength, checksum } = write(writer);
+      const partition = partitions === undefined ? segment : partitions[segment]!;
+      const packed = this.#packed?.bytes.subarray(this.#packed.offsets[partition], this.#packed.offsets[partition + 1]) ?? NO_BYTES;
+      const blocks = this.#chunksOf(partition);
+      rows[segment] = this.#packed?.rows[partition] ?? 0;
+      for (let chunk = 0; chunk < blocks.length || (chunk === 0 && packed.length > 0); chunk++) {
+        rows[segment]! += blocks[chunk]?.rowCount ?? 0;
+        const { byteLength, checksum } = write(chunk === 0 ? packed : NO_BYTES, blocks[chunk]);
         if (byteLength > CHUNK_BYTES_MAX) throw new VolleyError("RECORD_TOO_LARGE", "a record takes more than 4 GiB");
         end += byteLength;
         chunkOffsets.push(end);
         chunkChecksums.push(checksum);
       }
       offsets[segment + 1] = end;
-      const own = Uint32Array.from(chunkChecksums.slice(first));
-      checksums[segment] = own.length > 1 ? this.#io.crc32(new Uint8Array(own.buffer)) : (own[0] ?? 0);
+      checksums[segment] =
+        blocks.length > 1
+          ? this.#io.crc32(new Uint8Array(Uint32Array.from(chunkChecksums.slice(first)).buffer))
+          : (chunkChecksums[first] ?? 0);
     }
     const chunks: SegmentChunks | undefined =
       this.#full.size === 0

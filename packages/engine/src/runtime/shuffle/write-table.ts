@@ -12,6 +12,9 @@ import type { KeyDigest } from "./key-digest.js";
 import type { SegmentWriter } from "./segment-writer.js";
 import { sortByPartition } from "./sort-by-partition.js";
 
+/** Groups are packed in steps of this size, so that the writer can stop when it is full. */
+const PACKED_GROUPS = 1 << 10;
+
 /** `states` is undefined if the keys themselves are the rows. The rows of each segment are in group id order. */
 export function writeTable(
   writer: SegmentWriter,
@@ -22,7 +25,17 @@ export function writeTable(
   const partitions = partitionsOf(keys, numPartitions, writer.keys);
   if (!haveColumns(keys)) return writeKeys(writer, keys, states, partitions);
   const valuesAt = states && ((slots: Uint32Array) => statesAt(states, slots));
-  const { slots, ends } = sortByPartition(partitions, numPartitions);
+  let packedCount = 0;
+  while (packedCount < partitions.length) {
+    const next = partitions.subarray(packedCount, packedCount + PACKED_GROUPS);
+    const packed = writer.packedWriter(next);
+    if (packed === undefined) break;
+    const groupIds = next.map((_, index) => packedCount + index);
+    pushKeyColumns(keys, groupIds, writer.batchBytes, valuesAt, (column, values) => packed.pushKeyed(column, values));
+    packedCount += next.length;
+  }
+  const { slots, ends } = sortByPartition(partitions.subarray(packedCount), numPartitions);
+  if (packedCount > 0) for (let at = 0; at < slots.length; at++) slots[at]! += packedCount;
   let from = 0;
   for (const [partition, until] of ends.entries()) {
     if (from === until) continue;
