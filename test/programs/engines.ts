@@ -81,7 +81,7 @@ export function inProcess(optimize: OptimizeOption): Engine {
     store.list = (paths, { minPartitions }) =>
       splitFiles(
         paths.map((path) => ({ path, size: store.files.get(path)?.length ?? 0 })),
-        minPartitions,
+        minPartitions as number,
       );
     const file: Environment["file"] = (...args) => {
       store.putText("/lines", fileContents(...args));

@@ -3,11 +3,11 @@
  * processes, stores its own, and reports task ends until they are acknowledged. It can crash, pause or be slow.
  */
 
-import type { MapOutputLocation } from "@volley/driver/core/driver-core.js";
 import type { TaskDescription } from "@volley/driver/internal/core/events.js";
 import { assert } from "@volley/engine/lib/assert.js";
 import type { Failure } from "@volley/engine/lib/errors.js";
 import type { Prng } from "@volley/engine/lib/prng.js";
+import type { MapStatus } from "@volley/engine/wire/messages.js";
 import type { Clock } from "./clock.js";
 import type { Faults } from "./faults.js";
 import { DRIVER, type Network } from "./network.js";
@@ -59,7 +59,7 @@ export interface ProcessWorld {
   readonly faults: Faults;
   readonly random: Prng;
   processOf(executorId: string): VirtualProcess | undefined;
-  locations(shuffleId: number): { readonly version: number; readonly outputs: readonly MapOutputLocation[] };
+  locations(shuffleId: number): { readonly version: number; readonly outputs: readonly MapStatus[] };
   receiveReport(process: VirtualProcess, report: Report): void;
   register(process: VirtualProcess): void;
   /** Whether the task fails on every attempt. */
@@ -73,7 +73,7 @@ export interface ProcessWorld {
 interface CachedLocations {
   readonly version: number;
   /** Undefined where the location is unknown. */
-  readonly byMapPartition: readonly (MapOutputLocation | undefined)[];
+  readonly byMapPartition: readonly (MapStatus | undefined)[];
 }
 
 interface Task {
@@ -383,7 +383,7 @@ export class VirtualProcess {
     return undefined;
   }
 
-  #located(parent: ShuffleWork, mapPartition: number): MapOutputLocation | undefined {
+  #located(parent: ShuffleWork, mapPartition: number): MapStatus | undefined {
     return this.#locations.get(parent.shuffleId)?.byMapPartition[mapPartition];
   }
 
@@ -393,7 +393,7 @@ export class VirtualProcess {
     if (known === undefined || known.version < version || isRefresh) {
       if (!this.#world.network.reaches(this.node, DRIVER)) return undefined;
       const { version: found, outputs } = this.#world.locations(shuffleId);
-      const byMapPartition = new Array<MapOutputLocation | undefined>(parent.size).fill(undefined);
+      const byMapPartition = new Array<MapStatus | undefined>(parent.size).fill(undefined);
       for (const output of outputs) byMapPartition[output.mapPartition] = output;
       this.#locations.set(shuffleId, { version: found, byMapPartition });
     }

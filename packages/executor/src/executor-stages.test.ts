@@ -40,7 +40,7 @@ test("a source block goes through a shuffle to a result", async () => {
   const ended = await executor.ends(await executor.run(map, maps, { ...stage, shuffleId: 3 }));
   const outputs = ended.map(({ end }, mapPartition) => {
     if (end.outcome !== "succeeded") throw new Error(JSON.stringify(end));
-    return { mapPartition, attempt: 0, executorId: "1", offsets: end.mapOutput?.offsets ?? [] };
+    return { mapPartition, attempt: 0, executorId: "1", meanSegmentBytes: 500 };
   });
   driver.locations = () => ({ shuffles: [{ shuffleId: 3, outputs, complete: true }], blocks: [] });
   const reduces = [0, 1].map((partition) => ({

@@ -37,6 +37,7 @@ import { checksHostHeader, serverTls, type Tls } from "@volley/engine/wire/tls.j
 import { type FastifyInstance, type FastifyReply, type FastifyRequest, fastify } from "fastify";
 import type { z } from "zod";
 import { openBlock, streamOf } from "./blocks/block-stream.js";
+import type { SegmentPart } from "./blocks/segment-chunks.js";
 import { addIncomingRoutes, BLOCK_TYPE, type IncomingServices } from "./net/incoming-blocks.js";
 import { SecretCheck } from "./net/secret.js";
 import type { BlockLocation } from "./shared/slot-messages.js";
@@ -62,15 +63,9 @@ export interface ExecutorServices {
     shuffleId: number,
     output: SegmentsRequest["outputs"][number],
     reducePartition: number,
-  ): SegmentToServe | undefined;
+  ): SegmentPart | undefined;
   readonly incomingBlocks: IncomingServices;
   defect(error: unknown): void;
-}
-
-export interface SegmentToServe {
-  readonly location: BlockLocation;
-  /** The checksum computed by the map task. */
-  readonly crc32: number;
 }
 
 export interface ServerOptions {
@@ -292,37 +287,40 @@ async function sendRange(reply: FastifyReply, location: BlockLocation, range: un
   }
 }
 
+/** A larger reply is streamed from the stored segments without a copy. */
+const COPIED_REPLY_BYTES_MAX = 512 << 10;
+
 function sendSegments(reply: FastifyReply, request: SegmentsRequest, services: ExecutorServices): void {
   const found = request.outputs.map((output) => services.segment(request.shuffleId, output, request.reducePartition));
-  const text = Buffer.from(JSON.stringify({ checksums: found.map((segment) => segment?.crc32 ?? null) }));
-  const lengths = [
-    text.byteLength,
-    ...found.map((segment) => (segment === undefined ? 0 : lengthOf(segment.location))),
-  ];
+  let bytesLeft = request.bytesMax ?? Number.POSITIVE_INFINITY;
+  const chunks = found.map((part) => {
+    if (part?.chunk === undefined || lengthOf(part.chunk.location) > bytesLeft) return undefined;
+    bytesLeft -= lengthOf(part.chunk.location);
+    return part.chunk;
+  });
+  const checksums = found.map((part, index) => (part === undefined ? null : (chunks[index]?.crc32 ?? 0)));
+  const text = Buffer.from(JSON.stringify({ checksums, sizes: found.map((part) => part?.segmentBytes ?? 0) }));
+  const lengths = [text.byteLength, ...chunks.map((chunk) => (chunk === undefined ? 0 : lengthOf(chunk.location)))];
   const head = Buffer.alloc(4 + lengths.length * 4);
   head.writeUInt32LE(lengths.length, 0);
   lengths.forEach((length, index) => {
     head.writeUInt32LE(length, 4 + index * 4);
   });
   const total = lengths.reduce((sum, length) => sum + length, head.byteLength);
-  const pieces = function* () {
-    yield head;
-    yield text;
-    for (const segment of found) {
-      if (segment === undefined || lengthOf(segment.location) === 0) continue;
-      yield segment.location.at === "memory" ? bufferOf(segment.location.bytes) : segment.location;
+  const locations = chunks.flatMap((chunk) => chunk?.location ?? []);
+  void reply.header("content-type", FRAMES_TYPE).header("content-length", total);
+  // One write for many small segments is much cheaper than a stream with a write for each.
+  const inMemory = locations.flatMap((location) => (location.at === "memory" ? [location.bytes] : []));
+  if (total <= COPIED_REPLY_BYTES_MAX && inMemory.length === locations.length)
+    return void reply.send(Buffer.concat([head, text, ...inMemory]));
+  async function* pieces() {
+    yield Buffer.concat([head, text]);
+    for (const location of locations) {
+      if (location.at === "memory") yield bufferOf(location.bytes);
+      else yield* streamOf(location);
     }
-  };
-  const body = Readable.from(
-    (async function* () {
-      for (const piece of pieces()) {
-        if (Buffer.isBuffer(piece)) yield piece;
-        else yield* streamOf(piece);
-      }
-    })(),
-    { objectMode: false },
-  );
-  void reply.header("content-type", FRAMES_TYPE).header("content-length", total).send(body);
+  }
+  void reply.send(Readable.from(pieces(), { objectMode: false }));
 }
 
 const lengthOf = (location: BlockLocation) => (location.at === "memory" ? location.bytes.byteLength : location.length);

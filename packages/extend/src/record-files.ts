@@ -20,7 +20,7 @@ export function readRecordFiles<T>(
   options: ReadCsvOptions<T>,
 ): RDD<T> {
   const formats = servicesOf(context, method).formats();
-  return formats.readRecords(context, format, { files, method }, options.minPartitions ?? 1, options) as RDD<T>;
+  return formats.readRecords(context, format, { files, method }, () => options.minPartitions ?? 1, options) as RDD<T>;
 }
 
 /**

@@ -30,13 +30,14 @@ export function readRecords(
   context: VolleyContext,
   format: FileFormat,
   input: readonly string[] | { readonly files: readonly InputFile[]; readonly method: string },
-  minPartitions: number,
+  minPartitionsFor: (totalBytes: number) => number,
   options: object,
 ): RDD<unknown> {
   const given = new GivenOptions("files" in input ? input.method : `${format}File`, options);
   const settings = readSettings(format, given);
   const plan = async (planner: Planner) => {
     const listed = "files" in input ? input.files : await fileSystem(context).listFiles(input);
+    const minPartitions = minPartitionsFor(listed.reduce((sum, { size }) => sum + size, 0));
     // The partitions of listed files must not depend on the machine, because a stream repeats them after a restart.
     const packedMin = "files" in input ? minPartitions : Math.max(minPartitions, context.defaultParallelism);
     return planPartitions(context, planner, listed, { minPartitions, packedMin }, settings);
@@ -49,12 +50,13 @@ export function readDelta(
   context: VolleyContext,
   path: string,
   version: number | undefined,
-  minPartitions: number,
+  minPartitionsFor: (totalBytes: number) => number,
   options: object,
 ): RDD<unknown> {
   const given = new GivenOptions("deltaTable", options);
   const plan = async (planner: Planner) => {
     const { files, columns } = await readDeltaSnapshot(context, path, version, (log) => planner.collect(log));
+    const minPartitions = minPartitionsFor(files.reduce((sum, { size }) => sum + size, 0));
     const packedMin = Math.max(minPartitions, context.defaultParallelism);
     return pack(split(files, minPartitions), files, packedMin).map((ranges) => ({ ranges, columns }));
   };

@@ -12,6 +12,7 @@
 
 import { assert, unreachable } from "@volley/engine/lib/assert.js";
 import type { CrashReport } from "@volley/engine/wire/crash-report.js";
+import type { MapStatus } from "@volley/engine/wire/messages.js";
 import type { CachedBlock } from "./block-locations.js";
 import { CoreState } from "./core-state.js";
 import { decommission, moveOutput, overdue } from "./decommission.js";
@@ -22,7 +23,6 @@ import type { Executor } from "./executors.js";
 import { readmit } from "./health.js";
 import { type CoreLimits, DEFAULT_LIMITS } from "./limits.js";
 import { Liveness } from "./liveness.js";
-import type { Segments } from "./map-outputs.js";
 import { findSlowTasks, placeTasks } from "./placement.js";
 import { Replacements } from "./replacements.js";
 import { StageGraph } from "./stages.js";
@@ -31,13 +31,6 @@ import type { TransitionProbe } from "./transitions.js";
 import { validate } from "./validate.js";
 
 type EventOf<T extends CoreEvent["type"]> = Extract<CoreEvent, { type: T }>;
-
-/** The location of an accepted map output: its attempt, its executor and the offset of each segment in the block. */
-export interface MapOutputLocation extends Segments {
-  readonly mapPartition: number;
-  readonly attempt: number;
-  readonly executorId: string;
-}
 
 export interface ExecutorView {
   readonly executorId: string;
@@ -98,17 +91,18 @@ export class DriverCore {
   }
 
   /** Returns the shuffle's available map outputs in map partition order, or an empty array for an unknown shuffle. */
-  mapOutputs(shuffleId: number): MapOutputLocation[] {
+  mapOutputs(shuffleId: number): MapStatus[] {
     const shuffle = this.#state.outputs.byId.get(shuffleId);
-    const outputs: MapOutputLocation[] = [];
+    const outputs: MapStatus[] = [];
     for (let mapPartition = 0; shuffle !== undefined && mapPartition < shuffle.size; mapPartition++) {
       const holder = this.#state.executors.at(shuffle.holderOf(mapPartition));
-      if (holder === undefined) continue;
-      const attempt = shuffle.attemptOf(mapPartition);
-      const { partitions, offsets } = shuffle.segmentsOf(mapPartition);
-      outputs.push({ mapPartition, attempt, executorId: holder.executorId, partitions, offsets });
+      if (holder !== undefined) outputs.push(shuffle.statusOf(mapPartition, holder.executorId));
     }
     return outputs;
+  }
+
+  reduceBytes(shuffleId: number, reducePartition: number): number {
+    return this.#state.outputs.byId.get(shuffleId)?.reduceBytesOf(reducePartition) ?? 0;
   }
 
   missingMapPartitions(shuffleId: number): number[] {

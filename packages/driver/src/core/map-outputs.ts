@@ -2,18 +2,21 @@
  * Tracks the locations of every shuffle's accepted map outputs. A shuffle outlives its jobs and stays until it is
  * released.
  *
- * A shuffle may have a million map partitions, so the data is stored in columns instead of objects, at about 40 bytes
- * per output plus its segments. The outputs on each executor form a linked list (`previous` and `next`), so losing an
+ * A shuffle may have a million map partitions, so the data is stored in columns instead of objects, at about 50 bytes
+ * per output, whatever the number of its segments. The outputs on each executor form a linked list (`previous` and `next`), so losing an
  * executor only visits its own outputs.
  */
 
 import { assert } from "@volley/engine/lib/assert.js";
+import type { MapStatus } from "@volley/engine/wire/messages.js";
 import type { TaskDescription } from "./events.js";
 import type { Executor } from "./executors.js";
 import type { Stage } from "./stage.js";
 
 const NO_HOLDER = -1;
 const NONE = -1;
+/** Listing the segments of a sparse output saves reducers a request, but every executor has to download the list. */
+const LISTED_PARTITIONS_MAX = 256;
 const NO_SPILLS: readonly number[] = [];
 
 /**
@@ -29,10 +32,6 @@ export interface MapOutputData {
   /** The points at which the task's tables spilled, if they did. */
   readonly spills?: readonly number[] | undefined;
 }
-
-export type Segments = Pick<MapOutputData, "partitions" | "offsets">;
-
-const NO_SEGMENTS: Segments = { offsets: [] };
 
 export class Shuffle {
   readonly shuffleId: number;
@@ -89,7 +88,10 @@ export class Shuffle {
   readonly #changedStep: Float64Array;
   readonly #previous: Int32Array;
   readonly #next: Int32Array;
-  readonly #segments: (Segments | undefined)[];
+  readonly #meanSegmentBytes: Float64Array;
+  readonly #partitions: (number[] | undefined)[] = [];
+  /** The bytes of each reduce partition. Outputs that were recomputed with different rows are counted twice. */
+  #reduceBytes: number[] = [];
   /** The head of each executor's linked list of outputs. */
   readonly #firstByHolder = new Map<number, number>();
 
@@ -115,7 +117,7 @@ export class Shuffle {
     this.#changedStep = new Float64Array(size);
     this.#previous = new Int32Array(size).fill(NONE);
     this.#next = new Int32Array(size).fill(NONE);
-    this.#segments = new Array<Segments | undefined>(size).fill(undefined);
+    this.#meanSegmentBytes = new Float64Array(size);
   }
 
   get isComplete(): boolean {
@@ -139,8 +141,15 @@ export class Shuffle {
     return this.#taskId[mapPartition]!;
   }
 
-  segmentsOf(mapPartition: number): Segments {
-    return this.#segments[mapPartition] ?? NO_SEGMENTS;
+  statusOf(mapPartition: number, executorId: string): MapStatus {
+    const [attempt, meanSegmentBytes] = [this.#attempt[mapPartition]!, this.#meanSegmentBytes[mapPartition]!];
+    const partitions = this.#partitions[mapPartition];
+    const status = { mapPartition, attempt, executorId, meanSegmentBytes };
+    return partitions === undefined ? status : { ...status, partitions };
+  }
+
+  reduceBytesOf(reducePartition: number): number {
+    return this.#reduceBytes[reducePartition] ?? 0;
   }
 
   changedStepOf(mapPartition: number): number {
@@ -167,6 +176,7 @@ export class Shuffle {
       this.#hasDigest[mapPartition] === 1 &&
       (this.#digestHigh[mapPartition] !== high || this.#digestLow[mapPartition] !== low) &&
       !this.#hasSameKeys(mapPartition, data);
+    this.#recordSegments(mapPartition, data, differs || this.#hasDigest[mapPartition] === 0);
     if (this.#hasDigest[mapPartition] === 0) this.digestCount++;
     this.#hasDigest[mapPartition] = 1;
     this.#digestHigh[mapPartition] = high;
@@ -177,11 +187,24 @@ export class Shuffle {
     this.#attempt[mapPartition] = attempt;
     this.#taskId[mapPartition] = taskId;
     this.#changedStep[mapPartition] = step;
-    this.#segments[mapPartition] = { partitions: data.partitions, offsets: data.offsets };
     this.availableCount++;
     if (this.isComplete) this.wasComplete = true;
     this.#chain(mapPartition, holder.index);
     return { differs };
+  }
+
+  #recordSegments(mapPartition: number, { partitions, offsets }: MapOutputData, areNewRows: boolean): void {
+    let [count, total] = [0, 0];
+    for (let segment = 0; segment + 1 < offsets.length; segment++) {
+      const partition = partitions?.[segment] ?? segment;
+      const bytes = Math.max(0, offsets[segment + 1]! - offsets[segment]!);
+      if (areNewRows) this.#reduceBytes[partition] = this.reduceBytesOf(partition) + bytes;
+      if (bytes > 0) count++;
+      total += bytes;
+    }
+    this.#meanSegmentBytes[mapPartition] = count === 0 ? 0 : Math.ceil(total / count);
+    const listed = partitions !== undefined && partitions.length <= LISTED_PARTITIONS_MAX ? [...partitions] : undefined;
+    if (listed !== undefined || mapPartition in this.#partitions) this.#partitions[mapPartition] = listed;
   }
 
   /**
@@ -215,7 +238,6 @@ export class Shuffle {
     assert(this.has(mapPartition), "only a registered output is dropped");
     this.#unchain(mapPartition);
     this.#holder[mapPartition] = NO_HOLDER;
-    this.#segments[mapPartition] = undefined;
     this.#changedStep[mapPartition] = step;
     this.availableCount--;
     this.version++;
@@ -224,6 +246,7 @@ export class Shuffle {
   /** Called after a rollback, when new outputs are allowed to differ from earlier ones. */
   forgetDigests(): void {
     this.#hasDigest.fill(0);
+    this.#reduceBytes = [];
     this.digestCount = 0;
   }
 

@@ -349,13 +349,13 @@ describe("blocks and locations", () => {
     expect(executors).toEqual([
       { executorId: "0", incarnation: executor.incarnation, host: "127.0.0.1", port: executor.port },
     ]);
-    // An executor already knows the segment offsets of its own outputs.
-    const output = { mapPartition: 0, attempt: 0, executorId: "0" };
+    const output = { mapPartition: 0, attempt: 0, executorId: "0", meanSegmentBytes: 10 };
     // With so few outputs, the locations are sent along with the tasks that read them.
     expect(executor.launches.map(({ locations }) => locations?.shuffles)).toEqual([undefined, shuffles]);
-    expect(shuffles).toEqual([{ shuffleId: 9, complete: true, outputs: [{ ...output, offsets: [] }] }]);
+    expect(shuffles).toEqual([{ shuffleId: 9, complete: true, outputs: [output] }]);
     const other = await (await startExecutor(driver, { executorId: "1" })).locations([9]);
-    expect(other.shuffles).toEqual([{ shuffleId: 9, complete: true, outputs: [{ ...output, offsets: [0, 10] }] }]);
+    // Only the holders are listed.
+    expect(other).toMatchObject({ shuffles, executors });
     await driver.releaseShuffle(9);
     expect(executor.removals.at(-1)?.shuffleIds).toEqual([9]);
   });

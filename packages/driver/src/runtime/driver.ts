@@ -13,6 +13,7 @@ import { randomInt } from "node:crypto";
 import type { UserPlace, VolleyError } from "@volley/engine/lib/errors.js";
 import type { PlannedJob } from "@volley/engine/plan/planned-job.js";
 import { type BlockId, blockName } from "@volley/engine/wire/block-id.js";
+import type { MapStatus } from "@volley/engine/wire/messages.js";
 import type { S3Options, S3Settings } from "@volley/engine/wire/s3-settings.js";
 import type { Tls } from "@volley/engine/wire/tls.js";
 import { s3SettingsResolver } from "@volley/storage/s3/sdk.js";
@@ -39,7 +40,7 @@ import { InstructionExecutor } from "./instruction-executor.js";
 import { type JobLabel, JobTable } from "./job-table.js";
 import { LagFreeClock } from "./lag-free-clock.js";
 import { type RunJobOptions, RunningJob } from "./running-job.js";
-import type { MapOutputLocation, SchedulerCore } from "./scheduler-core.js";
+import type { SchedulerCore } from "./scheduler-core.js";
 import { DriverServicesImpl } from "./services/driver-services.js";
 import type { Memos } from "./services/memos.js";
 import { onceAborted } from "./signal-fan-out.js";
@@ -129,7 +130,7 @@ export class Driver {
       perform: (instruction) => performer.perform(instruction),
       turnEnded: () => {
         if (this.#jobs.isEmpty) this.#loop.forgetEnds();
-        for (const link of this.#registry.links()) link.pump();
+        this.#registry.pump();
       },
       onInternalError: (error) => this.#onInternalError(error),
     });
@@ -345,21 +346,14 @@ export class Driver {
     this.#loop.post({ type: "rddCut", rddId });
   }
 
-  mapOutputs(shuffleId: number): readonly MapOutputLocation[] {
+  mapOutputs(shuffleId: number): readonly MapStatus[] {
     return this.#core.mapOutputs(shuffleId);
   }
 
   /** Returns the bytes of each reduce partition, or undefined if a map output is missing. */
   shuffleSizes(shuffleId: number, numPartitions: number): number[] | undefined {
     if (!this.isShuffleComplete(shuffleId)) return undefined;
-    const sizes = new Array<number>(numPartitions).fill(0);
-    for (const { partitions, offsets } of this.mapOutputs(shuffleId)) {
-      for (let segment = 0; segment < offsets.length - 1; segment++) {
-        const partition = partitions?.[segment] ?? segment;
-        sizes[partition] = sizes[partition]! + offsets[segment + 1]! - offsets[segment]!;
-      }
-    }
-    return sizes;
+    return Array.from({ length: numPartitions }, (_, partition) => this.#core.reduceBytes(shuffleId, partition));
   }
 
   isShuffleComplete(shuffleId: number): boolean {

@@ -5,9 +5,14 @@ import type { FileSplit } from "../runtime/task-io.js";
 import type { Sink } from "./operator.js";
 import type { PlanMetadata } from "./plan-metadata.js";
 
+/**
+ * The approximate minimum total number of splits for uncompressed files, where 0 disables splitting. With `slots`, it
+ * depends on the size of the files (`defaultSplitCount`).
+ */
+export type MinPartitions = number | { readonly slots: number };
+
 export interface ListOptions {
-  /** The approximate minimum total number of splits for uncompressed files. 0 disables splitting. */
-  readonly minPartitions: number;
+  readonly minPartitions: MinPartitions;
   /** Read whole files and let small ones share a partition (wholeTextFiles). Nested directories are skipped. */
   readonly combineSmall: boolean;
   /**

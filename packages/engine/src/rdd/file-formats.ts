@@ -125,10 +125,16 @@ export interface Formats {
     context: ContextOfRdds,
     format: FileFormat,
     input: readonly string[] | { readonly files: readonly InputFile[]; readonly method: string },
-    count: number,
+    minPartitionsFor: (totalBytes: number) => number,
     options: object,
   ): unknown;
-  readDelta(context: ContextOfRdds, path: string, version: number | undefined, count: number, options: object): unknown;
+  readDelta(
+    context: ContextOfRdds,
+    path: string,
+    version: number | undefined,
+    minPartitionsFor: (totalBytes: number) => number,
+    options: object,
+  ): unknown;
   readDeltaSnapshot(
     context: ContextOfRdds,
     path: string,

@@ -31,7 +31,7 @@ import { z } from "zod";
 import { ERROR_CODE_PATTERN, ERROR_FIELDS_MAX, type ErrorCode, type SerializedError } from "../lib/errors.js";
 import { MEMO_FILES_MAX, PERMITS_MAX } from "./limits.js";
 
-export const WIRE_VERSION = 28;
+export const WIRE_VERSION = 29;
 /** The maximum number of metrics per task. Tasks have a few dozen, and the driver retains them with its events. */
 const METRICS_MAX = 256;
 
@@ -157,14 +157,18 @@ export const TaskSpecSchema = z.strictObject({
   spills: z.array(count).optional(),
 });
 
-/** The location of one map output: its attempt's block on an executor, and the byte range of each reduce partition. */
+/**
+ * The location of one map output: its attempt's block on an executor. Every executor that reads a shuffle receives one
+ * per output, so its size must not depend on the number of reduce partitions. Exact sizes come with the segments.
+ */
 export const MapStatusSchema = z.strictObject({
   mapPartition: count,
   attempt: count,
   executorId: shortString,
-  /** As in MapOutput. Omitted, along with the offsets, when all outputs are on the requesting executor. */
+  /** The reduce partitions that have rows, in ascending order, if there are only a few. */
   partitions: z.array(count).optional(),
-  offsets: z.array(count),
+  /** The mean size of the segments that are not empty, or 0 if all are empty. */
+  meanSegmentBytes: count,
 });
 const ExecutorAddressSchema = z.strictObject({
   executorId: shortString,
@@ -176,6 +180,7 @@ const ExecutorAddressSchema = z.strictObject({
 });
 
 export const LocationsReplySchema = z.strictObject({
+  /** The holders of the requested data, or all executors if the request names no data. */
   executors: z.array(ExecutorAddressSchema),
   shuffles: z.array(
     z.strictObject({
@@ -455,12 +460,14 @@ export const SegmentsRequestSchema = z.strictObject({
   shuffleId: count,
   reducePartition: count,
   outputs: z.array(z.strictObject({ mapPartition: count, attempt: count, from: count.optional() })),
+  /** If set, chunks that would take the reply beyond this size are left out. */
+  bytesMax: count.optional(),
 });
 /**
  * For each requested output, the chunk's checksum as computed by the map task, or null if the executor does not have
- * the output. Chunk n is frame n, and a missing chunk is an empty frame.
+ * the output, and the size of the whole segment. Chunk n is frame n, which is empty if the chunk is missing or left out.
  */
-export const SegmentsReplySchema = z.strictObject({ checksums: z.array(count.nullable()) });
+export const SegmentsReplySchema = z.strictObject({ checksums: z.array(count.nullable()), sizes: z.array(count) });
 
 /**
  * The index of a map output, sent before its data: the partitions that have a segment (omitted if all do), and the

@@ -39,6 +39,7 @@ const VERSION_TO_HASH: Readonly<Record<number, string>> = {
   26: "065a5c5c179aa2db",
   27: "7bee5fb1d647317e",
   28: "f237310618304999",
+  29: "0d0e22c586427678",
 };
 
 /**

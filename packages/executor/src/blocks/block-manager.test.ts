@@ -66,7 +66,7 @@ describe("BlockManager", () => {
       { kind: "shuffle", shuffleId: 1, mapPartition: 0, attempt: 0 },
       { bytes: output, offsets: Float64Array.of(0, 3 * KIB, 8 * KIB), checksums: sums },
     );
-    const location = blocks.segment("shuffle_1_0_0", 1)?.location;
+    const location = blocks.segment("shuffle_1_0_0", 1)?.chunk?.location;
     expect(location).toMatchObject({ at: "disk", offset: 3 * KIB, length: 5 * KIB });
     if (location?.at === "disk") expect(readBlockFile(location, allocateShared)[0]).toBe(2);
     expect(blocks.segment("shuffle_1_0_1", 1)).toBeUndefined();

@@ -22,7 +22,7 @@ import { allocateShared } from "../shared/shared-memory.js";
 import type { BlockLocation, LocalOutput } from "../shared/slot-messages.js";
 import type { DiskStore } from "./disk-store.js";
 import type { MemoryStore } from "./memory-store.js";
-import { type SegmentChunk, segmentChunks } from "./segment-chunks.js";
+import { type SegmentPart, segmentChunks } from "./segment-chunks.js";
 
 /** The index of a map output: its segments, and their chunks if a segment has more than one. */
 export type MapOutputIndex = Pick<MapOutput, "partitions" | "offsets" | "checksums" | "chunks">;
@@ -77,12 +77,18 @@ export class BlockManager {
     return file === undefined ? undefined : { at: "disk", ...file };
   }
 
-  /** Returns the chunk of a segment that starts at byte `from`, or undefined if this attempt's output is not here. */
-  segment(name: string, reducePartition: number, from = 0): SegmentChunk | undefined {
+  /**
+   * Returns the size of a segment and its chunk that starts at byte `from`. An empty segment has no chunk. Returns
+   * undefined if this attempt's output is not here or has no such chunk.
+   */
+  segment(name: string, reducePartition: number, from = 0): SegmentPart | undefined {
     const output = this.mapOutput(name);
-    if (output === undefined || !(segmentOf(output.partitions, reducePartition) + 1 < output.offsets.length))
-      return undefined;
-    return segmentChunks(output, reducePartition).find(({ offset }) => offset === from);
+    if (output === undefined) return undefined;
+    const segment = segmentOf(output.partitions, reducePartition);
+    if (segment + 1 >= output.offsets.length) return undefined;
+    const segmentBytes = segment < 0 ? 0 : output.offsets[segment + 1]! - output.offsets[segment]!;
+    const chunk = segmentChunks(output, reducePartition).find(({ offset }) => offset === from);
+    return chunk === undefined && segmentBytes > 0 ? undefined : { segmentBytes, chunk };
   }
 
   /** Returns a map output with its index, or undefined if this attempt's output is not here. */

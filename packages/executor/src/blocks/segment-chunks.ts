@@ -3,11 +3,17 @@
 import { segmentOf } from "@volley/engine/runtime/shuffle/segment-of.js";
 import type { BlockLocation, LocalOutput } from "../shared/slot-messages.js";
 
-export interface SegmentChunk {
+interface SegmentChunk {
   readonly location: BlockLocation;
   /** The byte offset within the segment. */
   readonly offset: number;
   readonly crc32: number;
+}
+
+/** One chunk of a segment, if it has any, and the size of the whole segment. */
+export interface SegmentPart {
+  readonly segmentBytes: number;
+  readonly chunk: SegmentChunk | undefined;
 }
 
 const NONE: readonly SegmentChunk[] = [];

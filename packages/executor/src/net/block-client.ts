@@ -30,6 +30,13 @@ export interface BlockUpload {
   open(): Readable;
 }
 
+interface FetchedSegment {
+  /** The size of the whole segment. */
+  readonly segmentBytes: number;
+  /** Empty if the segment is, or if the chunk did not fit in the reply. */
+  readonly chunk: Uint8Array;
+}
+
 type Config = Pick<ExecutorConfig, "driverUrl" | "secret" | "applicationId" | "tls">;
 
 export class BlockClient {
@@ -44,7 +51,7 @@ export class BlockClient {
    * Fetches segments into shared memory, in request order. A missing or corrupted segment is undefined. Throws
    * FETCH_FAILED, whose `cause` is the network's error if the executor could not be reached.
    */
-  async segments(address: ExecutorAddress, request: SegmentsRequest): Promise<(Uint8Array | undefined)[]> {
+  async segments(address: ExecutorAddress, request: SegmentsRequest): Promise<(FetchedSegment | undefined)[]> {
     const response = await this.#request(address, {
       method: "POST",
       path: "/v1/segments",
@@ -59,13 +66,15 @@ export class BlockClient {
     if (
       !reply.success ||
       reply.data.checksums.length !== request.outputs.length ||
+      reply.data.sizes.length !== request.outputs.length ||
       frames.length !== request.outputs.length
     ) {
       throw new VolleyError("PROTOCOL", `executor ${address.executorId} sent a malformed reply with segments`);
     }
     return reply.data.checksums.map((checksum, index) => {
-      const segment = frames[index]!;
-      return checksum === null || crc32(segment) !== checksum ? undefined : segment;
+      const chunk = frames[index]!;
+      if (checksum === null || (chunk.length > 0 && crc32(chunk) !== checksum)) return undefined;
+      return { segmentBytes: reply.data.sizes[index]!, chunk };
     });
   }
 

@@ -3,6 +3,7 @@
 import { assert, unreachable } from "@volley/engine/lib/assert.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { StorageLevel } from "@volley/engine/lineage/storage-level.js";
+import { segmentOf } from "@volley/engine/runtime/shuffle/segment-of.js";
 import { TaskFetchError } from "@volley/engine/runtime/task-io.js";
 import type { TaskSpec } from "@volley/engine/runtime/task-spec.js";
 import { type BlockId, blockName, parseBlockName } from "@volley/engine/wire/block-id.js";
@@ -26,7 +27,7 @@ import type {
   SlotRequest,
 } from "../shared/slot-messages.js";
 import type { LaunchLocations } from "../shuffle/launch-locations.js";
-import { RemoteSegments, segmentBytes } from "../shuffle/remote-segments.js";
+import { RemoteSegments } from "../shuffle/remote-segments.js";
 import type { ShuffleLocations } from "../shuffle/shuffle-location-cache.js";
 import type { SlotFiles } from "./slot-files.js";
 
@@ -217,16 +218,24 @@ export class SlotService {
     const { executorId } = this.#dependencies;
     if (locations.outputs.every((status) => status.executorId === executorId))
       return this.#localShuffle(shuffleId, locations);
-    const wanted = locations.outputs.filter(
-      (status) =>
-        segmentBytes(status, reducePartition) > 0 &&
-        (mapRange === undefined || (status.mapPartition >= mapRange[0] && status.mapPartition < mapRange[1])),
-    );
-    const segments = wanted.flatMap((status) => this.#segmentLocations(shuffleId, status, reducePartition));
-    const outputs = wanted.filter((status) => status.executorId !== executorId);
+    const segments: SegmentLocation[] = [];
+    const outputs: MapStatus[] = [];
+    const runEnds = new Set<number>();
+    for (const status of locations.outputs) {
+      const { mapPartition, meanSegmentBytes, partitions } = status;
+      if (meanSegmentBytes === 0 || segmentOf(partitions, reducePartition) < 0) continue;
+      if (mapRange !== undefined && (mapPartition < mapRange[0] || mapPartition >= mapRange[1])) continue;
+      if (status.executorId === executorId) {
+        segments.push(...this.#localChunks(shuffleId, status, reducePartition));
+        continue;
+      }
+      if (segments.at(-1)?.at === "remote") runEnds.delete(outputs.length - 1);
+      else segments.push({ at: "remote", mapPartition });
+      runEnds.add(outputs.push(status) - 1);
+    }
     if (outputs.length === 0) return { segments };
     const refresh = () => launch.refreshShuffle(shuffleId);
-    const read = { shuffleId, reducePartition, outputs, locations, refresh };
+    const read = { shuffleId, reducePartition, outputs, runEnds, locations, refresh };
     const source = new RemoteSegments(read, this.#dependencies.blockClient, this.#dependencies.fetchBudget);
     return { segments, stream: this.#open(slotId, source) };
   }
@@ -252,10 +261,7 @@ export class SlotService {
     return new TaskFetchError({ shuffleId, mapPartition, executorId }, message);
   }
 
-  #segmentLocations(shuffleId: number, status: MapStatus, reducePartition: number): readonly SegmentLocation[] {
-    const { mapPartition, attempt, executorId } = status;
-    if (executorId !== this.#dependencies.executorId)
-      return [{ at: "remote", mapPartition, segmentBytes: segmentBytes(status, reducePartition) }];
+  #localChunks(shuffleId: number, { mapPartition, attempt }: MapStatus, reducePartition: number): SegmentLocation[] {
     const output = this.#dependencies.blocks.mapOutput(
       blockName({ kind: "shuffle", shuffleId, mapPartition, attempt }),
     );

@@ -180,10 +180,10 @@ export interface LocalOutput {
 }
 
 /**
- * The location of a segment or one of its chunks, listed in map partition order. `remote` segments arrive through the
- * stream in the same order, each as one or more chunks that total `segmentBytes`.
+ * The location of a segment or one of its chunks, listed in map partition order. `remote` stands for a run of
+ * segments that arrive through the stream. An empty chunk ends each run.
  */
-export type SegmentLocation = (BlockLocation | { readonly at: "remote"; readonly segmentBytes: number }) & {
+export type SegmentLocation = (BlockLocation | { readonly at: "remote" }) & {
   readonly mapPartition: number;
 };
 

@@ -81,10 +81,8 @@ function* mixedSegments(
         yield segment.bytes;
         continue;
       }
-      for (let left = segment.segmentBytes; left > 0; ) {
-        const bytes = nextOf(remote);
+      for (let bytes = nextOf(remote); bytes.length > 0; bytes = nextOf(remote)) {
         recordSharedBytes(bytes.byteLength);
-        left -= bytes.byteLength;
         yield bytes;
       }
     }

@@ -3,11 +3,13 @@
  *
  * Bytes in flight are limited per task and per executor. A request is sent if it fits under both limits, or if the task
  * has nothing in flight, so that an oversized segment still makes progress and no task waits forever for another.
+ *
+ * The size of a segment is only estimated until its holder has replied. The holder leaves out what exceeds the estimate
+ * of a request, and those segments are requested again with their exact sizes, so skew cannot overrun the limits.
  */
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { VolleyError } from "@volley/engine/lib/errors.js";
-import { segmentOf } from "@volley/engine/runtime/shuffle/segment-of.js";
 import { TaskFetchError } from "@volley/engine/runtime/task-io.js";
 import type { MapStatus } from "@volley/engine/wire/messages.js";
 import type { ChunkSource } from "../io/chunk-source.js";
@@ -18,6 +20,10 @@ import type { ShuffleLocations } from "./shuffle-location-cache.js";
 /** Bytes per request: small enough that several requests can run concurrently within the limit. */
 const REQUEST_BYTES_MAX = 8 << 20;
 const REQUEST_SEGMENTS_MAX = 1_000;
+/** Estimates are this much above the mean size, so that few segments need a second request. */
+const ESTIMATE_FACTOR = 1.5;
+const ESTIMATE_EXTRA_BYTES = 1 << 10;
+const END_OF_RUN = new Uint8Array(0);
 /** The pauses before further attempts to reach an executor, which let a brief network fault pass. */
 const RETRY_PAUSES_MS = [500, 1_000, 2_000];
 /** After the first retry, no other one begins later than this, because attempts that time out have waited long enough. */
@@ -27,8 +33,8 @@ interface SegmentRequest {
   /** Position in the delivery order. */
   readonly position: number;
   readonly status: MapStatus;
-  /** The size of the whole segment. */
-  readonly bytes: number;
+  /** The size of the whole segment, if it is known. */
+  readonly bytes: number | undefined;
   /** Bytes of the segment received so far. */
   readonly from: number;
 }
@@ -43,8 +49,10 @@ interface Fetch {
 export interface RemoteRead {
   readonly shuffleId: number;
   readonly reducePartition: number;
-  /** Outputs on other executors with a non-empty segment, by map partition. */
+  /** Outputs on other executors that may have rows for the reduce partition, by map partition. */
   readonly outputs: readonly MapStatus[];
+  /** The positions in `outputs` after which an empty chunk is delivered, because the reader turns to local segments. */
+  readonly runEnds: ReadonlySet<number>;
   readonly locations: ShuffleLocations;
   readonly refresh: () => Promise<ShuffleLocations>;
 }
@@ -58,6 +66,7 @@ export class RemoteSegments implements ChunkSource {
   readonly #arrived: Uint8Array[][];
   /** Bytes of the current segment that have been delivered. */
   #deliveredBytes = 0;
+  /** The size of each segment, which is infinite until it is known. */
   readonly #sizes: number[];
   #locations: ShuffleLocations;
   /** Why the last request to an executor failed. */
@@ -76,14 +85,16 @@ export class RemoteSegments implements ChunkSource {
     this.#locations = read.locations;
     this.#client = client;
     this.#budget = budget;
-    this.#sizes = read.outputs.map((status) => segmentBytes(status, read.reducePartition));
+    this.#sizes = read.outputs.map(() => Number.POSITIVE_INFINITY);
     this.#arrived = read.outputs.map(() => []);
-    this.#fetches = planFetches(read.outputs, this.#sizes);
+    this.#fetches = planFetches(
+      read.outputs.map((status, position) => ({ position, status, bytes: undefined, from: 0 })),
+    );
     this.#pump();
   }
 
   async next(): Promise<{ chunks: readonly Uint8Array[]; done: boolean }> {
-    while (this.#arrived[this.#cursor]?.length === 0) {
+    while (this.#isWaiting) {
       if (this.#failure !== undefined) throw this.#failure;
       await new Promise<void>((resolve) => {
         this.#wake = resolve;
@@ -99,6 +110,7 @@ export class RemoteSegments implements ChunkSource {
       }
       if (this.#deliveredBytes < this.#sizes[this.#cursor]!) break;
       this.#deliveredBytes = 0;
+      if (this.#read.runEnds.has(this.#cursor)) chunks.push(END_OF_RUN);
     }
     this.#release(bytes);
     this.#pump();
@@ -109,6 +121,11 @@ export class RemoteSegments implements ChunkSource {
     if (this.#closed) return;
     this.#closed = true;
     this.#release(this.#inFlight);
+  }
+
+  /** Whether nothing of the current segment can be delivered yet. */
+  get #isWaiting(): boolean {
+    return this.#arrived[this.#cursor]?.length === 0 && this.#sizes[this.#cursor] !== 0;
   }
 
   #release(bytes: number): void {
@@ -138,7 +155,7 @@ export class RemoteSegments implements ChunkSource {
    * go out even over the limit: the bytes in flight may all belong to later segments, which cannot be released before it.
    */
   #promoteAwaitedFetch(): boolean {
-    if (this.#arrived[this.#cursor]?.length !== 0) return false;
+    if (!this.#isWaiting) return false;
     const index = this.#fetches.findIndex(
       ({ segments }, at) => at >= this.#nextFetch && segments[0]?.position === this.#cursor,
     );
@@ -157,8 +174,9 @@ export class RemoteSegments implements ChunkSource {
     // Retry once with fresh locations, because the cached ones may predate a recomputed output.
     this.#refreshed ??= this.#read.refresh();
     this.#locations = await this.#refreshed;
-    for (const [executorId, segments] of this.#relocate(missing)) {
-      const [lost] = await this.#fetch({ executorId, segments, bytes: 0 });
+    for (const again of planFetches(this.#relocate(missing))) {
+      this.#adjustInFlight(again.bytes);
+      const [lost] = await this.#fetch(again);
       if (lost !== undefined) throw this.#lost(lost.status, "cannot be read");
     }
   }
@@ -173,9 +191,10 @@ export class RemoteSegments implements ChunkSource {
       attempt: status.attempt,
       ...(from === 0 ? {} : { from }),
     }));
-    let segments: (Uint8Array | undefined)[];
+    const limit = fetch.segments[0]!.bytes === undefined ? { bytesMax: fetch.bytes } : {};
+    let segments: Awaited<ReturnType<BlockClient["segments"]>>;
     try {
-      const request = () => this.#client.segments(address, { shuffleId, reducePartition, outputs });
+      const request = () => this.#client.segments(address, { shuffleId, reducePartition, outputs, ...limit });
       segments = await this.#retry(request, fetch.segments[0]!.status);
       this.#executorToError.delete(fetch.executorId);
     } catch (error) {
@@ -185,18 +204,23 @@ export class RemoteSegments implements ChunkSource {
     }
     if (this.#closed) return [];
     const missing: SegmentRequest[] = [];
+    const unfinished: SegmentRequest[] = [];
     let receivedBytes = 0;
     for (const [index, segment] of segments.entries()) {
       const wanted = fetch.segments[index]!;
-      if (segment === undefined || segment.byteLength === 0) {
+      // A request with exact sizes has no limit, so nothing may be left out of its reply.
+      if (segment === undefined || (segment.chunk.length === 0 && wanted.bytes !== undefined)) {
         missing.push(wanted);
         continue;
       }
-      receivedBytes += segment.byteLength;
-      this.#arrived[wanted.position]!.push(segment);
-      const from = wanted.from + segment.byteLength;
-      if (from < wanted.bytes) this.#requestNextChunk(fetch.executorId, { ...wanted, from });
+      const { chunk, segmentBytes: bytes } = segment;
+      this.#sizes[wanted.position] = bytes;
+      receivedBytes += chunk.length;
+      if (chunk.length > 0) this.#arrived[wanted.position]!.push(chunk);
+      const from = wanted.from + chunk.length;
+      if (from < bytes) unfinished.push({ ...wanted, bytes, from });
     }
+    this.#fetches.splice(this.#nextFetch, 0, ...planFetches(unfinished));
     // Replace the estimate with the actual size. Missing segments are retried regardless of the limits.
     this.#adjustInFlight(receivedBytes - fetch.bytes);
     fetch.bytes = 0;
@@ -224,12 +248,6 @@ export class RemoteSegments implements ChunkSource {
     }
   }
 
-  /** Queues a request for the next chunk of a multi-chunk segment, ahead of all other requests. */
-  #requestNextChunk(executorId: string, rest: SegmentRequest): void {
-    const bytes = Math.min(rest.bytes - rest.from, REQUEST_BYTES_MAX);
-    this.#fetches.splice(this.#nextFetch, 0, { executorId, segments: [rest], bytes });
-  }
-
   #adjustInFlight(bytes: number): void {
     // `close` has already released all counted bytes.
     if (this.#closed) return;
@@ -238,21 +256,15 @@ export class RemoteSegments implements ChunkSource {
     this.#budget.take(bytes);
   }
 
-  #relocate(missing: readonly SegmentRequest[]): Map<string, SegmentRequest[]> {
+  #relocate(missing: readonly SegmentRequest[]): SegmentRequest[] {
     const partitionToStatus = new Map(this.#locations.outputs.map((status) => [status.mapPartition, status]));
-    const byExecutor = new Map<string, SegmentRequest[]>();
-    for (const wanted of missing) {
-      const now = partitionToStatus.get(wanted.status.mapPartition);
-      if (now === undefined || isSameOutput(now, wanted.status))
+    return missing.map((wanted) => {
+      const status = partitionToStatus.get(wanted.status.mapPartition);
+      if (status === undefined || isSameOutput(status, wanted.status))
         throw this.#lost(wanted.status, "is no longer at its reported location");
-      const list = byExecutor.get(now.executorId) ?? [];
       // The recomputed output can have another size. None of the segment has been delivered yet.
-      const bytes = segmentBytes(now, this.#read.reducePartition);
-      this.#sizes[wanted.position] = bytes;
-      list.push({ ...wanted, status: now, bytes });
-      byExecutor.set(now.executorId, list);
-    }
-    return byExecutor;
+      return { ...wanted, status, bytes: undefined };
+    });
   }
 
   #lost(status: MapStatus, what: string): TaskFetchError {
@@ -273,29 +285,27 @@ function isSameOutput(a: MapStatus, b: MapStatus): boolean {
   return a.executorId === b.executorId && a.attempt === b.attempt;
 }
 
-export function segmentBytes({ partitions, offsets }: MapStatus, reducePartition: number): number {
-  const segment = segmentOf(partitions, reducePartition);
-  return segment < 0 ? 0 : (offsets[segment + 1] ?? 0) - (offsets[segment] ?? 0);
-}
-
 /** Groups nearby segments on the same executor into requests, ordered by their first segment. */
-function planFetches(outputs: readonly MapStatus[], sizes: readonly number[]): Fetch[] {
+function planFetches(segments: readonly SegmentRequest[]): Fetch[] {
   const fetches: Fetch[] = [];
   const open = new Map<string, Fetch>();
-  outputs.forEach((status, position) => {
-    const bytes = sizes[position]!;
-    let fetch = open.get(status.executorId);
-    const full =
-      fetch !== undefined &&
-      (fetch.bytes + bytes > REQUEST_BYTES_MAX || fetch.segments.length === REQUEST_SEGMENTS_MAX);
-    if (fetch === undefined || full) {
-      fetch = { executorId: status.executorId, segments: [], bytes: 0 };
-      open.set(status.executorId, fetch);
+  for (const segment of segments) {
+    const { executorId, meanSegmentBytes } = segment.status;
+    const wholeBytes = segment.bytes ?? Math.ceil(meanSegmentBytes * ESTIMATE_FACTOR) + ESTIMATE_EXTRA_BYTES;
+    // For a larger segment, the response contains only one chunk.
+    const bytes = Math.min(wholeBytes - segment.from, REQUEST_BYTES_MAX);
+    let fetch = open.get(executorId);
+    if (
+      fetch === undefined ||
+      fetch.bytes + bytes > REQUEST_BYTES_MAX ||
+      fetch.segments.length === REQUEST_SEGMENTS_MAX
+    ) {
+      fetch = { executorId, segments: [], bytes: 0 };
+      open.set(executorId, fetch);
       fetches.push(fetch);
     }
-    fetch.segments.push({ position, status, bytes, from: 0 });
-    // For a larger segment, the response contains only the first chunk.
-    fetch.bytes += Math.min(bytes, REQUEST_BYTES_MAX);
-  });
+    fetch.segments.push(segment);
+    fetch.bytes += bytes;
+  }
   return fetches;
 }

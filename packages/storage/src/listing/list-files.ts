@@ -9,6 +9,7 @@
 
 import { basename, isAbsolute, sep } from "node:path";
 import type { ListOptions } from "@volley/engine/compiler/prepare-tools.js";
+import { defaultSplitCount } from "@volley/engine/lib/default-splits.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { isHttpUrl, isS3Url } from "@volley/engine/lib/locations.js";
 import type { InputFile } from "@volley/engine/runtime/stored-files.js";
@@ -43,8 +44,11 @@ export async function listFiles(
   const subdirectories = options.combineSmall ? "skip" : "reject";
   const files = await findFiles(paths, { subdirectories, raw: options.raw }, store, s3);
   if (options.rejectCompressed === true) for (const { path } of files) requireUncompressed(path);
-  if (options.combineSmall) return combineFiles(files, options.minPartitions, options.openCostBytes);
-  return splitFiles(files, options.minPartitions);
+  const given = options.minPartitions;
+  const totalBytes = files.reduce((sum, { size }) => sum + size, 0);
+  const minPartitions = typeof given === "number" ? given : defaultSplitCount(totalBytes, given.slots);
+  if (options.combineSmall) return combineFiles(files, minPartitions, options.openCostBytes);
+  return splitFiles(files, minPartitions);
 }
 
 interface FindOptions {

@@ -2,10 +2,12 @@
  * A minimal scheduler for tests of the driver runtime. Stages run in sequence, tasks go to the first free slot, and there
  * are no retries: any failure fails the job. The real core has its own tests.
  */
+
 import { BlockLocations, type CachedBlock } from "@volley/driver/internal/core/block-locations.js";
 import type { CoreEvent, Instruction, JobShape, TaskDescription } from "@volley/driver/internal/core/events.js";
 import { Executors } from "@volley/driver/internal/core/executors.js";
-import type { MapOutputLocation, SchedulerCore } from "@volley/driver/runtime/scheduler-core.js";
+import type { SchedulerCore } from "@volley/driver/runtime/scheduler-core.js";
+import type { MapStatus } from "@volley/engine/wire/messages.js";
 
 interface Running {
   readonly order: TaskDescription;
@@ -24,7 +26,7 @@ export class FifoCore implements SchedulerCore {
   readonly #executors = new Map<string, { incarnation: string; free: number }>();
   readonly #jobs = new Map<number, Job>();
   readonly #tasks = new Map<number, Running>();
-  readonly #outputs = new Map<number, MapOutputLocation[]>();
+  readonly #outputs = new Map<number, MapStatus[]>();
   readonly #complete = new Set<number>();
   readonly #blocks = new BlockLocations();
   readonly #holders = new Executors();
@@ -97,8 +99,12 @@ export class FifoCore implements SchedulerCore {
     return out;
   }
 
-  mapOutputs(shuffleId: number): readonly MapOutputLocation[] {
+  mapOutputs(shuffleId: number): readonly MapStatus[] {
     return this.#outputs.get(shuffleId) ?? [];
+  }
+
+  reduceBytes(): number {
+    return 0;
   }
 
   rowsVersion(): number {
@@ -195,7 +201,7 @@ export class FifoCore implements SchedulerCore {
         mapPartition: order.partition,
         attempt: order.attempt,
         executorId,
-        offsets: event.mapOutput?.offsets ?? [],
+        meanSegmentBytes: event.mapOutput?.offsets.at(-1) ?? 0,
       });
       this.#outputs.set(
         stage.shuffleId,

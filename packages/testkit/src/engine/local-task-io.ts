@@ -62,7 +62,7 @@ export class LocalStore {
     });
     if (combineSmall) return [whole];
     return whole.flatMap((split) => {
-      const length = Math.max(1, Math.ceil(split.fileLength / Math.max(1, minPartitions)));
+      const length = Math.max(1, Math.ceil(split.fileLength / Math.max(1, minPartitions as number)));
       const parts = Math.ceil(split.fileLength / length);
       return Array.from({ length: parts }, (_, index) => [
         { ...split, start: index * length, length: Math.min(length, split.fileLength - index * length) },

@@ -9,9 +9,11 @@ import type { RunSummary } from "@volley/driver/observe/run-summary.js";
 import { SPARK_LOG_LEVELS, type SparkLogLevel } from "@volley/driver/observe/spark-log-levels.js";
 import type { StatusTracker } from "@volley/driver/observe/status-tracker.js";
 import { Driver } from "@volley/driver/runtime/driver.js";
+import type { MinPartitions } from "@volley/engine/compiler/prepare-tools.js";
 import { rejectSurplusArguments } from "@volley/engine/lib/argument-count.js";
 import { CallSite } from "@volley/engine/lib/call-site.js";
 import { checkOptions } from "@volley/engine/lib/check-options.js";
+import { defaultSplitCount } from "@volley/engine/lib/default-splits.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { INSPECT } from "@volley/engine/lib/inspect-symbol.js";
 import {
@@ -140,7 +142,8 @@ export class VolleyContext {
   }
 
   /**
-   * The default `minPartitions` of file sources: `defaultParallelism`, but at most 2.
+   * The default `minPartitions` for small files: `defaultParallelism`, but at most 2. Larger inputs get one partition
+   * per 4 MiB, up to `defaultParallelism`.
    *
    * @see Spark's SparkContext.defaultMinPartitions
    */
@@ -262,8 +265,7 @@ export class VolleyContext {
   textFile(paths: Paths, options: number | TextFileOptions = {}): RDD<string> {
     const given = typeof options === "object" && options !== null ? options : { minPartitions: options };
     checkOptions(given, "textFile", ["minPartitions", "encoding", "lineSep"]);
-    const { minPartitions = this.defaultMinPartitions } = given;
-    requireInteger(minPartitions, "textFile", "minPartitions", 1);
+    const minPartitions = this.#minPartitions(given.minPartitions, "textFile");
     const format = textFormat(given);
     const params = { paths: pathList(paths, "textFile"), minPartitions };
     const isDefault = format.encoding === "utf-8" && format.lineSep === undefined;
@@ -336,19 +338,29 @@ export class VolleyContext {
   deltaTable<T = Record<string, unknown>>(path: string | URL, options: ReadDeltaOptions<T> = {}): RDD<T> {
     const method = "deltaTable";
     checkOptions(options, method, [...FORMAT_OPTIONS.read.parquet, "version", "minPartitions"]);
-    const { version, minPartitions = this.defaultMinPartitions } = options;
-    requireInteger(minPartitions, method, "minPartitions", 1);
+    const { version } = options;
+    const minPartitions = this.#minPartitionsFor(options.minPartitions, method);
     if (version !== undefined) requireInteger(version, method, "version", 0);
     const location: unknown = path instanceof URL ? path.href : path;
     if (typeof location !== "string" || location === "") throwInvalid(`${method} takes the path of one table`);
     return this.services.formats().readDelta(this, location, version, minPartitions, options) as RDD<T>;
   }
 
+  #minPartitions(given: number | undefined, method: string): MinPartitions {
+    if (given === undefined) return { slots: this.defaultParallelism };
+    requireInteger(given, method, "minPartitions", 1);
+    return given;
+  }
+
+  #minPartitionsFor(given: number | undefined, method: string): (totalBytes: number) => number {
+    const wanted = this.#minPartitions(given, method);
+    return (totalBytes) => (typeof wanted === "number" ? wanted : defaultSplitCount(totalBytes, wanted.slots));
+  }
+
   #records<T>(format: FileFormat, paths: Paths, options: ReadRecordsOptions<T>): RDD<T> {
     const method = `${format}File`;
     checkOptions(options, method, [...FORMAT_OPTIONS.read[format], "minPartitions"]);
-    const { minPartitions = this.defaultMinPartitions } = options;
-    requireInteger(minPartitions, method, "minPartitions", 1);
+    const minPartitions = this.#minPartitionsFor(options.minPartitions, method);
     return this.services.formats().readRecords(this, format, pathList(paths, method), minPartitions, options) as RDD<T>;
   }
 
@@ -359,10 +371,10 @@ export class VolleyContext {
    * @example vc.wholeTextFiles("pages/").mapValues((html) => html.length)
    * @see Spark's SparkContext.wholeTextFiles
    */
-  wholeTextFiles(paths: Paths, minPartitions: number = this.defaultMinPartitions): RDD<[path: string, text: string]> {
-    requireInteger(minPartitions, "wholeTextFiles", "minPartitions", 1);
+  wholeTextFiles(paths: Paths, minPartitions?: number): RDD<[path: string, text: string]> {
+    const splits = this.#minPartitions(minPartitions, "wholeTextFiles");
     return this.#source("wholeTextFiles", (make) =>
-      wholeTextFiles(make, { paths: pathList(paths, "wholeTextFiles"), minPartitions }),
+      wholeTextFiles(make, { paths: pathList(paths, "wholeTextFiles"), minPartitions: splits }),
     );
   }
 
@@ -372,10 +384,10 @@ export class VolleyContext {
    * @example vc.binaryFiles("images/*.png").mapValues((bytes) => bytes.length)
    * @see Spark's SparkContext.binaryFiles
    */
-  binaryFiles(paths: Paths, minPartitions: number = this.defaultMinPartitions): RDD<[path: string, bytes: Uint8Array]> {
-    requireInteger(minPartitions, "binaryFiles", "minPartitions", 1);
+  binaryFiles(paths: Paths, minPartitions?: number): RDD<[path: string, bytes: Uint8Array]> {
+    const splits = this.#minPartitions(minPartitions, "binaryFiles");
     return this.#source("binaryFiles", (make) =>
-      binaryFiles(make, { paths: pathList(paths, "binaryFiles"), minPartitions }),
+      binaryFiles(make, { paths: pathList(paths, "binaryFiles"), minPartitions: splits }),
     );
   }
 
@@ -388,7 +400,7 @@ export class VolleyContext {
    */
   binaryRecords(paths: Paths, recordLength: number): RDD<Uint8Array> {
     requireInteger(recordLength, "binaryRecords", "recordLength", 1, RECORD_BYTES_MAX);
-    const minPartitions = this.defaultMinPartitions;
+    const minPartitions = this.#minPartitions(undefined, "binaryRecords");
     return this.#source("binaryRecords", (make) =>
       binaryRecords(make, { paths: pathList(paths, "binaryRecords"), minPartitions, recordLength }),
     );

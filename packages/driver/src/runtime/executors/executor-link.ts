@@ -52,6 +52,7 @@ export class ExecutorLink {
   readonly taskDescriptions = new Map<number, TaskDescription>();
   readonly client: ExecutorClient;
   readonly #host: LinkHost;
+  readonly #waiting: Set<ExecutorLink>;
   readonly #payloads: LaunchPayloads;
   readonly #sentEnvelopes = new Set<number>();
   readonly #sentStages = new Set<number>();
@@ -67,7 +68,9 @@ export class ExecutorLink {
   #busy = false;
   #closed = false;
 
-  constructor(identity: LinkIdentity, client: ExecutorClient, host: LinkHost) {
+  /** The link adds itself to `waiting` whenever it has a message to send. */
+  constructor(identity: LinkIdentity, client: ExecutorClient, host: LinkHost, waiting: Set<ExecutorLink>) {
+    this.#waiting = waiting;
     this.identity = identity;
     this.client = client;
     this.#host = host;
@@ -91,6 +94,7 @@ export class ExecutorLink {
   launch(order: TaskDescription, stage: PlannedStage): void {
     this.taskDescriptions.set(order.taskId, order);
     this.#queuedLaunches.push({ order, stage });
+    this.#waiting.add(this);
   }
 
   /** Returns the tasks that had not been sent yet, which are dropped from the queue. */
@@ -105,6 +109,7 @@ export class ExecutorLink {
       return false;
     });
     if (wanted.size > 0) this.#kills.push({ taskIds: [...wanted], reason });
+    this.#waiting.add(this);
     return unsent;
   }
 
@@ -112,6 +117,7 @@ export class ExecutorLink {
   remove(removal: Removal): Promise<void> {
     if (this.#closed) return Promise.resolve();
     this.#payloads.forget(removal);
+    this.#waiting.add(this);
     return new Promise((done) => {
       this.#removals.push({ removal, done });
     });
@@ -127,6 +133,7 @@ export class ExecutorLink {
 
   /** Flushes the queued messages. The first one is sent synchronously. */
   pump(): void {
+    this.#waiting.delete(this);
     if (this.#busy || this.#closed) return;
     this.#busy = true;
     this.#run().catch((error: unknown) => this.#host.defect(error));

@@ -34,6 +34,7 @@ export class ExecutorRegistry {
   driverUrl = "";
   readonly #dependencies: ExecutorRegistryDependencies;
   readonly #links = new Map<string, ExecutorLink>();
+  readonly #waitingLinks = new Set<ExecutorLink>();
   /** Maps executor id to incarnation for executors that the source has started but that have not registered yet. */
   readonly #starting = new Map<string, string>();
   /** The incarnations of `links`. */
@@ -55,6 +56,11 @@ export class ExecutorRegistry {
 
   links(): Iterable<ExecutorLink> {
     return this.#links.values();
+  }
+
+  /** Sends the queued messages. This runs after every event, so it visits only the links that have any. */
+  pump(): void {
+    for (const link of this.#waitingLinks) link.pump();
   }
 
   get(executorId: string, incarnation?: string): ExecutorLink | undefined {
@@ -189,6 +195,7 @@ export class ExecutorRegistry {
       { ...address, epoch: ++this.#epochs, slots, memoryBytes, pid },
       client,
       this.#dependencies.linkHost,
+      this.#waitingLinks,
     );
     this.#links.set(executorId, link);
     this.#incarnations.add(incarnation);

@@ -1,19 +1,10 @@
 /** Tells executors where map outputs and cached partitions are. */
 
-import type { LocationsReply, MapStatus } from "@volley/engine/wire/messages.js";
-import type { MapOutputLocation } from "../scheduler-core.js";
-
+import type { LocationsReply, LocationsRequest } from "@volley/engine/wire/messages.js";
 import type { ServicesDependencies } from "./dependencies.js";
 
-/** Locations are sent with a launch only up to these numbers of executors, and of map outputs and segments. */
-const INLINE_EXECUTORS_MAX = 100;
-const INLINE_SEGMENTS_MAX = 1_000;
-
-interface LocationsQuery {
-  readonly executorId: string;
-  readonly shuffleIds: readonly number[];
-  readonly blocks: readonly string[];
-}
+/** Locations are sent with a launch only up to this number of blocks, map outputs and listed segments. */
+const INLINE_ENTRIES_MAX = 1_000;
 
 export class Locations {
   readonly #dependencies: ServicesDependencies;
@@ -28,40 +19,34 @@ export class Locations {
     shuffleIds: readonly number[],
     cachedBlocks: readonly string[],
   ): LocationsReply | undefined {
-    const { core, registry } = this.#dependencies;
+    const { core } = this.#dependencies;
     const lacking = cachedBlocks.filter((name) => !core.blockLocations(name).includes(executorId));
-    if (shuffleIds.length + lacking.length === 0 || registry.count > INLINE_EXECUTORS_MAX) return undefined;
-    const outputs = shuffleIds.reduce((sum, shuffleId) => sum + core.mapOutputs(shuffleId).length, 0);
-    if (outputs > INLINE_SEGMENTS_MAX) return undefined;
+    if (shuffleIds.length + lacking.length === 0) return undefined;
     const blocks = lacking.filter((name) => core.blockLocations(name).length > 0);
-    const reply = this.find({ executorId, shuffleIds, blocks });
-    const segments = reply.shuffles.flatMap(({ outputs }) => outputs.map(({ offsets }) => 1 + offsets.length));
-    return segments.reduce((sum, count) => sum + count, blocks.length) <= INLINE_SEGMENTS_MAX ? reply : undefined;
+    const reply = this.#locate(shuffleIds, blocks);
+    let entries = blocks.length;
+    for (const { outputs } of reply.shuffles)
+      for (const { partitions } of outputs) entries += 1 + (partitions?.length ?? 0);
+    return entries <= INLINE_ENTRIES_MAX ? reply : undefined;
   }
 
-  find(request: LocationsQuery): LocationsReply {
+  find({ shuffleIds, blocks }: LocationsRequest): LocationsReply {
+    const reply = this.#locate(shuffleIds, blocks);
+    if (shuffleIds.length + blocks.length > 0) return reply;
+    return { ...reply, executors: Array.from(this.#dependencies.registry.links(), ({ client }) => client.address) };
+  }
+
+  #locate(shuffleIds: readonly number[], names: readonly string[]): LocationsReply {
     const { core, registry } = this.#dependencies;
-    return {
-      executors: Array.from(registry.links(), ({ client }) => client.address),
-      shuffles: request.shuffleIds.map((shuffleId) => ({
-        shuffleId,
-        complete: core.isShuffleComplete(shuffleId),
-        outputs: statusesFor(request.executorId, core.mapOutputs(shuffleId)),
-      })),
-      blocks: request.blocks.map((name) => ({ name, executorIds: [...core.blockLocations(name)] })),
-      ...(core.isDraining ? { isDraining: true } : {}),
-    };
+    const shuffles = shuffleIds.map((shuffleId) => ({
+      shuffleId,
+      complete: core.isShuffleComplete(shuffleId),
+      outputs: [...core.mapOutputs(shuffleId)],
+    }));
+    const blocks = names.map((name) => ({ name, executorIds: [...core.blockLocations(name)] }));
+    const holders = new Set(blocks.flatMap(({ executorIds }) => executorIds));
+    for (const { outputs } of shuffles) for (const { executorId } of outputs) holders.add(executorId);
+    const executors = [...holders].flatMap((executorId) => registry.get(executorId)?.client.address ?? []);
+    return { executors, shuffles, blocks, ...(core.isDraining ? { isDraining: true } : {}) };
   }
-}
-
-/**
- * Omits the segments if the requesting executor owns all the outputs. It already knows them, and with thousands of
- * partitions they make up most of the reply.
- */
-function statusesFor(requesterId: string, outputs: readonly MapOutputLocation[]): MapStatus[] {
-  const isAllLocal = outputs.every(({ executorId }) => executorId === requesterId);
-  return outputs.map(({ partitions, offsets, ...output }) => {
-    if (isAllLocal) return { ...output, offsets: [] };
-    return { ...output, ...(partitions === undefined ? {} : { partitions: [...partitions] }), offsets: [...offsets] };
-  });
 }

@@ -4,14 +4,14 @@ import type { OperatorEmitter } from "../../compiler/emit/operator-emitter.js";
 import { variable } from "../../compiler/ir/expression.js";
 import type { EmitNext, SourceOperator } from "../../compiler/operator.js";
 import { defineOperator } from "../../compiler/operator-registry.js";
-import type { ListOptions } from "../../compiler/prepare-tools.js";
+import type { ListOptions, MinPartitions } from "../../compiler/prepare-tools.js";
 import type { NodeFactory, RddNode } from "../../lineage/node.js";
 import type { FileSplit } from "../../runtime/task-io.js";
 import type { TextFormat } from "../../runtime/text/delimited-text.js";
 
 interface FilesParams {
   readonly paths: readonly string[];
-  readonly minPartitions: number;
+  readonly minPartitions: MinPartitions;
 }
 
 /** The cost added to each file's size when binaryFiles packs partitions (Spark's spark.files.openCostInBytes). */

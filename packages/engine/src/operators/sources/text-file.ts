@@ -1,11 +1,12 @@
 import type { SourceOperator } from "../../compiler/operator.js";
 import { defineOperator } from "../../compiler/operator-registry.js";
+import type { MinPartitions } from "../../compiler/prepare-tools.js";
 import type { NodeFactory, RddNode } from "../../lineage/node.js";
 import type { FileSplit } from "../../runtime/task-io.js";
 
 export interface TextFileParams {
   readonly paths: readonly string[];
-  readonly minPartitions: number;
+  readonly minPartitions: MinPartitions;
 }
 
 const COMMON = {

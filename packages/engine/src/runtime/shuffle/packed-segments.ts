@@ -7,7 +7,7 @@
  * hash, so a slot reads that segment only when it meets a new schema.
  *
  * A segment is a sequence of slices, followed by Arrow streams if the task had more rows. Each slice is padded to 8
- * bytes and starts with five uint32s: its row count, the map partition, the index of the schema segment, and the hash.
+ * bytes and starts with its row count, the map partition and the index of the schema segment as uint32s, and the hash.
  */
 
 import { readBatches } from "../../columnar/block-reader.js";
@@ -40,7 +40,7 @@ const PACKED_BYTES_MAX = 4 << 20;
 const ENCODED_BATCH_BYTES = 256 << 10;
 const JOINED_BATCH_BYTES = 1 << 20;
 const SCHEMAS_MAX = 256;
-const hashToType = new Map<bigint, ColumnType>();
+const hashToType = new Map<number, ColumnType>();
 
 /** The packed start of every segment. Segment `numPartitions` holds the schemas. */
 export interface PackedSegments {
@@ -130,7 +130,7 @@ export class SegmentPacker {
     view.setUint32(at, until - from, true);
     view.setUint32(at + 4, this.#io.partition, true);
     view.setUint32(at + 8, this.#numPartitions, true);
-    view.setBigUint64(at + 12, hash, true);
+    view.setFloat64(at + 12, hash, true);
     slices.write(from, until, out);
     out.at = padded(out.at);
   }
@@ -140,7 +140,7 @@ export class SegmentPacker {
     const runs: ColumnPiece[][] = [];
     for (const batch of readBatches(this.#writer.finish(), this.#classes)) {
       const { location, decoder, rowCount: count } = batch as ColumnBatch;
-      if (runs.at(-1)?.[0]!.location !== location) runs.push([]);
+      if (runs.at(-1)?.[0]?.location !== location) runs.push([]);
       runs.at(-1)!.push({ parts: decoder.parts, location, count });
     }
     let from = 0;
@@ -163,11 +163,12 @@ interface SortedRun {
   /** The end row of each partition. */
   readonly ends: Uint32Array;
   readonly schema: Uint8Array;
-  readonly hash: bigint;
+  readonly hash: number;
 }
 
-function hashOf(schema: Uint8Array, io: TaskIo): bigint {
-  return (BigInt(io.crc32(schema) >>> 0) << 32n) | BigInt(hashKey(schema) >>> 0);
+/** Returns 53 bits. A slot holds at most SCHEMAS_MAX schemas, so a collision is less likely than an undetected bit error. */
+function hashOf(schema: Uint8Array, io: TaskIo): number {
+  return (io.crc32(schema) >>> 0) * 2 ** 21 + (hashKey(schema) >>> 11);
 }
 
 /** Yields the batches of a reduce partition's segments in order. Throws BLOCK_CORRUPT. */
@@ -178,7 +179,7 @@ export function* readSegmentBatches(
   zeroCopy: boolean,
 ): Generator<BatchView> {
   let joiner: SliceJoiner | undefined;
-  let joinerHash = 0n;
+  let joinerHash = 0;
   for (const bytes of io.readSegments(shuffleId, partition)) {
     io.checkCancelled();
     io.metrics.shuffleBytesRead += bytes.byteLength;
@@ -186,7 +187,7 @@ export function* readSegmentBatches(
     while (source.at + HEADER_BYTES <= bytes.length && source.view.getUint32(source.at, true) !== CONTINUATION) {
       const at = source.skip(HEADER_BYTES);
       const rowCount = source.view.getUint32(at, true);
-      const hash = source.view.getBigUint64(at + 12, true);
+      const hash = source.view.getFloat64(at + 12, true);
       if (rowCount > BATCH_ROWS) throw corruptBlock("too many rows in a batch");
       if (
         joiner === undefined ||
@@ -196,7 +197,8 @@ export function* readSegmentBatches(
       ) {
         if (joiner !== undefined) yield joinedBatch(joiner, classes, zeroCopy);
         const [mapPartition, segment] = [source.view.getUint32(at + 4, true), source.view.getUint32(at + 8, true)];
-        if (!hashToType.has(hash)) loadSchemas(io, io.readSegments(shuffleId, segment, [mapPartition, mapPartition + 1]));
+        if (!hashToType.has(hash))
+          loadSchemas(io, io.readSegments(shuffleId, segment, [mapPartition, mapPartition + 1]));
         const type = hashToType.get(hash);
         if (type === undefined) throw corruptBlock("its map output does not have its schema");
         [joiner, joinerHash] = [new SliceJoiner(type), hash];

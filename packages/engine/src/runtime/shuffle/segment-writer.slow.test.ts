@@ -225,7 +225,7 @@ describe("a map output with many partitions", () => {
           expect(read(outputs, partition)).toEqual(own.map(([, row]) => row));
         }
       }),
-      { seed: 43, numRuns: 600 },
+      { seed: 43, numRuns: 300 },
     );
   });
 

@@ -88,7 +88,8 @@ export class SegmentWriter {
     this.#writers = new Array<BlockWriter | undefined>(numPartitions).fill(undefined);
     this.batchBytes = Math.min(BATCH_BYTES_MAX, Math.max(BATCH_BYTES_MIN, Math.floor(BUFFERED_BYTES / numPartitions)));
     this.#youngBytes = Math.max(YOUNG_BYTES_MIN, Math.floor(YOUNG_BYTES / numPartitions));
-    if (numPartitions >= PACKED_PARTITIONS_MIN) this.#packer = new SegmentPacker(io, classes, numPartitions, separateKeys);
+    if (numPartitions >= PACKED_PARTITIONS_MIN)
+      this.#packer = new SegmentPacker(io, classes, numPartitions, separateKeys);
     const writerOf = (partition: number) => this.#writerOf(partition);
     const packedWriter = (partitions: Uint32Array) => this.packedWriter(partitions);
     this.#bufferedPairs = new BufferedPairs(
@@ -305,7 +306,10 @@ export class SegmentWriter {
   /** Builds the map output and its index. `write` appends the next chunk to `target`: packed rows, then a block. */
   #buildOutput(
     target: Uint8Array | MapOutputSink,
-    write: (packed: Uint8Array, block: BlockWriter | undefined) => { readonly byteLength: number; readonly checksum: number },
+    write: (
+      packed: Uint8Array,
+      block: BlockWriter | undefined,
+    ) => { readonly byteLength: number; readonly checksum: number },
   ): MapOutput {
     const started = this.#partitions();
     const partitions = started.length < this.#writers.length * SPARSE_FRACTION ? started : undefined;
@@ -319,7 +323,8 @@ export class SegmentWriter {
       const first = chunkChecksums.length;
       let end = offsets[segment]!;
       const partition = partitions === undefined ? segment : partitions[segment]!;
-      const packed = this.#packed?.bytes.subarray(this.#packed.offsets[partition], this.#packed.offsets[partition + 1]) ?? NO_BYTES;
+      const packed =
+        this.#packed?.bytes.subarray(this.#packed.offsets[partition], this.#packed.offsets[partition + 1]) ?? NO_BYTES;
       const blocks = this.#chunksOf(partition);
       rows[segment] = this.#packed?.rows[partition] ?? 0;
       for (let chunk = 0; chunk < blocks.length || (chunk === 0 && packed.length > 0); chunk++) {

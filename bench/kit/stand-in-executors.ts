@@ -1,0 +1,46 @@
+/**
+ * The child process of `npm run bench driver`. Its first message starts the executors, and every message is answered
+ * with the bytes of map output locations that they have downloaded.
+ */
+import { encodeRows } from "@volley/engine/columnar/block-writer.js";
+import type { TaskEnd } from "@volley/engine/wire/messages.js";
+import { FakeExecutor, type FakeExecutorOptions, succeeded } from "@volley/testkit/driver/fake-executor.js";
+
+type Start = Pick<FakeExecutorOptions, "driverUrl" | "secret" | "applicationId"> & { readonly count: number };
+
+const SEGMENT_BYTES = 1_000;
+const COUNT_RESULT = encodeRows([1], { idOf: () => undefined, byId: () => undefined as never });
+let locationBytes = 0;
+
+async function start({ count, ...connection }: Start, executorId: string): Promise<void> {
+  const mapOutput = {
+    offsets: Array.from({ length: count + 1 }, (_, segment) => segment * SEGMENT_BYTES),
+    checksums: Array.from({ length: count }, (_, segment) => 2 ** 31 + segment),
+  };
+  const mapStages = new Set<number>();
+  const run: FakeExecutorOptions["run"] = ({ taskId, stageKey }, executor) => {
+    const { stages, shuffles, locations } = executor.launches.at(-1)!;
+    for (const stage of stages) if (stage.shuffleId !== undefined) mapStages.add(stage.stageKey);
+    const end: TaskEnd = mapStages.has(stageKey)
+      ? { outcome: "succeeded", taskId, result: { at: "none" }, mapOutput, metrics: {}, runMs: 1 }
+      : succeeded(taskId);
+    if (locations !== undefined) locationBytes += JSON.stringify(locations).length;
+    if (shuffles.length === 0 || locations !== undefined) return { end, frames: [COUNT_RESULT] };
+    const request = { executorId, epoch: executor.epoch, shuffleIds: [shuffles[0]!.shuffleId], blocks: [] };
+    void executor.call("/v1/locations", request).then(({ text }) => {
+      locationBytes += text.length;
+      return executor.report({ tasks: [end] }, [COUNT_RESULT]);
+    });
+    return undefined;
+  };
+  const executor = await FakeExecutor.start({ ...connection, executorId, slots: 1, run });
+  const { heartbeatIntervalMs } = await executor.register();
+  // A heartbeat fails once the driver has stopped.
+  setInterval(() => executor.report({}).catch(() => undefined), heartbeatIntervalMs);
+}
+
+process.on("disconnect", () => process.exit());
+process.on("message", async (message: Start) => {
+  for (let index = 0; index < (message.count ?? 0); index++) await start(message, String(index));
+  process.send?.({ locationBytes });
+});
