@@ -1,10 +1,10 @@
 import { describe, expect, it, vi } from "vitest";
 import { StorageLevel } from "volley";
 import * as f from "volley/sql";
-import { errorOf, startFixture } from "./fixture.ts";
+import { distribute, errorOf, startFixture } from "./fixture.ts";
 
 const { vc } = await startFixture();
-const session = await f.SqlSession.create(vc);
+const session = await f.SqlSession.create(vc, { distribute });
 const sql = (strings: TemplateStringsArray, ...values: unknown[]) => session.sql(strings, ...values);
 
 const ORDERS = [

@@ -1,4 +1,4 @@
-/** Compares queries over the tables of tables.ts with plain DuckDB, with broadcast joins on and off. */
+/** Compares queries over the tables of tables.ts with plain DuckDB, as one query, and with broadcast joins on and off. */
 
 import { expect } from "vitest";
 import { SqlSession } from "volley/sql";
@@ -9,6 +9,7 @@ import { createTables, SMALL_SPLITS } from "./tables.ts";
 export async function startDifferential() {
   const { vc, duckDb, directory } = await startFixture();
   const sessions = {
+    whole: await SqlSession.create(vc),
     broadcast: await SqlSession.create(vc, SMALL_SPLITS),
     shuffle: await SqlSession.create(vc, { ...SMALL_SPLITS, autoBroadcastJoinThreshold: -1 }),
     /** Some sides are smaller than this threshold and some are larger, against their estimates. */
@@ -22,7 +23,7 @@ export async function startDifferential() {
     modes: readonly (keyof typeof sessions)[],
   ): Promise<void> {
     const expected = comparable(await expectedRows(duckDb, sql), isOrdered);
-    for (const mode of modes) {
+    for (const mode of ["whole", ...modes] as const) {
       expect(comparable(await actualRows(sessions[mode], sql), isOrdered), `${mode}: ${sql}`).toEqual(expected);
     }
   }

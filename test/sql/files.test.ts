@@ -3,11 +3,11 @@ import { dirname, join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { describe, expect, it } from "vitest";
 import { type DataFrame, expr, SqlSession } from "volley/sql";
-import { errorOf, startFixture } from "./fixture.ts";
+import { distribute, errorOf, startFixture } from "./fixture.ts";
 
 const { vc, duckDb, directory } = await startFixture();
-const session = await SqlSession.create(vc);
-const splitting = (maxPartitionBytes: number) => SqlSession.create(vc, { maxPartitionBytes });
+const session = await SqlSession.create(vc, { distribute });
+const splitting = (maxPartitionBytes: number) => SqlSession.create(vc, { distribute: "always", maxPartitionBytes });
 const partitionsOf = async (frame: DataFrame) => (await frame.rdd()).getNumPartitions();
 
 function file(name: string, contents: string | Uint8Array): string {
@@ -144,7 +144,7 @@ describe("writing", () => {
   );
 
   it("keeps the order, the digits of sums, and the columns of an empty result", async () => {
-    const small = await SqlSession.create(vc, { maxPartitionBytes: 1, shufflePartitions: 3 });
+    const small = await SqlSession.create(vc, { distribute: "always", maxPartitionBytes: 1, shufflePartitions: 3 });
     const sorted = join(directory, "sorted");
     await small
       .range(0, 300)

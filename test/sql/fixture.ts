@@ -5,6 +5,9 @@ import { afterAll } from "vitest";
 import { VolleyContext, VolleyError, type VolleyOptions } from "volley";
 import { openDuckDb } from "./oracle.ts";
 
+/** The option of the sessions in the files that one-query.test.ts runs a second time. */
+export const distribute = process.env["SQL_DISTRIBUTE"] === "auto" ? "auto" : "always";
+
 /** Starts a context, a DuckDB and a temporary directory that last until the tests of the calling file have run. */
 export async function startFixture(options: VolleyOptions = { master: "local[2]" }) {
   const directory = mkdtempSync(join(tmpdir(), "volley-sql-test-"));

@@ -10,7 +10,7 @@ import { startFixture } from "./fixture.ts";
 const minio = await startMinio();
 afterAll(() => minio.stop());
 const { vc, duckDb, directory } = await startFixture({ master: "local[2]", s3: minio.options });
-const session = await SqlSession.create(vc, { maxPartitionBytes: 500_000 });
+const session = await SqlSession.create(vc, { distribute: "always", maxPartitionBytes: 500_000 });
 
 it.each(["parquet", "csv", "json"] as const)("writes and reads %s on S3", async (format) => {
   const numbers = session.sql`select range as id, range % 2 as parity, md5(range::varchar) as hash from range(40000)`;

@@ -29,7 +29,7 @@ const TABLES = {
 };
 
 /** With these options, every file is a split of its own. */
-export const SMALL_SPLITS = { maxPartitionBytes: 1, shufflePartitions: 3 };
+export const SMALL_SPLITS = { distribute: "always", maxPartitionBytes: 1, shufflePartitions: 3 } as const;
 
 /** Writes the tables, and creates their views in DuckDB and in the sessions. */
 export async function createTables(

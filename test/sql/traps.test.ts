@@ -4,11 +4,11 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it, vi } from "vitest";
 import { type DataFrame, expr, lit, SqlSession, sum, udf, Window, when } from "volley/sql";
-import { errorOf, startFixture } from "./fixture.ts";
+import { distribute, errorOf, startFixture } from "./fixture.ts";
 import { actualRows, comparable, expectedRows } from "./oracle.ts";
 
 const { vc, duckDb, directory } = await startFixture();
-const session = await SqlSession.create(vc, { maxPartitionBytes: 200_000, shufflePartitions: 2 });
+const session = await SqlSession.create(vc, { distribute, maxPartitionBytes: 200_000, shufflePartitions: 2 });
 const path = join(directory, "visits.parquet");
 await duckDb.run(
   `COPY (SELECT i::INTEGER AS id, ['Lyon', 'Basel', 'Milan'][i % 3 + 1] AS city, i % 2 = 0 AS active,
@@ -81,7 +81,7 @@ describe("JavaScript's operators on columns", () => {
 });
 
 describe("a Date parameter in a session with a time zone", async () => {
-  const zoned = await SqlSession.create(vc, { timeZone: "America/New_York" });
+  const zoned = await SqlSession.create(vc, { distribute, timeZone: "America/New_York" });
   const rows = zoned.read.parquet<{ id: number; seen: Date; logged: Date; day: Date }>(path);
   rows.createOrReplaceTempView("visits");
   const [at5, at9, day] = [new Date("2026-01-10T05:00Z"), new Date("2026-01-10T09:00Z"), new Date("2026-01-11")];
@@ -102,8 +102,21 @@ describe("a Date parameter in a session with a time zone", async () => {
     ],
     ["id IN (5, 9)", () => zoned.sql`from visits where seen in (select unnest(${[at5, at9]}))`],
     ["id IN (5, 9)", () => zoned.sql`from visits where seen in (select ${at5} union select ${at9})`],
+    ["id > 5", () => zoned.sql`from visits where logged > ${at5} and logged <> seen`],
+    ["id = 5", () => ((at) => rows.where((c) => c.seen.eq(at).and(c.logged.eq(at))))(lit(at5))],
     ["id = 5", () => zoned.sql("from visits where seen = $at and logged = $at", { at: at5 })],
   ])("selects the rows with %s (%#)", (condition, build) => expectIds(build() as DataFrame, condition));
+
+  it.each<() => { collect(): Promise<unknown> }>([
+    () => rows.withColumn("at", () => lit(at5)).where((c) => c.seen.eq(c.at).and(c.logged.eq(c.at))),
+    () => zoned.sql`from (select *, ${at5} - interval 1 hour as t from visits) where seen > t and logged > t`,
+    () => zoned.sql`select logged = t from ${zoned.sql`from (select *, ${at5} as t from visits) where seen = t`}`,
+  ])("is rejected if one value meets both types (%#)", async (build) => {
+    expect(await errorOf(build().collect())).toMatchObject({
+      code: "SQL_ANALYSIS",
+      message: expect.stringContaining("TIMESTAMPTZ"),
+    });
+  });
 
   it("is returned unchanged", async () => {
     const frame = zoned.sql`select ${at5} as a, greatest(seen, ${at9}) as b from visits where id = 0`;

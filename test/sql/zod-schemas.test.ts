@@ -8,10 +8,10 @@ import type { BadRecord, RowSchema } from "volley";
 import { coalesce, collectList, explode, lag, max, SqlSession, sum, udf, upper, Window, when } from "volley/sql";
 import { z } from "zod";
 import { datasetFile } from "../../examples/data/vega.ts";
-import { errorOf, startFixture } from "./fixture.ts";
+import { distribute, errorOf, startFixture } from "./fixture.ts";
 
 const { vc, duckDb, directory } = await startFixture();
-const session = await SqlSession.create(vc, { maxPartitionBytes: 20_000, timeZone: "Asia/Tokyo" });
+const session = await SqlSession.create(vc, { distribute, maxPartitionBytes: 20_000, timeZone: "Asia/Tokyo" });
 
 type Format = "csv" | "json" | "parquet";
 const FORMATS: Format[] = ["csv", "json", "parquet"];

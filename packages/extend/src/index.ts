@@ -19,7 +19,7 @@ export type {
 } from "@volley/engine/rdd/delta-snapshot.js";
 export { FORMAT_OPTIONS } from "@volley/engine/rdd/file-formats.js";
 export type { FileSystem, ListFilesOptions, StorageDirectory } from "@volley/engine/rdd/file-system.js";
-export type { LibraryEvent } from "@volley/engine/rdd/rdd-context.js";
+export type { LibraryEvent, QueryStage } from "@volley/engine/rdd/rdd-context.js";
 export type { DirectoryHandle, InputCodec, InputFile } from "@volley/engine/runtime/stored-files.js";
 export type { ZodSchema } from "@volley/engine/schema/from-zod.js";
 export type { InferenceOptions } from "@volley/engine/schema/infer.js";
@@ -40,8 +40,10 @@ export { releaseRdd, retainRdd } from "./retain.js";
 export { Run, type RunSettings } from "./run.js";
 export { type SaveFilesOptions, saveFiles } from "./save-files.js";
 export { type BlockShuffle, defaultHashPartitioner, shuffleBlocks } from "./shuffle-blocks.js";
+export { slicePartitions } from "./slice-partitions.js";
 export { createSource, createSourceAsync, type Splits } from "./source.js";
 export {
+  addTaskMetrics,
   bytesOf,
   CsvQuotes,
   checkedPayload,
@@ -51,6 +53,7 @@ export {
   containsKind,
   converterTo,
   decimalText,
+  deferTermination,
   defineErrors,
   describeIssue,
   describeKind,
@@ -70,6 +73,7 @@ export {
   isZodSchema,
   KeyMap,
   kindOf,
+  localPathOf,
   mergeRanges,
   onlyStatesTypes,
   parseJson,

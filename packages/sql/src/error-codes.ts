@@ -23,6 +23,11 @@ export const ERROR_CODES = {
     retry: false,
     doc: "A result has an integer that a number cannot hold exactly. Pass { bigints: true }, or cast the column.",
   },
+  SQL_NEEDS_PARTITIONS: {
+    blame: "environment",
+    retry: false,
+    doc: "A query that ran as one DuckDB query ran out of memory. Only that job fails; the action runs the query again in stages.",
+  },
   SQL_KERNEL_MISSING: {
     blame: "environment",
     retry: false,

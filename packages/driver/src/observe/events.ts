@@ -175,7 +175,28 @@ export const EventSchema = z.discriminatedUnion("kind", [
     metrics: z.record(z.string(), z.number()),
   }),
   /** The plan of a query. A later event with the same `library` and `id` replaces it. */
-  z.object({ ...base, kind: z.literal("queryPlan"), library: text, id: text, site: text, plan: text }),
+  z.object({
+    ...base,
+    kind: z.literal("queryPlan"),
+    library: text,
+    id: text,
+    site: text,
+    plan: text,
+    /** The plan as data, with the metrics of the stages that have run; see `QueryStage`. */
+    stages: z
+      .array(
+        z.object({
+          number: z.number(),
+          tasks: z.number(),
+          inputs: z.array(z.number()).readonly(),
+          steps: z.array(text).readonly(),
+          output: text,
+          metrics: z.record(z.string(), z.number()).optional(),
+        }),
+      )
+      .readonly()
+      .optional(),
+  }),
   /** A recommendation about performance. `site` is the call to change. */
   z.object({
     ...base,

@@ -93,6 +93,22 @@ export interface ContextTypes {}
 
 export type ContextOfRdds = ContextTypes extends { readonly context: infer Context } ? Context : object;
 
+/** A stage of a query plan. */
+export interface QueryStage {
+  /** The position in the plan, from 1. */
+  readonly number: number;
+  /** The number of tasks. */
+  readonly tasks: number;
+  /** The numbers of the stages whose output it reads. */
+  readonly inputs: readonly number[];
+  /** The operators, from the bottom up. Each starts with its name, such as `Scan` or `BroadcastJoin`. */
+  readonly steps: readonly string[];
+  /** Where the rows go, such as `gather` or `result`. */
+  readonly output: string;
+  /** Set once the stage has run: `rowsScanned`, `bytesScanned`, `spilledBytes`, `rows` and, for an exchange, `bytes`. */
+  readonly metrics?: Readonly<Record<string, number>> | undefined;
+}
+
 /** An event that a library adds to the application's event log, where listeners and the web UI see it. */
 export type LibraryEvent =
   | { readonly kind: "log"; readonly level: "debug" | "info" | "warn" | "error"; readonly message: string }
@@ -115,6 +131,8 @@ export type LibraryEvent =
       readonly site: string;
       /** The plan as preformatted text. */
       readonly plan: string;
+      /** The same plan as data. The last stage produces the result. */
+      readonly stages?: readonly QueryStage[] | undefined;
     };
 
 export interface RddServices {

@@ -153,6 +153,8 @@ export interface TaskCancellation {
   poll(): void;
   /** Set by the task. The host calls it when a cancelled task has not ended in time and will be terminated. */
   onAbandoned: (() => void) | undefined;
+  /** Keeps the host from terminating the task's thread until the returned function is called. */
+  deferTermination?(): () => void;
 }
 
 export interface TaskIo {
@@ -195,6 +197,8 @@ export interface TaskIo {
    * caller stops iterating when it has read enough. Remote files are fetched ahead only for `length` bytes.
    */
   readFile(split: FileSplit): Iterable<Uint8Array>;
+  /** Whether this host has the file on its own file system, in the version that was listed. */
+  hasLocalFile?(split: FileSplit): boolean;
   /**
    * Creates an output file in `directory` for this attempt. `name` consists of [a-z0-9.-]. Pass `nameInTarget` if the file
    * will be committed under another name than `name`.

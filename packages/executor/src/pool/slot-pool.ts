@@ -328,7 +328,10 @@ export class SlotPool {
 
   #terminateIfStillRunning(slot: Slot, run: number, reason: string): void {
     if (slot.run !== run || slot.task === undefined || slot.state !== "busy") return;
-    this.#terminate(slot, failureOf(new VolleyError("CANCELLED", reason)));
+    // The driver gives up on the executor if the call never returns.
+    if (slot.thread.isInNativeCall)
+      this.#after(this.#options.killGraceMs, () => this.#terminateIfStillRunning(slot, run, reason));
+    else this.#terminate(slot, failureOf(new VolleyError("CANCELLED", reason)));
   }
 
   #terminate(slot: Slot, why: Failure): void {

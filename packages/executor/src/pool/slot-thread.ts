@@ -176,6 +176,11 @@ export class SlotThread {
     this.#reply(this.#openCall, { failure });
   }
 
+  /** Whether the task has asked not to be terminated until a native call returns. */
+  get isInNativeCall(): boolean {
+    return Atomics.load(this.#control, CONTROL.nativeCalls) > 0;
+  }
+
   /** Resolves when the thread is gone, which V8 may delay while native code runs in it. */
   async terminate(why: Failure): Promise<void> {
     this.#exitFailure ??= why;

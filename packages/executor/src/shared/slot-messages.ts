@@ -35,6 +35,8 @@ export const CONTROL = {
   tableSite: 10,
   /** The number of the run that was sent ahead and has been neither started nor reclaimed, or 0. */
   aheadRun: 11,
+  /** The number of native calls in progress, during which terminating the thread would abort the process. */
+  nativeCalls: 12,
 } as const;
 export const CONTROL_BYTES = 64;
 

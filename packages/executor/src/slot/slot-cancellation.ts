@@ -2,16 +2,24 @@
 
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import type { TaskCancellation } from "@volley/engine/runtime/task-io.js";
+import { CONTROL } from "../shared/slot-messages.js";
 
 export class SlotCancellation implements TaskCancellation {
   onAbandoned: (() => void) | undefined;
   readonly #isRequested: () => boolean;
+  readonly #control: Int32Array;
   /** Created on first use, because most tasks never ask for their signal. */
   #controller: AbortController | undefined;
   #isAborted = false;
 
-  constructor(isRequested: () => boolean) {
+  constructor(isRequested: () => boolean, control: Int32Array) {
     this.#isRequested = isRequested;
+    this.#control = control;
+  }
+
+  deferTermination(): () => void {
+    Atomics.add(this.#control, CONTROL.nativeCalls, 1);
+    return () => void Atomics.sub(this.#control, CONTROL.nativeCalls, 1);
   }
 
   get signal(): AbortSignal {

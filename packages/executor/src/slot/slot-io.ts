@@ -102,7 +102,7 @@ export class SlotIo implements TaskIo {
     });
     this.spills = new SpillHistory(task.spills);
     const { run } = channel;
-    this.cancellation = new SlotCancellation(() => channel.isCancelled(run));
+    this.cancellation = new SlotCancellation(() => channel.isCancelled(run), data.control);
     this.#channel = channel;
     this.#outputs = outputs;
     this.#garbage = garbage;
@@ -159,6 +159,10 @@ export class SlotIo implements TaskIo {
     const whole = { ...split, start: 0, length: split.fileLength };
     if (split.codec === "bzip2") return readBzip2File(split.path, this.#readStored({ ...whole, codec: undefined }));
     return this.#readOnMainThread(whole);
+  }
+
+  hasLocalFile(split: FileSplit): boolean {
+    return !isRemote(split.path) && seesInput(split);
   }
 
   createOutput(directory: string, name: string, codec?: "gzip", nameInTarget = name): OutputFile {

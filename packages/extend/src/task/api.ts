@@ -38,14 +38,16 @@ import {
 import { checkedPayload, withChecksum } from "@volley/storage/checksum.js";
 import { requirePeer } from "@volley/storage/require-peer.js";
 import { CsvQuotes } from "./csv-quotes.js";
-import { readFile, readFileRange, readObject, writeObject } from "./files.js";
+import { localPathOf, readFile, readFileRange, readObject, writeObject } from "./files.js";
 import { mergeRanges } from "./merged-ranges.js";
+import { addTaskMetrics, deferTermination } from "./native-code.js";
 import { partitionDirectory } from "./partition-directory.js";
 import { discardAccumulatorUpdates } from "./preview.js";
 import { userFunctionError } from "./user-function-error.js";
 import { deserialize, partitionOfKey, serialize } from "./values.js";
 
 export {
+  addTaskMetrics,
   bytesOf,
   CsvQuotes,
   checkedPayload,
@@ -55,6 +57,7 @@ export {
   containsKind,
   converterTo,
   decimalText,
+  deferTermination,
   defineErrors,
   describeIssue,
   describeKind,
@@ -74,6 +77,7 @@ export {
   isZodSchema,
   KeyMap,
   kindOf,
+  localPathOf,
   mergeRanges,
   onlyStatesTypes,
   parseJson,

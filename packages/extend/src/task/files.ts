@@ -2,6 +2,7 @@
 
 import { assert } from "@volley/engine/lib/assert.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
+import { systemPath } from "@volley/engine/lib/file-names.js";
 import { type DirectoryHandle, type InputFile, lengthInFile } from "@volley/engine/runtime/stored-files.js";
 import { runningTaskIo } from "@volley/engine/runtime/task-context.js";
 import type { FileSplit, TaskIo } from "@volley/engine/runtime/task-io.js";
@@ -51,6 +52,17 @@ export function readFileRange(file: InputFile, start: number, length: number): U
     if (filled >= bytes.length) return bytes;
   }
   throw new VolleyError("FILE_DAMAGED", `${file.path} ended after ${start + filled} of its ${file.size} bytes`);
+}
+
+/**
+ * Returns the path at which a native library can open a listed file in place. Returns undefined if the file is remote,
+ * compressed, not on this host, or has changed since it was listed. Call it again after reading, to detect a change.
+ *
+ * @example const path = localPathOf(file)
+ */
+export function localPathOf(file: InputFile): string | undefined {
+  const isPlain = file.codec === undefined && typeof systemPath(file.path) === "string";
+  return isPlain && taskIo("localPathOf").hasLocalFile?.(splitOf(file, 0, file.size)) ? file.path : undefined;
 }
 
 /**

@@ -9,6 +9,8 @@ import { BASE_SETTINGS, duckdb, planningError } from "../base/duckdb.js";
 import { quoteString } from "../base/sql-text.js";
 import { TABLE_FUNCTION } from "../logical/builder.js";
 import { type FunctionCatalog, parseTree, type QueryTree, stringifyTree } from "../logical/syntax-tree.js";
+import { containsVariant, encode } from "../types/exchange-encoding.js";
+import type { Parameters } from "../types/parameters.js";
 import { describeType, type Field } from "../types/sql-type.js";
 
 /** These optimizers would build statistics of one moment, or intermediate states of their own, into the plan. */
@@ -20,12 +22,6 @@ const DISABLED_OPTIMIZERS = [
   "grouping_sets",
   "partial_aggregate_pushdown",
 ];
-
-/** The values of a statement's parameters, by name. */
-export interface Parameters {
-  readonly values: Record<string, DuckDBValue>;
-  readonly types: Record<string, DuckDBType>;
-}
 
 interface DeclaredTable {
   readonly columns: readonly { readonly name: string; readonly type: DuckDBType }[];
@@ -131,9 +127,12 @@ export class Analyzer {
     return (await this.#nativeColumnsOf(sql)).map(({ name, type }) => ({ name, type: describeType(type) }));
   }
 
-  /** Declares a table for this connection's queries, and returns the id to pass to `TABLE_FUNCTION`. */
+  /** Declares a table for this connection's queries, and returns the id to pass to `TABLE_FUNCTION`. VARIANT is encoded. */
   async declareTable(columns: readonly Field[], estimatedRows: number): Promise<number> {
-    const types = await this.#nativeColumnsOf(`SELECT ${columns.map(({ type }) => `NULL::${type.sql}`).join(", ")}`);
+    const nulls = columns.map(({ type }) =>
+      containsVariant(type) ? encode(`CAST(NULL AS ${type.sql})`, type) : `NULL::${type.sql}`,
+    );
+    const types = await this.#nativeColumnsOf(`SELECT ${nulls.join(", ")}`);
     const id = ++lastTableId;
     const named = types.map(({ type }, index) => ({ name: columns[index]!.name, type }));
     declaredTables.set(id, { columns: named, estimatedRows });

@@ -4,8 +4,10 @@
  */
 
 import { quoteName } from "../base/sql-text.js";
+import { containsVariant, decode } from "../types/exchange-encoding.js";
+import type { Parameters } from "../types/parameters.js";
 import type { Field, TableColumn } from "../types/sql-type.js";
-import type { Analyzer, Parameters } from "./analyzer.js";
+import type { Analyzer } from "./analyzer.js";
 
 const MENTIONS_COLLATION = /\bcollate\b/i;
 
@@ -30,10 +32,12 @@ export async function withCollations(
   );
 }
 
-/** Returns the select list that reads a table's columns with their collations. */
-export function restoreCollations(columns: readonly TableColumn[]): string {
-  const replacements = columns.flatMap(({ name, collatedType }) =>
-    collatedType === undefined ? [] : `cast_to_type(${quoteName(name)}, (${collatedType})) AS ${quoteName(name)}`,
-  );
+/** Returns the select list that reads a declared table's columns with their collations, and decodes VARIANT values. */
+export function restoreTypes(columns: readonly TableColumn[]): string {
+  const replacements = columns.flatMap(({ name, type, collatedType }) => {
+    const value = containsVariant(type) ? decode(quoteName(name), type) : quoteName(name);
+    if (collatedType !== undefined) return `cast_to_type(${value}, (${collatedType})) AS ${quoteName(name)}`;
+    return containsVariant(type) ? `${value} AS ${quoteName(name)}` : [];
+  });
   return replacements.length === 0 ? "*" : `* REPLACE (${replacements.join(", ")})`;
 }

@@ -11,8 +11,10 @@ import { duckdb } from "../base/duckdb.js";
 import { GENERATED_PREFIX, quoteName, quoteString } from "../base/sql-text.js";
 import { TABLE_FUNCTION } from "../logical/builder.js";
 import { findAll } from "../logical/syntax-tree.js";
+import { containsVariant, encode } from "../types/exchange-encoding.js";
+import type { Parameters } from "../types/parameters.js";
 import { childType, type Field, listType, mapType, type SqlType, scalarType, structType } from "../types/sql-type.js";
-import type { Analyzer, Parameters } from "./analyzer.js";
+import type { Analyzer } from "./analyzer.js";
 
 export interface QueryWithDates {
   readonly sql: string;
@@ -25,6 +27,7 @@ export interface QueryWithDates {
 /** The parts of an expression of `json_serialize_plan` that are read here. */
 interface BoundExpression {
   readonly type: string;
+  readonly alias?: string;
   readonly return_type: object;
   readonly children?: readonly BoundExpression[];
   readonly value?: { readonly value?: unknown };
@@ -55,8 +58,41 @@ export async function instantParameters(analyzer: Analyzer, query: QueryWithDate
     const advice = "Pass date.toISOString() instead, and cast it to TIMESTAMPTZ or TIMESTAMP";
     throw new VolleyError("SQL_UNSUPPORTED", `this query cannot have a Date parameter if timeZone is set. ${advice}`);
   }
-  // Most parameters are converted directly. The others reach the conversion through an expression or a column.
   const names = [...query.dates.keys()];
+  const chosen = await fewestConversions(names, initial, conversions);
+  const remaining = chosen.length === 0 ? initial : ((await conversions(chosen)) ?? []);
+  for (const name of remaining.length === 0 ? [] : names) {
+    const others = await conversions(
+      chosen.includes(name) ? chosen.filter((other) => other !== name) : [...chosen, name],
+    );
+    if (others === undefined || isSubset(remaining, others)) continue;
+    // The other type would spare a conversion, but it needs another one.
+    throw new VolleyError(
+      "SQL_ANALYSIS",
+      "one Date is used both as a TIMESTAMP and as a TIMESTAMPTZ, so timeZone would shift it in one of them. " +
+        "Pass the Date separately to each comparison, or cast date.toISOString() to the type that you mean",
+    );
+  }
+  return chosen;
+}
+
+/** Whether each conversion has its own counterpart, which converts the same kind of expression, among `others`. */
+function isSubset(conversions: readonly BoundExpression[], others: readonly BoundExpression[]): boolean {
+  const describe = ({ children: [value] = [] }: BoundExpression) => `${value?.type} ${value?.alias}`;
+  const unmatched = others.map(describe);
+  return conversions.every((conversion) => {
+    const index = unmatched.indexOf(describe(conversion));
+    return index >= 0 && unmatched.splice(index, 1).length > 0;
+  });
+}
+
+/** Returns the parameters to bind as TIMESTAMPTZ so that the fewest conversions remain. */
+async function fewestConversions(
+  names: readonly string[],
+  initial: readonly BoundExpression[],
+  conversions: (instants: readonly string[]) => Promise<BoundExpression[] | undefined>,
+): Promise<string[]> {
+  // Most parameters are converted directly. The others reach the conversion through an expression or a column.
   const converted = new Set(initial.map(({ children }) => children?.[0]?.children?.[0]?.value?.value));
   const direct = names.filter((name) => converted.has(name));
   const others = names.filter((name) => !converted.has(name));
@@ -99,7 +135,8 @@ function standalone(
   return sql.replace(QUOTED_OR_GENERATED, (match, name: string | undefined, table: string | undefined) => {
     if (table !== undefined) {
       const items = columnsOfTable(Number(table)).map(
-        ({ name, type }) => `CAST(NULL AS ${type.sql}) AS ${quoteName(name)}`,
+        ({ name, type }) =>
+          `${containsVariant(type) ? encode(`CAST(NULL AS ${type.sql})`, type) : `CAST(NULL AS ${type.sql})`} AS ${quoteName(name)}`,
       );
       return `(SELECT ${items.join(", ")})`;
     }

@@ -5,7 +5,8 @@ import { buildPlan, buildWholeQuery } from "../logical/build-plan.js";
 import { type NameGenerator, NoOperator, PlanBuilder } from "../logical/builder.js";
 import type { LogicalPlan } from "../logical/nodes.js";
 import { isExpression, type QueryTree, rewrite, type SelectTree } from "../logical/syntax-tree.js";
-import type { Analyzer, Parameters } from "./analyzer.js";
+import type { Parameters } from "../types/parameters.js";
+import type { Analyzer } from "./analyzer.js";
 import { withSaltedUuids } from "./unique-ids.js";
 
 export interface QueryToOptimize {

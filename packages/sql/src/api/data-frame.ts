@@ -368,7 +368,7 @@ export class DataFrame<T = Row> {
     const { bigints, signal } = rowOptions(options, site.operator);
     const start = () =>
       this.session.run(this.node, { site, signal }, (query) =>
-        query.rows(bigints, (rdd: RDD<RowWith<T, O>>) => rdd.toLocalIterator({ signal })),
+        query.rows(bigints, (rdd: RDD<RowWith<T, O>>) => rdd.toLocalIterator({ signal }), { keepsRdd: true }),
       );
     return (async function* () {
       try {
@@ -382,7 +382,9 @@ export class DataFrame<T = Row> {
   /** Runs all stages but the last, and resolves with an RDD of the rows. Each action on the RDD runs that last stage. */
   async rdd<const O extends RowOptions = RowOptions>(options?: O): Promise<RDD<RowWith<T, O>>> {
     const { bigints, signal } = rowOptions(options, "rdd");
-    return this.#run("rdd", { signal }, (query) => query.rows(bigints, (rdd: RDD<RowWith<T, O>>) => rdd));
+    return this.#run("rdd", { signal }, (query) =>
+      query.rows(bigints, (rdd: RDD<RowWith<T, O>>) => rdd, { keepsRdd: true }),
+    );
   }
 
   /** Returns the number of rows. */

@@ -2,7 +2,7 @@ import { type BadRecordsOption, type ReadCsvOptions, type RowSchema, VolleyError
 import { CallSite, checkOptions, isZodSchema, readRecordFiles } from "volley/extend";
 import type { FileFormat } from "../sources/file-format.js";
 import { FileSource } from "../sources/file-table.js";
-import { PARQUET } from "../sources/parquet-format.js";
+import { MERGED_PARQUET, PARQUET } from "../sources/parquet-format.js";
 import { recordTable } from "../sources/record-table.js";
 import type { Action, Table } from "../sources/table.js";
 import { csvFormat, JSON_LINES } from "../sources/text-formats.js";
@@ -66,14 +66,34 @@ export class DataFrameReader {
    */
   parquet<T>(paths: Paths, options: ZodReadOptions<T>): DataFrame<T>;
   /**
-   * Reads Parquet files, with the columns of the first one. The type argument is not checked.
+   * Reads Parquet files, with the columns of the first one. With `mergeSchema`, the footers of all files are read, and
+   * their columns are merged by name: a column is null in the files that lack it, and has a type that holds the values of
+   * all files. The type argument is not checked.
    *
    * @example session.read.parquet<{ id: number; total: number }>("s3://shop/orders")
    */
-  parquet<T = Row>(paths: Paths, options?: { readonly schema?: undefined }): DataFrame<T>;
-  parquet(paths: Paths, options: SchemaOptions = {}): DataFrame<unknown> {
-    checkOptions(options, "read.parquet", { schema: [isZodSchema, "a schema of zod 4"], badRecords: undefined });
-    return this.#read(PARQUET, paths, options);
+  parquet<T = Row>(
+    paths: Paths,
+    options?: { readonly schema?: undefined; readonly mergeSchema?: boolean | undefined },
+  ): DataFrame<T>;
+  parquet(
+    paths: Paths,
+    options: SchemaOptions & { readonly mergeSchema?: boolean | undefined } = {},
+  ): DataFrame<unknown> {
+    checkOptions(options, "read.parquet", {
+      schema: [isZodSchema, "a schema of zod 4"],
+      badRecords: undefined,
+      mergeSchema: [(value) => typeof value === "boolean", "true or false"],
+    });
+    const { mergeSchema = false, ...others } = options;
+    if (mergeSchema && options.schema !== undefined) {
+      const advice = "Declare the columns that some files lack as optional";
+      throw new VolleyError(
+        "INVALID_ARGUMENT",
+        `read.parquet: a schema cannot be combined with mergeSchema. ${advice}`,
+      );
+    }
+    return this.#read(mergeSchema ? MERGED_PARQUET : PARQUET, paths, others);
   }
 
   /** Reads one JSON object per line, with the fields that a zod schema names. */

@@ -21,6 +21,11 @@ import { definitionOf } from "./udf.js";
 
 /** The options of `SqlSession.create`. */
 export interface SqlOptions {
+  /**
+   * With "auto", the default, a context with a single local executor runs a query as one multi-threaded DuckDB query
+   * where it can. With "always", every query is cut into stages. `explain()` says which applies.
+   */
+  readonly distribute?: "auto" | "always" | undefined;
   /** The largest size of a split of the input files, in bytes. The default is 128 MiB. */
   readonly maxPartitionBytes?: number | undefined;
   /** The number of partitions after a shuffle. By default it depends on the size, and is at least the number of slots. */
@@ -233,12 +238,14 @@ function requireParameter(value: unknown): unknown {
 function settingsOf(options: SqlOptions): SessionSettings {
   try {
     checkOptions(options, "SqlSession.create", [
+      "distribute",
       "maxPartitionBytes",
       "shufflePartitions",
       "autoBroadcastJoinThreshold",
       "timeZone",
     ]);
     const {
+      distribute = "auto",
       maxPartitionBytes = 128 * 2 ** 20,
       autoBroadcastJoinThreshold = 16 * 2 ** 20,
       shufflePartitions,
@@ -248,7 +255,9 @@ function settingsOf(options: SqlOptions): SessionSettings {
     requireInteger(autoBroadcastJoinThreshold, "SqlSession.create", "autoBroadcastJoinThreshold", -1);
     if (shufflePartitions !== undefined) requireInteger(shufflePartitions, "SqlSession.create", "shufflePartitions", 1);
     if (typeof timeZone !== "string") throw invalidArgument("SqlSession.create", "a string as timeZone", timeZone);
-    return { maxPartitionBytes, autoBroadcastJoinThreshold, shufflePartitions, timeZone };
+    if (distribute !== "auto" && distribute !== "always")
+      throw invalidArgument("SqlSession.create", '"auto" or "always" as distribute', distribute);
+    return { distribute, maxPartitionBytes, autoBroadcastJoinThreshold, shufflePartitions, timeZone };
   } catch (error) {
     throw new VolleyError("INVALID_OPTION", (error as Error).message);
   }

@@ -6,6 +6,13 @@ export const GENERATED_PREFIX = "__volley_";
 /** The DuckDB variable that holds the bits which a task mixes into its UUIDs. */
 export const UUID_SALT = `${GENERATED_PREFIX}uuid_salt`;
 
+/**
+ * The option that turns off DuckDB's own `key=value` columns. As a parameter, which is always false, it also stops DuckDB
+ * from planning a query when it is prepared, only to plan it again when it starts.
+ */
+export const FALSE_PARAMETER = `${GENERATED_PREFIX}false`;
+export const NO_HIVE_PARTITIONING = `hive_partitioning = $${FALSE_PARAMETER}`;
+
 export function quoteName(name: string): string {
   return `"${name.replaceAll('"', '""')}"`;
 }

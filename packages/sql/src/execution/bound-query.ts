@@ -3,7 +3,7 @@
 import { type RDD, type SaveMode, VolleyError } from "volley";
 import { postEvent, saveFiles } from "volley/extend";
 import { quoteName } from "../base/sql-text.js";
-import { explainPlan } from "../planner/explain.js";
+import { describePlan, explainPlan } from "../planner/explain.js";
 import { type Relation, taskCount } from "../planner/physical.js";
 import type { Action } from "../sources/table.js";
 import { type FileFormat, type Output, type OutputPiece, savePieces } from "../task/outputs.js";
@@ -11,8 +11,11 @@ import type { Piece } from "../task/pieces.js";
 import { keepByteOrderMarks } from "../types/byte-order-mark.js";
 import { encode } from "../types/exchange-encoding.js";
 import { type Field, type TableColumn, transferType } from "../types/sql-type.js";
+import { chooseDistribution, type Distribution, describeDistribution } from "./distribution.js";
 import { QueryBuilder, type QueryNode } from "./query-builder.js";
 import { StageRunner } from "./stage-runner.js";
+
+const NEEDS_PARTITIONS = "its result is read partition by partition";
 
 let nextQueryId = 0;
 
@@ -45,7 +48,8 @@ export class BoundQuery {
   }
 
   async explain(): Promise<string> {
-    return this.#builder.restoreNames(explainPlan((await this.#runner()).plan()));
+    const distribution = this.#distribution(undefined);
+    return this.#explain(distribution, (await this.#runner(distribution)).plan());
   }
 
   /** Returns the same query with the default JavaScript values, whatever a zod schema has declared. */
@@ -57,18 +61,21 @@ export class BoundQuery {
     );
   }
 
-  /** Passes an RDD of the rows, as JavaScript objects, to `use`. */
-  async rows<T, R>(bigints: boolean, use: (rdd: RDD<T>) => R | Promise<R>): Promise<R> {
+  /** Passes an RDD of the rows, as JavaScript objects, to `use`. Its partitions outlive the call if `keepsRdd` is set. */
+  rows<T, R>(bigints: boolean, use: (rdd: RDD<T>) => R | Promise<R>, { keepsRdd = false } = {}): Promise<R> {
     const output = { kind: "rows", columns: this.columns, bigints } as const;
-    const { rdd } = await this.#run<T>(output, (value, { type }) =>
-      keepByteOrderMarks(`CAST(${value} AS ${transferType(type).sql})`, type),
-    );
-    return this.#builder.action.site.attribute(() => use(rdd));
+    const convert = (value: string, { type }: Field) =>
+      keepByteOrderMarks(`CAST(${value} AS ${transferType(type).sql})`, type);
+    return this.#run(output, convert, keepsRdd ? NEEDS_PARTITIONS : undefined, use);
   }
 
   /** Returns the rows as compressed Parquet pieces. */
   pieces(): Promise<{ rdd: RDD<Piece>; partitions: number }> {
-    return this.#run<Piece>({ kind: "cache" }, (value, { type }) => encode(value, type));
+    const convert = (value: string, { type }: Field) => encode(value, type);
+    return this.#run({ kind: "cache" }, convert, NEEDS_PARTITIONS, (rdd: RDD<Piece>, partitions) => ({
+      rdd,
+      partitions,
+    }));
   }
 
   async save(
@@ -86,35 +93,71 @@ export class BoundQuery {
     }
     const savedType = ({ type }: Field) => (format === "parquet" ? withoutHugeIntegers(type.sql) : type.sql);
     const output = { kind: "files", format, partitionBy } as const;
-    const { rdd } = await this.#run<OutputPiece>(output, (value, column) => `CAST(${value} AS ${savedType(column)})`);
     const { site, signal } = this.#builder.action;
     const options = { name: site.operator, mode, signal };
-    await site.attribute(() => saveFiles(rdd, directory, savePieces.bind(undefined, format), options));
+    // Several threads do not keep the order of the rows that they write to partition directories.
+    const isOrdered = partitionBy.length > 0 && /\border\s+by\b/i.test(this.#sql);
+    await this.#run(
+      output,
+      (value, column) => `CAST(${value} AS ${savedType(column)})`,
+      isOrdered ? "it writes sorted rows to partition directories" : undefined,
+      (rdd: RDD<OutputPiece>) => saveFiles(rdd, directory, savePieces.bind(undefined, format), options),
+    );
   }
 
-  async #runner(): Promise<StageRunner> {
-    return new StageRunner(await this.#builder.compile(this.#sql, this.columns.length), this.#builder.action);
+  #distribution(reason: string | undefined): Distribution {
+    return chooseDistribution(this.#builder.action, this.#builder.reasonToDistribute() ?? reason);
+  }
+
+  async #runner(distribution: Distribution): Promise<StageRunner> {
+    const [builder, width] = [this.#builder, this.columns.length];
+    const query = await ("slots" in distribution
+      ? builder.compileWhole(this.#sql, width, distribution.slots)
+      : builder.compile(this.#sql, width));
+    return new StageRunner(query, builder.action);
+  }
+
+  #explain(distribution: Distribution, root: Relation): string {
+    return `${describeDistribution(distribution)}\n${this.#builder.restoreNames(explainPlan(root))}`;
   }
 
   /** Adds the plan to the event log, for the web UI. */
-  #postPlan(id: string, root: Relation): void {
+  #postPlan(id: string, distribution: Distribution, runner: StageRunner, root: Relation): void {
     const { context, site } = this.#builder.action;
-    const plan = this.#builder.restoreNames(explainPlan(root));
-    postEvent(context, { kind: "queryPlan", library: "sql", id, site: String(site), plan });
+    const stages = describePlan(root, (stageId) => runner.metricsOf(stageId)).map((stage) => ({
+      ...stage,
+      steps: stage.steps.map((step) => this.#builder.restoreNames(step)),
+    }));
+    const plan = this.#explain(distribution, root);
+    postEvent(context, { kind: "queryPlan", library: "sql", id, site: String(site), plan, stages });
   }
 
-  async #run<T>(output: Output, convert: (value: string, column: Field) => string) {
-    const runner = await this.#runner();
+  /** Runs the stages, and passes the RDD of the result to `use`. `reason` is why the action needs a distributed plan. */
+  async #run<T, R>(
+    output: Output,
+    convert: (value: string, column: Field) => string,
+    reason: string | undefined,
+    use: (rdd: RDD<T>, partitions: number) => R | Promise<R>,
+  ): Promise<R> {
+    const distribution = this.#distribution(reason);
+    const runner = await this.#runner(distribution);
     const id = String(nextQueryId++);
-    this.#postPlan(id, runner.plan());
-    const result = await runner.runStages();
-    // The measured sizes of the stages may have changed the plan.
-    this.#postPlan(id, result);
+    const post = (root: Relation) => this.#postPlan(id, distribution, runner, root);
+    const result = await runner.runStages(post);
     const items = this.columns.map((column, index) => {
       const alias = output.kind === "files" ? quoteName(column.name) : `c${index}`;
       return `${convert(`fragment.c${index}`, column)} AS ${alias}`;
     });
-    return { rdd: runner.toRdd<T>(result.fragments, items, output), partitions: taskCount(result) };
+    const rdd = runner.toRdd<T>(result.fragments, items, output);
+    try {
+      const value = await this.#builder.action.site.attribute(() => use(rdd, taskCount(result)));
+      if (runner.metricsOf() !== undefined) post(result);
+      return value;
+    } catch (error) {
+      // Partitions bound the memory of the operators that DuckDB cannot spill.
+      if (!VolleyError.is(error, "SQL_NEEDS_PARTITIONS")) throw error;
+      return this.#run(output, convert, "one DuckDB query ran out of memory", use);
+    }
   }
 }
 

@@ -52,6 +52,7 @@ export class Cache {
       const total = (key: "rows" | "bytes") => sizes.reduce((sum, size) => sum + size[key], 0);
       const table = piecesTable({
         label: "cache",
+        distributedFor: "it reads a cache",
         rdd,
         partitions,
         columns,

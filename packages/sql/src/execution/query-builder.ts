@@ -2,20 +2,20 @@
 
 import { VolleyError } from "volley";
 import { type CallSite, containsKind, TypeInference, type ValueType, withCallSite } from "volley/extend";
-import type { Parameters } from "../analysis/analyzer.js";
 import { checkQuery } from "../analysis/check-query.js";
-import { restoreCollations, withCollations } from "../analysis/collations.js";
+import { restoreTypes, withCollations } from "../analysis/collations.js";
 import { instantParameters, withInstants } from "../analysis/instant-parameters.js";
 import { optimize } from "../analysis/optimize.js";
-import { duckdb } from "../base/duckdb.js";
-import { GENERATED_PREFIX } from "../base/sql-text.js";
+import { GENERATED_PREFIX, quoteName } from "../base/sql-text.js";
 import { NameGenerator, TABLE_FUNCTION } from "../logical/builder.js";
-import { type Expression, inputsOf, type LogicalNode, type LogicalPlan, namesOf } from "../logical/nodes.js";
-import type { Action, Table, TableScan } from "../sources/table.js";
+import { type LogicalPlan, namesOf, type OpaqueNode } from "../logical/nodes.js";
+import { scanRequests } from "../logical/scan-requests.js";
+import type { Action, Table, TableScan, WholeTable } from "../sources/table.js";
 import type { UserFunction } from "../task/user-functions.js";
-import { fromJs } from "../types/from-js.js";
+import { containsVariant, encode } from "../types/exchange-encoding.js";
 import { sqlTypeOf } from "../types/from-value-type.js";
-import { describeType, type Field, nativeType, type SqlType, type TableColumn } from "../types/sql-type.js";
+import { bindParameters, type Parameters, type QueryParameter } from "../types/parameters.js";
+import { describeType, type Field, type SqlType, type TableColumn } from "../types/sql-type.js";
 import type { CompiledQuery } from "./stage-runner.js";
 import type { FunctionDefinition } from "./user-function.js";
 
@@ -52,15 +52,17 @@ export class QueryBuilder {
   readonly action: Action;
   readonly #resolved = new Map<QueryNode, Resolved>();
   readonly #inProgress = new Set<QueryNode>();
-  readonly #parameters: Parameters = { values: {}, types: {} };
+  readonly #parameters = new Map<string, QueryParameter>();
   readonly #definitions = new Set<FunctionDefinition>();
   readonly #tables = new Map<number, Table>();
   /** The user's names for generated ones. */
   readonly #labels = new Map<string, string>();
   readonly #names = new NameGenerator();
-  /** The parameters that contain a Date and are bound as TIMESTAMP so far, by name. */
-  readonly #dates = new Map<string, { type: SqlType; value: unknown }>();
-  #parameterCount = 0;
+  /** The types of the parameters that contain a Date, with TIMESTAMP for it, by name. */
+  readonly #dates = new Map<string, SqlType>();
+  /** The columns of the queries that have been bound, by their text. */
+  readonly #described = new Map<string, Field[]>();
+  #readsCache = false;
   readonly #scans = new Map<string, TableScan>();
 
   constructor(action: Action) {
@@ -74,6 +76,7 @@ export class QueryBuilder {
     try {
       if (this.#inProgress.has(node)) throw new VolleyError("SQL_ANALYSIS", "a view refers to itself");
       this.#inProgress.add(node);
+      this.#readsCache ||= useCache && node.cached !== undefined;
       const table = useCache ? await node.cached?.(this) : undefined;
       const resolved = table === undefined ? await node.build(this) : await this.table(table);
       this.#resolved.set(node, resolved);
@@ -87,15 +90,16 @@ export class QueryBuilder {
 
   /** Returns the SQL that refers to a value. The value is bound, and never becomes part of the text. */
   parameter(value: unknown, label = "value"): string {
-    const name = `${GENERATED_PREFIX}p${++this.#parameterCount}_`;
+    const name = `${GENERATED_PREFIX}p${this.#parameters.size + 1}_`;
     const description = `the parameter $${label}`;
     const inferred = new TypeInference({ subject: description, integers: true }).addAll([value]).type();
     const type = sqlTypeOf(inferred, `$${label}`);
-    this.#parameters.values[name] = fromJs(type, description)(value);
-    this.#parameters.types[name] = value === null || value === undefined ? duckdb().SQLNULL : nativeType(type);
+    const parameter = { name, label, type, value };
+    // Binding checks the value now, while the error can still name the DataFrame.
+    bindParameters([parameter]);
+    this.#parameters.set(name, parameter);
     this.#labels.set(name, label);
-    if (this.action.settings.timeZone !== "UTC" && containsKind(inferred, "date"))
-      this.#dates.set(name, { type, value });
+    if (this.action.settings.timeZone !== "UTC" && containsKind(inferred, "date")) this.#dates.set(name, type);
     return `$${name}`;
   }
 
@@ -111,7 +115,7 @@ export class QueryBuilder {
     this.#tables.set(id, table);
     const { columns } = table;
     return {
-      sql: `SELECT ${restoreCollations(columns)} FROM ${TABLE_FUNCTION}(${id})`,
+      sql: tableQuery(id, table),
       names: namesOf(columns),
       declared: declaredTypes(columns),
     };
@@ -129,9 +133,16 @@ export class QueryBuilder {
 
   /** Binds a query and returns its columns. An error points to the first DataFrame that does not bind. */
   async describe(sql: string): Promise<Field[]> {
+    const known = this.#described.get(sql);
+    if (known !== undefined) return known;
     try {
-      const columns = await this.#describe(sql);
-      return (await this.#bindInstants(sql)) ? await this.#describe(sql) : columns;
+      let columns = await this.#describe(sql);
+      if (await this.#bindInstants(sql)) {
+        this.#described.clear();
+        columns = await this.#describe(sql);
+      }
+      this.#described.set(sql, columns);
+      return columns;
     } catch (error) {
       for (const [node, resolved] of this.#resolved) {
         await this.#describe(resolved.sql).catch((first: unknown) => Promise.reject(withCallSite(first, node.site)));
@@ -163,16 +174,52 @@ export class QueryBuilder {
 
   /** Returns the logical plan of a query that `describe` has accepted, and prepares its scans. */
   async logicalPlan(sql: string, width: number): Promise<LogicalPlan> {
-    const columnsOfTable = (id: number) => namesOf((this.#tables.get(id) as Table).columns);
-    const query = { sql, width, parameters: this.#parametersOf(sql), names: this.#names, columnsOfTable };
-    const plan = await optimize(this.action.analyzer, query);
-    await this.#prepareScans(plan.node, [], new Set());
+    const plan = await this.#optimize(sql, width);
+    for (const [node, request] of scanRequests(plan)) {
+      const table = this.#tables.get(node.table)!;
+      const { source, ...scan } = await table.scan(request);
+      const replaced = node.bindings.flatMap(({ name, index }) => {
+        const { type } = table.columns[index]!;
+        return containsVariant(type) ? `${encode(name, type)} AS ${name}` : [];
+      });
+      this.#scans.set(node.id, { ...scan, source: { ...source, replaced } });
+    }
     return plan;
   }
 
   async compile(sql: string, width: number): Promise<CompiledQuery> {
     const plan = await this.logicalPlan(sql, width);
     return { plan, scans: this.#scans, functions: await this.#declareFunctions() };
+  }
+
+  /** Returns why a query cannot run as one DuckDB query, if it cannot. */
+  reasonToDistribute(): string | undefined {
+    if (this.#definitions.size > 0) return "it calls a JavaScript function";
+    if (this.#readsCache) return "it reads a cache";
+    return [...this.#tables.values()].map(({ whole }) => whole).find((whole) => typeof whole === "string");
+  }
+
+  /** Returns the plan that runs a query unchanged in one task. There must be no `reasonToDistribute`. */
+  async compileWhole(sql: string, width: number, slots: number): Promise<CompiledQuery> {
+    const tables = [...this.#tables].filter(([id, table]) => sql.includes(tableQuery(id, table)));
+    const needsRequests = tables.some(([, { whole }]) => (whole as WholeTable).needsRequests);
+    const requests = needsRequests ? [...scanRequests(await this.#optimize(sql, width))] : undefined;
+    const scans = new Map<string, TableScan>();
+    const inputs: OpaqueNode["inputs"][number][] = [];
+    let text = sql;
+    for (const [id, table] of tables) {
+      const bindings = table.columns.map((_, index) => ({ name: this.#names.next(), index }));
+      const node = { kind: "scan", id: this.#names.next("scan_"), table: id, bindings } as const;
+      const own = requests?.filter(([scan]) => scan.table === id).map(([, request]) => request);
+      scans.set(node.id, await (table.whole as WholeTable).scan(bindings, own));
+      const name = this.#names.next(`${GENERATED_PREFIX}input_`);
+      inputs.push({ name, plan: { node, outputs: namesOf(bindings) } });
+      const aliases = namesOf(table.columns).map(quoteName).join(", ");
+      text = text.replaceAll(tableQuery(id, table), () => `SELECT * FROM ${name} AS ${name}(${aliases})`);
+    }
+    const columns = Array.from({ length: width }, () => this.#names.next());
+    const node = { kind: "opaque", query: { sql: text }, columns, inputs, reason: "", step: "Query" } as const;
+    return { plan: { node, outputs: columns }, scans, functions: [], whole: { slots, parameters: this.#usedIn(sql) } };
   }
 
   /** Replaces the generated names of parameters and functions with the user's. */
@@ -198,46 +245,46 @@ export class QueryBuilder {
     }
   }
 
-  /** Binds the Dates that a query uses as instants to TIMESTAMPTZ, and returns whether there are any. */
+  /** Binds the Dates that a query uses as instants to TIMESTAMPTZ, and returns whether a type has changed. */
   async #bindInstants(sql: string): Promise<boolean> {
     if (this.#dates.size === 0) return false;
     const parameters = this.#parametersOf(sql);
-    const dates = new Map(
-      [...this.#dates].flatMap(([name, { type }]) => (name in parameters.values ? [[name, type]] : [])),
-    );
+    const dates = new Map([...this.#dates].filter(([name]) => name in parameters.values));
     if (dates.size === 0) return false;
     const columnsOfTable = (id: number) => this.#tables.get(id)!.columns;
     const names = await instantParameters(this.action.analyzer, { sql, parameters, dates, columnsOfTable });
-    for (const name of names) {
-      const type = withInstants(dates.get(name)!);
-      this.#parameters.values[name] = fromJs(type, "a parameter")(this.#dates.get(name)!.value);
-      this.#parameters.types[name] = nativeType(type);
-      this.#dates.delete(name);
+    let hasChanged = false;
+    // A query around an earlier one decides again, because it may use the same Date in further places.
+    for (const [name, plain] of dates) {
+      const [parameter, type] = [this.#parameters.get(name)!, names.includes(name) ? withInstants(plain) : plain];
+      hasChanged ||= type.sql !== parameter.type.sql;
+      this.#parameters.set(name, { ...parameter, type });
     }
-    return names.length > 0;
+    return hasChanged;
   }
 
   #declareFunctions(): Promise<UserFunction[]> {
     return Promise.all([...this.#definitions].map((definition) => definition.declare(this.action.analyzer)));
   }
 
-  #parametersOf(sql: string): Parameters {
-    // A generated column name, which is quoted, can mention a parameter that the query itself does not use.
-    const code = sql.replace(/'[^']*'|"[^"]*"/g, "");
-    const names = new Set(Array.from(code.matchAll(PARAMETER), ([, name]) => name));
-    const pick = <T>(all: Record<string, T>) =>
-      Object.fromEntries(Object.entries(all).filter(([name]) => names.has(name)));
-    return { values: pick(this.#parameters.values), types: pick(this.#parameters.types) };
+  #optimize(sql: string, width: number): Promise<LogicalPlan> {
+    const columnsOfTable = (id: number) => namesOf(this.#tables.get(id)!.columns);
+    const query = { sql, width, parameters: this.#parametersOf(sql), names: this.#names, columnsOfTable };
+    return optimize(this.action.analyzer, query);
   }
 
-  async #prepareScans(node: LogicalNode, conditions: readonly Expression[], visited: Set<LogicalNode>): Promise<void> {
-    if (visited.has(node)) return;
-    visited.add(node);
-    if (node.kind === "scan") {
-      this.#scans.set(node.id, await (this.#tables.get(node.table) as Table).scan(node.bindings, conditions));
-    }
-    const own = node.kind === "filter" ? [...conditions, ...node.conditions] : [];
-    for (const input of inputsOf(node))
-      await this.#prepareScans(input, node.kind === "project" ? conditions : own, visited);
+  #parametersOf(sql: string): Parameters {
+    return bindParameters(this.#usedIn(sql));
   }
+
+  #usedIn(sql: string): QueryParameter[] {
+    // A generated column name, which is quoted, can mention a parameter that the query itself does not use.
+    const code = sql.replace(/'[^']*'|"[^"]*"/g, "");
+    const names = new Set(Array.from(code.matchAll(PARAMETER), ([, name]) => name!));
+    return [...names].flatMap((name) => this.#parameters.get(name) ?? []);
+  }
+}
+
+function tableQuery(id: number, { columns }: Table): string {
+  return `SELECT ${restoreTypes(columns)} FROM ${TABLE_FUNCTION}(${id})`;
 }

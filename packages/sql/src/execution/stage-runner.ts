@@ -1,10 +1,18 @@
 /** Runs the stages of one query as RDD jobs, and plans the query again whenever a stage has been measured. */
 
 import { randomBytes } from "node:crypto";
-import { type RDD, VolleyError } from "volley";
-import { mapBatchesAsync, replicate, shuffleBlocks } from "volley/extend";
-import { quoteString, selectList, withTables } from "../base/sql-text.js";
+import { type CollectionAccumulator, type RDD, type VolleyContext, VolleyError } from "volley";
+import {
+  createSource,
+  mapBatchesAsync,
+  type QueryStage,
+  replicate,
+  shuffleBlocks,
+  slicePartitions,
+} from "volley/extend";
+import { quoteName, selectList, withTables } from "../base/sql-text.js";
 import type { LogicalPlan } from "../logical/nodes.js";
+import { MIN_BYTES_PER_PARTITION } from "../planner/context.js";
 import {
   type AggregateStates,
   type Fragment,
@@ -18,9 +26,10 @@ import {
 } from "../planner/physical.js";
 import { planQuery } from "../planner/plan-query.js";
 import { type Action, piecesInput, type StoredColumn, type TableScan, type TaskInput } from "../sources/table.js";
+import { reportSlotMemory } from "../task/kernel.js";
 import { type Output, PARTITION_COLUMN } from "../task/outputs.js";
 import type { Piece } from "../task/pieces.js";
-import { type FragmentSpec, runFragment } from "../task/run-fragment.js";
+import { type FragmentSpec, runFragment, type TaskReport, type WholeQuery } from "../task/run-fragment.js";
 import type { UserFunction } from "../task/user-functions.js";
 import { encode } from "../types/exchange-encoding.js";
 import { type SqlType, scalarType } from "../types/sql-type.js";
@@ -30,6 +39,8 @@ export interface CompiledQuery {
   /** By the id of the scan node. */
   readonly scans: ReadonlyMap<string, TableScan>;
   readonly functions: readonly UserFunction[];
+  /** Set if the plan is the whole query in one task. */
+  readonly whole?: WholeQuery;
 }
 
 interface StageResult {
@@ -46,31 +57,55 @@ const SAMPLE_OUTPUT: Output = {
   bigints: false,
 };
 
+/** DuckDB's memory limit in the slots of a context. It takes a job to find out, which only a large shuffle needs. */
+const contextToSlotMemory = new WeakMap<VolleyContext, number>();
+
 export class StageRunner {
   readonly #query: CompiledQuery;
   readonly #action: Action;
   readonly #measurements = new Map<string, Measurement>();
   readonly #withoutState = new Set<string>();
   readonly #results = new Map<string, StageResult>();
+  /** By the id of the stage. The result has none. */
+  readonly #reports = new Map<string | undefined, CollectionAccumulator<TaskReport>>();
+  /** It changes at most once in a query, because stages that were planned without it may have to run again. */
+  #slotMemory: number | undefined;
 
   constructor(query: CompiledQuery, action: Action) {
     this.#query = query;
     this.#action = action;
+    this.#slotMemory = contextToSlotMemory.get(action.context);
   }
 
   /** Returns the plan for the measurements so far. */
   plan(): Relation {
     const { settings, context } = this.#action;
     return planQuery(this.#query.plan, {
-      settings: { ...settings, slots: context.defaultParallelism },
+      settings: { ...settings, slots: context.defaultParallelism, slotMemory: this.#slotMemory },
       sources: new Map([...this.#query.scans].map(([id, { source }]) => [id, source])),
       measurements: this.#measurements,
       withoutState: this.#withoutState,
     });
   }
 
-  /** Runs all stages, each as soon as its dependencies have finished, and returns the final plan of the result. */
-  async runStages(): Promise<Relation> {
+  /** Returns what the tasks of a stage, or else of the result, have reported. */
+  metricsOf(stageId?: string): QueryStage["metrics"] {
+    // A task that has run again counts once.
+    const reports = [
+      ...new Map(this.#reports.get(stageId)?.value.map((report) => [report.partition, report])).values(),
+    ];
+    if (reports.length === 0) return undefined;
+    const names = ["rows", "rowsScanned", "bytesScanned", "spilledBytes"] as const;
+    const totals = names.map((name) => [name, reports.reduce((sum, report) => sum + report[name], 0)]);
+    const measurement = stageId === undefined ? undefined : this.#measurements.get(stageId);
+    return { ...Object.fromEntries(totals), ...(measurement && { bytes: measurement.bytes }) };
+  }
+
+  /**
+   * Runs all stages, each as soon as its dependencies have finished, and returns the final plan of the result. `onPlan`
+   * receives the plan at the start and after each stage.
+   */
+  async runStages(onPlan: (result: Relation) => void): Promise<Relation> {
     const userSignal = this.#action.signal;
     const controller = new AbortController();
     const cancel = () => controller.abort(userSignal?.reason);
@@ -81,14 +116,19 @@ export class StageRunner {
     try {
       for (;;) {
         const result = this.plan();
+        if (this.#slotMemory === undefined && this.#hasLargeShuffle(result)) {
+          this.#slotMemory = await this.#askSlotMemory(controller.signal);
+          continue;
+        }
+        onPlan(result);
         const remaining = stagesOf(result).filter((stage) => !isFinished(stage));
         if (remaining.length === 0) return result;
         for (const stage of remaining) {
           if (running.has(stage.id) || !stage.dependencies.every(isFinished)) continue;
-          running.set(
-            stage.id,
-            this.#runStage(stage, controller.signal).then(() => stage.id),
-          );
+          const finished = this.#runStage(stage, controller.signal).then(() => stage.id);
+          // A failure is reported by the race below, which may not be waiting at that moment.
+          finished.catch(() => undefined);
+          running.set(stage.id, finished);
         }
         running.delete(await Promise.race(running.values()));
       }
@@ -101,11 +141,35 @@ export class StageRunner {
   }
 
   /** Returns the RDD that evaluates `items` over the rows of the fragments. Their input stages must have finished. */
-  toRdd<T>(fragments: readonly Fragment[], items: readonly string[], output: Output): RDD<T> {
-    return this.#action.site.attribute(() => this.#createRdd(fragments, items, output));
+  toRdd<T>(fragments: readonly Fragment[], items: readonly string[], output: Output, stageId?: string): RDD<T> {
+    const reports = this.#action.context.collectionAccumulator<TaskReport>();
+    this.#reports.set(stageId, reports);
+    return this.#action.site.attribute(() => this.#createRdd(fragments, items, output, reports));
   }
 
-  #createRdd<T>(fragments: readonly Fragment[], items: readonly string[], output: Output): RDD<T> {
+  #hasLargeShuffle(result: Relation): boolean {
+    const isLarge = (stage: Stage) =>
+      (this.#measurements.get(stage.id)?.bytes ?? stage.estimatedBytes) >
+      partitionCount(stage) * MIN_BYTES_PER_PARTITION;
+    const isSized = this.#action.settings.shufflePartitions === undefined;
+    return isSized && stagesOf(result).some((stage) => stage.output.kind === "shuffle" && isLarge(stage));
+  }
+
+  async #askSlotMemory(signal: AbortSignal): Promise<number> {
+    const { context, site } = this.#action;
+    const [bytes] = await site.attribute(() =>
+      createSource(context, [0], reportSlotMemory, { name: "slotMemory" }).collect({ signal }),
+    );
+    contextToSlotMemory.set(context, bytes!);
+    return bytes!;
+  }
+
+  #createRdd<T>(
+    fragments: readonly Fragment[],
+    items: readonly string[],
+    output: Output,
+    reports: CollectionAccumulator<TaskReport>,
+  ): RDD<T> {
     const { context, settings } = this.#action;
     const name = this.#action.site.operator;
     let firstPartition = 0;
@@ -113,19 +177,21 @@ export class StageRunner {
       const inputs = fragment.inputs.map((input) => this.#taskInput(input));
       const spec: FragmentSpec = {
         sql: `SELECT ${selectList(items)} FROM (${fragment.sql}) AS fragment`,
-        inputs: inputs.map(({ name, empty, reader }) => ({ name, empty, reader })),
+        inputs: inputs.map(({ name, empty, reader, keyFilters }) => ({ name, empty, reader, keyFilters })),
         output,
         firstPartition,
         timeZone: settings.timeZone,
         seed: Math.random(),
         uuidSalt: randomBytes(8).readBigUInt64LE(),
+        whole: this.#query.whole,
       };
       firstPartition += fragment.tasks;
+      const { tasks, firstPartition: start } = fragment;
       const [first = context.parallelize([], 1), ...others] = inputs.map(({ rdd, all }) =>
-        all ? replicate(rdd, fragment.tasks) : rdd,
+        all ? replicate(rdd, tasks) : start === undefined ? rdd : slicePartitions(rdd, start, start + tasks),
       );
       const functions = this.#query.functions.filter((candidate) => spec.sql.includes(candidate.name));
-      return mapBatchesAsync([first, ...others], runFragment.bind(undefined, spec, functions) as never, {
+      return mapBatchesAsync([first, ...others], runFragment.bind(undefined, spec, functions, reports) as never, {
         name,
       }) as RDD<T>;
     });
@@ -137,7 +203,7 @@ export class StageRunner {
     const { site } = this.#action;
     if (output.kind === "sample") {
       const samples = await site.attribute(() =>
-        this.toRdd<KeySample>(fragments, stage.columns, SAMPLE_OUTPUT).collect({ signal }),
+        this.toRdd<KeySample>(fragments, stage.columns, SAMPLE_OUTPUT, stage.id).collect({ signal }),
       );
       this.#measurements.set(stage.id, { bytes: 0, samples });
       return;
@@ -160,17 +226,23 @@ export class StageRunner {
     });
     const partition = output.kind === "shuffle" ? [`${output.partition} AS ${PARTITION_COLUMN}`] : [];
     const target = ({ shuffle: "column", gather: "first", store: "own" } as const)[output.kind];
-    const pairs = this.toRdd<[number, Piece]>(fragments, [selectList(items), ...partition], {
-      kind: "exchange",
-      target,
-    });
+    const pairs = this.toRdd<[number, Piece]>(
+      fragments,
+      [selectList(items), ...partition],
+      {
+        kind: "exchange",
+        target,
+      },
+      stage.id,
+    );
     const shuffle = site.attribute(() => shuffleBlocks(pairs, partitionCount(stage), { name: site.operator }));
     const restorers = await this.#stateRestorers(stage.states);
     const columns = types.map((type, index) => ({ type, ...restorers.get(stage.columns[index]!) }));
 
     const sizes = await shuffle.runMapStage({ signal });
     this.#results.set(stage.id, { rdd: shuffle.rdd, columns });
-    this.#measurements.set(stage.id, { bytes: sizes.reduce((sum, size) => sum + size, 0) });
+    const bytes = sizes.reduce((sum, size) => sum + size, 0);
+    this.#measurements.set(stage.id, { bytes, rows: this.metricsOf(stage.id)?.["rows"] ?? 0 });
   }
 
   /** Returns, for each column that holds an aggregate state, the function that marks a plain value as that state. */
@@ -179,8 +251,12 @@ export class StageRunner {
     const argumentTypes = await this.#typesOf(states.arguments, ["*"]);
     return new Map(
       states.calls.map((call) => {
-        const signature = argumentTypes.splice(0, call.arity).map(({ sql }) => quoteString(sql));
-        const restore = (sql: string) => `to_aggregate_state(${sql}, '${call.function}', [${signature.join(", ")}])`;
+        const types = argumentTypes.splice(0, call.constants.length);
+        const values = call.constants.map((constant, index) => constant ?? `a${index}`);
+        const nulls = selectList(types.map(({ sql }, index) => `CAST(NULL AS ${sql}) AS a${index}`));
+        // The type of a state has no name, but it is the type of the same call over any rows.
+        const example = `SELECT ${quoteName(call.function)}(${values.join(", ")}) EXPORT_STATE FROM (SELECT ${nulls})`;
+        const restore = (sql: string) => `cast_to_type(${sql}, (${example}))`;
         return [call.column, { restore }];
       }),
     );
@@ -195,7 +271,8 @@ export class StageRunner {
 
   #taskInput(input: Input): TaskInput & Pick<Input, "name" | "all"> {
     const { name, all } = input;
-    if (input.kind === "scan") return { name, all, ...(this.#query.scans.get(input.scan)?.input as TaskInput) };
+    if (input.kind === "scan")
+      return { name, all, keyFilters: input.keyFilters, ...(this.#query.scans.get(input.scan)?.input as TaskInput) };
     const { rdd, columns } = this.#results.get(input.stage.id) as StageResult;
     return { name, all, ...piecesInput(rdd, columns, input.bindings) };
   }

@@ -52,7 +52,7 @@ const STAR: ExpressionTree = { class: "STAR", type: "STAR", alias: "" };
 export function buildFrom(table: TableTree, context: QueryContext): FromClause {
   if (table.sample !== null) throw new NoOperator("a sample");
   if (table.type === "JOIN") return buildJoin(table as JoinTree, context);
-  if (table.type === "EMPTY") return { node: constant({ sql: "SELECT TRUE" }, []), scope: new Map() };
+  if (table.type === "EMPTY") return { node: constant({ sql: "SELECT TRUE" }, [], true), scope: new Map() };
   const { node, outputs } = buildTable(table, context);
   const aliases = table.column_name_alias ?? [];
   return { node, scope: new Map(aliases.map((alias, index) => [`${table.alias}.${alias}`, outputs[index]!])) };
@@ -76,11 +76,12 @@ export function buildTable(table: TableTree, { builder, commonTables, buildQuery
   if (findAll(table, isExpression).some((node) => node.class === "COLUMN_REF" || node.class === "SUBQUERY")) {
     throw new NoOperator("a table function of columns");
   }
-  return { node: constant(builder.query(selectTree(STAR, { ...table, sample: null })), outputs), outputs };
+  const query = builder.query(selectTree(STAR, { ...table, sample: null }));
+  return { node: constant(query, outputs, !builder.isVolatile(table)), outputs };
 }
 
-function constant(query: { readonly sql: string }, columns: readonly string[]): LogicalNode {
-  return { kind: "opaque", query, columns, inputs: [], reason: "a constant" };
+function constant(query: { readonly sql: string }, columns: readonly string[], isStable: boolean): LogicalNode {
+  return { kind: "opaque", query, columns, inputs: [], reason: "a constant", isStable };
 }
 
 function buildJoin(tree: JoinTree, context: QueryContext): FromClause {

@@ -63,8 +63,11 @@ export function buildWholeQuery(
  */
 function checkCollations(tree: QueryTree): void {
   const expressions = findAll(tree, isExpression);
-  if (expressions.every(({ collation }) => collation === undefined || BYTE_ORDER.test(collation))) return;
   const comparesRows = (node: object): node is object => "setop_type" in node && node.setop_type !== "UNION";
+  // Equal VARIANT values, such as 1 in two integer types, also have different hashes.
+  const hasVariants = expressions.some(({ function_name }) => function_name === "variant_comparator");
+  if (hasVariants && findAll(tree, comparesRows).length > 0) throw new NoOperator("a set operation and a VARIANT");
+  if (expressions.every(({ collation }) => collation === undefined || BYTE_ORDER.test(collation))) return;
   if (findAll(tree, comparesRows).length > 0) throw new NoOperator("a set operation with a collation");
   const isCorrelated =
     findAll(tree, isTable).some(({ table_name }) => table_name?.startsWith("__duckdb_delim")) ||

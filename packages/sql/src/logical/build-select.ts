@@ -1,10 +1,11 @@
 /** Converts the clauses of one SELECT to operators, in the order in which SQL evaluates them. */
 
 import { buildFrom, type QueryContext } from "./build-from.js";
-import { columnOf, conjunctsOf, NoOperator, type PlanBuilder, Projection, resolve, type Scope } from "./builder.js";
+import { conjunctsOf, NoOperator, type PlanBuilder, Projection, resolve, type Scope } from "./builder.js";
 import { markToSemiJoin } from "./mark-to-semi-join.js";
 import type { AggregateCall, LogicalNode, LogicalPlan, NamedExpression, SortKey } from "./nodes.js";
 import {
+  columnOf,
   columnReference,
   type ExpressionTree,
   findAll,
@@ -84,7 +85,7 @@ function addFilter(input: LogicalNode, conjuncts: readonly ExpressionTree[], bui
   for (const conjunct of conjuncts) {
     const column = columnOf(conjunct);
     const semiJoin = column === undefined ? undefined : markToSemiJoin(node, column);
-    if (semiJoin === undefined) conditions.push(builder.expression(conjunct));
+    if (semiJoin === undefined) conditions.push(builder.expression(conjunct, true));
     else node = semiJoin;
   }
   return conditions.length === 0 ? node : { kind: "filter", input: node, conditions };

@@ -2,7 +2,9 @@
 
 import { GENERATED_PREFIX } from "../base/sql-text.js";
 import { columnsOf, type Expression, type LogicalNode, type LogicalPlan, type NamedExpression } from "./nodes.js";
+import { fieldsOf, operandOf, rangeTestOf } from "./range-tests.js";
 import {
+  columnOf,
   columnReference,
   type ExpressionTree,
   type FunctionCatalog,
@@ -56,17 +58,28 @@ export class PlanBuilder {
   }
 
   /** Wraps a tree whose columns are resolved. Its `sql` is empty until `printAll` has run. */
-  expression(tree: ExpressionTree): Expression {
+  expression(tree: ExpressionTree, isCondition = false): Expression {
     const nodes = findAll(tree, isExpression);
     const calls = nodes.flatMap((node) => node.function_name ?? []);
+    const volatile = this.isVolatile(tree);
     const expression = {
       sql: "",
       columns: [...new Set(nodes.flatMap((node) => columnOf(node) ?? []))],
-      volatile: calls.some((name) => this.functions.volatile.has(name) || name.startsWith(GENERATED_PREFIX)),
+      fields: fieldsOf(tree),
+      operand: operandOf(tree),
+      range: isCondition && !volatile ? rangeTestOf(tree, (constant) => this.expression(constant)) : undefined,
+      volatile,
       unnests: calls.includes("unnest"),
     };
     this.#unprinted.push({ tree: selectTree(tree), target: expression, skip: "SELECT ".length });
     return expression;
+  }
+
+  /** Whether a tree calls a function such as `random()`, or a user-defined function. */
+  isVolatile(tree: object): boolean {
+    return findAll(tree, isExpression).some(
+      ({ function_name: name = "" }) => this.functions.volatile.has(name) || name.startsWith(GENERATED_PREFIX),
+    );
   }
 
   /** Wraps a whole query. Its `sql` is empty until `printAll` has run. */
@@ -109,12 +122,6 @@ export class Projection {
     if (this.#computed.length === 0) return input;
     return { kind: "project", input, kept: columnsOf(input), computed: this.#computed };
   }
-}
-
-/** Returns the generated column that a resolved tree refers to, if it is nothing but such a reference. */
-export function columnOf(tree: ExpressionTree): string | undefined {
-  const name = tree.column_names?.[0];
-  return name !== undefined && /^_\d+$/.test(name) ? name : undefined;
 }
 
 /** Replaces the column references of an expression with generated names. */

@@ -1,6 +1,6 @@
 import type { Expression, LogicalNode } from "./nodes.js";
 
-const TRUE: Expression = { sql: "TRUE", columns: [], volatile: false, unnests: false };
+const TRUE: Expression = { sql: "TRUE", columns: [], fields: [], volatile: false, unnests: false };
 
 /**
  * Returns the rows of `node` whose column `marker` is true, as a semi join, or undefined if the column is not the result

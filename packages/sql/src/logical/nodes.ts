@@ -10,11 +10,41 @@ export interface Expression {
   readonly sql: string;
   /** The columns that the expression reads. */
   readonly columns: readonly string[];
+  /** The same columns, each as often as it is read, with the struct field to which the use is limited. */
+  readonly fields: readonly FieldReference[];
+  /** Set if the expression is only a field, or a cast of one. */
+  readonly operand?: RangeOperand | undefined;
+  /** For the condition of a filter, a test that all rows which pass it also pass. */
+  readonly range?: RangeTest | undefined;
   /** Whether two evaluations may differ, as for `random()` or a user-defined function. */
   readonly volatile: boolean;
   /** Whether the expression calls `unnest`, which changes the number of rows. */
   readonly unnests: boolean;
 }
+
+/** A column, or with a `path` a field of its struct. */
+export interface FieldReference {
+  readonly column: string;
+  readonly path: readonly string[];
+}
+
+export interface RangeOperand extends FieldReference {
+  /** Whether the field is cast to the type of the value with which it is compared. */
+  readonly isCast: boolean;
+}
+
+export type Comparison = "=" | "<" | "<=" | ">" | ">=";
+
+/** A condition that statistics can rule out for a set of rows. Each `value` is a constant. */
+export type RangeTest =
+  | { readonly kind: "and" | "or"; readonly tests: readonly RangeTest[] }
+  | { readonly kind: "isNull" | "isNotNull"; readonly operand: RangeOperand }
+  | {
+      readonly kind: "compare";
+      readonly operand: RangeOperand;
+      readonly operator: Comparison;
+      readonly value: { readonly sql: string };
+    };
 
 export interface NamedExpression {
   readonly name: string;
@@ -58,6 +88,10 @@ export interface OpaqueNode {
   readonly inputs: readonly { readonly name: string; readonly plan: LogicalPlan }[];
   /** Why the query has no operators of its own. */
   readonly reason: string;
+  /** Describes the query in a plan, instead of its text. */
+  readonly step?: string;
+  /** Whether it is a constant that has the same rows whenever it is evaluated. */
+  readonly isStable?: boolean;
 }
 
 export interface FilterNode {

@@ -14,6 +14,10 @@ export interface ExpressionTree {
   readonly child?: ExpressionTree;
   readonly left?: ExpressionTree;
   readonly right?: ExpressionTree;
+  readonly input?: ExpressionTree;
+  readonly lower?: ExpressionTree;
+  readonly upper?: ExpressionTree;
+  readonly try_cast?: boolean;
   readonly literal?: { readonly kind: string; readonly text: string };
   readonly type_expr?: { readonly type_name: string };
   readonly identifier?: string;
@@ -119,6 +123,12 @@ export function findAll<T extends object>(tree: unknown, test: (node: object) =>
   if (test(tree)) found.push(tree);
   for (const value of Object.values(tree)) findAll(value, test, found);
   return found;
+}
+
+/** Returns the generated column that a resolved tree refers to, if it is nothing but such a reference. */
+export function columnOf(tree: ExpressionTree): string | undefined {
+  const name = tree.column_names?.[0];
+  return name !== undefined && /^_\d+$/.test(name) ? name : undefined;
 }
 
 export function columnReference(name: string): ExpressionTree {

@@ -8,6 +8,8 @@ export interface PlannerSettings {
   readonly shufflePartitions: number | undefined;
   /** The number of tasks that can run at the same time. */
   readonly slots: number;
+  /** The memory limit of DuckDB in a slot, in bytes, once an executor has reported it. */
+  readonly slotMemory?: number | undefined;
 }
 
 /** Everything that a plan depends on, other than the query. */
@@ -26,7 +28,13 @@ export interface PlanContext extends PlannerInput {
   plan(node: LogicalNode): Relation;
 }
 
-const BYTES_PER_SHUFFLE_PARTITION = 64 * 2 ** 20;
+const MAX_BYTES_PER_PARTITION = 64 * 2 ** 20;
+/** Partitions up to this size fit every slot that DuckDB can run in. */
+export const MIN_BYTES_PER_PARTITION = 2 * 2 ** 20;
+/** A hash table, with the buffers for reading and writing Parquet, takes several times the size of its plain values. */
+const MEMORY_PER_BYTE = 8;
+/** Rows are shuffled a second time only if their partitions exceed the intended size by this factor. */
+const OVERSIZE_TOLERANCE = 2;
 const MAX_SHUFFLE_PARTITIONS = 2000;
 
 /** Returns the measured size of a stage's output, or the estimate if it has not finished. */
@@ -35,6 +43,16 @@ export function sizeOf(stage: Stage, context: PlannerInput): number {
 }
 
 export function shufflePartitionsFor(bytes: number, { settings }: PlannerInput): number {
-  const bySize = Math.min(Math.ceil(bytes / BYTES_PER_SHUFFLE_PARTITION), MAX_SHUFFLE_PARTITIONS);
+  const byMemory = Math.max(
+    MIN_BYTES_PER_PARTITION,
+    (settings.slotMemory ?? Number.POSITIVE_INFINITY) / MEMORY_PER_BYTE,
+  );
+  const bySize = Math.min(Math.ceil(bytes / Math.min(byMemory, MAX_BYTES_PER_PARTITION)), MAX_SHUFFLE_PARTITIONS);
   return settings.shufflePartitions ?? Math.max(settings.slots, bySize);
+}
+
+/** Whether `bytes` need many more partitions than `count`. A number that the user has chosen is never too small. */
+export function needsMorePartitions(bytes: number, count: number, { settings, ...context }: PlannerInput): boolean {
+  if (settings.shufflePartitions !== undefined) return false;
+  return shufflePartitionsFor(bytes, { ...context, settings: { ...settings, slots: 1 } }) > count * OVERSIZE_TOLERANCE;
 }

@@ -2,7 +2,7 @@
 
 import { createHash } from "node:crypto";
 import type { ColumnBinding } from "../logical/nodes.js";
-import { type PlannerInput, shufflePartitionsFor, sizeOf } from "./context.js";
+import { needsMorePartitions, type PlannerInput, shufflePartitionsFor, sizeOf } from "./context.js";
 import {
   type AggregateStates,
   dependenciesOf,
@@ -10,14 +10,16 @@ import {
   type Relation,
   type Stage,
   type StageOutput,
+  taskCount,
 } from "./physical.js";
-import { isGroupedBy, isSingle, wrap } from "./relations.js";
+import { isGroupedBy, isHashedBy, isSingle, wrap } from "./relations.js";
 
 export function createStage(relation: Relation, output: StageOutput, states?: AggregateStates): Stage {
   const { fragments, columns, estimatedBytes } = relation;
-  const definition = fragments.map(({ sql, tasks, inputs }) => [
+  const definition = fragments.map(({ sql, tasks, firstPartition, inputs }) => [
     sql,
     tasks,
+    firstPartition,
     inputs.map(({ name, all }) => [name, all]),
   ]);
   const sources = fragments.flatMap(({ inputs }) => inputs.map((input) => input.kind === "exchange" && input.stage.id));
@@ -83,14 +85,48 @@ export function fallbackStep(reason: string): string {
   return `Fallback: ${reason} runs in a single task`;
 }
 
-export function shuffle(relation: Relation, keys: readonly string[], count: number, context: PlannerInput): Relation {
-  return readStage(hashStage(relation, keys, count), context, { hashedBy: keys.map((key) => [key]) });
+function shuffle(
+  relation: Relation,
+  keys: readonly string[],
+  count: number,
+  context: PlannerInput,
+  states?: AggregateStates,
+): Relation {
+  return readStage(hashStage(relation, keys, count, states), context, { hashedBy: keys.map((key) => [key]) });
+}
+
+/**
+ * Shuffles relations, each by its keys, into the same number of partitions. That number comes from estimates. If the
+ * measured partitions turn out too large for a slot, they are shuffled again into more.
+ */
+export function shuffleToFit(
+  inputs: readonly { readonly relation: Relation; readonly keys: readonly string[] }[],
+  context: PlannerInput,
+  { count, states }: { readonly count?: number; readonly states?: AggregateStates } = {},
+): Relation[] {
+  const totalBytes = (relations: readonly Relation[]) => relations.reduce((sum, item) => sum + item.estimatedBytes, 0);
+  const partition = (
+    relations: readonly Relation[],
+    partitions = shufflePartitionsFor(totalBytes(relations), context),
+  ) => {
+    const upstream = relations.flatMap(dependenciesOf);
+    return relations.map((relation, index) => {
+      const { keys } = inputs[index]!;
+      if (isHashedBy(relation, keys) && taskCount(relation) === partitions) return relation;
+      return shuffle(afterStages(relation, upstream), keys, partitions, context, states);
+    });
+  };
+  const first = partition(
+    inputs.map(({ relation }) => relation),
+    count,
+  );
+  return needsMorePartitions(totalBytes(first), taskCount(first[0]!), context) ? partition(first) : first;
 }
 
 /** Brings rows with equal `keys` into the same partition, unless they are there already. */
 export function groupBy(relation: Relation, keys: readonly string[], context: PlannerInput): Relation {
   if (isGroupedBy(relation, keys)) return relation;
-  return shuffle(relation, keys, shufflePartitionsFor(relation.estimatedBytes, context), context);
+  return shuffleToFit([{ relation, keys }], context)[0]!;
 }
 
 /** Delays the stages that are built from a relation until the stages whose sizes chose their plan have finished. */

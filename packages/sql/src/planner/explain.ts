@@ -1,26 +1,40 @@
-/** Prints a physical plan for `DataFrame.explain()`. */
+/** Describes a physical plan, as data for the event log and as text for `DataFrame.explain()`. */
 
+import type { QueryStage } from "volley/extend";
 import { type Fragment, type Relation, type Stage, stagesOf, taskCount } from "./physical.js";
 
 const MAX_STEP_LENGTH = 200;
 
-export function explainPlan(root: Relation): string {
+/** Returns the stages in order, and the result last. `metricsOf` receives the id of a stage, or nothing for the result. */
+export function describePlan(
+  root: Relation,
+  metricsOf: (stageId?: string) => QueryStage["metrics"] = () => undefined,
+): QueryStage[] {
   const stages = stagesOf(root);
   const numbers = new Map(stages.map((stage, index) => [stage.id, index + 1]));
+  const exchangesOf = ({ inputs }: Fragment) => inputs.filter((input) => input.kind === "exchange");
+  const stepsOf = (fragment: Fragment, index: number) => [
+    ...(index === 0 ? [] : ["UNION ALL"]),
+    ...exchangesOf(fragment).map(({ all, stage }) => `Read ${all ? "all of " : ""}stage ${numbers.get(stage.id)}`),
+    ...fragment.steps.map(shorten),
+  ];
+  return [...stages, root].map((source, index) => ({
+    number: index + 1,
+    tasks: taskCount(source),
+    inputs: [...new Set(source.fragments.flatMap(exchangesOf).map(({ stage }) => numbers.get(stage.id)!))],
+    steps: source.fragments.flatMap(stepsOf),
+    output: "output" in source ? describeOutput(source) : "result",
+    metrics: metricsOf("id" in source ? source.id : undefined),
+  }));
+}
 
-  const describeFragment = ({ inputs, steps }: Fragment) => {
-    const reads = inputs.flatMap((input) =>
-      input.kind === "exchange" ? [`Read ${input.all ? "all of " : ""}stage ${numbers.get(input.stage.id)}`] : [],
-    );
-    return [...reads, ...steps.map(shorten)].map((line) => `  ${line}`).join("\n");
-  };
-  const describe = (title: string, source: Relation | Stage, output: string) => {
-    const tasks = taskCount(source);
-    const body = source.fragments.map(describeFragment).join("\n  UNION ALL\n");
-    return `${title} (${tasks} ${tasks === 1 ? "task" : "tasks"})${output}\n${body}`;
-  };
-  const sections = stages.map((stage, index) => describe(`Stage ${index + 1}`, stage, ` -> ${describeOutput(stage)}`));
-  return [...sections, describe("Result", root, "")].join("\n");
+export function explainPlan(root: Relation): string {
+  const sections = describePlan(root).map(({ number, tasks, steps, output }) => {
+    const size = `(${tasks} ${tasks === 1 ? "task" : "tasks"})`;
+    const title = output === "result" ? `Result ${size}` : `Stage ${number} ${size} -> ${output}`;
+    return [title, ...steps].join("\n  ");
+  });
+  return sections.join("\n");
 }
 
 function describeOutput({ output }: Stage): string {

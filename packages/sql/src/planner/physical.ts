@@ -1,6 +1,6 @@
 /** The physical plan: stages of SQL fragments, connected by exchanges. */
 
-import type { ColumnBinding, LogicalPlan } from "../logical/nodes.js";
+import type { ColumnBinding, LogicalPlan, RangeOperand } from "../logical/nodes.js";
 
 /** A table that a fragment reads by name. */
 export type Input = ScanInput | ExchangeInput;
@@ -16,6 +16,14 @@ export interface ScanInput extends InputBase {
   readonly kind: "scan";
   /** The id of the scan node. */
   readonly scan: string;
+  readonly keyFilters?: readonly KeyFilter[];
+}
+
+/** A join keeps only the rows of a scan whose `operand` is among the keys that the query `keys` returns. */
+export interface KeyFilter {
+  readonly operand: RangeOperand;
+  /** Has the column `key`, and reads only inputs of the same fragment that have no filters themselves. */
+  readonly keys: string;
 }
 
 export interface ExchangeInput extends InputBase {
@@ -28,6 +36,8 @@ export interface Fragment {
   readonly sql: string;
   readonly inputs: readonly Input[];
   readonly tasks: number;
+  /** Set if the tasks read only the partitions from this one on. */
+  readonly firstPartition?: number;
   /** The operators in the query, from the bottom up, for `explain()`. */
   readonly steps: readonly string[];
 }
@@ -61,7 +71,12 @@ export type StageOutput =
 
 /** The columns of a stage that hold partial aggregates. */
 export interface AggregateStates {
-  readonly calls: readonly { readonly column: string; readonly function: string; readonly arity: number }[];
+  readonly calls: readonly {
+    readonly column: string;
+    readonly function: string;
+    /** For each argument, its SQL if it is a constant, such as the position of a quantile. */
+    readonly constants: readonly (string | undefined)[];
+  }[];
   /** Selects the arguments of all calls in order. DuckDB needs their types to read a state back. */
   readonly arguments: Fragment;
 }
@@ -87,12 +102,19 @@ export interface KeySample {
 
 /** The information about a finished stage that planning uses. */
 export interface Measurement {
+  /** The uncompressed size of the output. */
   readonly bytes: number;
+  readonly rows?: number;
   readonly samples?: readonly KeySample[];
 }
 
 /** The source of a scan, as far as planning is concerned. */
-export type ScanSource =
+export type ScanSource = ScanOrigin & {
+  /** Select items that replace columns of the source, which the plan expects in another type. */
+  readonly replaced?: readonly string[];
+};
+
+type ScanOrigin =
   | {
       readonly kind: "partitions";
       readonly label: string;

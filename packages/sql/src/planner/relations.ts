@@ -16,6 +16,11 @@ export function isGroupedBy(relation: Relation, keys: readonly string[]): boolea
   );
 }
 
+/** Whether the rows are hash partitioned by exactly these columns, in this order. */
+export function isHashedBy({ hashedBy }: Relation, columns: readonly string[]): boolean {
+  return hashedBy?.length === columns.length && columns.every((column, index) => hashedBy[index]?.includes(column));
+}
+
 /** Wraps each fragment in another query. `step` names the operator for `explain()`, unless it is not worth a line. */
 export function wrap(
   relation: Relation,

@@ -9,6 +9,8 @@ export interface FileDescription {
   readonly columns: readonly TableColumn[];
   /** The stored bytes per row, from which the number of rows is estimated. */
   readonly bytesPerRow: number;
+  /** The uncompressed bytes per row of each column, if the format records them. */
+  readonly bytesPerValue?: ReadonlyMap<string, number>;
 }
 
 /** The parts of reading files that depend on their format. */

@@ -1,10 +1,13 @@
 /** The table of `session.read`: lists the files, describes them, and cuts them into splits. */
 
+import { isAbsolute } from "node:path";
 import { VolleyError } from "volley";
 import { fileSystem, type InputFile, packRanges } from "volley/extend";
 import { resolveSchema } from "../analysis/schema.js";
-import type { ColumnBinding, Expression } from "../logical/nodes.js";
-import type { Split } from "../task/file-scan.js";
+import type { ColumnBinding } from "../logical/nodes.js";
+import { allOf } from "../logical/range-tests.js";
+import type { ScanRequest } from "../logical/scan-requests.js";
+import type { FileScanSpec, SelectedColumn, Split, SplitPart } from "../task/file-scan.js";
 import type { TableColumn } from "../types/sql-type.js";
 import type { FileDescription, FileFormat } from "./file-format.js";
 import { inferPartitionColumn, partitionKeys, prunePartitions } from "./partition-columns.js";
@@ -14,6 +17,9 @@ import { type Action, bytesOfColumns, emptyQuery, type Table, type TableScan } f
 const MIN_SPLIT_BYTES = 4 * 2 ** 20;
 /** A split has at most about this many files, however small they are. */
 const FILES_PER_SPLIT = 200;
+const FIXED_VALUE_BYTES = 8;
+/** A footer does not tell the size of the values that a dictionary encodes. */
+const MIN_VARIABLE_VALUE_BYTES = 16;
 
 /** The information about one listing of the files. It is kept until a file changes. */
 interface Listing {
@@ -50,7 +56,11 @@ export class FileSource {
     return {
       columns: listing.columns,
       estimatedRows: totalBytes(files) / listing.description.bytesPerRow,
-      scan: (bindings, conditions) => this.#scan(listing, bindings, conditions, action),
+      scan: (request) => this.#scan(listing, request, action),
+      whole: reasonToDistribute(listing) ?? {
+        needsRequests: listing.partitionColumns.length > 0 || isInferredJson(listing),
+        scan: (bindings, requests) => this.#scanWhole(listing, bindings, requests, action),
+      },
     };
   }
 
@@ -72,42 +82,113 @@ export class FileSource {
     return { description, partitionColumns, columns: [...new Set([...first, ...partitionColumns])] };
   }
 
-  async #scan(
+  async #scan(listing: Listing, request: ScanRequest, action: Action): Promise<TableScan> {
+    const { conditions, rowLimit } = request;
+    const files = await filesFor(listing, request, action);
+    const isReusable = files.length === listing.files.length && rowLimit === undefined;
+    const splits = (isReusable && listing.splits) || (await this.#split(files, listing.description, rowLimit, action));
+    if (isReusable && !action.isDryRun) listing.splits = splits;
+    const selected = selectColumns(listing, request.bindings).map((item) => {
+      const isNarrowed = listing.description.layout.format === "parquet" && item.column.notNull !== true;
+      return isNarrowed ? { ...item, fields: request.fields.get(item.alias) } : item;
+    });
+    const range = allOf(conditions.map((condition) => condition.range));
+    return this.#tableScan(listing, files, splits, { selected, range, rowLimit }, action);
+  }
+
+  /** DuckDB itself skips the columns and the row groups that the query does not need. */
+  async #scanWhole(
     listing: Listing,
     bindings: readonly ColumnBinding[],
-    conditions: readonly Expression[],
+    requests: readonly ScanRequest[] | undefined,
     action: Action,
   ): Promise<TableScan> {
-    const { columns, description } = listing;
-    const selected = bindings.map(({ name, index }) => {
-      const column = columns[index]!;
-      return { alias: name, column, isStored: !listing.partitionColumns.includes(column) };
-    });
-    const fromDirectories = selected.filter(({ isStored }) => !isStored);
-    const files = await prunePartitions(listing.files, fromDirectories, conditions, action.analyzer);
-    const readsAll = files.length === listing.files.length;
-    const splits = (readsAll && listing.splits) || (await this.#split(files, description, action));
-    if (readsAll && !action.isDryRun) listing.splits = splits;
+    const needed =
+      requests && new Set((await Promise.all(requests.map((item) => filesFor(listing, item, action)))).flat());
+    const files = listing.files.filter((file) => needed?.has(file) ?? true);
+    const onlyCounts = isInferredJson(listing) && requests?.every((request) => request.bindings.length === 0);
+    const layout = onlyCounts ? ({ format: "json", isInferred: false } as const) : listing.description.layout;
+    const spec = { selected: selectColumns(listing, bindings), layout };
+    return this.#tableScan(listing, files, [{ parts: files.map(wholeFile) }], spec, action);
+  }
 
-    const scanned = { listed: listing.files, files, columns, selected, count: splits.length };
+  #tableScan(
+    { columns, description, files: listed }: Listing,
+    files: readonly InputFile[],
+    splits: readonly Split[],
+    spec: Pick<FileScanSpec, "selected"> & Partial<FileScanSpec>,
+    action: Action,
+  ): TableScan {
+    const { selected } = spec;
+    const source = scanSource({
+      format: this.#format,
+      paths: this.#paths,
+      listed,
+      files,
+      columns,
+      selected,
+      count: splits.length,
+    });
+    const rowBytes = selected.reduce((sum, { column }) => sum + plainBytes(column, description), 0);
+    const bindings = selected.map(({ alias, column }) => ({ name: alias, index: columns.indexOf(column) }));
     return {
-      source: scanSource({ format: this.#format, paths: this.#paths, ...scanned }),
+      source: { ...source, bytes: (totalBytes(files) / description.bytesPerRow) * Math.max(1, rowBytes) },
       input: {
         rdd: action.context.parallelize(splits, splits.length),
         empty: emptyQuery(columns, bindings),
-        reader: { kind: "files", layout: description.layout, stored: description.columns, selected },
+        reader: { kind: "files", layout: description.layout, stored: description.columns, ...spec },
       },
     };
   }
 
-  async #split(files: readonly InputFile[], description: FileDescription, action: Action): Promise<Split[]> {
+  async #split(
+    files: readonly InputFile[],
+    description: FileDescription,
+    rowLimit: number | undefined,
+    action: Action,
+  ): Promise<Split[]> {
     const bytes = splitBytes(files, action);
-    if (totalBytes(files) <= Math.min(bytes, MIN_SPLIT_BYTES)) {
-      return [{ parts: files.map((file) => ({ file, start: 0, length: file.size })) }];
-    }
-    const parts = await this.#format.cut(files, bytes, description, action);
+    if (totalBytes(files) <= Math.min(bytes, MIN_SPLIT_BYTES)) return [{ parts: files.map(wholeFile) }];
+    // A task stops reading at the limit, whereas cutting reads every footer, or all of a CSV file.
+    const isLimited = rowLimit !== undefined && rowLimit * description.bytesPerRow <= Math.max(bytes, MIN_SPLIT_BYTES);
+    const parts = isLimited ? files.map(wholeFile) : await this.#format.cut(files, bytes, description, action);
     return packRanges(parts, bytes, bytes / FILES_PER_SPLIT).map((packed) => ({ parts: packed }));
   }
+}
+
+function wholeFile(file: InputFile): SplitPart {
+  return { file, start: 0, length: file.size };
+}
+
+function selectColumns({ columns, partitionColumns }: Listing, bindings: readonly ColumnBinding[]): SelectedColumn[] {
+  return bindings.map(({ name, index }) => {
+    const column = columns[index]!;
+    return { alias: name, column, isStored: !partitionColumns.includes(column) };
+  });
+}
+
+function filesFor(listing: Listing, { bindings, conditions }: ScanRequest, { analyzer }: Action) {
+  const fromDirectories = selectColumns(listing, bindings).filter(({ isStored }) => !isStored);
+  return prunePartitions(listing.files, fromDirectories, conditions, analyzer);
+}
+
+function isInferredJson({ description: { layout } }: Listing): boolean {
+  return layout.format === "json" && layout.isInferred;
+}
+
+/** One task would do the work that these files need before DuckDB sees them on a single thread. */
+function reasonToDistribute(listing: Listing): string | undefined {
+  const { files } = listing;
+  if (files.some(({ path }) => !isAbsolute(path))) return "it reads remote files";
+  if (totalBytes(files) <= MIN_SPLIT_BYTES) return undefined;
+  if (files.some(({ codec }) => codec !== undefined)) return "it reads compressed files";
+  return isInferredJson(listing) ? "it checks the fields of JSON without a schema" : undefined;
+}
+
+/** Returns the estimated size of a value in an exchange, which has no dictionaries and no compression. */
+function plainBytes({ name, type }: TableColumn, { bytesPerValue }: FileDescription): number {
+  const isFixed = type.children.length === 0 && !["VARCHAR", "BLOB", "VARIANT"].includes(type.id);
+  return isFixed ? FIXED_VALUE_BYTES : Math.max(MIN_VARIABLE_VALUE_BYTES, bytesPerValue?.get(name) ?? 0);
 }
 
 /** An empty text file has no rows, but an empty Parquet file is damaged. */

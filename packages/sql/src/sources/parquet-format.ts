@@ -1,7 +1,7 @@
 /** Parquet files have the schema of the first one, and are cut into runs of row groups. */
 
 import { fileSystem, type InputFile } from "volley/extend";
-import { fileList } from "../base/sql-text.js";
+import { fileList, quoteName } from "../base/sql-text.js";
 import type { SplitPart } from "../task/file-scan.js";
 import { stageFooter } from "../task/parquet-file.js";
 import type { FileFormat } from "./file-format.js";
@@ -18,7 +18,17 @@ export const PARQUET: FileFormat = {
       const columns = await inspector.columnsOf(`read_parquet(${copy}, hive_partitioning = false)`);
       const [row] = await inspector.query(`SELECT num_rows FROM parquet_file_metadata(${copy})`);
       const rows = Number(row?.[0]);
-      return { layout: { format: "parquet" }, columns, bytesPerRow: rows > 0 ? file.size / rows : columns.length * 4 };
+      const sizes = await inspector.query(
+        `SELECT split_part(path_in_schema, ', ', 1), sum(total_uncompressed_size) / ${Math.max(1, rows)}
+         FROM parquet_metadata(${copy}) GROUP BY 1`,
+      );
+      const bytesPerRow = rows > 0 ? file.size / rows : columns.length * 4;
+      return {
+        layout: { format: "parquet" },
+        columns,
+        bytesPerRow,
+        bytesPerValue: new Map(sizes as [string, number][]),
+      };
     });
   },
 
@@ -38,6 +48,32 @@ export const PARQUET: FileFormat = {
       parts.push(...(runs.length > 1 ? runs : [{ file, start: 0, length: file.size }]));
     }
     return parts;
+  },
+};
+
+/** Footers are fetched this many at a time. */
+const FOOTER_BATCH = 32;
+
+/** Parquet files whose columns are merged by name, as DuckDB's `union_by_name` does. */
+export const MERGED_PARQUET: FileFormat = {
+  ...PARQUET,
+
+  async describe(files, declared, action) {
+    const first = await PARQUET.describe(files, declared, action);
+    let { columns } = first;
+    for (let start = 1; start < files.length; start += FOOTER_BATCH) {
+      columns = await inspect(action.settings.timeZone, async (inspector) => {
+        const copying = files.slice(start, start + FOOTER_BATCH).map((file) => copyFooter(file, inspector, action));
+        // The directory of the copies is removed after a failure, so none may still be in progress.
+        await Promise.allSettled(copying);
+        const reads = (await Promise.all(copying)).map(
+          (copy) => `FROM read_parquet(${copy}, hive_partitioning = false)`,
+        );
+        const known = columns.map(({ name, type }) => `CAST(NULL AS ${type.sql}) AS ${quoteName(name)}`);
+        return inspector.columnsOf(`(${[`SELECT ${known.join(", ")}`, ...reads].join(" UNION ALL BY NAME ")})`);
+      });
+    }
+    return { ...first, columns, layout: { format: "parquet", mergesSchemas: true } };
   },
 };
 

@@ -4,11 +4,12 @@ import type { RDD } from "volley";
 import { VolleyError } from "volley";
 import { type CallSite, isRecord, mapBatchesAsync, TypeInference } from "volley/extend";
 import { requireDistinct, resolveSchema } from "../analysis/schema.js";
+import type { ColumnBinding } from "../logical/nodes.js";
 import { ingestRows } from "../task/ingest-rows.js";
 import type { Piece } from "../task/pieces.js";
 import { sqlTypeOf } from "../types/from-value-type.js";
 import type { TableColumn } from "../types/sql-type.js";
-import { type Action, bytesOfColumns, type GivenSchema, piecesInput, type Table } from "./table.js";
+import { type Action, bytesOfColumns, type GivenSchema, piecesInput, type Table, type TableScan } from "./table.js";
 
 export interface PiecesTableOptions {
   readonly label: string;
@@ -17,26 +18,38 @@ export interface PiecesTableOptions {
   readonly columns: readonly TableColumn[];
   readonly rows: number;
   readonly bytes: number;
+  /** Why a query of the table is distributed. Without a reason, it must have one partition. */
+  readonly distributedFor: string | undefined;
 }
 
 const ROWS_PER_PARTITION = 100_000;
 const SAMPLE_ROWS = 1000;
 const ASSUMED_BYTES_PER_VALUE = 12;
 
-export function piecesTable({ label, rdd, partitions, columns, rows, bytes }: PiecesTableOptions): Table {
+export function piecesTable({
+  label,
+  rdd,
+  partitions,
+  columns,
+  rows,
+  bytes,
+  distributedFor,
+}: PiecesTableOptions): Table {
+  const scan = async (bindings: readonly ColumnBinding[]): Promise<TableScan> => ({
+    source: {
+      kind: "partitions",
+      label,
+      count: partitions,
+      bytes: bytesOfColumns(bytes, bindings, columns),
+      cheap: false,
+    },
+    input: piecesInput(rdd, columns, bindings),
+  });
   return {
     columns,
     estimatedRows: rows,
-    scan: async (bindings) => ({
-      source: {
-        kind: "partitions",
-        label,
-        count: partitions,
-        bytes: bytesOfColumns(bytes, bindings, columns),
-        cheap: false,
-      },
-      input: piecesInput(rdd, columns, bindings),
-    }),
+    scan: ({ bindings }) => scan(bindings),
+    whole: distributedFor ?? { needsRequests: false, scan },
   };
 }
 
@@ -76,5 +89,6 @@ export async function rowsTable(
   );
   const rows = isArray ? data.length : partitions * ROWS_PER_PARTITION;
   const bytes = rows * columns.length * ASSUMED_BYTES_PER_VALUE;
-  return piecesTable({ label: "rows", rdd, partitions: Math.max(1, partitions), columns, rows, bytes });
+  const distributedFor = isArray ? (partitions > 1 ? "it reads a large array" : undefined) : "it reads an RDD";
+  return piecesTable({ label: "rows", rdd, partitions: Math.max(1, partitions), columns, rows, bytes, distributedFor });
 }

@@ -15,7 +15,8 @@ import {
   type ZodSchema,
 } from "volley/extend";
 import { quoteString } from "../base/sql-text.js";
-import type { ColumnBinding, Expression } from "../logical/nodes.js";
+import type { Expression } from "../logical/nodes.js";
+import type { ScanRequest } from "../logical/scan-requests.js";
 import { ingestRows } from "../task/ingest-rows.js";
 import { scalarType, type TableColumn } from "../types/sql-type.js";
 import type { ZodColumns } from "../types/zod-columns.js";
@@ -41,15 +42,15 @@ export async function recordTable(source: RecordSource, action: Action): Promise
   return {
     columns,
     estimatedRows: totalBytes(files) / (columns.length * ASSUMED_BYTES_PER_VALUE[format.name]),
-    scan: (bindings, conditions) => scanRecords(source, files, bindings, conditions, action),
+    scan: (request) => scanRecords(source, files, request, action),
+    whole: "it checks rows with a zod schema",
   };
 }
 
 async function scanRecords(
   source: RecordSource,
   listed: readonly InputFile[],
-  bindings: readonly ColumnBinding[],
-  conditions: readonly Expression[],
+  { bindings, conditions }: ScanRequest,
   action: Action,
 ): Promise<TableScan> {
   const { context, settings, site, signal, isDryRun } = action;

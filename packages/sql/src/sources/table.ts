@@ -4,7 +4,8 @@ import type { RDD, VolleyContext } from "volley";
 import type { CallSite } from "volley/extend";
 import type { Analyzer } from "../analysis/analyzer.js";
 import { selectList } from "../base/sql-text.js";
-import type { ColumnBinding, Expression } from "../logical/nodes.js";
+import type { ColumnBinding } from "../logical/nodes.js";
+import type { ScanRequest } from "../logical/scan-requests.js";
 import type { PlannerSettings } from "../planner/context.js";
 import type { ScanSource } from "../planner/physical.js";
 import type { InputSpec } from "../task/run-fragment.js";
@@ -12,8 +13,9 @@ import { decode } from "../types/exchange-encoding.js";
 import type { SqlType, TableColumn } from "../types/sql-type.js";
 import type { ZodColumns } from "../types/zod-columns.js";
 
-export interface SessionSettings extends Omit<PlannerSettings, "slots"> {
+export interface SessionSettings extends Omit<PlannerSettings, "slots" | "slotMemory"> {
   readonly timeZone: string;
+  readonly distribute: "auto" | "always";
 }
 
 /** One call of an action. */
@@ -36,8 +38,16 @@ export type GivenSchema =
 export interface Table {
   readonly columns: readonly TableColumn[];
   readonly estimatedRows: number;
-  /** `conditions` are the filters directly above the scan. A table may skip the files that cannot pass them. */
-  scan(bindings: readonly ColumnBinding[], conditions: readonly Expression[]): Promise<TableScan>;
+  scan(request: ScanRequest): Promise<TableScan>;
+  /** How one task reads all of the table, or else the reason for which a query of it is distributed. */
+  readonly whole: WholeTable | string;
+}
+
+export interface WholeTable {
+  /** Whether `scan` needs the requests of the query's scans, for which the query has to be optimized on the driver. */
+  readonly needsRequests: boolean;
+  /** Returns one partition that has all columns, and serves all `requests`. */
+  scan(bindings: readonly ColumnBinding[], requests: readonly ScanRequest[] | undefined): Promise<TableScan>;
 }
 
 /** A parent RDD of a fragment, and how the task reads it. */

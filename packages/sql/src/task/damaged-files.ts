@@ -7,6 +7,8 @@ import type { KernelConnection } from "./kernel.js";
 
 /** Errors of these kinds say nothing about the input. */
 const UNRELATED = ["Out of Memory", "INTERNAL", "FATAL"];
+/** Beyond this size, the user gets the error as DuckDB reported it, instead of waiting for the name of a file. */
+const MAX_REREAD_BYTES = 2 ** 30;
 
 /**
  * Returns FILE_DAMAGED if a failed query could not read one of its files. DuckDB does not always name the file, so each
@@ -21,7 +23,10 @@ export async function findDamagedFile(
   if (VolleyError.is(error) || UNRELATED.includes(kind)) return undefined;
   const named = staged.find(({ localPath, query }) => query === undefined || text.includes(localPath));
   if (named !== undefined) return damagedFileError(error, named, staged);
+  let bytes = 0;
   for (const file of staged) {
+    bytes += file.part.length;
+    if (!file.query || bytes > MAX_REREAD_BYTES) break;
     try {
       await connection.run(`SELECT max(hash(COLUMNS(*))) FROM (${file.query})`);
     } catch (readError) {

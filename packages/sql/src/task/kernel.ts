@@ -5,19 +5,25 @@ import { join } from "node:path";
 import { setImmediate, setTimeout } from "node:timers/promises";
 import type { DuckDBConnection, DuckDBInstance, DuckDBPreparedStatement, DuckDBResult } from "@duckdb/node-api";
 import { TaskContext, VolleyError } from "volley";
+import { deferTermination } from "volley/extend";
 import { BASE_SETTINGS, duckdb, parseError } from "../base/duckdb.js";
-import { quoteString } from "../base/sql-text.js";
+import { FALSE_PARAMETER, quoteString } from "../base/sql-text.js";
+import type { Parameters } from "../types/parameters.js";
+import { describeType, type Field } from "../types/sql-type.js";
 
 const RESOURCE_KEY = "sql.kernel";
 
 /** DuckDB gets this part of the slot's memory. The rest is for the blocks that the task reads and writes. */
 const MEMORY_FRACTION = 0.8;
+/** With less memory for each thread, DuckDB fails instead of spilling. */
+const MIN_BYTES_PER_THREAD = 64 * 2 ** 20;
 const MEMORY_WAIT_MS = 60_000;
 const POLL_MS = 20;
 
 export interface Kernel {
   readonly instance: DuckDBInstance;
-  readonly memoryLimit: number;
+  /** The number of slots whose memory and cores the instance is set to use. */
+  slots: number;
   /** The open connections. One task can have several, for example if it turns `rdd()` into a DataFrame again. */
   connections: number;
 }
@@ -31,22 +37,35 @@ export function newScratchDirectory(): string {
   return mkdtempSync(join(runningTask().scratchDirectory(), "sql-"));
 }
 
-async function startKernel(task: TaskContext): Promise<Kernel> {
-  // The limit never changes, because a retry must spill at the same points to write the same bytes.
-  const memoryLimit = Math.floor(task.memory.slotShare * MEMORY_FRACTION);
-  const instance = await duckdb().DuckDBInstance.create(":memory:", {
-    ...BASE_SETTINGS,
-    memory_limit: `${memoryLimit}B`,
-    temp_directory: join(task.scratchDirectory("slot"), "duckdb"),
-  });
-  return { instance, memoryLimit, connections: 0 };
+/** Returns DuckDB's memory limit in the running slot. It never changes, so a retry spills at the same points. */
+export function slotMemory(): number {
+  return Math.floor(runningTask().memory.slotShare * MEMORY_FRACTION);
 }
 
-async function reserve(task: TaskContext, bytes: number): Promise<void> {
+/** The task by which the driver learns `slotMemory`. */
+export function reportSlotMemory(): number[] {
+  return [slotMemory()];
+}
+
+async function startKernel(task: TaskContext): Promise<Kernel> {
+  const instance = await duckdb().DuckDBInstance.create(":memory:", {
+    ...BASE_SETTINGS,
+    memory_limit: `${slotMemory()}B`,
+    temp_directory: join(task.scratchDirectory("slot"), "duckdb"),
+    // Files are local, and a query with a limit would read row groups that it never uses.
+    read_ahead_depth: "0",
+  });
+  return { instance, slots: 1, connections: 0 };
+}
+
+/** Reserves the memory of up to `wanted` slots, as far as other tasks leave it, and returns for how many. */
+async function reserve(task: TaskContext, wanted: number): Promise<number> {
   const deadline = performance.now() + MEMORY_WAIT_MS;
-  while (!task.memory.reserve(bytes)) {
-    if (performance.now() > deadline) {
-      throw new VolleyError("OUT_OF_MEMORY", `other tasks did not free the ${bytes} bytes that DuckDB needs`);
+  for (;;) {
+    for (let slots = wanted; slots >= 1; slots >>= 1) if (task.memory.reserve(slots * slotMemory())) return slots;
+    // A whole query holds nothing for which another task could be waiting.
+    if (wanted === 1 && performance.now() > deadline) {
+      throw new VolleyError("OUT_OF_MEMORY", `other tasks did not free the ${slotMemory()} bytes that DuckDB needs`);
     }
     await setTimeout(POLL_MS);
     task.signal.throwIfAborted();
@@ -60,7 +79,11 @@ export class KernelConnection {
   readonly #task: TaskContext;
   /** Whether queries may call JavaScript functions. */
   callsJavaScript = false;
-  #closed = false;
+  /** The values of the parameters that queries may use. */
+  parameters: Parameters = { values: {}, types: {} };
+  readonly #slotMemory = slotMemory();
+  #isRunning = false;
+  #state: "open" | "closing" | "closed" = "open";
 
   private constructor(kernel: Kernel, native: DuckDBConnection, task: TaskContext) {
     this.kernel = kernel;
@@ -68,27 +91,49 @@ export class KernelConnection {
     this.#task = task;
   }
 
-  static async open(timeZone: string): Promise<KernelConnection> {
+  /** With more than one of `slots`, DuckDB uses the threads and the memory of that many. */
+  static async open(timeZone: string, slots = 1): Promise<KernelConnection> {
     const task = runningTask();
-    const kernel = await task.resource(
-      RESOURCE_KEY,
-      () => startKernel(task),
-      ({ instance }) => instance.closeSync(),
+    const kernel = await deferTermination(() =>
+      task.resource(
+        RESOURCE_KEY,
+        () => startKernel(task),
+        ({ instance }) => instance.closeSync(),
+      ),
     );
-    if (kernel.connections === 0) await reserve(task, kernel.memoryLimit);
-    const connection = new KernelConnection(kernel, await kernel.instance.connect(), task);
+    const reserved = kernel.connections === 0 ? await reserve(task, slots) : kernel.slots;
+    const connection = new KernelConnection(kernel, await deferTermination(() => kernel.instance.connect()), task);
     kernel.connections++;
     task.addTaskCompletionListener(() => connection.close());
-    await connection.run(`SET TimeZone = ${quoteString(timeZone)}`);
+    const isResized = reserved !== kernel.slots;
+    kernel.slots = reserved;
+    if (isResized) {
+      const memory = reserved * slotMemory();
+      const threads = Math.max(1, Math.min(reserved, Math.floor(memory / MIN_BYTES_PER_THREAD)));
+      // Not cancellable, because the settings must agree with `slots` for the next task.
+      await connection.native.run(`SET threads = ${threads}; SET memory_limit = '${memory}B'`);
+    }
+    await connection.configure({ TimeZone: timeZone });
     return connection;
+  }
+
+  /** Changes settings of this connection. */
+  async configure(settings: Readonly<Record<string, string>>): Promise<void> {
+    const statements = Object.entries(settings).map(([name, value]) => `SET ${name} = ${quoteString(value)}`);
+    await this.#call(() => this.native.run(statements.join("; ")));
   }
 
   /** Runs a statement, and stops it if the task is cancelled. */
   async run(sql: string): Promise<DuckDBResult> {
     let prepared: DuckDBPreparedStatement | undefined;
     try {
-      prepared = await this.native.prepare(sql);
-      return await (this.callsJavaScript ? this.#runInBackground(prepared) : this.#runInSteps(prepared));
+      const statement = await this.#call(() => this.native.prepare(sql));
+      prepared = statement;
+      this.#bind(statement);
+      if (!this.callsJavaScript) return await this.#call(() => this.#runInSteps(statement));
+      // DuckDB calls JavaScript functions through this thread's event loop, so running in steps would deadlock. A
+      // function may never return, so termination is not deferred.
+      return await this.#interruptibly(() => statement.run());
     } catch (error) {
       this.#task.signal.throwIfAborted();
       // DuckDB invalidates an instance after an internal error, so the next task starts a new one.
@@ -99,35 +144,60 @@ export class KernelConnection {
     }
   }
 
-  close(): void {
-    if (this.#closed) return;
-    this.#closed = true;
-    this.native.closeSync();
-    if (--this.kernel.connections === 0) this.#task.memory.release(this.kernel.memoryLimit);
+  /** Returns the columns of a query without reading its rows. */
+  async columnsOf(sql: string): Promise<Field[]> {
+    const result = await this.run(`FROM (${sql}) LIMIT 0`);
+    return result.columnNames().map((name, index) => ({ name, type: describeType(result.columnType(index)) }));
   }
 
-  /** Runs the query on this thread. Terminating a worker while DuckDB runs in the background would abort the process. */
+  /** If DuckDB is still working, as it may be for a cancelled task, the connection closes when it has stopped. */
+  close(): void {
+    if (this.#state === "closed") return;
+    this.#state = this.#isRunning ? "closing" : "closed";
+    if (this.#isRunning) return;
+    this.native.closeSync();
+    if (--this.kernel.connections === 0) this.#task.memory.release(this.kernel.slots * this.#slotMemory);
+  }
+
+  #bind(statement: DuckDBPreparedStatement): void {
+    const { values, types } = this.parameters;
+    for (let index = 1; index <= statement.parameterCount; index++) {
+      const name = statement.parameterName(index);
+      if (name === FALSE_PARAMETER) statement.bindBoolean(index, false);
+      else statement.bindValue(index, values[name] ?? null, types[name]!);
+    }
+  }
+
+  /** Terminating a worker while DuckDB works for it would abort the process, and planning cannot always be interrupted. */
+  #call<T>(call: () => Promise<T>): Promise<T> {
+    return deferTermination(() => this.#interruptibly(call));
+  }
+
+  async #interruptibly<T>(call: () => Promise<T>): Promise<T> {
+    const timer = setInterval(() => this.#task.signal.aborted && this.native.interrupt(), POLL_MS);
+    this.#isRunning = true;
+    try {
+      return await call();
+    } finally {
+      clearInterval(timer);
+      this.#isRunning = false;
+      if (this.#state === "closing") this.close();
+    }
+  }
+
+  /** Runs the query on this thread, and on DuckDB's own if it has any. That leaves libuv's few threads to others. */
   async #runInSteps(prepared: DuckDBPreparedStatement): Promise<DuckDBResult> {
     const { RESULT_READY, NO_TASKS_AVAILABLE } = duckdb().DuckDBPendingResultState;
     const pending = prepared.start();
     try {
       for (let state = pending.runTask(); state !== RESULT_READY; state = pending.runTask()) {
+        if (this.#task.signal.aborted) this.native.interrupt();
         this.#task.signal.throwIfAborted();
-        if (state === NO_TASKS_AVAILABLE) await setImmediate();
+        if (state === NO_TASKS_AVAILABLE) await (this.kernel.slots > 1 ? setTimeout(1) : setImmediate());
       }
       return await pending.getResult();
     } finally {
       pending.closeSync();
-    }
-  }
-
-  /** DuckDB calls JavaScript functions through this thread's event loop, so running in steps would deadlock. */
-  async #runInBackground(prepared: DuckDBPreparedStatement): Promise<DuckDBResult> {
-    const timer = setInterval(() => this.#task.signal.aborted && this.native.interrupt(), POLL_MS);
-    try {
-      return await prepared.run();
-    } finally {
-      clearInterval(timer);
     }
   }
 }

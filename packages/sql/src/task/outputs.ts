@@ -44,16 +44,21 @@ const COPY_OPTIONS = {
   json: "FORMAT json",
 } as const;
 
-/** Runs the query, and returns the rows of the task. `partition` is the task's index in its stage. */
+/**
+ * Runs the query, and returns the rows of the task. `partition` is the task's index in its stage. `onFinished` is called
+ * with the number of the query's rows, before the connection runs anything else.
+ */
 export async function runQuery(
   connection: KernelConnection,
   sql: string,
   output: Output,
   partition: number,
+  onFinished: (rows: number) => Promise<void>,
 ): Promise<Iterable<unknown> | AsyncIterable<unknown>> {
   if (output.kind === "rows") {
     // A temporary table can spill, and reading it needs no long step that could not be cancelled.
-    await connection.run(`CREATE TEMP TABLE result AS ${sql}`);
+    const [count] = await (await connection.run(`CREATE TEMP TABLE result AS ${sql}`)).getRows();
+    await onFinished(Number(count![0]));
     return readRows(connection, output);
   }
   const files =
@@ -62,6 +67,7 @@ export async function runQuery(
       : output.kind === "cache"
         ? await copyToFiles(connection, sql, "parquet")
         : await copyToFiles(connection, sql, "exchange", output.target === "column" ? [PARTITION_COLUMN] : []);
+  await onFinished(files.reduce((sum, { rows }) => sum + rows, 0));
   // Closing frees the kernel's memory for the operator that receives the pieces.
   connection.close();
   return piecesOf(files, output, partition);

@@ -15,13 +15,13 @@ export interface Piece {
 }
 
 /** Yields the contents of a local file, in buffers of their own. An empty file has one empty chunk. */
-export function* readChunks(path: string): Generator<Uint8Array> {
+export function* readChunks(path: string, chunkBytes = PIECE_BYTES): Generator<Uint8Array> {
   const { size } = statSync(path);
   const descriptor = openSync(path, "r");
   try {
     let offset = 0;
     do {
-      const buffer = new Uint8Array(Math.min(PIECE_BYTES, size - offset));
+      const buffer = new Uint8Array(Math.min(chunkBytes, size - offset));
       const length = readSync(descriptor, buffer, 0, buffer.length, offset);
       yield buffer.subarray(0, length);
       offset += length;

@@ -1,13 +1,26 @@
-/** The function that every task of a query runs: stage the inputs as files, run the fragment, hand on the result. */
+/** The function that every task of a query runs: find or stage the input files, run the fragment, hand on the result. */
 
-import type { Batch } from "volley/extend";
+import { statSync } from "node:fs";
+import { type CollectionAccumulator, VolleyError } from "volley";
+import { addTaskMetrics, type Batch } from "volley/extend";
 import { executionError } from "../base/duckdb.js";
-import { fileList, UUID_SALT, withTables } from "../base/sql-text.js";
+import { fileList, GENERATED_PREFIX, NO_HIVE_PARTITIONING, UUID_SALT, withTables } from "../base/sql-text.js";
+import type { RangeTest } from "../logical/nodes.js";
+import type { KeyFilter } from "../planner/physical.js";
+import { bindParameters, type QueryParameter } from "../types/parameters.js";
 import { findDamagedFile } from "./damaged-files.js";
-import { type FileScanSpec, type Split, type StagedFile, stageSplits } from "./file-scan.js";
+import {
+  type FileScanSpec,
+  requireUnchanged,
+  type Split,
+  type SplitPart,
+  type StagedFile,
+  stageParts,
+} from "./file-scan.js";
 import { KernelConnection, newScratchDirectory } from "./kernel.js";
 import { type Output, runQuery } from "./outputs.js";
 import { assembleFiles, type Piece } from "./pieces.js";
+import { startProfile } from "./profile.js";
 import { bindFunctions, type UserFunction } from "./user-functions.js";
 
 /** One parent RDD of a fragment, whose rows are Parquet pieces or file splits. */
@@ -17,6 +30,14 @@ export interface InputSpec {
   /** A query with the input's columns and no rows. */
   readonly empty: string;
   readonly reader: { readonly kind: "pieces"; readonly select: string } | ({ readonly kind: "files" } & FileScanSpec);
+  readonly keyFilters?: readonly KeyFilter[] | undefined;
+}
+
+/** Marks a fragment that is the whole query, as the user wrote it. */
+export interface WholeQuery {
+  /** The number of slots whose threads and memory the task may use. */
+  readonly slots: number;
+  readonly parameters: readonly QueryParameter[];
 }
 
 export interface FragmentSpec {
@@ -30,9 +51,26 @@ export interface FragmentSpec {
   readonly seed: number;
   /** Random bits, to which each task adds its partition. They make the UUIDs of tasks with equal seeds differ. */
   readonly uuidSalt: bigint;
+  readonly whole?: WholeQuery | undefined;
 }
 
-type Batches<T> = AsyncIterable<Batch<T>>;
+/** What a task has done. */
+export interface TaskReport {
+  readonly partition: number;
+  readonly rows: number;
+  readonly rowsScanned: number;
+  readonly bytesScanned: number;
+  readonly spilledBytes: number;
+}
+
+/** The inputs of a task, as it has received them. */
+interface Received {
+  readonly partition: number;
+  readonly pieces: ReadonlyMap<InputSpec, readonly string[]>;
+  readonly parts: ReadonlyMap<InputSpec, readonly SplitPart[]>;
+}
+
+type Rows = Iterable<unknown> | AsyncIterable<unknown>;
 
 const GOLDEN_RATIO = 0.6180339887498949;
 
@@ -40,41 +78,138 @@ const GOLDEN_RATIO = 0.6180339887498949;
 export async function runFragment(
   spec: FragmentSpec,
   functions: readonly UserFunction[],
+  reports: CollectionAccumulator<TaskReport>,
   ...parameters: unknown[]
-): Promise<Iterable<unknown> | AsyncIterable<unknown>> {
-  const partition = spec.firstPartition + (parameters.at(-1) as number);
-  const queries = new Map<InputSpec, string | undefined>();
+): Promise<Rows> {
   // Exchanges are read before DuckDB's memory is reserved, because fetching them needs memory too.
-  for (const [index, input] of spec.inputs.entries()) {
-    if (input.reader.kind !== "pieces") continue;
-    queries.set(input, await stagePieces(input.reader.select, parameters[index] as Batches<Piece>));
-  }
-
-  const connection = await KernelConnection.open(spec.timeZone);
-  const files: StagedFile[] = [];
+  const received = await receive(spec, parameters);
+  const connection = await KernelConnection.open(spec.timeZone, spec.whole?.slots);
+  connection.parameters = bindParameters(spec.whole?.parameters ?? []);
   let functionError: unknown;
   bindFunctions(connection, functions, (error) => {
     functionError ??= error;
   });
-  try {
-    for (const [index, input] of spec.inputs.entries()) {
-      if (input.reader.kind !== "files") continue;
-      queries.set(input, await stageSplits(input.reader, parameters[index] as Batches<Split>, connection, files));
+  const hasCsv = spec.inputs.some(({ reader }) => reader.kind === "files" && reader.layout.format === "csv");
+  for (let triesParallelCsv = spec.whole !== undefined && hasCsv; ; triesParallelCsv = false) {
+    const scans: StagedFile[][] = [];
+    try {
+      const tables = await tablesOf(spec, received, { connection, scans, triesParallelCsv });
+      return await run(spec, withTables(tables, spec.sql), received, { connection, scans, reports });
+    } catch (error) {
+      if (functionError !== undefined) throw functionError;
+      requireUnchanged(scans.flat());
+      const damaged = await findDamagedFile(error, scans.flat(), connection);
+      if (damaged === undefined || !triesParallelCsv) throw damaged ?? taskError(error, spec);
     }
-    const tables = spec.inputs.map((input) => ({ name: input.name, sql: queries.get(input) ?? input.empty }));
-    await connection.run(`SELECT setseed(${(spec.seed + partition * GOLDEN_RATIO) % 1})`);
-    // The lowest 62 bits are random in every version of UUID.
-    const salt = BigInt.asUintN(62, spec.uuidSalt + BigInt(partition));
-    if (spec.sql.includes(UUID_SALT)) await connection.run(`SET VARIABLE ${UUID_SALT} = ${salt}`);
-    return await runQuery(connection, withTables(tables, spec.sql), spec.output, partition);
-  } catch (error) {
-    throw functionError ?? (await findDamagedFile(error, files, connection)) ?? executionError(error);
   }
 }
 
-/** Returns the query that reads a partition of pieces, or undefined if the partition is empty. */
-async function stagePieces(select: string, batches: Batches<Piece>): Promise<string | undefined> {
-  const paths = await assembleFiles(batches, newScratchDirectory());
-  if (paths.length === 0) return undefined;
-  return `SELECT ${select} FROM read_parquet(${fileList(paths)}, hive_partitioning = false)`;
+async function receive(spec: FragmentSpec, parameters: readonly unknown[]): Promise<Received> {
+  const pieces = new Map<InputSpec, string[]>();
+  const parts = new Map<InputSpec, SplitPart[]>();
+  for (const [index, input] of spec.inputs.entries()) {
+    if (input.reader.kind === "pieces") {
+      pieces.set(input, await assembleFiles(parameters[index] as AsyncIterable<Batch<Piece>>, newScratchDirectory()));
+      continue;
+    }
+    let splits: Split[] = [];
+    for await (const batch of parameters[index] as AsyncIterable<Batch<Split>>) splits = splits.concat(batch.rows());
+    // Reading the splits has counted them as rows.
+    addTaskMetrics({ rowsRead: -splits.length });
+    parts.set(
+      input,
+      splits.flatMap((split) => split.parts),
+    );
+  }
+  return { partition: spec.firstPartition + (parameters.at(-1) as number), pieces, parts };
+}
+
+/** Returns the query of each input. Adds the files of each scan to `scans`. */
+async function tablesOf(
+  { inputs }: FragmentSpec,
+  received: Received,
+  { scans, ...context }: { connection: KernelConnection; scans: StagedFile[][]; triesParallelCsv: boolean },
+): Promise<{ name: string; sql: string }[]> {
+  const tables = new Map<InputSpec, { name: string; sql: string }>();
+  let variables = 0;
+
+  async function tableOf(input: InputSpec): Promise<{ name: string; sql: string }> {
+    const table = tables.get(input) ?? { name: input.name, sql: (await queryOf(input)) ?? input.empty };
+    tables.set(input, table);
+    return table;
+  }
+
+  async function queryOf(input: InputSpec): Promise<string | undefined> {
+    const { reader, keyFilters = [] } = input;
+    if (reader.kind === "pieces") {
+      const paths = received.pieces.get(input)!;
+      if (paths.length === 0) return undefined;
+      return `SELECT ${reader.select} FROM read_parquet(${fileList(paths)}, ${NO_HIVE_PARTITIONING})`;
+    }
+    const staged: StagedFile[] = [];
+    scans.push(staged);
+    const joinKeys = keyFilters.map((filter) => ({ operand: filter.operand, test: () => keyRange(filter) }));
+    return stageParts(reader, received.parts.get(input)!, { ...context, staged, joinKeys });
+  }
+
+  async function keyRange({ operand, keys }: KeyFilter): Promise<RangeTest> {
+    const read = [];
+    for (const input of inputs) if (new RegExp(`\\b${input.name}\\b`).test(keys)) read.push(await tableOf(input));
+    const name = `${GENERATED_PREFIX}keys_${variables++}`;
+    // A struct keeps the type of its fields even if there are no keys.
+    const range = withTables(read, `SELECT struct_pack(low := min(key), high := max(key)) FROM (${keys})`);
+    await context.connection.run(`SET VARIABLE ${name} = (${range})`);
+    const bound = (operator: ">=" | "<=", field: string) =>
+      ({
+        kind: "compare",
+        operand,
+        operator,
+        value: { sql: `struct_extract(getvariable('${name}'), '${field}')` },
+      }) as const;
+    return { kind: "and", tests: [bound(">=", "low"), bound("<=", "high")] };
+  }
+
+  for (const input of inputs) await tableOf(input);
+  return [...tables.values()];
+}
+
+async function run(
+  spec: FragmentSpec,
+  sql: string,
+  { partition, pieces }: Received,
+  task: { connection: KernelConnection; scans: readonly StagedFile[][]; reports: CollectionAccumulator<TaskReport> },
+): Promise<Rows> {
+  const { connection, scans, reports } = task;
+  // No other task depends on the rows of a whole query, so DuckDB's own random seeds will do.
+  if (spec.whole === undefined) await connection.run(`SELECT setseed(${(spec.seed + partition * GOLDEN_RATIO) % 1})`);
+  // The lowest 62 bits are random in every version of UUID.
+  const salt = BigInt.asUintN(62, spec.uuidSalt + BigInt(partition));
+  if (spec.sql.includes(UUID_SALT)) await connection.run(`SET VARIABLE ${UUID_SALT} = ${salt}`);
+
+  const files = scans.flat();
+  const copies = files.filter(({ localPath, part }) => localPath !== part.file.path);
+  // Copies and exchanges are read once, so caching their footers would only take memory.
+  if (copies.length < files.length) await connection.configure({ parquet_metadata_cache: "true" });
+  const finishProfile = await startProfile(connection, scans);
+  return runQuery(connection, sql, spec.output, partition, async (rows) => {
+    const { rowsScanned, bytesRead, spilledBytes } = await finishProfile();
+    requireUnchanged(files);
+    const exchanged = [...pieces.values()].flat().reduce((sum, path) => sum + statSync(path).size, 0);
+    const bytesScanned = files.length === 0 ? 0 : Math.max(0, bytesRead - exchanged);
+    // The bytes of copies were counted when they were fetched. A sparse copy takes only the blocks that it has.
+    const copied = copies.reduce((sum, { localPath }) => sum + statSync(localPath).blocks * 512, 0);
+    const inPlace = copies.length === files.length ? 0 : Math.max(0, bytesScanned - copied);
+    addTaskMetrics({ rowsRead: rowsScanned, bytesRead: inPlace, spilledBytes });
+    reports.add({ partition, rows, rowsScanned, bytesScanned, spilledBytes });
+  });
+}
+
+/** A whole query that runs out of memory is not retried, because the driver distributes it instead. */
+function taskError(cause: unknown, { whole }: FragmentSpec): VolleyError {
+  const error = executionError(cause);
+  if (whole === undefined || error.code !== "OUT_OF_MEMORY") return error;
+  return new VolleyError(
+    "SQL_NEEDS_PARTITIONS",
+    "one DuckDB query ran out of memory, so the query is distributed instead",
+  );
 }

@@ -10,7 +10,7 @@ import { quoteName, quoteString } from "../base/sql-text.js";
 import { childType, listType, type SqlType, structType } from "./sql-type.js";
 
 const STORED_AS_TEXT = new Set(["INTERVAL", "TIME_TZ", "BIGNUM", "BIT", "ENUM", "GEOMETRY", "SQLNULL"]);
-const RESTRUCTURED = new Set(["HUGEINT", "UHUGEINT", "UNION", "TUPLE"]);
+const RESTRUCTURED = new Set(["HUGEINT", "UHUGEINT", "UNION", "TUPLE", "VARIANT"]);
 
 /** Whether a cast is enough to restore the values that DuckDB reads back from Parquet. */
 function survives(type: SqlType): boolean {
@@ -30,6 +30,12 @@ export function encode(sql: string, type: SqlType, depth = 0): string {
       // Sums of integers are HUGEINT and nearly always small, so only large values pay for a conversion to text.
       const small = `TRY_CAST(${sql} AS BIGINT)`;
       return `struct_pack(small := ${small}, large := CASE WHEN ${small} IS NULL THEN CAST(${sql} AS VARCHAR) END)`;
+    }
+    case "VARIANT": {
+      // DuckDB writes a VARIANT only as a top-level column. These are the same bytes, and the lambda computes them once.
+      const parts = `CAST(variant_to_parquet_variant(${sql}) AS STRUCT(metadata BLOB, value BLOB))`;
+      const bytes = `struct_extract(x${depth}, 'metadata') || struct_extract(x${depth}, 'value')`;
+      return `list_extract(list_transform(list_value(${parts}), lambda x${depth}: ${bytes}), 1)`;
     }
     case "LIST":
     case "ARRAY":
@@ -63,6 +69,8 @@ function restructure(sql: string, type: SqlType, depth: number): string {
     case "HUGEINT":
     case "UHUGEINT":
       return `coalesce(CAST(${field("small")} AS ${type.sql}), CAST(${field("large")} AS ${type.sql}))`;
+    case "VARIANT":
+      return `variant_bytes_to_variant(${sql})`;
     case "LIST":
     case "ARRAY":
       return `list_transform(${sql}, lambda x${depth}: ${decode(`x${depth}`, childType(type), depth + 1)})`;
@@ -92,4 +100,9 @@ function entriesType(map: SqlType): SqlType {
 
 function unlessNull(sql: string, value: string): string {
   return `CASE WHEN ${sql} IS NOT NULL THEN ${value} END`;
+}
+
+/** DuckDB's Node client cannot declare a table with such a column, so a query is planned over its encoded values. */
+export function containsVariant(type: SqlType): boolean {
+  return type.id === "VARIANT" || type.children.some((child) => containsVariant(child.type));
 }

@@ -52,6 +52,13 @@ export function childType(type: SqlType, index = 0): SqlType {
   return type.children[index]!.type;
 }
 
+/** Returns the type of a nested field of a struct, if there is one. Names are not case-sensitive. */
+export function fieldType(type: SqlType, [name, ...rest]: readonly string[]): SqlType | undefined {
+  if (name === undefined) return type;
+  const field = type.id === "STRUCT" && type.children.find((child) => child.name.toLowerCase() === name.toLowerCase());
+  return field ? fieldType(field.type, rest) : undefined;
+}
+
 function declarations(fields: readonly Field[]): string {
   return fields.map(({ name, type }) => `${quoteName(name)} ${type.sql}`).join(", ");
 }

@@ -2,8 +2,8 @@
 
 import { selectList } from "../../base/sql-text.js";
 import { type AggregateCall, type AggregateNode, columnsOf, namesOf } from "../../logical/nodes.js";
-import { type PlanContext, shufflePartitionsFor } from "../context.js";
-import { gatherForFallback, gatherStage, groupBy, hashStage, readStage } from "../exchanges.js";
+import type { PlanContext } from "../context.js";
+import { gatherForFallback, gatherStage, groupBy, readStage, shuffleToFit } from "../exchanges.js";
 import type { AggregateStates, Relation } from "../physical.js";
 import { aliased, isGroupedBy, isSingle, onlyFragment, wrap } from "../relations.js";
 
@@ -13,11 +13,15 @@ const SELF_COMBINING = new Set(["min", "max", "bool_and", "bool_or", "bit_and", 
 /**
  * The functions with a small state that can be combined. This is an allow-list because DuckDB also accepts
  * `EXPORT_STATE` for calls such as `count(DISTINCT x)`, whose states combine to a wrong result. `last` is missing
- * because combining its states keeps the value of the first partition.
+ * because combining its states keeps the value of the first partition. The state of `median`, `list` or `string_agg`
+ * holds all values, so it is no smaller than the rows, and cannot spill.
  */
 const WITH_SMALL_STATE = new Set(
   `count count_star count_if countif sum avg mean first arbitrary any_value stddev stddev_samp stddev_pop variance
-  var_samp var_pop corr covar_pop covar_samp`.split(/\s+/),
+  var_samp var_pop corr covar_pop covar_samp sem skewness kurtosis kurtosis_pop product favg fsum kahan_sum sumkahan
+  decimal_average sum_no_overflow arg_min arg_max argmin argmax min_by max_by arg_min_null arg_max_null arg_min_nulls_last
+  arg_max_nulls_last approx_count_distinct approx_quantile approx_top_k regr_avgx regr_avgy regr_count regr_intercept
+  regr_r2 regr_slope regr_sxx regr_sxy regr_syy`.split(/\s+/),
 );
 
 /** The assumed ratio of groups to rows. */
@@ -58,11 +62,10 @@ function aggregateInTwoPhases(
     { columns: [...keys, ...namesOf(calls)], estimatedBytes: estimate(node, input) },
   );
   const states = statesOf(calls.filter(hasState), input);
-  const count = shufflePartitionsFor(partial.estimatedBytes, context);
   const exchanged =
     sharedKeys.length === 0
       ? readStage(gatherStage(partial, states), context, { all: true })
-      : readStage(hashStage(partial, sharedKeys, count, states), context, { hashedBy: sharedKeys.map((key) => [key]) });
+      : shuffleToFit([{ relation: partial, keys: sharedKeys }], context, { states })[0]!;
   const finalized = calls.map((call) => {
     const partials = `states.${call.name}`;
     return `${hasState(call) ? `finalize(combine_aggr(${partials}))` : `${call.function}(${partials})`} AS ${call.name}`;
@@ -75,7 +78,13 @@ function aggregateInTwoPhases(
 function statesOf(calls: readonly AggregateCall[], input: Relation): AggregateStates {
   const items = selectList(calls.flatMap((call) => call.arguments.map(({ sql }) => sql)));
   return {
-    calls: calls.map((call) => ({ column: call.name, function: call.function, arity: call.arguments.length })),
+    calls: calls.map((call) => ({
+      column: call.name,
+      function: call.function,
+      constants: call.arguments.map(({ sql, columns, volatile }) =>
+        columns.length === 0 && !volatile ? sql : undefined,
+      ),
+    })),
     arguments: onlyFragment(wrap(input, undefined, (from) => `SELECT ${items} FROM ${from}`)),
   };
 }

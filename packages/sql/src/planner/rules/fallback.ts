@@ -14,7 +14,7 @@ export function planOpaque(node: OpaqueNode, context: PlanContext): Relation {
   const tables = node.inputs.map(({ name }, index) => ({ name, sql: fragments[index]?.sql as string }));
   const aliases = node.columns.length === 0 ? "" : ` AS opaque(${node.columns.join(", ")})`;
   const sql = withTables(tables, `SELECT ${selectList(node.columns)} FROM (${node.query.sql})${aliases}`);
-  const step = inputs.every(isSingle) ? `Query ${node.query.sql}` : fallbackStep(node.reason);
+  const step = inputs.every(isSingle) ? (node.step ?? `Query ${node.query.sql}`) : fallbackStep(node.reason);
   return {
     fragments: [combine(fragments, step, sql)],
     columns: node.columns,

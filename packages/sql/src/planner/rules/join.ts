@@ -5,12 +5,22 @@
  * plan above it is provisional (see `measuredStages`).
  */
 
-import type { JoinKey, JoinNode } from "../../logical/nodes.js";
-import { type PlanContext, shufflePartitionsFor, sizeOf } from "../context.js";
-import { afterStages, fallbackStep, gather, gatherStage, hashStage, readStage, shuffle, store } from "../exchanges.js";
+import type { JoinKey, JoinNode, LogicalNode } from "../../logical/nodes.js";
+import { needsMorePartitions, type PlanContext, shufflePartitionsFor, sizeOf } from "../context.js";
+import {
+  afterStages,
+  fallbackStep,
+  gather,
+  gatherStage,
+  hashStage,
+  readStage,
+  shuffleToFit,
+  store,
+} from "../exchanges.js";
 import { dependenciesOf, type Relation, type Stage, taskCount } from "../physical.js";
-import { combine, isSingle, onlyFragment, wrap } from "../relations.js";
+import { combine, isHashedBy, isSingle, onlyFragment, wrap } from "../relations.js";
 import { joinRelations, keyEqualities, opposite, type Side, type Sides } from "./join-operator.js";
+import { withKeyFilters } from "./key-filters.js";
 
 /** Up to this size, scanning a table again in every task is faster than running a stage to broadcast it. */
 const RESCAN_BYTES = 2 ** 20;
@@ -20,11 +30,31 @@ const ESTIMATE_TOLERANCE = 8;
 
 export function planJoin(node: JoinNode, context: PlanContext): Relation {
   const sides = { left: context.plan(node.left), right: context.plan(node.right) };
-  if (isSingle(sides.left) && isSingle(sides.right)) return joinRelations(node, sides, "Join");
+  if (isSingle(sides.left) && isSingle(sides.right)) return joinInOneTask(node, sides);
   if (!canShuffle(node)) return joinWithoutShuffle(node, sides, context);
   if (areCoPartitioned(node, sides)) return joinRelations(node, sides, "Join");
   if (context.settings.autoBroadcastJoinThreshold < 0) return shuffleJoin(node, sides, context);
   return joinBySize(node, sides, node.buildSide, context);
+}
+
+/** A small table is scanned twice, so that its keys can skip parts of the other side. */
+function joinInOneTask(node: JoinNode, sides: Sides): Relation {
+  const [small, other] = [sides[node.buildSide], opposite(node.buildSide)];
+  const dropsUnmatched = node.type === "inner" || node.type === "semi";
+  const isWorthIt = small.estimatedBytes <= RESCAN_BYTES && sides[other].estimatedBytes > RESCAN_BYTES;
+  const large =
+    dropsUnmatched && isWorthIt && isStable(node[node.buildSide])
+      ? withKeyFilters(node, other, sides[other], small)
+      : sides[other];
+  return joinRelations(node, { ...sides, [other]: large }, "Join");
+}
+
+/** Whether an operator only filters and projects a table or a constant, with the same result each time. */
+function isStable(node: LogicalNode): boolean {
+  if (node.kind === "filter") return !node.conditions.some(({ volatile }) => volatile) && isStable(node.input);
+  if (node.kind === "project")
+    return !node.computed.some(({ expression }) => expression.volatile) && isStable(node.input);
+  return node.kind === "scan" || (node.kind === "opaque" && node.isStable === true);
 }
 
 /** A mark join returns NULL for a row without a match if any right key is NULL, which one partition cannot know. */
@@ -67,7 +97,11 @@ function joinBySize(node: JoinNode, sides: Sides, side: Side, context: PlanConte
     return joinBySize(node, next, other, context);
   }
   if (bytes > threshold || node.type === "full") return shuffleJoin(node, next, context);
-  return shuffleJoin(node, { ...next, [other]: dropUnmatched(node, next[other], whole) }, context);
+  return shuffleJoin(
+    node,
+    { ...next, [other]: dropUnmatched(node, withKeyFilters(node, other, next[other], whole), whole) },
+    context,
+  );
 }
 
 /** Ends a side in a stage. A side that is likely to be shuffled is partitioned at once, so that it is written once. */
@@ -95,7 +129,10 @@ function rescanned(relation: Relation, maxBytes: number): Relation | undefined {
 }
 
 function broadcastJoin(node: JoinNode, sides: Sides, side: Side, whole: Relation): Relation {
-  return joinRelations(node, { ...sides, [side]: whole }, "BroadcastJoin", side);
+  const other = opposite(side);
+  const dropsUnmatched = node.type === "inner" || node.type === "semi";
+  const large = dropsUnmatched ? withKeyFilters(node, other, sides[other], whole) : sides[other];
+  return joinRelations(node, { ...sides, [side]: whole, [other]: large }, "BroadcastJoin", side);
 }
 
 /** Drops the rows whose keys are not in the small side, before they are shuffled. */
@@ -116,14 +153,12 @@ function dropUnmatched(node: JoinNode, large: Relation, small: Relation): Relati
 
 function shuffleJoin(node: JoinNode, sides: Sides, context: PlanContext): Relation {
   const { keys, count } = choosePartitioning(node, sides, context);
-  const upstream = [...dependenciesOf(sides.left), ...dependenciesOf(sides.right)];
-  const partition = (side: Side) => {
-    const relation = sides[side];
-    const columns = keys.map((key) => key[side]);
-    if (isHashedBy(relation, columns) && taskCount(relation) === count) return relation;
-    return shuffle(afterStages(relation, upstream), columns, count, context);
-  };
-  return joinRelations(node, { left: partition("left"), right: partition("right") }, "ShuffleJoin");
+  const inputs = (["left", "right"] as const).map((side) => ({
+    relation: sides[side],
+    keys: keys.map((key) => key[side]),
+  }));
+  const [left, right] = shuffleToFit(inputs, context, { count }) as [Relation, Relation];
+  return joinRelations(node, { left, right }, "ShuffleJoin");
 }
 
 /** Keeps the partitioning of a side if it is by join keys, preferring the larger side. */
@@ -132,11 +167,11 @@ function choosePartitioning(
   sides: Sides,
   context: PlanContext,
 ): { keys: readonly JoinKey[]; count: number } {
-  for (const side of [opposite(node.buildSide), node.buildSide]) {
-    const keys = partitionKeys(node, sides[side], side);
-    if (keys !== undefined) return { keys, count: taskCount(sides[side]) };
-  }
   const bytes = sides.left.estimatedBytes + sides.right.estimatedBytes;
+  for (const side of [opposite(node.buildSide), node.buildSide]) {
+    const [keys, count] = [partitionKeys(node, sides[side], side), taskCount(sides[side])];
+    if (keys !== undefined && !needsMorePartitions(bytes, count, context)) return { keys, count };
+  }
   return { keys: node.keys, count: shufflePartitionsFor(bytes, context) };
 }
 
@@ -144,10 +179,6 @@ function choosePartitioning(
 function partitionKeys(node: JoinNode, relation: Relation, side: Side): readonly JoinKey[] | undefined {
   const keys = relation.hashedBy?.map((equal) => node.keys.find((key) => equal.includes(key[side])));
   return keys?.every((key) => key !== undefined) ? keys : undefined;
-}
-
-function isHashedBy({ hashedBy }: Relation, columns: readonly string[]): boolean {
-  return hashedBy?.length === columns.length && columns.every((column, index) => hashedBy[index]?.includes(column));
 }
 
 function areCoPartitioned(node: JoinNode, { left, right }: Sides): boolean {

@@ -8,7 +8,15 @@ import { planAs, positionalNames, wrap } from "../relations.js";
 
 export function planScan(node: ScanNode, context: PlanContext): Relation {
   const source = context.sources.get(node.id) as ScanSource;
-  if (source.kind === "repartition") return planRepartition(node, source, context);
+  const relation = source.kind === "repartition" ? planRepartition(node, source, context) : planSplits(node, source);
+  const { replaced = [] } = source;
+  if (replaced.length === 0) return relation;
+  return wrap(relation, undefined, (from) => `SELECT * REPLACE (${replaced.join(", ")}) FROM ${from}`, {
+    hashedBy: undefined,
+  });
+}
+
+function planSplits(node: ScanNode, source: ScanSource & { kind: "partitions" }): Relation {
   const { id, bindings } = node;
   const inputs = [{ kind: "scan", name: id, scan: id, bindings, all: false } as const];
   return {

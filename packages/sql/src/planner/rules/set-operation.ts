@@ -1,9 +1,9 @@
 /** `UNION ALL` concatenates the tasks of its inputs. `INTERSECT` and `EXCEPT` shuffle their inputs by all columns. */
 
 import type { SetOperationNode } from "../../logical/nodes.js";
-import { type PlanContext, shufflePartitionsFor } from "../context.js";
-import { afterStages, shuffle } from "../exchanges.js";
-import { dependenciesOf, type Relation } from "../physical.js";
+import type { PlanContext } from "../context.js";
+import { shuffleToFit } from "../exchanges.js";
+import type { Relation } from "../physical.js";
 import { combine, isSingle, onlyFragment, planAs } from "../relations.js";
 
 export function planSetOperation(node: SetOperationNode, context: PlanContext): Relation {
@@ -25,8 +25,9 @@ export function planSetOperation(node: SetOperationNode, context: PlanContext): 
   if (operator === "UNION ALL") {
     return { ...result, fragments: inputs.flatMap(({ fragments }) => fragments), hashedBy: undefined };
   }
-  const count = shufflePartitionsFor(estimatedBytes, context);
-  const upstream = inputs.flatMap(dependenciesOf);
-  const shuffled = inputs.map((input) => shuffle(afterStages(input, upstream), columns, count, context));
+  const shuffled = shuffleToFit(
+    inputs.map((relation) => ({ relation, keys: columns })),
+    context,
+  );
   return { ...result, fragments: inOneQuery(shuffled), hashedBy: columns.map((column) => [column]) };
 }

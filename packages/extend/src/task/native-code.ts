@@ -1,0 +1,37 @@
+/** Support for tasks whose work is done by a native library. */
+
+import { runningTaskIo } from "@volley/engine/runtime/task-context.js";
+
+/**
+ * Adds work that Volley cannot observe to the metrics of the running task. Does nothing on the driver.
+ *
+ * @example addTaskMetrics({ rowsRead: 1000, bytesRead: 65_536 })
+ */
+export function addTaskMetrics(amounts: {
+  readonly rowsRead?: number;
+  readonly bytesRead?: number;
+  readonly spilledBytes?: number;
+}): void {
+  const metrics = runningTaskIo()?.metrics;
+  if (metrics === undefined) return;
+  for (const name of ["rowsRead", "bytesRead", "spilledBytes"] as const) metrics[name] += amounts[name] ?? 0;
+}
+
+/**
+ * Runs `call`, and keeps the executor from terminating the slot until it has settled. A cancelled task is otherwise
+ * terminated after a second, which aborts the process if a native addon is working for it. If the call takes ten more
+ * seconds, the executor is replaced.
+ *
+ * @throws CANCELLED, without calling, if the task has already been cancelled
+ * @example await deferTermination(async () => 1)
+ */
+export async function deferTermination<T>(call: () => Promise<T>): Promise<T> {
+  const cancellation = runningTaskIo()?.cancellation;
+  const allow = cancellation?.deferTermination?.();
+  try {
+    cancellation?.signal.throwIfAborted();
+    return await call();
+  } finally {
+    allow?.();
+  }
+}

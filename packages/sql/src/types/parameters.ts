@@ -1,0 +1,31 @@
+/** The parameters of a query as plain data, which can be sent to a task. */
+
+import type { DuckDBType, DuckDBValue } from "@duckdb/node-api";
+import { duckdb } from "../base/duckdb.js";
+import { fromJs } from "./from-js.js";
+import { nativeType, type SqlType } from "./sql-type.js";
+
+/** The values of a statement's parameters, by name. */
+export interface Parameters {
+  readonly values: Record<string, DuckDBValue>;
+  readonly types: Record<string, DuckDBType>;
+}
+
+export interface QueryParameter {
+  /** The generated name. */
+  readonly name: string;
+  /** The user's name, for errors. */
+  readonly label: string;
+  readonly type: SqlType;
+  readonly value: unknown;
+}
+
+/** @throws INVALID_DATA for a value that does not fit its type */
+export function bindParameters(parameters: readonly QueryParameter[]): Parameters {
+  const bound: Parameters = { values: {}, types: {} };
+  for (const { name, label, type, value } of parameters) {
+    bound.values[name] = fromJs(type, `the parameter $${label}`)(value);
+    bound.types[name] = value === null || value === undefined ? duckdb().SQLNULL : nativeType(type);
+  }
+  return bound;
+}
