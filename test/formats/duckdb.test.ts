@@ -277,7 +277,9 @@ describe.each(["csv", "json", "parquet"] as const)("key=value directories of %s"
     const out = newPath();
     const method = ({ csv: "saveAsCsvFile", json: "saveAsJsonFile", parquet: "saveAsParquetFile" } as const)[format];
     await vc.parallelize(rows, 2)[method](out, { partitionBy: ["year", "key"] });
-    await expectSameRows(`select id, key, year from '${out}/*/*/*.${format}'`, expected);
+    // As in Spark, the empty string becomes null.
+    const saved = `select id, nullif(key, ''), year from (${expected})`;
+    await expectSameRows(`select id, key, year from '${out}/*/*/*.${format}'`, saved);
   });
 
   it("are read from DuckDB", async () => {

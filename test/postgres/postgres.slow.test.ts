@@ -85,6 +85,23 @@ describe("types", () => {
     expect(await sql("TABLE copied")).toBe(await sql("TABLE types"));
   });
 
+  it("keeps microseconds as text, and warns once if a Date drops them", async () => {
+    await sql(`CREATE TABLE times (at timestamptz, day date, n smallint);
+      INSERT INTO times VALUES ('1969-12-31 23:59:59.999999Z', '2026-03-01', 1), ('2026-03-01 10:00:00.000001Z', NULL, 2)`);
+    const warnings: string[] = [];
+    vc.addListener({
+      onEvent: (event) => void (event.kind === "log" && event.level === "warn" && warnings.push(event.message)),
+    });
+    const [before, copy] = [await sql("TABLE times"), join(temporaryDirectory(), "times")];
+    const schema = z.object({ at: z.iso.datetime(), day: z.iso.date().nullable(), n: z.number() });
+    await postgresTable(vc, { url, table: "times", schema }).saveAsParquetFile(copy);
+    expect(await vc.parquetFile(copy, { columns: ["day"] }).first()).toEqual({ day: new Date("2026-03-01") });
+    await saveToPostgres(vc.parquetFile(copy, { schema }), { url, table: "times", mode: "overwrite" });
+    expect([await sql("TABLE times"), warnings]).toEqual([before, []]);
+    await postgresTable(vc, { url, table: "times", partitionColumn: "n", numPartitions: 2 }).collect();
+    expect(warnings).toEqual([expect.stringContaining("below a millisecond")]);
+  });
+
   it("converts to a schema, and names the value that does not fit", async () => {
     const schema = z.object({ id: z.number(), price: z.number(), note: z.string().optional(), day: z.date() });
     const query = "SELECT $1::int8 AS id, 1.50 AS price, NULL AS note, $2::date AS day, 1 AS other;";

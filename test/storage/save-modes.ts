@@ -79,6 +79,40 @@ export function testSaveModes({ context, newTarget, filesOf }: Targets): void {
     expect(await saveAndRead("append", "b/c é")).toEqual(["b/c é append", "b/c é overwrite"]);
   });
 
+  it("keeps a table readable while days are saved, appended, replaced and deleted", async () => {
+    const target = newTarget();
+    const save = (mode: SaveMode, path: string, ...rows: object[]) =>
+      context()
+        .parallelize(rows, 1)
+        .saveAsJsonFile(path, { mode, ...(mode === "overwrite" && path === target && { partitionBy: ["day"] }) });
+    const table = async (path = target) =>
+      (await context().jsonFile<{ n: number }>(path).collect()).map(({ n }) => n).sort();
+    const directory = fileSystem(context()).directory(target);
+    await save("overwrite", target, { day: "1", n: 1 }, { day: "2", n: 2 });
+    await save("errorIfExists", `${target}/day=3`, { n: 3 });
+    await save("overwrite", `${target}/day=2`, { n: 4 }, { n: 4 });
+    await directory.write("day=3_$folder$", new Uint8Array(0));
+    expect(await table()).toEqual([1, 3, 4, 4]);
+    await save("append", target, { day: "3", n: 5 });
+    expect([await table(), await table(`${target}/day=3`)]).toEqual([
+      [1, 3, 4, 4, 5],
+      [3, 5],
+    ]);
+    await directory.remove("day=1");
+    expect(await table()).toEqual([3, 4, 4, 5]);
+    await save("overwritePartitions", target, { day: "1", n: 6 }, { day: "2", n: 7 });
+    await save("overwritePartitions", target);
+    await expect(save("overwritePartitions", target, { day: "03", n: 0 })).rejects.toThrow("spell the same value");
+    await expect(lines("a").saveAsTextFile(target, { mode: "overwritePartitions" })).rejects.toThrow("no partition");
+    await save("append", target, { day: "1", n: 8 });
+    expect(await table()).toEqual([3, 5, 6, 7, 8]);
+    await directory.remove(`day=1/${(await directory.list("day=1"))[0]}`);
+    await expect(table()).rejects.toMatchObject({
+      code: "INPUT_INCOMPLETE",
+      message: expect.stringContaining("is missing"),
+    });
+  });
+
   it("appends to partition directories, with the files of accepted attempts only", async () => {
     const target = newTarget();
     const append = () =>

@@ -24,8 +24,10 @@ export type { DirectoryHandle, InputCodec, InputFile } from "@volley/engine/runt
 export type { ZodSchema } from "@volley/engine/schema/from-zod.js";
 export type { InferenceOptions } from "@volley/engine/schema/infer.js";
 export type { Destination } from "@volley/engine/schema/storable.js";
+export type { StoredType } from "@volley/engine/schema/stored-type.js";
 export type { DecimalType, Field, ScalarKind, StructType, ValueType } from "@volley/engine/schema/type.js";
 export { claimDirectory, type DirectoryClaim, lastEntry } from "@volley/storage/claim-directory.js";
+export { type ExistingTable, findExistingTable } from "./existing-table.js";
 export { alignCsvRanges, packRanges, splitFiles } from "./file-ranges.js";
 export { fileSystem } from "./file-system.js";
 export { type LinePosition, withLinePositions } from "./line-positions.js";
@@ -37,6 +39,7 @@ export { checkSaveOptions, readDeltaSnapshot, readRecordFiles } from "./record-f
 export { onBlockLost, refillCheckpoint } from "./recovery.js";
 export { replicate } from "./replicate.js";
 export { releaseRdd, retainRdd } from "./retain.js";
+export { commonType, declareRowType, rowTypeOf } from "./row-types.js";
 export { Run, type RunSettings } from "./run.js";
 export { type SaveFilesOptions, saveFiles } from "./save-files.js";
 export { type BlockShuffle, defaultHashPartitioner, shuffleBlocks } from "./shuffle-blocks.js";
@@ -48,10 +51,12 @@ export {
   CsvQuotes,
   checkedPayload,
   childPath,
+  combineTypes,
   compareKeys,
   completeType,
   containsKind,
   converterTo,
+  decimalColumnType,
   decimalText,
   deferTermination,
   defineErrors,
@@ -68,11 +73,14 @@ export {
   formatScalar,
   isNumeric,
   isRecord,
+  isTemporal,
   isUnicode,
   isValidDate,
   isZodSchema,
   KeyMap,
   kindOf,
+  legacyCalendarError,
+  legacyCalendarLimit,
   localPathOf,
   mergeRanges,
   onlyStatesTypes,
@@ -91,8 +99,13 @@ export {
   singleByteDecoder,
   TypeInference,
   textParser,
+  tickOf,
+  ticksOfTime,
+  timeReader,
   toJsonValue,
+  typeOfPart,
   typeOfSchema,
+  typeOfStored,
   UNKNOWN_TYPE,
   unscaledDecimal,
   userFunctionError,

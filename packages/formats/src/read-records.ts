@@ -4,6 +4,7 @@ import { type FileFormat, type RDD, type VolleyContext, VolleyError } from "voll
 import {
   alignCsvRanges,
   createSource,
+  declareRowType,
   type FileRange,
   fileSystem,
   type InputFile,
@@ -13,12 +14,15 @@ import {
   reorderedKeys,
   splitFiles,
   typeOfSchema,
+  type ValueType,
 } from "volley/extend";
 import { readDeltaPartition } from "./delta/delta-reader.js";
 import { readDeltaSnapshot } from "./delta/snapshot.js";
+import { storedTypeOf } from "./delta/table-schema.js";
 import { GivenOptions } from "./options.js";
 import { findReference, type InputPartition, type ReadSettings, readPartition } from "./read-task.js";
 import { warnOfRepeatedTransforms } from "./repeated-transforms.js";
+import { storedRowType, withColumns } from "./stored-row-type.js";
 
 /** The largest range, as in `textFile`. */
 const PARTITION_BYTES_MAX = 32 << 20;
@@ -35,14 +39,22 @@ export function readRecords(
 ): RDD<unknown> {
   const given = new GivenOptions("files" in input ? input.method : `${format}File`, options);
   const settings = readSettings(format, given);
+  let listed: readonly InputFile[] = [];
   const plan = async (planner: Planner) => {
-    const listed = "files" in input ? input.files : await fileSystem(context).listFiles(input);
+    listed = "files" in input ? input.files : await fileSystem(context).listFiles(input);
     const minPartitions = minPartitionsFor(listed.reduce((sum, { size }) => sum + size, 0));
     // The partitions of listed files must not depend on the machine, because a stream repeats them after a restart.
     const packedMin = "files" in input ? minPartitions : Math.max(minPartitions, context.defaultParallelism);
     return planPartitions(context, planner, listed, { minPartitions, packedMin }, settings);
   };
-  return createSource(context, plan, readPartition.bind(undefined, settings), { name: given.method });
+  const rows = createSource(context, plan, readPartition.bind(undefined, settings), { name: given.method });
+  let type: ValueType | undefined;
+  const findType = async (planner: Planner) => {
+    await planner.numPartitions(rows);
+    type ??= await storedRowType(context, planner, listed, settings);
+    return type;
+  };
+  return declareRowType(rows, findType, given.schema());
 }
 
 /** Implements `VolleyContext.deltaTable`. Call that instead. */
@@ -54,14 +66,17 @@ export function readDelta(
   options: object,
 ): RDD<unknown> {
   const given = new GivenOptions("deltaTable", options);
+  const settings = readSettings("parquet", given);
+  let type: ValueType;
   const plan = async (planner: Planner) => {
     const { files, columns } = await readDeltaSnapshot(context, path, version, (log) => planner.collect(log));
     const minPartitions = minPartitionsFor(files.reduce((sum, { size }) => sum + size, 0));
+    type = withColumns(storedTypeOf({ kind: "struct", fields: columns }), settings.columns);
     const packedMin = Math.max(minPartitions, context.defaultParallelism);
     return pack(split(files, minPartitions), files, packedMin).map((ranges) => ({ ranges, columns }));
   };
-  const read = readDeltaPartition.bind(undefined, readSettings("parquet", given));
-  return createSource(context, plan, read, { name: given.method });
+  const rows = createSource(context, plan, readDeltaPartition.bind(undefined, settings), { name: given.method });
+  return declareRowType(rows, (planner) => planner.numPartitions(rows).then(() => type), given.schema());
 }
 
 function readSettings(format: FileFormat, given: GivenOptions): ReadSettings {

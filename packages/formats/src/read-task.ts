@@ -27,7 +27,7 @@ export interface InputPartition {
 
 const READERS = { csv: csvReader, json: jsonReader, parquet: parquetReader, arrow: arrowReader };
 
-function readerOf({ format }: FormatSettings): FormatReader<unknown> {
+export function readerOf({ format }: Pick<FormatSettings, "format">): FormatReader<unknown> {
   return READERS[format];
 }
 

@@ -1,23 +1,29 @@
 /** Saves an RDD in a format. The driver determines the columns once, so that all files have the same ones. */
 
-import { type FileFormat, type RDD, type SaveOptions, VolleyError } from "volley";
+import { type FileFormat, type RDD, type SaveMode, type SaveOptions, type VolleyContext, VolleyError } from "volley";
 import {
   completeType,
   containsKind,
+  createSource,
   type Destination,
   type Field,
+  findExistingTable,
   mapBatchesAsync,
   type Planner,
   requireStorable,
+  rowTypeOf,
   type StructType,
   saveFiles,
+  typeOfPart,
   typeOfSchema,
   type ValueType,
 } from "volley/extend";
 import { ARROW } from "./arrow/arrow-types.js";
 import { GivenOptions } from "./options.js";
 import { warnOfRepeatedTransforms } from "./repeated-transforms.js";
-import { inferPartitionType, isTyped, type SaveSettings, writePartition } from "./save-task.js";
+import { inferPartitionType, isTyped, type SaveLayout, type SaveSettings, writePartition } from "./save-task.js";
+import { adoptColumns, findTableColumns } from "./table-columns.js";
+import { dateStyleOf } from "./write/column-text.js";
 
 const METHODS: Readonly<Record<FileFormat, string>> = {
   csv: "saveAsCsvFile",
@@ -52,7 +58,7 @@ export async function saveRecords(
     name: given.method,
     mode: options.mode,
     signal: options.signal,
-    prepare: columnFinder(rdd, settings, given),
+    prepare: layoutFinder(rdd, path, options.mode, settings, given),
   });
 }
 
@@ -78,24 +84,63 @@ function saveSettings(format: FileFormat, given: GivenOptions): SaveSettings {
   return settings;
 }
 
-/** Returns the function that determines the stored columns: from the schema, or else from the first rows. */
-function columnFinder(rdd: RDD<unknown>, settings: SaveSettings, given: GivenOptions) {
-  const { format, schema, partitionBy } = settings;
-  const declared = schema === undefined ? undefined : typeOfSchema(schema, "out");
-  const known = declared?.kind === "struct" ? declared : NO_FIELDS;
-  const isComplete = (type: StructType) => !isTyped(format) || !containsKind(type, "unknown");
-  const lacksFields = isTyped(format) ? keepsOtherFields(known) : known.otherFields === "kept";
-  if (known === declared && !lacksFields && isComplete(known)) {
-    const columns = storedColumns(known, settings, given);
-    return () => columns;
-  }
-  // JSON has no columns. Its first rows are needed only to detect a misspelled name in partitionBy.
-  if (format === "json" && partitionBy.length === 0) return () => [];
-  const types = mapBatchesAsync(rdd, inferPartitionType.bind(undefined, settings, known), { name: given.method });
+/** Returns the function that determines the columns and the partitioning. Those of an existing table come first. */
+function layoutFinder(
+  rdd: RDD<unknown>,
+  path: string,
+  mode: SaveMode | undefined,
+  settings: SaveSettings,
+  given: GivenOptions,
+) {
+  const context = rdd.context as VolleyContext;
+  const { method } = given;
+  const { format } = settings;
+  const findRowType = rowTypeFinder(rdd, settings, method);
+  return async (planner: Planner): Promise<SaveLayout> => {
+    const table = await findExistingTable(context, path, { method, format, mode, partitionBy: settings.partitionBy });
+    const { files, partitionBy } = table;
+    // JSON has no columns. Its first rows are needed only to detect a missing partition key.
+    if (format === "json" && partitionBy.length === 0)
+      return { columns: [], keys: [], writesEmptyFiles: files.length === 0 };
+    const { type, isComplete } = await findRowType(planner);
+    const fields = isComplete
+      ? storedColumns(type, { ...settings, partitionBy }, given)
+      : type.fields.filter(({ name }) => !partitionBy.includes(name));
+    const reference = await findTableColumns(context, planner, files, settings);
+    // Some writers store the partition keys in the files too.
+    const repeated = type.fields.filter(
+      ({ name }) => partitionBy.includes(name) && reference?.columns.some((one) => one.name === name),
+    );
+    const columns =
+      reference === undefined ? fields : adoptColumns(method, [...fields, ...repeated], reference, settings);
+    return {
+      columns,
+      keys: partitionBy.map((name) => ({ name, dateStyle: dateStyleOf(name, typeOfPart(type, { name }), files) })),
+      // Other engines cannot read a Parquet file without columns.
+      writesEmptyFiles: files.length === 0 && (columns.length > 0 || !isTyped(format)),
+    };
+  };
+}
+
+/**
+ * Returns the function that determines the type of the rows: from the schema, else from their source, and else from the
+ * first rows. The type is not complete if it needs rows and there are none.
+ */
+function rowTypeFinder(rdd: RDD<unknown>, settings: SaveSettings, method: string) {
+  const { format, schema } = settings;
+  const hasTypes = (type: StructType) => !isTyped(format) || !containsKind(type, "unknown");
+  // The RDD is created now, so that it has the user's call site. It is told what is known when its job is planned.
+  let known = NO_FIELDS;
+  const knownForEach = async (planner: Planner) => new Array<StructType>(await planner.numPartitions(rdd)).fill(known);
+  const knowns = createSource(rdd.context, knownForEach, (type) => [type], { name: method });
+  const types = mapBatchesAsync([rdd, knowns], inferPartitionType.bind(undefined, settings), { name: method });
   return async (planner: Planner) => {
-    const inferred = await inferType(planner, types, isComplete);
-    if (inferred !== undefined) return storedColumns(inferred, settings, given);
-    return known.fields.filter(({ name }) => !partitionBy.includes(name));
+    const declared = schema === undefined ? await rowTypeOf(rdd, planner) : typeOfSchema(schema, "out");
+    known = declared.kind === "struct" && declared.isTuple !== true ? declared : NO_FIELDS;
+    const lacksFields = isTyped(format) ? keepsOtherFields(known) : known.otherFields === "kept";
+    if (known === declared && !lacksFields && hasTypes(known)) return { type: known, isComplete: true };
+    const inferred = await inferType(planner, types, hasTypes);
+    return { type: inferred ?? known, isComplete: inferred !== undefined };
   };
 }
 

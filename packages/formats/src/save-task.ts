@@ -9,7 +9,6 @@ import {
   discardAccumulatorUpdates,
   type Field,
   fieldOf,
-  formatScalar,
   partitionDirectory,
   type StructType,
   type TaskOutput,
@@ -20,6 +19,7 @@ import { arrowWriter } from "./arrow/arrow-writer.js";
 import { csvWriter } from "./csv/csv-writer.js";
 import { jsonWriter } from "./json/json-writer.js";
 import { parquetWriter } from "./parquet/parquet-writer.js";
+import { type DateStyle, formatPartitionValue } from "./write/column-text.js";
 import type { FormatWriter, WriteSettings } from "./write/format-writer.js";
 import { PartFile, PartitionedFiles } from "./write/part-files.js";
 import { requireRecord, rowMismatch, unsavableRow } from "./write/row-mismatch.js";
@@ -27,6 +27,15 @@ import { requireRecord, rowMismatch, unsavableRow } from "./write/row-mismatch.j
 export interface SaveSettings extends Omit<WriteSettings, "columns"> {
   readonly format: FileFormat;
   readonly schema: ZodSchema | undefined;
+}
+
+/** What the driver determines before the tasks start. */
+export interface SaveLayout {
+  /** The stored columns, without the partition keys. */
+  readonly columns: readonly Field[];
+  readonly keys: readonly { readonly name: string; readonly dateStyle: DateStyle }[];
+  /** Whether a partition without rows gets a file, from which readers learn the columns. */
+  readonly writesEmptyFiles: boolean;
 }
 
 const WRITERS: Readonly<Record<FileFormat, (settings: WriteSettings) => FormatWriter<unknown>>> = {
@@ -45,12 +54,14 @@ export function isTyped(format: FileFormat): boolean {
   return format === "parquet" || format === "arrow";
 }
 
-/** Yields `known` with the fields of the partition's first rows added, or nothing if the partition is empty. */
+/** Yields the one row of `knowns` with the fields of the partition's first rows added, or nothing if the partition is empty. */
 export async function* inferPartitionType(
   { format, schema }: SaveSettings,
-  known: StructType,
   batches: AsyncIterable<Batch<unknown>>,
+  knowns: AsyncIterable<Batch<StructType>>,
 ): AsyncGenerator<StructType> {
+  let known!: StructType;
+  for await (const batch of knowns) for (const type of batch.rows()) known = type;
   const inference = new TypeInference({ subject: "cannot save a row", isRow: true });
   // Only the names of the fields matter to a format without types.
   const sampleOf = (row: Record<string, unknown>) =>
@@ -72,19 +83,21 @@ export async function writePartition(
   settings: SaveSettings,
   batches: AsyncIterable<Batch<unknown>>,
   output: TaskOutput,
-  columns: readonly Field[],
+  { columns, keys, writesEmptyFiles }: SaveLayout,
 ): Promise<void> {
-  const { schema, partitionBy } = settings;
-  const format = WRITERS[settings.format]({ ...settings, columns });
-  const files = partitionBy.length > 0 ? new PartitionedFiles(format, output) : new PartFile(format, output);
+  const partitionBy = keys.map(({ name }) => name);
+  const format = WRITERS[settings.format]({ ...settings, columns, partitionBy });
+  const open = () => (keys.length > 0 ? new PartitionedFiles(format, output) : new PartFile(format, output));
+  let files = writesEmptyFiles ? open() : undefined;
   for await (const batch of batches) {
     for (const given of batch.rows()) {
-      const row = validated(schema, given);
-      const directory = partitionBy.length > 0 ? directoryOf(row, partitionBy) : "";
+      const row = validated(settings.schema, given);
+      const directory = keys.length > 0 ? directoryOf(row, keys) : "";
+      files ??= open();
       files.add(format.encode(row), directory);
     }
   }
-  files.finish();
+  files?.finish();
 }
 
 function validated(schema: ZodSchema | undefined, row: unknown): unknown {
@@ -94,12 +107,12 @@ function validated(schema: ZodSchema | undefined, row: unknown): unknown {
   throw unsavableRow(describeIssue(result.error.issues, row));
 }
 
-function directoryOf(row: unknown, partitionBy: readonly string[]): string {
+function directoryOf(row: unknown, keys: SaveLayout["keys"]): string {
   const record = requireRecord(row, "");
   return partitionDirectory(
-    partitionBy.map((name) => {
+    keys.map(({ name, dateStyle }) => {
       const value = fieldOf(record, name);
-      const text = value === null || value === undefined ? null : formatScalar(value);
+      const text = value === null || value === undefined ? null : formatPartitionValue(value, dateStyle);
       if (text === undefined)
         throw rowMismatch(name, value, "partitionBy needs a scalar, such as a string or a number");
       return [name, text];

@@ -1,6 +1,6 @@
 /** Converts PostgreSQL's text format to the values that Parquet files also produce. */
 
-import { parseJson } from "volley/extend";
+import { parseJson, tickOf, timeReader, UNKNOWN_TYPE, type ValueType } from "volley/extend";
 import { loadPeer } from "./connection.js";
 
 /** Throws RangeError if JavaScript cannot represent the value. */
@@ -22,9 +22,9 @@ export const ARRAY_TYPES_QUERY = `
 
 /**
  * Returns the parsers by type OID. Other types, including `numeric`, stay text. The parsers of `pg` are not used, because
- * they read dates in the local time zone and round arrays of decimals.
+ * they read dates in the local time zone and round arrays of decimals. `requested` decides whether timestamps are text.
  */
-export function createParsers(arrayTypes: readonly ArrayType[]): ReadonlyMap<number, Parser> {
+export function createParsers(arrayTypes: readonly ArrayType[], requested = UNKNOWN_TYPE): ReadonlyMap<number, Parser> {
   const { builtins, getTypeParser } = loadPeer("pg").types;
   const {
     BOOL,
@@ -47,7 +47,8 @@ export function createParsers(arrayTypes: readonly ArrayType[]): ReadonlyMap<num
     [INT8, BigInt],
   ]);
   for (const oid of [INT2, INT4, OID, FLOAT4, FLOAT8]) parsers.set(oid, Number);
-  for (const oid of [DATE, TIMESTAMP, TIMESTAMPTZ]) parsers.set(oid, parseTimestamp);
+  parsers.set(DATE, timeParser("date", requested));
+  for (const oid of [TIMESTAMP, TIMESTAMPTZ]) parsers.set(oid, timeParser("timestamp_us", requested));
   for (const oid of [JSON_TEXT, JSONB]) parsers.set(oid, parseJson);
   const splitArray = getTypeParser(TEXT_ARRAY_OID as never) as Parser;
   for (const { array, element } of arrayTypes) {
@@ -59,13 +60,18 @@ export function createParsers(arrayTypes: readonly ArrayType[]): ReadonlyMap<num
   return parsers;
 }
 
-/** The session's time zone is UTC. Digits beyond milliseconds are dropped. */
-function parseTimestamp(text: string): Date {
-  const [, year, month, day, hour = 0, minute = 0, second = 0, fraction = "", era] = TIMESTAMP.exec(text) ?? [];
-  const date = new Date(0);
-  date.setUTCFullYear(era === undefined ? Number(year) : 1 - Number(year), Number(month) - 1, Number(day));
-  date.setUTCHours(Number(hour), Number(minute), Number(second), Number(fraction.slice(0, 3).padEnd(3, "0")));
-  if (Number.isNaN(date.getTime()))
-    throw new RangeError("a Date cannot represent it; cast the column to text in a query");
-  return date;
+/** The session's time zone is UTC. */
+function timeParser(stored: "date" | "timestamp_us", requested: ValueType): Parser {
+  const tick = tickOf(stored);
+  const read = timeReader(tick, requested);
+  return (text) => {
+    const [, year, month, day, hour = 0, minute = 0, second = 0, fraction = "", era] = TIMESTAMP.exec(text) ?? [];
+    const date = new Date(0);
+    date.setUTCFullYear(era === undefined ? Number(year) : 1 - Number(year), Number(month) - 1, Number(day));
+    date.setUTCHours(Number(hour), Number(minute), Number(second), Number(fraction.slice(0, 3).padEnd(3, "0")));
+    if (Number.isNaN(date.getTime()))
+      throw new RangeError("a Date cannot represent it; cast the column to text in a query");
+    if (fraction.length <= 3 && requested.kind !== "string") return date;
+    return read((BigInt(date.getTime()) * 1_000_000n + BigInt(fraction.slice(3).padEnd(6, "0"))) / tick);
+  };
 }

@@ -1,7 +1,15 @@
 /** Runs one query in a task, and streams its rows through a cursor. */
 
 import type Cursor from "pg-cursor";
-import { converterTo, describeIssue, typeOfSchema, type ZodSchema } from "volley/extend";
+import {
+  converterTo,
+  describeIssue,
+  typeOfPart,
+  typeOfSchema,
+  UNKNOWN_TYPE,
+  type ValueType,
+  type ZodSchema,
+} from "volley/extend";
 import { Connection, loadPeer } from "./connection.js";
 import { invalidRow, invalidValue } from "./invalid-value.js";
 import { invalid, type PostgresRow } from "./options.js";
@@ -32,11 +40,12 @@ type Field = { readonly name: string; readonly dataTypeID: number };
 export async function* readRows({ url, purpose, schema }: ReadSource, split: ReadSplit): AsyncGenerator<unknown> {
   const connection = await connect(url, purpose, split.snapshot);
   try {
-    const parsers = createParsers(await connection.query<ArrayType[]>(ARRAY_TYPES_QUERY));
+    const arrayTypes = await connection.query<ArrayType[]>(ARRAY_TYPES_QUERY);
+    const parserOf = parserFinder(arrayTypes, schema === undefined ? UNKNOWN_TYPE : typeOfSchema(schema, "in"));
     const validate = schema === undefined ? undefined : rowValidator(schema, purpose);
     let parseRow: ((row: TextRow) => PostgresRow) | undefined;
     for await (const { rows, fields } of fetchAll(connection, split)) {
-      parseRow ??= rowParser(fields, parsers, purpose);
+      parseRow ??= rowParser(fields, parserOf, purpose);
       for (const row of rows) yield validate === undefined ? parseRow(row) : validate(parseRow(row));
     }
   } finally {
@@ -90,8 +99,19 @@ function rowValidator(schema: ZodSchema, purpose: string): (row: PostgresRow) =>
   };
 }
 
-function rowParser(fields: readonly Field[], parsers: ReadonlyMap<number, Parser>, purpose: string) {
-  const columns = fields.map(({ name, dataTypeID }) => ({ name, parse: parsers.get(dataTypeID) }));
+/** Returns a function that finds the parser of a column, which depends on whether the schema asks for text. */
+function parserFinder(arrayTypes: readonly ArrayType[], row: ValueType): (field: Field) => Parser | undefined {
+  const usual = createParsers(arrayTypes);
+  return (field) => {
+    let type = typeOfPart(row, field);
+    while (type.kind === "list") type = type.item;
+    const isText = type.kind === "string" && usual.has(field.dataTypeID);
+    return (isText ? createParsers(arrayTypes, type) : usual).get(field.dataTypeID);
+  };
+}
+
+function rowParser(fields: readonly Field[], parserOf: (field: Field) => Parser | undefined, purpose: string) {
+  const columns = fields.map((field) => ({ name: field.name, parse: parserOf(field) }));
   const duplicate = fields.find(({ name }, index) => fields.findIndex((other) => other.name === name) < index);
   if (duplicate !== undefined)
     throw invalid(`cannot ${purpose}: two columns are named "${duplicate.name}"; rename one`);

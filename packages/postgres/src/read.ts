@@ -1,8 +1,17 @@
 /** The sources. The driver plans one query per partition, and tasks run them. */
 
 import { type RDD, type VolleyContext, VolleyError } from "volley";
-import { createSourceAsync, type Splits, typeOfSchema, type ZodSchema } from "volley/extend";
+import {
+  createSourceAsync,
+  declareRowType,
+  type Field,
+  type Planner,
+  type Splits,
+  typeOfSchema,
+  type ZodSchema,
+} from "volley/extend";
 import { findTable, missingColumn, type Table } from "./catalog.js";
+import { typeOfColumn } from "./column-types.js";
 import { Connection, loadPeer, quoteName } from "./connection.js";
 import { queryParameter } from "./format-values.js";
 import {
@@ -44,6 +53,7 @@ export function postgresTable<T = PostgresRow>(context: VolleyContext, options: 
   const settings = { ...options, columns: options.columns?.slice(), numPartitions };
   const purpose = `read table ${quoteName(options.table)}`;
 
+  let fields: Field[] = [];
   // The RDD's lineage refers to this function for as long as the RDD can be computed.
   const splits = (): Promise<ReadSplit[]> =>
     inTurn(context, async () => {
@@ -51,8 +61,11 @@ export function postgresTable<T = PostgresRow>(context: VolleyContext, options: 
       const connection = await Connection.open(url, purpose);
       let snapshot: HeldSnapshot | undefined;
       try {
+        const table = await findTable(connection, settings.table);
+        const sqlTypeOf = (name: string) => table.columns.find((column) => column.name === name)!.type;
+        fields = selectedColumns(table, settings).map((name) => ({ name, type: typeOfColumn(sqlTypeOf(name)) }));
         if (partitionColumn !== undefined) snapshot = await exportSnapshot(context, url, purpose);
-        const planned = await planTable(connection, settings, snapshot?.id);
+        const planned = await planTable(connection, table, settings, snapshot?.id);
         if (planned.length > 1) releaseWhenCollected(splits, snapshot!);
         else snapshot?.release();
         return planned;
@@ -63,7 +76,10 @@ export function postgresTable<T = PostgresRow>(context: VolleyContext, options: 
         await connection.close();
       }
     });
-  return source(context, splits, { url, purpose, schema: options.schema as ZodSchema | undefined }, "postgresTable");
+  const schema = options.schema as ZodSchema | undefined;
+  const rows = source<T>(context, splits, { url, purpose, schema }, "postgresTable");
+  const findType = (planner: Planner) => planner.numPartitions(rows).then(() => ({ kind: "struct", fields }) as const);
+  return declareRowType(rows, findType, schema);
 }
 
 /**
@@ -98,11 +114,11 @@ type TableSettings = PostgresTableOptions<unknown> & { readonly numPartitions: n
 
 async function planTable(
   connection: Connection,
+  table: Table,
   settings: TableSettings,
   snapshotId: string | undefined,
 ): Promise<ReadSplit[]> {
   const { where = "true", partitionColumn, numPartitions } = settings;
-  const table = await findTable(connection, settings.table);
   // The line break ends a comment at the end of the condition.
   const rows = `${table.name} WHERE (${where}\n)`;
   const query = `SELECT ${selectedColumns(table, settings).map(quoteName).join(", ")} FROM ${rows}`;

@@ -58,6 +58,9 @@ import { formatBytes } from "../observe/units.js";
 import { LargeValues } from "../runtime/blocks/large-values.js";
 import type { Driver } from "../runtime/driver.js";
 
+/** Tasks choose the text of their warnings, so the number that is remembered needs a limit. */
+const WARNINGS_MAX = 10_000;
+
 /** The modules that are loaded on first use. */
 export interface LazyModules {
   readonly formats: () => Formats;
@@ -146,6 +149,7 @@ export class ContextServices implements RddServices {
       labels: () => this.scope.labels(),
       exchangeOf: (shuffleId) => this.#cleaner.exchange(shuffleId),
       onAccumulators: (bytes) => this.shared.merge(bytes),
+      onWarning: (message) => this.#warnForTask(message),
     });
     driver.onStopping = () => this.#warnIfNoActionRan();
     driver.isPersisted = (rddId) => this.#persisted.has(rddId);
@@ -247,6 +251,12 @@ export class ContextServices implements RddServices {
   #warnIfNoActionRan(): void {
     if (this.jobs.wasUsed || this.#lastTransformation === undefined) return;
     const message = `no job has run, because ${this.#lastTransformation} is a lazy transformation. Call an action, such as collect(), count() or saveAsTextFile()`;
+    this.driver.events.append({ kind: "log", level: "warn", message });
+  }
+
+  #warnForTask(message: string): void {
+    if (this.#warned.has(message) || this.#warned.size >= WARNINGS_MAX) return;
+    this.#warned.add(message);
     this.driver.events.append({ kind: "log", level: "warn", message });
   }
 

@@ -54,6 +54,7 @@ export interface JobRunnerDependencies {
   readonly labels: () => JobLabels;
   readonly exchangeOf: (shuffleId: number) => RddNode | undefined;
   readonly onAccumulators: (bytes: Uint8Array) => void;
+  readonly onWarning: (message: string) => void;
 }
 
 export class JobRunner {
@@ -242,6 +243,7 @@ export class JobRunner {
         signal: request.options?.signal,
         onResult,
         onAccumulators: this.#dependencies.onAccumulators,
+        onWarning: this.#dependencies.onWarning,
         isFinal: request.isFinal,
       });
       if (request.action !== undefined) this.#rowsRead.check(request.action, job.stages.at(-1) as PlannedStage);

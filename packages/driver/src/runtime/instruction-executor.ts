@@ -116,6 +116,7 @@ export class InstructionExecutor {
     if (end === undefined) throw new VolleyError("INTERNAL", `task ${taskId} was accepted without having ended`);
     this.#dependencies.loop.forgetEnd(taskId);
     const jobs = jobIds.map((jobId) => this.#dependencies.jobs.get(jobId)).filter((job) => job !== undefined);
+    for (const message of end.warnings ?? []) jobs[0]?.options.onWarning?.(message);
     for (const [index, job] of jobs.entries()) {
       try {
         const isResult = job.resultStage.stageId === stageId;

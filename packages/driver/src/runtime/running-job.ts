@@ -18,6 +18,8 @@ export interface RunJobOptions {
   readonly onResult: (partition: number, bytes: Uint8Array) => void;
   /** Called with a block of [accumulatorId, value] rows from an accepted task. */
   readonly onAccumulators: (bytes: Uint8Array) => void;
+  /** Called with each warning of an accepted task. */
+  readonly onWarning?: ((message: string) => void) | undefined;
   /** Set if handling a result cannot be undone. Each result is then delivered exactly once, or the job fails. */
   readonly isFinal?: boolean | undefined;
 }

@@ -8,5 +8,6 @@ export interface PendingTaskOutput {
   readonly accumulators?: Uint8Array | undefined;
   readonly runMs: number;
   readonly metrics: Readonly<Record<string, number>>;
+  readonly warnings?: readonly string[] | undefined;
   readonly frequentKey?: FrequentKey | undefined;
 }

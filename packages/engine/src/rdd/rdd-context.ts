@@ -21,7 +21,7 @@ export interface ActionOptions {
  *
  * @see Spark's SaveMode
  */
-export type SaveMode = "errorIfExists" | "overwrite" | "append" | "ignore";
+export type SaveMode = "errorIfExists" | "overwrite" | "overwritePartitions" | "append" | "ignore";
 
 /** The options that every save accepts. */
 export interface SaveOptions extends ActionOptions {

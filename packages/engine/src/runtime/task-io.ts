@@ -172,6 +172,8 @@ export interface TaskIo {
   readonly inputFile?: string | undefined;
   /** Set by a task whose accumulator updates must not be reported. */
   discardsAccumulators?: boolean | undefined;
+  /** The messages that were passed to `warnOnce`. */
+  warnings?: Set<string> | undefined;
 
   /** Reads a block that must exist (source, broadcast or class), waiting until it has been fetched. */
   readBlock(id: BlockId): Uint8Array;

@@ -2,10 +2,10 @@
 
 import { VolleyError } from "../lib/errors.js";
 import { showValue } from "../lib/show-value.js";
-import type { DecimalType } from "./type.js";
+import type { DecimalType, ValueType } from "./type.js";
 
 /** The limit of Spark, DuckDB and Arrow's 128-bit decimals. */
-const PRECISION_MAX = 38;
+export const PRECISION_MAX = 38;
 const DECIMAL = /^([+-]?)(?=\.?\d)(\d*)(?:\.(\d*))?(?:e([+-]?\d{1,3}))?$/i;
 
 /** Returns the type that the `decimal` entry of a schema's metadata declares. */
@@ -19,6 +19,14 @@ export function decimalType(declared: object): DecimalType {
     "INVALID_ARGUMENT",
     `a decimal needs a precision from 1 to ${PRECISION_MAX} and a scale from 0 to the precision, not ${showValue(declared)}`,
   );
+}
+
+/** Returns the type of a decimal column of a file, or `unknown` if writers cannot create such a column. */
+export function decimalColumnType(precision: number, scale: number): ValueType {
+  const isWritable = precision >= 1 && precision <= PRECISION_MAX && scale >= 0 && scale <= precision;
+  return isWritable
+    ? { kind: "decimal", precision, scale }
+    : { kind: "unknown", opaque: `decimal(${precision}, ${scale})` };
 }
 
 /**

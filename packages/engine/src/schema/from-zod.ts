@@ -4,11 +4,13 @@
  */
 
 import { decimalType, InvalidDecimal } from "./decimal.js";
+import { declaredStoredType } from "./stored-type.js";
 import {
   type Field,
   isNested,
   isNumeric,
   type ScalarKind,
+  type ScalarType,
   type StructType,
   tupleType,
   UNKNOWN_TYPE,
@@ -21,7 +23,7 @@ export interface ZodSchema {
   /** zod's internal properties. */
   readonly _zod: { readonly def: Definition; readonly values?: ReadonlySet<unknown> | undefined };
   /** Schemas of `zod/mini` do not have this method. */
-  meta?(): { readonly decimal?: unknown } | undefined;
+  meta?(): { readonly decimal?: unknown; readonly stored?: unknown } | undefined;
   /** Validates a value, and returns the schema's output or the issues. */
   safeParse(value: unknown): { success: true; data: unknown } | { success: false; error: { issues: Issue[] } };
 }
@@ -38,6 +40,10 @@ interface Definition
   readonly check?: string;
   readonly format?: string;
   readonly coerce?: boolean;
+  /** These three are the options of `z.iso.datetime`. */
+  readonly offset?: boolean;
+  readonly local?: boolean;
+  readonly precision?: number | null;
   readonly checks?: readonly ZodSchema[];
   readonly catchall?: ZodSchema;
   readonly shape: Readonly<Record<string, ZodSchema>>;
@@ -78,6 +84,10 @@ function walk(schema: ZodSchema, side: Side, ancestors: Ancestors, depth: number
   if (ancestors.has(schema))
     return { kind: "unknown", isNullable: true, isOptional: true, levelsUp: depth - ancestors.get(schema)! };
   const type = typeOfDefinition(schema, side, ancestors, depth);
+  const stored = schema.meta?.()?.stored;
+  // The metadata of a transform describes its output.
+  if (stored !== undefined && type.kind !== "unknown" && (side === "out" || unwrapped(schema).type !== "pipe"))
+    return { ...(type as ScalarType), stored: declaredStoredType(stored, type.kind) };
   const decimal = declaredDecimal(schema);
   // The input of a transform may be any text.
   if (decimal === undefined || (side === "in" && unwrapped(schema).type !== "string")) return type;
@@ -100,6 +110,7 @@ function typeOfDefinition(schema: ZodSchema, side: Side, ancestors: Ancestors, d
   const childType = (child: ZodSchema) => walk(child, side, enclosing, depth + 1);
   switch (def.type) {
     case "string":
+      return stringType(def);
     case "bigint":
     case "boolean":
     case "date":
@@ -176,6 +187,18 @@ function storedTuple(elements: readonly ValueType[]): ValueType {
     : tupleType(elements);
 }
 
+/** Text with an offset from UTC is stored as text, because a timestamp column would lose the offset. */
+function stringType(def: Definition): ValueType {
+  const formats = [def, ...(def.checks ?? []).map((check) => check._zod.def)];
+  if (formats.some(({ format }) => format === "date")) return { kind: "string", stored: "date" };
+  const { format, offset, local, precision } = formats.find((each) => each.format === "datetime") ?? def;
+  if (format !== "datetime" || offset === true || (precision ?? 0) < 0) return { kind: "string" };
+  const digits = precision ?? 6;
+  const unit = digits <= 3 ? "ms" : digits <= 6 ? "us" : "ns";
+  const stored = `${local === true ? "local_" : ""}timestamp_${unit}` as const;
+  return { kind: "string", stored, ...(typeof precision === "number" && { fractionDigits: precision }) };
+}
+
 function numberKind(def: Definition): ScalarKind {
   const formats = [def, ...(def.checks ?? []).map((check) => check._zod.def)].map(({ format }) => format);
   if (formats.includes("int32")) return "int32";
@@ -196,8 +219,13 @@ function unionOf(alternatives: readonly ValueType[], side: Side): ValueType {
   const isAmbiguous = hasSeveralShapes || (hasSeveralKinds && side === "out");
   const merged = hasSeveralShapes && side === "in" && known.every(isClosedStruct) ? unionOfStructs(known) : undefined;
   const preferred = known.find(({ kind }) => kind !== "string") ?? known[0] ?? UNKNOWN_TYPE;
+  // A stored type fits a union only if all alternatives have it.
+  const storedOf = (type: ValueType) => (type as ScalarType).stored;
+  const isOneColumn = known.every((type) => storedOf(type) === storedOf(preferred));
+  const single =
+    isOneColumn || storedOf(preferred) === undefined ? preferred : ({ kind: preferred.kind } as ScalarType);
   return {
-    ...(isAmbiguous ? (merged ?? { kind: "unknown", alternatives: kinds }) : preferred),
+    ...(isAmbiguous ? (merged ?? { kind: "unknown", alternatives: kinds }) : single),
     allowsString: known.some((type) => type.kind === "string" || type.allowsString === true),
     isNullable: alternatives.some((type) => type.isNullable === true),
     isOptional: alternatives.some((type) => type.isOptional === true),

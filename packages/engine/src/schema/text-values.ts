@@ -2,26 +2,35 @@
 
 import { normalizeDecimal } from "./decimal.js";
 import { parseIsoDate } from "./iso-date.js";
+import { warnOfDroppedDigits } from "./stored-times.js";
 import type { ValueType } from "./type.js";
 import { bytesOf, isValidDate, kindOf } from "./values.js";
 
 const NUMBER = /^[+-]?(?:(?:\d+(?:\.\d*)?|\.\d+)(?:[eE][+-]?\d+)?|Infinity|NaN)$/;
 const INTEGER = /^[+-]?\d+$/;
 const BASE64 = /^[A-Za-z0-9+/]*={0,2}$/;
+/** pandas writes `True`, and R and spreadsheets write `TRUE`. */
+const BOOLEANS = new Map(["true", "True", "TRUE", "false", "False", "FALSE"].map((text) => [text, /^t/i.test(text)]));
 
 const TEXT_PARSERS: Partial<Record<ValueType["kind"], (text: string) => unknown>> = {
   number: parseNumber,
   int32: parseNumber,
   safeint: parseNumber,
   bigint: (text) => (INTEGER.test(text) ? BigInt(text) : text),
-  boolean: (text) => (text === "true" ? true : text === "false" ? false : text),
-  date: (text) => parseIsoDate(text) ?? text,
+  boolean: (text) => BOOLEANS.get(text) ?? text,
+  date: parseDate,
   bytes: (text) => (text.length % 4 === 0 && BASE64.test(text) ? new Uint8Array(Buffer.from(text, "base64")) : text),
 };
 
 /** Returns the function that parses the text of a type, or undefined if the text is used as it is. */
 export function textParser(type: ValueType): ((text: string) => unknown) | undefined {
   return type.kind === "decimal" ? (text) => normalizeDecimal(text, type) : TEXT_PARSERS[type.kind];
+}
+
+function parseDate(text: string): Date | string {
+  const date = parseIsoDate(text);
+  if (date !== undefined && text.length > 23 && text[23] !== "Z" && /\.\d{3}0*[1-9]/.test(text)) warnOfDroppedDigits();
+  return date ?? text;
 }
 
 /** `Number` alone would also accept an empty string, spaces and hexadecimal. */

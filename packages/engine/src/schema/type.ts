@@ -3,6 +3,8 @@
  * from values (infer.ts), and each reader and writer maps it to its own types.
  */
 
+import { STORED_TYPE_KINDS, type StoredType } from "./stored-type.js";
+
 /** `int32` and `safeint` are numbers that are restricted to integers. `unknown` allows any value. */
 export type ScalarKind =
   | "unknown"
@@ -24,8 +26,12 @@ interface Flags {
   readonly allowsString?: boolean;
 }
 
-interface ScalarType extends Flags {
+export interface ScalarType extends Flags {
   readonly kind: ScalarKind;
+  /** The type of the column, if it is not the usual one for the kind. */
+  readonly stored?: StoredType;
+  /** The number of digits after the seconds that a schema requires in the text of a timestamp. */
+  readonly fractionDigits?: number;
   /** Whether an inferred bigint needs more than 64 bits. */
   readonly isWide?: boolean;
   /** The different kinds of a union whose kind is therefore `unknown`. */
@@ -111,6 +117,37 @@ export function isNested(kind: ValueType["kind"]): boolean {
 
 export function tupleType(elements: readonly ValueType[]): StructType {
   return { kind: "struct", isTuple: true, fields: elements.map((type, index) => ({ name: String(index), type })) };
+}
+
+/** Returns the type of the values that readers return for a column. */
+export function typeOfStored(stored: StoredType): ValueType {
+  return { kind: STORED_TYPE_KINDS[stored], stored };
+}
+
+/**
+ * Returns the type of a part of a value: a field by its name, or the items, keys or values of a list or map. It is
+ * `unknown` if the type has no such part.
+ */
+export function typeOfPart(type: ValueType, part: "item" | "key" | "value" | { readonly name: string }): ValueType {
+  if (type.kind === "list") return part === "item" || typeof part === "object" ? type.item : UNKNOWN_TYPE;
+  if (type.kind === "map") return part === "key" ? type.key : part === "item" ? UNKNOWN_TYPE : type.value;
+  if (type.kind !== "struct" || typeof part !== "object") return UNKNOWN_TYPE;
+  return type.fields.find(({ name }) => name === part.name)?.type ?? UNKNOWN_TYPE;
+}
+
+/** Replaces each scalar or decimal in `type` with the result of `combine`, which also gets the same part of `other`. */
+export function combineTypes(
+  type: ValueType,
+  other: ValueType,
+  combine: (part: ValueType, otherPart: ValueType) => ValueType,
+): ValueType {
+  const child = (of: ValueType, part: Parameters<typeof typeOfPart>[1]) =>
+    combineTypes(of, typeOfPart(other, part), combine);
+  if (type.kind === "struct")
+    return { ...type, fields: type.fields.map((field) => ({ name: field.name, type: child(field.type, field) })) };
+  if (type.kind === "list") return { ...type, item: child(type.item, "item") };
+  if (type.kind === "map") return { ...type, key: child(type.key, "key"), value: child(type.value, "value") };
+  return combine(type, other);
 }
 
 /** Whether the type or a type nested in it has this kind. */

@@ -29,9 +29,10 @@
 
 import { z } from "zod";
 import { ERROR_CODE_PATTERN, ERROR_FIELDS_MAX, type ErrorCode, type SerializedError } from "../lib/errors.js";
+import { TASK_WARNINGS_MAX, WARNING_LENGTH_MAX } from "../runtime/task-warnings.js";
 import { MEMO_FILES_MAX, PERMITS_MAX } from "./limits.js";
 
-export const WIRE_VERSION = 29;
+export const WIRE_VERSION = 30;
 /** The maximum number of metrics per task. Tasks have a few dozen, and the driver retains them with its events. */
 const METRICS_MAX = 256;
 
@@ -300,6 +301,8 @@ export const TaskEndSchema = z.discriminatedUnion("outcome", [
     frequentKey: z.strictObject({ key: z.string().max(256), rows: count, partitions: count }).optional(),
     /** Accumulator updates: an encoded block of [accumulatorId, value] rows. */
     accumulators: frameIndex.optional(),
+    /** The driver logs each distinct text once. */
+    warnings: z.array(z.string().max(WARNING_LENGTH_MAX)).max(TASK_WARNINGS_MAX).optional(),
     metrics: MetricsSchema,
     runMs: z.number().min(0),
   }),

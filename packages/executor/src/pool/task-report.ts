@@ -50,6 +50,7 @@ async function successReport(
     runMs,
     ...(success.mapOutput === undefined ? {} : { mapOutput: await storeMapOutput(task, success.mapOutput, blocks) }),
     ...(success.mapOutput?.frequentKey === undefined ? {} : { frequentKey: success.mapOutput.frequentKey }),
+    ...(success.warnings === undefined ? {} : { warnings: success.warnings }),
     ...(success.accumulators === undefined ? {} : { accumulators: frames.push(success.accumulators) - 1 }),
   };
   return { end, frames };

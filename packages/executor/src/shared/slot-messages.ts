@@ -122,6 +122,7 @@ export interface TaskSuccess {
   readonly result?: Uint8Array | undefined;
   readonly mapOutput?: (MapOutput & { readonly shuffleId: number }) | undefined;
   readonly accumulators?: Uint8Array | undefined;
+  readonly warnings?: string[] | undefined;
 }
 export type FromSlot =
   | { readonly type: "ready" }

@@ -318,6 +318,7 @@ function shareable(outcome: TaskOutcome, io: SlotIo, shuffleId: number | undefin
         ? undefined
         : { ...mapOutput, bytes: isBytes(mapOutput.bytes) ? io.shared(mapOutput.bytes) : mapOutput.bytes, shuffleId },
     accumulators: accumulators === undefined ? undefined : io.shared(accumulators),
+    warnings: io.warnings && [...io.warnings],
   };
 }
 

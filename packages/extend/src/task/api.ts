@@ -9,7 +9,7 @@ import { requireText } from "@volley/engine/runtime/text/file-signatures.js";
 import { formatRow } from "@volley/engine/runtime/text/format-row.js";
 import { singleByteDecoder } from "@volley/engine/runtime/text/text-encodings.js";
 import { converterTo } from "@volley/engine/schema/convert.js";
-import { decimalText, unscaledDecimal } from "@volley/engine/schema/decimal.js";
+import { decimalColumnType, decimalText, unscaledDecimal } from "@volley/engine/schema/decimal.js";
 import {
   describeIssue,
   fieldSchema,
@@ -21,8 +21,19 @@ import { TypeInference } from "@volley/engine/schema/infer.js";
 import { toJsonValue } from "@volley/engine/schema/json-values.js";
 import { parseJson } from "@volley/engine/schema/parse-json.js";
 import { requireStorable } from "@volley/engine/schema/storable.js";
+import { tickOf, ticksOfTime, timeReader } from "@volley/engine/schema/stored-times.js";
+import { isTemporal } from "@volley/engine/schema/stored-type.js";
 import { formatScalar, textParser } from "@volley/engine/schema/text-values.js";
-import { completeType, containsKind, describeKind, isNumeric, UNKNOWN_TYPE } from "@volley/engine/schema/type.js";
+import {
+  combineTypes,
+  completeType,
+  containsKind,
+  describeKind,
+  isNumeric,
+  typeOfPart,
+  typeOfStored,
+  UNKNOWN_TYPE,
+} from "@volley/engine/schema/type.js";
 import {
   bytesOf,
   childPath,
@@ -39,6 +50,7 @@ import { checkedPayload, withChecksum } from "@volley/storage/checksum.js";
 import { requirePeer } from "@volley/storage/require-peer.js";
 import { CsvQuotes } from "./csv-quotes.js";
 import { localPathOf, readFile, readFileRange, readObject, writeObject } from "./files.js";
+import { legacyCalendarError, legacyCalendarLimit } from "./legacy-calendar.js";
 import { mergeRanges } from "./merged-ranges.js";
 import { addTaskMetrics, deferTermination } from "./native-code.js";
 import { partitionDirectory } from "./partition-directory.js";
@@ -52,10 +64,12 @@ export {
   CsvQuotes,
   checkedPayload,
   childPath,
+  combineTypes,
   compareKeys,
   completeType,
   containsKind,
   converterTo,
+  decimalColumnType,
   decimalText,
   deferTermination,
   defineErrors,
@@ -72,11 +86,14 @@ export {
   formatScalar,
   isNumeric,
   isRecord,
+  isTemporal,
   isUnicode,
   isValidDate,
   isZodSchema,
   KeyMap,
   kindOf,
+  legacyCalendarError,
+  legacyCalendarLimit,
   localPathOf,
   mergeRanges,
   onlyStatesTypes,
@@ -95,8 +112,13 @@ export {
   singleByteDecoder,
   TypeInference,
   textParser,
+  tickOf,
+  ticksOfTime,
+  timeReader,
   toJsonValue,
+  typeOfPart,
   typeOfSchema,
+  typeOfStored,
   UNKNOWN_TYPE,
   unscaledDecimal,
   userFunctionError,

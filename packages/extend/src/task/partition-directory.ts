@@ -1,12 +1,18 @@
 /** Writes Hive's `key=value` directory names, which `listFiles`, Spark and DuckDB read. */
 
+import { warnOnce } from "@volley/engine/runtime/task-warnings.js";
+
 const NULL_VALUE = "__HIVE_DEFAULT_PARTITION__";
+const EMPTY_VALUE_WARNING =
+  "partitionBy: an empty string is saved as null, because Spark and Hive cannot read a directory name without a value. " +
+  "To tell the two apart, replace the empty string before saving";
 /** The characters that Hive escapes on any platform, and the comma, which separates input paths. */
 const ESCAPED = /[\p{Cc}"#%'*/:=?\\{}[\]^<>|,]/gu;
 
 /**
  * Returns the relative directory for rows with these partition values. Special characters are percent-encoded, and null
- * is `__HIVE_DEFAULT_PARTITION__`. This is the inverse of `InputFile.partitionValues`.
+ * is `__HIVE_DEFAULT_PARTITION__`. This is the inverse of `InputFile.partitionValues`, except that the empty string
+ * becomes null, with a warning.
  *
  * @example partitionDirectory([["year", "2026"], ["route", "JFK/LAX"]]) // "year=2026/route=JFK%2FLAX"
  * @see Spark's ExternalCatalogUtils.getPartitionPathString
@@ -22,7 +28,8 @@ function escapeKey(key: string): string {
 
 /** A string that spells a null marker is escaped, so that it stays a string. DuckDB also reads NULL as null. */
 function escapeValue(value: string | null): string {
-  if (value === null) return NULL_VALUE;
+  if (value === "") warnOnce(EMPTY_VALUE_WARNING);
+  if (value === null || value === "") return NULL_VALUE;
   if (value === NULL_VALUE || value.toUpperCase() === "NULL") return value.replace(/^./, percentEncode);
   return value.replace(ESCAPED, percentEncode);
 }

@@ -1,9 +1,10 @@
 import type { RecordBatch, Schema } from "apache-arrow";
-import { converterTo, type FileRange } from "volley/extend";
+import { converterTo, type FileRange, type ValueType } from "volley/extend";
 import { rowText } from "../read/bad-records.js";
 import type { Column, FormatReader, ReadContext } from "../read/format-reader.js";
 import { decoding, isInRange, openRandomAccess, type RandomAccess } from "../read/random-access.js";
 import { RejectedRow, rowBuilder } from "../read/row-builder.js";
+import { storedTypeOf } from "./arrow-types.js";
 import { countRowsBefore, type IpcLayout, readLayout, schemaMessage } from "./ipc-messages.js";
 import { loadArrow } from "./load-arrow.js";
 import { describeType, nameOf, type Origin, type ValueReader, valueReader } from "./to-rows.js";
@@ -11,6 +12,7 @@ import { describeType, nameOf, type Origin, type ValueReader, valueReader } from
 /** A selected column, and the reader of its values in the current batch. */
 interface Cursor {
   readonly column: number;
+  readonly type: ValueType;
   read: ValueReader;
 }
 
@@ -28,7 +30,7 @@ export const arrowReader: FormatReader<undefined> = {
     const input = openRandomAccess(file);
     try {
       const { schema } = decoding(input.path, () => readLayout(input));
-      return columnsOf(schema, []).map(({ name, type }) => ({ name, type }));
+      return columnsOf(schema, []).map(({ name, type, stored }) => ({ name, type, stored }));
     } finally {
       input.close();
     }
@@ -56,6 +58,7 @@ function* readRows(input: RandomAccess, range: FileRange, context: ReadContext):
         batch.data.children[cursor.column]!,
         nameOf(layout.schema.fields[cursor.column]!),
         origin,
+        cursor.type,
       );
     return batch;
   };
@@ -88,8 +91,9 @@ function columnsOf(schema: Schema, cursors: Cursor[]): Column<number>[] {
   return schema.fields.map((field, column) => ({
     name: nameOf(field),
     type: describeType(field.type),
+    stored: storedTypeOf(field.type),
     reader(type) {
-      const cursor: Cursor = { column, read: () => null };
+      const cursor: Cursor = { column, type, read: () => null };
       cursors.push(cursor);
       const convert = converterTo(type, "columnar");
       return (index) => convert(cursor.read(index));

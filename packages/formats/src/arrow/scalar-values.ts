@@ -4,9 +4,9 @@
  */
 
 import type { DataType } from "apache-arrow";
-import { bytesOf, isUnicode, isValidDate, unscaledDecimal } from "volley/extend";
+import { bytesOf, isUnicode, ticksOfTime, unscaledDecimal } from "volley/extend";
 import type { Arrow } from "./load-arrow.js";
-import { nanosecondsPerTick, ticksOfDate } from "./time-units.js";
+import { nanosecondsPerTick } from "./time-units.js";
 
 /** `convert` returns the stored form of a value that is not null, or undefined if that would change the value. */
 type ScalarRule = readonly [expected: string, convert: (value: unknown) => unknown];
@@ -26,8 +26,8 @@ export function scalarRule({ DataType: is, Precision, util }: Arrow, type: DataT
     return ["an integer in the range of the type", exactInteger(type)];
   if (is.isDate(type) || is.isTimestamp(type)) {
     const [store, tick] = [exactInteger(type), nanosecondsPerTick(type)];
-    const convert = (value: unknown) => (isValidDate(value) ? store(ticksOfDate(value, tick)) : undefined);
-    return ["a valid Date within the range and precision of the type", convert];
+    const convert = (value: unknown) => store(ticksOfTime(value, tick));
+    return ["a valid Date or ISO 8601 text within the range and precision of the type", convert];
   }
   if (is.isFloat(type)) {
     const expected = "a number that the type represents exactly";

@@ -5,9 +5,9 @@
 
 import type { Data, DataType, Field, Table, Vector } from "apache-arrow";
 import { VolleyError } from "volley";
-import { childPath, decimalText } from "volley/extend";
+import { childPath, decimalText, timeReader, typeOfPart, UNKNOWN_TYPE, type ValueType } from "volley/extend";
 import { loadArrow } from "./load-arrow.js";
-import { dateReader, nanosecondsPerTick } from "./time-units.js";
+import { nanosecondsPerTick } from "./time-units.js";
 
 export type ValueReader = (index: number) => unknown;
 
@@ -71,25 +71,28 @@ export function tableRows(table: Table): { length: number; slice(start?: number,
   };
 }
 
-/** Throws for a union, an interval, or a struct with two fields of one name. `path` names the field. */
-export function valueReader(data: Data, path: string, origin: Origin): ValueReader {
-  const read = presentValueReader(data, path, origin);
+/**
+ * Throws for a union, an interval, or a struct with two fields of one name. `path` names the field, and `requested` is its type
+ * in the user's schema, which decides whether timestamps are read as text.
+ */
+export function valueReader(data: Data, path: string, origin: Origin, requested: ValueType): ValueReader {
+  const read = presentValueReader(data, path, origin, requested);
   return data.nullCount === 0 ? read : (index) => (data.getValid(index) ? read(index) : null);
 }
 
-function presentValueReader(data: Data, path: string, origin: Origin): ValueReader {
+function presentValueReader(data: Data, path: string, origin: Origin, requested: ValueType): ValueReader {
   const { DataType: is } = loadArrow();
   const { type, values, valueOffsets, stride } = data;
   if (is.isUnion(type) || is.isInterval(type))
     throw origin.unsupported(`field ${JSON.stringify(path)} has the unsupported type ${type}`);
-  if (is.isStruct(type)) return structReader(type.children, data.children, path, origin);
-  if (is.isMap(type) || isList(type)) return listReader(data, `${path}[]`, origin);
+  if (is.isStruct(type)) return structReader(type.children, data.children, path, origin, requested);
+  if (is.isMap(type) || isList(type)) return listReader(data, `${path}[]`, origin, requested);
   if (is.isDictionary(type)) {
-    const read = dictionaryReader(data.dictionary!, path, origin);
+    const read = dictionaryReader(data.dictionary!, path, origin, requested);
     return (index) => read(Number(values[index]));
   }
   if (is.isDate(type) || is.isTimestamp(type)) {
-    const dateOf = dateReader(nanosecondsPerTick(type));
+    const dateOf = timeReader(nanosecondsPerTick(type), requested);
     return (index) => dateOf(values[index]);
   }
   if (is.isDecimal(type))
@@ -108,12 +111,22 @@ function presentValueReader(data: Data, path: string, origin: Origin): ValueRead
   };
 }
 
-function structReader(fields: readonly Field[], children: readonly Data[], path: string, origin: Origin): ValueReader {
+function structReader(
+  fields: readonly Field[],
+  children: readonly Data[],
+  path: string,
+  origin: Origin,
+  requested = UNKNOWN_TYPE,
+): ValueReader {
   const names = fields.map(nameOf);
   if (new Set(names).size < names.length)
     throw origin.unsupported(`one of the field names ${names.join(", ")} is a duplicate`);
   const readers = children.map(
-    (child, at) => [names[at]!, valueReader(child, childPath(path, names[at]!), origin)] as const,
+    (child, at) =>
+      [
+        names[at]!,
+        valueReader(child, childPath(path, names[at]!), origin, typeOfPart(requested, { name: names[at]! })),
+      ] as const,
   );
   // Assigning to a copy of this object also works for a field named __proto__.
   const template = Object.fromEntries(names.map((name) => [name, null]));
@@ -125,7 +138,12 @@ function structReader(fields: readonly Field[], children: readonly Data[], path:
 }
 
 /** Arrow stores a map as a list of structs with a key and a value. */
-function listReader({ type, children, valueOffsets, stride }: Data, path: string, origin: Origin): ValueReader {
+function listReader(
+  { type, children, valueOffsets, stride }: Data,
+  path: string,
+  origin: Origin,
+  requested: ValueType,
+): ValueReader {
   const { DataType: is } = loadArrow();
   const child = children[0]!;
   const offsetOf = (index: number) => (is.isFixedSizeList(type) ? index * stride : Number(valueOffsets[index]));
@@ -136,21 +154,20 @@ function listReader({ type, children, valueOffsets, stride }: Data, path: string
     return items;
   };
   if (!is.isMap(type)) {
-    const readItem = valueReader(child, path, origin);
+    const readItem = valueReader(child, path, origin, typeOfPart(requested, "item"));
     return (index) => itemsOf(index, readItem);
   }
-  const [readKey, readValue] = child.children.map((part) => valueReader(part, path, origin)) as [
-    ValueReader,
-    ValueReader,
-  ];
+  const [readKey, readValue] = child.children.map((part, at) =>
+    valueReader(part, path, origin, typeOfPart(requested, at === 0 ? "key" : "value")),
+  ) as [ValueReader, ValueReader];
   return (index) => new Map(itemsOf(index, (at) => [readKey(at), readValue(at)]) as [unknown, unknown][]);
 }
 
 /** Each delta of a dictionary is one chunk of its vector. */
-function dictionaryReader(dictionary: Vector, path: string, origin: Origin): ValueReader {
+function dictionaryReader(dictionary: Vector, path: string, origin: Origin, requested: ValueType): ValueReader {
   const read =
     dictionaryReaders.get(dictionary) ??
-    concatenated(dictionary.data.map((data) => [data.length, valueReader(data, path, origin)]));
+    concatenated(dictionary.data.map((data) => [data.length, valueReader(data, path, origin, requested)]));
   dictionaryReaders.set(dictionary, read);
   return read;
 }

@@ -1,4 +1,5 @@
-import { fieldOf, formatScalar, isUnicode } from "volley/extend";
+import { type Field, fieldOf, isUnicode } from "volley/extend";
+import { formatColumnValue } from "../write/column-text.js";
 import { type FormatWriter, lineWriter, TEXT_BATCH_BYTES, type WriteSettings } from "../write/format-writer.js";
 import { LONE_SURROGATE, requireFields, rowMismatch } from "../write/row-mismatch.js";
 
@@ -17,10 +18,10 @@ export function csvWriter({
   const quoteIfNeeded = (text: string) =>
     text === "" || text === nullValue || special.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
 
-  function formatField(name: string, value: unknown): string {
+  function formatField({ name, type }: Field, value: unknown): string {
     if (value === null || value === undefined) return nullValue;
     if (typeof value === "string" && !isUnicode(value)) throw rowMismatch(name, value, LONE_SURROGATE);
-    const text = formatScalar(value);
+    const text = formatColumnValue(value, type);
     if (text !== undefined) return quoteIfNeeded(text);
     throw rowMismatch(name, value, "CSV holds only strings, numbers, bigints, booleans, valid dates and bytes");
   }
@@ -31,7 +32,7 @@ export function csvWriter({
     batchBytes: TEXT_BATCH_BYTES,
     encode(row) {
       const record = requireFields(row, allowedNames, "");
-      return names.map((name) => formatField(name, fieldOf(record, name))).join(sep);
+      return columns.map((column) => formatField(column, fieldOf(record, column.name))).join(sep);
     },
     open(file) {
       if (header && names.length > 0) file.write(Buffer.from(`${names.map(quoteIfNeeded).join(sep)}\n`));

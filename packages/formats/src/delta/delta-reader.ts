@@ -7,6 +7,9 @@ import {
   type DeltaFile,
   type DeltaType,
   type FileRange,
+  tickOf,
+  ticksOfTime,
+  timeReader,
   type ValueType,
 } from "volley/extend";
 import { readParquet } from "../parquet/parquet-reader.js";
@@ -69,7 +72,10 @@ function constantColumn(file: DeltaFile, { name, type }: DeltaField, text: strin
     name,
     type: describeType(type),
     reader(wanted) {
-      const parse = partitionParser(type);
+      const parse =
+        wanted.kind === "string" && describeType(type) === "Date"
+          ? timeTextParser(type, wanted)
+          : partitionParser(type);
       if (text !== null && parse(text) === undefined)
         throw damagedFile(file.path, `its partition value ${name}=${text} is not of the column's type`);
       const convert = converterTo(wanted, "columnar");
@@ -94,6 +100,14 @@ function partitionParser(type: DeltaType): (text: string) => unknown {
     if (kind === "number") return numberOf(text.replace(/^(-?)inf$/, "$1Infinity"), isFloat);
     const value = parse(text);
     return (typeof value === "string") === (type.kind === "decimal") ? value : undefined;
+  };
+}
+
+function timeTextParser(type: DeltaType, wanted: ValueType): (text: string) => unknown {
+  const tick = tickOf(type.kind === "primitive" && type.name === "date" ? "date" : "timestamp_us");
+  return (text) => {
+    const ticks = ticksOfTime(text, tick);
+    return ticks === undefined ? undefined : timeReader(tick, wanted)(ticks);
   };
 }
 

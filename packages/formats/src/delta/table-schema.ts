@@ -1,6 +1,13 @@
 /** Parses the schema in a table's metadata. See "Schema Serialization Format" in Delta's PROTOCOL.md. */
 
-import type { DeltaField, DeltaType } from "volley/extend";
+import {
+  type DeltaField,
+  type DeltaType,
+  type ScalarKind,
+  typeOfStored,
+  UNKNOWN_TYPE,
+  type ValueType,
+} from "volley/extend";
 
 type TypeJson =
   | string
@@ -24,6 +31,19 @@ export const PRIMITIVE_TYPES: Readonly<Record<string, string>> = {
   timestamp: "Date",
   timestamp_ntz: "Date",
   void: "null",
+};
+
+/** The primitive types that writers store differently from the name of their JavaScript type. */
+const STORED_TYPES: Readonly<Record<string, ValueType>> = {
+  byte: typeOfStored("int8"),
+  short: typeOfStored("int16"),
+  integer: { kind: "int32" },
+  float: typeOfStored("float32"),
+  binary: { kind: "bytes" },
+  date: typeOfStored("date"),
+  timestamp: typeOfStored("timestamp_us"),
+  timestamp_ntz: typeOfStored("local_timestamp_us"),
+  void: UNKNOWN_TYPE,
 };
 
 /** `mappingMode` is the property `delta.columnMapping.mode`. Throws an Error if the schema is invalid or unsupported. */
@@ -79,5 +99,21 @@ export function describeType(type: DeltaType): string {
       const fields = type.fields.map((field) => `${field.name}: ${describeType(field.type)}`);
       return `struct<${fields.sort().join(", ")}>`;
     }
+  }
+}
+
+/** Returns the type with which a writer reproduces a column. */
+export function storedTypeOf(type: DeltaType): ValueType {
+  switch (type.kind) {
+    case "primitive":
+      return STORED_TYPES[type.name] ?? { kind: PRIMITIVE_TYPES[type.name] as ScalarKind };
+    case "decimal":
+      return type;
+    case "array":
+      return { kind: "list", item: storedTypeOf(type.element) };
+    case "map":
+      return { kind: "map", key: storedTypeOf(type.key), value: storedTypeOf(type.value) };
+    case "struct":
+      return { kind: "struct", fields: type.fields.map(({ name, type }) => ({ name, type: storedTypeOf(type) })) };
   }
 }

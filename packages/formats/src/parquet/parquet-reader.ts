@@ -6,8 +6,9 @@ import { decoding, isInRange, type RandomAccess } from "../read/random-access.js
 import { RejectedRow, rowBuilder } from "../read/row-builder.js";
 import { ColumnCursor } from "./column-cursor.js";
 import { chunkStart } from "./column-pages.js";
+import { calendarCheck } from "./legacy-calendar.js";
 import { openParquet, readFooter } from "./parquet-footer.js";
-import { decoderOf, decodeValue, elementForDecoding } from "./parquet-types.js";
+import { decoderOf, decodeValue, schemaForDecoding } from "./parquet-types.js";
 
 /** How a table format changes what a Parquet file holds. */
 export interface ParquetView {
@@ -25,7 +26,7 @@ export const parquetReader: FormatReader<undefined> = {
   describe(file) {
     const input = openParquet(file);
     try {
-      return columnsOf(input, readFooter(input), []).map(({ name, type }) => ({ name, type }));
+      return columnsOf(input, readFooter(input), []).map(({ name, type, stored }) => ({ name, type, stored }));
     } finally {
       input.close();
     }
@@ -76,13 +77,16 @@ function* readRows(input: RandomAccess, range: FileRange, context: ReadContext, 
 /** Only the columns that are selected add a cursor to `cursors`, and only those are read from the file. */
 function columnsOf(input: RandomAccess, metadata: FileMetaData, cursors: ColumnCursor[]): Column<undefined>[] {
   const annotated = decoding(input.path, () => parquetSchema(metadata));
-  const root = parquetSchema({ schema: metadata.schema.map(elementForDecoding) });
+  const root = schemaForDecoding(annotated);
+  const file = { path: input.path, checkCalendar: calendarCheck(input.path, metadata) };
   return annotated.children.map((node, index) => {
-    const decoder = decoderOf(node);
+    const { type: typeName, stored } = decoderOf(node, file);
     return {
       name: node.element.name,
-      type: decoder.type,
+      type: typeName,
+      stored,
       reader(type) {
+        const decoder = decoderOf(node, file, type);
         const cursor = new ColumnCursor(input, root, root.children[index]!);
         cursors.push(cursor);
         if (type.kind === "unknown") return () => decodeValue(decoder, cursor.next());

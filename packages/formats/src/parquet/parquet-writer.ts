@@ -5,13 +5,14 @@ import { VolleyError } from "volley";
 import { containsKind, type DecimalType, type OutputWriter, type ScalarKind, type ValueType } from "volley/extend";
 import { columnOf, columnValuesEncoder } from "../write/column-values.js";
 import { COLUMNAR_BATCH_BYTES, type FormatWriter, type WriteSettings } from "../write/format-writer.js";
+import { type Element, STORED_ELEMENTS } from "./stored-elements.js";
 
 const CODECS = { snappy: "SNAPPY", gzip: "GZIP", none: "UNCOMPRESSED" } as const;
 
 const INT64_DIGITS = 18;
 
 const STRING = { type: "BYTE_ARRAY", converted_type: "UTF8", logical_type: { type: "STRING" } } as const;
-const SCALAR_ELEMENTS: Readonly<Record<ScalarKind, Omit<SchemaElement, "name">>> = {
+const SCALAR_ELEMENTS: Readonly<Record<ScalarKind, Element>> = {
   unknown: STRING,
   string: STRING,
   number: { type: "DOUBLE" },
@@ -19,11 +20,7 @@ const SCALAR_ELEMENTS: Readonly<Record<ScalarKind, Omit<SchemaElement, "name">>>
   safeint: { type: "INT64" },
   bigint: { type: "INT64" },
   boolean: { type: "BOOLEAN" },
-  date: {
-    type: "INT64",
-    converted_type: "TIMESTAMP_MILLIS",
-    logical_type: { type: "TIMESTAMP", isAdjustedToUTC: true, unit: "MILLIS" },
-  },
+  date: STORED_ELEMENTS.timestamp_ms,
   bytes: { type: "BYTE_ARRAY" },
 };
 
@@ -40,7 +37,8 @@ export function parquetWriter({ columns, partitionBy, codec = "snappy" }: WriteS
     open(file) {
       const bytes = new ByteWriter();
       const compressors = { GZIP: (input: Uint8Array) => gzipSync(input) };
-      const writer = new ParquetWriter({ writer: bytes, schema, codec: CODECS[codec], compressors });
+      const elements = schema.map((element) => ({ ...element }));
+      const writer = new ParquetWriter({ writer: bytes, schema: elements, codec: CODECS[codec], compressors });
       return {
         write(rows) {
           const columnData = columns.map(({ name, type }, index) => {
@@ -53,6 +51,8 @@ export function parquetWriter({ columns, partitionBy, codec = "snappy" }: WriteS
           drain(bytes, file, rows.length);
         },
         finish() {
+          // DuckDB needs this annotation. Any earlier, it would make the writer encode the text as a JSON string.
+          for (const element of elements) if (element.logical_type?.type === "JSON") element.converted_type = "JSON";
           writer.finish();
           drain(bytes, file, 0);
         },
@@ -99,11 +99,11 @@ function elementsOf(name: string, type: ValueType, repetition: "OPTIONAL" | "REQ
     case "decimal":
       return [{ ...field, ...decimalElement(type) }];
     default:
-      return [{ ...field, ...SCALAR_ELEMENTS[type.kind] }];
+      return [{ ...field, ...(type.stored === undefined ? SCALAR_ELEMENTS[type.kind] : STORED_ELEMENTS[type.stored]) }];
   }
 }
 
-function decimalElement({ precision, scale }: DecimalType): Omit<SchemaElement, "name"> {
+function decimalElement({ precision, scale }: DecimalType): Element {
   return {
     ...(precision <= INT64_DIGITS ? { type: "INT64" } : { type: "FIXED_LEN_BYTE_ARRAY", type_length: 16 }),
     converted_type: "DECIMAL",

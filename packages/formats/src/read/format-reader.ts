@@ -7,6 +7,8 @@ export interface ColumnInfo {
   readonly name: string;
   /** The type of the values in rows, such as `list<bigint>`, or "null" if the column can hold nothing else. */
   readonly type: string;
+  /** The type with which a writer reproduces the column. Only Parquet and Arrow have it. */
+  readonly stored?: ValueType | undefined;
 }
 
 /** A column of the file that is being read. `R` identifies the current record. */

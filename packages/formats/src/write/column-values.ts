@@ -10,10 +10,14 @@ import {
   entriesOf,
   type Field,
   fieldOf,
+  isTemporal,
   isUnicode,
   isValidDate,
   kindOf,
   type ScalarKind,
+  type StoredType,
+  tickOf,
+  ticksOfTime,
   unscaledDecimal,
   type ValueType,
 } from "volley/extend";
@@ -39,6 +43,33 @@ const SCALAR_ENCODERS: Readonly<Record<ScalarKind, Encoder>> = {
   date: (value) => (isValidDate(value) ? BigInt(value.getTime()) : undefined),
   bytes: (value) => (kindOf(value) === "bytes" ? new Uint8Array(bytesOf(value)!) : undefined),
 };
+
+const UUID = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/i;
+
+/** Returns undefined if the encoder of the type's kind suffices. */
+function storedEncoder(stored: StoredType): Encoder | undefined {
+  if (stored === "float32")
+    return (value) => (typeof value === "number" && Object.is(Math.fround(value), value) ? value : undefined);
+  if (stored === "uuid")
+    return (value) => (typeof value === "string" && UUID.test(value) ? encodeString(value) : undefined);
+  if (isTemporal(stored)) {
+    const [tick, encode] = [tickOf(stored), integerEncoder(stored === "date" ? 32 : 64, true)];
+    return (value) => encode(ticksOfTime(value, tick));
+  }
+  if (stored === "json") return undefined;
+  const bits = stored === "time_ms" ? 32 : Number(/\d+/.exec(stored)?.[0] ?? 64);
+  return integerEncoder(bits, !/^u/.test(stored));
+}
+
+function integerEncoder(bits: number, isSigned: boolean): Encoder {
+  const wrap = isSigned ? BigInt.asIntN : BigInt.asUintN;
+  return (value) => {
+    if (typeof value !== "bigint" && !Number.isSafeInteger(value)) return undefined;
+    const integer = BigInt(value as number | bigint);
+    if (wrap(bits, integer) !== integer) return undefined;
+    return bits === 64 ? integer : Number(integer);
+  };
+}
 
 const PROBLEMS: Partial<Record<ValueType["kind"], string>> = {
   unknown: "the field is null in the first rows, so its type is unknown. Pass a schema",
@@ -76,6 +107,15 @@ function valueEncoder(type: ValueType, path: string): Encoder {
 }
 
 function problemOf(type: ValueType, value: unknown): string {
+  if ("stored" in type && type.stored !== "json") {
+    const hint =
+      type.stored === "date"
+        ? " (a Date must be at midnight UTC)"
+        : type.stored === "float32"
+          ? " (see Math.fround)"
+          : "";
+    return `its column has the type ${type.stored}, which cannot hold that exactly${hint}`;
+  }
   if (type.kind === "string" && typeof value === "string") return LONE_SURROGATE;
   if (type.kind === "struct" && type.isTuple === true) return `expected an array of ${type.fields.length} elements`;
   return PROBLEMS[type.kind] ?? `expected ${describeKind(type.kind)}, the type of its column`;
@@ -87,9 +127,12 @@ function presentValueEncoder(type: ValueType, path: string): Encoder {
       const encodeFields = fieldsEncoder(type.fields, [], path);
       const encode = (value: unknown) =>
         Object.fromEntries(encodeFields(value).map((field, at) => [type.fields[at]!.name, field]));
-      if (type.isTuple !== true) return encode;
-      return (value) =>
-        Array.isArray(value) && value.length === type.fields.length ? encode({ ...value }) : undefined;
+      // A file does not say whether a struct with the fields "0", "1" and so on was a tuple.
+      if (!type.fields.every(({ name }, at) => name === String(at))) return encode;
+      return (value) => {
+        if (Array.isArray(value) && value.length === type.fields.length) return encode({ ...value });
+        return type.isTuple === true ? undefined : encode(value);
+      };
     }
     case "list": {
       const encodeItem = valueEncoder(type.item, `${path}[]`);
@@ -100,7 +143,7 @@ function presentValueEncoder(type: ValueType, path: string): Encoder {
     case "map":
       return mapEncoder(type, path);
     default:
-      return SCALAR_ENCODERS[type.kind];
+      return (type.stored && storedEncoder(type.stored)) ?? SCALAR_ENCODERS[type.kind];
   }
 }
 

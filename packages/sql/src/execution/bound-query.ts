@@ -1,8 +1,7 @@
 /** The steps that all actions share: resolve a DataFrame, run its stages, and create the RDD of its result. */
 
 import { type RDD, type SaveMode, VolleyError } from "volley";
-import { postEvent, saveFiles } from "volley/extend";
-import { quoteName } from "../base/sql-text.js";
+import { findExistingTable, postEvent, saveFiles } from "volley/extend";
 import { describePlan, explainPlan } from "../planner/explain.js";
 import { type Relation, taskCount } from "../planner/physical.js";
 import type { Action } from "../sources/table.js";
@@ -13,6 +12,7 @@ import { encode } from "../types/exchange-encoding.js";
 import { type Field, type TableColumn, transferType } from "../types/sql-type.js";
 import { chooseDistribution, type Distribution, describeDistribution } from "./distribution.js";
 import { QueryBuilder, type QueryNode } from "./query-builder.js";
+import { savedColumns } from "./saved-columns.js";
 import { StageRunner } from "./stage-runner.js";
 
 const NEEDS_PARTITIONS = "its result is read partition by partition";
@@ -84,22 +84,17 @@ export class BoundQuery {
     partitionBy: readonly string[],
     mode?: SaveMode,
   ): Promise<void> {
-    const names = this.columns.map(({ name }) => name.toLowerCase());
-    const keys = new Set(partitionBy.map((name) => name.toLowerCase()));
-    const unknown = partitionBy.find((name) => !names.includes(name.toLowerCase()));
-    if (unknown !== undefined) throw new VolleyError("SQL_ANALYSIS", `partitionBy: there is no column "${unknown}"`);
-    if (keys.size < partitionBy.length || keys.size === names.length) {
-      throw new VolleyError("SQL_ANALYSIS", "partitionBy must name each column once, and leave a column for the files");
-    }
-    const savedType = ({ type }: Field) => (format === "parquet" ? withoutHugeIntegers(type.sql) : type.sql);
-    const output = { kind: "files", format, partitionBy } as const;
-    const { site, signal } = this.#builder.action;
+    const { action } = this.#builder;
+    const { context, site, signal } = action;
+    const request = { method: site.operator, format, mode, partitionBy };
+    const table = await site.attribute(() => findExistingTable(context, directory, request));
+    const output = { kind: "files", format, partitionBy: table.partitionBy } as const;
     const options = { name: site.operator, mode, signal };
     // Several threads do not keep the order of the rows that they write to partition directories.
-    const isOrdered = partitionBy.length > 0 && /\border\s+by\b/i.test(this.#sql);
+    const isOrdered = table.partitionBy.length > 0 && /\border\s+by\b/i.test(this.#sql);
     await this.#run(
       output,
-      (value, column) => `CAST(${value} AS ${savedType(column)})`,
+      await savedColumns(this.columns, format, table, action),
       isOrdered ? "it writes sorted rows to partition directories" : undefined,
       (rdd: RDD<OutputPiece>) => saveFiles(rdd, directory, savePieces.bind(undefined, format), options),
     );
@@ -132,10 +127,13 @@ export class BoundQuery {
     postEvent(context, { kind: "queryPlan", library: "sql", id, site: String(site), plan, stages });
   }
 
-  /** Runs the stages, and passes the RDD of the result to `use`. `reason` is why the action needs a distributed plan. */
+  /**
+   * Runs the stages, and passes the RDD of the result to `use`. `select` is the select list, or converts each column.
+   * `reason` is why the action needs a distributed plan.
+   */
   async #run<T, R>(
     output: Output,
-    convert: (value: string, column: Field) => string,
+    select: string[] | ((value: string, column: Field) => string),
     reason: string | undefined,
     use: (rdd: RDD<T>, partitions: number) => R | Promise<R>,
   ): Promise<R> {
@@ -144,10 +142,10 @@ export class BoundQuery {
     const id = String(nextQueryId++);
     const post = (root: Relation) => this.#postPlan(id, distribution, runner, root);
     const result = await runner.runStages(post);
-    const items = this.columns.map((column, index) => {
-      const alias = output.kind === "files" ? quoteName(column.name) : `c${index}`;
-      return `${convert(`fragment.c${index}`, column)} AS ${alias}`;
-    });
+    const items =
+      typeof select === "function"
+        ? this.columns.map((column, index) => `${select(`fragment.c${index}`, column)} AS c${index}`)
+        : select;
     const rdd = runner.toRdd<T>(result.fragments, items, output);
     try {
       const value = await this.#builder.action.site.attribute(() => use(rdd, taskCount(result)));
@@ -156,12 +154,7 @@ export class BoundQuery {
     } catch (error) {
       // Partitions bound the memory of the operators that DuckDB cannot spill.
       if (!VolleyError.is(error, "SQL_NEEDS_PARTITIONS")) throw error;
-      return this.#run(output, convert, "one DuckDB query ran out of memory", use);
+      return this.#run(output, select, "one DuckDB query ran out of memory", use);
     }
   }
-}
-
-/** Parquet has no 128-bit integer, and DuckDB would round such a column, which every sum of integers is, to DOUBLE. */
-function withoutHugeIntegers(type: string): string {
-  return type.replace(/('[^']*'|"[^"]*")|U?HUGEINT/g, (_, quoted: string | undefined) => quoted ?? "DECIMAL(38, 0)");
 }

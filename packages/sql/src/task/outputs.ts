@@ -2,7 +2,7 @@
 
 import { join, relative, sep } from "node:path";
 import type { DuckDBDataChunk } from "@duckdb/node-api";
-import type { Batch, OutputWriter, TaskOutput } from "volley/extend";
+import { type Batch, type OutputWriter, partitionDirectory, type TaskOutput } from "volley/extend";
 import { quoteName, quoteString } from "../base/sql-text.js";
 import type { Field } from "../types/sql-type.js";
 import { type ToJs, toJs } from "../types/to-js.js";
@@ -164,9 +164,14 @@ export async function savePieces(
     for (const { first, directory, bytes, rows } of batch.rows()) {
       if (first) {
         file?.close();
-        file = output.create({ directory, extension: `.${format}` });
+        file = output.create({ directory: withoutEmptyValues(directory), extension: `.${format}` });
       }
       file?.write(bytes, rows);
     }
   }
+}
+
+/** DuckDB writes the empty string as `key=`, which Spark cannot read. */
+function withoutEmptyValues(directory: string): string {
+  return directory.replace(/=(?=\/|$)/g, () => partitionDirectory([["", ""]]));
 }

@@ -10,11 +10,13 @@ import type {
   DuckDBValue,
 } from "@duckdb/node-api";
 import { VolleyError } from "volley";
-import type { ValueType } from "volley/extend";
+import { tickOf, timeReader, UNKNOWN_TYPE, type ValueType } from "volley/extend";
 import { childType, type SqlType, transferType } from "./sql-type.js";
 import { declaredField, declaredItem } from "./zod-columns.js";
 
 export const MS_PER_DAY = 86_400_000;
+
+const dateOfMicroseconds = timeReader(tickOf("timestamp_us"), UNKNOWN_TYPE);
 
 /** Converts a value of the transfer type (see `transferType`). */
 export type ToJs = (value: DuckDBValue) => unknown;
@@ -50,7 +52,7 @@ function nonNullToJs(
       return ({ days }: DuckDBDateValue) => new Date(days * MS_PER_DAY);
     case "TIMESTAMP":
     case "TIMESTAMP_TZ":
-      return ({ micros }: DuckDBTimestampValue) => new Date(Number(micros / 1000n) - (micros % 1000n < 0n ? 1 : 0));
+      return ({ micros }: DuckDBTimestampValue) => dateOfMicroseconds(micros);
     case "BLOB":
       return ({ bytes }: DuckDBBlobValue) => new Uint8Array(bytes);
     case "LIST": {

@@ -35,15 +35,6 @@ export function encodeManifest(files: readonly ManifestFile[]): Uint8Array {
 }
 
 /**
- * Returns the `_SUCCESS` file after an append to a directory that has files. If no manifest describes those, it is empty, as
- * in Spark, and readers do not validate the directory.
- */
-export function appendedManifest(previous: Uint8Array | undefined, added: readonly ManifestFile[], directory: string) {
-  const manifest = previous && decodeManifest(previous, `${directory}/${SUCCESS_NAME}`);
-  return manifest === undefined ? new Uint8Array(0) : encodeManifest([...manifest.files, ...added]);
-}
-
-/**
  * Returns undefined if Volley did not write the `_SUCCESS` file. Throws INPUT_INCOMPLETE if the manifest is corrupt.
  */
 export function decodeManifest(bytes: Uint8Array, path: string): Manifest | undefined {

@@ -14,7 +14,13 @@ import { isOwnerAlive, newOwnerName } from "./owner.js";
 import { ReplaceJob } from "./replace-job.js";
 import { S3OutputJob } from "./s3-output-job.js";
 
-const SAVE_MODES: readonly unknown[] = ["errorIfExists", "overwrite", "append", "ignore"] satisfies SaveMode[];
+const SAVE_MODES: readonly unknown[] = [
+  "errorIfExists",
+  "overwrite",
+  "overwritePartitions",
+  "append",
+  "ignore",
+] satisfies SaveMode[];
 
 interface OutputTools {
   readonly s3: S3Store;
@@ -26,7 +32,7 @@ interface OutputTools {
 export function openOutput(path: string, mode: SaveMode, { s3, checkCancelled }: OutputTools): Output {
   if (!SAVE_MODES.includes(mode))
     throwInvalid(
-      `mode must be "errorIfExists", "overwrite", "append" or "ignore", not ${JSON.stringify(String(mode))}`,
+      `mode must be "errorIfExists", "overwrite", "overwritePartitions", "append" or "ignore", not ${JSON.stringify(String(mode))}`,
     );
   const target = absolutePath(path);
   if (isRemote(target)) {

@@ -1,31 +1,33 @@
 /**
  * An overwrite of, or an append to, a local directory. The directory's next state is built next to it and swapped in by two
- * renames (see staging.ts), so that no reader, Volley or other, sees a mixture of the two states. For an append, the
- * next state has hard links to the existing files.
+ * renames (see staging.ts), so that no reader, Volley or other, sees a mixture of the two states. The next state has
+ * hard links to the existing files that stay.
  */
 
-import { dirname, join } from "node:path";
+import { basename, dirname, join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { appendDirectoryName } from "@volley/engine/runtime/output-name.js";
 import { mapBounded } from "../bounded-concurrency.js";
 import { errorCode } from "../file-store.js";
+import { isPartitionDirectory } from "../listing/partition-directories.js";
 import { rejectLoggedTarget } from "../listing/table-logs.js";
 import { deadOwner, outputExists, removeDirectories } from "./claim-target.js";
 import { createDirectories } from "./create-directories.js";
-import { appendedManifest, encodeManifest, MANIFEST_BYTES_MAX, SUCCESS_NAME, TEMPORARY_NAME } from "./manifest.js";
+import { encodeManifest, MANIFEST_BYTES_MAX, SUCCESS_NAME, TEMPORARY_NAME } from "./manifest.js";
 import { newJobTag, type Output, type PartFile } from "./output.js";
 import type { OutputJobOptions } from "./output-job.js";
 import { hiddenSibling, isOutputName } from "./output-names.js";
 import { moveParts, OPERATIONS_MAX, outputStep } from "./part-files.js";
 import { removeTree } from "./remove-tree.js";
 import { discardStaging, NEW_NAME, OLD_NAME, recoverTarget } from "./staging.js";
+import { type KeepingMode, keepsFiles, planTableChange, type TableChange } from "./table-change.js";
 
 /** The directory in a staging directory that says that its save is committing. */
 const LOCK_NAME = "lock";
 const LOCK_RETRY_MS = 100;
 
 interface ReplaceJobOptions extends OutputJobOptions {
-  readonly mode: "overwrite" | "append";
+  readonly mode: "overwrite" | KeepingMode;
   /** Throws if the save should stop waiting for another save. */
   readonly checkCancelled: () => void;
 }
@@ -39,7 +41,7 @@ export class ReplaceJob implements Output {
   constructor(options: ReplaceJobOptions) {
     this.#options = options;
     this.#staging = hiddenSibling(options.target, options.owner);
-    this.directory = join(this.#staging, options.mode === "append" ? appendDirectoryName(newJobTag()) : "tasks");
+    this.directory = join(this.#staging, keepsFiles(options.mode) ? appendDirectoryName(newJobTag()) : "tasks");
   }
 
   begin(): Promise<void> {
@@ -87,18 +89,34 @@ export class ReplaceJob implements Output {
     await moveParts(files, this.directory, next, store);
     await this.#lock();
     const names = await this.#existingNames();
-    const kept = mode === "append" ? names.filter((name) => name !== SUCCESS_NAME) : [];
-    const hasManifest = mode === "append" && names.includes(SUCCESS_NAME);
-    const previous = hasManifest ? await store.read(join(target, SUCCESS_NAME), MANIFEST_BYTES_MAX) : undefined;
-    const manifest = kept.length === 0 ? encodeManifest(files) : appendedManifest(previous, files, target);
-    await store.createExclusive(join(next, SUCCESS_NAME), manifest);
-    await store.syncFile(join(next, SUCCESS_NAME));
-    await this.#linkEntries(target, kept, next);
+    const { replaced, manifests } = await this.#planChange(files, names);
+    const skipped = new Set([...replaced].map((directory) => join(target, directory)));
+    for (const [directory, manifest] of manifests) {
+      await store.createExclusive(join(next, directory, SUCCESS_NAME), manifest);
+      await store.syncFile(join(next, directory, SUCCESS_NAME));
+      skipped.add(join(target, directory, SUCCESS_NAME));
+    }
+    await this.#linkEntries(target, keepsFiles(mode) ? names : [], next, skipped);
     if ((await store.stat(target))?.kind === "directory") await store.copyPermissions(target, next);
     await store.syncDirectory(this.#staging);
     await store.syncDirectory(dirname(target));
     const moveAway = (await store.occupied(target)) ? [[target, join(this.#staging, OLD_NAME)] as const] : [];
     await store.renameInSequence([...moveAway, [next, target]]);
+  }
+
+  async #planChange(files: readonly PartFile[], entries: readonly string[]): Promise<TableChange> {
+    const { target, store, mode } = this.#options;
+    if (!keepsFiles(mode)) return { replaced: new Set(), manifests: new Map([["", encodeManifest(files)]]) };
+    const names = [...entries];
+    for (let at = 0; at < names.length; at++) {
+      const name = names[at]!;
+      if (!isPartitionDirectory(basename(name)) || (await store.stat(join(target, name)))?.kind !== "directory")
+        continue;
+      names[at] = `${name}/`;
+      for (const child of await store.list(join(target, name))) names.push(`${name}/${child}`);
+    }
+    const read = (name: string) => store.read(join(target, name), MANIFEST_BYTES_MAX);
+    return planTableChange(mode, files, { target, names, read });
   }
 
   /**
@@ -133,10 +151,11 @@ export class ReplaceJob implements Output {
   }
 
   /** Links the named entries of a directory into another, recursively, and syncs the directories that it changes. */
-  async #linkEntries(from: string, names: readonly string[], to: string): Promise<void> {
+  async #linkEntries(from: string, names: readonly string[], to: string, skipped: ReadonlySet<string>): Promise<void> {
     const { store } = this.#options;
+    const kept = names.filter((name) => !skipped.has(join(from, name)));
     const directories: string[] = [];
-    await mapBounded(names, OPERATIONS_MAX, (name) =>
+    await mapBounded(kept, OPERATIONS_MAX, (name) =>
       store.linkOrCopy(join(from, name), join(to, name)).catch((error: unknown) => {
         if (errorCode(error) !== "EISDIR") throw error;
         directories.push(name);
@@ -145,7 +164,7 @@ export class ReplaceJob implements Output {
     for (const name of directories) {
       const [source, copy] = [join(from, name), join(to, name)];
       if (!(await store.occupied(copy))) await store.mkdir(copy);
-      await this.#linkEntries(source, await store.list(source), copy);
+      await this.#linkEntries(source, await store.list(source), copy, skipped);
       await store.copyPermissions(source, copy);
     }
     await store.syncDirectory(to);

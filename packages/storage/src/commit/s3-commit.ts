@@ -14,6 +14,10 @@ export interface CommitJournal {
   readonly directory: string;
   readonly isOverwrite: boolean;
   readonly uploads: readonly PendingUpload[];
+  /** The objects that the commit deletes. An overwrite without this list deletes all that it has not written. */
+  readonly removed?: readonly string[];
+  /** The `_SUCCESS` files of partition directories that the commit changes. */
+  readonly innerManifests?: readonly { readonly path: string; readonly before: string; readonly after: string }[];
   /** The contents of `_SUCCESS` after and before the commit. */
   readonly manifest: string;
   readonly previousManifest: string | undefined;
@@ -41,9 +45,12 @@ export async function resolveCommit(store: S3Store, target: string): Promise<voi
   await store.removeObjects([journalPath(target)]);
 }
 
-async function finish(store: S3Store, target: string, { directory, isOverwrite, uploads, manifest }: CommitJournal) {
+async function finish(store: S3Store, target: string, journal: CommitJournal) {
+  const { directory, isOverwrite, uploads, removed, manifest } = journal;
   await mapBounded(uploads, S3_REQUESTS_MAX, (upload) => completeUpload(store, directory, upload));
-  if (isOverwrite) {
+  await writeInnerManifests(store, journal, "after");
+  if (removed !== undefined) await store.removeObjects(removed);
+  else if (isOverwrite) {
     const written = new Set(uploads.map(({ path }) => path));
     const names = (await store.entries(target, { isDeep: true })).map(({ name }) => name);
     const paths = names.filter((name) => !name.startsWith(`${SAVE_STATE}/`)).map((name) => `${target}/${name}`);
@@ -52,9 +59,15 @@ async function finish(store: S3Store, target: string, { directory, isOverwrite, 
   await store.write(`${target}/${SUCCESS_NAME}`, Buffer.from(manifest));
 }
 
-async function undo(store: S3Store, target: string, { uploads, previousManifest }: CommitJournal): Promise<void> {
+async function undo(store: S3Store, target: string, journal: CommitJournal): Promise<void> {
+  const { uploads, previousManifest } = journal;
   // Abort first, because a request of the interrupted commit may still be on its way.
   await mapBounded(uploads, S3_REQUESTS_MAX, (upload) => abortUpload(store, upload));
   await store.removeObjects(uploads.map(({ path }) => path));
+  await writeInnerManifests(store, journal, "before");
   if (previousManifest !== undefined) await store.write(`${target}/${SUCCESS_NAME}`, Buffer.from(previousManifest));
+}
+
+async function writeInnerManifests(store: S3Store, { innerManifests = [] }: CommitJournal, state: "before" | "after") {
+  await mapBounded(innerManifests, S3_REQUESTS_MAX, (each) => store.write(each.path, Buffer.from(each[state])));
 }

@@ -14,10 +14,11 @@ import { S3_REQUESTS_MAX, type S3Store } from "../s3/s3-store.js";
 import { parseS3Url } from "../s3/s3-url.js";
 import { abortUpload, JOB_OPEN, listOpenUploads, type PendingUpload, readUpload, SAVE_STATE } from "../s3/uploads.js";
 import { outputExists } from "./claim-target.js";
-import { appendedManifest, encodeManifest, SUCCESS_NAME, TEMPORARY_NAME } from "./manifest.js";
+import { encodeManifest, SUCCESS_NAME, TEMPORARY_NAME } from "./manifest.js";
 import { newJobTag, type Output, type PartFile } from "./output.js";
 import { claimPath, S3Claim } from "./s3-claim.js";
-import { commitUploads, resolveCommit } from "./s3-commit.js";
+import { type CommitJournal, commitUploads, resolveCommit } from "./s3-commit.js";
+import { isIn, keepsFiles, planTableChange } from "./table-change.js";
 
 const CLAIM_RETRY_MS = 250;
 
@@ -38,7 +39,7 @@ export class S3OutputJob implements Output {
     const { store, target, mode } = options;
     this.#options = options;
     this.#claim = new S3Claim(store, target);
-    this.directory = `${target}/${SAVE_STATE}/${mode === "append" ? appendDirectoryName(newJobTag()) : `job-${newJobTag()}`}`;
+    this.directory = `${target}/${SAVE_STATE}/${keepsFiles(mode) ? appendDirectoryName(newJobTag()) : `job-${newJobTag()}`}`;
   }
 
   async begin(): Promise<void> {
@@ -70,14 +71,13 @@ export class S3OutputJob implements Output {
     const { store, target, mode } = this.#options;
     const uploads = await mapBounded(files, S3_REQUESTS_MAX, (file) => this.#uploadOf(file));
     const previous = await store.read(`${target}/${SUCCESS_NAME}`);
-    const keepsFiles = mode === "append" && (await this.#hasContents());
-    const manifest = keepsFiles ? appendedManifest(previous, files, target) : encodeManifest(files);
+    const change = await this.#planChange(files);
     await this.#claim.confirm();
     await commitUploads(store, target, {
+      ...change,
       directory: this.directory,
-      isOverwrite: mode === "overwrite",
+      isOverwrite: mode === "overwrite" || mode === "overwritePartitions",
       uploads,
-      manifest: Buffer.from(manifest).toString(),
       previousManifest: previous && Buffer.from(previous).toString(),
     });
     return this.abort().then(
@@ -93,6 +93,30 @@ export class S3OutputJob implements Output {
       await store.removeObjects([`${this.directory}/${JOB_OPEN}`]);
       await cleanTarget(store, target);
     });
+  }
+
+  async #planChange(
+    files: readonly PartFile[],
+  ): Promise<Pick<CommitJournal, "manifest" | "removed" | "innerManifests">> {
+    const { store, target, mode } = this.#options;
+    const textOf = (bytes: Uint8Array | undefined) => Buffer.from(bytes ?? []).toString();
+    if (!keepsFiles(mode)) return { manifest: textOf(encodeManifest(files)) };
+    const entries = await store.entries(target, { isDeep: true });
+    const names = entries
+      .map(({ name }) => name)
+      .filter((name) => name !== "" && !name.startsWith(`${TEMPORARY_NAME}/`));
+    const read = (name: string) => store.read(`${target}/${name}`);
+    const { replaced, manifests } = await planTableChange(mode, files, { target, names, read });
+    const inner = [...manifests].filter(([directory]) => directory !== "");
+    return {
+      manifest: textOf(manifests.get("")),
+      removed: names.filter((name) => isIn(replaced, name)).map((name) => `${target}/${name}`),
+      innerManifests: await mapBounded(inner, S3_REQUESTS_MAX, async ([directory, bytes]) => ({
+        path: `${target}/${directory}/${SUCCESS_NAME}`,
+        before: textOf(await read(`${directory}/${SUCCESS_NAME}`)),
+        after: textOf(bytes),
+      })),
+    };
   }
 
   async #hasContents(): Promise<boolean> {

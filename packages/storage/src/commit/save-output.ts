@@ -3,6 +3,7 @@
 import { assert } from "@volley/engine/lib/assert.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { isRemote } from "@volley/engine/lib/locations.js";
+import { throwInvalid } from "@volley/engine/rdd/arguments.js";
 import type { JobRequest, SaveRequest } from "@volley/engine/rdd/rdd-context.js";
 import { acceptedOutputName, committedName } from "@volley/engine/runtime/output-name.js";
 import type { Output, PartFile } from "./output.js";
@@ -16,18 +17,20 @@ export type RunJob = (request: JobRequest) => Promise<readonly (readonly unknown
  * the job's error, and then leaves nothing behind. `isOnCluster` means that other hosts write the files.
  */
 export async function saveOutput(
-  { node, path, mode, sink, filesOf = (rows) => rows, site, options }: SaveRequest,
+  { node, path, mode, sink, filesOf, site, options }: SaveRequest,
   runJob: RunJob,
   output: Output,
   isOnCluster = false,
 ): Promise<void> {
+  if (mode === "overwritePartitions" && filesOf === undefined)
+    throwInvalid(`${site.operator} writes no partition directories, so its mode cannot be "overwritePartitions"`);
   const begun = output.begin();
   try {
     // Submit the job synchronously, so that captured variables are read now. `after` makes it wait for the directory.
     const root = typeof node === "function" ? node(output.directory) : node;
     const results = await runJob({ node: root, sink: sink(output.directory), site, options, after: begun });
     await begun;
-    const files = results.flatMap(filesOf).map((row) => partFile(row, output.directory));
+    const files = results.flatMap(filesOf ?? ((rows) => rows)).map((row) => partFile(row, output.directory));
     if (isOnCluster && !isRemote(output.directory)) rejectModules(files);
     const { leftover } = await output.commit(files);
     if (leftover !== undefined)

@@ -6,12 +6,13 @@ import { LOOKUPS_MAX, mapBounded } from "../bounded-concurrency.js";
 import { errorCode, type FoundPath, type ListingStore } from "../file-store.js";
 import { expandBraces, type NamePattern, namePattern } from "./glob.js";
 import { joinPath } from "./input-paths.js";
+import { isDirectoryMarker } from "./partition-directories.js";
 
 const ANY_DEPTH = "**";
 
 /** Hadoop's readers skip these names, which belong to metadata and unfinished output. */
 export function isHidden(name: string): boolean {
-  return name.startsWith("_") || name.startsWith(".");
+  return name.startsWith("_") || name.startsWith(".") || isDirectoryMarker(name);
 }
 
 /**

@@ -69,7 +69,7 @@ export class TaskResults {
         runMs,
         now: this.#dependencies.now(),
       },
-      end: { taskId, result, accumulators, runMs, metrics, frequentKey: end.frequentKey },
+      end: { taskId, result, accumulators, runMs, metrics, frequentKey: end.frequentKey, warnings: end.warnings },
     };
   }
 

@@ -1,0 +1,74 @@
+/** Converts between the integers in which columns store dates and timestamps, and Dates or ISO 8601 text. */
+
+import { warnOnce } from "../runtime/task-warnings.js";
+import { parseIsoDate } from "./iso-date.js";
+import type { StoredType } from "./stored-type.js";
+import type { ScalarType, ValueType } from "./type.js";
+import { isValidDate } from "./values.js";
+
+const MILLISECOND = 1_000_000n;
+const SECOND = 1000n * MILLISECOND;
+const DAY = 86_400n * SECOND;
+
+const DROPPED_DIGITS =
+  "some timestamps have digits below a millisecond, which a Date cannot hold, so they were rounded down. " +
+  "To keep all digits, read the column as text: with z.iso.datetime() in a schema, or with a cast in SQL";
+
+/** Has the driver warn, once, that a timestamp has lost digits. */
+export function warnOfDroppedDigits(): void {
+  warnOnce(DROPPED_DIGITS);
+}
+
+/** Returns the nanoseconds in one unit of a date or timestamp type. */
+export function tickOf(stored: StoredType): bigint {
+  return stored === "date" ? DAY : stored.endsWith("ms") ? MILLISECOND : stored.endsWith("us") ? 1000n : 1n;
+}
+
+/**
+ * Returns a function that converts a count of `tick` nanoseconds since 1970. The result is ISO 8601 text with all digits
+ * if `requested` is a string type. Otherwise it is a Date, and the driver warns if that drops digits.
+ *
+ * @example timeReader(1000n, { kind: "string" })(1n) // "1970-01-01T00:00:00.000001Z"
+ */
+export function timeReader(tick: bigint, requested: ValueType): (ticks: number | bigint) => Date | string {
+  if (requested.kind === "string") return textReader(tick, requested);
+  if (tick >= MILLISECOND) {
+    const milliseconds = Number(tick / MILLISECOND);
+    return (ticks) => new Date(Number(ticks) * milliseconds);
+  }
+  const perMillisecond = MILLISECOND / tick;
+  return (stored) => {
+    const ticks = BigInt(stored);
+    const rest = ticks % perMillisecond;
+    const date = new Date(Number(ticks / perMillisecond - (rest < 0n ? 1n : 0n)));
+    if (rest !== 0n && isValidDate(date)) warnOfDroppedDigits();
+    return date;
+  };
+}
+
+function textReader(tick: bigint, { stored, fractionDigits }: ScalarType) {
+  const digits = fractionDigits ?? Math.max(0, 10 - String(tick).length);
+  const zone = stored?.startsWith("local") === true ? "" : "Z";
+  const isDay = stored === undefined ? tick === DAY : stored === "date";
+  return (ticks: number | bigint): Date | string => {
+    const nanoseconds = BigInt(ticks) * tick;
+    const rest = ((nanoseconds % SECOND) + SECOND) % SECOND;
+    const date = new Date(Number((nanoseconds - rest) / MILLISECOND));
+    // An infinite timestamp has no text, and the schema reports the invalid Date.
+    if (Number.isNaN(date.getTime())) return date;
+    const [day, time] = date.toISOString().split("T") as [string, string];
+    if (isDay && nanoseconds % DAY === 0n) return day;
+    const fraction = String(rest).padStart(9, "0").replace(/0+$/, "").padEnd(digits, "0");
+    return `${day}T${time.slice(0, 8)}${fraction === "" ? "" : "."}${fraction}${zone}`;
+  };
+}
+
+/** Returns a Date or ISO 8601 text as a count of `tick` nanoseconds since 1970, or undefined if that is not exact. */
+export function ticksOfTime(value: unknown, tick: bigint): bigint | undefined {
+  const date = typeof value === "string" ? parseIsoDate(value) : value;
+  const extraDigits = typeof value === "string" ? (/\.\d{3}(\d*[1-9])/.exec(value)?.[1] ?? "") : "";
+  if (!isValidDate(date) || extraDigits.length > 6) return undefined;
+  const nanoseconds =
+    BigInt(date.getTime()) * MILLISECOND + (extraDigits === "" ? 0n : BigInt(extraDigits.padEnd(6, "0")));
+  return nanoseconds % tick === 0n ? nanoseconds / tick : undefined;
+}

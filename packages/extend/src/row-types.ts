@@ -1,0 +1,117 @@
+/** Lets the column types of a source follow its rows through the operators that do not replace them. */
+
+import type { RddNode } from "@volley/engine/lineage/node.js";
+import type { RDD } from "@volley/engine/rdd/rdd.js";
+import { baseOf } from "@volley/engine/rdd/rdd-base.js";
+import { PRECISION_MAX } from "@volley/engine/schema/decimal.js";
+import { typeOfSchema, type ZodSchema } from "@volley/engine/schema/from-zod.js";
+import { isTemporal } from "@volley/engine/schema/stored-type.js";
+import { combineTypes, isNumeric, type ScalarType, UNKNOWN_TYPE, type ValueType } from "@volley/engine/schema/type.js";
+import type { Planner } from "./planner.js";
+
+type FindType = (planner: Planner) => ValueType | PromiseLike<ValueType>;
+
+/** A place in the rows of a node: the rows themselves, or the indexes that lead into nested pairs, outermost first. */
+type Place = readonly [node: RddNode, path: string];
+
+const nodeToFindType = new WeakMap<RddNode, FindType>();
+
+/** The operators whose rows are some of the rows of their inputs. */
+const PASSES_ROWS = new Set(
+  `filter filterByRange rangePartitions coalesce repartition partitionBy union partitionerAwareUnion distinct
+  distinctLocally sample poissonSample sampleByKey sampleByKeyExact`.split(/\s+/),
+);
+/** The operators that make pairs of their rows, with the index of the row in the pair. */
+const ROW_INDEX: Readonly<Record<string, string>> = {
+  keyBy: "1",
+  rowAsKey: "0",
+  zipWithIndex: "0",
+  zipWithUniqueId: "0",
+};
+
+/**
+ * Tells writers the stored types of a source's rows. `find` runs on the driver when the rows are saved without a schema.
+ * The parts of its result that are `unknown` are inferred from the rows. If the source has a `schema`, the result refines it.
+ *
+ * @example declareRowType(rdd, () => ({ kind: "struct", fields: [{ name: "due", type: typeOfStored("date") }] }))
+ */
+export function declareRowType<T>(rdd: RDD<T>, find: FindType, schema?: ZodSchema): RDD<T> {
+  nodeToFindType.set(baseOf(rdd).node, async (planner) => {
+    const stored = await find(planner);
+    return schema === undefined ? stored : combineTypes(typeOfSchema(schema, "out"), stored, refine);
+  });
+  return rdd;
+}
+
+/** A schema's `z.number()` or `z.date()` says less than the column that it reads, such as an INTEGER or a DATE. */
+function refine(declared: ValueType, column: ValueType): ValueType {
+  const { stored } = column as ScalarType;
+  if (declared.kind === "string" && isTemporal(stored)) return { kind: "string", stored };
+  if (declared.kind === "unknown" || (declared as ScalarType).stored !== undefined) return declared;
+  if (declared.kind === "number" && column.kind === "bigint")
+    return stored === undefined ? { kind: "safeint" } : declared;
+  const isSame = declared.kind === column.kind && declared.kind !== "decimal";
+  const isNarrower =
+    declared.kind === "number" ? isNumeric(column.kind) : declared.kind === "string" && column.kind === "decimal";
+  return isSame || isNarrower ? column : declared;
+}
+
+/**
+ * Returns the declared type of the sources whose rows reach this RDD unchanged, or `unknown` if some rows come from
+ * anywhere else.
+ *
+ * @example const type = await rowTypeOf(rdd.filter((row) => row.total > 0), planner)
+ */
+export async function rowTypeOf(rdd: RDD<unknown>, planner: Planner): Promise<ValueType> {
+  const sources = new Set<FindType>();
+  const visited = new Set<string>();
+  const places: Place[] = [[baseOf(rdd).node, ""]];
+  for (const [node, path] of places) {
+    if (visited.has(`${node.id} ${path}`)) continue;
+    visited.add(`${node.id} ${path}`);
+    const find = path === "" ? nodeToFindType.get(node) : undefined;
+    const origins = find === undefined ? originsOf(node, path) : [];
+    if (find !== undefined) sources.add(find);
+    else if (origins.length === 0) return UNKNOWN_TYPE;
+    for (const origin of origins) places.push(origin);
+  }
+  const types: ValueType[] = [];
+  for (const find of sources) types.push(await find(planner));
+  return types.reduce(commonType);
+}
+
+/** Returns the places in the inputs that the values at `path` come from, or none if a function has made them. */
+function originsOf({ kind, inputs }: RddNode, path: string): Place[] {
+  if (PASSES_ROWS.has(kind)) return inputs.map((input) => [input, path]);
+  const first = inputs[0]!;
+  if (kind === "subtractByKey") return [[first, path]];
+  if (kind === "keys" || kind === "commonKeys") return [[first, `0${path}`]];
+  if (kind === "values") return [[first, `1${path}`]];
+  return path !== "" && ROW_INDEX[kind] === path[0] ? [[first, path.slice(1)]] : [];
+}
+
+/**
+ * Returns a type for the rows of two tables: it has the fields of both, and a column type that holds the values of both.
+ * Where there is no such column type, it is `unknown`.
+ *
+ * @example commonType(typeOfStored("int8"), { kind: "int32" }) // { kind: "int32" }
+ */
+export function commonType(a: ValueType, b: ValueType): ValueType {
+  if (a.kind !== b.kind) return UNKNOWN_TYPE;
+  if (a.kind === "struct" && b.kind === "struct") {
+    if (a.isTuple !== b.isTuple) return UNKNOWN_TYPE;
+    const types = new Map(a.fields.map(({ name, type }) => [name, type]));
+    for (const { name, type } of b.fields) types.set(name, commonType(types.get(name) ?? type, type));
+    const otherFields = b.otherFields === "kept" ? "kept" : a.otherFields;
+    return { ...a, otherFields, fields: Array.from(types, ([name, type]) => ({ name, type })) };
+  }
+  if (a.kind === "list" && b.kind === "list") return { ...a, item: commonType(a.item, b.item) };
+  if (a.kind === "map" && b.kind === "map")
+    return { ...a, key: commonType(a.key, b.key), value: commonType(a.value, b.value) };
+  if (a.kind === "decimal" && b.kind === "decimal") {
+    const scale = Math.max(a.scale, b.scale);
+    const precision = scale + Math.max(a.precision - a.scale, b.precision - b.scale);
+    return precision <= PRECISION_MAX ? { kind: "decimal", precision, scale } : UNKNOWN_TYPE;
+  }
+  return (a as ScalarType).stored === (b as ScalarType).stored ? a : ({ kind: a.kind } as ScalarType);
+}

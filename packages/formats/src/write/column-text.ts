@@ -1,0 +1,27 @@
+/** The text of values in CSV files and in the names of partition directories. */
+
+import { formatScalar, type InputFile, kindOf, type ValueType } from "volley/extend";
+
+/** Like `formatScalar`, but a Date in a DATE column has no time. */
+export function formatColumnValue(value: unknown, type: ValueType): string | undefined {
+  const text = formatScalar(value);
+  return type.kind === "date" && type.stored === "date" ? text?.replace("T00:00:00.000Z", "") : text;
+}
+
+/** How a table spells the Dates of a partition key: as "2026-01-05", as "2026-01-05 10:30:00", or in ISO 8601. */
+export type DateStyle = "day" | "sql" | "iso";
+
+/** The style of the existing directories comes first, so that the same Date gets the same directory. */
+export function dateStyleOf(key: string, type: ValueType, existing: readonly InputFile[]): DateStyle {
+  for (const { partitionValues = [] } of existing) {
+    const separator = /^\d{4}-\d\d-\d\d($|[ T])/.exec(partitionValues.find(([name]) => name === key)?.[1] ?? "")?.[1];
+    if (separator !== undefined) return separator === "" ? "day" : separator === " " ? "sql" : "iso";
+  }
+  return type.kind === "date" && type.stored === "date" ? "day" : "iso";
+}
+
+export function formatPartitionValue(value: unknown, style: DateStyle): string | undefined {
+  const text = formatScalar(value);
+  if (style === "iso" || kindOf(value) !== "date") return text;
+  return style === "day" ? text?.replace("T00:00:00.000Z", "") : text?.replace("T", " ").replace(/\.?0*Z$/, "");
+}

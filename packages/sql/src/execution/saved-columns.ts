@@ -1,0 +1,81 @@
+/** Decides the columns of saved files. An append takes those of the existing table, in its order and with its types. */
+
+import { VolleyError } from "volley";
+import type { ExistingTable } from "volley/extend";
+import { quoteName, quoteString } from "../base/sql-text.js";
+import { PARQUET } from "../sources/parquet-format.js";
+import type { Action } from "../sources/table.js";
+import { csvFormat } from "../sources/text-formats.js";
+import type { FileFormat } from "../task/outputs.js";
+import type { Field } from "../types/sql-type.js";
+
+const WRITTEN_CSV = { header: true, sep: ",", quote: '"', escape: '"', nullValue: "" };
+
+/** Returns the select list of the files, in which `fragment.c0` and so on are the query's `columns`. */
+export async function savedColumns(
+  columns: readonly Field[],
+  format: FileFormat,
+  { files: [file], partitionBy }: ExistingTable,
+  action: Action,
+): Promise<string[]> {
+  const indexOf = (name: string) => columns.findIndex((column) => isSameName(column.name, name));
+  const unknown = partitionBy.find((name) => indexOf(name) < 0);
+  if (unknown !== undefined) throw new VolleyError("SQL_ANALYSIS", `partitionBy: there is no column "${unknown}"`);
+  const keyCount = new Set(partitionBy.map(indexOf)).size;
+  if (keyCount < partitionBy.length || keyCount === columns.length)
+    throw new VolleyError("SQL_ANALYSIS", "partitionBy must name each column once, and leave a column for the files");
+  const unchanged = (index: number) => {
+    const { name, type } = columns[index]!;
+    const spelling = file === undefined ? name : (partitionBy.find((key) => isSameName(key, name)) ?? name);
+    const saved = format === "parquet" ? withoutHugeIntegers(type.sql) : type.sql;
+    return `CAST(fragment.c${index} AS ${saved}) AS ${quoteName(spelling)}`;
+  };
+  if (file === undefined || format === "json") return columns.map((_, index) => unchanged(index));
+
+  const described = await (format === "csv" ? csvFormat(WRITTEN_CSV) : PARQUET).describe([file], undefined, action);
+  const stored = described.columns.filter(({ name }) => !partitionBy.some((key) => isSameName(key, name)));
+  const names = [...stored.map(({ name }) => name), ...partitionBy];
+  const extra = columns.find((column) => !names.some((name) => isSameName(name, column.name)));
+  const problem = `${action.site.operator}: the rows do not fit the table that has the file ${file.path}`;
+  if (extra !== undefined)
+    throw new VolleyError(
+      "INVALID_DATA",
+      `${problem}: it has no column "${extra.name}". Its columns are ${names.join(", ")}. To change them, overwrite the table`,
+    );
+  const adopted = stored.map((column) => {
+    const index = indexOf(column.name);
+    const value = index < 0 ? "NULL" : `fragment.c${index}`;
+    const cast = format === "csv" ? value : exactCast(value, columns[index] ?? column, column, problem);
+    return `${cast} AS ${quoteName(column.name)}`;
+  });
+  return [...adopted, ...partitionBy.map((key) => unchanged(indexOf(key)))];
+}
+
+/** A cast rounds numbers and drops times and fields, so each value must also survive the way back. */
+function exactCast(value: string, { type: from }: Field, { name, type: to }: Field, problem: string): string {
+  const cast = `CAST(${value} AS ${to.sql})`;
+  if (from.sql === to.sql) return cast;
+  const isExact = `TRY_CAST(TRY_CAST(${value} AS ${to.sql}) AS ${from.sql}) IS NOT DISTINCT FROM ${value}`;
+  // A bare NULL is an INTEGER, and fits any column.
+  const fits = familyOf(from.id) === familyOf(to.id) ? isExact : `${value} IS NULL`;
+  const message = quoteString(
+    `${problem}: its column "${name}" has the type ${to.sql}, which cannot hold the ${from.sql} `,
+  );
+  const converted = familyOf(from.id) === familyOf(to.id) ? cast : `CAST(NULL AS ${to.sql})`;
+  return `CASE WHEN ${fits} THEN ${converted} ELSE error(${message} || CAST(${value} AS VARCHAR)) END`;
+}
+
+function familyOf(id: string): string {
+  if (/INT$|INTEGER|FLOAT|DOUBLE|DECIMAL|BIGNUM/.test(id)) return "number";
+  if (/^(DATE|TIMESTAMP)/.test(id)) return "time";
+  return /VARCHAR|ENUM|UUID/.test(id) ? "text" : id === "ARRAY" ? "LIST" : id;
+}
+
+function isSameName(a: string, b: string): boolean {
+  return a.toLowerCase() === b.toLowerCase();
+}
+
+/** Parquet has no 128-bit integer, and DuckDB would round such a column, which every sum of integers is, to DOUBLE. */
+function withoutHugeIntegers(type: string): string {
+  return type.replace(/('[^']*'|"[^"]*")|U?HUGEINT/g, (_, quoted: string | undefined) => quoted ?? "DECIMAL(38, 0)");
+}
