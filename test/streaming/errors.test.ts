@@ -152,7 +152,7 @@ describe("a checkpoint", () => {
     await expectUsable();
   });
 
-  it.each(["metadata", "offsets/1", "commits/1", "state/0-0.delta/0-1"])("reports damage to %s", async (name) => {
+  it.each(["metadata", "offsets/1", "commits/1", "state/1-0/0-1"])("reports damage to %s", async (name) => {
     const { stream, options, expectUsable } = await writtenCheckpoint();
     const path = join(options.checkpointLocation, name);
     const bytes = readFileSync(path);

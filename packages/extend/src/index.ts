@@ -78,6 +78,7 @@ export {
   isValidDate,
   isZodSchema,
   KeyMap,
+  keysEqual,
   kindOf,
   legacyCalendarError,
   legacyCalendarLimit,
@@ -110,6 +111,7 @@ export {
   unscaledDecimal,
   userFunctionError,
   withChecksum,
+  withRetries,
   writeObject,
 } from "./task/api.js";
 export type { Batch } from "./task/batches.js";

@@ -9,8 +9,8 @@ import {
   userFunctionError,
 } from "volley/extend";
 import { invalidArgument, requireFunction, requireOneOf, requireText } from "./core/arguments.js";
-import { type Duration, parseDuration } from "./core/duration.js";
-import { KeyedStream } from "./keyed-stream.js";
+import { type Duration, parseDuration, parsePositiveDuration } from "./core/duration.js";
+import { KeyedStream, parseTimeToLive, type StateOptions } from "./keyed-stream.js";
 import { deduplicate, deduplicateWithinWatermark } from "./operators/deduplicate.js";
 import type { RowFunction, Timed } from "./operators/event-time.js";
 import { intervalJoin } from "./operators/join.js";
@@ -33,6 +33,20 @@ export interface JoinOptions<L, R, K> {
   readonly after: Duration;
   /** "leftOuter" also emits `[left, undefined]` for a left row that can no longer match. The default is "inner". */
   readonly joinType?: "inner" | "leftOuter" | undefined;
+}
+
+/** The options of `withWatermark`. */
+export interface WatermarkOptions {
+  /**
+   * After this much processing time without rows, this input no longer holds back the query's watermark, and a Kafka
+   * partition no longer holds back this input's. By default, a partition is idle after a minute, and an input never.
+   */
+  readonly idleTimeout?: Duration | undefined;
+  /**
+   * A row whose event time is further ahead of the clock does not move the watermark, and causes a warning. It is
+   * processed like any other row. The default is one day, and Infinity removes the bound.
+   */
+  readonly maxAhead?: Duration | undefined;
 }
 
 /** One node per source object, so that a query reads a source once even if it was passed to `readStream` twice. */
@@ -143,6 +157,7 @@ export class DataStream<T> {
     const hasEventTime = delays.length === nodes.length;
     return this.#derive({
       kind: "stateless",
+      keepsPartitions: true,
       parents: hasEventTime ? nodes : nodes.map(withoutEventTime),
       delayMs: hasEventTime ? Math.max(...delays) : undefined,
       apply: (...rdds) => this.#context.union(rdds),
@@ -165,11 +180,18 @@ export class DataStream<T> {
       }
       return returnedRdd(result as RddLike<unknown>, "the function given to transform");
     };
-    return this.#derive({ kind: "stateless", parents: [withoutEventTime(this.#node)], delayMs: undefined, apply });
+    return this.#derive({
+      kind: "stateless",
+      keepsPartitions: false,
+      parents: [withoutEventTime(this.#node)],
+      delayMs: undefined,
+      apply,
+    });
   }
 
   /**
    * Gives each row an event time. A batch's watermark is the largest event time of the earlier batches minus `delay`.
+   * Over Kafka, it is the least such time of the partitions that are not idle.
    * If several inputs have watermarks, the query uses the least. After a join or custom state, the watermark also waits
    * for the rows that this operator can still emit.
    *
@@ -179,26 +201,31 @@ export class DataStream<T> {
    * @example clicks.withWatermark((click) => click.at, "10 minutes")
    * @see Spark's Dataset.withWatermark
    */
-  withWatermark(eventTime: (row: T) => number | Date, delay: Duration): DataStream<T> {
+  withWatermark(eventTime: (row: T) => number | Date, delay: Duration, options: WatermarkOptions = {}): DataStream<T> {
     requireFunction(eventTime, "withWatermark");
+    checkOptions(options, "withWatermark", ["idleTimeout", "maxAhead"]);
+    const { idleTimeout, maxAhead = "1 day" } = options;
     return this.#derive({
       kind: "watermark",
       parents: [withoutEventTime(this.#node)],
       eventTime: eventTime as RowFunction,
       site: new CallSite("withWatermark"),
       delayMs: parseDuration(delay, "withWatermark"),
+      idleTimeoutMs:
+        idleTimeout === undefined ? undefined : parsePositiveDuration(idleTimeout, "withWatermark: idleTimeout"),
+      maxAheadMs: maxAhead === Number.POSITIVE_INFINITY ? maxAhead : parseDuration(maxAhead, "withWatermark: maxAhead"),
     });
   }
 
   /**
-   * Keeps the first row of each key. Keys are remembered forever, so the state grows with their number.
+   * Keeps the first row of each key. Without `timeToLive`, keys are remembered forever, so the state keeps growing.
    *
    * @see Spark's Dataset.dropDuplicates
    */
-  dropDuplicates(key: (row: T) => unknown): DataStream<T> {
+  dropDuplicates(key: (row: T) => unknown, options: StateOptions = {}): DataStream<T> {
     requireFunction(key, "dropDuplicates");
     const { delayMs } = this.#node;
-    const operator = deduplicate(key as RowFunction, delayMs !== undefined);
+    const operator = deduplicate(key as RowFunction, delayMs !== undefined, parseTimeToLive(options, "dropDuplicates"));
     return this.#derive({ kind: "stateful", parents: [this.#node], delayMs, operator });
   }
 
@@ -248,9 +275,15 @@ export class DataStream<T> {
    * @example clicks.groupByKey((click) => click.page).count()
    * @see Spark's Dataset.groupByKey
    */
-  groupByKey<K>(key: (row: T) => K): KeyedStream<K, T> {
+  groupByKey<K>(key: (row: T) => K, options: StateOptions = {}): KeyedStream<K, T> {
     requireFunction(key, "groupByKey");
-    return new KeyedStream({ node: this.#node, key: key as RowFunction, derive: (node) => this.#derive(node) });
+    const timeToLiveMs = parseTimeToLive(options, "groupByKey");
+    return new KeyedStream({
+      node: this.#node,
+      key: key as RowFunction,
+      timeToLiveMs,
+      derive: (node) => this.#derive(node),
+    });
   }
 
   /**
@@ -279,7 +312,7 @@ export class DataStream<T> {
     // The RDDs are created for each batch, when the user's call is no longer on the stack.
     const site = new CallSite("stream");
     const apply = (rdd: RDD<unknown>) => site.attribute(() => create(rdd));
-    return this.#derive({ kind: "stateless", parents: [this.#node], delayMs, apply });
+    return this.#derive({ kind: "stateless", keepsPartitions: true, parents: [this.#node], delayMs, apply });
   }
 
   #nodeOf<U>(other: DataStream<U>, method: string): StreamNode {

@@ -4,18 +4,21 @@ import { defineErrors } from "volley/extend";
 import { ERROR_CODES } from "./error-codes.js";
 
 export type { Duration } from "./core/duration.js";
-export { type DataStream, type JoinOptions, readStream } from "./data-stream.js";
+export { type DataStream, type JoinOptions, readStream, type WatermarkOptions } from "./data-stream.js";
 export type { ERROR_CODES } from "./error-codes.js";
+export type { KafkaConnectionOptions, KafkaTlsOptions } from "./kafka/connection-options.js";
 export { type KafkaMessage, type KafkaSinkOptions, kafkaSink } from "./kafka/kafka-sink.js";
 export { type KafkaSourceOptions, kafkaSource } from "./kafka/kafka-source.js";
-export type { KafkaRecord } from "./kafka/read-range.js";
-export type { GroupedStream, KeyedStream, Total } from "./keyed-stream.js";
+export type { KafkaHeader, KafkaRecord } from "./kafka/read-range.js";
+export type { GroupedStream, KeyedStream, StateOptions, Total } from "./keyed-stream.js";
+export type { LateRow } from "./operators/event-time.js";
 export type { GroupState } from "./operators/group-state.js";
 export type { OutputMode } from "./operators/stateful-operator.js";
 export type { KeyTotal, WindowTotal } from "./operators/totals.js";
-export type { StreamingQueryProgress } from "./query/query-execution.js";
+export type { StreamingQueryProgress } from "./query/progress.js";
 export type { StreamingQuery } from "./query/streaming-query.js";
 export type { Trigger, WriteStreamOptions } from "./query/write-options.js";
+export { type ReadStateOptions, readState } from "./read-state.js";
 export { type FileSinkOptions, fileSink } from "./sinks/file-sink.js";
 export { type IterableSink, iterableSink } from "./sinks/iterable-sink.js";
 export { type MemorySink, memorySink } from "./sinks/memory-sink.js";
@@ -24,5 +27,6 @@ export { type FileSourceOptions, fileSource, type RecordSourceOptions } from "./
 export { type IterableSourceOptions, iterableSource } from "./sources/iterable-source.js";
 export { type MemorySource, memorySource } from "./sources/memory-source.js";
 export type { BuiltInSource, CustomSource, Source } from "./sources/source.js";
+export type { StateRow } from "./state/state-rows.js";
 
 defineErrors(ERROR_CODES);

@@ -1,4 +1,4 @@
-import { showValue } from "volley/extend";
+import { checkOptions, showValue } from "volley/extend";
 import { invalidArgument, requireFunction } from "./core/arguments.js";
 import { type Duration, parsePositiveDuration } from "./core/duration.js";
 import type { DataStream } from "./data-stream.js";
@@ -10,7 +10,26 @@ import type { StatefulOperator } from "./operators/stateful-operator.js";
 import { type KeyTotal, keyTotals, type WindowTotal, windowTotals } from "./operators/totals.js";
 import { type StreamNode, withoutEventTime } from "./query/stream-plan.js";
 
+/** The options of `groupByKey` and `dropDuplicates`. */
+export interface StateOptions {
+  /**
+   * Removes the state of a key that has had no row for this much processing time. It applies to totals without a window,
+   * custom state and duplicates. By default, state is kept forever.
+   */
+  readonly timeToLive?: Duration | undefined;
+}
+
+/** @internal Returns Infinity if there is no time to live. */
+export function parseTimeToLive(options: StateOptions, method: string): number {
+  checkOptions(options, method, ["timeToLive"]);
+  const { timeToLive } = options;
+  return timeToLive === undefined
+    ? Number.POSITIVE_INFINITY
+    : parsePositiveDuration(timeToLive, `${method}: timeToLive`);
+}
+
 interface Grouping {
+  readonly timeToLiveMs: number;
   readonly node: StreamNode;
   readonly key: RowFunction;
   readonly derive: <U>(node: StreamNode) => DataStream<U>;
@@ -66,10 +85,10 @@ export class KeyedStream<K, T> extends GroupedStream<K, T, false> {
 
   /** @internal */
   constructor(grouping: Grouping) {
-    const { node, key, derive } = grouping;
+    const { node, key, timeToLiveMs, derive } = grouping;
     const parents = [withoutEventTime(node)];
     super((aggregator) =>
-      derive({ kind: "stateful", parents, delayMs: undefined, operator: keyTotals(key, aggregator) }),
+      derive({ kind: "stateful", parents, delayMs: undefined, operator: keyTotals(key, aggregator, timeToLiveMs) }),
     );
     this.#grouping = grouping;
   }
@@ -117,13 +136,15 @@ export class KeyedStream<K, T> extends GroupedStream<K, T, false> {
    */
   flatMapGroupsWithState<S, U>(f: (key: K, rows: T[], state: GroupState<S>) => Iterable<U>): DataStream<U> {
     requireFunction(f, "flatMapGroupsWithState");
-    const { node, key, derive } = this.#grouping;
-    const operator = groupsWithState(key, f as GroupFunction, node.delayMs !== undefined);
+    const { node, key, timeToLiveMs, derive } = this.#grouping;
+    const operator = groupsWithState(key, f as GroupFunction, node.delayMs !== undefined, timeToLiveMs);
     return derive({ kind: "stateful", parents: [node], delayMs: undefined, operator });
   }
 
   #windowed(operatorOf: (aggregator: Aggregator) => StatefulOperator): GroupedStream<K, T, true> {
-    const { node, derive } = this.#grouping;
+    const { node, timeToLiveMs, derive } = this.#grouping;
+    if (Number.isFinite(timeToLiveMs))
+      throw invalidArgument("timeToLive does not apply to windows, because the watermark removes their state");
     return new GroupedStream((aggregator) =>
       derive({ kind: "stateful", parents: [node], delayMs: node.delayMs, operator: operatorOf(aggregator) }),
     );

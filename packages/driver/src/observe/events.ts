@@ -172,6 +172,7 @@ export const EventSchema = z.discriminatedUnion("kind", [
     kind: z.literal("libraryProgress"),
     library: text,
     id: text,
+    name: text.optional(),
     metrics: z.record(z.string(), z.number()),
   }),
   /** The plan of a query. A later event with the same `library` and `id` replaces it. */

@@ -118,6 +118,8 @@ export type LibraryEvent =
       readonly library: string;
       /** Identifies the computation that made progress, such as a streaming query. */
       readonly id: string;
+      /** The name that the user gave the computation. */
+      readonly name?: string;
       /** Finite numbers by name. */
       readonly metrics: Readonly<Record<string, number>>;
     }

@@ -2,7 +2,9 @@
 
 import { defineErrors } from "@volley/engine/lib/errors.js";
 import { KeyMap } from "@volley/engine/lib/key-map.js";
+import { keysEqual } from "@volley/engine/lib/keys-equal.js";
 import { compareValues as compareKeys } from "@volley/engine/lib/ordering.js";
+import { withRetries } from "@volley/engine/lib/retry.js";
 import { showValue } from "@volley/engine/lib/show-value.js";
 import { estimateSize } from "@volley/engine/lib/size-estimate.js";
 import { requireText } from "@volley/engine/runtime/text/file-signatures.js";
@@ -91,6 +93,7 @@ export {
   isValidDate,
   isZodSchema,
   KeyMap,
+  keysEqual,
   kindOf,
   legacyCalendarError,
   legacyCalendarLimit,
@@ -123,5 +126,6 @@ export {
   unscaledDecimal,
   userFunctionError,
   withChecksum,
+  withRetries,
   writeObject,
 };

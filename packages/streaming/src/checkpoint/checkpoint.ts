@@ -5,7 +5,7 @@
  *     epochs/<e>           one per start; a query that finds a later epoch than its own is fenced
  *     offsets/<n>          the plan of batch n
  *     commits/<n>          written when the sink has batch n
- *     state/<n>-<e>.delta  or .snapshot: one object per stateful operator and partition
+ *     state/<n>-<e>        the segments of batch n: one object per stateful operator and partition
  *     sources/<i>/<k>-<e>  the logs of file and iterable sources
  *
  * Log records are created exclusively, and all other names contain the epoch. A fenced query that has not noticed yet
@@ -18,9 +18,9 @@ import { claimDirectory, type DirectoryClaim, lastEntry, type StorageDirectory }
 import { type BatchCommit, type BatchPlan, type Offset, sameOffset } from "../core/log-records.js";
 import { damaged, encodeRecord, readRecord } from "./checksum.js";
 import { describePart, matchParts, type PartIdentity } from "./match-parts.js";
-import { removeOldEntries } from "./retention.js";
+import { oldestRetained, removeOldEntries } from "./retention.js";
 
-const FORMAT_VERSION = 2;
+const FORMAT_VERSION = 3;
 
 /** The parts of a query that cannot change between runs. */
 export interface QueryShape {
@@ -62,12 +62,17 @@ export class Checkpoint {
   }
 
   /** Takes over the directory. A query that does not match is rejected before it can fence another. */
-  static async open(directory: StorageDirectory, shape: QueryShape, defaults: Defaults): Promise<Checkpoint> {
+  static async open(
+    directory: StorageDirectory,
+    shape: QueryShape,
+    defaults: Defaults,
+    mayRepartition: boolean,
+  ): Promise<Checkpoint> {
     let stored!: QueryMetadata;
     let order!: PartOrder;
     const claim = await claimDirectory(directory, async () => {
       stored = await loadMetadata(directory, shape, defaults);
-      order = requireMatch(directory.path, stored, shape);
+      order = requireMatch(directory.path, stored, shape, mayRepartition);
     });
     if (claim === undefined) {
       throw new VolleyError(
@@ -79,6 +84,7 @@ export class Checkpoint {
       // The query may have added names or topics, which the next run must find.
       const metadata = {
         ...stored,
+        numPartitions: shape.numPartitions ?? stored.numPartitions,
         sources: order.sources.map((index) => shape.sources[index]!),
         operators: order.operators.map((index) => shape.operators[index]!),
       };
@@ -99,19 +105,6 @@ export class Checkpoint {
     );
   }
 
-  /** Returns the last commit, and the batch after it if that was planned. */
-  async recover(): Promise<{ commit: BatchCommit | undefined; open: BatchPlan | undefined }> {
-    const { directory } = this;
-    const lastCommit = await lastEntry(directory, "commits");
-    const lastPlan = await lastEntry(directory, "offsets");
-    if (lastPlan < lastCommit) throw damaged(`${directory.path}/offsets/${lastCommit}`, "is missing");
-    // A fenced query may have added a record between the two listings, so the commit is chosen by the plan.
-    const plan = lastPlan < 0 ? undefined : await readRecord<BatchPlan>(directory, `offsets/${lastPlan}`);
-    const committed = lastPlan === lastCommit ? lastCommit : lastPlan - 1;
-    const commit = committed < 0 ? undefined : await readRecord<BatchCommit>(directory, `commits/${committed}`);
-    return { commit, open: committed === lastPlan ? undefined : plan };
-  }
-
   /** Returns false if the record exists. */
   async append(log: "offsets" | "commits", record: BatchPlan | BatchCommit): Promise<boolean> {
     await this.requireOwnership();
@@ -119,8 +112,34 @@ export class Checkpoint {
   }
 
   async removeOldBatches(latest: number): Promise<void> {
-    for (const log of ["commits", "offsets", "state"]) await removeOldEntries(this.directory, log, latest);
+    const oldest = oldestRetained(latest);
+    if (oldest === undefined) return;
+    // Later commits refer only to these segments and to newer ones.
+    const { states } = await readRecord<BatchCommit>(this.directory, `commits/${oldest}`);
+    const inUse = states.flatMap((state) => state.segments.map((segment) => segment.name));
+    for (const log of ["commits", "offsets"]) await removeOldEntries(this.directory, log, latest);
+    await removeOldEntries(this.directory, "state", latest, inUse);
   }
+}
+
+/** Returns the last commit, and the batch after it if that was planned. */
+export async function lastRecords(
+  directory: StorageDirectory,
+): Promise<{ commit: BatchCommit | undefined; open: BatchPlan | undefined }> {
+  const lastCommit = await lastEntry(directory, "commits");
+  const lastPlan = await lastEntry(directory, "offsets");
+  if (lastPlan < lastCommit) throw damaged(`${directory.path}/offsets/${lastCommit}`, "is missing");
+  // A fenced query may have added a record between the two listings, so the commit is chosen by the plan.
+  const plan = lastPlan < 0 ? undefined : await readRecord<BatchPlan>(directory, `offsets/${lastPlan}`);
+  const committed = lastPlan === lastCommit ? lastCommit : lastPlan - 1;
+  const commit = committed < 0 ? undefined : await readRecord<BatchCommit>(directory, `commits/${committed}`);
+  return { commit, open: committed === lastPlan ? undefined : plan };
+}
+
+export async function readMetadata(directory: StorageDirectory): Promise<QueryMetadata> {
+  const metadata = await readRecord<QueryMetadata>(directory, "metadata");
+  if (metadata.formatVersion === FORMAT_VERSION) return metadata;
+  throw mismatch(directory.path, "the format version", metadata.formatVersion, FORMAT_VERSION);
 }
 
 async function loadMetadata(directory: StorageDirectory, shape: QueryShape, defaults: Defaults) {
@@ -128,26 +147,34 @@ async function loadMetadata(directory: StorageDirectory, shape: QueryShape, defa
     const metadata = { formatVersion: FORMAT_VERSION, queryId: randomUUID(), ...shape, ...(await defaults()) };
     await directory.create("metadata", encodeRecord(metadata));
   }
-  return readRecord<QueryMetadata>(directory, "metadata");
+  return readMetadata(directory);
 }
 
-function requireMatch(path: string, stored: QueryMetadata, shape: QueryShape): PartOrder {
-  const mismatch = (what: string, was: unknown, is: unknown) =>
-    new VolleyError(
-      "CHECKPOINT_MISMATCH",
-      `the checkpoint ${path} was written with ${what} ${was}, but this query has ${is}. ` +
-        "Undo the change, or use a new checkpointLocation",
-    );
+function mismatch(
+  path: string,
+  what: string,
+  was: unknown,
+  is: unknown,
+  advice = "Undo the change, or use a new checkpointLocation",
+) {
+  return new VolleyError(
+    "CHECKPOINT_MISMATCH",
+    `the checkpoint ${path} was written with ${what} ${was}, but this query has ${is}. ${advice}`,
+  );
+}
+
+function requireMatch(path: string, stored: QueryMetadata, shape: QueryShape, mayRepartition: boolean): PartOrder {
   const orderOf = (what: string, was: readonly PartIdentity[], is: readonly PartIdentity[]) => {
     const order = matchParts(was, is);
     if (order !== undefined) return order;
-    throw mismatch(what, `[${was.map(describePart).join(", ")}]`, `[${is.map(describePart).join(", ")}]`);
+    throw mismatch(path, what, `[${was.map(describePart).join(", ")}]`, `[${is.map(describePart).join(", ")}]`);
   };
-  const { formatVersion, numPartitions } = stored;
-  if (formatVersion !== FORMAT_VERSION) throw mismatch("the format version", formatVersion, FORMAT_VERSION);
+  const { numPartitions } = stored;
   const sources = orderOf("the sources", stored.sources, shape.sources);
   const operators = orderOf("the stateful operators", stored.operators, shape.operators);
-  if (numPartitions !== (shape.numPartitions ?? numPartitions))
-    throw mismatch("numPartitions", numPartitions, shape.numPartitions);
+  if (!mayRepartition && numPartitions !== (shape.numPartitions ?? numPartitions)) {
+    const advice = 'To repartition the state, give writeStream the option allowChanges: ["numPartitions"]';
+    throw mismatch(path, "numPartitions", numPartitions, shape.numPartitions, advice);
+  }
   return { sources, operators };
 }

@@ -17,6 +17,36 @@ export interface BatchPlan {
   readonly lateWatermarks: readonly (number | null)[];
   /** The batch's processing time, in epoch milliseconds. */
   readonly clockMs: number;
+  /** A repeated batch gives its sink this number, even if the query's has changed. */
+  readonly numPartitions: number;
+}
+
+/** How far an input or a Kafka partition has come. */
+export interface TimeProgress {
+  /** The largest event time so far minus the delay. */
+  readonly watermark: number | null;
+  /** The processing times of the last batch that had rows, and of the last that read new offsets. */
+  readonly lastRowMs: number;
+  readonly lastReadMs: number;
+}
+
+export interface InputProgress extends TimeProgress {
+  readonly partitions: Readonly<Record<string, TimeProgress>>;
+}
+
+/** The state of one operator after a batch. */
+export interface OperatorState {
+  readonly numPartitions: number;
+  /** Directories of `state`, with their sizes: a snapshot, and then the log of changes from oldest to newest. */
+  readonly segments: readonly { readonly name: string; readonly bytes: number }[];
+  readonly numRows: number;
+  readonly snapshotRows: number;
+  /** The timers before these times have fired, except those that the last batch has set. */
+  readonly watermark: number | null;
+  readonly clockMs: number;
+  readonly timeToLiveMs: number | null;
+  /** The types that keys and values have had. */
+  readonly types: readonly string[];
 }
 
 /** The record `commits/<batchId>`. It has everything that is needed to plan the next batch. */
@@ -25,12 +55,12 @@ export interface BatchCommit {
   readonly end: readonly Offset[];
   readonly watermark: number | null;
   readonly stateWatermarks: readonly (number | null)[];
-  /** For each `withWatermark`, the largest event time so far minus the delay. */
-  readonly operatorWatermarks: readonly (number | null)[];
+  /** One for each `withWatermark`. */
+  readonly inputs: readonly InputProgress[];
   /** The earliest processing-time timeout in the state. */
   readonly nextTimeoutMs: number | null;
-  /** The directories that make up the state: a snapshot, unless the query is young, and the deltas after it. */
-  readonly stateVersions: readonly string[];
+  /** One for each stateful operator. */
+  readonly states: readonly OperatorState[];
 }
 
 export function sameOffset(a: Offset, b: Offset): boolean {

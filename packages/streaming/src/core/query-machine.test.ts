@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
-import type { BatchCommit, BatchPlan } from "./log-records.js";
+import type { BatchCommit, BatchPlan, OperatorState } from "./log-records.js";
 import { type QueryCommand, type QueryEvent, QueryMachine } from "./query-machine.js";
 
 /** A checkpoint, a source whose rows are their own event times, and a sink that records every call. */
@@ -17,16 +17,26 @@ class World {
       case "recover":
         return { kind: "recovered", commit: this.commits.at(-1), open: this.plans[this.commits.length] };
       case "poll":
-        return { kind: "polled", end: [this.available], isExhausted: true, nowMs: ++this.nowMs };
+        return {
+          kind: "polled",
+          end: [this.available],
+          backlogs: [{ hasRows: false, partitions: undefined }],
+          isExhausted: true,
+          isDraining: false,
+          nowMs: ++this.nowMs,
+        };
       case "logOffsets":
         if (command.plan.batchId < this.plans.length) return { kind: "conflict" };
         this.plans.push(command.plan);
         return { kind: "offsetsLogged" };
       case "run": {
         const { start, end, batchId } = command.plan;
-        const operatorWatermarks = [start[0] === end[0] ? Number.NEGATIVE_INFINITY : (end[0] as number)];
-        const stateVersions = [...command.stateVersions, String(batchId)];
-        return { kind: "ran", outcome: { operatorWatermarks, nextTimeoutMs: this.nextTimeoutMs, stateVersions } };
+        const hasRows = start[0] !== end[0];
+        const watermark = hasRows ? (end[0] as number) : Number.NEGATIVE_INFINITY;
+        const inputs = [{ watermark, hasRows, wasRead: hasRows, partitions: {} }];
+        const segments = [...(command.states[0]?.segments ?? []), { name: String(batchId), bytes: 0 }];
+        const states = [{ segments } as unknown as OperatorState];
+        return { kind: "ran", outcome: { inputs, nextTimeoutMs: this.nextTimeoutMs, states } };
       }
       case "write":
         this.written.push(this.plans[command.batchId]!);
@@ -40,8 +50,8 @@ class World {
 
   /** Returns a function that executes one command of a new query, and returns whether the query continues. */
   start(): () => boolean {
-    const flow = { isAfterState: [false], propagate: (watermark: number) => [watermark] };
-    const machine = new QueryMachine({ flow, initialOffsets: [0], intervalMs: 0 });
+    const flow = { isAfterState: [false], idleTimeoutsMs: [undefined], propagate: (watermark: number) => [watermark] };
+    const machine = new QueryMachine({ flow, initialOffsets: [0], intervalMs: 0, numPartitions: 1 });
     let command = { kind: "recover" } as QueryCommand;
     return () => {
       if (command.kind !== "end") command = machine.step(this.execute(command));
@@ -76,7 +86,9 @@ it("batches cover the input exactly once, under any crashes and with two competi
         plans.slice(0, -1).map((plan) => plan.watermark),
       );
       expect([...new Set(written)]).toEqual(plans);
-      expect(commits.at(-1)?.stateVersions ?? []).toEqual(plans.map((plan) => String(plan.batchId)));
+      expect(commits.at(-1)?.states[0]?.segments.map(({ name }) => name) ?? []).toEqual(
+        plans.map((plan) => String(plan.batchId)),
+      );
       expect(commits.at(-1)?.watermark ?? 0).toBe(available);
     }),
     { seed: 31, numRuns: 300 },

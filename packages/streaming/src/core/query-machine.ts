@@ -6,12 +6,22 @@
  * and the next run repeats the batch from that record and the state of batch n - 1.
  */
 
-import { type BatchCommit, type BatchPlan, finiteOrNull, type Offset, sameOffset } from "./log-records.js";
+import { advance, type Backlog, type InputReading, inputWatermark, leastActive } from "./input-watermarks.js";
+import {
+  type BatchCommit,
+  type BatchPlan,
+  finiteOrNull,
+  type Offset,
+  type OperatorState,
+  sameOffset,
+} from "./log-records.js";
 
 /** How the watermarks of a query reach its stateful operators. */
 export interface WatermarkFlow {
   /** For each `withWatermark`, whether its rows have waited for another watermark. It then cannot hold that one back. */
   readonly isAfterState: readonly boolean[];
+  /** For each `withWatermark`, its option `idleTimeout`. */
+  readonly idleTimeoutsMs: readonly (number | undefined)[];
   /** Returns the watermark of each stateful operator, given the query's and that of each `withWatermark`. */
   propagate(watermark: number, operatorWatermarks: readonly number[]): readonly number[];
 }
@@ -19,22 +29,34 @@ export interface WatermarkFlow {
 export interface MachineSettings {
   readonly flow: WatermarkFlow;
   readonly initialOffsets: readonly Offset[];
+  readonly numPartitions: number;
   /** The least time between two triggers. */
   readonly intervalMs: number;
 }
 
 /** The measurements of a batch that the next one depends on. */
 export interface BatchOutcome {
-  /** For each `withWatermark`, the batch's largest event time minus the delay, or -Infinity without rows. */
-  readonly operatorWatermarks: readonly number[];
+  /** One for each `withWatermark`. */
+  readonly inputs: readonly InputReading[];
   /** Infinity if there is no processing-time timeout. */
   readonly nextTimeoutMs: number;
-  readonly stateVersions: readonly string[];
+  readonly states: readonly OperatorState[];
+}
+
+export interface Poll {
+  readonly end: readonly Offset[];
+  /** One for each `withWatermark`. */
+  readonly backlogs: readonly Backlog[];
+  /** Whether no rows will come after `end`. */
+  readonly isExhausted: boolean;
+  /** Whether the query is finishing its work before it stops, and so does not wait for a trigger. */
+  readonly isDraining: boolean;
+  readonly nowMs: number;
 }
 
 export type QueryEvent =
   | { readonly kind: "recovered"; readonly commit: BatchCommit | undefined; readonly open: BatchPlan | undefined }
-  | { readonly kind: "polled"; readonly end: readonly Offset[]; readonly isExhausted: boolean; readonly nowMs: number }
+  | ({ readonly kind: "polled" } & Poll)
   | { readonly kind: "offsetsLogged" }
   | { readonly kind: "ran"; readonly outcome: BatchOutcome }
   | { readonly kind: "written" }
@@ -53,7 +75,7 @@ export type QueryCommand =
       readonly isCaughtUp: boolean;
     }
   | { readonly kind: "logOffsets"; readonly plan: BatchPlan }
-  | { readonly kind: "run"; readonly plan: BatchPlan; readonly stateVersions: readonly string[] }
+  | { readonly kind: "run"; readonly plan: BatchPlan; readonly states: readonly OperatorState[] }
   | { readonly kind: "write"; readonly batchId: number }
   | { readonly kind: "logCommit"; readonly commit: BatchCommit }
   | { readonly kind: "end" };
@@ -78,7 +100,7 @@ export class QueryMachine {
         this.#plan = event.open;
         return event.open === undefined ? this.#poll(false) : this.#run();
       case "polled":
-        return this.#decide(event.end, event.isExhausted, event.nowMs);
+        return this.#decide(event);
       case "offsetsLogged":
         return this.#run();
       case "ran":
@@ -103,13 +125,14 @@ export class QueryMachine {
   }
 
   #run(): QueryCommand {
-    return { kind: "run", plan: this.#plan as BatchPlan, stateVersions: this.#committed?.stateVersions ?? [] };
+    return { kind: "run", plan: this.#plan as BatchPlan, states: this.#committed?.states ?? [] };
   }
 
-  #decide(end: readonly Offset[], isExhausted: boolean, nowMs: number): QueryCommand {
+  #decide(poll: Poll): QueryCommand {
+    const { end, isExhausted, isDraining, nowMs } = poll;
     const committed = this.#committed;
-    const { flow, intervalMs } = this.#settings;
-    const watermarks = nextWatermarks(committed, flow);
+    const { flow, intervalMs, numPartitions } = this.#settings;
+    const watermarks = nextWatermarks(committed, flow, poll);
     const hasMoved = watermarks.stateWatermarks.some((time, index) => time !== watermarks.lateWatermarks[index]);
     const hasProgress = !sameOffset(this.#start, end) || hasMoved;
     const hasTimeouts = (committed?.nextTimeoutMs ?? Number.POSITIVE_INFINITY) < nowMs && !this.#ranForTimeouts;
@@ -121,23 +144,31 @@ export class QueryMachine {
       if (isTriggered) this.#triggerAtMs = nowMs + intervalMs;
       return isExhausted ? { kind: "end" } : this.#poll(true);
     }
-    if (!isTriggered) return this.#poll(false);
+    if (!isTriggered && !isDraining) return this.#poll(false);
     this.#triggerAtMs = nowMs + intervalMs;
     this.#ranForTimeouts = !hasProgress;
     const batchId = (committed?.batchId ?? -1) + 1;
-    this.#plan = { batchId, start: this.#start, end, ...watermarks, clockMs: nowMs };
+    this.#plan = { batchId, start: this.#start, end, ...watermarks, clockMs: nowMs, numPartitions };
     return { kind: "logOffsets", plan: this.#plan };
   }
 }
 
 /** A watermark never moves back, not even if a restart adds a `withWatermark` or increases a delay. */
-function nextWatermarks(commit: BatchCommit | undefined, { isAfterState, propagate }: WatermarkFlow) {
+function nextWatermarks(commit: BatchCommit | undefined, flow: WatermarkFlow, { backlogs, nowMs }: Poll) {
+  const { isAfterState, idleTimeoutsMs, propagate } = flow;
   const orNever = (time: number | null | undefined) => time ?? Number.NEGATIVE_INFINITY;
-  const measured = commit?.operatorWatermarks.length === isAfterState.length ? commit.operatorWatermarks : [];
-  const times = isAfterState.map((_, index) => orNever(measured[index]));
-  const ofInputs = times.filter((_, index) => !isAfterState[index]);
-  const watermark = Math.max(orNever(commit?.watermark), ofInputs.length > 0 ? Math.min(...ofInputs) : orNever(null));
-  const propagated = propagate(watermark, times);
+  const measured = commit?.inputs.length === isAfterState.length ? commit.inputs : [];
+  const inputs = backlogs.map((backlog, index) =>
+    inputWatermark(measured[index], backlog, idleTimeoutsMs[index], nowMs),
+  );
+  const watermark = Math.max(
+    orNever(commit?.watermark),
+    leastActive(inputs.filter((_, index) => !isAfterState[index])),
+  );
+  const propagated = propagate(
+    watermark,
+    inputs.map((input) => input.watermark),
+  );
   const lateWatermarks = propagated.map((_, index) => commit?.stateWatermarks[index] ?? null);
   return {
     watermark: finiteOrNull(watermark),
@@ -147,17 +178,14 @@ function nextWatermarks(commit: BatchCommit | undefined, { isAfterState, propaga
 }
 
 function commitOf(plan: BatchPlan, outcome: BatchOutcome, previous: BatchCommit | undefined): BatchCommit {
-  const earlier =
-    previous?.operatorWatermarks.length === outcome.operatorWatermarks.length ? previous.operatorWatermarks : [];
+  const earlier = previous?.inputs.length === outcome.inputs.length ? previous.inputs : [];
   return {
     batchId: plan.batchId,
     end: plan.end,
     watermark: plan.watermark,
     stateWatermarks: plan.stateWatermarks,
-    operatorWatermarks: outcome.operatorWatermarks.map((time, index) =>
-      finiteOrNull(Math.max(time, earlier[index] ?? Number.NEGATIVE_INFINITY)),
-    ),
+    inputs: outcome.inputs.map((reading, index) => advance(earlier[index], reading, plan.clockMs)),
     nextTimeoutMs: finiteOrNull(outcome.nextTimeoutMs),
-    stateVersions: outcome.stateVersions,
+    states: outcome.states,
   };
 }

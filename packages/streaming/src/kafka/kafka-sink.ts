@@ -1,16 +1,15 @@
-import { checkOptions, partitionOfKey } from "volley/extend";
+import { checkOptions, partitionOfKey, postEvent } from "volley/extend";
 import { requireText } from "../core/arguments.js";
 import { currentQuery } from "../sinks/current-query.js";
 import type { Sink } from "../sinks/sink.js";
-import { parseList } from "./client.js";
-import { writePartition } from "./write-partition.js";
+import { retrying } from "./client.js";
+import { CONNECTION_OPTIONS, type KafkaConnectionOptions, parseCluster } from "./connection-options.js";
+import { describeWrite, writePartition } from "./write-partition.js";
 
 const HASH_VALUES = 2 ** 30;
 
 /** The options of `kafkaSink`. */
-export interface KafkaSinkOptions {
-  /** Brokers as `host:port`, in an array or separated by commas. */
-  readonly bootstrapServers: string | readonly string[];
+export interface KafkaSinkOptions extends KafkaConnectionOptions {
   /** The topic to write to. */
   readonly topic: string;
   /** The prefix of the producers' transactional ids. It must be unique to the query, and the same after a restart. */
@@ -23,6 +22,11 @@ export interface KafkaMessage {
   readonly key?: string | Uint8Array | null | undefined;
   /** null writes a tombstone. */
   readonly value: string | Uint8Array | null;
+  /** An object of names and values, or a list like that of `kafkaSource`, in which a name may repeat. */
+  readonly headers?:
+    | Readonly<Record<string, string | Uint8Array | null>>
+    | readonly { readonly key: string; readonly value: string | Uint8Array | null }[]
+    | undefined;
 }
 
 /**
@@ -35,19 +39,26 @@ export interface KafkaMessage {
  * @example kafkaSink({ bootstrapServers: "localhost:9092", topic: "views", transactionalId: "view-counter" })
  */
 export function kafkaSink(options: KafkaSinkOptions): Sink<KafkaMessage> {
-  checkOptions(options, "kafkaSink", ["bootstrapServers", "topic", "transactionalId"]);
+  checkOptions(options, "kafkaSink", [...CONNECTION_OPTIONS, "topic", "transactionalId"]);
   const { topic, transactionalId } = options;
-  const servers = parseList(options.bootstrapServers, "kafkaSink: bootstrapServers");
+  const cluster = parseCluster(options, "kafkaSink");
   requireText(topic, "kafkaSink: topic");
   requireText(transactionalId, "kafkaSink: transactionalId");
   return {
-    addBatch(rdd, batchId) {
+    addBatch(rdd, batchId, query) {
       const { queryId, numPartitions } = currentQuery(rdd.context, "kafkaSink");
-      const target = { servers, topic, transactionalId, queryId, batchId };
+      const target = { cluster, topic, transactionalId, queryId, batchId };
       // A repeated batch may be partitioned differently, for example on more cores. Its rows must still fall into the
       // same transactions, or skipping the committed ones would repeat some rows and lose others.
       const rows = rdd.keyBy(hashMessage).partitionBy(numPartitions).values();
-      return rows.foreachPartitionAsync(writePartition.bind(undefined, target));
+      const failures = rows.mapPartitionsAsync(writePartition.bind(undefined, target));
+      const warn = (message: string) =>
+        postEvent(rdd.context, { kind: "log", level: "warn", message: `kafkaSink ${message}` });
+      // A task cannot read its rows twice, so the driver repeats the job. The committed partitions are skipped.
+      return retrying(cluster, describeWrite(target), { signal: query?.signal, warn }, async () => {
+        const [failure] = await failures.collect();
+        if (failure !== undefined) throw new Error(failure);
+      });
     },
   };
 }

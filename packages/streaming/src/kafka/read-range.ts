@@ -1,9 +1,18 @@
 /** The task side of the Kafka source. */
 
 import type { Consumer } from "@platformatic/kafka";
-import { TaskContext, VolleyError } from "volley";
-import { createConsumer, loadKafka, READ_COMMITTED, request } from "./client.js";
-import { committedBatches } from "./committed-batches.js";
+import { type CollectionAccumulator, TaskContext, VolleyError } from "volley";
+import { POSITIONS, Session, unknownTopicOf } from "./client.js";
+import type { Cluster } from "./connection-options.js";
+import { type Fetched, fetchBatches } from "./fetch-batches.js";
+
+/** A header of a Kafka record. Several may have the same key. */
+export interface KafkaHeader {
+  /** The header's name. */
+  key: string;
+  /** The value as a Buffer, or null. */
+  value: Uint8Array | null;
+}
 
 /** A record that `kafkaSource` has read. */
 export interface KafkaRecord {
@@ -19,6 +28,8 @@ export interface KafkaRecord {
   offset: number;
   /** The record's time, in epoch milliseconds. */
   timestamp: number;
+  /** The record's headers, in order. */
+  headers: KafkaHeader[];
 }
 
 /** The offsets from `start`, inclusive, to `end`, exclusive. */
@@ -32,61 +43,76 @@ export interface OffsetRange {
 /** For each topic, the id that Kafka gave it. A recreated topic has another id, and its offsets start again. */
 export type TopicIds = Readonly<Record<string, string>>;
 
-const FETCH_BYTES = 4 << 20;
-const FETCH_WAIT_MS = 5000;
-const LOG_APPEND_TIME_FLAG = 1 << 3;
+export interface ReadSettings {
+  readonly cluster: Cluster;
+  readonly topicIds: TopicIds;
+  /** Receives a description of each loss of records. Without it, a loss fails the task. */
+  readonly losses: CollectionAccumulator<string> | undefined;
+}
+
+/** The records up to `nextOffset` no longer exist. */
+interface Loss {
+  readonly reason: string;
+  readonly nextOffset: number;
+}
+
+export function dataLossError(loss: string): VolleyError {
+  const advice = "To continue without those records, give kafkaSource the option failOnDataLoss: false";
+  return new VolleyError("KAFKA_FAILED", `${loss}. ${advice}`);
+}
+
+export function describeLoss({ topic, partition, start, end }: OffsetRange, reason: string): string {
+  return `the offset range ${start} to ${end - 1} of partition ${partition} of the topic "${topic}" is gone, because ${reason}`;
+}
 
 export async function* readRange(
-  servers: readonly string[],
-  topicIds: TopicIds,
+  { cluster, topicIds, losses }: ReadSettings,
   range: OffsetRange,
 ): AsyncGenerator<KafkaRecord> {
   const { topic, partition, end } = range;
-  const consumer = createConsumer(servers);
-  TaskContext.get()?.addTaskCompletionListener(() => consumer.close());
+  const task = TaskContext.get();
+  const session = new Session(cluster, { signal: task?.signal });
+  task?.addTaskCompletionListener(() => session.close());
+  // Copying releases the response's buffer.
+  const copy = (bytes: Buffer | null) => bytes && Buffer.from(bytes);
   for (let position = range.start; position < end; ) {
     const action = `read partition ${partition} of the topic "${topic}" at offset ${position}`;
-    const { records, abortedTransactions } = await request(servers, action, () =>
-      fetch(consumer, range, topicIds[topic]!, position),
+    const result = await session.request(action, (consumer) =>
+      fetch(consumer, { ...range, start: position }, topicIds[topic]!),
     );
-    const last = records?.at(-1);
-    if (records === undefined || last === undefined)
-      throw new VolleyError("KAFKA_FAILED", `cannot ${action}: the partition ends before offset ${end}`);
-
-    for (const batch of committedBatches(records, abortedTransactions ?? [])) {
-      for (const { key, value, offsetDelta, timestampDelta } of batch.records) {
-        const offset = Number(batch.firstOffset) + offsetDelta;
-        if (offset < position || offset >= end) continue;
-        const time =
-          batch.attributes & LOG_APPEND_TIME_FLAG ? batch.maxTimestamp : batch.firstTimestamp + timestampDelta;
-        // Copying releases the response's buffer.
-        const bytes = { key: key && Buffer.from(key), value: value && Buffer.from(value) };
-        yield { ...bytes, topic, partition, offset, timestamp: Number(time) };
+    if ("reason" in result) {
+      const loss = describeLoss({ ...range, start: position, end: result.nextOffset }, result.reason);
+      if (losses === undefined) throw dataLossError(loss);
+      losses.add(loss);
+    } else {
+      for (const { key, value, offset, timestamp, headers: pairs } of result.records) {
+        if (offset >= end) return;
+        if (offset < position) continue;
+        const headers = pairs.map(([name, bytes]) => ({ key: String(name), value: copy(bytes) }));
+        yield { key: copy(key), value: copy(value), topic, partition, offset, timestamp, headers };
       }
     }
-    position = Number(last.firstOffset) + last.lastOffsetDelta + 1;
+    position = result.nextOffset;
   }
 }
 
-/** Uses the raw request, because `Consumer.fetch` filters transactions incorrectly. Version 13 needs Kafka 3.1. */
-async function fetch(consumer: Consumer, { topic, partition }: OffsetRange, topicId: string, position: number) {
-  const metadata = await consumer.metadata({ topics: [topic], autocreateTopics: false });
-  const topicMetadata = metadata.topics.get(topic);
-  const leader = metadata.brokers.get(topicMetadata?.partitions[partition]?.leader ?? -1);
-  if (topicMetadata === undefined || leader === undefined) throw new Error("the partition has no leader");
-  const wanted = {
-    partition,
-    fetchOffset: BigInt(position),
-    partitionMaxBytes: FETCH_BYTES,
-    currentLeaderEpoch: -1,
-    lastFetchedEpoch: -1,
-  };
-  const topics = [{ topicId, partitions: [wanted] }];
-  const connection = await consumer.connections.get(leader);
-  const { api } = loadKafka().fetchV13;
-  // The session id 0 and the epoch -1 ask for a fetch without a session.
-  const response = await api.async(connection, FETCH_WAIT_MS, 1, FETCH_BYTES, READ_COMMITTED, 0, -1, topics, [], "");
-  const result = response.responses[0]?.partitions[0];
-  if (result === undefined) throw new Error("the broker's response has no partition");
-  return result;
+async function fetch(consumer: Consumer, range: OffsetRange, topicId: string): Promise<Fetched | Loss> {
+  const { topic, partition, start, end } = range;
+  const metadata = await consumer.metadata({ topics: [topic] }).catch((error: unknown) => {
+    if (unknownTopicOf(error) === undefined) throw error;
+  });
+  const topicMetadata = metadata?.topics.get(topic);
+  if (topicMetadata?.id !== topicId) return { reason: "the topic was deleted", nextOffset: end };
+  const leader = metadata?.brokers.get(topicMetadata.partitions[partition]?.leader ?? -1);
+  if (leader === undefined) throw new Error("the partition has no leader");
+  const fetched = await fetchBatches(await consumer.connections.get(leader), topicId, partition, start);
+  if (fetched !== undefined) return fetched;
+
+  const offsetAt = async (timestamp: bigint) =>
+    Number((await consumer.listOffsets({ topics: [topic], timestamp })).get(topic)?.[partition]);
+  const earliest = await offsetAt(POSITIONS.earliest);
+  if (earliest > start) return { reason: "Kafka has deleted it", nextOffset: Math.min(earliest, end) };
+  if ((await offsetAt(POSITIONS.latest)) <= start) return { reason: "the partition was truncated", nextOffset: end };
+  // A new leader needs a moment to learn which of its records are committed.
+  throw new Error(`the leader has no committed record at offset ${start} yet`);
 }

@@ -5,11 +5,12 @@
 
 import type { Consumer, Message, MessageToProduce, Producer } from "@platformatic/kafka";
 import { type PartitionRows, type TaskContext, VolleyError } from "volley";
-import { showValue } from "volley/extend";
-import { clientOptions, createConsumer, loadKafka, request } from "./client.js";
+import { isRecord, showValue } from "volley/extend";
+import { clientOptions, createConsumer, isTransient, kafkaFailure, loadKafka, rootCause } from "./client.js";
+import type { Cluster } from "./connection-options.js";
 
 export interface BatchTarget {
-  readonly servers: readonly string[];
+  readonly cluster: Cluster;
   readonly topic: string;
   readonly transactionalId: string;
   readonly queryId: string;
@@ -24,21 +25,41 @@ const RECORD_OVERHEAD_BYTES = 32;
 /** The broker aborts a transaction that takes longer. Until then, a crashed writer delays readers of committed data. */
 const TRANSACTION_TIMEOUT_MS = 5 * 60_000;
 
-export async function writePartition(target: BatchTarget, rows: PartitionRows<unknown>, task: TaskContext) {
+export function describeWrite({ batchId, topic }: BatchTarget): string {
+  return `write batch ${batchId} to the topic "${topic}"`;
+}
+
+/** Returns the cause if the write has failed in a way that another attempt may cure, and otherwise nothing. */
+export async function writePartition(
+  target: BatchTarget,
+  rows: PartitionRows<unknown>,
+  task: TaskContext,
+): Promise<string[]> {
   let writer: PartitionWriter | undefined;
-  const action = `write batch ${target.batchId} to the topic "${target.topic}"`;
-  await request(target.servers, action, async () => {
-    for (const messages of groupMessages(target.topic, rows)) {
+  // An error from reading the rows is the engine's to handle, so only the client's calls are guarded.
+  const attempt = async (call: () => Promise<unknown> | undefined) => {
+    try {
+      await call();
+      return [];
+    } catch (error) {
+      if (isTransient(error)) return [rootCause(error)];
+      throw kafkaFailure(target.cluster, describeWrite(target), error);
+    }
+  };
+  for (const messages of groupMessages(target.topic, rows)) {
+    let isCommitted = false;
+    const failure = await attempt(async () => {
       if (writer === undefined) {
         const created = new PartitionWriter(target, task.partitionId);
         task.addTaskCompletionListener(() => created.close());
-        if (!(await created.begin())) return;
         writer = created;
+        isCommitted = !(await created.begin());
       }
-      await writer.send(messages);
-    }
-    await writer?.commit();
-  });
+      if (!isCommitted) await writer.send(messages);
+    });
+    if (isCommitted || failure.length > 0) return failure;
+  }
+  return attempt(() => writer?.commit());
 }
 
 class PartitionWriter {
@@ -49,10 +70,11 @@ class PartitionWriter {
   #hasSent = false;
 
   constructor(target: BatchTarget, partition: number) {
-    const { servers, transactionalId, queryId } = target;
+    const { cluster, transactionalId, queryId } = target;
     this.#target = target;
     this.#producer = new (loadKafka().Producer)({
-      ...clientOptions(servers),
+      ...clientOptions(cluster),
+      autocreateTopics: true,
       idempotent: true,
       transactionalId: `${transactionalId}-${partition}`,
       timeout: TRANSACTION_TIMEOUT_MS,
@@ -61,7 +83,7 @@ class PartitionWriter {
       producerEpoch: -1,
     });
     // A new checkpoint counts batches from 0 again, so it needs a group of its own.
-    this.#group = createConsumer(servers, `${transactionalId}-${queryId}-${partition}`);
+    this.#group = createConsumer(cluster, `${transactionalId}-${queryId}-${partition}`);
   }
 
   /** Returns false if an earlier attempt has committed the partition. */
@@ -97,7 +119,7 @@ class PartitionWriter {
   async close(): Promise<void> {
     // The task has already failed if there is something to abort. If the abort fails too, the next attempt does it.
     if (this.#hasSent && this.#transaction?.completed === false) await Promise.allSettled([this.#transaction.abort()]);
-    await Promise.all([this.#producer.close(), this.#group.close()]);
+    await Promise.allSettled([this.#producer.close(), this.#group.close()]);
   }
 }
 
@@ -106,7 +128,9 @@ function* groupMessages(topic: string, rows: Iterable<unknown>): Generator<Messa
   let bytes = 0;
   for (const row of rows) {
     const message = toMessage(topic, row);
-    const size = (message.key?.length ?? 0) + (message.value?.length ?? 0) + RECORD_OVERHEAD_BYTES;
+    let size = (message.key?.length ?? 0) + (message.value?.length ?? 0) + RECORD_OVERHEAD_BYTES;
+    if (message.headers instanceof Map)
+      for (const [name, value] of message.headers) size += name.length + (value?.length ?? 0);
     if (messages.length > 0 && bytes + size > SEND_BYTES) {
       yield messages;
       messages = [];
@@ -119,13 +143,25 @@ function* groupMessages(topic: string, rows: Iterable<unknown>): Generator<Messa
 }
 
 function toMessage(topic: string, row: unknown): MessageToProduce {
-  const { key, value } = Object(row) as { key?: unknown; value?: unknown };
+  const { key, value, headers } = Object(row) as { key?: unknown; value?: unknown; headers?: unknown };
   if (value === undefined)
     throw new VolleyError("INVALID_DATA", `kafkaSink takes rows { key?, value }, but ${showValue(row)} has no value`);
   const message: MessageToProduce = { topic };
   if (key !== undefined && key !== null) message.key = toBytes(key, "key");
   if (value !== null) message.value = toBytes(value, "value");
+  if (headers !== undefined && headers !== null) message.headers = toHeaders(headers);
   return message;
+}
+
+/** Each name is a Buffer of its own, so the Map keeps repeated names. The client writes undefined as null. */
+function toHeaders(headers: unknown): Map<Buffer, Buffer> {
+  if (!Array.isArray(headers) && !isRecord(headers))
+    throw new VolleyError("INVALID_DATA", "kafkaSink: a row's headers must be an object or an array of { key, value }");
+  const pairs = Array.isArray(headers)
+    ? headers.map((header) => [header?.key, header?.value])
+    : Object.entries(headers);
+  const toValue = (value: unknown) => (value === null ? undefined : toBytes(value, "header value"));
+  return new Map(pairs.map(([name, value]) => [toBytes(name, "header key"), toValue(value) as Buffer]));
 }
 
 function toBytes(field: unknown, name: string): Buffer {

@@ -8,21 +8,40 @@ import type { ShuffleTools } from "./stateful-operator.js";
 export type Timed<T = unknown> = [time: number, row: T];
 export type RowFunction<R = unknown> = (row: unknown) => R;
 
+/** A row that a stateful operator dropped because it was late. */
+export interface LateRow<T = unknown> {
+  /** The operator's name if it has one, and otherwise its method, such as "window" or "join". */
+  operator: string;
+  /** The row's event time, in epoch milliseconds. */
+  eventTime: number;
+  /** The row as the operator received it. */
+  row: T;
+}
+
 /** Returns epoch milliseconds, or NaN for anything but a finite number or a valid Date. */
 export function toMilliseconds(time: unknown): number {
   const milliseconds = time instanceof Date ? time.getTime() : time;
   return Number.isFinite(milliseconds) ? (milliseconds as number) : Number.NaN;
 }
 
-/** Pairs each row with its event time, and reports the largest. */
-export function* assignEventTime(eventTime: RowFunction, meter: Meter, partition: number, rows: Iterable<unknown>) {
+/** Pairs each row with its event time, and reports the largest that is not after `latestTime`. */
+export function* assignEventTime(
+  eventTime: RowFunction,
+  latestTime: number,
+  meters: Readonly<Record<"largest" | "futureRows", Meter>>,
+  partition: number,
+  rows: Iterable<unknown>,
+) {
   let largest = Number.NEGATIVE_INFINITY;
+  let futureRows = 0;
   for (const row of rows) {
     const time = eventTimeOf(eventTime, row);
-    if (time > largest) largest = time;
+    if (time > latestTime) futureRows++;
+    else if (time > largest) largest = time;
     yield [time, row] as Timed;
   }
-  report(meter, partition, largest);
+  report(meters.largest, partition, largest);
+  report(meters.futureRows, partition, futureRows);
 }
 
 function eventTimeOf(eventTime: RowFunction, row: unknown): number {
@@ -45,10 +64,15 @@ function eventTimeOf(eventTime: RowFunction, row: unknown): number {
  * Drops and counts the rows for which `time + graceMs` is at or before the late watermark. A window's total has the time
  * `end - 1`, but its window is still open while the watermark is `end - 1`, so it is judged by `end`.
  */
-export function dropLateRows(rdd: RDD<unknown>, { batch, meters, windowed }: ShuffleTools, graceMs = 0): RDD<Timed> {
+export function dropLateRows(rdd: RDD<unknown>, tools: ShuffleTools, graceMs = 0): RDD<Timed> {
+  const { batch, meters, windowed, watchLateRows } = tools;
   const limit = batch.lateWatermark - Math.max(graceMs, windowed.has(rdd) ? 1 : 0);
   const keep = keepRowsAfter.bind(undefined, limit, meters.create("lateRows"));
-  return (rdd as RDD<Timed>).mapPartitionsWithIndex(keep);
+  return watchLateRows(rdd as RDD<Timed>, (time) => time <= limit).mapPartitionsWithIndex(keep);
+}
+
+export function* selectLateRows(operator: string, isLate: (time: number) => boolean, rows: Iterable<Timed>) {
+  for (const [eventTime, row] of rows) if (isLate(eventTime)) yield { operator, eventTime, row } satisfies LateRow;
 }
 
 function* keepRowsAfter(limit: number, meter: Meter, partition: number, rows: Iterable<Timed>) {

@@ -4,7 +4,8 @@ import { type RDD, VolleyError } from "volley";
 import { deserialize, serialize, showValue, userFunctionError } from "volley/extend";
 import { invalidArgument } from "../core/arguments.js";
 import { type Duration, parsePositiveDuration } from "../core/duration.js";
-import { ABSENT, type StateLogic } from "../state/state-tasks.js";
+import { ABSENT, NEVER } from "../state/entry.js";
+import { keyedUpdater, type StateLogic } from "../state/keyed-updater.js";
 import { dropLateRows, type RowFunction, toMilliseconds } from "./event-time.js";
 import type { BatchInfo, StatefulOperator } from "./stateful-operator.js";
 
@@ -34,20 +35,24 @@ export type GroupFunction = (key: unknown, rows: unknown[], state: GroupState<un
 /** The value is serialized by itself, so that two keys never share an object that the user's function modifies. */
 type StoredGroup = [value: Uint8Array | undefined, eventTimeout: number, clockTimeout: number];
 
-const NEVER = Number.POSITIVE_INFINITY;
-
-export function groupsWithState(key: RowFunction, f: GroupFunction, hasEventTime: boolean): StatefulOperator {
+export function groupsWithState(
+  key: RowFunction,
+  f: GroupFunction,
+  hasEventTime: boolean,
+  timeToLiveMs: number,
+): StatefulOperator {
   return {
     name: "flatMapGroupsWithState",
     signature: "flatMapGroupsWithState",
     isAggregation: false,
     needsEventTime: false,
+    timeToLiveMs,
     outputModes: ["append", "update", "complete"],
     shuffle([parent], tools) {
       const rows = hasEventTime ? dropLateRows(parent as RDD<unknown>, tools).values() : (parent as RDD<unknown>);
       return rows.keyBy(key as never).groupByKey(tools.partitioner) as RDD<[unknown, unknown]>;
     },
-    logic: (batch) => groupLogic.bind(undefined, f, hasEventTime, batch),
+    updater: (batch) => keyedUpdater.bind(undefined, groupLogic.bind(undefined, f, hasEventTime, batch), batch),
   };
 }
 
@@ -79,7 +84,8 @@ function groupLogic(
       return value === undefined && eventTimeout === NEVER && clockTimeout === NEVER ? ABSENT : group;
     },
     isDue: (_key, group) => hasExpired(group),
-    timeoutMs: ([, , clockTimeout]) => clockTimeout,
+    eventTimer: (_key, [, eventTimeout]) => eventTimeout,
+    clockTimer: ([, , clockTimeout]) => clockTimeout,
   };
 }
 

@@ -1,9 +1,15 @@
-/** The stream-stream join. A key's state is the rows of both sides that can still match, sorted by event time. */
+/**
+ * The stream-stream join. An entry of its state holds the rows of one key, side and event time that arrived in one batch.
+ * A batch therefore appends its rows, and reads only the range of times that they can match.
+ */
 
 import type { RDD } from "volley";
-import { ABSENT, type StateLogic } from "../state/state-tasks.js";
+import { KeyMap, keysEqual } from "volley/extend";
+import { ABSENT, createEntry, type Entry, NEVER } from "../state/entry.js";
+import type { StateReader } from "../state/state-reader.js";
+import type { Changes, StateUpdater } from "../state/state-tasks.js";
 import { dropLateRows, keyTimedRows, type RowFunction, type Timed } from "./event-time.js";
-import type { StatefulOperator } from "./stateful-operator.js";
+import type { BatchInfo, StatefulOperator } from "./stateful-operator.js";
 
 export interface JoinSettings {
   readonly beforeMs: number;
@@ -11,13 +17,12 @@ export interface JoinSettings {
   readonly joinType: "inner" | "leftOuter";
 }
 
-interface BufferedRow {
-  readonly time: number;
-  readonly row: unknown;
-  hasMatched: boolean;
+interface Buffered extends Entry {
+  readonly value: [rows: unknown[], hasMatched: boolean];
 }
 
-type Sides<T> = [left: T[], right: T[]];
+const LEFT = 0;
+const RIGHT = 1;
 
 export function intervalJoin(leftKey: RowFunction, rightKey: RowFunction, settings: JoinSettings): StatefulOperator {
   return {
@@ -32,51 +37,93 @@ export function intervalJoin(leftKey: RowFunction, rightKey: RowFunction, settin
       const keyed = (rows: unknown, key: RowFunction) => keyTimedRows(dropLateRows(rows as RDD<unknown>, tools), key);
       return keyed(left, leftKey).cogroup(keyed(right, rightKey), tools.partitioner) as RDD<[unknown, unknown]>;
     },
-    logic: ({ watermark }) => joinLogic.bind(undefined, settings, watermark),
+    updater: (batch) => joinUpdater.bind(undefined, settings, batch),
   };
 }
 
-function joinLogic(settings: JoinSettings, watermark: number): StateLogic<unknown, Sides<BufferedRow>, Sides<Timed>> {
-  const { beforeMs, afterMs, joinType } = settings;
-  const isLeftExpired = ({ time }: BufferedRow) => time + afterMs < watermark;
-  const isRightExpired = ({ time }: BufferedRow) => time + beforeMs < watermark;
+function joinUpdater({ beforeMs, afterMs, joinType }: JoinSettings, batch: BatchInfo): StateUpdater {
+  const { watermark, lateWatermark, batchId } = batch;
+  /** For each side, how long after its own time a row can match. */
+  const lifetimesMs = [afterMs, beforeMs] as const;
+  const isOuter = joinType === "leftOuter";
 
-  function* matches(left: readonly BufferedRow[], right: readonly BufferedRow[]) {
+  function toEntries(hash: number, key: unknown, side: 0 | 1, rows: readonly Timed[]): Buffered[] {
+    const entries: Buffered[] = [];
+    for (const [time, row] of rows.toSorted((a, b) => a[0] - b[0])) {
+      if (entries.at(-1)?.time !== time) {
+        const eventTimer = time + lifetimesMs[side];
+        entries.push({ ...createEntry(hash, key, ABSENT), value: [[], false], side, time, batchId, eventTimer });
+      }
+      entries.at(-1)!.value[0].push(row);
+    }
+    return entries;
+  }
+
+  /** Returns the stored rows of `side` that may match the new rows of the other side. */
+  function candidates(state: StateReader, side: 0 | 1, others: readonly Buffered[]): Buffered[] {
+    if (others.length === 0) return [];
+    const { hash, key, time } = others[0]!;
+    // The ranges have a margin for the rounding of fractional times.
+    const range = { side, from: time - lifetimesMs[side] - 1, to: others.at(-1)!.eventTimer + 1 };
+    return state.read(hash, range).filter((entry) => keysEqual(entry.key, key)) as Buffered[];
+  }
+
+  /** Both sides are sorted by time. Adds the left entries that match for the first time to `matched`. */
+  function* matches(left: readonly Buffered[], right: readonly Buffered[], matched: Entry[] = []) {
     let first = 0;
-    for (const leftRow of left) {
-      while (first < right.length && right[first]!.time < leftRow.time - beforeMs) first++;
-      for (let index = first; index < right.length; index++) {
-        const rightRow = right[index]!;
-        if (rightRow.time > leftRow.time + afterMs) break;
-        leftRow.hasMatched = true;
-        yield [leftRow.row, rightRow.row];
+    for (const entry of left) {
+      while (first < right.length && right[first]!.time < entry.time - beforeMs) first++;
+      for (let index = first; index < right.length && right[index]!.time <= entry.time + afterMs; index++) {
+        if (isOuter && !entry.value[1]) {
+          entry.value[1] = true;
+          matched.push(entry);
+        }
+        for (const leftRow of entry.value[0]) for (const rightRow of right[index]!.value[0]) yield [leftRow, rightRow];
+      }
+    }
+  }
+
+  function* unmatched({ side, value: [rows, hasMatched] }: Buffered) {
+    if (isOuter && side === LEFT && !hasMatched) for (const row of rows) yield [row, undefined];
+  }
+
+  function* expire(hash: number, state: StateReader, matched: readonly Entry[], changes: Changes) {
+    const isExpired = (entry: Entry) => entry.eventTimer < watermark;
+    for (const entry of matched) if (!isExpired(entry)) changes.entries.push(entry);
+    if (watermark === lateWatermark) return;
+    // Reading an entry again may decode it again, without the flag that this batch has set.
+    const idOf = (entry: Entry) => [entry.key, entry.time, entry.batchId];
+    const expiredMatches = new KeyMap(matched.filter(isExpired).map((entry) => [idOf(entry), true]));
+    for (const side of [LEFT, RIGHT] as const) {
+      // Older rows were removed by earlier batches.
+      const range = { side, from: lateWatermark - lifetimesMs[side] - 1, to: watermark - lifetimesMs[side] + 1 };
+      for (const entry of state.read(hash, range).filter(isExpired) as Buffered[]) {
+        if (expiredMatches.size === 0 || !expiredMatches.has(idOf(entry))) yield* unmatched(entry);
+        changes.entries.push({ ...entry, value: ABSENT, eventTimer: NEVER });
+        changes.addedRows -= entry.value[0].length;
       }
     }
   }
 
   return {
-    *update(_key, state, input) {
-      const [oldLeft, oldRight] = state === ABSENT ? [[], []] : state;
-      const [newLeft, newRight] = input === ABSENT ? [[], []] : [buffered(input[0]), buffered(input[1])];
-      const left = sortByTime([...oldLeft, ...newLeft]);
-      yield* matches(newLeft, oldRight);
-      yield* matches(left, newRight);
-      if (joinType === "leftOuter")
-        for (const leftRow of left) if (!leftRow.hasMatched && isLeftExpired(leftRow)) yield [leftRow.row, undefined];
-
-      const keptLeft = left.filter((row) => !isLeftExpired(row));
-      const keptRight = sortByTime([...oldRight, ...newRight]).filter((row) => !isRightExpired(row));
-      return keptLeft.length + keptRight.length > 0 ? [keptLeft, keptRight] : ABSENT;
+    visitsAllKeys: false,
+    *visit(hash, inputs, state, changes) {
+      const matched: Entry[] = [];
+      for (const [key, [leftRows, rightRows]] of inputs as [unknown, [Timed[], Timed[]]][]) {
+        const [left, right] = [toEntries(hash, key, LEFT, leftRows), toEntries(hash, key, RIGHT, rightRows)];
+        yield* matches(left, candidates(state, RIGHT, left));
+        yield* matches(candidates(state, LEFT, right), right, matched);
+        yield* matches(left, right);
+        for (const entry of [...left, ...right]) {
+          if (entry.eventTimer < watermark) {
+            yield* unmatched(entry);
+          } else {
+            changes.entries.push(entry);
+            changes.addedRows += entry.value[0].length;
+          }
+        }
+      }
+      yield* expire(hash, state, matched, changes);
     },
-    isDue: (_key, [left, right]) => left.some(isLeftExpired) || right.some(isRightExpired),
-    rowCount: ([left, right]) => left.length + right.length,
   };
-}
-
-function buffered(rows: readonly Timed[]): BufferedRow[] {
-  return sortByTime(rows.map(([time, row]) => ({ time, row, hasMatched: false })));
-}
-
-function sortByTime(rows: BufferedRow[]): BufferedRow[] {
-  return rows.sort((a, b) => a.time - b.time);
 }

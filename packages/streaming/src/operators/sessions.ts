@@ -1,7 +1,8 @@
 /** Session windows. A key's state is the list of its open sessions. */
 
 import type { RDD } from "volley";
-import { ABSENT, type StateLogic } from "../state/state-tasks.js";
+import { ABSENT } from "../state/entry.js";
+import { keyedUpdater, type StateLogic } from "../state/keyed-updater.js";
 import type { Aggregator } from "./aggregator.js";
 import { dropLateRows, keyTimedRows, type RowFunction, type Timed } from "./event-time.js";
 import type { StatefulOperator } from "./stateful-operator.js";
@@ -27,7 +28,8 @@ export function sessionTotals(key: RowFunction, gapMs: number, aggregator: Aggre
         (a, b) => a.concat(b),
         tools.partitioner,
       ) as RDD<[unknown, unknown]>,
-    logic: ({ watermark }) => sessionLogic.bind(undefined, aggregator.merge, watermark),
+    updater: (batch) =>
+      keyedUpdater.bind(undefined, sessionLogic.bind(undefined, aggregator.merge, batch.watermark), batch),
   };
 }
 
@@ -53,6 +55,7 @@ function sessionLogic(merge: Aggregator["merge"], watermark: number): StateLogic
       return open.length > 0 ? open : ABSENT;
     },
     isDue: (_key, sessions) => sessions.some(({ end }) => end <= watermark),
+    eventTimer: (_key, sessions) => sessions[0]!.end,
     rowCount: (sessions) => sessions.length,
   };
 }

@@ -1,6 +1,7 @@
 import type { Partitioner, RDD } from "volley";
+import type { Expiry } from "../state/keyed-updater.js";
 import type { Meters } from "../state/meters.js";
-import type { StateLogic } from "../state/state-tasks.js";
+import type { StateUpdater } from "../state/state-tasks.js";
 
 /**
  * The totals that an aggregation emits in a batch: windows once, when they close ("append"), the totals that received
@@ -11,13 +12,13 @@ import type { StateLogic } from "../state/state-tasks.js";
 export type OutputMode = "append" | "update" | "complete";
 
 /** The information about a batch that tasks need. */
-export interface BatchInfo {
+export interface BatchInfo extends Expiry {
+  readonly batchId: number;
   readonly outputMode: OutputMode;
   /** W(n), which closes windows and fires timeouts. */
   readonly watermark: number;
   /** W(n - 1), by which rows are late. */
   readonly lateWatermark: number;
-  readonly clockMs: number;
 }
 
 export interface ShuffleTools {
@@ -26,6 +27,8 @@ export interface ShuffleTools {
   readonly meters: Meters;
   /** The batch's RDDs whose event time comes from a window or a session. */
   readonly windowed: ReadonlySet<RDD<unknown>>;
+  /** Declares which rows the operator drops as late. Returns the rows that it must read in place of `rows`. */
+  watchLateRows(rows: RDD<[time: number, row: unknown]>, isLate: (time: number) => boolean): RDD<[number, unknown]>;
 }
 
 /** A stateful operator is a shuffle of the batch by key, followed by a function over the state store. */
@@ -40,9 +43,11 @@ export interface StatefulOperator {
   readonly needsEventTime: boolean;
   /** How much older than its watermark the rows that it emits later can be. The default is 0. */
   readonly outputDelayMs?: number;
+  /** How long the state of a key outlives its last row, in processing time. The default is forever. */
+  readonly timeToLiveMs?: number;
   readonly outputModes: readonly OutputMode[];
   /** Returns the input of each key. `parents` has the batch's rows, as `[time, row]` if the stream has event time. */
   shuffle(parents: readonly RDD<unknown>[], tools: ShuffleTools): RDD<[unknown, unknown]>;
   /** Returns a function that tasks call. */
-  logic(batch: BatchInfo): () => StateLogic;
+  updater(batch: BatchInfo): () => StateUpdater;
 }

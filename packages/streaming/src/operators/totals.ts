@@ -2,8 +2,9 @@
 
 import { type RDD, VolleyError } from "volley";
 import { userFunctionError } from "volley/extend";
+import { ABSENT, type Maybe } from "../state/entry.js";
+import { keyedUpdater, type StateLogic } from "../state/keyed-updater.js";
 import { type Meter, report } from "../state/meters.js";
-import { ABSENT, type Maybe, type StateLogic } from "../state/state-tasks.js";
 import { type Aggregator, combine } from "./aggregator.js";
 import type { RowFunction, Timed } from "./event-time.js";
 import type { BatchInfo, StatefulOperator } from "./stateful-operator.js";
@@ -34,15 +35,16 @@ export function windowRow(key: unknown, start: number, end: number, value: unkno
   return [end - 1, { key, window: { start, end }, value }];
 }
 
-export function keyTotals(key: RowFunction, aggregator: Aggregator): StatefulOperator {
+export function keyTotals(key: RowFunction, aggregator: Aggregator, timeToLiveMs: number): StatefulOperator {
   return {
     name: aggregator.name,
     signature: aggregator.signature,
     isAggregation: true,
     needsEventTime: false,
+    timeToLiveMs,
     outputModes: ["update", "complete"],
     shuffle: ([rows], { partitioner }) => combine((rows as RDD<unknown>).keyBy(key as never), aggregator, partitioner),
-    logic: (batch) => keyTotalLogic.bind(undefined, aggregator.merge, batch),
+    updater: (batch) => keyedUpdater.bind(undefined, keyTotalLogic.bind(undefined, aggregator.merge, batch), batch),
   };
 }
 
@@ -65,13 +67,15 @@ export function windowTotals(key: RowFunction, windows: Windows, aggregator: Agg
     isAggregation: true,
     needsEventTime: true,
     outputModes: ["append", "update", "complete"],
-    shuffle([rows], { batch, partitioner, meters }) {
+    shuffle([rows], { batch, partitioner, meters, watchLateRows }) {
       // Complete mode keeps every window, so no row is late.
       const lateWatermark = batch.outputMode === "complete" ? Number.NEGATIVE_INFINITY : batch.lateWatermark;
       const assign = assignWindows.bind(undefined, key, { ...windows, lateWatermark }, meters.create("lateRows"));
-      return combine((rows as RDD<Timed>).mapPartitionsWithIndex(assign), aggregator, partitioner);
+      const watched = watchLateRows(rows as RDD<Timed>, missesWindow.bind(undefined, windows, lateWatermark));
+      return combine(watched.mapPartitionsWithIndex(assign), aggregator, partitioner);
     },
-    logic: (batch) => windowLogic.bind(undefined, aggregator.merge, windows.sizeMs, batch),
+    updater: (batch) =>
+      keyedUpdater.bind(undefined, windowLogic.bind(undefined, aggregator.merge, windows.sizeMs, batch), batch),
   };
 }
 
@@ -92,6 +96,11 @@ function* assignWindows(
     }
   }
   report(meter, partition, late);
+}
+
+/** Whether the first window that contains `time` is closed. */
+function missesWindow({ sizeMs, slideMs }: Windows, lateWatermark: number, time: number): boolean {
+  return (lastWindowIndex(time - sizeMs, slideMs) + 1) * slideMs + sizeMs <= lateWatermark;
 }
 
 function groupKeyOf(keyOf: RowFunction, row: unknown): unknown {
@@ -124,6 +133,7 @@ function windowLogic(merge: Aggregator["merge"], sizeMs: number, batch: BatchInf
       return isClosed(windowKey) ? ABSENT : value;
     },
     isDue: isClosed,
+    eventTimer: ([, start]) => start + sizeMs,
     ...(outputMode === "complete" && { unchangedRow: rowOf }),
   };
 }

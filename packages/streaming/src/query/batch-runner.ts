@@ -1,60 +1,74 @@
 /** Turns the plan of a batch into RDDs, and computes them. */
 
-import { HashPartitioner, type RDD, StorageLevel, type VolleyContext } from "volley";
-import { fileSystem } from "volley/extend";
+import { HashPartitioner, type RDD, StorageLevel, type VolleyContext, VolleyError } from "volley";
 import type { Checkpoint } from "../checkpoint/checkpoint.js";
-import { type BatchPlan, sameOffset } from "../core/log-records.js";
+import { describePart } from "../checkpoint/match-parts.js";
+import type { InputReading } from "../core/input-watermarks.js";
+import { type BatchPlan, type OperatorState, sameOffset } from "../core/log-records.js";
 import type { BatchOutcome } from "../core/query-machine.js";
-import { assignEventTime } from "../operators/event-time.js";
-import type { OutputMode, ShuffleTools } from "../operators/stateful-operator.js";
+import { assignEventTime, type LateRow, selectLateRows, type Timed } from "../operators/event-time.js";
 import type { SourceReader } from "../sources/source.js";
 import { type Meter, Meters, report } from "../state/meters.js";
-import { nextStateVersions, StateStore } from "../state/state-store.js";
-import { hasWindowTime, type SourceNode, type StatefulNode, type StreamNode, type StreamPlan } from "./stream-plan.js";
+import { StateStore } from "../state/state-store.js";
+import { TypeCheck } from "../state/state-types.js";
+import type { RowCounts } from "./progress.js";
+import {
+  hasWindowTime,
+  type SourceNode,
+  type StatefulNode,
+  type StreamNode,
+  type StreamPlan,
+  type WatermarkNode,
+} from "./stream-plan.js";
+import { partitionNames, sourcesOf } from "./watermarks.js";
+import type { QuerySettings } from "./write-options.js";
 
 export interface BatchRunnerParts {
   readonly context: VolleyContext;
   readonly stream: StreamPlan;
-  readonly outputMode: OutputMode;
+  readonly settings: QuerySettings;
   readonly checkpoint: Checkpoint;
   readonly readers: readonly SourceReader<unknown>[];
   readonly signal: AbortSignal;
+  readonly warn: (message: string) => void;
 }
 
 export interface BatchResult {
   /** The rows for the sink. They stay cached until `releaseBatch`. */
   readonly output: RDD<unknown>;
+  /** The rows for `lateRowSink`. It is empty if there is no such sink. */
+  readonly lateRows: RDD<LateRow>;
   readonly outcome: BatchOutcome;
-  readonly numInputRows: number;
-  readonly numRowsDroppedByWatermark: number;
-  readonly numStateRows: number;
+  readonly counts: RowCounts;
 }
 
-interface RunningBatch extends Omit<ShuffleTools, "batch"> {
+interface RunningBatch {
   readonly plan: BatchPlan;
-  readonly versions: readonly string[];
-  readonly newVersions: readonly string[];
+  readonly states: readonly OperatorState[];
+  readonly newStates: OperatorState[];
+  readonly meters: Meters;
   readonly windowed: Set<RDD<unknown>>;
+  readonly lateRows: RDD<LateRow>[];
 }
 
 export class BatchRunner {
   readonly #parts: BatchRunnerParts;
-  readonly #stores: ReadonlyMap<StatefulNode, StateStore>;
+  readonly #stores: readonly StateStore[];
+  readonly #typeChecks: TypeCheck[] = [];
   readonly #cached: RDD<unknown>[] = [];
 
   constructor(parts: BatchRunnerParts) {
-    const { context, stream, checkpoint } = parts;
-    // Executors must not get the whole checkpoint. Its logs name the files that the driver reads and serves to them.
-    const { handle } = fileSystem(context).directory(`${checkpoint.directory.path}/state`);
-    const createStore = (index: number) => new StateStore(context, handle, index, checkpoint.metadata.numPartitions);
     this.#parts = parts;
-    this.#stores = new Map(stream.stateful.map((node, index) => [node, createStore(index)]));
+    this.#stores = parts.stream.stateful.map(
+      (_, index) => new StateStore(parts.context, parts.checkpoint.directory, index),
+    );
   }
 
   /** Computes the whole batch and writes its state, whatever the sink later does with the output. */
-  async run(plan: BatchPlan, versions: readonly string[]): Promise<BatchResult> {
-    const { stream } = this.#parts;
-    const running = this.#begin(plan, versions);
+  async run(plan: BatchPlan, states: readonly OperatorState[]): Promise<BatchResult> {
+    const { context, stream } = this.#parts;
+    const meters = new Meters(context);
+    const running: RunningBatch = { plan, states, newStates: [], meters, windowed: new Set(), lateRows: [] };
     const rdds = new Map<StreamNode, RDD<unknown>>();
     for (const node of stream.nodes) {
       const parents = node.parents.map((parent) => rdds.get(parent) as RDD<unknown>);
@@ -66,43 +80,31 @@ export class BatchRunner {
     const rows = rdds.get(last) as RDD<unknown>;
     const output = last.kind === "stateful" ? rows : await this.#materialize(rows.map(identity));
 
-    const { meters, newVersions } = running;
+    const numRowsDroppedByWatermark = meters.sum("lateRows");
+    const hasLateRows = numRowsDroppedByWatermark > 0 && running.lateRows.length > 0;
     return {
       // The sink gets an RDD of its own, which it may persist and unpersist.
       output: output.map(identity),
+      lateRows: hasLateRows ? context.union(running.lateRows) : context.emptyRDD(),
       outcome: {
-        operatorWatermarks: stream.watermarks.map((node, index) => meters.max(`eventTime ${index}`) - node.delayMs),
+        inputs: stream.watermarks.map((node) => this.#readingOf(node, running)),
         nextTimeoutMs: meters.min("nextTimeout"),
-        stateVersions: newVersions,
+        states: running.newStates,
       },
-      numInputRows: meters.sum("inputRows"),
-      numRowsDroppedByWatermark: meters.sum("lateRows"),
-      numStateRows: meters.sum("stateRows"),
+      counts: {
+        numInputRows: meters.sum("inputRows"),
+        numRowsDroppedByWatermark,
+        numFutureRows: meters.sum("futureRows"),
+      },
     };
   }
 
-  /** Unpersists everything but the state that the next batch builds on. */
-  async releaseBatch(): Promise<void> {
+  /** Unpersists everything but the states that the next batch builds on. */
+  async releaseBatch(states: readonly OperatorState[] = []): Promise<void> {
     await Promise.all([
       ...this.#cached.splice(0).map((rdd) => rdd.unpersist()),
-      ...[...this.#stores.values()].map((store) => store.releasePrevious()),
+      ...this.#stores.map((store, index) => store.release(states[index])),
     ]);
-  }
-
-  async releaseAll(): Promise<void> {
-    await Promise.all([this.releaseBatch(), ...[...this.#stores.values()].map((store) => store.release())]);
-  }
-
-  #begin(plan: BatchPlan, versions: readonly string[]): RunningBatch {
-    const { context, checkpoint } = this.#parts;
-    return {
-      plan,
-      versions,
-      newVersions: this.#stores.size === 0 ? [] : nextStateVersions(versions, plan.batchId, checkpoint.epoch),
-      partitioner: new HashPartitioner(checkpoint.metadata.numPartitions),
-      meters: new Meters(context),
-      windowed: new Set(),
-    };
   }
 
   async #evaluate(node: StreamNode, parents: RDD<unknown>[], running: RunningBatch): Promise<RDD<unknown>> {
@@ -112,47 +114,119 @@ export class BatchRunner {
       case "stateless":
         return node.apply(...parents);
       case "watermark": {
-        const meter = running.meters.create(`eventTime ${this.#parts.stream.watermarks.indexOf(node)}`);
-        const assign = assignEventTime.bind(undefined, node.eventTime, meter);
+        const { meters, plan } = running;
+        const index = this.#parts.stream.watermarks.indexOf(node);
+        const assign = assignEventTime.bind(undefined, node.eventTime, plan.clockMs + node.maxAheadMs, {
+          largest: meters.create(`eventTime ${index}`),
+          futureRows: meters.create("futureRows"),
+        });
         return node.site.attribute(() => parents[0]!.mapPartitionsWithIndex(assign) as RDD<unknown>);
       }
       case "stateful":
-        return this.#materialize(this.#updateState(node, parents, running));
+        return this.#updateState(node, parents, running);
     }
+  }
+
+  #hasInput(plan: BatchPlan, source: number): boolean {
+    return plan.batchId !== this.#parts.settings.skipBatch && !sameOffset(plan.start[source], plan.end[source]);
   }
 
   async #readSource(node: SourceNode, { plan, meters }: RunningBatch): Promise<RDD<unknown>> {
     const { context, stream, readers } = this.#parts;
     const index = stream.sources.indexOf(node);
-    const [start, end] = [plan.start[index], plan.end[index]];
-    if (sameOffset(start, end)) return context.emptyRDD();
-    const rows = await readers[index]!.read(start, end);
+    if (!this.#hasInput(plan, index)) return context.emptyRDD();
+    const rows = await readers[index]!.read(plan.start[index], plan.end[index]);
     return rows.mapPartitionsWithIndex(countRows.bind(undefined, meters.create("inputRows")) as never);
   }
 
-  #updateState(node: StatefulNode, parents: RDD<unknown>[], running: RunningBatch): RDD<unknown> {
+  #readingOf(node: WatermarkNode, { plan, meters }: RunningBatch): InputReading {
+    const { stream, readers } = this.#parts;
+    const meter = `eventTime ${stream.watermarks.indexOf(node)}`;
+    const reading = (time: number) => ({ watermark: time - node.delayMs, hasRows: time > Number.NEGATIVE_INFINITY });
+    const names = partitionNames(stream, node, (index) =>
+      this.#hasInput(plan, index) ? readers[index]!.partitionsOf!(plan.start[index], plan.end[index]) : [],
+    );
+    const partitions: Record<string, ReturnType<typeof reading>> = {};
+    for (const [partition, time] of names === undefined ? [] : meters.byPartition(meter)) {
+      // A union of a stream with itself has each Kafka partition twice.
+      const name = names![partition]!;
+      if (!(partitions[name]?.watermark! > time - node.delayMs)) partitions[name] = reading(time);
+    }
+    const wasRead = sourcesOf(stream, node).some((index) => this.#hasInput(plan, index));
+    return { ...reading(meters.max(meter)), wasRead, partitions };
+  }
+
+  async #updateState(node: StatefulNode, parents: RDD<unknown>[], running: RunningBatch): Promise<RDD<unknown>> {
+    const { stream, settings, checkpoint } = this.#parts;
     const { operator } = node;
-    const { stateWatermarks, lateWatermarks, clockMs } = running.plan;
-    const index = this.#parts.stream.stateful.indexOf(node);
+    const { plan, meters, windowed } = running;
+    const { batchId, clockMs } = plan;
+    const { numPartitions } = checkpoint.metadata;
+    const index = stream.stateful.indexOf(node);
+    const before = running.states[index];
+    const timeToLiveMs = operator.timeToLiveMs ?? Number.POSITIVE_INFINITY;
     const batch = {
-      outputMode: this.#parts.outputMode,
-      watermark: stateWatermarks[index] ?? Number.NEGATIVE_INFINITY,
-      lateWatermark: lateWatermarks[index] ?? Number.NEGATIVE_INFINITY,
+      batchId,
+      outputMode: settings.outputMode,
+      watermark: plan.stateWatermarks[index] ?? Number.NEGATIVE_INFINITY,
+      lateWatermark: plan.lateWatermarks[index] ?? Number.NEGATIVE_INFINITY,
       clockMs,
+      timeToLiveMs,
+      hasNewTimeToLive: before !== undefined && (before.timeToLiveMs ?? Number.POSITIVE_INFINITY) !== timeToLiveMs,
     };
-    return (this.#stores.get(node) as StateStore).update({
+    const watchLateRows = (rows: RDD<Timed>, isLate: (time: number) => boolean) => {
+      if (settings.lateRowSink === undefined) return rows;
+      // Without the cache, the late rows would call the user's functions and read the source again.
+      const cached = this.#cache(rows.map(identity)) as RDD<Timed>;
+      running.lateRows.push(cached.mapPartitions(selectLateRows.bind(undefined, node.name ?? operator.name, isLate)));
+      return cached;
+    };
+    const partitioner = new HashPartitioner(numPartitions);
+    const keepsAllWindows = operator.isAggregation && settings.outputMode === "complete";
+    const pending = this.#stores[index]!.update({
       name: operator.name,
-      input: operator.shuffle(parents, { ...running, batch }),
-      createLogic: operator.logic(batch),
-      versions: running.versions,
-      newVersion: running.newVersions.at(-1) as string,
-      meters: running.meters,
+      signature: operator.signature,
+      input: operator.shuffle(parents, { batch, partitioner, meters, windowed, watchLateRows }),
+      createUpdater: operator.updater(batch),
+      numPartitions,
+      before,
+      segmentName: `${batchId}-${checkpoint.epoch}`,
+      watermark: keepsAllWindows ? Number.NEGATIVE_INFINITY : batch.watermark,
+      clockMs,
+      timeToLiveMs,
+      meters,
     });
+    const output = await this.#materialize(pending.output);
+    const { state, types } = pending.finish();
+    this.#checkTypes(index, before?.types ?? [], types);
+    running.newStates[index] = state;
+    return output;
+  }
+
+  #checkTypes(index: number, stored: readonly string[], seen: readonly string[]): void {
+    const { settings, checkpoint, warn } = this.#parts;
+    if (settings.allowChanges.includes("stateType")) return;
+    this.#typeChecks[index] ??= new TypeCheck(stored);
+    const { conflict, newFields } = this.#typeChecks[index].compare(seen);
+    const subject = `the state of ${describePart(checkpoint.metadata.operators[index]!)} in ${checkpoint.directory.path}`;
+    if (conflict !== undefined) {
+      throw new VolleyError(
+        "CHECKPOINT_MISMATCH",
+        `${subject} ${conflict}. Undo the change, or use a new checkpointLocation. If your functions handle both ` +
+          'types, give writeStream the option allowChanges: ["stateType"]',
+      );
+    }
+    if (newFields.length > 0)
+      warn(`computes ${newFields.join(", ")}, which ${subject} lacks. Your functions must handle the older values`);
+  }
+
+  #cache(rdd: RDD<unknown>): RDD<unknown> {
+    this.#cached.push(rdd.persist(StorageLevel.MEMORY_AND_DISK));
+    return rdd;
   }
 
   async #materialize(rdd: RDD<unknown>): Promise<RDD<unknown>> {
-    this.#cached.push(rdd.persist(StorageLevel.MEMORY_AND_DISK));
-    await rdd.count({ signal: this.#parts.signal });
+    await this.#cache(rdd).count({ signal: this.#parts.signal });
     return rdd;
   }
 }

@@ -1,37 +1,19 @@
 /** Executes the commands of a query's state machine against the checkpoint, the sources, the executors and the sink. */
 
-import type { VolleyContext } from "volley";
+import type { RDD, VolleyContext } from "volley";
 import { userFunctionError } from "volley/extend";
-import type { Checkpoint } from "../checkpoint/checkpoint.js";
-import type { BatchCommit, BatchPlan, Offset } from "../core/log-records.js";
+import { type Checkpoint, lastRecords } from "../checkpoint/checkpoint.js";
+import { type BatchCommit, type BatchPlan, type Offset, sameOffset } from "../core/log-records.js";
 import { type QueryCommand, type QueryEvent, QueryMachine } from "../core/query-machine.js";
 import { setCurrentQuery } from "../sinks/current-query.js";
+import type { Sink } from "../sinks/sink.js";
 import type { SourceReader } from "../sources/source.js";
 import { Alarm } from "./alarm.js";
 import { type BatchResult, BatchRunner } from "./batch-runner.js";
+import { progressOf, type StreamingQueryProgress } from "./progress.js";
 import type { StreamPlan } from "./stream-plan.js";
-import { watermarkFlow } from "./watermarks.js";
+import { partitionNames, sourcesOf, watermarkFlow } from "./watermarks.js";
 import type { QuerySettings } from "./write-options.js";
-
-/**
- * The report of one committed batch.
- *
- * @see Spark's StreamingQueryProgress
- */
-export interface StreamingQueryProgress {
-  /** Batches are numbered from 0, and the numbers continue after a restart. */
-  readonly batchId: number;
-  /** The rows that the batch read from all sources. */
-  readonly numInputRows: number;
-  /** The rows that were late. With sliding windows, a row counts once for each window that it missed. */
-  readonly numRowsDroppedByWatermark: number;
-  /** The keys, windows, sessions and buffered rows in the state after the batch. */
-  readonly numStateRows: number;
-  /** The batch's watermark in epoch milliseconds, or -Infinity if there is none yet. */
-  readonly watermark: number;
-  /** The time from the start of the batch's computation to its commit. */
-  readonly durationMs: number;
-}
 
 export interface ExecutionParts {
   readonly context: VolleyContext;
@@ -60,16 +42,31 @@ export class QueryExecution {
   #answerable = 0;
   #pollDelayMs = POLL_MIN_MS;
   #isLimited = false;
+  #isDraining = false;
+  /** The batch whose offsets are logged, but which is not committed. */
+  #openPlan: BatchPlan | undefined;
   #batch: (BatchResult & { readonly startedAt: number }) | undefined;
+  #previousClockMs: number | undefined;
 
   constructor(parts: ExecutionParts) {
-    const { context, stream, settings, checkpoint, signal } = parts;
-    const { outputMode, intervalMs } = settings;
-    const { initialOffsets } = checkpoint.metadata;
+    const { stream, settings, checkpoint, signal } = parts;
+    const { intervalMs } = settings;
+    const { initialOffsets, numPartitions } = checkpoint.metadata;
     this.#parts = parts;
-    this.#machine = new QueryMachine({ flow: watermarkFlow(stream), initialOffsets, intervalMs });
-    this.#runner = new BatchRunner({ context, stream, outputMode, checkpoint, signal, readers: this.#readers });
+    this.#machine = new QueryMachine({ flow: watermarkFlow(stream), initialOffsets, numPartitions, intervalMs });
+    this.#runner = new BatchRunner({ ...parts, readers: this.#readers });
     signal.addEventListener("abort", () => this.#alarm.wake());
+  }
+
+  get openBatchId(): number | undefined {
+    return this.#openPlan?.batchId;
+  }
+
+  /** Makes `run` resolve once the rows that were already read are committed. */
+  drain(): void {
+    this.#isDraining = true;
+    for (const reader of this.#readers) reader.stopReading?.();
+    this.#alarm.wake();
   }
 
   whenCaughtUp(callback: () => void): void {
@@ -80,25 +77,29 @@ export class QueryExecution {
   /** Resolves when the sources are exhausted. Rejects if the query fails or is stopped. */
   async run(recovered: QueryEvent): Promise<void> {
     this.#openReaders();
-    setCurrentQuery(this.#parts.context, this.#parts.checkpoint.metadata);
+    if (this.#isDraining) this.drain();
     for (let command = this.#machine.step(recovered); command.kind !== "end"; ) {
       // A batch that the sink has finished is committed even if the query is stopping, so that it is not repeated.
       if (command.kind !== "logCommit") this.#parts.signal.throwIfAborted();
-      if (command.kind === "run") this.#describeJobs(command.plan.batchId);
+      if (command.kind === "run") this.#beginBatch(command.plan);
       command = this.#machine.step(await this.#execute(command));
     }
   }
 
   /** Returns one promise per resource, so that one failure does not prevent the release of the others. */
   release(): Promise<unknown>[] {
-    return [this.#runner.releaseAll(), ...this.#readers.map(async (reader) => reader.close?.())];
+    return [this.#runner.releaseBatch(), ...this.#readers.map(async (reader) => reader.close?.())];
   }
 
-  /** Names the jobs of a batch, including those of its sink, in the web UI. It applies to the query's async context. */
-  #describeJobs(batchId: number): void {
-    const { context, checkpoint } = this.#parts;
-    const shortId = checkpoint.metadata.queryId.slice(0, 8);
-    context.setLocalProperty("spark.job.description", `streaming query ${shortId}, batch ${batchId}`);
+  /** The properties apply to the query's async context, and so to the jobs of the sink too. */
+  #beginBatch(plan: BatchPlan): void {
+    const { context, settings, checkpoint, warn } = this.#parts;
+    const { queryId } = checkpoint.metadata;
+    this.#openPlan = plan;
+    setCurrentQuery(context, { queryId, numPartitions: plan.numPartitions });
+    const name = settings.queryName ?? queryId.slice(0, 8);
+    context.setLocalProperty("spark.job.description", `streaming query ${name}, batch ${plan.batchId}`);
+    if (plan.batchId === settings.skipBatch) warn(`skips the input of batch ${plan.batchId}, as skipBatch asks`);
   }
 
   #openReaders(): void {
@@ -117,9 +118,9 @@ export class QueryExecution {
     switch (command.kind) {
       case "recover":
         await this.#parts.checkpoint.requireOwnership();
-        await this.#runner.releaseAll();
+        await this.#runner.releaseBatch();
         this.#isLimited = false;
-        return { kind: "recovered", ...(await this.#parts.checkpoint.recover()) };
+        return { kind: "recovered", ...(await lastRecords(this.#parts.checkpoint.directory)) };
       case "poll":
         await this.#waitForPoll(command.triggerAtMs, command.isCaughtUp);
         return this.#unlessStopped(this.#poll(command.start));
@@ -129,7 +130,7 @@ export class QueryExecution {
         const startedAt = performance.now();
         this.#batch = {
           startedAt,
-          ...(await this.#unlessStopped(this.#runner.run(command.plan, command.stateVersions))),
+          ...(await this.#unlessStopped(this.#runner.run(command.plan, command.states))),
         };
         return { kind: "ran", outcome: this.#batch.outcome };
       }
@@ -146,7 +147,7 @@ export class QueryExecution {
     const { settings, checkpoint, signal } = this.#parts;
     if (isCaughtUp) for (const callback of this.#waiting.splice(0, this.#answerable)) callback();
     const untilTriggerMs = Math.min(triggerAtMs - Date.now(), settings.intervalMs);
-    await this.#alarm.sleep(Math.max(untilTriggerMs, isCaughtUp ? this.#pollDelayMs : 0));
+    if (!this.#isDraining) await this.#alarm.sleep(Math.max(untilTriggerMs, isCaughtUp ? this.#pollDelayMs : 0));
     signal.throwIfAborted();
     this.#pollDelayMs = isCaughtUp ? Math.min(2 * this.#pollDelayMs, POLL_MAX_MS) : POLL_MIN_MS;
     if (isCaughtUp) await checkpoint.requireOwnership();
@@ -159,10 +160,22 @@ export class QueryExecution {
       await Promise.all(this.#readers.map((reader, index) => reader.limitToAvailable(start[index])));
       this.#isLimited = true;
     }
-    const end = await Promise.all(this.#readers.map((reader, index) => reader.poll(start[index])));
+    const isDraining = this.#isDraining;
+    const end = await Promise.all(
+      this.#readers.map((reader, index) =>
+        isDraining && reader.stopReading === undefined ? start[index] : reader.poll(start[index]),
+      ),
+    );
     const finite = this.#readers.filter((reader) => reader.hasEnded !== undefined);
-    const isExhausted = isAvailableNow || (finite.length > 0 && finite.every((reader) => reader.hasEnded));
-    return { kind: "polled", end, isExhausted, nowMs: Date.now() };
+    const isExhausted =
+      isDraining || isAvailableNow || (finite.length > 0 && finite.every((reader) => reader.hasEnded));
+    const { stream } = this.#parts;
+    const lags = this.#readers.map((reader, index) => reader.lagAfter?.(start[index]));
+    const backlogs = stream.watermarks.map((node) => ({
+      hasRows: sourcesOf(stream, node).some((index) => !sameOffset(start[index], end[index])),
+      partitions: partitionNames(stream, node, (index) => Object.keys(lags[index] ?? {})),
+    }));
+    return { kind: "polled", end, backlogs, isExhausted, isDraining, nowMs: Date.now() };
   }
 
   async #logOffsets(plan: BatchPlan): Promise<QueryEvent> {
@@ -172,12 +185,16 @@ export class QueryExecution {
 
   async #write(batchId: number): Promise<void> {
     const { settings, checkpoint, signal } = this.#parts;
-    const { output } = this.#batch as BatchResult;
-    try {
-      await settings.sink.addBatch(output, batchId, { queryId: checkpoint.metadata.queryId, signal });
-    } catch (error) {
-      throw userFunctionError("the sink", error);
-    }
+    const { output, lateRows } = this.#batch as BatchResult;
+    const write = async <T>(name: string, sink: Sink<T> | undefined, rows: RDD<T>) => {
+      try {
+        await sink?.addBatch(rows, batchId, { queryId: checkpoint.metadata.queryId, signal });
+      } catch (error) {
+        throw userFunctionError(name, error);
+      }
+    };
+    await write("lateRowSink", settings.lateRowSink, lateRows);
+    await write("the sink", settings.sink, output);
   }
 
   async #logCommit(commit: BatchCommit): Promise<QueryEvent> {
@@ -185,15 +202,17 @@ export class QueryExecution {
     const batch = this.#batch;
     this.#batch = undefined;
     if (batch === undefined || !(await checkpoint.append("commits", commit))) return { kind: "conflict" };
-    onProgress({
-      batchId: commit.batchId,
-      numInputRows: batch.numInputRows,
-      numRowsDroppedByWatermark: batch.numRowsDroppedByWatermark,
-      numStateRows: batch.numStateRows,
-      watermark: commit.watermark ?? Number.NEGATIVE_INFINITY,
-      durationMs: performance.now() - batch.startedAt,
-    });
-    await Promise.all([this.#runner.releaseBatch(), checkpoint.removeOldBatches(commit.batchId)]);
+    const plan = this.#openPlan as BatchPlan;
+    this.#openPlan = undefined;
+    const lags = this.#readers
+      .map((reader, index) => reader.lagAfter?.(commit.end[index]))
+      .filter((lag) => lag !== undefined);
+    const durationMs = performance.now() - batch.startedAt;
+    onProgress(
+      progressOf({ plan, commit, counts: batch.counts, lags, previousClockMs: this.#previousClockMs, durationMs }),
+    );
+    this.#previousClockMs = plan.clockMs;
+    await Promise.all([this.#runner.releaseBatch(commit.states), checkpoint.removeOldBatches(commit.batchId)]);
     // `processAllAvailable` should not have to wait for the next trigger to learn that there is nothing left.
     if (this.#waiting.length > 0) this.#alarm.wake();
     return { kind: "commitLogged" };

@@ -21,6 +21,8 @@ export interface SourceNode extends NodeBase {
 
 export interface StatelessNode extends NodeBase {
   readonly kind: "stateless";
+  /** Whether the result has the partitions of its parents, in their order. */
+  readonly keepsPartitions: boolean;
   readonly apply: (...parents: RDD<unknown>[]) => RDD<unknown> | Promise<RDD<unknown>>;
 }
 
@@ -29,6 +31,8 @@ export interface WatermarkNode extends NodeBase {
   readonly eventTime: RowFunction;
   readonly site: CallSite;
   readonly delayMs: number;
+  readonly idleTimeoutMs: number | undefined;
+  readonly maxAheadMs: number;
 }
 
 export interface StatefulNode extends NodeBase {
@@ -51,7 +55,7 @@ export interface StreamPlan {
 export function withoutEventTime(node: StreamNode): StreamNode {
   if (node.delayMs === undefined) return node;
   const apply = (rdd: RDD<unknown>) => (rdd as RDD<[number, unknown]>).values();
-  return { kind: "stateless", parents: [node], delayMs: undefined, apply };
+  return { kind: "stateless", keepsPartitions: true, parents: [node], delayMs: undefined, apply };
 }
 
 /** Whether some of the node's rows have their event time from a window or a session. */
@@ -120,7 +124,7 @@ function waitsForWindows(node: StreamNode): boolean {
   return node.parents.every(waitsForWindows);
 }
 
-function parentsFirst(root: StreamNode): StreamNode[] {
+export function parentsFirst(root: StreamNode): StreamNode[] {
   const nodes = new Set<StreamNode>();
   const visit = (node: StreamNode) => {
     if (nodes.has(node)) return;

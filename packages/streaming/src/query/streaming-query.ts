@@ -2,12 +2,14 @@
 
 import { randomUUID } from "node:crypto";
 import { type VolleyContext, VolleyError } from "volley";
-import { fileSystem, postEvent, type StorageDirectory } from "volley/extend";
-import { Checkpoint } from "../checkpoint/checkpoint.js";
+import { checkOptions, fileSystem, postEvent, type StorageDirectory } from "volley/extend";
+import { Checkpoint, lastRecords } from "../checkpoint/checkpoint.js";
 import { describePart, findAmbiguous } from "../checkpoint/match-parts.js";
+import { invalidArgument, requireOneOf } from "../core/arguments.js";
 import type { QueryEvent } from "../core/query-machine.js";
 import { ATTACH, type AttachableSink, CHECK } from "../sinks/sink.js";
-import { QueryExecution, type StreamingQueryProgress } from "./query-execution.js";
+import type { StreamingQueryProgress } from "./progress.js";
+import { QueryExecution } from "./query-execution.js";
 import type { StreamPlan } from "./stream-plan.js";
 import type { QuerySettings } from "./write-options.js";
 
@@ -19,6 +21,8 @@ import type { QuerySettings } from "./write-options.js";
 export interface StreamingQuery extends AsyncDisposable {
   /** Identifies the checkpoint. It is the same after a restart. */
   readonly id: string;
+  /** The option `queryName`. */
+  readonly name: string | undefined;
   /** False once the query has ended. */
   readonly isActive: boolean;
   /** The report of the last batch that this run has committed. */
@@ -35,11 +39,16 @@ export interface StreamingQuery extends AsyncDisposable {
   /**
    * Cancels the running batch, and resolves when the query has released its state and its checkpoint. A restart repeats
    * that batch. It never rejects, and does nothing if the query has ended.
+   *
+   * With `drain`, the query takes no new input, but first commits the running batch and the rows that an `iterableSource`
+   * has read ahead. It then rejects if the query fails. A later `stop()` cancels the rest.
    */
-  stop(): Promise<void>;
+  stop(options?: { readonly drain?: boolean | undefined }): Promise<void>;
 }
 
 const RECENT_PROGRESS_MAX = 100;
+/** A query may run for months, so a warning about its rows is repeated, but not for every batch. */
+const WARNING_INTERVAL_MS = 3_600_000;
 
 export async function startQuery(
   context: VolleyContext,
@@ -49,7 +58,8 @@ export async function startQuery(
   // Throws CONTEXT_STOPPED before anything is written.
   context.emptyRDD();
   for (const { source } of stream.sources) source.check(context);
-  (settings.sink as AttachableSink)[CHECK]?.(context);
+  const sinks = [settings.sink, settings.lateRowSink ?? {}] as AttachableSink[];
+  for (const sink of sinks) sink[CHECK]?.(context);
   const { checkpointLocation } = settings;
   const files = fileSystem(context);
   const directory = checkpointLocation === undefined ? files.temporaryDirectory() : files.directory(checkpointLocation);
@@ -61,7 +71,10 @@ export async function startQuery(
   let query: RunningQuery;
   try {
     checkpoint = await openCheckpoint(context, directory, stream, settings);
-    const recovered: QueryEvent = { kind: "recovered", ...(await checkpoint.recover()) };
+    const recovered = { kind: "recovered", ...(await lastRecords(directory)) } as const;
+    const { skipBatch = -1 } = settings;
+    if (skipBatch > (recovered.commit?.batchId ?? -1) && skipBatch !== recovered.open?.batchId)
+      throw invalidArgument(`writeStream: skipBatch is ${skipBatch}, but the checkpoint has no such unfinished batch`);
     const { sources, operators } = checkpoint.order;
     const ordered = {
       ...stream,
@@ -74,7 +87,7 @@ export async function startQuery(
     throw error;
   }
   try {
-    (settings.sink as AttachableSink)[ATTACH]?.(query);
+    for (const sink of sinks) sink[ATTACH]?.(query);
   } catch (error) {
     await query.stop();
     throw error;
@@ -86,14 +99,20 @@ function openCheckpoint(
   context: VolleyContext,
   directory: StorageDirectory,
   stream: StreamPlan,
-  { numPartitions }: QuerySettings,
+  { numPartitions, allowChanges }: QuerySettings,
 ): Promise<Checkpoint> {
   const sources = stream.sources.map(({ source: { kind, locations }, name }) => ({ kind, locations, name }));
   const operators = stream.stateful.map(({ operator, name }) => ({ kind: operator.signature, locations: [], name }));
-  return Checkpoint.open(directory, { sources, operators, numPartitions }, async () => ({
+  const defaults = async () => ({
     numPartitions: numPartitions ?? context.defaultParallelism,
     initialOffsets: await Promise.all(stream.sources.map(({ source }) => source.initialOffset(context))),
-  }));
+  });
+  return Checkpoint.open(
+    directory,
+    { sources, operators, numPartitions },
+    defaults,
+    allowChanges.includes("numPartitions"),
+  );
 }
 
 interface QueryParts {
@@ -108,6 +127,7 @@ interface QueryParts {
 
 class RunningQuery implements StreamingQuery {
   readonly id: string;
+  readonly name: string | undefined;
   readonly #context: VolleyContext;
   readonly #execution: QueryExecution;
   readonly #stopping = new AbortController();
@@ -121,10 +141,14 @@ class RunningQuery implements StreamingQuery {
   #isActive = true;
   #failure: { readonly error: unknown } | undefined;
   #awaitingTermination = 0;
-  #hasDroppedRows = false;
+  readonly #hasLateRowSink: boolean;
+  /** For each repeating warning, when it was last logged. */
+  readonly #warnedAtMs = new Map<string, number>();
 
   constructor(parts: QueryParts) {
     this.id = parts.checkpoint.metadata.queryId;
+    this.name = parts.settings.queryName;
+    this.#hasLateRowSink = parts.settings.lateRowSink !== undefined;
     this.#context = parts.context;
     const onProgress = (progress: StreamingQueryProgress) => this.#report(progress);
     const warn = (message: string) => this.#log("warn", message);
@@ -172,7 +196,13 @@ class RunningQuery implements StreamingQuery {
     if (this.#failure !== undefined) throw this.#failure.error;
   }
 
-  async stop(): Promise<void> {
+  async stop(options: { readonly drain?: boolean | undefined } = {}): Promise<void> {
+    checkOptions(options, "stop", ["drain"]);
+    requireOneOf(options.drain ?? false, "stop: drain", [true, false]);
+    if (options.drain && this.#isActive) {
+      this.#execution.drain();
+      return this.#context.getJobTags().has(this.#jobTag) ? undefined : this.awaitTermination();
+    }
     this.#stopping.abort(new VolleyError("CANCELLED", "the streaming query was stopped"));
     // A sink that stops its own query would otherwise wait for itself. Its batch finishes and is committed.
     if (!this.#isActive || this.#context.getJobTags().has(this.#jobTag)) return;
@@ -184,7 +214,7 @@ class RunningQuery implements StreamingQuery {
     return this.stop();
   }
 
-  async #run({ recovered, close }: QueryParts): Promise<void> {
+  async #run({ recovered, close, settings }: QueryParts): Promise<void> {
     const listener = { onApplicationEnd: () => this.#onContextStopped() };
     this.#context.addListener(listener);
     try {
@@ -193,7 +223,9 @@ class RunningQuery implements StreamingQuery {
       this.#context.addJobTag(this.#jobTag);
       await this.#execution.run(recovered);
     } catch (error) {
-      if (!this.#stopping.signal.aborted) this.#fail(error);
+      const canRestart = settings.checkpointLocation !== undefined;
+      if (!this.#stopping.signal.aborted)
+        this.#fail(canRestart ? withRecovery(error, this.#execution.openBatchId) : error);
     }
     this.#context.removeListener(listener);
     const releases = await Promise.allSettled(this.#execution.release());
@@ -216,20 +248,49 @@ class RunningQuery implements StreamingQuery {
   }
 
   #log(level: "info" | "warn" | "error", message: string): void {
-    postEvent(this.#context, { kind: "log", level, message: `the streaming query ${this.id} ${message}` });
+    postEvent(this.#context, { kind: "log", level, message: `the streaming query ${this.name ?? this.id} ${message}` });
   }
 
   #report(progress: StreamingQueryProgress): void {
     if (this.#progress.push(progress) > RECENT_PROGRESS_MAX) this.#progress.shift();
-    if (progress.numRowsDroppedByWatermark > 0 && !this.#hasDroppedRows) {
-      this.#hasDroppedRows = true;
-      this.#log(
-        "warn",
-        `dropped ${progress.numRowsDroppedByWatermark} late rows in batch ${progress.batchId}. Increase the delay of ` +
-          "withWatermark to keep such rows. numRowsDroppedByWatermark in the progress reports counts further ones",
+    const { batchId, numRowsDroppedByWatermark, numFutureRows } = progress;
+    if (numRowsDroppedByWatermark > 0 && !this.#hasLateRowSink) {
+      this.#warnSometimes(
+        "late",
+        `dropped ${numRowsDroppedByWatermark} late rows in batch ${batchId}. Increase the delay of withWatermark to keep ` +
+          "such rows, or receive them with lateRowSink. numRowsDroppedByWatermark in the progress reports counts further ones",
+      );
+    }
+    if (numFutureRows > 0) {
+      this.#warnSometimes(
+        "future",
+        `read ${numFutureRows} rows in batch ${batchId} whose event time is too far in the future to move the watermark. ` +
+          "Check that the times are in milliseconds, or increase the option maxAhead of withWatermark",
       );
     }
     const metrics = Object.fromEntries(Object.entries(progress).filter(([, value]) => Number.isFinite(value)));
-    postEvent(this.#context, { kind: "libraryProgress", library: "streaming", id: this.id, metrics });
+    const name = this.name === undefined ? {} : { name: this.name };
+    postEvent(this.#context, { kind: "libraryProgress", library: "streaming", id: this.id, ...name, metrics });
   }
+
+  #warnSometimes(topic: string, message: string): void {
+    if (performance.now() < (this.#warnedAtMs.get(topic) ?? Number.NEGATIVE_INFINITY) + WARNING_INTERVAL_MS) return;
+    this.#warnedAtMs.set(topic, performance.now());
+    this.#log("warn", message);
+  }
+}
+
+/** Adds to a failure how the query can continue. The errors about the checkpoint itself have their own advice. */
+function withRecovery(error: unknown, openBatchId: number | undefined): unknown {
+  if (
+    !VolleyError.is(error) ||
+    error.code.startsWith("CHECKPOINT_") ||
+    error.message.includes("the checkpoint is damaged")
+  )
+    return error;
+  const skipping = openBatchId === undefined ? "" : `, or skip this batch's input with skipBatch: ${openBatchId}`;
+  const message = `${error.message}\nThe checkpoint keeps the state. Fix the cause and restart the query${skipping}.`;
+  const extended = new VolleyError(error.code, message, { cause: error.cause, details: error.details });
+  if (error.stack !== undefined) extended.stack = error.stack.replace(error.message, () => message);
+  return extended;
 }

@@ -6,7 +6,7 @@
  */
 
 import type { WatermarkFlow } from "../core/query-machine.js";
-import type { StreamNode, StreamPlan } from "./stream-plan.js";
+import { parentsFirst, type StreamNode, type StreamPlan } from "./stream-plan.js";
 
 /** The watermark of rows that no `withWatermark` precedes. It holds nothing back. */
 const NONE = Number.POSITIVE_INFINITY;
@@ -22,6 +22,7 @@ export function watermarkFlow({ nodes, watermarks, stateful }: StreamPlan): Wate
   }
   return {
     isAfterState: watermarks.map((node) => afterState.has(node)),
+    idleTimeoutsMs: watermarks.map((node) => node.idleTimeoutMs),
     propagate(watermark, operatorWatermarks) {
       const outputs = new Map<StreamNode, number>();
       const inputOf = (node: StreamNode) => Math.min(NONE, ...node.parents.map((parent) => outputs.get(parent)!));
@@ -35,4 +36,27 @@ export function watermarkFlow({ nodes, watermarks, stateful }: StreamPlan): Wate
       return stateful.map((node) => Math.min(inputOf(node), watermark));
     },
   };
+}
+
+/** Returns the indexes of the sources that a node's rows come from. */
+export function sourcesOf({ sources }: StreamPlan, node: StreamNode): number[] {
+  return parentsFirst(node).flatMap((ancestor) => (ancestor.kind === "source" ? sources.indexOf(ancestor) : []));
+}
+
+/**
+ * Names the source partition of each of a node's RDD partitions, given the partitions of each source. Returns undefined
+ * if a source has no ordered partitions, or if an operator in between may have mixed them.
+ */
+export function partitionNames(
+  stream: StreamPlan,
+  node: StreamNode,
+  partitionsOf: (source: number) => readonly string[],
+): string[] | undefined {
+  if (node.kind === "source") {
+    const index = stream.sources.indexOf(node);
+    return node.source.hasOrderedPartitions ? partitionsOf(index).map((name) => `${index}/${name}`) : undefined;
+  }
+  if (node.kind === "stateful" || (node.kind === "stateless" && !node.keepsPartitions)) return undefined;
+  const names = node.parents.map((parent) => partitionNames(stream, parent, partitionsOf));
+  return names.includes(undefined) ? undefined : (names as string[][]).flat();
 }

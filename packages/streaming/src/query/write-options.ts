@@ -1,6 +1,7 @@
-import { checkOptions, showValue } from "volley/extend";
-import { invalidArgument, requireCount, requireOneOf, requirePath } from "../core/arguments.js";
+import { checkOptions, requireInteger, showValue } from "volley/extend";
+import { invalidArgument, requireCount, requireOneOf, requirePath, requireText } from "../core/arguments.js";
 import { type Duration, parseDuration } from "../core/duration.js";
+import type { LateRow } from "../operators/event-time.js";
 import type { OutputMode } from "../operators/stateful-operator.js";
 import type { Sink } from "../sinks/sink.js";
 
@@ -24,25 +25,60 @@ export interface WriteStreamOptions<T> {
   readonly trigger?: Trigger | undefined;
   /** The number of state partitions. The default is the checkpoint's number, or else `defaultParallelism`. */
   readonly numPartitions?: number | undefined;
+  /** Names the query in the web UI, in the event log and in warnings. */
+  readonly queryName?: string | undefined;
+  /** Receives the rows of every batch that were dropped as late, with the same batch id and guarantees as `sink`. */
+  readonly lateRowSink?: Sink<LateRow> | undefined;
+  /**
+   * Changes that a checkpoint rejects by default. With "numPartitions", the next batch repartitions the state. With
+   * "stateType", your functions must handle keys and state of both the old and the new type.
+   */
+  readonly allowChanges?: readonly ("numPartitions" | "stateType")[] | undefined;
+  /**
+   * The id of the unfinished batch of a failed query. That batch is run without its input, whose rows are lost. The option
+   * has no effect once the batch is committed.
+   */
+  readonly skipBatch?: number | undefined;
 }
 
 export interface QuerySettings extends Omit<WriteStreamOptions<unknown>, "trigger"> {
   readonly outputMode: OutputMode;
+  readonly allowChanges: NonNullable<WriteStreamOptions<unknown>["allowChanges"]>;
   readonly intervalMs: number;
   readonly isAvailableNow: boolean;
 }
 
 export function parseWriteOptions(options: WriteStreamOptions<unknown>): QuerySettings {
-  checkOptions(options, "writeStream", ["sink", "outputMode", "checkpointLocation", "trigger", "numPartitions"]);
-  const { sink, outputMode = "append", checkpointLocation, trigger = { processingTime: 0 }, numPartitions } = options;
-  if (typeof sink?.addBatch !== "function")
-    throw invalidArgument(
-      `writeStream needs a sink, such as fileSink(directory) or foreachBatch(f), not ${showValue(sink)}`,
-    );
+  checkOptions(options, "writeStream", [
+    "sink",
+    "outputMode",
+    "checkpointLocation",
+    "trigger",
+    "numPartitions",
+    "queryName",
+    "lateRowSink",
+    "allowChanges",
+    "skipBatch",
+  ]);
+  const { outputMode = "append", trigger = { processingTime: 0 }, allowChanges = [], ...rest } = options;
+  const { sink, lateRowSink, checkpointLocation, numPartitions, queryName, skipBatch } = rest;
+  requireSink(sink, "writeStream");
+  if (lateRowSink !== undefined) requireSink(lateRowSink, "writeStream: lateRowSink");
+  if (lateRowSink === sink) throw invalidArgument("writeStream: sink and lateRowSink must be two different sinks");
+  if (queryName !== undefined) requireText(queryName, "writeStream: queryName");
+  if (skipBatch !== undefined) requireInteger(skipBatch, "writeStream", "skipBatch", 0);
+  if (!Array.isArray(allowChanges))
+    throw invalidArgument(`writeStream: allowChanges must be an array, not ${showValue(allowChanges)}`);
+  for (const change of allowChanges) requireOneOf(change, "writeStream: allowChanges", ["numPartitions", "stateType"]);
   requireOneOf(outputMode, "writeStream: outputMode", ["append", "update", "complete"]);
   if (checkpointLocation !== undefined) requirePath(checkpointLocation, "writeStream: checkpointLocation");
   requireCount(numPartitions, "writeStream: numPartitions");
-  return { sink, outputMode, checkpointLocation, numPartitions, ...parseTrigger(trigger) };
+  return { ...rest, outputMode, allowChanges, ...parseTrigger(trigger) };
+}
+
+function requireSink(sink: Sink<never>, name: string): void {
+  if (typeof sink?.addBatch === "function") return;
+  throw invalidArgument(`${name} needs a sink, such as fileSink(directory) or foreachBatch(f), not ${showValue(sink)}`);
 }
 
 function parseTrigger(trigger: Trigger): Pick<QuerySettings, "intervalMs" | "isAvailableNow"> {

@@ -21,7 +21,7 @@ const SILENCE_CHECK_MS = 10;
 /**
  * Creates a source of the rows of an async iterable, in order. The driver reads at most two batches ahead of the sink,
  * and logs each batch's rows in the checkpoint before it uses them, so they must be plain data. Rows that were read
- * ahead but are not in a batch yet are lost when the query stops. When the iterable ends, the query ends.
+ * ahead but are not in a batch yet are lost when the query stops without `drain`. When the iterable ends, the query ends.
  *
  * @throws USER_FUNCTION_FAILED from the query if the iterable throws, after the earlier rows have been committed
  * @example readStream(vc, iterableSource(createInterface({ input: process.stdin })))
@@ -63,6 +63,7 @@ class IterableReader<T> implements SourceReader<T> {
   #isDone = false;
   #failure: { readonly error: unknown } | undefined;
   #endsWhenSilent = false;
+  #isDraining = false;
 
   constructor(query: ReaderContext, rows: Rows<T>, maxRows: number) {
     this.#query = query;
@@ -74,13 +75,17 @@ class IterableReader<T> implements SourceReader<T> {
     this.#endsWhenSilent = true;
   }
 
+  stopReading(): void {
+    this.#isDraining = true;
+  }
+
   async poll(start: Offset): Promise<Offset> {
     if (this.#pending?.name === start) this.#buffer.splice(0, this.#pending?.rows.length);
     this.#pending = undefined;
     if (!this.#isReading) void this.#readAhead();
     // Lets the iterable deliver the rows that it has ready.
     await setImmediate();
-    if (this.#endsWhenSilent) await this.#waitForRows();
+    if (this.#endsWhenSilent && !this.#isDraining) await this.#waitForRows();
 
     if (this.#buffer.length === 0 && this.#failure !== undefined) throw this.#failure.error;
     this.hasEnded = this.#buffer.length === 0 && (this.#isDone || this.#endsWhenSilent);
@@ -119,7 +124,7 @@ class IterableReader<T> implements SourceReader<T> {
   async #readAhead(): Promise<void> {
     this.#isReading = true;
     try {
-      while (!this.#isDone && this.#buffer.length < 2 * this.#maxRows) {
+      while (!this.#isDone && !this.#isDraining && this.#buffer.length < 2 * this.#maxRows) {
         const next = await this.#iterator.next();
         if (next.done) this.#isDone = true;
         else this.#buffer.push(next.value);

@@ -51,6 +51,12 @@ export interface SourceReader<T> {
   /** Makes the result of the last poll durable, before the offset log refers to it. */
   logBatch?(): Promise<void>;
   read(start: Offset, end: Offset): Promise<RDD<T>>;
+  /** With `hasOrderedPartitions`, the name of each partition of the RDD that `read` returns. */
+  partitionsOf?(start: Offset, end: Offset): string[];
+  /** With `hasOrderedPartitions`, how many offsets after `offset` the last poll found, for the partitions with any. */
+  lagAfter?(offset: Offset): Record<string, number> | undefined;
+  /** Defined only for sources that read ahead. It ends that, and later polls return only the rows that were read. */
+  stopReading?(): void;
   /** Defined only for sources that can end: whether the last poll found that no more rows will come. */
   readonly hasEnded?: boolean;
   close?(): Promise<void>;
@@ -62,6 +68,8 @@ export abstract class BuiltInSource<T> {
   abstract readonly kind: string;
   /** @internal The directory or the topics. A checkpoint is only valid for a source that shares one of them. */
   readonly locations: readonly string[] = [];
+  /** @internal Whether the source has lasting partitions, each of which needs a watermark of its own. */
+  readonly hasOrderedPartitions: boolean = false;
   /** Only carries the type of the rows. It has no value. */
   declare readonly rowType?: T;
 

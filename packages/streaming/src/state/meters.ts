@@ -40,8 +40,16 @@ export class Meters {
     return this.#values(name).reduce((a, b) => Math.max(a, b), Number.NEGATIVE_INFINITY);
   }
 
+  /** Returns the partitions that have reported to the only meter with this name, and their values. */
+  byPartition(name: string): Map<number, number> {
+    return new Map(this.#readingsOf(name).map(([, partition, value]) => [partition, value]));
+  }
+
   #values(name: string): number[] {
-    const readings = this.#readings.value.filter(([id]) => this.#names[id] === name);
-    return [...new Map(readings.map(([id, partition, value]) => [`${id} ${partition}`, value])).values()];
+    return [...new Map(this.#readingsOf(name).map(([id, partition, value]) => [`${id} ${partition}`, value])).values()];
+  }
+
+  #readingsOf(name: string): Reading[] {
+    return this.#readings.value.filter(([id]) => this.#names[id] === name);
   }
 }

@@ -1,107 +1,133 @@
 /**
  * The driver side of one operator's state.
  *
- * The state after batch n is a cached RDD that applies the delta file of batch n to the state after batch n - 1, or that
- * reads the snapshot of batch n. It never depends on a batch's input or on user functions. Its lineage is therefore at
- * most ten steps long, and the scheduler rebuilds a lost partition from the checkpoint by itself.
+ * The state is a short list of immutable segments, and each batch writes one. A segment is a cached RDD that reads its
+ * files. It never depends on a batch's input or on user functions, so the scheduler rebuilds a lost partition from the
+ * checkpoint by itself, and a failed or speculative task cannot damage the state.
  */
 
-import { type RDD, StorageLevel, type VolleyContext } from "volley";
-import { createSource, type DirectoryHandle, mapBatches } from "volley/extend";
-import type { StateFile } from "./chunks.js";
+import { HashPartitioner, type RDD, StorageLevel, type VolleyContext } from "volley";
+import { createSource, type DirectoryHandle, fileSystem, mapBatches, type StorageDirectory } from "volley/extend";
+import { keptSegments } from "../core/compaction.js";
+import { finiteOrNull, type OperatorState } from "../core/log-records.js";
+import { type Entry, hashOf, NEVER } from "./entry.js";
 import type { Meters } from "./meters.js";
-import { applyDelta, loadSnapshot, type StateLogic, updatePartition } from "./state-tasks.js";
+import { type Page, readSegment, type SegmentFile } from "./segment.js";
+import { buildSegment, type KeyInput, liveEntries, type StateStep, updatePartition } from "./state-tasks.js";
+import { mergeTypes } from "./state-types.js";
 
-const SNAPSHOT_INTERVAL = 10;
-
-/** Returns the versions that make up the state after a batch. The last one is the version that the batch writes. */
-export function nextStateVersions(versions: readonly string[], batchId: number, epoch: number): string[] {
-  const isTenth = (batchId + 1) % SNAPSHOT_INTERVAL === 0;
-  return isTenth ? [`${batchId}-${epoch}.snapshot`] : [...versions, `${batchId}-${epoch}.delta`];
-}
-
-function isSnapshot(version: string): boolean {
-  return version.endsWith(".snapshot");
-}
-
-export interface StateUpdate {
+export interface StateUpdate extends Pick<StateStep, "createUpdater" | "signature"> {
   /** The operator's name in errors and in the web UI. */
   readonly name: string;
-  /** At most one row per key, hash-partitioned like the state. */
-  readonly input: RDD<[unknown, unknown]>;
-  readonly createLogic: () => StateLogic;
-  /** The state before the batch. */
-  readonly versions: readonly string[];
-  readonly newVersion: string;
+  /** At most one row per key, hash-partitioned into `numPartitions`. */
+  readonly input: RDD<KeyInput>;
+  readonly numPartitions: number;
+  /** Undefined before the first batch. */
+  readonly before: OperatorState | undefined;
+  readonly segmentName: string;
+  /** The batch fires the timers up to these times. */
+  readonly watermark: number;
+  readonly clockMs: number;
+  readonly timeToLiveMs: number;
   readonly meters: Meters;
+}
+
+export interface PendingUpdate {
+  /** The operator's output. Computing all of it writes the new segment. */
+  readonly output: RDD<unknown>;
+  /** Call this once the output is computed. Returns the new state, and the types that the batch has stored. */
+  finish(): { readonly state: OperatorState; readonly types: readonly string[] };
 }
 
 export class StateStore {
   readonly #context: VolleyContext;
   readonly #directory: DirectoryHandle;
   readonly #operatorIndex: number;
-  readonly #numPartitions: number;
-  /** The state that the last batch started from, and its newest version. */
-  #current: { readonly version: string | undefined; readonly rdd: RDD<Uint8Array> } | undefined;
-  /** Stays cached until `#current` has been computed from it. */
-  #previous: RDD<Uint8Array> | undefined;
+  readonly #nameToSegment = new Map<string, RDD<Page>>();
 
-  /** `directory` is the `state` directory of the checkpoint. */
-  constructor(context: VolleyContext, directory: DirectoryHandle, operatorIndex: number, numPartitions: number) {
+  constructor(context: VolleyContext, checkpoint: StorageDirectory, operatorIndex: number) {
     this.#context = context;
-    this.#directory = directory;
+    // Executors must not get the whole checkpoint. Its logs name the files that the driver reads and serves to them.
+    this.#directory = fileSystem(context).directory(`${checkpoint.path}/state`).handle;
     this.#operatorIndex = operatorIndex;
-    this.#numPartitions = numPartitions;
   }
 
-  /** Returns the operator's output. Computing all of it writes the new version. */
-  update({ name, input, createLogic, versions, newVersion, meters }: StateUpdate): RDD<unknown> {
-    const step = {
-      createLogic,
-      file: this.#fileOf(newVersion),
-      isSnapshot: isSnapshot(newVersion),
-      stateRows: meters.create("stateRows"),
-      nextTimeout: meters.create("nextTimeout"),
+  update(update: StateUpdate): PendingUpdate {
+    const { name, input, numPartitions, before, segmentName, watermark, clockMs, meters } = update;
+    const isRepartitioned = before !== undefined && before.numPartitions !== numPartitions;
+    const kept = before === undefined || isRepartitioned ? [] : before.segments.slice(0, keptSegments(before));
+    const [addedRows, bytes] = [`addedRows ${this.#operatorIndex}`, `bytes ${this.#operatorIndex}`];
+    const step: StateStep = {
+      createUpdater: update.createUpdater,
+      signature: update.signature,
+      file: this.#fileOf(segmentName),
+      keptSegments: kept.length,
+      eventTimers: [before?.watermark ?? -NEVER, watermark],
+      clockTimers: [before?.clockMs ?? -NEVER, clockMs],
+      meters: {
+        addedRows: meters.create(addedRows),
+        bytes: meters.create(bytes),
+        nextTimeout: meters.create("nextTimeout"),
+      },
+      types: this.#context.collectionAccumulator(),
     };
-    return mapBatches([this.#advanceTo(versions), input], updatePartition.bind(undefined, step), { name });
+    const segments = isRepartitioned ? [this.#repartition(before, numPartitions)] : this.#cachedSegments(before);
+    const finish = () => {
+      const numRows = (before?.numRows ?? 0) + meters.sum(addedRows);
+      const state = {
+        numPartitions,
+        segments: [...kept, { name: segmentName, bytes: meters.sum(bytes) }],
+        numRows,
+        snapshotRows: kept.length === 0 ? numRows : before!.snapshotRows,
+        watermark: finiteOrNull(watermark),
+        clockMs,
+        timeToLiveMs: finiteOrNull(update.timeToLiveMs),
+        types: mergeTypes(before?.types ?? [], step.types.value),
+      };
+      return { state, types: step.types.value };
+    };
+    return {
+      output: mapBatches([input, ...segments], updatePartition.bind(undefined, step) as never, { name }),
+      finish,
+    };
   }
 
-  /** Call this after each batch. */
-  async releasePrevious(): Promise<void> {
-    const previous = this.#previous;
-    this.#previous = undefined;
-    await previous?.unpersist();
+  /** Returns the entries of a state, without caching anything. */
+  entries(state: OperatorState): RDD<Entry> {
+    const segments = state.segments.map(({ name }) => this.#read(name, state.numPartitions));
+    return mapBatches(segments as [RDD<Page>], liveEntries, { name: "state" });
   }
 
-  async release(): Promise<void> {
-    const current = this.#current;
-    this.#current = undefined;
-    await Promise.all([this.releasePrevious(), current?.rdd.unpersist()]);
+  /** Unpersists the segments that are not part of `state`. */
+  async release(state?: OperatorState): Promise<void> {
+    const unused = [...this.#nameToSegment].filter(([name]) => !state?.segments.some((kept) => kept.name === name));
+    for (const [name] of unused) this.#nameToSegment.delete(name);
+    await Promise.all(unused.map(([, rdd]) => rdd.unpersist()));
   }
 
-  #advanceTo(versions: readonly string[]): RDD<Uint8Array> {
-    const current = this.#current;
-    const version = versions.at(-1);
-    const isNext = version !== undefined && !isSnapshot(version) && current?.version === versions.at(-2);
-    const rdd = current !== undefined && isNext ? this.#withDelta(current.rdd, version) : this.#load(versions);
-    this.#previous = current?.rdd;
-    this.#current = { version, rdd: rdd.persist(StorageLevel.MEMORY_AND_DISK) };
-    return rdd;
+  #cachedSegments(state: OperatorState | undefined): RDD<Page>[] {
+    return (state?.segments ?? []).map(({ name }) => {
+      const cached = this.#nameToSegment.get(name);
+      const rdd = cached ?? this.#read(name, state!.numPartitions).persist(StorageLevel.MEMORY_AND_DISK);
+      this.#nameToSegment.set(name, rdd);
+      return rdd;
+    });
   }
 
-  #load(versions: readonly string[]): RDD<Uint8Array> {
-    const snapshot = versions.find(isSnapshot);
-    const read = loadSnapshot.bind(undefined, snapshot === undefined ? undefined : this.#fileOf(snapshot));
-    const partitions = Array.from({ length: this.#numPartitions }, (_, index) => index);
-    const base = createSource(this.#context, partitions, read, { name: "state" });
-    return versions.filter((version) => version !== snapshot).reduce((rdd, delta) => this.#withDelta(rdd, delta), base);
+  #repartition(state: OperatorState, numPartitions: number): RDD<Page> {
+    const keyed = this.entries(state).keyBy((entry) => entry.key as string);
+    const compare = (a: unknown, b: unknown) => hashOf(a) - hashOf(b);
+    return keyed
+      .repartitionAndSortWithinPartitions(new HashPartitioner(numPartitions), { compare })
+      .mapPartitions(buildSegment);
   }
 
-  #withDelta(state: RDD<Uint8Array>, version: string): RDD<Uint8Array> {
-    return mapBatches(state, applyDelta.bind(undefined, this.#fileOf(version)), { name: "state" });
+  #read(name: string, numPartitions: number): RDD<Page> {
+    const partitions = Array.from({ length: numPartitions }, (_, index) => index);
+    return createSource(this.#context, partitions, readSegment.bind(undefined, this.#fileOf(name)), { name: "state" });
   }
 
-  #fileOf(version: string): StateFile {
-    return { directory: this.#directory, prefix: `${version}/${this.#operatorIndex}` };
+  #fileOf(name: string): SegmentFile {
+    return { directory: this.#directory, prefix: `${name}/${this.#operatorIndex}` };
   }
 }

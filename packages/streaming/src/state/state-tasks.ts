@@ -1,121 +1,175 @@
 /** The task side of the state store, which all stateful operators share. */
 
-import { type Batch, KeyMap } from "volley/extend";
-import { ChunkWriter, decodeChunk, readChunks, type StateFile, writeChunks } from "./chunks.js";
+import { type CollectionAccumulator, VolleyError } from "volley";
+import type { Batch } from "volley/extend";
+import { compareEntries, type Entry, HASH_VALUES, hashOf, isLive, NEVER } from "./entry.js";
 import { type Meter, report } from "./meters.js";
+import { type Page, type SegmentFile, SegmentWriter, writeSegment } from "./segment.js";
+import { lowerBound, StateReader } from "./state-reader.js";
+import { stateRowsOf } from "./state-rows.js";
+import { typesOf } from "./state-types.js";
 
-/** Marks a key without state or without input. `undefined` cannot, because it is a valid total. */
-export const ABSENT = Symbol("absent");
-export type Maybe<T> = T | typeof ABSENT;
+/** The most keys of one batch in one partition. With a hash, their indexes fit into a safe integer. */
+const BATCH_KEYS_MAX = 2 ** 53 / HASH_VALUES;
+/** The changes of a task whose types are recorded. */
+const SAMPLED_ENTRIES = 16;
 
-/** The behavior of a stateful operator in one batch. A key has state `S`, and at most one input `I` per batch. */
-export interface StateLogic<K = unknown, S = unknown, I = unknown> {
-  /** Yields the key's output rows, and returns its new state. */
-  update(key: K, state: Maybe<S>, input: Maybe<I>): Generator<unknown, Maybe<S>>;
-  /** Whether a key without input needs an update, typically because the watermark has passed its state. */
-  isDue(key: K, state: S): boolean;
-  /** Returns the output row of a key that is not updated. Without this method, such a key has no output. */
-  unchangedRow?(key: K, state: S): unknown;
-  /** The key's contribution to `numStateRows`. The default is 1. */
-  rowCount?(state: S): number;
-  /** The processing time after which the key is due, or Infinity. */
-  timeoutMs?(state: S): number;
+export type KeyInput = [key: unknown, input: unknown];
+
+/** What an operator did to the keys with one hash. */
+export interface Changes {
+  /** New versions of entries, in any order. */
+  entries: Entry[];
+  /** The change of `numStateRows`. */
+  addedRows: number;
 }
 
+/** The behavior of a stateful operator in one batch. */
+export interface StateUpdater {
+  /** By default, only the keys with input or with a timer that may be due are visited. */
+  readonly visitsAllKeys: boolean;
+  /** Yields the output of the keys with one hash. */
+  visit(hash: number, inputs: readonly KeyInput[], state: StateReader, changes: Changes): Iterable<unknown>;
+}
+
+/** The times from `from` to `to`, inclusive. Timers before `from` fired in earlier batches. */
+export type Interval = readonly [from: number, to: number];
+
 export interface StateStep {
-  readonly createLogic: () => StateLogic;
-  readonly file: StateFile;
-  readonly isSnapshot: boolean;
-  readonly stateRows: Meter;
-  readonly nextTimeout: Meter;
+  readonly createUpdater: () => StateUpdater;
+  readonly signature: string;
+  readonly file: SegmentFile;
+  /** The number of old segments that stay. The new segment replaces the others. */
+  readonly keptSegments: number;
+  readonly eventTimers: Interval;
+  readonly clockTimers: Interval;
+  readonly meters: Readonly<Record<"addedRows" | "bytes" | "nextTimeout", Meter>>;
+  readonly types: CollectionAccumulator<string>;
+}
+
+type SegmentsAndPartition = [...segments: Iterable<Batch<Page>>[], partition: number];
+
+/**
+ * Runs a batch on one partition: yields the operator's output, and writes the new segment. It visits the keys in the order
+ * of their hashes, so only the input and the serialized state are in memory at once.
+ */
+export function* updatePartition(step: StateStep, input: Iterable<Batch<KeyInput>>, ...rest: SegmentsAndPartition) {
+  const partition = rest.at(-1) as number;
+  const segments = segmentsOf(rest);
+  const updater = step.createUpdater();
+  const inputs = new SortedInputs(rowsOf(input));
+  const due = dueHashes(segments, step);
+  const state = new StateReader(segments);
+  const replaced = new StateReader(segments.slice(step.keptSegments));
+  const writer = new SegmentWriter();
+  const write = (entries: readonly Entry[]) => {
+    // A snapshot has no older entries that a removal could hide.
+    for (const entry of entries) if (step.keptSegments > 0 || isLive(entry)) writer.add(entry);
+  };
+  const changes: Changes = { entries: [], addedRows: 0 };
+  const types = new Set<string>();
+
+  for (let nextDue = 0, sampled = 0; ; ) {
+    const nextDueHash = nextDue < due.length ? due[nextDue]! : NEVER;
+    const hash = Math.min(inputs.nextHash, nextDueHash, updater.visitsAllKeys ? state.nextHash : NEVER);
+    for (let old = replaced.nextHash; old < hash; old = replaced.nextHash) write(replaced.take(old));
+    if (hash === NEVER) break;
+    while (nextDue < due.length && due[nextDue] === hash) nextDue++;
+    changes.entries = [];
+    yield* updater.visit(hash, inputs.take(hash), state, changes);
+    for (let at = 0; at < changes.entries.length && sampled < SAMPLED_ENTRIES; at++, sampled++)
+      for (const type of typesOf(stateRowsOf(step.signature, changes.entries[at]!)[0])) types.add(type);
+    write(replaced.take(hash, changes.entries));
+  }
+
+  const pages = writer.finish();
+  report(step.meters.bytes, partition, writeSegment(step.file, partition, pages));
+  report(step.meters.addedRows, partition, changes.addedRows);
+  const kept = segments.slice(0, step.keptSegments).flat();
+  const nextTimeoutMs = Math.min(firstClockTimer(kept, step.clockTimers[1]), firstClockTimer(pages, -NEVER));
+  report(step.meters.nextTimeout, partition, nextTimeoutMs);
+  for (const type of types) step.types.add(type);
+}
+
+/** The keys of a batch, in the order of their hashes. */
+class SortedInputs {
+  readonly #inputs: readonly KeyInput[];
+  /** Each number holds a hash and an index, because sorting without a comparator is several times as fast. */
+  readonly #order: Float64Array;
+  #position = 0;
+
+  constructor(inputs: readonly KeyInput[]) {
+    if (inputs.length > BATCH_KEYS_MAX) {
+      const advice = 'Restart the query with a larger numPartitions and allowChanges: ["numPartitions"]';
+      throw new VolleyError("RECORD_TOO_LARGE", `a partition of the batch has ${inputs.length} keys. ${advice}`);
+    }
+    this.#inputs = inputs;
+    this.#order = new Float64Array(inputs.map((input, index) => hashOf(input[0]) * BATCH_KEYS_MAX + index)).sort();
+  }
+
+  get nextHash(): number {
+    return this.#position < this.#order.length ? Math.floor(this.#order[this.#position]! / BATCH_KEYS_MAX) : NEVER;
+  }
+
+  take(hash: number): KeyInput[] {
+    const taken: KeyInput[] = [];
+    while (this.nextHash === hash) taken.push(this.#inputs[this.#order[this.#position++]! - hash * BATCH_KEYS_MAX]!);
+    return taken;
+  }
 }
 
 /**
- * Runs a batch on one partition: yields the operator's output, and writes the delta or snapshot. The input is held in
- * memory, and the old state is read one chunk at a time.
+ * Returns the sorted hashes of the keys whose timers are due. Some timers belong to entries that were replaced since, so
+ * the operator checks each key again.
  */
-export function* updatePartition(
-  step: StateStep,
-  stateBatches: Iterable<Batch<Uint8Array>>,
-  inputBatches: Iterable<Batch<[unknown, unknown]>>,
-  partition: number,
-): Generator<unknown> {
-  const logic = step.createLogic();
-  const inputs = new KeyMap<unknown, unknown>();
-  for (const batch of inputBatches) for (const [key, input] of batch.rows()) inputs.set(key, input);
-
-  const writer = new ChunkWriter();
-  let stateRows = 0;
-  let nextTimeoutMs = Number.POSITIVE_INFINITY;
-  const keep = (key: unknown, state: unknown, isChanged: boolean) => {
-    if (isChanged || step.isSnapshot) writer.put(key, state);
-    stateRows += logic.rowCount?.(state) ?? 1;
-    if (logic.timeoutMs !== undefined) nextTimeoutMs = Math.min(nextTimeoutMs, logic.timeoutMs(state));
-  };
-
-  for (const bytes of rowsOf(stateBatches)) {
-    const { keys, values } = decodeChunk(bytes);
-    for (let index = 0; index < keys.length; index++) {
-      const key = keys[index];
-      const state = values[index];
-      const input = takeInput(inputs, key);
-      if (input === ABSENT && !logic.isDue(key, state)) {
-        if (logic.unchangedRow !== undefined) yield logic.unchangedRow(key, state);
-        keep(key, state, false);
-        continue;
+function dueHashes(segments: readonly Page[][], step: StateStep): Uint32Array {
+  const due: number[] = [];
+  for (const clock of ["eventTimers", "clockTimers"] as const) {
+    for (const pages of segments) {
+      // The last batch may have set a timer in the past.
+      const from = pages === segments.at(-1) ? -NEVER : step[clock][0];
+      for (const { times, hashes } of pages.map((page) => page[clock])) {
+        const first = lowerBound(times.length, (at) => times[at]! < from);
+        for (let at = first; at < times.length && times[at]! <= step[clock][1]; at++) due.push(hashes[at]!);
       }
-      const updated = yield* logic.update(key, state, input);
-      if (updated !== ABSENT) keep(key, updated, true);
-      else if (!step.isSnapshot) writer.remove(key);
     }
   }
-  for (const [key, input] of inputs) {
-    const created = yield* logic.update(key, ABSENT, input);
-    if (created !== ABSENT) keep(key, created, true);
+  return new Uint32Array(due).sort();
+}
+
+function firstClockTimer(pages: readonly Page[], from: number): number {
+  return pages.reduce((first, { clockTimers: { times } }) => {
+    return Math.min(first, times[lowerBound(times.length, (at) => times[at]! < from)] ?? NEVER);
+  }, NEVER);
+}
+
+/** Returns the entries of one partition of the state. */
+export function liveEntries(...parameters: SegmentsAndPartition): Iterable<Entry> {
+  return new StateReader(segmentsOf(parameters)).liveEntries();
+}
+
+/** Turns entries that are in the order of their hashes into a segment. */
+export function* buildSegment(entries: Iterable<[key: unknown, entry: Entry]>): Generator<Page> {
+  const writer = new SegmentWriter();
+  let group: Entry[] = [];
+  const flush = () => {
+    for (const entry of group.sort(compareEntries)) writer.add(entry);
+    group = [];
+  };
+  for (const [, entry] of entries) {
+    if (group.length > 0 && group[0]!.hash !== entry.hash) flush();
+    group.push(entry);
   }
-
-  writeChunks(step.file, partition, writer.finish());
-  report(step.stateRows, partition, stateRows);
-  report(step.nextTimeout, partition, nextTimeoutMs);
+  flush();
+  yield* writer.finish();
 }
 
-function takeInput(inputs: Map<unknown, unknown>, key: unknown): Maybe<unknown> {
-  if (inputs.size === 0) return ABSENT;
-  const input = inputs.get(key);
-  return inputs.delete(key) ? input : ABSENT;
+function segmentsOf(parameters: SegmentsAndPartition): Page[][] {
+  return (parameters.slice(0, -1) as Iterable<Batch<Page>>[]).map(rowsOf);
 }
 
-/** Returns a partition's state after a batch, given its state before that batch and the batch's delta. */
-export function* applyDelta(delta: StateFile, stateBatches: Iterable<Batch<Uint8Array>>, partition: number) {
-  const deltaChunks: Uint8Array[] = [];
-  const replaced = new KeyMap<unknown, true>();
-  for (const bytes of readChunks(delta, partition)) {
-    const { keys, removedKeys } = decodeChunk(bytes);
-    for (const key of keys) replaced.set(key, true);
-    for (const key of removedKeys) replaced.set(key, true);
-    if (keys.length > 0) deltaChunks.push(bytes);
-  }
-  const survivors = new ChunkWriter();
-  for (const bytes of rowsOf(stateBatches)) {
-    const chunk = replaced.size === 0 ? undefined : decodeChunk(bytes);
-    if (chunk === undefined || !chunk.keys.some((key) => replaced.has(key))) {
-      yield bytes;
-      continue;
-    }
-    chunk.keys.forEach((key, index) => {
-      if (!replaced.has(key)) survivors.put(key, chunk.values[index]);
-    });
-    yield* survivors.take();
-  }
-  yield* survivors.finish();
-  yield* deltaChunks;
-}
-
-/** Reads a snapshot. Without one, the state is empty. */
-export function loadSnapshot(snapshot: StateFile | undefined, partition: number): Iterable<Uint8Array> {
-  return snapshot === undefined ? [] : readChunks(snapshot, partition);
-}
-
-function* rowsOf<T>(batches: Iterable<Batch<T>>): Generator<T> {
-  for (const batch of batches) yield* batch.rows();
+function rowsOf<T>(batches: Iterable<Batch<T>>): T[] {
+  const rows: T[] = [];
+  for (const batch of batches) for (const row of batch.rows()) rows.push(row);
+  return rows;
 }

@@ -1,0 +1,141 @@
+/**
+ * Kafka's Fetch request for one partition. The client's own parser cannot be used, because it decompresses neither the
+ * Snappy framing of Java's producer nor, before Node 22.15, Zstandard. Version 13 of the request needs Kafka 3.1.
+ *
+ * @see https://kafka.apache.org/documentation/#recordbatch
+ */
+
+import type { Connection, KafkaRecord, Reader } from "@platformatic/kafka";
+import { decompress as decompressZstd } from "fzstd";
+import { VolleyError } from "volley";
+import { loadKafka, READ_COMMITTED } from "./client.js";
+import { committedBatches } from "./committed-batches.js";
+
+const FETCH_BYTES = 4 << 20;
+const FETCH_WAIT_MS = 5000;
+const OFFSET_OUT_OF_RANGE = 1;
+/** The offset and the length, which precede the bytes that the length counts. */
+const BATCH_PREFIX_BYTES = 12;
+const CODECS = ["none", "gzip", "snappy", "lz4", "zstd"] as const;
+const CODEC_MASK = 7;
+const LOG_APPEND_TIME_FLAG = 1 << 3;
+const XERIAL_MAGIC = Buffer.from("82534e4150505900", "hex");
+/** The magic bytes and two version numbers. */
+const XERIAL_HEADER_BYTES = 16;
+
+export interface FetchedRecord extends Pick<KafkaRecord, "key" | "value" | "headers"> {
+  readonly offset: number;
+  readonly timestamp: number;
+}
+
+export interface Fetched {
+  /** The committed records, which are decoded on demand. The first ones may precede the requested offset. */
+  readonly records: Iterable<FetchedRecord>;
+  readonly nextOffset: number;
+}
+
+type RawBatch = ReturnType<typeof readBatch>;
+
+/** Returns undefined if the partition has no record at or after the offset, or has deleted it. */
+export async function fetchBatches(
+  connection: Connection,
+  topicId: string,
+  partition: number,
+  offset: number,
+): Promise<Fetched | undefined> {
+  const { createRequest, api } = loadKafka().fetchV13;
+  const wanted = {
+    partition,
+    fetchOffset: BigInt(offset),
+    partitionMaxBytes: FETCH_BYTES,
+    currentLeaderEpoch: -1,
+    lastFetchedEpoch: -1,
+  };
+  const topics = [{ topicId, partitions: [wanted] }];
+  // The session id 0 and the epoch -1 ask for a fetch without a session.
+  const payload = () => createRequest(FETCH_WAIT_MS, 1, FETCH_BYTES, READ_COMMITTED, 0, -1, topics, [], "");
+  const { errorCode, aborted, batches } = await new Promise<ReturnType<typeof readResponse>>((resolve, reject) => {
+    const parse = (_id: number, _key: number, _version: number, reader: Reader) => readResponse(reader);
+    connection.send(api.key, api.version, payload, parse, true, true, (error, response) =>
+      error ? reject(error) : resolve(response!),
+    );
+  });
+  if (errorCode !== 0 && errorCode !== OFFSET_OUT_OF_RANGE) throw new (loadKafka().ProtocolError)(errorCode);
+  const last = batches.at(-1);
+  if (last === undefined) return undefined;
+  const nextOffset = Number(last.firstOffset) + last.lastOffsetDelta + 1;
+  return { records: decodeRecords(committedBatches(batches, aborted)), nextOffset };
+}
+
+function readResponse(reader: Reader) {
+  // The throttle time and the session id surround the error code.
+  const errorCode = reader.skip(4).readInt16();
+  const readTopic = () => reader.skip(16).readArray(readPartition);
+  const [partition] = reader.skip(4).readArray(readTopic).flat();
+  return partition ?? { errorCode: errorCode || -1, aborted: [], batches: [] };
+}
+
+function readPartition(reader: Reader) {
+  const errorCode = reader.skip(4).readInt16();
+  // Skips the high watermark, the last stable offset and the log's start, and then the preferred replica.
+  const aborted = reader
+    .skip(24)
+    .readArray(() => ({ producerId: reader.readInt64(), firstOffset: reader.readInt64() }));
+  const size = Math.max(0, reader.skip(4).readUnsignedVarInt() - 1);
+  const bytes = reader.buffer.slice(reader.position, reader.position + size);
+  reader.skip(size);
+  const batches: RawBatch[] = [];
+  for (let start = 0; start + BATCH_PREFIX_BYTES <= size; ) {
+    const end = start + BATCH_PREFIX_BYTES + bytes.readInt32BE(start + 8);
+    // The broker cuts the last batch off at the size limit.
+    if (end > size) break;
+    batches.push(readBatch(bytes.subarray(start, end)));
+    start = end;
+  }
+  return { errorCode, aborted, batches };
+}
+
+function readBatch(bytes: Buffer) {
+  const version = bytes.readInt8(16);
+  if (version !== 2)
+    throw new VolleyError("KAFKA_FAILED", `a partition has records in format ${version}, from before Kafka 0.11`);
+  return {
+    firstOffset: bytes.readBigInt64BE(0),
+    attributes: bytes.readInt16BE(21),
+    lastOffsetDelta: bytes.readInt32BE(23),
+    firstTimestamp: bytes.readBigInt64BE(27),
+    maxTimestamp: bytes.readBigInt64BE(35),
+    producerId: bytes.readBigInt64BE(43),
+    recordCount: bytes.readInt32BE(57),
+    body: bytes.subarray(61),
+  };
+}
+
+function* decodeRecords(batches: readonly RawBatch[]): Generator<FetchedRecord> {
+  const { Reader, readRecord } = loadKafka();
+  for (const { firstOffset, attributes, firstTimestamp, maxTimestamp, recordCount, body } of batches) {
+    if (recordCount === 0) continue;
+    const reader = Reader.from(decompress(attributes & CODEC_MASK, body));
+    for (let index = 0; index < recordCount; index++) {
+      const { key, value, headers, offsetDelta, timestampDelta } = readRecord(reader);
+      const time = attributes & LOG_APPEND_TIME_FLAG ? maxTimestamp : firstTimestamp + timestampDelta;
+      yield { key, value, headers, offset: Number(firstOffset) + offsetDelta, timestamp: Number(time) };
+    }
+  }
+}
+
+function decompress(codecId: number, bytes: Buffer): Buffer {
+  const codec = CODECS[codecId];
+  if (codec === undefined) throw new VolleyError("KAFKA_FAILED", `a batch of records has the unknown codec ${codecId}`);
+  if (codec === "zstd") return Buffer.from(decompressZstd(bytes));
+  const { decompressSync } = loadKafka().compressionsAlgorithms[codec];
+  if (codec !== "snappy" || !bytes.subarray(0, XERIAL_MAGIC.length).equals(XERIAL_MAGIC)) return decompressSync(bytes);
+  // Java's producer writes blocks that each start with their length. Other producers write one block without a header.
+  const blocks: Buffer[] = [];
+  for (let start = XERIAL_HEADER_BYTES; start < bytes.length; ) {
+    const end = start + 4 + bytes.readUInt32BE(start);
+    blocks.push(decompressSync(bytes.subarray(start + 4, end)));
+    start = end;
+  }
+  return Buffer.concat(blocks);
+}

@@ -1,0 +1,76 @@
+/** Runs the operators that have one value per key, and applies the time to live. */
+
+import { keysEqual } from "volley/extend";
+import { ABSENT, createEntry, type Entry, type Maybe, NEVER } from "./entry.js";
+import type { Changes, StateUpdater } from "./state-tasks.js";
+
+/** The behavior of such an operator in one batch. A key has state `S`, and at most one input `I` per batch. */
+export interface StateLogic<K = unknown, S = unknown, I = unknown> {
+  /** Yields the key's output rows, and returns its new state. */
+  update(key: K, state: Maybe<S>, input: Maybe<I>): Generator<unknown, Maybe<S>>;
+  /** Whether a key without input needs an update. It may be true only once `eventTimer` or `clockTimer` is reached. */
+  isDue(key: K, state: S): boolean;
+  /** The watermark from which the key may be due. The default is Infinity. */
+  eventTimer?(key: K, state: S): number;
+  /** The processing time from which the key may be due. The default is Infinity. */
+  clockTimer?(state: S): number;
+  /** Returns the output row of a key that is not updated. Without this method, such a key has no output. */
+  unchangedRow?(key: K, state: S): unknown;
+  /** The key's contribution to `numStateRows`. The default is 1. */
+  rowCount?(state: S): number;
+}
+
+export interface Expiry {
+  readonly clockMs: number;
+  /** Infinity if keys do not expire. */
+  readonly timeToLiveMs: number;
+  /** Whether the stored keys were written with another time to live. Theirs then starts again. */
+  readonly hasNewTimeToLive: boolean;
+}
+
+export function keyedUpdater(createLogic: () => StateLogic, expiry: Expiry): StateUpdater {
+  const logic = createLogic();
+  const { clockMs, timeToLiveMs, hasNewTimeToLive } = expiry;
+  const rowsOf = (state: unknown) => (state === ABSENT ? 0 : (logic.rowCount?.(state) ?? 1));
+
+  function* visitKey(hash: number, key: unknown, old: Entry | undefined, input: unknown, changes: Changes) {
+    const before = old === undefined ? ABSENT : old.value;
+    let state = before;
+    changes.addedRows -= rowsOf(before);
+    const oldExpiresAt = old === undefined || hasNewTimeToLive ? clockMs + timeToLiveMs : old.expiresAt;
+    if (state !== ABSENT && oldExpiresAt < clockMs) {
+      // A timeout that ran out while the query was down still fires.
+      if (logic.isDue(key, state)) yield* logic.update(key, state, ABSENT);
+      state = ABSENT;
+    }
+    const isUpdated = input !== ABSENT || (state !== ABSENT && logic.isDue(key, state));
+    if (isUpdated) state = yield* logic.update(key, state, input);
+    else if (state !== ABSENT && logic.unchangedRow !== undefined) yield logic.unchangedRow(key, state);
+    changes.addedRows += rowsOf(state);
+
+    const expiresAt = input === ABSENT ? oldExpiresAt : clockMs + timeToLiveMs;
+    // An update may have modified an object in place.
+    const isSame = Object.is(state, before) && !(isUpdated && typeof state === "object");
+    if (isSame && (state === ABSENT || expiresAt === old?.expiresAt)) return;
+    const entry = createEntry(hash, key, state);
+    if (state !== ABSENT) {
+      entry.eventTimer = logic.eventTimer?.(key, state) ?? NEVER;
+      entry.clockTimer = logic.clockTimer?.(state) ?? NEVER;
+      entry.expiresAt = expiresAt;
+    }
+    changes.entries.push(entry);
+  }
+
+  return {
+    visitsAllKeys: hasNewTimeToLive || logic.unchangedRow !== undefined,
+    *visit(hash, inputs, state, changes) {
+      const stored = state.read(hash);
+      for (const [key, input] of inputs) {
+        const at = stored.findIndex((entry) => keysEqual(entry.key, key));
+        const old = at < 0 ? undefined : stored.splice(at, 1)[0];
+        yield* visitKey(hash, old === undefined ? key : old.key, old, input, changes);
+      }
+      for (const old of stored) yield* visitKey(hash, old.key, old, ABSENT, changes);
+    },
+  };
+}

@@ -1,0 +1,58 @@
+/**
+ * Detects that a restarted query computes keys or state of another type than its checkpoint holds. Types do not exist at
+ * run time, so each batch records those of a few values, as text such as "value.sum: number".
+ */
+
+import { isRecord } from "volley/extend";
+import type { StateRow } from "./state-rows.js";
+
+/** An object that is used as a map has any number of fields. */
+const TYPES_MAX = 64;
+const DEPTH_MAX = 2;
+
+export function typesOf(row: StateRow | undefined): string[] {
+  const types: string[] = [];
+  const visit = (path: string, value: unknown, depth: number) => {
+    if (value === undefined || value === null || types.length >= TYPES_MAX) return;
+    const kind = typeof value === "object" ? Object.prototype.toString.call(value).slice(8, -1) : typeof value;
+    types.push(`${path}: ${kind}`);
+    if (depth < DEPTH_MAX && isRecord(value))
+      for (const [field, inner] of Object.entries(value)) visit(`${path}.${field}`, inner, depth + 1);
+  };
+  visit("key", row?.key, 0);
+  visit(row?.side ?? "value", row?.value, 0);
+  return types;
+}
+
+export function mergeTypes(known: readonly string[], seen: readonly string[]): string[] {
+  return [...new Set([...known, ...seen])].slice(0, TYPES_MAX);
+}
+
+function pathOf(type: string): string {
+  return type.slice(0, type.lastIndexOf(": "));
+}
+
+/** Compares each part of the state with the checkpoint, the first time that a run computes it. */
+export class TypeCheck {
+  readonly #stored: readonly string[];
+  readonly #checkedRoots = new Set<string>();
+
+  constructor(stored: readonly string[]) {
+    this.#stored = stored;
+  }
+
+  /** Returns a description of a changed type, and the fields that the stored values lack. */
+  compare(seen: readonly string[]): { conflict: string | undefined; newFields: string[] } {
+    const stored = this.#stored;
+    const rootOf = (path: string) => path.split(".", 1)[0]!;
+    const at = (types: readonly string[], path: string) => types.filter((type) => pathOf(type) === path);
+    const paths = [...new Set(seen.map(pathOf))].filter((path) => !this.#checkedRoots.has(rootOf(path)));
+    for (const path of paths) this.#checkedRoots.add(rootOf(path));
+    const isKnown = (path: string) => at(stored, path).length > 0;
+    const changed = paths.find((path) => isKnown(path) && !at(seen, path).some((type) => stored.includes(type)));
+    return {
+      conflict: changed && `has "${at(stored, changed)[0]}", but this query computes "${at(seen, changed)[0]}"`,
+      newFields: stored.length < TYPES_MAX ? paths.filter((path) => !isKnown(path) && isKnown(rootOf(path))) : [],
+    };
+  }
+}
