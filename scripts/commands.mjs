@@ -34,6 +34,7 @@ export const COMMANDS = {
     "near-duplicates": command("the recall and the scaling of MinHash", "run bench/near-duplicates.ts"),
     sql: command("TPC-H next to DuckDB", "run bench/sql.ts"),
     streaming: command("a streaming batch next to Spark", "run bench/streaming.ts"),
+    "streaming-state": command("a small batch with little and with much state", "run bench/streaming-state.ts"),
     ui: command("the cost of the web UI", "run bench/ui.ts"),
     peers: command("installs the other engines", "node bench/peers/setup.mjs"),
   },
@@ -51,6 +52,9 @@ export const COMMANDS = {
     sql: command("random queries compared with DuckDB", "vitest run test/sql/random-queries", { SQL_SEEDS: "1-1000" }),
     "streaming-kills": command("streaming queries that are killed", "vitest run test/streaming -t kills", {
       STREAMING_KILLS: "100",
+    }),
+    "streaming-kafka": command("two secured Kafka brokers that restart", "vitest run test/streaming/kafka-cluster", {
+      KAFKA_CLUSTER: "1",
     }),
     "streaming-endurance": command("10,000 streaming batches", "vitest run test/streaming/endurance", {
       STREAMING_BATCHES: "10000",

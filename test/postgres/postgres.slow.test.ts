@@ -8,7 +8,8 @@ import { dirname, join } from "node:path";
 import { inspect } from "node:util";
 import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
 import { TaskContext, VolleyContext } from "volley";
-import { postgresQuery, postgresTable, saveToPostgres } from "volley/postgres";
+import { postgresQuery, postgresSink, postgresTable, saveToPostgres } from "volley/postgres";
+import { memorySource, readStream } from "volley/streaming";
 import { z } from "zod";
 import { exportNorthernAirports } from "../../examples/airports-in-postgres.ts";
 import { datasetFile } from "../../examples/data/vega.ts";
@@ -413,4 +414,33 @@ it("runs the example, and loads the same rows as PostgreSQL's own CSV reader", a
   expect(String(exported)).toBe(await sql("SELECT count(*) FROM expected WHERE latitude > 45"));
   const rowsOf = (table: string) => sql(`SELECT iata, name, state, latitude FROM ${table} ORDER BY iata`);
   expect(await rowsOf("airports")).toBe(await rowsOf("expected"));
+});
+
+describe("the streaming sink", () => {
+  it("writes a repeated batch once, and records no batch whose rows were rejected", async () => {
+    await sql("CREATE TABLE streamed (n int CHECK (n < 10))");
+    const source = memorySource<{ n: number }>();
+    const sink = postgresSink<{ n: number }>({ url, table: "streamed" });
+    const options = { checkpointLocation: temporaryDirectory(), trigger: { availableNow: true } } as const;
+    const run = async (to: typeof sink) =>
+      (await readStream(vc, source).writeStream({ ...options, sink: to })).awaitTermination();
+    const stored = () =>
+      sql("SELECT string_agg(n::text, ' ' ORDER BY n), (SELECT batch_id FROM volley_streaming_batches) FROM streamed");
+    source.addData([{ n: 1 }, { n: 2 }]);
+    const crash = () => Promise.reject(new Error("crash"));
+    await expect(run({ addBatch: (...batch) => sink.addBatch(...batch).then(crash) })).rejects.toThrow("crash");
+    await run(sink);
+    source.addData([{ n: 3 }, { n: 10 }]);
+    await expect(run(sink)).rejects.toMatchObject({ code: "INVALID_DATA" });
+    expect(await stored()).toBe("1 2|0");
+
+    await sql(
+      "ALTER TABLE streamed DROP CONSTRAINT streamed_n_check; UPDATE volley_streaming_batches SET batch_id = 5",
+    );
+    await expect(run(sink)).rejects.toMatchObject({ code: "OUTPUT_EXISTS" });
+    await sql("DELETE FROM volley_streaming_batches");
+    await run(sink);
+    expect(await stored()).toBe("1 2 3 10|1");
+    await sql("DROP TABLE volley_streaming_batches");
+  });
 });

@@ -1,6 +1,6 @@
 /** The Kafka source and sink against a real broker. Kafka's own Java clients write the input and read the output. */
 
-import { afterAll, beforeAll, expect, it, vi } from "vitest";
+import { afterAll, beforeAll, expect, it, onTestFinished, vi } from "vitest";
 import {
   foreachBatch,
   type KafkaMessage,
@@ -11,11 +11,13 @@ import {
   memorySource,
   readStream,
 } from "volley/streaming";
+import { publishFlights, readFlights, trackDelays } from "../../examples/kafka-to-postgres.ts";
 import { freePort } from "../kit/free-port.ts";
 import { INSTALL_TIMEOUT_MS } from "../kit/install.ts";
+import { startPostgres } from "../kit/postgres.ts";
 import { type Broker, startBroker } from "./kafka/broker.ts";
 import { expectExactlyOnce, KILLS, KILLS_TIMEOUT_MS } from "./kills/kill-loop.ts";
-import { AVAILABLE_NOW, allRows, sharedContext, sorted, temporaryDirectories } from "./kit.ts";
+import { AVAILABLE_NOW, allRows, sharedContext, sorted, temporaryDirectories, warningsOf } from "./kit.ts";
 
 const context = sharedContext({ taskAttemptsMax: 1 });
 const newDirectory = temporaryDirectories();
@@ -62,7 +64,7 @@ it("fixes the latest offsets at the first start, and reports records that were d
   const records = readStream(context(), kafkaSource({ bootstrapServers: [broker.address], subscribe: ["latest"] }));
   const sink = memorySink<KafkaRecord>();
   const options = { sink, checkpointLocation: newDirectory(), trigger: AVAILABLE_NOW };
-  const run = async () => (await records.writeStream(options)).awaitTermination();
+  const run = async (stream = records) => (await stream.writeStream(options)).awaitTermination();
   await run();
   await transaction("latest", 10, 20, "commit");
   await broker.run("read", "latest", "read_committed");
@@ -71,7 +73,17 @@ it("fixes the latest offsets at the first start, and reports records that were d
 
   await transaction("latest", 20, 40, "commit");
   await broker.run("truncate", "latest");
-  await expect(run()).rejects.toMatchObject({ code: "KAFKA_FAILED", message: expect.stringMatching(/offset.*range/i) });
+  await expect(run()).rejects.toMatchObject({
+    code: "KAFKA_FAILED",
+    message: expect.stringMatching(/offset range.*failOnDataLoss: false/),
+  });
+
+  const warnings = warningsOf(context());
+  const source = kafkaSource({ bootstrapServers: broker.address, subscribe: "latest", failOnDataLoss: false });
+  await run(readStream(context(), source));
+  const retained = (await broker.run("read", "latest", "read_committed")).map((line) => Number(line.split(" ")[2]));
+  expect(numbersOf(allRows(sink))).toEqual([...range(10, 20), ...retained.filter((n) => n >= 20).sort()]);
+  expect(warnings).toEqual([expect.stringContaining('partition 0 of the topic "latest"')]);
 });
 
 it("writes a repeated batch once, partitions keys as Java does, and starts over with a new checkpoint", async () => {
@@ -122,8 +134,13 @@ it("writes a repeated batch once although it now has other partitions", async ()
 it("starts a new topic at its earliest retained offset, and rejects a misspelled or recreated one", async () => {
   const sink = memorySink<KafkaRecord>();
   const options = { sink, checkpointLocation: newDirectory(), trigger: AVAILABLE_NOW };
-  const run = async (subscribe: string) => {
-    const source = kafkaSource({ bootstrapServers: broker.address, subscribe, startingOffsets: "earliest" });
+  const run = async (subscribe: string, failOnDataLoss = true) => {
+    const source = kafkaSource({
+      bootstrapServers: broker.address,
+      subscribe,
+      startingOffsets: "earliest",
+      failOnDataLoss,
+    });
     await (await readStream(context(), source).writeStream(options)).awaitTermination();
   };
   const retained = async (topic: string) =>
@@ -144,6 +161,45 @@ it("starts a new topic at its earliest retained offset, and rejects a misspelled
   await broker.run("delete", "old");
   await broker.run("create", "old");
   await vi.waitFor(() => expect(run("old,new")).rejects.toThrow("deleted and created again"), PATIENTLY);
+  await broker.run("produce", "old", "none", 0, 100, 120);
+  await run("old,new", false);
+  expect(numbersOf(allRows(sink)).slice(-20)).toEqual(range(100, 120));
+});
+
+it("reads the codecs of Java's producer, and copies headers", async () => {
+  await broker.run("create", "compressed");
+  await broker.run("create", "copied");
+  for (const [index, codec] of ["gzip", "snappy", "lz4", "zstd"].entries())
+    await broker.run("produce", "compressed", codec, 0, index * 3000, index * 3000 + 3000);
+  const bootstrapServers = broker.address;
+  const source = kafkaSource({ bootstrapServers, subscribe: "compressed", startingOffsets: "earliest" });
+  const sink = kafkaSink({ bootstrapServers, topic: "copied", transactionalId: "copier" });
+  await (await readStream(context(), source).writeStream({ sink, trigger: AVAILABLE_NOW })).awaitTermination();
+  const read = async (topic: string) =>
+    (await broker.run("read", topic, "read_committed")).map((line) => line.slice(2)).sort();
+  const copied = await read("copied");
+  expect(copied).toContain("11999 11999 trace=zstd trace=null");
+  expect(copied).toEqual(await read("compressed"));
+});
+
+it("drops nothing when it replays skewed partitions, and reports their lag", async () => {
+  await broker.run("create", "skewed");
+  await broker.run("produce", "skewed", "none", 0, 0, 400);
+  await broker.run("produce", "skewed", "none", 1, 360, 400);
+  const options = { bootstrapServers: broker.address, subscribe: "skewed", maxOffsetsPerTrigger: 110 };
+  const sink = memorySink<number>();
+  const query = await readStream(context(), kafkaSource({ ...options, startingOffsets: "earliest" }))
+    .map((record) => record.timestamp)
+    .withWatermark(Number, 0)
+    .groupByKey(() => "all")
+    .window(130)
+    .count()
+    .map(({ value }) => value)
+    .writeStream({ sink, trigger: AVAILABLE_NOW });
+  await query.awaitTermination();
+  expect(allRows(sink)).toEqual([130, 130, 160]);
+  expect(query.recentProgress.map(({ lag }) => lag)).toEqual([330, 220, 110, 0, 0]);
+  expect(query.recentProgress[0]?.lagByPartition).toEqual({ "skewed-0": 300, "skewed-1": 30 });
 });
 
 it("aborts the transaction of a partition that has an invalid row", async () => {
@@ -157,14 +213,31 @@ it("aborts the transaction of a partition that has an invalid row", async () => 
   expect(await broker.run("read", "invalid", "read_committed")).toEqual([]);
 });
 
+it("the example kafka-to-postgres keeps the totals of all flights", { timeout: INSTALL_TIMEOUT_MS }, async () => {
+  const database = await startPostgres();
+  onTestFinished(database.stop);
+  await database.sql("CREATE TABLE airport_delays (origin text PRIMARY KEY, flights integer, delay_minutes integer)");
+  await publishFlights(context(), broker.address);
+  await broker.run("read", "flights", "read_committed");
+  await using query = await trackDelays(context(), broker.address, database.url, newDirectory());
+  await query.processAllAvailable();
+  const flights = readFlights();
+  const minutes = flights.reduce((sum, { delay }) => sum + delay, 0);
+  const totals = await database.sql("SELECT count(*), sum(flights), sum(delay_minutes) FROM airport_delays");
+  expect(totals).toBe(`${new Set(flights.map(({ origin }) => origin)).size}|${flights.length}|${minutes}`);
+});
+
 it("names an unreachable broker", { timeout: 120_000 }, async () => {
   const bootstrapServers = `127.0.0.1:${await freePort()}`;
   const failure = { code: "KAFKA_FAILED", message: expect.stringContaining(bootstrapServers) };
   const source = memorySource<{ value: string }>();
   source.addData([{ value: "a" }]);
-  const sink = kafkaSink({ bootstrapServers, topic: "topic", transactionalId: "id" });
+  const sink = kafkaSink({ bootstrapServers, topic: "topic", transactionalId: "id", retryTimeout: "1 second" });
   const writing = await readStream(context(), source).writeStream({ sink });
-  const reading = readStream(context(), kafkaSource({ bootstrapServers, subscribe: "topic" }));
+  const reading = readStream(
+    context(),
+    kafkaSource({ bootstrapServers, subscribe: "topic", retryTimeout: "1 second" }),
+  );
   await expect(reading.writeStream({ sink: memorySink() })).rejects.toMatchObject(failure);
   await expect(writing.awaitTermination()).rejects.toMatchObject(failure);
 });

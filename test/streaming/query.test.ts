@@ -102,29 +102,6 @@ it("does not share state between keys that were given the same object", async ()
   expect(sorted(sink.batches[1]?.rows ?? [])).toEqual([["a"], ["b"]]);
 });
 
-it("keeps state that is larger than a chunk through deltas, a snapshot and a restart", async () => {
-  const source = memorySource<number>();
-  const stream = readStream(context(), source)
-    .groupByKey((key) => key)
-    .count();
-  const batches = Array.from({ length: 13 }, (_, batch) =>
-    Array.from({ length: batch % 4 === 0 ? 6000 : 3 }, (_, index) => (batch * 700 + index * 3) % 20_000),
-  );
-  const checkpointLocation = newDirectory();
-  const first = await stream.writeStream({ sink: foreachBatch(() => {}), outputMode: "update", checkpointLocation });
-  await feed(first, source, ...batches.slice(0, -1));
-  await first.stop();
-  const sink = memorySink<{ key: number; value: number }>();
-  const second = await stream.writeStream({ sink, outputMode: "complete", checkpointLocation });
-  await feed(second, source, ...batches.slice(-1));
-  await second.stop();
-
-  const expected = new Map<number, number>();
-  for (const key of batches.flat()) expected.set(key, (expected.get(key) ?? 0) + 1);
-  expect(sorted(allRows(sink).map(({ key, value }) => [key, value]))).toEqual(sorted([...expected]));
-  expect(context().getPersistentRDDs().size).toBe(0);
-});
-
 it("joins each batch with a table, counts input once, and posts its progress as events", async () => {
   const vc = context();
   const metrics: unknown[] = [];

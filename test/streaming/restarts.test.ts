@@ -1,10 +1,9 @@
 /** Changes to a query, its input or its output between two runs must not lose or repeat rows without an error. */
 
-import { appendFileSync, cpSync, rmSync, writeFileSync } from "node:fs";
+import { appendFileSync, cpSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
-import { beforeEach, expect, it, onTestFinished } from "vitest";
-import type { VolleyListener } from "volley";
+import { beforeEach, expect, it } from "vitest";
 import {
   type DataStream,
   fileSink,
@@ -14,7 +13,16 @@ import {
   readStream,
   type WriteStreamOptions,
 } from "volley/streaming";
-import { AVAILABLE_NOW, addFile, allRows, savedLines, sharedContext, sorted, temporaryDirectories } from "./kit.ts";
+import {
+  AVAILABLE_NOW,
+  addFile,
+  allRows,
+  savedLines,
+  sharedContext,
+  sorted,
+  temporaryDirectories,
+  warningsOf,
+} from "./kit.ts";
 
 const context = sharedContext();
 const newDirectory = temporaryDirectories();
@@ -30,18 +38,7 @@ async function run<T>(stream: DataStream<T>, options: Partial<WriteStreamOptions
   return sorted(allRows(sink));
 }
 
-function collectWarnings(): string[] {
-  const warnings: string[] = [];
-  const listener: VolleyListener = {
-    onEvent(event) {
-      if (event.kind === "log" && event.level === "warn") warnings.push(event.message);
-    },
-  };
-  context().addListener(listener);
-  onTestFinished(() => context().removeListener(listener));
-  return warnings;
-}
-
+const collectWarnings = () => warningsOf(context());
 const linesOf = (directory: string, options = {}) => readStream(context(), fileSource(directory, options));
 const MISMATCH = { code: "CHECKPOINT_MISMATCH" };
 
@@ -124,6 +121,80 @@ it("reads a file that replaces another, and warns about one that is modified in 
   appendFileSync(join(input, "export"), "thursday\n");
   expect(await run(linesOf(input))).toEqual([]);
   expect(warnings).toEqual([expect.stringContaining("modified after it had been read")]);
+});
+
+it("does not read a directory again that was restored without its modification times", async () => {
+  const warnings = collectWarnings();
+  const [input, backup] = [newDirectory(), newDirectory()];
+  addFile(input, "1", ["monday"]);
+  addFile(input, "2", ["friday"]);
+  await run(linesOf(input));
+  cpSync(input, backup, { recursive: true });
+  rmSync(input, { recursive: true });
+  cpSync(backup, input, { recursive: true });
+  addFile(input, "2", ["sunday"]);
+  expect(await run(linesOf(input))).toEqual(["sunday"]);
+  expect(warnings).toEqual([expect.stringContaining("same contents")]);
+});
+
+it.each(["*", "batch-*/part-*"])("the pattern %s skips a batch that a file sink has not committed", async (pattern) => {
+  const [input, output] = [newDirectory(), newDirectory()];
+  addFile(input, "1", ["committed"]);
+  await run(linesOf(input), { sink: fileSink(output), checkpointLocation: undefined });
+  mkdirSync(join(output, "batch-00000001"));
+  addFile(join(output, "batch-00000001"), "part-00000", ["pending"]);
+  expect(await context().textFile(join(output, pattern)).collect()).toEqual(["committed"]);
+  expect(await run(linesOf(join(output, pattern)))).toEqual(["committed"]);
+  writeFileSync(join(output, "batch-00000001", "_SUCCESS"), "");
+  expect(await run(linesOf(join(output, pattern)))).toEqual(["pending"]);
+});
+
+it("rejects keys and state of another type, unless the change is allowed", async () => {
+  const source = memorySource<number>();
+  const rows = readStream(context(), source);
+  const sums = (key: (n: number) => unknown, value: (n: number) => unknown) =>
+    rows
+      .map(value)
+      .groupByKey(() => key(0))
+      .reduce((a, b) => (a as number) + (b as number));
+  const remembering = (state: unknown) =>
+    rows.groupByKey(String).flatMapGroupsWithState((_key, _rows, group) => {
+      group.update(state);
+      return [];
+    });
+  const next = <T>(stream: DataStream<T>, options: Partial<WriteStreamOptions<T>> = {}) => {
+    source.addData([1]);
+    return run(stream, { outputMode: "update", ...options });
+  };
+  await next(sums(Number, Number));
+  await expect(next(sums(Number, String))).rejects.toThrow('"value: number", but this query computes "value: string"');
+  await expect(next(sums(String, Number))).rejects.toMatchObject(MISMATCH);
+  expect((await next(sums(Number, Number))).at(-1)).toEqual({ key: 0, value: 4 });
+
+  checkpointLocation = newDirectory();
+  await next(remembering({ count: 1 }));
+  await expect(next(remembering({ count: 1n }))).rejects.toMatchObject(MISMATCH);
+  await next(remembering({ count: 1n }), { allowChanges: ["stateType"] });
+  const warnings = collectWarnings();
+  await next(remembering({ count: 1n, sum: 0 }));
+  expect(warnings).toEqual([expect.stringContaining("value.sum")]);
+});
+
+it("names the ways to continue after a failure, and skips a batch's input on request", async () => {
+  const source = memorySource<string>();
+  const counts = readStream(context(), source)
+    .map((text) => JSON.parse(text))
+    .groupByKey(String)
+    .count();
+  const options = { outputMode: "update" } as const;
+  source.addData(["1"]);
+  await run(counts, options);
+  source.addData(["{"]);
+  const message = expect.stringMatching(/restarts\.test\.ts.*keeps the state.*skipBatch: 1/s);
+  await expect(run(counts, options)).rejects.toMatchObject({ code: "USER_FUNCTION_FAILED", message });
+  source.addData(["1"]);
+  await expect(run(counts, { ...options, skipBatch: 2 })).rejects.toThrow("no such unfinished batch");
+  expect(await run(counts, { ...options, skipBatch: 1 })).toEqual([{ key: "1", value: 2 }]);
 });
 
 it("continues with its state after a bad file was removed, if it is told to", async () => {

@@ -12,5 +12,6 @@ export type {
 } from "./options.js";
 export { postgresQuery, postgresTable } from "./read.js";
 export { saveToPostgres } from "./save.js";
+export { type PostgresSink, type PostgresSinkOptions, postgresSink } from "./sink.js";
 
 defineErrors(ERROR_CODES);

@@ -1,4 +1,4 @@
-/** A real Kafka broker in KRaft mode, and Kafka's own Java clients. Needs Maven and Java 17. */
+/** Real Kafka brokers in KRaft mode, and Kafka's own Java clients. Needs Maven and Java 17. */
 
 import { spawn } from "node:child_process";
 import { once } from "node:events";
@@ -7,6 +7,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
+import { Authority } from "../../kit/certificates.ts";
 import { freePort } from "../../kit/free-port.ts";
 import { installOnce } from "../../kit/install.ts";
 
@@ -27,16 +28,60 @@ export interface Broker {
   stop(): Promise<void>;
 }
 
+const freeAddress = async () => `127.0.0.1:${await freePort()}`;
+
 /** Start it in a hook with a timeout of INSTALL_TIMEOUT_MS. */
 export async function startBroker(): Promise<Broker> {
+  const [address, controller] = [await freeAddress(), await freeAddress()];
+  const node = `process.roles=broker,controller\nlisteners=PLAINTEXT://${address},CONTROLLER://${controller}`;
+  return startNodes(address, controller, [node]);
+}
+
+/** Starts a controller and the brokers 1 and 2. At `secureAddress`, they require SCRAM over TLS. */
+export async function startCluster(): Promise<Broker & { readonly secureAddress: string; readonly ca: string }> {
+  const authority = new Authority("Kafka");
+  const { key, cert } = authority.issue({ names: ["127.0.0.1"] });
+  const controller = await freeAddress();
+  const [plain, secure] = [
+    [await freeAddress(), await freeAddress()],
+    [await freeAddress(), await freeAddress()],
+  ];
+  const brokers = plain.map(
+    (address, index) => `process.roles=broker
+listeners=PLAINTEXT://${address},SASL_SSL://${secure[index]}
+sasl.enabled.mechanisms=SCRAM-SHA-512
+listener.name.sasl_ssl.scram-sha-512.sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule required;
+ssl.keystore.type=PEM
+ssl.keystore.key=${key.replaceAll("\n", " ")}
+ssl.keystore.certificate.chain=${cert.replaceAll("\n", " ")}
+log.initial.task.delay.ms=500
+log.retention.check.interval.ms=500`,
+  );
+  const nodes = [`process.roles=controller\nlisteners=CONTROLLER://${controller}`, ...brokers];
+  return { ...(await startNodes(plain.join(), controller, nodes)), secureAddress: secure.join(), ca: authority.cert };
+}
+
+/** `address` lists every broker, and the first node is the controller. */
+async function startNodes(address: string, controller: string, nodes: readonly string[]): Promise<Broker> {
   const libraries = join(installOnce("kafka", INSTALL, POM), "libs", "*");
   const directory = mkdtempSync(join(tmpdir(), "volley-kafka-"));
-  const [address, controller] = [`127.0.0.1:${await freePort()}`, `127.0.0.1:${await freePort()}`];
-  const settings = join(directory, "server.properties");
-  writeFileSync(settings, brokerSettings(address, controller, join(directory, "data")));
+  const settings = nodes.map((own, id) => {
+    const path = join(directory, `${id}.properties`);
+    const common = commonSettings(controller, address.split(",").length);
+    writeFileSync(path, `node.id=${id}\nlog.dirs=${join(directory, `data-${id}`)}\n${own}${common}`);
+    return path;
+  });
   const flags = ["-Xmx512m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-XX:-UsePerfData"];
   const program = fileURLToPath(new URL("Broker.java", import.meta.url));
-  const java = spawn("java", [...flags, `-Djava.io.tmpdir=${directory}`, "-cp", libraries, program, settings, address]);
+  const java = spawn("java", [
+    ...flags,
+    `-Djava.io.tmpdir=${directory}`,
+    "-cp",
+    libraries,
+    program,
+    address,
+    ...settings,
+  ]);
   const exited = once(java, "exit");
   let stderr = "";
   java.stderr.on("data", (chunk) => {
@@ -67,23 +112,20 @@ export async function startBroker(): Promise<Broker> {
   };
 }
 
-function brokerSettings(address: string, controller: string, directory: string): string {
+function commonSettings(controller: string, replicas: number): string {
   return `
-node.id=1
-process.roles=broker,controller
-listeners=PLAINTEXT://${address},CONTROLLER://${controller}
 controller.listener.names=CONTROLLER
-controller.quorum.voters=1@${controller}
-log.dirs=${directory}
+controller.quorum.voters=0@${controller}
 log.cleaner.enable=false
 # The timestamps of test records are in 1970, so retention would delete them 30 seconds after the start.
 log.retention.ms=-1
 num.partitions=3
 offsets.topic.num.partitions=1
-offsets.topic.replication.factor=1
+offsets.topic.replication.factor=${replicas}
 transaction.state.log.num.partitions=1
-transaction.state.log.replication.factor=1
+transaction.state.log.replication.factor=${replicas}
 transaction.state.log.min.isr=1
-broker.session.timeout.ms=60000
+# A restarted broker cannot register again until its session has expired.
+broker.session.timeout.ms=${replicas > 1 ? 9000 : 60_000}
 `;
 }

@@ -4,10 +4,11 @@ import { VolleyError } from "@volley/engine/lib/errors.js";
 import { isS3Url } from "@volley/engine/lib/locations.js";
 import { LOOKUPS_MAX, mapBounded } from "../bounded-concurrency.js";
 import { SUCCESS_NAME, TEMPORARY_NAME } from "../commit/manifest.js";
-import type { ListingStore } from "../file-store.js";
+import type { FoundPath, ListingStore } from "../file-store.js";
 import { joinPath } from "./input-paths.js";
 
 const BATCH_NAME = /^batch-\d{8,}$/;
+const IN_BATCH = /^(.*)\/(batch-\d{8,})(?:\/|$)/;
 const FIRST_BATCH = "batch-00000000";
 
 /**
@@ -48,4 +49,33 @@ export async function findBatches(
       `To read the files as they are, use a pattern such as ${joinPath(directory, "batch-*")}`,
     { details: { path } },
   );
+}
+
+/** Returns the matches of a pattern, without those in a batch that a sink has not committed. */
+export async function withoutUncommittedBatches(
+  walk: () => Promise<readonly FoundPath[]>,
+  store: ListingStore,
+): Promise<readonly FoundPath[]> {
+  const found = await walk();
+  const directories = new Set(found.flatMap(({ path }) => IN_BATCH.exec(path)?.[1] ?? []));
+  const sinks = new Map<string, ReadonlyMap<string, boolean>>();
+  for (const directory of directories) {
+    try {
+      const batches = await findBatches(directory, [...(await store.list(directory))].sort(), store);
+      if (batches.size > 0) sinks.set(directory, batches);
+    } catch (error) {
+      // A pattern is the way to read a damaged directory as it is.
+      if (!VolleyError.is(error, "INPUT_INCOMPLETE")) throw error;
+    }
+  }
+  if (sinks.size === 0) return found;
+  // The first walk may have seen only some files of a batch that has been committed since.
+  return (await walk()).filter(({ path, stat }) => {
+    const [, directory = "", name = ""] = IN_BATCH.exec(path) ?? [];
+    return (
+      !sinks.has(directory) ||
+      sinks.get(directory)!.get(name) === true ||
+      (stat?.kind === "file" && path.endsWith(name))
+    );
+  });
 }

@@ -19,7 +19,7 @@ import { errorCode, type FileStat, type FoundPath, type ListingStore } from "../
 import { describeHttpFile } from "../http-store.js";
 import { localFileStore } from "../local-file-store.js";
 import { parseS3Url } from "../s3/s3-url.js";
-import { findBatches } from "./batch-directories.js";
+import { findBatches, withoutUncommittedBatches } from "./batch-directories.js";
 import { checkComplete } from "./check-complete.js";
 import { codecOf, requireUncompressed } from "./codecs.js";
 import { isGlob } from "./glob.js";
@@ -139,7 +139,8 @@ async function pathsOf(piece: string, store: ListingStore): Promise<readonly Fou
   if (named !== undefined && !plainPath(piece).includes("*")) return [named];
   if (isGlob(plainPath(piece))) {
     const { directory, pattern } = await splitAtPattern(piece, store);
-    const found = await unreadable(path, walkGlob(pattern, directory, store)).catch((error: unknown) => {
+    const walk = () => walkGlob(pattern, directory, store);
+    const found = await unreadable(path, withoutUncommittedBatches(walk, store)).catch((error: unknown) => {
       // An existing name need not be a valid pattern.
       if (named !== undefined && VolleyError.is(error, "INVALID_ARGUMENT")) return [];
       throw error;

@@ -150,7 +150,8 @@ export class BatchRunner {
     for (const [partition, time] of names === undefined ? [] : meters.byPartition(meter)) {
       // A union of a stream with itself has each Kafka partition twice.
       const name = names![partition]!;
-      if (!(partitions[name]?.watermark! > time - node.delayMs)) partitions[name] = reading(time);
+      const other = partitions[name];
+      if (other === undefined || other.watermark < time - node.delayMs) partitions[name] = reading(time);
     }
     const wasRead = sourcesOf(stream, node).some((index) => this.#hasInput(plan, index));
     return { ...reading(meters.max(meter)), wasRead, partitions };

@@ -1,6 +1,7 @@
 /** Tells a new file from one that was read before under the same name. */
 
-import { stat } from "node:fs/promises";
+import { createHash } from "node:crypto";
+import { type FileHandle, open } from "node:fs/promises";
 import type { InputFile } from "volley/extend";
 
 /** What the log of a file source records about a file. */
@@ -10,15 +11,41 @@ export interface ReadFile {
   readonly version: string;
   /** The inode and the creation time of a local file, which stay the same when it is written in place. */
   readonly inode?: string | undefined;
+  /** The size and a hash of the contents, which a copy of the file has too. */
+  readonly contents?: string | undefined;
 }
+
+/** The driver hashes a larger file only in this many evenly spaced blocks, which include the first and the last. */
+const SAMPLED_BLOCKS = 16;
+const BLOCK_BYTES = 16 << 10;
 
 export function versionOf({ version, modifiedMs }: InputFile): string {
   return `${version} ${modifiedMs}`;
 }
 
 export async function identify(file: InputFile): Promise<ReadFile> {
-  const { path } = file;
-  // An object in S3 can only be replaced. A local file that cannot be examined fails when it is read.
-  const found = path.includes("://") ? undefined : await stat(path, { bigint: true }).catch(() => undefined);
-  return { path, version: versionOf(file), inode: found && `${found.ino} ${found.birthtimeNs}` };
+  const { path, size } = file;
+  const read = { path, version: versionOf(file) };
+  // An object in S3 can only be replaced, and its version is a hash of its contents.
+  if (path.includes("://")) return { ...read, contents: `${size} ${file.version}` };
+  // A local file that cannot be opened fails when it is read.
+  const handle = await open(path).catch(() => undefined);
+  if (handle === undefined) return read;
+  try {
+    const { ino, birthtimeNs } = await handle.stat({ bigint: true });
+    return { ...read, inode: `${ino} ${birthtimeNs}`, contents: `${size} ${await hashSample(handle, size)}` };
+  } finally {
+    await handle.close();
+  }
+}
+
+async function hashSample(handle: FileHandle, size: number): Promise<string> {
+  const hash = createHash("sha256");
+  const block = Buffer.alloc(BLOCK_BYTES);
+  const step = Math.max(BLOCK_BYTES, (size - BLOCK_BYTES) / (SAMPLED_BLOCKS - 1));
+  for (let index = 0; index < SAMPLED_BLOCKS && index * step < size; index++) {
+    const { bytesRead } = await handle.read(block, 0, BLOCK_BYTES, Math.round(index * step));
+    hash.update(block.subarray(0, bytesRead));
+  }
+  return hash.digest("base64url").slice(0, 22);
 }

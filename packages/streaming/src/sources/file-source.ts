@@ -54,11 +54,12 @@ interface FileEntry {
 }
 
 const COMPACTION_INTERVAL = 20;
+const OPEN_FILES_MAX = 32;
 
 /**
  * Creates a source of the lines of each new file in a directory, oldest file first. Each file is read once, so write it
  * under another name and rename it when it is complete. Subdirectories, empty files and names that start with `.` or `_`
- * are ignored. A file that replaces another is new. Compressed files are decompressed as in `textFile`.
+ * are ignored. A file that replaces another is new, unless it has the same contents. Compressed files are decompressed as in `textFile`.
  *
  * @param path a local directory, an `s3://` URL or a glob
  * @throws FILE_NOT_FOUND from `writeStream`, if a local directory does not exist
@@ -152,7 +153,14 @@ class FileReader implements SourceReader<unknown> {
     const listing = this.#frozenListing ?? (await listDirectory(this.#query.context, this.#settings, true));
     // A file that is written in place is empty at first, and reading it then would lose all its lines.
     const unread: InputFile[] = [];
-    for (const file of listing) if (file.size > 0 && (await this.#isNew(file))) unread.push(file);
+    const copies: string[] = [];
+    for (const file of listing) if (file.size > 0 && (await this.#isNew(file, copies))) unread.push(file);
+    if (copies.length > 0) {
+      this.#query.warn(
+        `does not read ${copies[0]}${copies.length > 1 ? ` and ${copies.length - 1} more files` : ""} again. It was ` +
+          "replaced by a file with the same contents, as after a restore. To read it again, give it another name",
+      );
+    }
     const files = unread.sort((a, b) => (a.modifiedMs ?? 0) - (b.modifiedMs ?? 0)).slice(0, this.#settings.maxFiles);
     if (files.length === 0) return start;
     const sequence = start === null ? 0 : sequenceOf(start as string) + 1;
@@ -162,7 +170,10 @@ class FileReader implements SourceReader<unknown> {
         ? listing.flatMap(({ path }) => this.#seen.get(path) ?? [])
         : (start as string);
     const directories = this.#settings.format && { partitionValues: files.map((file) => file.partitionValues ?? []) };
-    const entry = { files: await Promise.all(files.map(identify)), ...directories, earlier };
+    const identified: ReadFile[] = [];
+    for (let at = 0; at < files.length; at += OPEN_FILES_MAX)
+      identified.push(...(await Promise.all(files.slice(at, at + OPEN_FILES_MAX).map(identify))));
+    const entry = { files: identified, ...directories, earlier };
     this.#pending = { name: `${sequence}-${this.#query.log.epoch}`, entry };
     return this.#pending.name;
   }
@@ -186,13 +197,20 @@ class FileReader implements SourceReader<unknown> {
     return readRecordFiles(context, format, inputs, "fileSource", { ...readerOptions, minPartitions: numPartitions });
   }
 
-  async #isNew(file: InputFile): Promise<boolean> {
+  /** Adds the path to `copies` if the file is a new copy of the one that was read. */
+  async #isNew(file: InputFile, copies: string[]): Promise<boolean> {
     const read = this.#seen.get(file.path);
     if (read === undefined) return true;
     if (read.version === versionOf(file)) return false;
-    if (read.inode === undefined) return true;
-    const { inode = read.inode } = await identify(file);
-    if (inode !== read.inode) return true;
+    const current = await identify(file);
+    const isReplaced = read.inode === undefined || (current.inode ?? read.inode) !== read.inode;
+    if (isReplaced && (current.contents === undefined || current.contents !== read.contents)) return true;
+    // The next poll need not look at the file again.
+    this.#seen.set(file.path, { ...read, ...current });
+    if (isReplaced) {
+      copies.push(file.path);
+      return false;
+    }
     if (!this.#modified.has(file.path)) {
       this.#modified.add(file.path);
       this.#query.warn(

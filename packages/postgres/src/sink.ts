@@ -1,0 +1,89 @@
+/** A sink for `volley/streaming`. It matches that library's `Sink` by its shape, so neither library loads the other. */
+
+import { type RDD, VolleyError } from "volley";
+import type { Table } from "./catalog.js";
+import type { Connection } from "./connection.js";
+import { invalid, type SaveToPostgresOptions, upsertKey, validateOptions } from "./options.js";
+import { saveRows } from "./save.js";
+
+/** The options of `postgresSink`. With `key`, the mode is "upsert" by default, and otherwise "append". */
+export type PostgresSinkOptions = Omit<SaveToPostgresOptions, "signal">;
+
+/** A sink that `writeStream` of `volley/streaming` accepts. */
+export interface PostgresSink<T> {
+  /** Writes one batch, unless the query has already committed it to the table. */
+  addBatch(
+    rdd: RDD<T>,
+    batchId: number,
+    query: { readonly queryId: string; readonly signal: AbortSignal },
+  ): Promise<void>;
+}
+
+const BATCHES_TABLE = "volley_streaming_batches";
+
+/** For each run of a query, the last batch that it wrote to each table. */
+const runToBatches = new WeakMap<AbortSignal, Map<string, number>>();
+
+/**
+ * Creates a streaming sink that writes each batch as `saveToPostgres` does, exactly once. The transaction that writes the
+ * rows also records the batch id in the table `volley_streaming_batches`, which it creates in the target's schema, so a
+ * batch that is repeated after a crash is skipped.
+ *
+ * @throws the errors of `saveToPostgres`, from the query
+ * @throws OUTPUT_EXISTS from the query, if the table has later batches than the checkpoint
+ * @example postgresSink({ url, table: "page_views", key: "page" })
+ */
+export function postgresSink<T extends object>(given: PostgresSinkOptions): PostgresSink<T> {
+  validateOptions("postgresSink", given, ["url", "table"], ["mode", "key", "schema"]);
+  const mode = given.mode ?? (given.key === undefined ? "append" : "upsert");
+  const options = { ...given, mode, key: given.key && upsertKey("postgresSink", { ...given, mode }) };
+  upsertKey("postgresSink", options);
+  return {
+    async addBatch(rdd, batchId, query) {
+      if (query?.queryId === undefined)
+        throw invalid("postgresSink needs all three arguments of addBatch. Pass it to writeStream, or pass them on");
+      const written = runToBatches.get(query.signal) ?? new Map<string, number>();
+      const target = `${options.url} ${options.table}`;
+      // The second write would look like a repeated batch, and would be skipped.
+      if (written.get(target) === batchId)
+        throw invalid(`postgresSink: a query can write each batch to the table ${options.table} only once`);
+      runToBatches.set(query.signal, written.set(target, batchId));
+      if (mode !== "overwrite" && (await rdd.isEmpty())) return;
+      await saveRows(rdd, { ...options, signal: query.signal }, "postgresSink", (connection, table) =>
+        recordBatch(connection, table, query.queryId, batchId),
+      );
+    },
+  };
+}
+
+/** Returns false if the batch is recorded already. */
+async function recordBatch(connection: Connection, target: Table, queryId: string, batchId: number): Promise<boolean> {
+  const batches = `${target.schema}.${BATCHES_TABLE}`;
+  const [{ exists }] = await connection.query<[{ exists: boolean }]>('SELECT to_regclass($1) IS NOT NULL AS "exists"', [
+    batches,
+  ]);
+  if (!exists) {
+    // Without the lock, one of two queries that create the table at once would fail.
+    await connection.query("SELECT pg_advisory_xact_lock(hashtextextended($1, 0))::text", [batches]);
+    await connection.query(
+      `CREATE TABLE IF NOT EXISTS ${batches} (query_id text, target text, batch_id bigint NOT NULL, PRIMARY KEY (query_id, target))`,
+    );
+  }
+  // The row stays locked until the commit, so a fenced query that writes the same batch waits and then skips it.
+  const recorded = await connection.query<unknown[]>(
+    `INSERT INTO ${batches} AS last VALUES ($1, $2, $3) ON CONFLICT (query_id, target)
+     DO UPDATE SET batch_id = excluded.batch_id WHERE last.batch_id < excluded.batch_id RETURNING query_id`,
+    [queryId, target.name, batchId],
+  );
+  if (recorded.length > 0) return true;
+  const [{ last }] = await connection.query<[{ last: string }]>(
+    `SELECT batch_id::text AS last FROM ${batches} WHERE query_id = $1 AND target = $2`,
+    [queryId, target.name],
+  );
+  if (Number(last) === batchId) return false;
+  throw new VolleyError(
+    "OUTPUT_EXISTS",
+    `${target.name} already has batch ${last} of this query, but its checkpoint is at batch ${batchId}, as after a ` +
+      `restore. To write those rows again, delete the row with query_id '${queryId}' from ${batches}`,
+  );
+}

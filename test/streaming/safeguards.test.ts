@@ -1,0 +1,78 @@
+/** Idle inputs, future and late rows, and draining. */
+
+import { expect, it, vi } from "vitest";
+import { foreachBatch, iterableSource, type LateRow, memorySink, memorySource, readStream } from "volley/streaming";
+import { allRows, feed, gate, sharedContext, sorted, warningsOf } from "./kit.ts";
+
+const context = sharedContext();
+
+it("an idle input stops holding the watermark back", async () => {
+  const [busy, silent] = [memorySource<number>(), memorySource<number>()];
+  const sink = memorySink<number>();
+  busy.addData([1, 25]);
+  await using _query = await readStream(context(), busy)
+    .withWatermark(Number, 0)
+    .union(readStream(context(), silent).withWatermark(Number, 0, { idleTimeout: 100 }))
+    .groupByKey(() => "all")
+    .window(10)
+    .count()
+    .map(({ window }) => window.start)
+    .writeStream({ sink });
+  await vi.waitFor(() => expect(allRows(sink)).toEqual([0]), { timeout: 30_000 });
+});
+
+it("a time in microseconds is kept, but does not move the watermark", async () => {
+  const warnings = warningsOf(context());
+  const source = memorySource<number>();
+  const sink = memorySink<number>();
+  const now = Date.now();
+  const rows = readStream(context(), source).withWatermark(Number, 0).dropDuplicatesWithinWatermark(Number);
+  await using query = await rows.writeStream({ sink, queryName: "clicks" });
+  await feed(query, source, [now, now * 1000], [now + 1]);
+  expect(sorted(allRows(sink))).toEqual(sorted([now, now + 1, now * 1000]));
+  expect(query.lastProgress?.watermark).toBe(now + 1);
+  expect(query.recentProgress[0]?.numFutureRows).toBe(1);
+  expect(warnings).toEqual([expect.stringMatching(/query clicks .*maxAhead/)]);
+});
+
+it("gives late rows to lateRowSink without computing them again", async () => {
+  const calls = context().collectionAccumulator<number>();
+  const source = memorySource<number>();
+  const lateRowSink = memorySink<LateRow>();
+  await using query = await readStream(context(), source)
+    .map((time) => {
+      calls.add(time);
+      return time;
+    })
+    .withWatermark(Number, 0)
+    .groupByKey(() => "all")
+    .window(20, 10)
+    .count()
+    .writeStream({ sink: memorySink(), lateRowSink });
+  await feed(query, source, [50], [5, 49, 50]);
+  expect(sorted(allRows(lateRowSink))).toEqual([49, 5].map((row) => ({ operator: "window", eventTime: row, row })));
+  expect(calls.value).toHaveLength(4);
+});
+
+it("draining commits the rows that were read, without waiting for the trigger", async () => {
+  let read = 0;
+  async function* numbers() {
+    for (;;) yield read++;
+  }
+  const [entered, mayFinish] = [gate(), gate()];
+  const written: number[] = [];
+  const sink = foreachBatch<number>(async (rdd) => {
+    entered.open();
+    await mayFinish.opened;
+    written.push(...(await rdd.collect()));
+  });
+  const stream = readStream(context(), iterableSource(numbers(), { maxRowsPerTrigger: 5 }));
+  const query = await stream.writeStream({ sink, trigger: { processingTime: "1 hour" } });
+  await entered.opened;
+  const stopped = query.stop({ drain: true });
+  mayFinish.open();
+  await stopped;
+  expect(read).toBe(10);
+  expect(written).toEqual([0, 1, 2, 3, 4, 5, 6, 7, 8, 9]);
+  expect(query.isActive).toBe(false);
+});
