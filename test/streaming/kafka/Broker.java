@@ -25,6 +25,11 @@ public class Broker {
   static KafkaProducer<String, String> producer;
 
   public static void main(String[] args) throws Exception {
+    // Kafka's threads would keep the JVM alive, and the test would wait for an answer.
+    Thread.currentThread().setUncaughtExceptionHandler((thread, error) -> {
+      error.printStackTrace();
+      Runtime.getRuntime().halt(1);
+    });
     arguments = args;
     replicas = (short) args[0].split(",").length;
     String cluster = Uuid.randomUuid().toString();

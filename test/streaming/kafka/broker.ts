@@ -49,6 +49,7 @@ export async function startCluster(): Promise<Broker & { readonly secureAddress:
   const brokers = plain.map(
     (address, index) => `process.roles=broker
 listeners=PLAINTEXT://${address},SASL_SSL://${secure[index]}
+listener.security.protocol.map=PLAINTEXT:PLAINTEXT,SASL_SSL:SASL_SSL,CONTROLLER:PLAINTEXT
 sasl.enabled.mechanisms=SCRAM-SHA-512
 listener.name.sasl_ssl.scram-sha-512.sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule required;
 ssl.keystore.type=PEM
