@@ -46,7 +46,7 @@ describe("deltaTable", () => {
     for (const version of versionsOf(table)) {
       const rows = vc.deltaTable(table, { version, schema, minPartitions: 3 });
       const [count, squares, notes] = await rows
-        .map(({ id, note }) => [1, id * id, note === null ? 0 : 1])
+        .map(({ id, note }): number[] => [1, id * id, note === null ? 0 : 1])
         .reduce((a, b) => a.map((value, at) => value + b[at]!));
       expect(plainRows([{ count, squares, notes }])).toEqual(expectedRows(table, version));
       expect(await rows.getNumPartitions()).toBeGreaterThanOrEqual(3);

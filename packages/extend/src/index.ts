@@ -35,7 +35,7 @@ export { type BatchesOf, type BatchOptions, mapBatches, mapBatchesAsync } from "
 export { checkAsyncOptions, mapValuesAsync } from "./map-values-async.js";
 export type { Planner } from "./planner.js";
 export { postEvent } from "./post-event.js";
-export { checkSaveOptions, readDeltaSnapshot, readRecordFiles } from "./record-files.js";
+export { checkSaveOptions, readDeltaSnapshot, readRecordFiles, type SnapshotOptions } from "./record-files.js";
 export { onBlockLost, refillCheckpoint } from "./recovery.js";
 export { replicate } from "./replicate.js";
 export { releaseRdd, retainRdd } from "./retain.js";

@@ -1,3 +1,4 @@
+import { CallSite, optionsToCallSite } from "@volley/engine/lib/call-site.js";
 import type { DeltaSnapshot } from "@volley/engine/rdd/delta-snapshot.js";
 import type { FileFormat, ReadCsvOptions } from "@volley/engine/rdd/file-formats.js";
 import type { RDD } from "@volley/engine/rdd/rdd.js";
@@ -23,6 +24,16 @@ export function readRecordFiles<T>(
   return formats.readRecords(context, format, { files, method }, () => options.minPartitions ?? 1, options) as RDD<T>;
 }
 
+/** The options of `readDeltaSnapshot`. */
+export interface SnapshotOptions {
+  /** The number of a commit. The default is the latest. */
+  readonly version?: number | undefined;
+  /** Cancels the job that reads the log. */
+  readonly signal?: AbortSignal | undefined;
+  /** The user's call, which the job and its errors show. */
+  readonly site?: CallSite | undefined;
+}
+
 /**
  * Reads the log of a Delta Lake table in one job, and returns the schema and the data files of a version, by default the
  * latest. It fails like `deltaTable`.
@@ -32,10 +43,12 @@ export function readRecordFiles<T>(
 export function readDeltaSnapshot(
   context: ContextOfRdds,
   path: string,
-  { version, signal }: { readonly version?: number | undefined; readonly signal?: AbortSignal | undefined } = {},
+  { version, signal, site }: SnapshotOptions = {},
 ): Promise<DeltaSnapshot> {
   const formats = servicesOf(context, "readDeltaSnapshot").formats();
-  return formats.readDeltaSnapshot(context, path, version, (log: RDD<unknown>) => log.collect({ signal }));
+  const options = { signal };
+  optionsToCallSite.set(options, site ?? new CallSite("readDeltaSnapshot"));
+  return formats.readDeltaSnapshot(context, path, version, (log: RDD<unknown>) => log.collect(options));
 }
 
 /**

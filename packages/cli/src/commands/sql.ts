@@ -1,5 +1,6 @@
 import { Command, InvalidArgumentError } from "commander";
 import { VolleyContext, VolleyError } from "volley";
+import type { InputFile } from "volley/extend";
 import type { SqlSession } from "volley/sql";
 import { masterOption, positiveInteger } from "../options.js";
 
@@ -50,7 +51,15 @@ async function runQuery(query: string, { table: tables = [], limit, ...options }
 /** Chooses the format by the extension of the first file, because the path may be a directory or a glob. */
 async function readTable(vc: VolleyContext, session: SqlSession, path: string) {
   const { fileSystem } = await import("volley/extend");
-  const [first] = await fileSystem(vc).listFiles(path, { subdirectories: "all" });
+  let first: InputFile | undefined;
+  try {
+    [first] = await fileSystem(vc).listFiles(path, { subdirectories: "all" });
+  } catch (error) {
+    const hasLog =
+      VolleyError.is(error, "FILE_UNSUPPORTED") && (await fileSystem(vc).directory(path).list("_delta_log")).length > 0;
+    if (hasLog) return session.read.delta(path);
+    throw error;
+  }
   const extension = /\.(csv|tsv|json|jsonl|ndjson|parquet)(\.\w+)?$/i.exec(first?.path ?? path)?.[1]?.toLowerCase();
   if (extension === undefined) {
     const expected = ".csv, .tsv, .json, .jsonl, .ndjson or .parquet";

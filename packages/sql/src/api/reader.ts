@@ -1,5 +1,6 @@
 import { type BadRecordsOption, type ReadCsvOptions, type RowSchema, VolleyError } from "volley";
 import { CallSite, checkOptions, isZodSchema, readRecordFiles } from "volley/extend";
+import { deltaTable } from "../sources/delta-table.js";
 import type { FileFormat } from "../sources/file-format.js";
 import { FileSource } from "../sources/file-table.js";
 import { MERGED_PARQUET, PARQUET } from "../sources/parquet-format.js";
@@ -143,6 +144,26 @@ export class DataFrameReader {
     if (isZodSchema(options.schema) && dialect.escape !== quote)
       throw invalidArgument(method, "only the quote as escape if the schema is of zod", dialect.escape);
     return this.#read(csvFormat(dialect), paths, options);
+  }
+
+  /**
+   * Reads a Delta Lake table, on disk or in S3. Every action reads the log, and sees the latest version unless `version`
+   * is the number of a commit. The type argument is not checked. Actions fail like those of `vc.deltaTable`.
+   *
+   * @example session.read.delta<{ id: number; total: number }>("s3://shop/orders", { version: 12 })
+   * @see docs/guide/delta-lake.md
+   */
+  delta<T = Row>(path: string | URL, options: { readonly version?: number | undefined } = {}): DataFrame<T> {
+    const method = "read.delta";
+    const isVersion = (value: unknown) => Number.isSafeInteger(value) && (value as number) >= 0;
+    checkOptions(options, method, { version: [isVersion, "an integer of at least 0"] });
+    const location: unknown = path instanceof URL ? path.href : path;
+    if (typeof location !== "string" || location === "") throw invalidArgument(method, "the path of one table", path);
+    const { version } = options;
+    return new DataFrame(this.#session, {
+      site: new CallSite(method),
+      build: async (builder) => builder.table(await deltaTable(location, version, builder.action)),
+    });
   }
 
   #read<T>(format: FileFormat, paths: Paths, options: SchemaOptions): DataFrame<T> {

@@ -22,7 +22,7 @@ const FIXED_VALUE_BYTES = 8;
 const MIN_VARIABLE_VALUE_BYTES = 16;
 
 /** The information about one listing of the files. It is kept until a file changes. */
-interface Listing {
+export interface Listing {
   readonly fingerprint: string;
   readonly files: readonly InputFile[];
   readonly description: FileDescription;
@@ -53,9 +53,14 @@ export class FileSource {
       ? (this.#listing as Listing)
       : { fingerprint, files, ...(await this.#describe(files, action)) };
     this.#listing = listing;
+    return this.tableOf(listing, action);
+  }
+
+  /** Returns the table of files that the caller has listed and described. */
+  tableOf(listing: Listing, action: Action): Table {
     return {
       columns: listing.columns,
-      estimatedRows: totalBytes(files) / listing.description.bytesPerRow,
+      estimatedRows: totalBytes(listing.files) / listing.description.bytesPerRow,
       scan: (request) => this.#scan(listing, request, action),
       whole: reasonToDistribute(listing) ?? {
         needsRequests: listing.partitionColumns.length > 0 || isInferredJson(listing),

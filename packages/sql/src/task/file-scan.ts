@@ -10,6 +10,7 @@ import { allOf } from "../logical/range-tests.js";
 import { type SqlType, scalarType, structType, type TableColumn } from "../types/sql-type.js";
 import { requireSchemaOrder } from "./csv-header.js";
 import { CsvScanner, NO_QUOTING, type Quoting } from "./csv-scanner.js";
+import { type DeltaLayout, type FileView, viewOfDeltaFile } from "./delta-file.js";
 import { type KernelConnection, newScratchDirectory } from "./kernel.js";
 import { stageColumns, stageFooter } from "./parquet-file.js";
 import { readChunks } from "./pieces.js";
@@ -20,8 +21,11 @@ import { requireKnownFields } from "./unknown-fields.js";
 
 export type FileLayout =
   | {
-      readonly format: "parquet" /** Whether a file may lack columns of the table, which are then null. */;
+      readonly format: "parquet";
+      /** Whether a file may lack columns of the table, which are then null. */
       readonly mergesSchemas?: boolean;
+      /** Set if the files belong to a Delta table. */
+      readonly delta?: DeltaLayout;
     }
   | { readonly format: "json"; readonly isInferred: boolean }
   | {
@@ -102,6 +106,8 @@ interface Reader {
   readonly runs?: readonly RowGroupRun[] | undefined;
   /** If the scan has a limit, the reader returns at least this many rows. */
   readonly rows?: number;
+  /** Set if the stored columns or rows differ from those of the table. */
+  readonly view?: FileView | undefined;
 }
 
 interface Scan {
@@ -207,6 +213,8 @@ async function partsThatMayPass(
 function canShareScan({ stored, selected }: FileScanSpec, scan: Scan, reader: Reader, file: InputFile): boolean {
   if (scan.reader.options !== reader.options || scan.reader.runs !== undefined || reader.runs !== undefined)
     return false;
+  const [one, other] = [scan.reader.view, reader.view];
+  if (one?.key !== other?.key || (one?.condition ?? other?.condition) !== undefined) return false;
   // A stored column of this name hides the one by which rows find the values of their directories.
   if (!stored.some(({ name }) => name.toLowerCase() === "file_index")) return true;
   const first = scan.files[0]!.part.file;
@@ -216,13 +224,14 @@ function canShareScan({ stored, selected }: FileScanSpec, scan: Scan, reader: Re
 /** `extra` are files without rows that add their columns to those of the others. */
 function scanQuery({ layout, selected }: FileScanSpec, { reader, files }: Scan, extra: readonly string[] = []): string {
   const sources = files.map(({ part }) => part.file);
-  const select = selectList(selected.map((item) => `${columnValue(item, sources)} AS ${item.alias}`));
+  const select = selectList(selected.map((item) => `${columnValue(item, sources, reader.view)} AS ${item.alias}`));
   const paths = fileList([...files.map(({ localPath }) => localPath), ...extra]);
   const options = `${NO_HIVE_PARTITIONING}${reader.options}${extra.length > 0 ? ", union_by_name = true" : ""}`;
   const query = `SELECT ${select} FROM read_${layout.format}(${paths}, ${options})`;
+  const kept = reader.view?.condition;
   const inRun = ({ firstRow, endRow }: RowGroupRun) =>
-    `${query} WHERE file_row_number >= ${firstRow} AND file_row_number < ${endRow}`;
-  return reader.runs?.map(inRun).join(" UNION ALL ") ?? query;
+    `${query} WHERE file_row_number >= ${firstRow} AND file_row_number < ${endRow}${kept ? ` AND ${kept}` : ""}`;
+  return reader.runs?.map(inRun).join(" UNION ALL ") ?? (kept ? `${query} WHERE ${kept}` : query);
 }
 
 async function writeEmptyFile(columns: readonly TableColumn[], path: string, connection: KernelConnection) {
@@ -231,16 +240,25 @@ async function writeEmptyFile(columns: readonly TableColumn[], path: string, con
 }
 
 async function stageParquet(staging: Staging): Promise<Reader> {
-  const { spec, connection, isInPlace, joinKeys, rowLimit } = staging;
+  const { spec, connection, isInPlace, joinKeys } = staging;
   const { localPath: path, part } = staging.file;
   const { file, run } = part;
-  const asSplit = { options: "", runs: run && [run] };
-  const stored = spec.selected.filter(({ isStored }) => isStored);
+  const read = (start: number, length: number) => readFileRange(file, start, length);
+  const isCopiedWhole = !isInPlace && (file.size <= SMALL_FILE_BYTES || file.isSequential === true);
+  if (isCopiedWhole) writeChunks(path, readExactRange({ file, start: 0, length: file.size }));
+  const footerStart = isInPlace || isCopiedWhole ? undefined : await stageFooter(file, path, read);
+
+  const delta = spec.layout.format === "parquet" ? spec.layout.delta : undefined;
+  const view = delta && (await viewOfDeltaFile(delta, file, path, connection));
+  const stored = storedColumns(spec.selected, view);
+  // The footer counts deleted rows too.
+  const rowLimit = view?.condition === undefined ? staging.rowLimit : undefined;
+  const asSplit = { options: "", view, runs: run && [run] };
   const columnOf = (alias: string) => stored.find((item) => item.alias === alias)?.column;
   const select = async () => {
     const filter = await staging.filter();
     if (filter === undefined && rowLimit === undefined) return asSplit;
-    return { options: "", ...(await selectRowGroups(path, { within: run, filter, columnOf, rowLimit }, connection)) };
+    return { ...asSplit, ...(await selectRowGroups(path, { within: run, filter, columnOf, rowLimit }, connection)) };
   };
   if (isInPlace) {
     // DuckDB skips row groups itself, unless a cast, a rebuilt struct or a null check is between the scan and the filter.
@@ -250,17 +268,25 @@ async function stageParquet(staging: Staging): Promise<Reader> {
       (spec.range !== undefined && leavesOf(spec.range).some(({ operand }) => isHidden(operand)));
     return needsHelp && file.size > SMALL_FILE_BYTES ? select() : asSplit;
   }
-  if (file.size <= SMALL_FILE_BYTES || file.isSequential === true) {
-    writeChunks(path, readExactRange({ file, start: 0, length: file.size }));
-    return rowLimit === undefined ? asSplit : select();
-  }
-  const read = (start: number, length: number) => readFileRange(file, start, length);
+  if (footerStart === undefined) return rowLimit === undefined ? asSplit : select();
   const query = async (sql: string) => (await connection.run(sql)).getRows();
-  const footerStart = await stageFooter(file, path, read);
   const reader = await select();
   const fields = stored.flatMap(({ column, fields = [[]] }) => fields.map((field) => [column.name, ...field]));
   if (reader.runs?.length !== 0) await stageColumns(path, footerStart, { fields, runs: reader.runs }, { read, query });
   return reader;
+}
+
+/** Returns the selected columns that a file stores, under the names that it has for them. */
+function storedColumns(selected: readonly SelectedColumn[], view: FileView | undefined): SelectedColumn[] {
+  return selected.flatMap((item) => {
+    if (!item.isStored || view === undefined) return item.isStored ? [item] : [];
+    const { stored, isPlain } = view.columns.get(item.column.name)!;
+    if (stored === undefined) return [];
+    // Without the alias, filters do not use the statistics of a column whose values are converted.
+    return isPlain
+      ? { ...item, column: { ...item.column, name: stored.name } }
+      : { alias: "", column: stored, isStored: true };
+  });
 }
 
 async function stageText(staging: Staging): Promise<Reader> {
@@ -376,9 +402,17 @@ function columnsArgument(columns: readonly TableColumn[]): string {
   return `auto_detect = false, columns = {${entries.join(", ")}}`;
 }
 
-function columnValue({ column, isStored, fields = [[]] }: SelectedColumn, files: readonly InputFile[]): string {
+function columnValue(
+  { column, isStored, fields = [[]] }: SelectedColumn,
+  files: readonly InputFile[],
+  view: FileView | undefined,
+): string {
   const { name, type, notNull } = column;
-  const value = fieldValues(isStored ? quoteName(name) : partitionValue(files, column), type, fields);
+  const value = fieldValues(
+    isStored ? (view?.columns.get(name)?.sql ?? quoteName(name)) : partitionValue(files, column),
+    type,
+    fields,
+  );
   if (notNull !== true) return value;
   return `coalesce(${value}, error(${quoteString(`column "${name}" is declared "not null", but has a null value`)}))`;
 }
