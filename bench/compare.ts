@@ -63,8 +63,8 @@ const peerFailures = new Set<string>();
  */
 function commandOf(engine: string, workload: Workload): Command | undefined {
   const files = (workload.dataSets ?? []).map((dataSet: DataSet) => dataPath(dataSet, scale));
-  const { name, memoryMiB, process: whole } = workload;
-  const run = { workload: name, runs: whole === undefined ? repeat : 1, scale, files, memoryMiB };
+  const { name, memoryMiB, process: whole, repeatMax = repeat } = workload;
+  const run = { workload: name, runs: whole === undefined ? Math.min(repeat, repeatMax) : 1, scale, files, memoryMiB };
   switch (engine) {
     case "spark": {
       const command = sparkCommand(run);
@@ -85,7 +85,7 @@ function commandOf(engine: string, workload: Workload): Command | undefined {
       }
       if (workload[engine] === undefined) return undefined;
       const script = join(HERE, "kit/run-workload.ts");
-      return { command: [process.execPath, "--import", "tsx", script, engine, name, String(repeat), String(scale)] };
+      return { command: [process.execPath, "--import", "tsx", script, engine, name, String(run.runs), String(scale)] };
     }
     default:
       throw new Error(`unknown engine ${engine}`);
@@ -226,7 +226,7 @@ function loadText(before: number): string {
 
 function writeResults(lines: readonly string[], loadBefore: number): void {
   const machine = `${cpus().length} cores, ${Math.round(totalmem() / 2 ** 30)} GiB, Node ${process.version}, Spark 4.3.0 on Java 17`;
-  const how = `Scale ${scale}. Medians of ${runs} process(es) per engine, interleaved, each with ${repeat} runs, of which the first is discarded. CPU time is per run; memory is for whole processes. Compare the ratios; on a busy machine, the CPU ratio is more stable.`;
+  const how = `Scale ${scale}. Medians of ${runs} process(es) per engine, interleaved, each with ${repeat} runs (at most 2 for W14), of which the first is discarded. CPU time is per run; memory is for whole processes. Compare the ratios; on a busy machine, the CPU ratio is more stable.`;
   mkdirSync(join(HERE, "results"), { recursive: true });
   writeFileSync(
     join(HERE, `results/compare-${scale}.md`),

@@ -57,6 +57,14 @@ const JOBS: Record<Name, Job> = {
       await rdd.count();
       await rdd.unpersist();
     }),
+  arrayPooling: onCached(
+    (vc) => vc.range(0, ROWS).map((i) => new Float64Array(16).fill(i)),
+    (rdd) => rdd.map((x) => x.map((v) => v / 2)).reduce((a, b) => a.map((v, d) => v + b[d]!)),
+  ),
+  stringDictionaries: onCached(
+    (vc) => vc.range(0, 4 * ROWS).map((id) => ({ id, country: `country number ${id % 200}` })),
+    (rdd) => rdd.map((row) => row.country).countByValue(),
+  ),
   spreadRewrite: onCached(orders, (rdd) =>
     rdd
       .map((order) => ({ ...order, total: order.price * 2 }))

@@ -11,7 +11,7 @@ import { fileURLToPath } from "node:url";
 const DATA = join(dirname(fileURLToPath(import.meta.url)), "../.data");
 const CHUNK_LINES = 2000;
 
-export type DataSet = "words" | "lines" | "orders";
+export type DataSet = "words" | "lines" | "orders" | "sales";
 
 /**
  * Returns a generator (mulberry32) of numbers in [0, 1). A 48-bit linear congruential generator would need bigint and
@@ -88,16 +88,38 @@ function* orders(scale: number): Generator<string> {
   }
 }
 
-const GENERATORS: Readonly<Record<DataSet, (scale: number) => Generator<string>>> = { words, lines, orders };
+const GENERATORS: Readonly<Record<Exclude<DataSet, "sales">, (scale: number) => Generator<string>>> = {
+  words,
+  lines,
+  orders,
+};
+
+/** Writes a directory of Parquet files with eight columns. */
+async function saveSales(path: string, scale: number): Promise<void> {
+  const { VolleyContext } = await import("volley");
+  const vc = await VolleyContext.create({ master: "local[2]" });
+  const sales = vc.range(0, Math.round(2_000_000 * scale), 1, 2).map((id) => ({
+    id,
+    day: new Date(Date.UTC(2026, 0, 1 + (id % 365))),
+    customer: `customer-${(id * 7919) % 50_000}`,
+    country: ["CH", "DE", "FR", "IT"][id % 4],
+    quantity: 1 + (id % 9),
+    price: ((id * 104_729) % 50_000) / 100,
+    note: `order number ${id % 1000}`,
+    isPaid: id % 3 === 0,
+  }));
+  await sales.saveAsParquetFile(path).finally(() => vc.stop());
+}
 
 export function dataPath(dataSet: DataSet, scale: number): string {
-  return join(DATA, `${dataSet}-${scale}.txt`);
+  return join(DATA, `${dataSet}-${scale}.${dataSet === "sales" ? "parquet" : "txt"}`);
 }
 
 export async function generateData(dataSet: DataSet, scale: number): Promise<void> {
   const path = dataPath(dataSet, scale);
   if (existsSync(path)) return;
   mkdirSync(DATA, { recursive: true });
+  if (dataSet === "sales") return saveSales(path, scale);
   const out = createWriteStream(`${path}.part`);
   let chunk: string[] = [];
   const write = async () => {

@@ -251,6 +251,14 @@ object Workloads {
         .collect())
   }
 
+  def wideShuffle(b: Bench): String =
+    b.sc.range(0, b.sized(900000L), 1, 300).map(i => ((i * 7919 % 1000003).toInt, 1)).reduceByKey((a: Int, b: Int) => a + b, 300).count().toString
+
+  def parquetColumns(b: Bench): String = {
+    val sales = org.apache.spark.sql.SparkSession.builder().getOrCreate().read.parquet(b.files.head)
+    rounded(sales.select("quantity", "price").rdd.map(row => row.getAs[Number](0).doubleValue * row.getDouble(1)).sum())
+  }
+
   val workloads: Map[String, Bench => String] = Map(
     "whole-process" -> wholeProcess _,
     "empty-job" -> emptyJob _,
@@ -264,6 +272,9 @@ object Workloads {
     "logistic-regression" -> regression(false) _,
     "logistic-regression-in-place" -> regression(true) _,
     "logistic-regression-typed" -> regression(false) _,
+    "logistic-regression-blocks" -> regression(false) _,
+    "wide-shuffle" -> wideShuffle _,
+    "parquet-columns" -> parquetColumns _,
     "page-rank" -> pageRank _,
     "k-means" -> kMeans _,
     "csv-scan" -> csvScan _,

@@ -7,13 +7,20 @@ import { emptyJob } from "./empty-job.ts";
 import { groupByKey } from "./group-by-key.ts";
 import { join } from "./join.ts";
 import { kMeans } from "./k-means.ts";
-import { logisticRegression, logisticRegressionInPlace, logisticRegressionTyped } from "./logistic-regression.ts";
+import {
+  logisticRegression,
+  logisticRegressionInPlace,
+  logisticRegressionOnBlocks,
+  logisticRegressionTyped,
+} from "./logistic-regression.ts";
 import { pageRank } from "./page-rank.ts";
+import { parquetColumns } from "./parquet-columns.ts";
 import { reduceByKey } from "./reduce-by-key.ts";
 import { smallMemory } from "./small-memory.ts";
 import { sortBy } from "./sort-by.ts";
 import { sortLines } from "./sort-lines.ts";
 import { wholeProcess } from "./whole-process.ts";
+import { wideShuffle } from "./wide-shuffle.ts";
 import { wordCount } from "./word-count.ts";
 
 /** In the order of the table. */
@@ -30,10 +37,13 @@ export const WORKLOADS: readonly Workload[] = [
   logisticRegression,
   logisticRegressionInPlace,
   logisticRegressionTyped,
+  logisticRegressionOnBlocks,
   pageRank,
   kMeans,
   csvScan,
   collect,
   distinct,
   smallMemory,
+  wideShuffle,
+  parquetColumns,
 ];

@@ -1,3 +1,4 @@
+import { mapBatches, packVectors, type VectorBlock } from "volley";
 import type { Bench, VolleyBench, Workload } from "../kit/workload.ts";
 import { rounded, sized } from "../kit/workload.ts";
 import { coordinate } from "./vectors.ts";
@@ -97,7 +98,7 @@ export const logisticRegressionTyped: Workload = {
   id: "w8c",
   name: "logistic-regression-typed",
   title: "W8 logistic regression, 1 M x 16, map and reduce of typed arrays",
-  goal: { load: 3, iteration: 1.5 },
+  goal: { load: 3, iteration: 2.5 },
   async volley({ vc, scale, time }) {
     const rows = sized(ROWS, scale);
     const points = vc
@@ -127,6 +128,46 @@ export const logisticRegressionTyped: Workload = {
   },
   node: trainInNode,
 };
+
+/** The same on blocks of vectors. Spark runs its version with `map` and `reduce`. */
+export const logisticRegressionOnBlocks: Workload = {
+  id: "w8d",
+  name: "logistic-regression-blocks",
+  title: "W8 logistic regression, 1 M x 16, on blocks",
+  goal: { load: 3, iteration: 0.85 },
+  async volley({ vc, scale, time }) {
+    const rows = sized(ROWS, scale);
+    const points = vc.range(0, rows, 1, 2).map((i): [number, number[]] => {
+      const { x, y } = pointOf(i);
+      return [y, x];
+    });
+    const blocks = packVectors(points).cache();
+    await time("load", () => blocks.count());
+    let w = new Array<number>(DIMENSIONS).fill(0);
+    for (let i = 0; i < ITERATIONS; i++) {
+      const weights = Float64Array.from(w);
+      const gradients = mapBatches(blocks, (batches) => {
+        const sum = new Float64Array(DIMENSIONS);
+        for (const batch of batches) for (const block of batch.rows()) addGradient(block, weights, sum);
+        return [Array.from(sum)];
+      });
+      const gradient = await time("iteration", () => gradients.reduce((a, b) => a.map((v, d) => v + b[d]!)));
+      w = updateWeights(w, gradient, rows);
+    }
+    await blocks.unpersist();
+    return w.map(rounded).join(" ");
+  },
+  node: trainInNode,
+};
+
+function addGradient({ rowCount, size, values, labels }: VectorBlock, w: Float64Array, sum: Float64Array): void {
+  for (let row = 0, at = 0; row < rowCount; row++, at += size) {
+    let dot = 0;
+    for (let d = 0; d < size; d++) dot += values[at + d]! * w[d]!;
+    const scale = labels[row]! / (1 + Math.exp(labels[row]! * dot));
+    for (let d = 0; d < size; d++) sum[d]! += values[at + d]! * scale;
+  }
+}
 
 async function trainInNode({ scale, time }: Bench): Promise<string> {
   const rows = sized(ROWS, scale);

@@ -30,7 +30,7 @@ it.each([
 it("detects a damaged page by its checksum", async () => {
   const bytes = readFileSync(join(directory, "checksums.parquet"));
   bytes.fill(0, 2000, 2004);
-  const error = await failureOf(vc.parquetFile(put("damaged.parquet", bytes)).count());
+  const error = await failureOf(vc.parquetFile(put("damaged.parquet", bytes)).collect());
   expect([error.code, error.message]).toEqual(["FILE_DAMAGED", expect.stringContaining('"id" fails a page checksum')]);
 });
 

@@ -19,7 +19,9 @@ export type {
 } from "@volley/engine/rdd/delta-snapshot.js";
 export { FORMAT_OPTIONS } from "@volley/engine/rdd/file-formats.js";
 export type { FileSystem, ListFilesOptions, StorageDirectory } from "@volley/engine/rdd/file-system.js";
+export { type BatchesOf, type BatchOptions, mapBatches, mapBatchesAsync } from "@volley/engine/rdd/map-batches.js";
 export type { LibraryEvent, QueryStage } from "@volley/engine/rdd/rdd-context.js";
+export type { Batch } from "@volley/engine/runtime/batch-functions.js";
 export type { DirectoryHandle, InputCodec, InputFile } from "@volley/engine/runtime/stored-files.js";
 export type { ZodSchema } from "@volley/engine/schema/from-zod.js";
 export type { InferenceOptions } from "@volley/engine/schema/infer.js";
@@ -31,7 +33,6 @@ export { type ExistingTable, findExistingTable } from "./existing-table.js";
 export { alignCsvRanges, packRanges, splitFiles } from "./file-ranges.js";
 export { fileSystem } from "./file-system.js";
 export { type LinePosition, withLinePositions } from "./line-positions.js";
-export { type BatchesOf, type BatchOptions, mapBatches, mapBatchesAsync } from "./map-batches.js";
 export { checkAsyncOptions, mapValuesAsync } from "./map-values-async.js";
 export type { Planner } from "./planner.js";
 export { postEvent } from "./post-event.js";
@@ -114,7 +115,6 @@ export {
   withRetries,
   writeObject,
 } from "./task/api.js";
-export type { Batch } from "./task/batches.js";
 export type { FileRange } from "./task/csv-boundaries.js";
 export type { CsvDialect } from "./task/csv-quotes.js";
 export type { ReadFileOptions } from "./task/files.js";

@@ -6,8 +6,8 @@ import { requireAnyFunction, requireRdd, throwInvalid } from "@volley/engine/rdd
 import type { RDD } from "@volley/engine/rdd/rdd.js";
 import { baseOf } from "@volley/engine/rdd/rdd-base.js";
 import type { SaveOptions } from "@volley/engine/rdd/rdd-context.js";
+import type { Batch } from "@volley/engine/runtime/batch-functions.js";
 import { type Planner, plannerOf } from "./planner.js";
-import type { Batch } from "./task/batches.js";
 import { type TaskOutput, type WrittenPartition, writePartition } from "./task/output.js";
 
 /** The options of `saveFiles`. */

@@ -7,10 +7,10 @@ import { count } from "@volley/engine/operators/actions/count.js";
 import { preparePartitioning } from "@volley/engine/operators/shuffle/partitioning.js";
 import { requirePartitions, requireRdd } from "@volley/engine/rdd/arguments.js";
 import { hashPartitionerFor } from "@volley/engine/rdd/default-partitioner.js";
+import type { BatchOptions } from "@volley/engine/rdd/map-batches.js";
 import type { RDD } from "@volley/engine/rdd/rdd.js";
 import { baseOf, derive } from "@volley/engine/rdd/rdd-base.js";
 import type { ActionOptions } from "@volley/engine/rdd/rdd-context.js";
-import type { BatchOptions } from "./map-batches.js";
 import { checkPartition } from "./task/shuffle.js";
 
 /** The result of `shuffleBlocks`. */

@@ -1,10 +1,11 @@
 import type { SourceOperator } from "@volley/engine/compiler/operator.js";
 import { defineOperator } from "@volley/engine/compiler/operator-registry.js";
 import { CallSite } from "@volley/engine/lib/call-site.js";
+import { mapBatchesOperator } from "@volley/engine/operators/narrow/map-batches.js";
 import { requireAnyFunction, throwInvalid } from "@volley/engine/rdd/arguments.js";
+import { applyToBatches, type BatchOptions, mapBatchesAsync } from "@volley/engine/rdd/map-batches.js";
 import { RDD } from "@volley/engine/rdd/rdd.js";
 import type { ContextOfRdds } from "@volley/engine/rdd/rdd-context.js";
-import { type BatchOptions, mapBatches, mapBatchesAsync } from "./map-batches.js";
 import { type Planner, plannerOf } from "./planner.js";
 import { servicesOf } from "./services-of.js";
 import { readSplit, readSplitAsync } from "./task/splits.js";
@@ -45,18 +46,23 @@ const splitsOperator = defineOperator<Params, SourceOperator<Params>>({
  * Creates an RDD with one partition per split, whose rows a task produces by calling `read`. A retry calls `read`
  * again, so it should return the same rows for the same split.
  *
+ * With `prunesFields`, `read` also receives the names of the only fields of the rows that the job reads, if they are
+ * known. It may then leave out the other fields.
+ *
  * @example createSource(vc, [[0, 10], [10, 20]], function* ([from, to]) { for (let i = from; i < to; i++) yield i; })
  */
 export function createSource<S, T>(
   context: ContextOfRdds,
   splits: Splits<S>,
-  read: (split: S, partition: number) => Iterable<T>,
-  { name = "createSource" }: Pick<BatchOptions, "name"> = {},
+  read: (split: S, partition: number, fields?: readonly string[]) => Iterable<T>,
+  {
+    name = "createSource",
+    prunesFields,
+  }: Pick<BatchOptions, "name"> & { readonly prunesFields?: boolean | undefined } = {},
 ): RDD<T> {
   requireAnyFunction(read, name);
-  return mapBatches(splitsRdd(context, splits, name), (readSplit<S, Iterable<T>>).bind(undefined, read) as never, {
-    name,
-  });
+  const f = (readSplit<S, Iterable<T>>).bind(undefined, read);
+  return applyToBatches(mapBatchesOperator.kind, splitsRdd(context, splits, name), { f, prunesFields }, name, {});
 }
 
 /**

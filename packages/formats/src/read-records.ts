@@ -47,7 +47,10 @@ export function readRecords(
     const packedMin = "files" in input ? minPartitions : Math.max(minPartitions, context.defaultParallelism);
     return planPartitions(context, planner, listed, { minPartitions, packedMin }, settings);
   };
-  const rows = createSource(context, plan, readPartition.bind(undefined, settings), { name: given.method });
+  const rows = createSource(context, plan, readPartition.bind(undefined, settings), {
+    name: given.method,
+    prunesFields: true,
+  });
   let type: ValueType | undefined;
   const findType = async (planner: Planner) => {
     await planner.numPartitions(rows);
@@ -75,7 +78,10 @@ export function readDelta(
     const packedMin = Math.max(minPartitions, context.defaultParallelism);
     return pack(split(files, minPartitions), files, packedMin).map((ranges) => ({ ranges, columns }));
   };
-  const rows = createSource(context, plan, readDeltaPartition.bind(undefined, settings), { name: given.method });
+  const rows = createSource(context, plan, readDeltaPartition.bind(undefined, settings), {
+    name: given.method,
+    prunesFields: true,
+  });
   return declareRowType(rows, (planner) => planner.numPartitions(rows).then(() => type), given.schema());
 }
 

@@ -31,8 +31,13 @@ export function readerOf({ format }: Pick<FormatSettings, "format">): FormatRead
   return READERS[format];
 }
 
-export function* readPartition(settings: ReadSettings, { ranges, reference }: InputPartition): Generator<unknown> {
-  const context = { ...settings, reference, badRecords: new BadRecords(settings.badRecords) };
+export function* readPartition(
+  settings: ReadSettings,
+  { ranges, reference }: InputPartition,
+  _partition: number,
+  usedFields?: readonly string[],
+): Generator<unknown> {
+  const context = { ...settings, reference, usedFields, badRecords: new BadRecords(settings.badRecords) };
   for (const range of ranges) yield* readerOf(settings).read(range, context, settings.csv ?? settings);
 }
 

@@ -38,13 +38,17 @@ export type {
   SaveRecordsOptions,
 } from "@volley/engine/rdd/file-formats.js";
 export type { Partition } from "@volley/engine/rdd/introspection.js";
+export { type BatchesOf, type BatchOptions, mapBatches } from "@volley/engine/rdd/map-batches.js";
 export type { SortOptions } from "@volley/engine/rdd/ordering.js";
+export { packVectors } from "@volley/engine/rdd/pack-vectors.js";
 export { PartialResult } from "@volley/engine/rdd/partial-result.js";
 export { RDD } from "@volley/engine/rdd/rdd.js";
 export type { RDDBarrier } from "@volley/engine/rdd/rdd-barrier.js";
 export type { ActionOptions, SaveMode, SaveOptions } from "@volley/engine/rdd/rdd-context.js";
 export type { SaveTextOptions } from "@volley/engine/rdd/saving.js";
+export type { Batch } from "@volley/engine/runtime/batch-functions.js";
 export type { Resource } from "@volley/engine/runtime/resource.js";
 export { TaskContext } from "@volley/engine/runtime/task-context.js";
+export type { VectorBlock } from "@volley/engine/runtime/vector-packer.js";
 export type { TextFileOptions } from "./context/source-arguments.js";
 export { VolleyContext } from "./context/volley-context.js";

@@ -3,7 +3,7 @@
  * such a pair is rare, because some other construct usually disables the optimization first.
  */
 
-import { cache, type Dataset, map, narrow, type Step, shuffled } from "./dataset.ts";
+import { cache, chain, type Dataset, map, narrow, type Step, shuffled } from "./dataset.ts";
 import { ODD_OBJECTS, ODD_PRIMITIVES } from "./expressions.ts";
 import type { Functions } from "./functions.ts";
 import { NUMBER, type Shape, STRING, tuple } from "./shapes.ts";
@@ -135,6 +135,25 @@ const sharedAggregate: Focused = (f, numbers) => {
   return shuffled(numbers, tuple(NUMBER, shape), pairs, `reduceByKey(${merge})`);
 };
 
+/** A filter keeps a way to read its row, and a later function changes the row before it uses that. */
+const readAfterFilter: Focused = (f, numbers) => {
+  const { choices } = f;
+  choices.enable("state");
+  const rows = cache(f, narrow(numbers, NUMBER, 'map((i) => ({ x: i, y: 7, z: "a" }))'));
+  const box = f.names.declare("{ read: null }");
+  const reader = choices.pick(
+    "() => o.x",
+    `() => () => o.x, ${box}.read = ${box}.read()`,
+    "function () { return o.x + o.y; }",
+    "((view) => () => view.x)({ get x() { return o.x; } })",
+    "((values) => () => values.next().value)((function* () { yield o.x; })())",
+    "((View) => () => new View().x)(class { x = o.x; })",
+  );
+  const keep = `filter((o) => { ${box}.read = ${reader}; return o.y > 0; })`;
+  const change = choices.pick("o.x = -o.x - 1", "o.x++", "delete o.x", "Object.assign(o, { x: 0.5 })");
+  return narrow(rows, NUMBER, keep, `map((o) => { ${change}; return ${box}.read(); })`);
+};
+
 const joinWithState: Focused = (f, numbers) => {
   f.choices.enable("state");
   return statefulJoin(f, f.choices.oneIn(2) ? map(f, numbers) : numbers);
@@ -143,5 +162,48 @@ const joinWithState: Focused = (f, numbers) => {
 /** The rows that these return may be irregular, so they are only collected or counted. */
 export const FOCUSED: readonly Focused[] = [
   ...[unusedValue, unusedValue, lateOddRow, lateOddRow, groupLoop],
-  ...[vectorLoop, escapingVector, sharedAggregate, joinWithState],
+  ...[vectorLoop, escapingVector, sharedAggregate, readAfterFilter, joinWithState],
 ];
+
+/** Returns an action whose functions allocate a typed array for each row, and may keep some of them in the result. */
+export function allocatingAction(f: Functions, numbers: Dataset): string {
+  const { choices, names } = f;
+  const type = choices.pick("Float64Array", "Float64Array", "Float32Array", "Int32Array");
+  const length = choices.pick("20", "20", "18 + (i % 3)");
+  const source = narrow(
+    numbers,
+    NUMBER,
+    `map((i) => ${type}.from(Array.from({ length: ${length} }, (_, d) => i + d)))`,
+  );
+  const fresh = (body: string) => `{ const out = new ${type}(v.length); ${body}; return out; }`;
+  const allocate = choices.oneOf(
+    () =>
+      choices.pick("v.map((x) => x * 2)", "v.slice()", `new ${type}(v)`, "times(v, 3)", "filled(v[0])", "doubled(v)"),
+    () => fresh("out[v[0] % 18] = v[1]"),
+    () =>
+      fresh(
+        choices.pick(
+          "out[1] = out.odd ?? 1; if (v[0] === 5) out.odd = 9",
+          "out[2] = out.true ?? 1; out[v[0] === 5] = 9",
+        ),
+      ),
+    () => `new ${type}(v.map((x) => x + 1).buffer)`,
+    () => "v.map((x, d) => v.map((y) => y + d)[d])",
+    () => `{ const kept = ${names.declare("[]")}; kept[0] ??= v.slice(); return v.map((x, d) => x + kept[0][d]); }`,
+    () => "v.map((x) => (x === 150 ? v.missing.x : x))",
+  );
+  const { code } = narrow(choices.oneIn(3) ? source : cache(f, source), NUMBER, `map((v) => ${allocate})`);
+  const keep = (zero: string, add: string) => `aggregate(${zero}, (s, v) => ${add}, (a, b) => b)`;
+  const action = choices.pick(
+    "cache().collect()",
+    "reduce((a, b) => a.map((x, d) => x + (b[d] ?? 0)))",
+    "reduce((a, b) => { for (let d = 0; d < 18; d++) a[d] += b[d]; return a; })",
+    "reduce((a, b) => a)",
+    keep("null", "({ first: s?.first ?? v, last: v })"),
+    keep("[]", "(v[1] % 16 === 2 ? [...s, v] : s)"),
+    keep("[]", "[...s, v]"),
+    keep("null", 's ?? new Map([["first", v]])'),
+    keep("[]", "{ s[0] ??= v; return s; }"),
+  );
+  return chain(code, action);
+}

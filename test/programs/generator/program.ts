@@ -3,7 +3,7 @@
 import { action } from "./actions.ts";
 import type { Choices } from "./choices.ts";
 import { cache, chain, type Dataset, filter, map, mapTo, named, pure, type Step } from "./dataset.ts";
-import { FOCUSED } from "./focused.ts";
+import { allocatingAction, FOCUSED } from "./focused.ts";
 import { Functions } from "./functions.ts";
 import { NARROW_STEPS } from "./narrow-steps.ts";
 import { withPrelude } from "./prelude.ts";
@@ -17,7 +17,7 @@ export type Generator = (choices: Choices) => string;
 function randomSize(choices: Choices) {
   // The first batch of a block has 256 rows, and later ones have 8,192.
   const count = choices.oneIn(200) ? 9000 : choices.pick(3, 9, 9, 70, 70, 300);
-  return { count, partitions: choices.oneIn(40) ? 20 : choices.pick(1, 1, 1, 2, 2, 3) };
+  return { count, partitions: choices.oneIn(40) ? choices.pick(20, 40) : choices.pick(1, 1, 1, 2, 2, 3) };
 }
 
 type Size = ReturnType<typeof randomSize>;
@@ -74,6 +74,8 @@ const freeProgram: Generator = (choices) => {
 
 const focusedProgram: Generator = (choices) => {
   const f = new Functions(choices);
+  // Arrays are reused only after a few hundred rows, and one partition fixes the order of a fold.
+  if (choices.oneIn(5)) return finish(f, [allocatingAction(f, numbers({ count: 700, partitions: 1 }))]);
   const size = randomSize(choices);
   const { code } = choices.pick(...FOCUSED)(f, numbers(size), size.count);
   return finish(f, [chain(code, choices.pick("collect()", "collect()", "collect()", "count()"))]);

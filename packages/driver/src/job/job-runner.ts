@@ -297,6 +297,8 @@ export class JobRunner {
 
   #plan(request: JobRequest, capture: JobCapture, partitions: readonly number[]): PlannedJob {
     const job = planJob(this.#planRequest(request, capture, partitions));
+    for (const { stageId, allocatingSite: site } of job.stages)
+      if (site !== undefined) this.#dependencies.driver.observers.stageAdvisor.allocatesArrays(stageId, site);
     return { ...job, stages: job.stages.map((stage) => withEnvironment(stage, capture.environment)) };
   }
 

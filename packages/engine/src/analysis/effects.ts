@@ -7,10 +7,18 @@
  * call, so if its arguments are plain data, its result is plain data too. It may still throw.
  */
 
-import type { AnyNode, CallExpression, NewExpression, VariableDeclaration, VariableDeclarator } from "acorn";
+import type {
+  AnyNode,
+  CallExpression,
+  MemberExpression,
+  NewExpression,
+  VariableDeclaration,
+  VariableDeclarator,
+} from "acorn";
 import { CALLBACK_METHODS, GLOBAL_CONSTANTS, PURE_GLOBALS, READ_METHODS, WRITE_METHODS } from "../lib/builtins.js";
 import type { FunctionInfo, ValueInfo } from "./function-info.js";
 import { type FunctionTree, isFunctionLiteral, staticKeyOf } from "./function-tree.js";
+import { isNumeric } from "./numeric-expressions.js";
 
 /** Syntax that has no effect of its own when its operands are plain data. Its children are checked separately. */
 const TRANSPARENT: ReadonlySet<AnyNode["type"]> = new Set<AnyNode["type"]>([
@@ -27,23 +35,50 @@ const TRANSPARENT: ReadonlySet<AnyNode["type"]> = new Set<AnyNode["type"]>([
 /** Properties that lead from plain data to prototypes and constructors. */
 const REFLECTIVE_KEYS: ReadonlySet<unknown> = new Set(["constructor", "prototype", "__proto__"]);
 
-const results = new WeakMap<FunctionInfo, boolean>();
+/** Whether a function may assign to or delete a member. */
+type WriteRule = (member: MemberExpression, tree: FunctionTree) => boolean;
+
+const OWN_WRITES: WriteRule = (member, tree) => isOwnAllocation(member.object, tree);
+
+const ELEMENT_WRITES: WriteRule = (member, tree) => {
+  const isElement = member.computed && isNumeric(member.property, tree, true);
+  const allocation = allocationOf(member.object, tree);
+  if (allocation !== undefined) return isElement || allocation.type !== "NewExpression";
+  const { parent } = tree.parentOf(member);
+  if (!isElement) return false;
+  if (parent?.type !== "AssignmentExpression") return parent?.type === "UpdateExpression";
+  return !/^(=|&&=|\|\|=|\?\?=)$/.test(parent.operator) || parent.right.type === "BinaryExpression";
+};
+
+const results = new Map([OWN_WRITES, ELEMENT_WRITES].map((rule) => [rule, new WeakMap<FunctionInfo, boolean>()]));
 
 /** Whether calling a function, or reading any other value, may do something besides computing a result. */
 export function hasSideEffects(value: ValueInfo): boolean {
-  if (value.kind !== "function") return value.kind !== "data";
-  let result = results.get(value);
+  return !passes(value, OWN_WRITES);
+}
+
+/**
+ * Whether a function can hold on to an object only through its result, and adds no property to a typed array. Unlike a
+ * pure function, it may store primitives in the elements of any array, as in `sum[i] += x[i]`.
+ */
+export function keepsNoReferences(value: ValueInfo): boolean {
+  return passes(value, ELEMENT_WRITES);
+}
+
+function passes(value: ValueInfo, writes: WriteRule): boolean {
+  if (value.kind !== "function") return value.kind === "data";
+  let result = results.get(writes)!.get(value);
   if (result === undefined) {
     const { tree } = value;
-    result = tree === undefined || !tree.nodes.every((node) => isPure(node, value, tree));
-    results.set(value, result);
+    result = tree?.nodes.every((node) => isPure(node, value, tree, writes)) ?? false;
+    results.get(writes)!.set(value, result);
   }
   return result;
 }
 
-function isPure(node: AnyNode, info: FunctionInfo, tree: FunctionTree): boolean {
+function isPure(node: AnyNode, info: FunctionInfo, tree: FunctionTree, writes: WriteRule): boolean {
   const external = info.resolve(node) ?? info.globalPath(node);
-  if (external !== undefined) return isPureReference(node, external, info, tree);
+  if (external !== undefined) return isPureReference(node, external, info, tree, writes);
   switch (node.type) {
     case "Identifier":
       return (
@@ -51,7 +86,7 @@ function isPure(node: AnyNode, info: FunctionInfo, tree: FunctionTree): boolean 
       );
     case "MemberExpression":
       if (REFLECTIVE_KEYS.has(staticKeyOf(node))) return false;
-      return !tree.isWritten(node) || isOwnAllocation(node.object, tree);
+      return !tree.isWritten(node) || writes(node, tree);
     case "Property":
       return node.kind === "init" && !REFLECTIVE_KEYS.has(staticKeyOf(node));
     case "CallExpression":
@@ -72,7 +107,13 @@ function isOwnName(node: AnyNode, tree: FunctionTree): boolean {
 }
 
 /** Checks a use of a captured variable, a module's export or a global. Functions must not be used as values. */
-function isPureReference(node: AnyNode, external: ValueInfo | string, info: FunctionInfo, tree: FunctionTree): boolean {
+function isPureReference(
+  node: AnyNode,
+  external: ValueInfo | string,
+  info: FunctionInfo,
+  tree: FunctionTree,
+  writes: WriteRule,
+): boolean {
   const { parent } = tree.parentOf(node);
   // `Math` in `Math.floor` and `math` in `(0, math.dot)` are checked as part of the enclosing expression.
   const isOperand =
@@ -81,7 +122,7 @@ function isPureReference(node: AnyNode, external: ValueInfo | string, info: Func
   if (tree.isWritten(node)) return false;
   const isCalled = tree.isCallee(node) || isCallback(node, info, tree);
   if (typeof external === "string") return GLOBAL_CONSTANTS.has(external) || (PURE_GLOBALS.has(external) && isCalled);
-  return external.kind === "function" ? isCalled && !hasSideEffects(external) : external.kind === "data";
+  return external.kind === "function" ? isCalled && passes(external, writes) : external.kind === "data";
 }
 
 function isPureCall({ callee, type }: CallExpression | NewExpression, info: FunctionInfo, tree: FunctionTree): boolean {
@@ -91,7 +132,8 @@ function isPureCall({ callee, type }: CallExpression | NewExpression, info: Func
   if (info.resolve(callee) !== undefined) return true;
   if (callee.type !== "MemberExpression") return false;
   const method = String(staticKeyOf(callee));
-  return READ_METHODS.has(method) || (WRITE_METHODS.has(method) && isOwnAllocation(callee.object, tree));
+  const isOwn = callee.object.type === "NewExpression" || isOwnAllocation(callee.object, tree);
+  return READ_METHODS.has(method) || (WRITE_METHODS.has(method) && isOwn);
 }
 
 /** Whether a function is passed to a built-in that calls it at once and does not keep it. */
@@ -104,10 +146,14 @@ function isCallback(node: AnyNode, info: FunctionInfo, tree: FunctionTree): bool
   return (CALLBACK_METHODS.has(method) || method === "sort") && parent.arguments[0] === node;
 }
 
-/** Whether an expression is a `const` variable that holds an object created by a literal or by `new`. */
 function isOwnAllocation(node: AnyNode, tree: FunctionTree): boolean {
+  return allocationOf(node, tree) !== undefined;
+}
+
+/** If an expression is a `const` variable that holds an object created by a literal or by `new`, returns that code. */
+function allocationOf(node: AnyNode, tree: FunctionTree): AnyNode | undefined {
   const [definition] = tree.localVariable(node)?.defs ?? [];
-  if (definition?.type !== "Variable" || (definition.parent as VariableDeclaration).kind !== "const") return false;
+  if (definition?.type !== "Variable" || (definition.parent as VariableDeclaration).kind !== "const") return undefined;
   const { id, init } = definition.node as VariableDeclarator;
-  return id.type === "Identifier" && /^(Array|Object|New)Expression$/.test(init?.type ?? "");
+  return id.type === "Identifier" && init && /^(Array|Object|New)Expression$/.test(init.type) ? init : undefined;
 }

@@ -12,6 +12,7 @@ import { ARRAY_READ_METHODS, CALLBACK_METHODS } from "../lib/builtins.js";
 import type { FunctionInfo, ValueInfo } from "./function-info.js";
 import type { LocalVariable } from "./function-tree.js";
 import { type FunctionTree, isFunctionLiteral, staticKeyOf } from "./function-tree.js";
+import { isNumeric } from "./numeric-expressions.js";
 
 export type Use =
   | { readonly kind: "unused" }
@@ -159,41 +160,7 @@ class UseAnalysis {
     }
     if (key !== undefined) return propertyRead(key, this.#ofExpression(member));
     // An arbitrary key could be "buffer", which would expose the memory of a typed array.
-    return this.#isNumber(member.property, new Set()) ? INDEXED : ESCAPES;
-  }
-
-  /** Whether an expression evaluates to a number, a bigint or undefined, whatever its operands are. */
-  #isNumber(node: AnyNode, assumed: Set<LocalVariable>): boolean {
-    if (node.type === "Literal") return typeof node.value === "number";
-    if (node.type === "UpdateExpression") return true;
-    if (node.type === "BinaryExpression")
-      return node.operator !== "+" || (this.#isNumber(node.left, assumed) && this.#isNumber(node.right, assumed));
-    const variable = this.#tree.localVariable(node);
-    if (variable === undefined) return false;
-    if (assumed.has(variable)) return true;
-    assumed.add(variable);
-    const isNumberWrite = (identifier: AnyNode): boolean => {
-      const { parent } = this.#tree.parentOf(identifier);
-      if (parent?.type === "UpdateExpression") return true;
-      if (parent?.type === "AssignmentExpression") return this.#isNumber(parent.right, assumed);
-      return parent?.type === "VariableDeclarator" && !!parent.init && this.#isNumber(parent.init, assumed);
-    };
-    return (
-      variable.defs.every(({ type, name }) => type === "Variable" || this.#isCallbackIndex(name as AnyNode)) &&
-      variable.references.every((reference) => !reference.isWrite() || isNumberWrite(reference.identifier as AnyNode))
-    );
-  }
-
-  /** Whether a parameter is `i` in `array.map((value, i) => ...)`. A use inside a callback always assumes purity. */
-  #isCallbackIndex(parameter: AnyNode): boolean {
-    const { parent: callback } = this.#tree.parentOf(parameter);
-    if (!isFunctionLiteral(callback)) return false;
-    const { parent: call } = this.#tree.parentOf(callback);
-    if (call?.type !== "CallExpression" || call.callee.type !== "MemberExpression") return false;
-    const method = String(staticKeyOf(call.callee));
-    // `Map.prototype.forEach` passes a key in that position.
-    const count = method === "forEach" ? undefined : CALLBACK_METHODS.get(method);
-    return count !== undefined && callback.params[count - 1] === parameter;
+    return isNumeric(member.property, this.#tree) ? INDEXED : ESCAPES;
   }
 }
 

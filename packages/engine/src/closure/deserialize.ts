@@ -17,7 +17,7 @@ import type { DeserializedClass } from "./envelope-format.js";
 import { ATTRIBUTE, ATTRIBUTE_PLAIN, BLOCK_HANDLE, NODE } from "./envelope-format.js";
 import type { NodeRecord, Slot, SpecialProperty } from "./envelope-reader.js";
 import { EnvelopeReader, HOLE, NodeRef } from "./envelope-reader.js";
-import { compiledFactory, type Factory } from "./factories.js";
+import { compiledFactory, type Factory, recordRecipe } from "./factories.js";
 import { resolveGlobalPath } from "./global-paths.js";
 import { ReusedCode } from "./reused-code.js";
 import type { DeserializeHost } from "./types.js";
@@ -248,10 +248,10 @@ class Deserializer {
   }
 
   #createEagerly(index: number, record: NodeRecord): object {
-    const { assignsNothing } = this.#reader.templates[index]!;
+    const template = this.#reader.templates[index]!;
     const factory = this.#factoryOf(index);
     const values = this.#resolveAll(record.slots);
-    const isBare = assignsNothing && isUnmodified(record) && record.numbers[1] === -1;
+    const isBare = template.assignsNothing && isUnmodified(record) && record.numbers[1] === -1;
     const reused = isBare ? this.#reusedCode.find(factory, values) : undefined;
     if (reused !== undefined) return reused as object;
     // Fast paths that avoid spreading in the common cases.
@@ -262,6 +262,7 @@ class Deserializer {
           ? factory(values[0], values[1])
           : factory(...values);
     if (isBare) this.#reusedCode.keep(factory, values, fn, fn as Function);
+    recordRecipe(fn as object, { template, values });
     return fn as object;
   }
 

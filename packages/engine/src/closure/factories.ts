@@ -22,3 +22,20 @@ export function compiledFactory(template: Template, host: DeserializeHost): Fact
   }
   return factory;
 }
+
+/** What a function was created from, so that the `arrayPooling` pass can create a rewritten copy. */
+export interface Recipe {
+  readonly template: Template;
+  /** The factory's arguments. */
+  readonly values: readonly unknown[];
+}
+
+const recipes = new WeakMap<object, Recipe>();
+
+export function recordRecipe(fn: object, recipe: Recipe): void {
+  recipes.set(fn, recipe);
+}
+
+export function recipeOf(fn: object): Recipe | undefined {
+  return recipes.get(fn);
+}

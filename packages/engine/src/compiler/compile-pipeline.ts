@@ -6,13 +6,15 @@
  * With no pass enabled the function calls each user function once per row, in order. That defines the result.
  */
 
+import { constructsTypedArrays } from "../analysis/array-allocations.js";
 import { hasSideEffects } from "../analysis/effects.js";
 import type { ValueInfo } from "../analysis/function-info.js";
 import { spreadRewriteOffset } from "../analysis/spread-rewrite.js";
 import { assert } from "../lib/assert.js";
 import type { OptimizationName, Optimizations } from "../lib/optimizations.js";
 import type { RddNode } from "../lineage/node.js";
-import { type BindingRef, FunctionBuilder, type InputRef } from "./emit/function-builder.js";
+import { SCAN } from "./emit/expressions.js";
+import { type BindingRef, FunctionBuilder, type InputRef, POOL } from "./emit/function-builder.js";
 import { OperatorEmitter, type Scanner } from "./emit/operator-emitter.js";
 import {
   type EndFragments,
@@ -73,6 +75,8 @@ export interface CompiledPipeline {
   readonly sites: readonly Owner[];
   /** The optimizations that changed the pipeline or its functions. */
   readonly passes: readonly OptimizationName[];
+  /** The first operator that constructs a typed array for each row, unless such arrays are pooled. */
+  readonly allocates: Owner | undefined;
 }
 
 export function compilePipeline(request: PipelineRequest, options: CompilerOptions): CompiledPipeline {
@@ -92,13 +96,14 @@ class PipelineCompiler {
   readonly #fn: FunctionBuilder;
   readonly #endOwner: Owner;
   readonly #fired = new Set<OptimizationName>();
+  #isFold = false;
   /** The code of the operators in the chain that write their own. */
   readonly #customSteps = new Map<RddNode, RowFragments>();
 
   constructor(request: PipelineRequest, options: CompilerOptions) {
     this.#request = request;
     this.#options = options;
-    this.#fn = new FunctionBuilder(request.isAsync);
+    this.#fn = new FunctionBuilder(request.isAsync, options.optimizations.has("stringDictionaries"));
     this.#endOwner = ownerOfEnd(request.end) ?? request.head.node;
   }
 
@@ -114,7 +119,7 @@ class PipelineCompiler {
       bindings.some((it) => !it.late && isRewritten(describe(it.owner, it.index)))
     )
       this.#fired.add("spreadRewrite");
-    return { source, bindings, inputs, sites, passes: [...this.#fired] };
+    return { source, bindings, inputs, sites, passes: [...this.#fired], allocates: this.#allocatingOperator() };
   }
 
   /** Compiles a pipeline whose head already has the rows in the form that the end needs. */
@@ -140,6 +145,7 @@ class PipelineCompiler {
       head.kind === "cached" || (head.kind === "operator" && operatorOf(head.node).mayRunAhead === true);
     const isChunked = end.kind === "rows" && chain.length === 0 && !isAsync && mayRunAhead;
     const sink = this.#emitEnd(isChunked);
+    this.#isFold = sink.releasesArrays !== undefined;
     for (const node of chain) {
       const operator = operatorOf(node);
       assert(operator.shape === "row", `${node.kind} is a row operator`);
@@ -187,13 +193,18 @@ class PipelineCompiler {
         const row = newVariable(fn);
         emitBatchScan(fn, batches, this.#optimize({ kind: "batches", row, arePairs }, row, sink));
       },
+      records: (row) => {
+        const { optimized, emitRow } = this.#optimize({ kind: "records", row }, row, sink);
+        return { fields: (optimized.scan as Scan & { kind: "records" }).fields, emitRow: () => emitRow(optimized) };
+      },
       lines: (input) => {
         const row = newVariable(fn);
         emitTextScan(fn, input, this.#optimize({ kind: "lines", row }, row, sink));
       },
     };
+    const isRange = head.kind === "operator" && head.node.kind === "range";
     const next = (row: Expression) => {
-      const { optimized, emitRow } = this.#optimize({ kind: "custom" }, row, sink);
+      const { optimized, emitRow } = this.#optimize({ kind: "custom", isRange }, row, sink);
       emitRow(optimized);
     };
     const [e, operator] = [new OperatorEmitter(fn, head.node, scanner), operatorOf(head.node)];
@@ -210,7 +221,16 @@ class PipelineCompiler {
     const original = this.#lower(scan, row, sink);
     const { pipeline: optimized, fired } = runPasses(original, this.#options.optimizations);
     for (const name of fired) this.#fired.add(name);
-    return { original, optimized, emitRow: ({ steps, output }) => emitSteps(this.#fn, steps, () => sink.row(output)) };
+    const fn = this.#fn;
+    fn.pooledSources ??= optimized.pooledSources;
+    const emitRow = ({ steps, output }: Pipeline) => {
+      if (optimized.pooledSources !== undefined) {
+        if (scan.kind === "batches") fn.beforeRows.add(`${POOL}.check(t.batches.holdsPlainData(${SCAN.batch}));`);
+        fn.w.line(sink.releasesArrays!(POOL));
+      }
+      emitSteps(fn, steps, () => sink.row(output));
+    };
+    return { original, optimized, emitRow };
   }
 
   /** Builds the IR of everything that happens to a scanned row. */
@@ -223,17 +243,28 @@ class PipelineCompiler {
       row = "lower" in operator ? operator.lower(ir, row) : ir.custom(this.#customSteps.get(node) as RowFragments, row);
     }
     const output = sink.lower?.(new PipelineStepBuilder(context, this.#endOwner), row) ?? row;
-    return { scan, steps, output, sinkCapabilities: sink.capabilities ?? [], isPure: () => this.#isPure() };
+    const bindings = () => this.#knownBindings();
+    const isPure = () => bindings()?.some(hasSideEffects) === false;
+    return { scan, steps, output, sinkCapabilities: sink.capabilities ?? [], isPure, bindings };
   }
 
-  #isPure(): boolean {
+  #knownBindings(): ValueInfo[] | undefined {
     const { chain, end } = this.#request;
     // A consumer runs between the rows, and nothing is known about it or about an operator's own code.
-    if (end.kind === "rows" || end.kind === "pairs" || this.#customSteps.size > 0) return false;
+    if (end.kind === "rows" || end.kind === "pairs" || this.#customSteps.size > 0) return undefined;
     const owners = end.kind === "fill" ? chain : [...chain, this.#endOwner];
-    return owners.every((owner) =>
-      bindingsOf(owner).every((_, at) => !hasSideEffects(this.#options.describe(owner, at))),
-    );
+    return owners.flatMap((owner) => this.#describe(owner));
+  }
+
+  #describe(owner: Owner): ValueInfo[] {
+    return bindingsOf(owner).map((_, at) => this.#options.describe(owner, at));
+  }
+
+  #allocatingOperator(): Owner | undefined {
+    const { chain, end } = this.#request;
+    if (this.#fired.has("arrayPooling")) return undefined;
+    const owners = end.kind === "sink" && this.#isFold ? [...chain, end.sink] : chain;
+    return owners.find((owner) => this.#describe(owner).some(constructsTypedArrays));
   }
 }
 

@@ -131,8 +131,10 @@ export interface SinkOperator<P> {
  * - `copiesRows` and `copiesValues`: a `stored` row, or a pair with a `stored` value.
  * - `writesFields`: a literal.
  * - `hashesWords`: a `word` as its key.
+ *
+ * `releasesArrays` means that the sink implements the method of that name.
  */
-export type SinkCapability = "copiesRows" | "copiesValues" | "writesFields" | "hashesWords";
+export type SinkCapability = "releasesArrays" | "copiesRows" | "copiesValues" | "writesFields" | "hashesWords";
 
 export interface SinkFragments {
   readonly capabilities?: readonly SinkCapability[];
@@ -140,6 +142,8 @@ export interface SinkFragments {
   lower?(ir: StepBuilder, row: Expression): Expression;
   /** Writes the sink's part of the loop body. It may be called more than once, for alternative loops. */
   row(row: Expression): void;
+  /** Returns the statement that lets an `ArrayPool` reuse the arrays that the sink no longer holds, between two rows. */
+  releasesArrays?(pool: string): string;
   /** Called instead of `row` with code for the number of rows, if that is known without a loop. */
   rowCount?(count: string): void;
   /** Writes the code after the loop. Returns code for the task's result: a block or a MapOutput. */

@@ -57,6 +57,7 @@ function detach(compiled: CompiledPipeline, owners: readonly Owner[]): (owners: 
     compiled.bindings.map(({ owner, ...ref }) => ({ ...ref, at: owners.indexOf(owner) })),
     compiled.inputs.map(({ node, what }) => ({ what, at: owners.indexOf(node) })),
     compiled.sites.map((owner) => owners.indexOf(owner)),
+    owners.indexOf(compiled.allocates!),
   );
 }
 
@@ -67,6 +68,7 @@ function attach(
   bindings: readonly { at: number; index: number; late: boolean }[],
   inputs: readonly { at: number; what: CompiledPipeline["inputs"][number]["what"] }[],
   sites: readonly number[],
+  allocates: number,
 ): (owners: readonly Owner[]) => CompiledPipeline {
   return (owners) => ({
     source,
@@ -74,6 +76,7 @@ function attach(
     bindings: bindings.map(({ at, index, late }) => ({ owner: owners[at]!, index, late })),
     inputs: inputs.map(({ at, what }) => ({ node: owners[at] as RddNode, what })),
     sites: sites.map((at) => owners[at]!),
+    allocates: owners[allocates],
   });
 }
 

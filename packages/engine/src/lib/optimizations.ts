@@ -5,7 +5,9 @@ export const OPTIMIZATION_NAMES = [
   "columnPruning",
   "bufferReuse",
   "scalarReplacement",
+  "arrayPooling",
   "spreadRewrite",
+  "stringDictionaries",
 ] as const;
 
 export type OptimizationName = (typeof OPTIMIZATION_NAMES)[number];

@@ -90,7 +90,7 @@ function planStage(
   const barriers = nodes.filter((node) => isBarrier(node) && metadata.checkpoint(node) === undefined);
   for (const node of barriers) requireAllTasks(node, partitions.length, metadata);
   const planner = new StagePlanner(root, end, metadata, partitions, request.compiler);
-  const { sources, pipelines, bindings, sites, passes } = planner.takeResult();
+  const { sources, pipelines, bindings, sites, passes, allocatingSite } = planner.takeResult();
   return Object.freeze({
     stageId: request.nextStageId(),
     name: site.toString(),
@@ -107,6 +107,7 @@ function planStage(
       .map((node) => node.id),
     partitions,
     passes,
+    allocatingSite,
     barrier: barriers.length > 0,
     task: (partition: number) => planner.task(partition),
     rddIds: nodes.map((node) => node.id),

@@ -55,6 +55,7 @@ export interface StagePipelines {
   readonly bindings: readonly BindingRef[];
   /** The optimizations that changed each pipeline. */
   readonly passes: readonly (readonly OptimizationName[])[];
+  readonly allocatingSite: string | undefined;
   /** Call site of each user function; undefined: the action's. */
   readonly sites: readonly (CallSite | undefined)[];
 }
@@ -67,6 +68,7 @@ export class StagePlanner {
   /** Cleared after planning. A map stage must not retain its exchange, whose garbage collection frees the shuffle. */
   #end: PipelineEnd | undefined;
   #compiler: CompilerOptions | undefined;
+  #allocatingSite: string | undefined;
   readonly #passes: (readonly OptimizationName[])[] = [];
   readonly #async: ReadonlySet<RddNode>;
   readonly #sources: string[] = [];
@@ -105,7 +107,14 @@ export class StagePlanner {
     const bindings = this.#bindings;
     this.#bindings = [];
     this.#bindingIndex = new Map();
-    return { sources: this.#sources, pipelines: this.#pipelines, bindings, sites: this.#sites, passes: this.#passes };
+    return {
+      sources: this.#sources,
+      pipelines: this.#pipelines,
+      bindings,
+      sites: this.#sites,
+      passes: this.#passes,
+      allocatingSite: this.#allocatingSite,
+    };
   }
 
   /** The pipeline and inputs of one task. */
@@ -213,6 +222,8 @@ export class StagePlanner {
       this.#compiler,
     );
     this.#passes.push(compiled.passes);
+    const { allocates } = compiled;
+    if (allocates !== undefined) this.#allocatingSite ??= "site" in allocates ? String(allocates.site) : "";
     const index = this.#pipelines.length;
     this.#pipelines.push({
       source: this.#source(compiled.source),

@@ -121,6 +121,7 @@ function prepareTask(
       task.roots,
       (input) => start(input.pipeline, input.inputs.map(entry)) as ReturnType<OpenPipeline>,
     ),
+    deserializeHost,
   );
   return {
     run: () => {

@@ -4,9 +4,13 @@
  * host goes through `io`.
  */
 
+import { compiledFactory } from "../closure/factories.js";
+import type { DeserializeHost } from "../closure/types.js";
 import { encodeRows } from "../columnar/block-writer.js";
 import type { ClassRegistry } from "../columnar/types.js";
 import { builtinsAreUnmodified } from "../lib/builtins.js";
+import { ArrayPool } from "./array-pool.js";
+import { BATCH_FUNCTIONS } from "./batch-functions.js";
 import { TaskBatches } from "./modules/batches.js";
 import { TaskBlocks } from "./modules/blocks.js";
 import { RowChecks } from "./modules/checks.js";
@@ -32,6 +36,7 @@ export class TaskRuntime {
   readonly io: TaskIo;
   readonly classes: ClassRegistry;
   readonly checks = new RowChecks();
+  readonly batchFunctions = BATCH_FUNCTIONS;
   readonly inputs: TaskInputs;
   readonly blocks: TaskBlocks;
   readonly shuffle: TaskShuffle;
@@ -42,8 +47,16 @@ export class TaskRuntime {
   readonly sampling: TaskSampling;
   readonly files: TaskFiles;
   readonly builtinsAreUnmodified = builtinsAreUnmodified;
+  readonly #host: DeserializeHost;
 
-  constructor(io: TaskIo, classes: ClassRegistry, table: readonly TaskInput[], openPipeline: OpenPipeline) {
+  constructor(
+    io: TaskIo,
+    classes: ClassRegistry,
+    table: readonly TaskInput[],
+    openPipeline: OpenPipeline,
+    host: DeserializeHost,
+  ) {
+    this.#host = host;
     this.io = io;
     this.classes = classes;
     this.inputs = new TaskInputs(table, openPipeline);
@@ -60,6 +73,10 @@ export class TaskRuntime {
   /** Encodes a few rows as a block, for a task's result. */
   block(rows: readonly unknown[]): Uint8Array {
     return encodeRows(rows, this.classes, { allocate: (length) => this.io.allocate(length) });
+  }
+
+  arrayPool(sources: readonly (readonly [string, string])[]): ArrayPool {
+    return new ArrayPool(sources, (template) => compiledFactory(template, this.#host));
   }
 
   /** Returns the error to report for something that was thrown at an error site of a pipeline. */

@@ -24,6 +24,8 @@ const MAJOR_AFTER_BYTES = 64 << 20;
 const IDLE_MS = 1_500;
 /** Size of a buffer that is never written to. V8 still counts it as memory, enough to start a full GC. */
 const PRESSURE_BYTES = 128 << 20;
+/** Node 20 frees the buffer during the GC that it starts. In later versions it must be resizable. */
+const PRESSURE_OPTIONS = process.versions.node.startsWith("20.") ? undefined : { maxByteLength: PRESSURE_BYTES };
 /** How long to wait for an incremental GC, whose steps take a few milliseconds in total. */
 const INCREMENTAL_GC_WAIT_MS = 500;
 
@@ -134,17 +136,18 @@ function collectIncrementally(): void {
 
 /** Makes V8 start a full GC. Returns false if the buffer cannot be allocated. */
 function applyMemoryPressure(): boolean {
-  let pressure: ArrayBuffer & { transfer?(byteLength: number): ArrayBuffer };
+  let pressure: ArrayBuffer & { resize?(byteLength: number): void };
   try {
-    pressure = new ArrayBuffer(PRESSURE_BYTES);
+    pressure = Reflect.construct(ArrayBuffer, [PRESSURE_BYTES, PRESSURE_OPTIONS]);
   } catch {
     return false;
   }
   // V8 checks its external memory count at the end of a minor GC.
   collectYoung();
   collectYoung();
-  // Node 20 has no `transfer`, but its V8 frees the buffer during that same GC.
-  pressure.transfer?.(0);
+  // Do not detach the buffer to free it. The first detach in a thread makes V8 discard all optimized typed array code,
+  // and recompile it with more checks.
+  if (PRESSURE_OPTIONS !== undefined) pressure.resize?.(0);
   return true;
 }
 

@@ -18,7 +18,6 @@ import { StatCounter } from "@volley/engine/lineage/stat-counter.js";
 import { StorageLevel } from "@volley/engine/lineage/storage-level.js";
 import { TaskContext } from "@volley/engine/runtime/task-context.js";
 import * as extend from "./api.js";
-import "./batches.js";
 import "./csv-boundaries.js";
 import "./output.js";
 import "./shuffle.js";

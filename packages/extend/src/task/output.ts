@@ -1,12 +1,12 @@
 /** The task side of `saveFiles`. */
 
 import { VolleyError } from "@volley/engine/lib/errors.js";
+import { type Batch, readBatchesAsync } from "@volley/engine/runtime/batch-functions.js";
 import { attemptOutputName, committedName } from "@volley/engine/runtime/output-name.js";
 import type { OutputFile, TaskIo } from "@volley/engine/runtime/task-io.js";
 import type { TaskRuntime } from "@volley/engine/runtime/task-runtime.js";
 import type { TaskInput } from "@volley/engine/runtime/task-spec.js";
 import { partName } from "@volley/engine/runtime/text/text-output.js";
-import { type Batch, readBatchesAsync } from "./batches.js";
 
 /** The options of `TaskOutput.create`. */
 export interface OutputFileOptions {

@@ -1,13 +1,18 @@
 /** The task side of `createSource` and `createSourceAsync`. */
 
+import type { Batch } from "@volley/engine/runtime/batch-functions.js";
 import { runningTaskIo } from "@volley/engine/runtime/task-context.js";
-import type { Batch } from "./batches.js";
 
-type Reader<S, R> = (split: S, partition: number) => R;
+type Reader<S, R> = (split: S, partition: number, fields?: readonly string[]) => R;
 
 /** Each partition of the parent holds exactly one row, its split. */
-export function readSplit<S, R>(read: Reader<S, R>, [batch]: Iterable<Batch<S>>, partition: number): R {
-  return countRows(read(takeSplit(batch as Batch<S>), partition)) as R;
+export function readSplit<S, R>(
+  read: Reader<S, R>,
+  [batch]: Iterable<Batch<S>>,
+  partition: number,
+  fields?: readonly string[],
+): R {
+  return countRows(read(takeSplit(batch as Batch<S>), partition, fields)) as R;
 }
 
 export async function readSplitAsync<S, R>(read: Reader<S, R>, batches: AsyncIterable<Batch<S>>, partition: number) {

@@ -35,7 +35,12 @@ export const csvReader: FormatReader<CsvReadSettings> = {
 
 function* readRows(file: InputFile, scanner: CsvScanner, { names, dataOffset }: Header, context: ReadContext) {
   const columns = names.map(
-    (name, field): Column<CsvScanner> => ({ name, type: "string", reader: (type) => fieldReader(field, type) }),
+    (name, field): Column<CsvScanner> => ({
+      name,
+      type: "string",
+      isNeverNull: true,
+      reader: (type) => fieldReader(field, type),
+    }),
   );
   const build = rowBuilder(file, columns, context);
   let isInData = false;

@@ -32,8 +32,13 @@ export interface DeltaPartition {
 
 const VALUE_KINDS = { number: "number", bigint: "bigint", boolean: "boolean", Date: "date" } as const;
 
-export function* readDeltaPartition(settings: DeltaSettings, { ranges, columns }: DeltaPartition): Generator<unknown> {
-  const context = { ...settings, reference: undefined, badRecords: new BadRecords(settings.badRecords) };
+export function* readDeltaPartition(
+  settings: DeltaSettings,
+  { ranges, columns }: DeltaPartition,
+  _partition: number,
+  usedFields?: readonly string[],
+): Generator<unknown> {
+  const context = { ...settings, usedFields, reference: undefined, badRecords: new BadRecords(settings.badRecords) };
   for (const range of ranges) {
     const file: DeltaFile = range.file;
     const partitionValues = new Map(file.partitionValues);

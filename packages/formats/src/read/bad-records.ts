@@ -30,6 +30,10 @@ export class BadRecords {
     this.#option = option;
   }
 
+  get areCollected(): boolean {
+    return typeof this.#option !== "string";
+  }
+
   /** Throws INVALID_DATA unless the record is to be skipped. */
   report(position: RecordPosition, { reason }: Rejection, textOf: () => string): void {
     if (this.#option === "skip") return;

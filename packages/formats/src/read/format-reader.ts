@@ -15,6 +15,8 @@ export interface ColumnInfo {
 export interface Column<R> extends ColumnInfo {
   /** Returns a function that reads the value and converts it to `type`. It is called exactly once per record. */
   reader(type: ValueType): (record: R) => unknown;
+  /** Whether the reader returns null only for a nullable `type`. */
+  readonly isNeverNull?: boolean;
 }
 
 /** The columns of the first file, with which all other files are compared. */
@@ -35,6 +37,8 @@ export interface RowOptions {
 export interface ReadContext extends RowOptions {
   readonly reference: ReferenceColumns | undefined;
   readonly badRecords: BadRecords;
+  /** If set, the job reads no other fields of the rows. */
+  readonly usedFields?: readonly string[] | undefined;
 }
 
 /** Reads one format in tasks. `O` are the format's own options. */

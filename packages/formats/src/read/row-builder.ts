@@ -12,7 +12,7 @@ import {
 } from "volley/extend";
 import { Rejection } from "./bad-records.js";
 import type { Column, ReadContext } from "./format-reader.js";
-import { selectColumns } from "./select-columns.js";
+import { type SelectedColumn, selectColumns } from "./select-columns.js";
 
 /** Returns the row of a record, or a `Rejection`. */
 export type RowBuilder<R> = (record: R) => unknown;
@@ -48,7 +48,7 @@ const factories = new Map<string, BuilderFactory>();
 
 /** Throws INVALID_DATA if the file lacks a column or differs from the first file. */
 export function rowBuilder<R>(file: InputFile, columns: readonly Column<R>[], context: ReadContext): RowBuilder<R> {
-  const selected = selectColumns(file, columns, context);
+  const selected = selectColumns(file, columns, context).filter((one) => !canSkip(one, context));
   const names = selected.map(({ column }) => column.name);
   const readers = selected.map(({ column, type }) => column.reader(type));
   const { schema } = context;
@@ -62,6 +62,16 @@ export function rowBuilder<R>(file: InputFile, columns: readonly Column<R>[], co
     );
   });
   return schema === undefined ? build : (record) => parseRow(schema, build(record));
+}
+
+/** A column is skipped only if the job does not read it and none of its values could make a bad record. */
+function canSkip<R>({ column, type }: SelectedColumn<R>, context: ReadContext): boolean {
+  if (context.usedFields === undefined || context.usedFields.includes(column.name)) return false;
+  if (context.type === undefined) return true;
+  // A refinement may look at any field, and a collected bad record shows all of them.
+  if (context.schema !== undefined || context.badRecords.areCollected) return false;
+  const isTotal = type.kind === "string" || type.kind === "boolean" || type.kind === "bigint";
+  return isTotal && column.type === type.kind && (type.isNullable === true || column.isNeverNull === true);
 }
 
 /** Returns the output of the schema, or a `Rejection`. */

@@ -6,7 +6,7 @@ import type { Column, ColumnInfo, ReadContext, ReferenceColumns } from "./format
 
 const LISTED_NAMES_MAX = 20;
 
-interface SelectedColumn<R> {
+export interface SelectedColumn<R> {
   readonly column: Column<R>;
   readonly type: ValueType;
 }

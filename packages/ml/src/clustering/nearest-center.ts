@@ -4,11 +4,17 @@ import { addRow, type Block, isDense } from "../data/block.js";
 import { addInto } from "../data/vector.js";
 import { innerProduct } from "../math/functions.js";
 import type { Aggregator } from "../tasks/kernel.js";
+import { nearestBySimd } from "./nearest-center-simd.js";
 
 type Visitor = (row: number, center: number, cost: number) => void;
 
 /** Calls `visit` with the nearest center of each row, and the squared distance to it. */
 export function forEachNearest(block: Block, centers: readonly Float64Array[], visit: Visitor): void {
+  const found = isDense(block) ? nearestBySimd(block, centers) : undefined;
+  if (found !== undefined) {
+    for (let row = 0; row < block.rowCount; row++) visit(row, found.nearest[row]!, found.costs[row]!);
+    return;
+  }
   const measure = isDense(block) ? denseDistances : sparseDistances;
   const packed = packCenters(centers);
   const distances = new Float64Array(packed.norms.length);

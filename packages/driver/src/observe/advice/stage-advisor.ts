@@ -13,6 +13,13 @@ const MANY_TASKS = 1_000;
 const MANY_TASKS_PER_SLOT = 20;
 const SHORT_TASK_MS = 10;
 const SUGGESTED_TASKS_PER_SLOT = 3;
+const ALLOCATING_ROWS_MIN = 100_000;
+/** Replaces the number of rows for sources that do not count them, such as `range`. */
+const ALLOCATING_MS_MIN = 1_000;
+/** Planned stages may never run, so only the latest are remembered. */
+const ALLOCATING_STAGES_MAX = 1_000;
+const ALLOCATION_ADVICE =
+  "The function constructs a typed array for each row, which costs about a microsecond above 64 bytes. Use a plain array, add into the zero value of aggregate, or process blocks of vectors with packVectors and mapBatches.";
 /** These actions compute only some partitions on purpose. */
 const PARTIAL_ACTION = /^(take|first|isEmpty|lookup|toLocalIterator|runJob)\b/;
 
@@ -22,6 +29,7 @@ class StageTotals {
   tasks = 0;
   runMs = 0;
   longestMs = 0;
+  rowsRead = 0;
   rowsWritten = 0;
   bytesWritten = 0;
   spilledBytes = 0;
@@ -39,6 +47,7 @@ class StageTotals {
     this.tasks++;
     this.runMs += runMs;
     this.longestMs = Math.max(this.longestMs, runMs);
+    this.rowsRead += (metrics["rowsRead"] ?? 0) + (metrics["shuffleRowsRead"] ?? 0);
     this.rowsWritten += metrics["shuffleRowsWritten"] ?? 0;
     this.bytesWritten += metrics["shuffleBytesWritten"] ?? 0;
     this.spilledBytes += spilledBytes;
@@ -76,6 +85,7 @@ export class StageAdvisor {
   readonly #running = new Map<number, StageTotals>();
   readonly #slotsByExecutor = new Map<string, number>();
   readonly #adviceByShuffle = new Map<number, ShuffleAdvice>();
+  readonly #stageIdToAllocatingSite = new Map<number, string>();
 
   constructor(advise: Advise) {
     this.#advise = advise;
@@ -84,6 +94,12 @@ export class StageAdvisor {
   /** Reports the advice when its shuffle has been written, so that the message can state the shuffle's size. */
   adviseAfterShuffle(advice: ShuffleAdvice): void {
     this.#adviceByShuffle.set(advice.shuffleId, advice);
+  }
+
+  /** Reports the call if the stage turns out to have many rows. An empty site stands for the stage's action. */
+  allocatesArrays(stageId: number, site: string): void {
+    if (this.#stageIdToAllocatingSite.size >= ALLOCATING_STAGES_MAX) this.#stageIdToAllocatingSite.clear();
+    this.#stageIdToAllocatingSite.set(stageId, site);
   }
 
   add(event: VolleyEvent): void {
@@ -116,6 +132,11 @@ export class StageAdvisor {
       this.#adviceByShuffle.delete(pending.shuffleId);
       this.#advise({ ...pending.describe(stage.rowsWritten, stage.bytesWritten), stageId });
     }
+    const site = this.#stageIdToAllocatingSite.get(stageId);
+    this.#stageIdToAllocatingSite.delete(stageId);
+    const isLarge = stage.rowsRead > 0 ? stage.rowsRead >= ALLOCATING_ROWS_MIN : stage.runMs >= ALLOCATING_MS_MIN;
+    if (site !== undefined && isLarge)
+      this.#advise({ rule: "typed-array-per-row", message: ALLOCATION_ADVICE, site: site || stage.site, stageId });
     let slots = 0;
     for (const count of this.#slotsByExecutor.values()) slots += count;
     for (const [rule, check] of Object.entries(RULES)) {

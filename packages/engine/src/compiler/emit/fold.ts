@@ -9,7 +9,7 @@ export interface EmittedFold {
   /** Writes the code that adds one value. */
   add(value: Expression): void;
   /** The parts of a sink that adds every row. */
-  readonly fragments: Pick<SinkFragments, "lower" | "row">;
+  readonly fragments: Pick<SinkFragments, "capabilities" | "releasesArrays" | "lower" | "row">;
 }
 
 /**
@@ -20,6 +20,10 @@ export function emitFold<P>(e: OperatorEmitter<P>, fn: number, zero: number | un
   const [state, hasValue] = [variable(e.total()), e.let("hasValue", "false")];
   const store = (value: Expression) => e.w.line(`${state.name} = ${e.code(value)}; ${hasValue} = true;`);
   const merge = (value: Expression) => store(e.apply(fn, [state, value], value));
+  const pooling = {
+    capabilities: ["releasesArrays"] as const,
+    releasesArrays: (pool: string) => `if (${pool}.isDue) ${pool}.release(${state.name});`,
+  };
   if (zero === undefined) {
     const add = (input: Expression) => {
       const value = e.materialize(input);
@@ -29,9 +33,14 @@ export function emitFold<P>(e: OperatorEmitter<P>, fn: number, zero: number | un
         () => store(value),
       );
     };
-    return { state, hasValue, add, fragments: { row: add } };
+    return { state, hasValue, add, fragments: { ...pooling, row: add } };
   }
   e.w.line(`${state.name} = t.tables.copier(${e.binding(zero)})();`);
   // With a zero, every row goes through the function, so the call is an IR step that the passes can analyze.
-  return { state, hasValue, add: merge, fragments: { lower: (ir, row) => ir.call(fn, [state, row], row), row: store } };
+  return {
+    state,
+    hasValue,
+    add: merge,
+    fragments: { ...pooling, lower: (ir, row) => ir.call(fn, [state, row], row), row: store },
+  };
 }

@@ -12,6 +12,10 @@ import type { Owner } from "../ir/pipeline.js";
 import { CodeWriter } from "./code-writer.js";
 import { codeOf } from "./expressions.js";
 
+export const POOL = "$pool";
+/** The wrapper for `ArrayPool.bind`. Each binding gets its own copy of this code, so that V8 can inline it. */
+const RETHROW = "(f, original) => (...a) => { try { return f(...a); } catch (e) { original(...a); throw e; } }";
+
 /** Says what `b[i]` is: an element of an operator's `bindings`, or of its `lateBindings`. */
 export interface BindingRef {
   readonly owner: Owner;
@@ -56,18 +60,22 @@ export class FunctionBuilder {
   readonly sites: Owner[] = [];
   readonly w = new CodeWriter();
   readonly isAsync: boolean;
+  readonly usesDictionaries: boolean;
   /** For variables that hold only some columns of a row: the complete row, which is what an error should show. */
   readonly completeRecords = new Map<string, Expression>();
   /** Statements that the current scan runs before and after the rows of each batch. */
   readonly beforeRows = new Set<string>();
   readonly afterRows = new Set<string>();
+  /** Set if the bindings take their typed arrays from `$pool`. See `Pipeline`. */
+  pooledSources: readonly (readonly [string, string])[] | undefined;
   readonly #function = new Scope();
   #scope = this.#function;
   readonly #totals: string[] = [];
   #nameCount = 0;
   #canStop = false;
 
-  constructor(isAsync: boolean) {
+  constructor(isAsync: boolean, usesDictionaries = true) {
+    this.usesDictionaries = usesDictionaries;
     this.isAsync = isAsync;
     this.#function.variables.set("$s", "0");
   }
@@ -172,7 +180,10 @@ export class FunctionBuilder {
       head,
       () => {
         out.line('"use strict";');
-        if (this.bindings.length > 0)
+        if (this.pooledSources !== undefined) {
+          out.line(`const ${POOL} = t.arrayPool(${JSON.stringify(this.pooledSources)});`);
+          for (const at of this.bindings.keys()) out.line(`const $b${at} = ${POOL}.bind(b[${at}], ${RETHROW});`);
+        } else if (this.bindings.length > 0)
           out.line(`const ${this.bindings.map((_, at) => `$b${at} = b[${at}]`).join(", ")};`);
         out.line(this.#function.declaration());
         out.block("try", body, this.#function.handler());

@@ -15,6 +15,8 @@ const RANGE_CHUNK_ROWS = 512;
 export interface Scanner {
   batches(batches: string, arePairs: boolean): void;
   lines(input: string): void;
+  /** Optimizes the steps for the rows in `row`. Returns the fields that they read, and a function that writes them. */
+  records(row: Variable): { readonly fields: readonly string[] | undefined; emitRow(): void };
 }
 
 /**
@@ -180,6 +182,11 @@ export class OperatorEmitter<P> {
     this.#scan().batches(batches, false);
   }
 
+  /** Returns code for a new `BlockWriter`. */
+  blockWriter(): string {
+    return `t.blocks.writer(${this.#fn.usesDictionaries ? "" : "false"})`;
+  }
+
   /** Scans batches whose rows are known to be pairs. */
   scanPairs(batches: string): void {
     this.#scan().batches(batches, true);
@@ -227,7 +234,21 @@ export class OperatorEmitter<P> {
 
   /** Loops over an iterable of rows, and attributes the iterable's errors to this operator. */
   iterate(iterable: string, next: EmitNext): void {
-    const [row, mark] = [this.fresh("row"), this.#fn.site(this.#owner)];
+    this.#iterateAs(this.fresh("row"), iterable, next);
+  }
+
+  /**
+   * Scans the rows of a reader that can leave out fields. `iterable` receives code for the names of the fields that are
+   * read, or for undefined if any may be.
+   */
+  iterateRecords(iterable: (fields: string) => string): void {
+    const row = this.fresh("row");
+    const { fields, emitRow } = this.#scan().records(variable(row));
+    this.#iterateAs(row, iterable(String(JSON.stringify(fields))), emitRow);
+  }
+
+  #iterateAs(row: string, iterable: string, next: EmitNext): void {
+    const mark = this.#fn.site(this.#owner);
     this.w.line(mark);
     this.loop(this.forOf(row, iterable), () => {
       next(variable(row));

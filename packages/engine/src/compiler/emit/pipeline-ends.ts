@@ -9,9 +9,10 @@ export type EndFragments = Omit<SinkFragments, "end"> & { end?(): string | undef
 
 /** Writes all rows to one block. */
 export function writeBlock<P>(e: OperatorEmitter<P>): SinkFragments {
-  const writer = e.let("writer", "t.blocks.writer()");
+  const writer = e.let("writer", e.blockWriter());
   return {
-    capabilities: ["copiesRows", "writesFields"],
+    capabilities: ["copiesRows", "writesFields", "releasesArrays"],
+    releasesArrays: (pool) => `if (${writer}.isEmpty) ${pool}.release();`,
     row(row) {
       e.mark(row);
       e.writeRow(writer, row);

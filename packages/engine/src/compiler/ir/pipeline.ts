@@ -16,7 +16,7 @@ export type Owner = RddNode | Sink;
 
 export type Scan =
   /** Rows that an operator's own loop produces, such as a range or the output of a hash aggregate. */
-  | { readonly kind: "custom" }
+  | { readonly kind: "custom"; readonly isRange: boolean }
   /** Columnar batches. With a projection, the row is built from those columns only. */
   | {
       readonly kind: "batches";
@@ -28,6 +28,8 @@ export type Scan =
       /** A `decode` step or a `stored` expression reads the complete row later. */
       readonly decodesLate?: boolean;
     }
+  /** Rows from a reader that can leave out fields. If `fields` is set, no others are read. */
+  | { readonly kind: "records"; readonly row: Variable; readonly fields?: readonly string[] }
   /** The lines of a text file, decoded to strings. */
   | { readonly kind: "lines"; readonly row: Variable }
   /** The words or the fields of a text file's lines, located in its bytes. */
@@ -81,6 +83,10 @@ export interface Pipeline {
   readonly sinkCapabilities: readonly SinkCapability[];
   /** Whether no code that can run during the scan has side effects, including the sink and any consumer. */
   readonly isPure: () => boolean;
+  /** Describes all functions and constants of the steps and the sink. Returns undefined if other code runs as well. */
+  readonly bindings: () => readonly ValueInfo[] | undefined;
+  /** The functions that take their typed arrays from a pool: the source of each, and its rewritten source. */
+  readonly pooledSources?: readonly (readonly [string, string])[];
 }
 
 /** Returns the expressions that a step reads. */

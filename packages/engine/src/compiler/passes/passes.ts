@@ -1,5 +1,6 @@
 import type { OptimizationName, Optimizations } from "../../lib/optimizations.js";
 import type { Pipeline } from "../ir/pipeline.js";
+import { arrayPooling } from "./array-pooling.js";
 import { bufferReuse } from "./buffer-reuse.js";
 import { byteScan } from "./byte-scan.js";
 import { columnPruning } from "./column-pruning.js";
@@ -8,7 +9,14 @@ import type { Pass } from "./pass.js";
 import { scalarReplacement } from "./scalar-replacement.js";
 
 /** The passes, in the order in which they run. */
-const PASSES: readonly Pass[] = [byteScan, lateMaterialization, columnPruning, bufferReuse, scalarReplacement];
+const PASSES: readonly Pass[] = [
+  byteScan,
+  lateMaterialization,
+  columnPruning,
+  bufferReuse,
+  scalarReplacement,
+  arrayPooling,
+];
 
 /** Runs the enabled passes. Returns the rewritten pipeline and the names of the passes that changed it. */
 export function runPasses(

@@ -12,7 +12,7 @@ const lookupOperator: SinkOperator<LookupParams> = {
   bindings: ({ key }) => [key],
   emit(e) {
     const writer = e.let("writer");
-    e.w.line(`${writer} = t.blocks.writer();`);
+    e.w.line(`${writer} = ${e.blockWriter()};`);
     return {
       lower: (ir, row) => tuple(...ir.unpair(row)),
       row(row) {

@@ -10,7 +10,7 @@ const takeOperator: SinkOperator<TakeParams> = {
   bindings: ({ n }) => [n],
   emit(e) {
     const writer = e.let("writer");
-    e.w.line(`${writer} = t.blocks.writer();`);
+    e.w.line(`${writer} = ${e.blockWriter()};`);
     return {
       row(row) {
         e.mark(row);

@@ -6,11 +6,16 @@ import { canProject, holdsPlainData } from "../../columnar/decode/projection.js"
 import { PairsBatch } from "../../columnar/pairs-batch.js";
 import type { BatchView, RowSource } from "../../columnar/types.js";
 import { hasPairs, keysOf, valuesOf } from "../../kernels/hash/pair-columns.js";
+import { VectorPacker } from "../vector-packer.js";
 
 export class TaskBatches {
   readonly canProject = canProject;
   readonly holdsPlainData = holdsPlainData;
   readonly hasPairs = hasPairs;
+
+  vectorPacker(): VectorPacker {
+    return new VectorPacker();
+  }
 
   vectorBuffers(): VectorBuffers {
     return new VectorBuffers();

@@ -89,8 +89,8 @@ export class TaskBlocks {
   }
 
   /** A writer of rows whose block other threads can read. */
-  writer(): BlockWriter {
-    return new BlockWriter(this.#classes, { allocate: (length) => this.#io.allocate(length), hasDictionaries: true });
+  writer(hasDictionaries = true): BlockWriter {
+    return new BlockWriter(this.#classes, { allocate: (length) => this.#io.allocate(length), hasDictionaries });
   }
 
   /** Encodes a table as a task result with rows `[key, entry]`, without allocating the pairs. */

@@ -1,9 +1,13 @@
 /** The task side of `mapBatches` and `mapBatchesAsync`. Generated code calls these functions. */
 
-import type { BatchView } from "@volley/engine/columnar/types.js";
-import { estimateSize } from "@volley/engine/lib/size-estimate.js";
-import type { TaskRuntime } from "@volley/engine/runtime/task-runtime.js";
-import type { TaskInput } from "@volley/engine/runtime/task-spec.js";
+import type { BatchView } from "../columnar/types.js";
+import { estimateSize } from "../lib/size-estimate.js";
+import type { TaskBlocks } from "./modules/blocks.js";
+import type { RowChecks } from "./modules/checks.js";
+import type { TaskInputs } from "./modules/inputs.js";
+import type { TaskRows } from "./modules/rows.js";
+import type { TaskIo } from "./task-io.js";
+import type { TaskInput } from "./task-spec.js";
 
 /** Consecutive rows of a partition. */
 export interface Batch<T> {
@@ -16,6 +20,15 @@ export interface Batch<T> {
   rows(): readonly T[];
 }
 
+/** The modules of the task runtime that these functions use. */
+export interface Runtime {
+  readonly io: TaskIo;
+  readonly checks: RowChecks;
+  readonly inputs: TaskInputs;
+  readonly blocks: TaskBlocks;
+  readonly rows: TaskRows;
+}
+
 /** The inputs that make up one parent's partition. */
 type Parts = readonly TaskInput[];
 type Rows = Iterable<unknown> | AsyncIterable<unknown>;
@@ -25,28 +38,31 @@ type BatchFunction = (...parameters: unknown[]) => unknown;
 const BATCH_ROWS = 1024;
 const BATCH_BYTES = 1 << 20;
 
+/** `t.batchFunctions` in generated code. */
+export const BATCH_FUNCTIONS = { runBatches, runBuffered, runBatchesAsync };
+
 /** Calls a synchronous function with the batches of each parent, and yields the rows of its result. */
-export function* runBatches(t: TaskRuntime, f: BatchFunction, parents: readonly Parts[], partition: number) {
+function* runBatches(t: Runtime, f: BatchFunction, parents: readonly Parts[], ...rest: unknown[]) {
   const inputs = parents.map((parts) => readBatches(t, parts));
   try {
-    yield* t.checks.iterable(f(...inputs, partition));
+    yield* t.checks.iterable(f(...inputs, ...rest));
   } finally {
     for (const input of inputs) input.return();
   }
 }
 
 /** Like `runBatches`, in a stage that has asynchronous operators. The function cannot wait, so its input is buffered. */
-export async function* runBuffered(t: TaskRuntime, f: BatchFunction, parents: readonly Parts[], partition: number) {
+async function* runBuffered(t: Runtime, f: BatchFunction, parents: readonly Parts[], ...rest: unknown[]) {
   const inputs: Iterable<unknown>[] = [];
   for (const parts of parents) inputs.push((await t.rows.gather(readBatchesAsync(t, parts))).values());
-  yield* t.checks.iterable(f(...inputs, partition));
+  yield* t.checks.iterable(f(...inputs, ...rest));
 }
 
 /** Like `runBatches`, for an asynchronous function. */
-export async function* runBatchesAsync(t: TaskRuntime, f: BatchFunction, parents: readonly Parts[], partition: number) {
+async function* runBatchesAsync(t: Runtime, f: BatchFunction, parents: readonly Parts[], ...rest: unknown[]) {
   const inputs = parents.map((parts) => readBatchesAsync(t, parts));
   try {
-    const result = await f(...inputs, partition);
+    const result = await f(...inputs, ...rest);
     for await (const row of Symbol.asyncIterator in Object(result) ? (result as Rows) : t.checks.iterable(result)) {
       t.io.checkCancelled();
       yield row;
@@ -56,7 +72,7 @@ export async function* runBatchesAsync(t: TaskRuntime, f: BatchFunction, parents
   }
 }
 
-function* readBatches(t: TaskRuntime, parts: Parts): Generator<Batch<unknown>, void> {
+function* readBatches(t: Runtime, parts: Parts): Generator<Batch<unknown>, void> {
   for (const part of parts) {
     if (part.kind === "cached") {
       for (const view of t.blocks.cachedBatches(part, true)) yield batchOfView(view);
@@ -68,7 +84,7 @@ function* readBatches(t: TaskRuntime, parts: Parts): Generator<Batch<unknown>, v
   }
 }
 
-export async function* readBatchesAsync(t: TaskRuntime, parts: Parts): AsyncGenerator<Batch<unknown>, void> {
+export async function* readBatchesAsync(t: Runtime, parts: Parts): AsyncGenerator<Batch<unknown>, void> {
   for (const part of parts) {
     if (part.kind === "cached") {
       for await (const view of t.blocks.cachedBatchesAsync(part, true)) yield batchOfView(view);

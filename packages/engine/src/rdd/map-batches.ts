@@ -1,12 +1,11 @@
-import type { OperatorEmitter } from "@volley/engine/compiler/emit/operator-emitter.js";
-import type { PartitionOperator } from "@volley/engine/compiler/operator.js";
-import { defineOperator } from "@volley/engine/compiler/operator-registry.js";
-import { CallSite } from "@volley/engine/lib/call-site.js";
-import { sharedPartitions } from "@volley/engine/operators/narrow/zip-partitions.js";
-import { requireAnyFunction, requireRdd, requireSameContext } from "@volley/engine/rdd/arguments.js";
-import type { RDD } from "@volley/engine/rdd/rdd.js";
-import { baseOf, derive } from "@volley/engine/rdd/rdd-base.js";
-import { type Batch, runBatches, runBatchesAsync, runBuffered } from "./task/batches.js";
+/** Functions that process the rows of a partition in batches. `volley/extend` exports them too. */
+
+import { CallSite } from "../lib/call-site.js";
+import { type MapBatchesParams, mapBatchesAsyncOperator, mapBatchesOperator } from "../operators/narrow/map-batches.js";
+import type { Batch } from "../runtime/batch-functions.js";
+import { requireAnyFunction, requireRdd, requireSameContext } from "./arguments.js";
+import type { RDD } from "./rdd.js";
+import { baseOf, derive } from "./rdd-base.js";
 
 type Parents = RDD<unknown> | readonly [RDD<unknown>, ...RDD<unknown>[]];
 
@@ -25,37 +24,6 @@ export interface BatchOptions {
   readonly preservesPartitioning?: boolean | undefined;
 }
 
-interface Params {
-  readonly f: unknown;
-}
-
-const COMMON = {
-  label: "MapPartitionsRDD",
-  shape: "partition",
-  partitions: sharedPartitions,
-  inputs: (node, partition) => node.inputs.map((_, input) => [{ input, partition }]),
-} satisfies Partial<PartitionOperator<Params>>;
-
-const syncOperator = defineOperator<Params, PartitionOperator<Params>>({
-  ...COMMON,
-  kind: "extend.mapBatches",
-  bindings: ({ f }) => [f, runBatches, runBuffered],
-  emit: (e, next) => e.iterate(callCode(e, e.binding(e.isAsync ? 2 : 1)), next),
-});
-
-const asyncOperator = defineOperator<Params, PartitionOperator<Params>>({
-  ...COMMON,
-  kind: "extend.mapBatchesAsync",
-  async: true,
-  bindings: ({ f }) => [f, runBatchesAsync],
-  emit: (e, next) => e.iterate(callCode(e, e.binding(1)), next),
-});
-
-function callCode(e: OperatorEmitter<Params>, runner: string): string {
-  const parents = e.node.inputs.map((_, input) => e.blockInput(input));
-  return `${runner}(t, ${e.binding(0)}, [${parents.join(", ")}], ${e.partition()})`;
-}
-
 /**
  * Like `mapPartitions`, or `zipPartitions` for an array of parents, but `f` receives batches of rows. The typed arrays
  * in the rows of a cached parent are read-only views of the cached block instead of copies.
@@ -69,7 +37,7 @@ export function mapBatches<const P extends Parents, U>(
   f: (...parameters: [...BatchesOf<P>, partition: number]) => Iterable<U>,
   options: BatchOptions = {},
 ): RDD<U> {
-  return apply(syncOperator.kind, parents, f, options.name ?? "mapBatches", options);
+  return applyToBatches(mapBatchesOperator.kind, parents, { f }, options.name ?? "mapBatches", options);
 }
 
 /**
@@ -83,17 +51,23 @@ export function mapBatchesAsync<const P extends Parents, U>(
   f: (...parameters: [...BatchesOf<P, true>, partition: number]) => AsyncIterable<U> | PromiseLike<Iterable<U>>,
   options: BatchOptions = {},
 ): RDD<U> {
-  return apply(asyncOperator.kind, parents, f, options.name ?? "mapBatchesAsync", options);
+  return applyToBatches(mapBatchesAsyncOperator.kind, parents, { f }, options.name ?? "mapBatchesAsync", options);
 }
 
-function apply<U>(kind: string, parents: Parents, f: unknown, name: string, options: BatchOptions): RDD<U> {
+export function applyToBatches<U>(
+  kind: string,
+  parents: Parents,
+  params: MapBatchesParams,
+  name: string,
+  options: BatchOptions,
+): RDD<U> {
   const list = [parents].flat();
   const [first] = list;
   for (const parent of [first, ...list]) requireRdd(parent, name);
   requireSameContext(list, name);
-  requireAnyFunction(f, name);
+  requireAnyFunction(params.f, name);
   const nodes = list.map((parent) => baseOf(parent).node);
   return derive(first, new CallSite(name), (make, { partitioner }) =>
-    make(kind, nodes, { f }, options.preservesPartitioning === true ? { partitioner } : {}),
+    make(kind, nodes, params, options.preservesPartitioning === true ? { partitioner } : {}),
   );
 }

@@ -1,0 +1,94 @@
+/** Finds the expressions that may allocate a typed array, and rewrites them to take it from an `ArrayPool`. */
+
+import type { AnyNode, CallExpression, NewExpression } from "acorn";
+import { HEAP_ARRAY_BYTES_MAX, POOL_NAMES, POOLED_TYPES } from "../lib/pooled-arrays.js";
+import { analyzeFunction } from "./function-analysis.js";
+import type { FunctionInfo, ValueInfo } from "./function-info.js";
+import { staticKeyOf } from "./function-tree.js";
+
+interface Allocation {
+  readonly node: CallExpression | NewExpression;
+  /** `new T(x)`, `T.from(x)`, `x.map(f)` or `x.slice()`. The last two allocate a typed array if `x` is one. */
+  readonly kind: "create" | "from" | "map" | "slice";
+  /** `T` or `x`. */
+  readonly subject: AnyNode;
+}
+
+/** The callback of `map` is duplicated, so deeply nested calls could make the source very long. */
+const ALLOCATIONS_MAX = 12;
+
+/** Returns these functions and all the functions that they capture. */
+export function functionsIn(values: readonly ValueInfo[]): FunctionInfo[] {
+  const functions = new Set(values.filter((value) => value.kind === "function"));
+  for (const info of functions) {
+    for (const node of info.tree?.nodes ?? []) {
+      const captured = info.resolve(node);
+      if (captured?.kind === "function") functions.add(captured);
+    }
+  }
+  return [...functions];
+}
+
+/** Whether a function, or one that it calls, constructs a typed array that may be too large for V8's heap. */
+export function constructsTypedArrays(value: ValueInfo): boolean {
+  return functionsIn([value]).some((info) =>
+    allocationsOf(info).some(({ kind }) => kind === "create" || kind === "from"),
+  );
+}
+
+/** Returns the function's source with its allocations taken from the pool, or undefined if it has none. */
+export function pooledSource(info: FunctionInfo): string | undefined {
+  const { source } = info;
+  const allocations = allocationsOf(info).sort((a, b) => a.node.start - b.node.start || b.node.end - a.node.end);
+  const { pool, receiver } = POOL_NAMES;
+  if (allocations.length === 0 || allocations.length > ALLOCATIONS_MAX || source.includes(pool)) return undefined;
+  const { base } = analyzeFunction(source).parsed!;
+  const print = ({ start, end }: { start: number; end: number }): string => {
+    let [text, at] = ["", start];
+    for (const allocation of allocations) {
+      if (allocation.node.start < at || allocation.node.end > end) continue;
+      // The replacement starts with a space and a name, so it cannot continue the preceding token or statement.
+      text += `${source.slice(at - base, allocation.node.start - base)} ${replacementOf(allocation)}`;
+      at = allocation.node.end;
+    }
+    return text + source.slice(at - base, end - base);
+  };
+  const replacementOf = ({ node, kind, subject }: Allocation): string => {
+    const args = node.arguments.map((arg) => `(${print(arg)})`);
+    if (kind === "create" || kind === "from") return `${pool}.${kind}(${print(subject)}, ${args})`;
+    // Other receivers keep a call site of their own, which V8 inlines.
+    const choice = `${pool}.${kind}(${[receiver, ...args]}) : ${receiver}.${kind}(${args})`;
+    return `${pool}.same(${pool}.handles(${receiver} = (${print(subject)})) ? ${choice})`;
+  };
+  return print({ start: base, end: base + source.length });
+}
+
+function allocationsOf(info: FunctionInfo): Allocation[] {
+  return info.tree?.nodes.flatMap((node) => allocationOf(node, info) ?? []) ?? [];
+}
+
+function allocationOf(node: AnyNode, info: FunctionInfo): Allocation | undefined {
+  if (node.type !== "NewExpression" && node.type !== "CallExpression") return undefined;
+  const { callee, arguments: args } = node;
+  if (args.length > 1 || args[0]?.type === "SpreadElement" || isOptional(node)) return undefined;
+  const typeOf = (name: AnyNode) => POOLED_TYPES.find((type) => type.name === info.globalPath(name));
+  if (node.type === "NewExpression") {
+    const [type, length] = [typeOf(callee), args[0]];
+    if (type === undefined || length === undefined) return undefined;
+    const isSmall = length.type === "Literal" && Number(length.value) * type.BYTES_PER_ELEMENT <= HEAP_ARRAY_BYTES_MAX;
+    return isSmall ? undefined : { node, kind: "create", subject: callee };
+  }
+  if (callee.type !== "MemberExpression" || callee.object.type === "Super") return undefined;
+  const [kind, subject] = [staticKeyOf(callee), callee.object];
+  if (kind === "from") return typeOf(subject) && args.length === 1 ? { node, kind, subject } : undefined;
+  if ((info.resolve(callee) ?? info.globalPath(callee)) !== undefined) return undefined;
+  return (kind === "map" && args.length === 1) || (kind === "slice" && args.length === 0)
+    ? { node, kind, subject }
+    : undefined;
+}
+
+/** Whether an earlier `?.` may skip the expression. */
+function isOptional(node: AnyNode): boolean {
+  if (node.type === "CallExpression") return node.optional || isOptional(node.callee);
+  return node.type === "MemberExpression" && (node.optional || isOptional(node.object));
+}

@@ -1,0 +1,41 @@
+import type { OperatorEmitter } from "../../compiler/emit/operator-emitter.js";
+import type { PartitionOperator } from "../../compiler/operator.js";
+import { defineOperator } from "../../compiler/operator-registry.js";
+import { sharedPartitions } from "./zip-partitions.js";
+
+export interface MapBatchesParams {
+  readonly f: unknown;
+  /** `f` receives the fields that later steps read, after the partition index. See `OperatorEmitter.iterateRecords`. */
+  readonly prunesFields?: boolean | undefined;
+}
+
+const COMMON = {
+  label: "MapPartitionsRDD",
+  shape: "partition",
+  partitions: sharedPartitions,
+  bindings: ({ f }) => [f],
+  inputs: (node, partition) => node.inputs.map((_, input) => [{ input, partition }]),
+} satisfies Partial<PartitionOperator<MapBatchesParams>>;
+
+export const mapBatchesOperator = defineOperator<MapBatchesParams, PartitionOperator<MapBatchesParams>>({
+  ...COMMON,
+  kind: "mapBatches",
+  emit(e, next) {
+    const runner = e.isAsync ? "t.batchFunctions.runBuffered" : "t.batchFunctions.runBatches";
+    const args = argumentsCode(e);
+    if (e.params.prunesFields === true) e.iterateRecords((fields) => `${runner}(${args}, ${fields})`);
+    else e.iterate(`${runner}(${args})`, next);
+  },
+});
+
+export const mapBatchesAsyncOperator = defineOperator<MapBatchesParams, PartitionOperator<MapBatchesParams>>({
+  ...COMMON,
+  kind: "mapBatchesAsync",
+  async: true,
+  emit: (e, next) => e.iterate(`t.batchFunctions.runBatchesAsync(${argumentsCode(e)})`, next),
+});
+
+function argumentsCode(e: OperatorEmitter<MapBatchesParams>): string {
+  const parents = e.node.inputs.map((_, input) => e.blockInput(input));
+  return `t, ${e.binding(0)}, [${parents.join(", ")}], ${e.partition()}`;
+}
