@@ -1,8 +1,8 @@
 /**
  * npm run bench sql -- [--scale=1] [--spark] [--shuffle]
  *
- * Measures the CPU time, in all processes, of the 22 TPC-H queries over Parquet files: on `local-cluster[2,1,2048]`, in
- * DuckDB alone with two threads, and with `--spark` in the second pass of Spark's `local[2]`. `--shuffle` turns broadcast
+ * Measures the CPU time, in all processes, of the 22 TPC-H queries over Parquet files: as one DuckDB query on
+ * `local[2]`, distributed on `local-cluster[2,1,2048]`, in DuckDB alone with two threads, and with `--spark` in the second pass of Spark's `local[2]`. `--shuffle` turns broadcast
  * joins off. Needs Python, and Java 17 for Spark.
  */
 
@@ -44,8 +44,8 @@ async function measureDuckDb(): Promise<number[]> {
   return measure(process.pid, async (sql) => (await duckDb.runAndReadAll(sql)).getRowObjectsJS());
 }
 
-async function measureVolley(): Promise<number[]> {
-  await using vc = await VolleyContext.create({ master: "local-cluster[2,1,2048]", progress: false });
+async function measureVolley(master: string): Promise<number[]> {
+  await using vc = await VolleyContext.create({ master, progress: false });
   const session = await SqlSession.create(vc, values.shuffle ? { autoBroadcastJoinThreshold: -1 } : {});
   for (const table of TPCH_TABLES) session.read.parquet(pathOf(table)).createOrReplaceTempView(table);
   // Starts the executors and their kernels.
@@ -73,16 +73,19 @@ try {
   generateTpch(directory, Number(values.scale));
   const withSum = (seconds: number[]) => [...seconds, seconds.reduce((sum, value) => sum + value, 0)];
   const duckDb = withSum(await measureDuckDb());
-  const volley = withSum(await measureVolley());
+  const local = withSum(await measureVolley("local[2]"));
+  const volley = withSum(await measureVolley("local-cluster[2,1,2048]"));
   const spark = values.spark ? withSum(await measureSpark()) : undefined;
   const round = (value: number) => Number(value.toFixed(2));
   const columns = (name: string, own: number, other: number | undefined) =>
-    other === undefined ? {} : { [name]: round(other), [`Volley / ${name}`]: round(own / other) };
+    other === undefined ? {} : { [name]: round(other), [`distributed / ${name}`]: round(own / other) };
   console.log(`CPU seconds of TPC-H at scale ${values.scale}`);
   console.table(
     volley.map((own, index) => ({
       query: index < TPCH_QUERIES.length ? index + 1 : "sum",
-      Volley: round(own),
+      "local[2]": round(local[index]!),
+      "local[2] / DuckDB": round(local[index]! / duckDb[index]!),
+      distributed: round(own),
       ...columns("DuckDB", own, duckDb[index]),
       ...columns("Spark", own, spark?.[index]),
     })),

@@ -50,6 +50,7 @@ export const COMMANDS = {
     "consensus-tables": command("etcd's test tables", "run-source test/consensus/etcd-tables.ts"),
     graphalytics: command("the validation cases of LDBC Graphalytics", "run test/graph/graphalytics.ts"),
     sql: command("random queries compared with DuckDB", "vitest run test/sql/random-queries", { SQL_SEEDS: "1-1000" }),
+    tpcds: command("the 99 TPC-DS queries compared with DuckDB", "run test/sql/tpcds.ts"),
     "streaming-kills": command("streaming queries that are killed", "vitest run test/streaming -t kills", {
       STREAMING_KILLS: "100",
     }),

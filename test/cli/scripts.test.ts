@@ -110,6 +110,16 @@ describe("volley sql", () => {
     expect(stdout).toMatch(/name.*total.*Ada, Countess\W+12\b.*Alan\W+1\b/s);
   });
 
+  it("takes the options of CSV", async () => {
+    const cwd = project({ "a.csv": "'x;y';NA\nz;4\n" });
+    const options = ["--sep", ";", "--no-header", "--quote", "'", "--null-value", "NA", "--master", "local[1]"];
+    const { stdout } = await runVolley(
+      ["sql", "select column0, column1 + 1 from t", "--table", "t=a.csv", ...options],
+      { cwd },
+    );
+    expect(stdout).toMatch(/x;y\W+NULL.*z\W+5/s);
+  });
+
   it("suggests --table for a query that names a file, and shows no line of its own code", async () => {
     const { status, stderr } = await runVolley(["sql", "select * from 'a.csv'", "--master", "local[1]"]);
     expect(stderr).toContain("--table NAME=PATH");

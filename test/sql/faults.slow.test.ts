@@ -82,6 +82,7 @@ describe("memory", () => {
     const ranked = session.sql`select count(*) n, max(position) last, sum(length(text)) > 250e6 as large
       from (select text, row_number() over (order by text) position from ${wide})`;
     expect(await ranked.first()).toEqual({ n: rows, last: rows, large: true });
+    expect(vc.summary().spilledBytes).toBeGreaterThan(10e6);
   }, 180_000);
 
   it("that an aggregate cannot spill is OUT_OF_MEMORY", async () => {

@@ -22,6 +22,7 @@ export {
   type Columns,
   DataFrame,
   GroupedData,
+  PivotedData,
   type RowOptions,
   type RowWith,
   type SameColumns,
@@ -63,6 +64,8 @@ export {
   when,
   year,
 } from "./api/functions.js";
+export { Identifier, identifier } from "./api/identifier.js";
+export type { DropnaOptions, FillValue } from "./api/missing-values.js";
 export { type CsvOptions, DataFrameReader, type Paths, type ZodReadOptions } from "./api/reader.js";
 export type {
   ColumnName,
@@ -78,6 +81,7 @@ export type {
   WithBigints,
 } from "./api/row-types.js";
 export { type SqlOptions, SqlSession } from "./api/session.js";
+export type { PivotValue } from "./api/summaries.js";
 export { type Udf, type UdfResult, udf } from "./api/udf.js";
 export { DataFrameWriter, type WriteOptions } from "./api/writer.js";
 export type { ERROR_CODES } from "./error-codes.js";

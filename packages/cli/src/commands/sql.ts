@@ -1,7 +1,7 @@
 import { Command, InvalidArgumentError } from "commander";
 import { VolleyContext, VolleyError } from "volley";
 import type { InputFile } from "volley/extend";
-import type { SqlSession } from "volley/sql";
+import type { CsvOptions, SqlSession } from "volley/sql";
 import { masterOption, positiveInteger } from "../options.js";
 
 interface Table {
@@ -9,7 +9,7 @@ interface Table {
   readonly path: string;
 }
 
-interface Flags {
+interface Flags extends CsvOptions {
   readonly table?: readonly Table[];
   readonly limit: number;
   readonly master?: string;
@@ -21,6 +21,11 @@ export function sqlCommand(): Command {
     .argument("<query>", "one query in DuckDB's dialect")
     .option("--table <name=path>", "a file, directory or glob to query under that name; may be repeated", addTable)
     .option("--limit <rows>", "the number of rows to print", positiveInteger, 100)
+    .option("--sep <text>", "CSV: the separator, or \\t for a tab (default: a comma, or a tab in .tsv files)")
+    .option("--no-header", "CSV: the first line is a row, and the columns are column0, column1 and so on")
+    .option("--quote <character>", 'CSV: the quote character, or "" for none')
+    .option("--escape <character>", "CSV: the character before a quote inside a quoted field")
+    .option("--null-value <text>", "CSV: the text of a null value")
     .addOption(masterOption())
     .action(runQuery);
 }
@@ -32,12 +37,12 @@ function addTable(text: string, tables: readonly Table[] = []): Table[] {
   return [...tables, { name, path }];
 }
 
-async function runQuery(query: string, { table: tables = [], limit, ...options }: Flags): Promise<void> {
+async function runQuery(query: string, { table: tables = [], limit, master, ...csv }: Flags): Promise<void> {
   const { SqlSession } = await import("volley/sql");
-  const vc = await VolleyContext.create({ ...options, appName: "volley sql" });
+  const vc = await VolleyContext.create({ master, appName: "volley sql" });
   try {
     const session = await SqlSession.create(vc);
-    for (const { name, path } of tables) (await readTable(vc, session, path)).createOrReplaceTempView(name);
+    for (const { name, path } of tables) (await readTable(vc, session, path, csv)).createOrReplaceTempView(name);
     await session.sql(query).show(limit);
   } catch (error) {
     const mayNeedTable = VolleyError.is(error, "SQL_ANALYSIS") || VolleyError.is(error, "SQL_UNSUPPORTED");
@@ -49,7 +54,7 @@ async function runQuery(query: string, { table: tables = [], limit, ...options }
 }
 
 /** Chooses the format by the extension of the first file, because the path may be a directory or a glob. */
-async function readTable(vc: VolleyContext, session: SqlSession, path: string) {
+async function readTable(vc: VolleyContext, session: SqlSession, path: string, csv: CsvOptions) {
   const { fileSystem } = await import("volley/extend");
   let first: InputFile | undefined;
   try {
@@ -70,5 +75,5 @@ async function readTable(vc: VolleyContext, session: SqlSession, path: string) {
   }
   if (extension === "parquet") return session.read.parquet(path);
   if (extension.includes("json")) return session.read.json(path);
-  return session.read.csv(path, { sep: extension === "tsv" ? "\t" : "," });
+  return session.read.csv(path, { ...csv, sep: csv.sep?.replace("\\t", "\t") ?? (extension === "tsv" ? "\t" : ",") });
 }

@@ -32,6 +32,10 @@ export function givenSchema(schema: unknown, method: string): GivenSchema | unde
   return { kind: "names", types: { ...(schema as Record<string, string>) } };
 }
 
+export function namesInSchema(schema: GivenSchema | undefined): string[] | undefined {
+  return schema && (schema.kind === "zod" ? schema.columns.map(({ name }) => name) : Object.keys(schema.types));
+}
+
 const OUTSIDE_QUOTES = "Move it out of the quotes, and join strings with ||";
 
 /** Rejects a template value inside quotes, where SQL would read its placeholder as text. */

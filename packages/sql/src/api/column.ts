@@ -7,6 +7,7 @@ import { quoteString } from "../base/sql-text.js";
 import type { QueryBuilder, Resolved } from "../execution/query-builder.js";
 import { declaredField } from "../types/zod-columns.js";
 import { invalidArgument, requireNames } from "./arguments.js";
+import { Identifier } from "./identifier.js";
 import type { ValueOf } from "./row-types.js";
 import { type ColumnKind, markBuilt, markUsed } from "./unused-columns.js";
 
@@ -19,6 +20,8 @@ export type Declared = (input: Resolved) => ValueType | undefined;
 /** @internal The optional parts of a column. */
 export interface ColumnParts {
   readonly call?: Render;
+  /** Wraps the SQL of `call` after `over` has been appended to it. */
+  readonly finish?: (sql: string) => string;
   readonly declared?: Declared;
   readonly kind?: ColumnKind;
 }
@@ -159,12 +162,17 @@ export class Column<out T = unknown> {
   readonly declared: Declared;
   /** The SQL of a function call without parentheses around it, to which `over` can be appended. */
   readonly #call: Render;
+  readonly #finish: (sql: string) => string;
 
   /** @internal */
-  constructor(render: Render, { call = render, declared = () => undefined, kind = "expression" }: ColumnParts = {}) {
+  constructor(
+    render: Render,
+    { call = render, finish = (sql) => sql, declared = () => undefined, kind = "expression" }: ColumnParts = {},
+  ) {
     this.render = render;
     this.declared = declared;
     this.#call = call;
+    this.#finish = finish;
     markBuilt(this, kind);
   }
 
@@ -337,7 +345,7 @@ export class Column<out T = unknown> {
     if (!(window instanceof WindowSpec))
       throw invalidArgument("over", "a window, such as Window.partitionBy(c.key)", window);
     markUsed(this);
-    return new Column((builder) => `${this.#call(builder)} OVER (${window.render(builder)})`, {
+    return new Column((builder) => this.#finish(`${this.#call(builder)} OVER (${window.render(builder)})`), {
       declared: this.declared,
     });
   }
@@ -346,7 +354,12 @@ export class Column<out T = unknown> {
 /** Returns the SQL of a column, or of a parameter for any other value. */
 export function renderOperand(operand: unknown): Render {
   if (operand instanceof Column) return requireColumn(operand, "an expression").render;
-  if (operand === undefined || typeof operand === "function" || operand instanceof SortOrder) {
+  if (
+    operand === undefined ||
+    typeof operand === "function" ||
+    operand instanceof SortOrder ||
+    operand instanceof Identifier
+  ) {
     throw invalidArgument("an expression", "columns and values (use null for NULL)", operand);
   }
   return (builder) => builder.parameter(operand);

@@ -18,10 +18,14 @@ import {
 } from "./column.js";
 import { formatTable } from "./format-table.js";
 import { count } from "./functions.js";
+import { type DropnaOptions, dropMissing, type FillValue, fillMissing, isFillValue } from "./missing-values.js";
+import { project } from "./projections.js";
 import type { ColumnName, Joined, JoinType, Nullable, Row, Simplify, WithBigints } from "./row-types.js";
+import { requireRepeatable, rowsWithDraw } from "./sampling.js";
 import type { SessionState } from "./session-state.js";
+import { describeColumns, findPivot, type PivotValue, pivot } from "./summaries.js";
 import * as sql from "./transformations.js";
-import { trackColumns } from "./unused-columns.js";
+import { trackColumns, type UnusedCheck } from "./unused-columns.js";
 import { DataFrameWriter } from "./writer.js";
 
 /** The argument of a callback: the columns of a DataFrame, by name. */
@@ -74,13 +78,17 @@ export class DataFrame<T = Row> {
   select(...args: unknown[]): unknown {
     if (typeof args[0] !== "function") {
       requireNames(args, "select", 1);
-      return this.#derive("select", (input) => sql.selectFrom(sql.itemsOf(input, args), `(${input.sql})`));
+      return this.#derive("select", (input) => project(input, sql.itemsOf(input, args)), args);
     }
     const [columns, checkUnused] = trackColumns("select", "columns", () => selectionOf(args[0], "select"));
-    return this.#derive("select", async (input, builder) => {
-      await checkUnused(`(${input.sql})`, builder);
-      return sql.selectFrom(sql.renderItems(columns, input, builder), `(${input.sql})`);
-    });
+    return this.#derive(
+      "select",
+      async (input, builder) => {
+        await checkUnused(`(${input.sql})`, builder);
+        return sql.selectFrom(sql.renderItems(columns, input, builder), `(${input.sql})`);
+      },
+      columns.map(([name]) => name),
+    );
   }
 
   /** Replaces the column `name` in place, or appends it. */
@@ -92,13 +100,19 @@ export class DataFrame<T = Row> {
     const [value, checkUnused] = trackColumns("withColumn", "columns", () =>
       requireColumn(evaluate(column, "withColumn"), "withColumn"),
     );
-    return this.#derive("withColumn", async (input, builder) => {
-      await checkUnused(`(${input.sql})`, builder);
-      const items = sql.itemsOf(input);
-      const position = input.names.indexOf(name);
-      items[position < 0 ? items.length : position] = [name, value.render(builder), value.declared(input)];
-      return sql.selectFrom(items, `(${input.sql})`);
-    });
+    return this.#withColumns("withColumn", [[name, value]], checkUnused);
+  }
+
+  /**
+   * Replaces or appends several columns. Each is computed from the columns of this DataFrame, not from the others.
+   *
+   * @example orders.withColumns((c) => ({ net: c.total.div(1.2), large: c.total.gt(100) }))
+   */
+  withColumns<S extends Selection>(columns: (c: Columns<T>) => S): DataFrame<Simplify<Omit<T, keyof S> & Selected<S>>> {
+    return this.#withColumns(
+      "withColumns",
+      ...trackColumns("withColumns", "columns", () => selectionOf(columns, "withColumns")),
+    );
   }
 
   /** Renames a column in place. */
@@ -107,25 +121,124 @@ export class DataFrame<T = Row> {
     to: To,
   ): DataFrame<Simplify<Omit<T, From> & { [P in To]: T[From] }>> {
     requireNames([from, to], "withColumnRenamed");
-    return this.#derive("withColumnRenamed", (input) => {
-      const position = sql.positionOf(from, input);
-      const items = sql
-        .itemsOf(input)
-        .map(([name, ...value], index): sql.Item => [index === position ? to : name, ...value]);
-      return sql.selectFrom(items, `(${input.sql})`);
-    });
+    return this.#rename("withColumnRenamed", (name) => (sql.sameName(name, from) ? to : name), [from]);
+  }
+
+  /**
+   * Puts `name` and a dot before the name of every column, so that the two sides of a self-join have different names.
+   *
+   * @example orders.alias("a").join(orders.alias("b"), (a, b) => a["a.total"].lt(b["b.total"])).select("a.country", "b.country")
+   */
+  alias<Name extends string>(name: Name): DataFrame<{ [K in ColumnName<T> as `${Name}.${K}`]: T[K] }> {
+    requireNames([name], "alias");
+    return this.#rename("alias", (column) => `${name}.${column}`, []);
   }
 
   /** Removes columns. */
   drop<K extends ColumnName<T>>(...names: K[]): DataFrame<Simplify<Omit<T, K>>> {
     requireNames(names, "drop");
-    return this.#derive("drop", (input) => {
+    const build: Build = (input) => {
       const dropped = names.map((name) => sql.positionOf(name, input));
-      return sql.selectFrom(
+      return project(
+        input,
         sql.itemsOf(input).filter((_, index) => !dropped.includes(index)),
-        `(${input.sql})`,
       );
-    });
+    };
+    return this.#derive("drop", build, sql.withoutNames(this.node.names, names) ?? null);
+  }
+
+  /** Replaces null and NaN in all columns that can hold `value` exactly, and leaves the others as they are. */
+  fillna(value: FillValue): DataFrame<T>;
+  /**
+   * Replaces null and NaN in the named columns. An action fails with `SQL_ANALYSIS` if a column cannot hold its value.
+   *
+   * @example orders.fillna({ total: 0 })
+   */
+  fillna<V extends { readonly [K in keyof T]?: FillValue }>(
+    values: V,
+  ): DataFrame<{ [K in keyof T]: K extends keyof V ? NonNullable<T[K]> : T[K] }>;
+  fillna(given: unknown): unknown {
+    const entries = isFillValue(given) ? undefined : isRecord(given) ? Object.entries(given) : [];
+    if (entries !== undefined && (entries.length === 0 || !entries.every(([, value]) => isFillValue(value))))
+      throw invalidArgument(
+        "fillna",
+        "a string, number, bigint, boolean or Date, or an object of them by column",
+        given,
+      );
+    const values = entries === undefined ? (given as FillValue) : new Map(entries as [string, FillValue][]);
+    return this.#derive("fillna", (input, builder) => fillMissing(input, values, builder));
+  }
+
+  /**
+   * Removes the rows that have null or NaN.
+   *
+   * @example orders.dropna({ subset: ["total"] })
+   */
+  dropna(options: DropnaOptions<ColumnName<T>> = {}): DataFrame<T> {
+    checkOptions(options, "dropna", ["how", "thresh", "subset"]);
+    const { how = "any", thresh } = options;
+    if (how !== "any" && how !== "all") throw invalidArgument("dropna", '"any" or "all" as how', how);
+    if (thresh !== undefined) requireInteger(thresh, "dropna", "thresh", 0);
+    const subset = options.subset === undefined ? undefined : ([options.subset].flat() as unknown[]);
+    if (subset !== undefined) requireNames(subset, "dropna", 1);
+    return this.#derive("dropna", (input, builder) =>
+      dropMissing(input, { how, thresh, subset: subset as string[] | undefined }, builder),
+    );
+  }
+
+  /**
+   * Keeps each row with the probability `fraction`. Without a seed, every action draws another sample, unless the result is
+   * cached. With a seed, the same rows give the same sample on any master, at the cost of a shuffle and of their order.
+   *
+   * @example orders.sample(0.01)
+   */
+  sample(fraction: number, seed?: number): DataFrame<T> {
+    if (typeof fraction !== "number" || !(fraction >= 0 && fraction <= 1))
+      throw invalidArgument("sample", "a fraction from 0 to 1, and then a seed", fraction);
+    if (seed === undefined)
+      return this.#withClause("sample", (builder) => `WHERE random() < ${builder.parameter(fraction)}`);
+    requireInteger(seed, "sample", "the seed", Number.MIN_SAFE_INTEGER);
+    return this.#derive("sample", (input, builder) => rowsWithDraw(input, { seed, from: 0, to: fraction }, builder));
+  }
+
+  /**
+   * Splits the rows at random, in proportion to the weights. Every row is in exactly one part, in every action, provided
+   * that this DataFrame has the same rows each time; cache it if it does not. Each part shuffles the rows.
+   *
+   * @example const [train, test] = orders.randomSplit([0.8, 0.2], 42)
+   */
+  randomSplit<const Weights extends readonly number[]>(
+    weights: Weights,
+    seed?: number,
+  ): { -readonly [K in keyof Weights]: DataFrame<T> };
+  randomSplit(weights: readonly number[], seed = Math.floor(Math.random() * 2 ** 32)): unknown {
+    const sumTo = (end: number) => weights.slice(0, end).reduce((total, weight) => total + weight, 0);
+    const isValid = Array.isArray(weights) && weights.every((weight) => Number.isFinite(weight) && weight >= 0);
+    if (!isValid || sumTo(weights.length) === 0)
+      throw invalidArgument("randomSplit", "weights that are not negative and not all zero", weights);
+    requireInteger(seed, "randomSplit", "the seed", Number.MIN_SAFE_INTEGER);
+    const bound = (index: number) => sumTo(index) / sumTo(weights.length);
+    return weights.map((_, index) =>
+      this.#derive("randomSplit", (input, builder) => {
+        requireRepeatable(input, builder);
+        return rowsWithDraw(input, { seed, from: bound(index), to: bound(index + 1) }, builder);
+      }),
+    );
+  }
+
+  /**
+   * Returns the rows `count`, `mean`, `stddev`, `min` and `max`, as text, for the named columns or else for all numeric and
+   * text columns. The column `summary` has the name of each row.
+   *
+   * @example await orders.describe("total").show()
+   */
+  describe(...names: ColumnName<T>[]): DataFrame<Record<string, string | null>> {
+    requireNames(names, "describe");
+    return this.#derive(
+      "describe",
+      (input, builder) => describeColumns(input, names, builder),
+      names.length > 0 ? ["summary", ...names] : null,
+    );
   }
 
   /**
@@ -191,19 +304,34 @@ export class DataFrame<T = Row> {
       const [{ render }, checkUnused] = trackColumns("join", "condition", () =>
         requireColumn(on(columnsOf('"left".'), columnsOf('"right".')), "join"),
       );
-      return this.#combine("join", other, async (left, right, builder) => {
-        await checkUnused(`(${left.sql}) AS "left", (${right.sql}) AS "right"`, builder);
-        return sql.join(left, right, render(builder), how);
-      });
+      return this.#combine(
+        "join",
+        other,
+        async (left, right, builder) => {
+          await checkUnused(`(${left.sql}) AS "left", (${right.sql}) AS "right"`, builder);
+          return sql.join(left, right, render(builder), how);
+        },
+        (left, right) => sql.joinedNames(left, right, [], how),
+      );
     }
     const names = [on].flat();
     requireNames(names, "join", 1);
-    return this.#combine("join", other, (left, right) => sql.join(left, right, names, how));
+    return this.#combine(
+      "join",
+      other,
+      (left, right) => sql.join(left, right, names, how),
+      (left, right) => sql.joinedNames(left, right, names, how),
+    );
   }
 
   /** Returns every combination of a row of this DataFrame and a row of the other. */
   crossJoin<R>(other: DataFrame<R>): DataFrame<Simplify<T & R>> {
-    return this.#combine("crossJoin", other, (left, right) => sql.join(left, right, undefined, "inner"));
+    return this.#combine(
+      "crossJoin",
+      other,
+      (left, right) => sql.join(left, right, undefined, "inner"),
+      (left, right) => sql.joinedNames(left, right, [], "inner"),
+    );
   }
 
   /** Groups by the named columns. Nulls form a group. */
@@ -435,11 +563,18 @@ export class DataFrame<T = Row> {
   }
 
   /**
-   * Returns the stages of the query as text, without running them. A line with the word `Fallback` marks each part that
+   * Returns the stages of the query as text, without running them. The first line says whether it is distributed. A line
+   * with the word `Fallback` marks each part that
    * has to run in a single task, and says why. Joins and sorts are shown as estimated; measured sizes may change them.
    */
   async explain(options: ActionOptions = {}): Promise<string> {
     return this.#run("explain", options, (query) => query.explain(), true);
+  }
+
+  /** Makes `console.log` print the names of the columns. Those of files and of SQL text are known after an action. */
+  [Symbol.for("nodejs.util.inspect.custom")](): string {
+    const { names } = this.node;
+    return `DataFrame [${names?.join(", ") ?? "the columns are known after an action, such as await df.schema()"}]`;
   }
 
   /** Saves the rows as files. */
@@ -462,12 +597,42 @@ export class DataFrame<T = Row> {
     return this.#run(method, { signal }, (query) => query.rows(bigints, (rdd: RDD<R>) => rdd.collect({ signal })));
   }
 
-  #derive<U>(method: string, build: Build): DataFrame<U> {
+  /** `names` are those of the result's columns, or null if they are not known. By default they are unchanged. */
+  #derive<U>(method: string, build: Build, names: sql.Names | null = this.node.names): DataFrame<U> {
     const { session, node } = this;
     return new DataFrame(session, {
       site: new CallSite(method),
+      names: names ?? undefined,
       build: async (builder) => build(await builder.resolve(node), builder),
     });
+  }
+
+  #withColumns<U>(
+    method: string,
+    columns: readonly (readonly [string, Column])[],
+    checkUnused: UnusedCheck,
+  ): DataFrame<U> {
+    const build: Build = async (input, builder) => {
+      await checkUnused(`(${input.sql})`, builder);
+      const items = new Map(
+        [...sql.itemsOf(input), ...sql.renderItems(columns, input, builder)].map((item) => [item[0], item]),
+      );
+      return project(input, [...items.values()]);
+    };
+    const { names } = this.node;
+    return this.#derive(method, build, names && [...new Set([...names, ...columns.map(([name]) => name)])]);
+  }
+
+  /** `required` are the columns that must exist. */
+  #rename<U>(method: string, rename: (name: string) => string, required: readonly string[]): DataFrame<U> {
+    const build: Build = (input) => {
+      for (const name of required) sql.positionOf(name, input);
+      return project(
+        input,
+        sql.itemsOf(input).map(([name, ...value]) => [rename(name), ...value]),
+      );
+    };
+    return this.#derive(method, build, this.node.names?.map(rename));
   }
 
   #withClause(method: string, clause: Render): DataFrame<T> {
@@ -481,9 +646,14 @@ export class DataFrame<T = Row> {
     method: string,
     other: DataFrame<R>,
     build: (left: Resolved, right: Resolved, builder: QueryBuilder) => Resolved | Promise<Resolved>,
+    namesOf = (left: sql.Names, _right: sql.Names) => left,
   ): DataFrame<U> {
     const node = nodeOf(other, this.session, method);
-    return this.#derive(method, async (left, builder) => build(left, await builder.resolve(node), builder));
+    return this.#derive(
+      method,
+      async (left, builder) => build(left, await builder.resolve(node), builder),
+      namesOf(this.node.names, node.names) ?? null,
+    );
   }
 
   #setOperation<U, R>(method: string, operator: string, other: DataFrame<R>): DataFrame<U> {
@@ -492,12 +662,20 @@ export class DataFrame<T = Row> {
 
   #group<Keys>(method: string, names: readonly string[], grouping: sql.Grouping): GroupedData<T, Keys> {
     requireNames(names, method);
-    return new GroupedData((aggregates) => {
+    return new GroupedData((aggregates, pivoted) => {
       const [columns, checkUnused] = trackColumns("agg", "columns", () => selectionOf(aggregates, "agg"));
-      return this.#derive("agg", async (input, builder) => {
+      if (pivoted !== undefined && grouping !== "")
+        throw new VolleyError("INVALID_ARGUMENT", `pivot follows groupBy, not ${method}`);
+      const build: Build = async (input, builder) => {
         await checkUnused(`(${input.sql})`, builder);
-        return sql.aggregate(input, names, grouping, sql.renderItems(columns, input, builder));
-      });
+        const items = sql.renderItems(columns, input, builder);
+        if (pivoted === undefined) return sql.aggregate(input, names, grouping, items);
+        const { column, values } = pivoted;
+        const found =
+          values === undefined ? await findPivot(this.node, column, builder) : { column, values, isText: false };
+        return pivot(input, names, found, items, builder);
+      };
+      return this.#derive("agg", build, pivoted === undefined ? [...names, ...columns.map(([name]) => name)] : null);
     });
   }
 }
@@ -510,12 +688,18 @@ export type SameColumns<T, R> = string extends keyof T | keyof R
 /** A column type that also allows null and other literals. */
 export type Widened<V> = [V] extends [null] ? unknown : Widen<V> | (V extends bigint ? bigint : never) | null;
 
+/** @internal Returns the DataFrame of the aggregates that a callback selects. */
+type Aggregate = (
+  aggregates: unknown,
+  pivoted?: { readonly column: string; readonly values: readonly PivotValue[] | undefined },
+) => DataFrame<never>;
+
 /** Rows that are grouped by the columns of `Keys`. The keys come first in the result. */
 export class GroupedData<T, Keys> {
-  readonly #aggregate: (aggregates: unknown) => DataFrame<never>;
+  readonly #aggregate: Aggregate;
 
   /** @internal */
-  constructor(aggregate: (aggregates: unknown) => DataFrame<never>) {
+  constructor(aggregate: Aggregate) {
     this.#aggregate = aggregate;
   }
 
@@ -530,6 +714,42 @@ export class GroupedData<T, Keys> {
 
   /** Returns one row per group, with the keys and the number of rows as `count`. */
   count(): DataFrame<Simplify<Keys & { count: number }>> {
+    return this.#aggregate(() => ({ count: count() })) as never;
+  }
+
+  /**
+   * Turns each value of a column into a column of the result. Without `values`, every action first runs a query for
+   * them, and fails with `SQL_ANALYSIS` if there are more than 1,000.
+   *
+   * @example orders.groupBy("id").pivot("country", ["FR", "DE"]).agg((c) => ({ total: sum(c.total) }))
+   */
+  pivot(column: ColumnName<T>, values?: readonly PivotValue[]): PivotedData<T, Keys> {
+    requireNames([column], "pivot");
+    const isValue = (value: unknown) =>
+      value === null || ["string", "number", "bigint", "boolean"].includes(typeof value);
+    if (values !== undefined && !(Array.isArray(values) && values.length > 0 && values.every(isValue)))
+      throw invalidArgument("pivot", "an array of strings, numbers, booleans or null as values", values);
+    const pivoted = { column, values: values && [...values] };
+    return new PivotedData((aggregates) => this.#aggregate(aggregates, pivoted));
+  }
+}
+
+/** Groups whose aggregates become one column for each value of a pivot column. A group without that value has null. */
+export class PivotedData<T, Keys> {
+  readonly #aggregate: Aggregate;
+
+  /** @internal */
+  constructor(aggregate: Aggregate) {
+    this.#aggregate = aggregate;
+  }
+
+  /** The columns are named like the values. With several aggregates, the names are `<value>_<aggregate>`. */
+  agg(aggregates: (c: Columns<T>) => Selection): DataFrame<Keys & Row> {
+    return this.#aggregate(aggregates) as never;
+  }
+
+  /** Counts the rows of each group and value. */
+  count(): DataFrame<Keys & Row> {
     return this.#aggregate(() => ({ count: count() })) as never;
   }
 }

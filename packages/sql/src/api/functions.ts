@@ -22,6 +22,7 @@ import {
   type Widen,
   WindowSpec,
 } from "./column.js";
+import { Identifier } from "./identifier.js";
 import { markUsed } from "./unused-columns.js";
 
 function call<T>(name: string, ...operands: unknown[]): Column<T> {
@@ -52,7 +53,7 @@ export function lit<T>(value: T): Column<Widen<T>> {
 }
 
 /**
- * Returns any expression of DuckDB's SQL. Interpolated columns are inserted, and other values become parameters. The
+ * Returns any expression of DuckDB's SQL. Interpolated columns and identifiers are inserted, and other values become parameters. The
  * type argument is not checked.
  *
  * @example expr<string>`strftime(${c.day}, ${"%Y-%m"})`
@@ -62,7 +63,8 @@ export function expr<T = unknown>(strings: TemplateStringsArray, ...operands: un
   const parts = strings.map((part, index) => part ?? strings.raw[index]);
   requireUnquotedValues(parts, "expr");
   // The line break ends a trailing comment.
-  const inner = compose(operands, (...sql) => `${parts.map((part, index) => part + (sql[index] ?? "")).join("")}\n`);
+  const columns = operands.map((operand) => (operand instanceof Identifier ? new Column(() => operand.sql) : operand));
+  const inner = compose(columns, (...sql) => `${parts.map((part, index) => part + (sql[index] ?? "")).join("")}\n`);
   const render = renderOperand(inner);
   return new Column((builder) => `(${render(builder)})`, { call: render });
 }
@@ -107,9 +109,14 @@ export function stddev(column: Column<number | bigint | Missing>): Column<number
   return ofColumn("stddev", column);
 }
 
-/** Returns the values of a group, including nulls, in no particular order: DuckDB's `list`. */
+/** Returns the values of a group, including nulls, in no particular order. Unlike DuckDB's `list`, it is never null. */
 export function collectList<T>(column: Column<T>): Column<T[]> {
-  return ofValues("list", [requireColumn(column, "collectList")], (item) => ({ kind: "list", item }));
+  const list = requireColumn(
+    ofValues("list", [requireColumn(column, "collectList")], (item) => ({ kind: "list", item })),
+    "collectList",
+  );
+  const finish = (sql: string) => `coalesce(${sql}, [])`;
+  return new Column((builder) => finish(list.render(builder)), { call: list.render, finish, declared: list.declared });
 }
 
 /** `null` if all operands can be null. */

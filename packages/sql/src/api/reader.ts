@@ -7,7 +7,7 @@ import { MERGED_PARQUET, PARQUET } from "../sources/parquet-format.js";
 import { recordTable } from "../sources/record-table.js";
 import type { Action, Table } from "../sources/table.js";
 import { csvFormat, JSON_LINES } from "../sources/text-formats.js";
-import { givenSchema, invalidArgument } from "./arguments.js";
+import { givenSchema, invalidArgument, namesInSchema } from "./arguments.js";
 import { DataFrame } from "./data-frame.js";
 import type { Row, RowOf, Schema } from "./row-types.js";
 import type { SessionState } from "./session-state.js";
@@ -187,6 +187,7 @@ export class DataFrameReader {
     }
     return new DataFrame(this.#session, {
       site: new CallSite(method),
+      names: namesInSchema(schema),
       build: async (builder) => builder.table(await table(builder.action)),
     });
   }

@@ -8,12 +8,14 @@ import type { SessionSettings, Table } from "../sources/table.js";
 import {
   givenSchema,
   invalidArgument,
+  namesInSchema,
   requireNames,
   requireUnquotedParameters,
   requireUnquotedValues,
 } from "./arguments.js";
 import { Column } from "./column.js";
 import { DataFrame, nodeOf } from "./data-frame.js";
+import { Identifier } from "./identifier.js";
 import { DataFrameReader } from "./reader.js";
 import type { Row, RowOf, Schema, StoredAs } from "./row-types.js";
 import { SessionState } from "./session-state.js";
@@ -99,8 +101,9 @@ export class SqlSession {
   }
 
   /**
-   * Returns the result of one query over the session's views. An interpolated DataFrame is a subquery. Any other value is
-   * a parameter, never text: a whole number is an integer, another number a DOUBLE, and a Date a TIMESTAMP, or a
+   * Returns the result of one query over the session's views. An interpolated DataFrame is a subquery, and an
+   * `identifier` is a name. Any other value is a parameter,
+   * never text: a whole number is an integer, another number a DOUBLE, and a Date a TIMESTAMP, or a
    * TIMESTAMPTZ where the query needs one. The type argument is not checked.
    *
    * @throws INVALID_ARGUMENT for a value inside quotes
@@ -138,6 +141,7 @@ export class SqlSession {
     const current = views.get(name.toLowerCase());
     return new DataFrame(this.#state, {
       site: new CallSite("table"),
+      names: current?.names,
       async build(builder) {
         const view = current ?? views.get(name.toLowerCase());
         if (view !== undefined) return builder.resolve(view);
@@ -152,6 +156,7 @@ export class SqlSession {
     for (const bound of bounds) requireInteger(bound, "range", "a bound", Number.MIN_SAFE_INTEGER);
     return new DataFrame(this.#state, {
       site: new CallSite("range"),
+      names: ["id"],
       build: async () => ({ sql: `SELECT * FROM range(${bounds.join(", ")}) AS numbers(id)`, names: ["id"] }),
     });
   }
@@ -189,6 +194,7 @@ export class SqlSession {
     let table: Table | undefined;
     return new DataFrame(this.#state, {
       site,
+      names: namesInSchema(columns) ?? (data instanceof RDD ? undefined : namesInRows(data)),
       async build(builder) {
         table ??= await rowsTable(data, columns, site, builder.action);
         return builder.table(table);
@@ -202,6 +208,7 @@ export class SqlSession {
     const parameters: Record<string, unknown> = {};
     const subqueries = new Map<string, QueryNode>();
     const placeholders = values.map((value, index) => {
+      if (value instanceof Identifier) return value.sql;
       if (value instanceof DataFrame) {
         subqueries.set(`subquery${index + 1}`, nodeOf(value, this.#state, "sql"));
         return `(FROM subquery${index + 1})`;
@@ -222,6 +229,11 @@ interface QueryText {
   readonly subqueries: ReadonlyMap<string, QueryNode>;
 }
 
+/** The first rows nearly always have all fields, and an action corrects the names. */
+function namesInRows(rows: readonly object[]): string[] {
+  return [...new Set(rows.slice(0, 100).filter(isRecord).flatMap(Object.keys))];
+}
+
 function fromText(text: string, parameters: unknown = {}): QueryText {
   if (!isRecord(parameters)) throw invalidArgument("sql", "an object of named parameters", parameters);
   for (const value of Object.values(parameters)) requireParameter(value);
@@ -230,7 +242,7 @@ function fromText(text: string, parameters: unknown = {}): QueryText {
 }
 
 function requireParameter(value: unknown): unknown {
-  const isInvalid = [Column, DataFrame, RDD, Promise, Function].some((type) => value instanceof type);
+  const isInvalid = [Column, DataFrame, Identifier, RDD, Promise, Function].some((type) => value instanceof type);
   if (isInvalid || value === undefined) throw invalidArgument("sql", "values as parameters (use null for NULL)", value);
   return value;
 }

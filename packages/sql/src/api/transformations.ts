@@ -14,7 +14,10 @@ export type Item = readonly [name: string, sql: string, declared?: ValueType | u
 
 export const JOIN_TYPES: readonly JoinType[] = ["inner", "left", "right", "full", "semi", "anti"];
 
-function sameName(first: string, second: string): boolean {
+/** The names of a DataFrame's columns, or undefined if only an action can find them. */
+export type Names = readonly string[] | undefined;
+
+export function sameName(first: string, second: string): boolean {
   return first.toLowerCase() === second.toLowerCase();
 }
 
@@ -32,7 +35,7 @@ export function positionOf(name: string, { names }: Resolved): number {
 export function itemsOf(input: Resolved, names: readonly string[] = input.names, table = ""): Item[] {
   return names.map((name) => [
     name,
-    `${table}${quoteName(input.names[positionOf(name, input)]!)}`,
+    `${table}${quoteName(names === input.names ? name : input.names[positionOf(name, input)]!)}`,
     declaredIn(input, name),
   ]);
 }
@@ -67,8 +70,6 @@ export function join(
   const condition =
     typeof on === "string" ? on : keyPairs.map(({ first, second }) => `${first} = ${second}`).join(" AND ");
   const from = `(${left.sql}) AS "left" ${how.toUpperCase()} JOIN (${right.sql}) AS "right" ON ${condition || "TRUE"}`;
-  if (how === "semi" || how === "anti") return selectFrom(itemsOf(left, left.names, '"left".'), from);
-
   const others = (side: Resolved, table: string) =>
     itemsOf(
       side,
@@ -79,8 +80,19 @@ export function join(
     const value = how === "full" ? `coalesce(${first}, ${second})` : how === "right" ? second : first;
     return [name, value, declaredIn(how === "right" ? right : left, name)];
   });
-  const advice = "Rename or drop it on one side of the join, or join by its name";
+  if (how === "semi" || how === "anti") return selectFrom([...keyItems, ...others(left, '"left".')], from);
+  const advice = "Rename or drop it on one side of the join, call alias on a side, or join by its name";
   return selectFrom([...keyItems, ...others(left, '"left".'), ...others(right, '"right".')], from, advice);
+}
+
+/** Returns the names of the result of `join`, from those of its sides. */
+export function joinedNames(left: Names, right: Names, keys: readonly string[], how: JoinType): Names {
+  const others = how === "semi" || how === "anti" ? left : left && right && [...left, ...right];
+  return others && [...keys, ...withoutNames(others, keys)!];
+}
+
+export function withoutNames(names: Names, dropped: readonly string[]): Names {
+  return names?.filter((name) => !dropped.some((other) => sameName(other, name)));
 }
 
 /** Matches the columns of the two sides by name. */

@@ -47,6 +47,11 @@ export function quotedParts(sql: string): string[] {
   return (sql.match(COMMENT_OR_QUOTED) ?? []).filter((part) => !/^(--|\/\*)/.test(part));
 }
 
+/** Replaces each quoted name in SQL text. `replace` receives the name with its quotes. */
+export function replaceQuotedNames(sql: string, replace: (name: string) => string): string {
+  return sql.replace(COMMENT_OR_QUOTED, (part) => (part.startsWith('"') ? replace(part) : part));
+}
+
 /** Returns SQL text without its strings, quoted names and comments. */
 export function withoutQuotedParts(sql: string): string {
   return sql.replace(COMMENT_OR_QUOTED, " ");

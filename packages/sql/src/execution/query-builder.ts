@@ -40,6 +40,8 @@ export function declaredIn(query: Resolved, name: string): ValueType | undefined
 /** The definition of a DataFrame. */
 export interface QueryNode {
   readonly site: CallSite;
+  /** The names of the columns, if they follow from the definition or an action has found them. Only for display. */
+  names?: readonly string[] | undefined;
   build(builder: QueryBuilder): Promise<Resolved>;
   /** Set while the DataFrame is cached. The function returns undefined if the query has to be computed instead. */
   cached?: ((builder: QueryBuilder) => Promise<Table | undefined>) | undefined;
@@ -80,6 +82,7 @@ export class QueryBuilder {
       const table = useCache ? await node.cached?.(this) : undefined;
       const resolved = table === undefined ? await node.build(this) : await this.table(table);
       this.#resolved.set(node, resolved);
+      node.names = resolved.names;
       return resolved;
     } catch (error) {
       throw withCallSite(error, node.site);

@@ -91,7 +91,8 @@ export class FileSource {
     const { conditions, rowLimit } = request;
     const files = await filesFor(listing, request, action);
     const isReusable = files.length === listing.files.length && rowLimit === undefined;
-    const splits = (isReusable && listing.splits) || (await this.#split(files, listing.description, rowLimit, action));
+    const splits =
+      (isReusable && listing.splits) || (await splitInput(this.#format, files, listing.description, rowLimit, action));
     if (isReusable && !action.isDryRun) listing.splits = splits;
     const selected = selectColumns(listing, request.bindings).map((item) => {
       const isNarrowed = listing.description.layout.format === "parquet" && item.column.notNull !== true;
@@ -145,20 +146,21 @@ export class FileSource {
       },
     };
   }
+}
 
-  async #split(
-    files: readonly InputFile[],
-    description: FileDescription,
-    rowLimit: number | undefined,
-    action: Action,
-  ): Promise<Split[]> {
-    const bytes = splitBytes(files, action);
-    if (totalBytes(files) <= Math.min(bytes, MIN_SPLIT_BYTES)) return [{ parts: files.map(wholeFile) }];
-    // A task stops reading at the limit, whereas cutting reads every footer, or all of a CSV file.
-    const isLimited = rowLimit !== undefined && rowLimit * description.bytesPerRow <= Math.max(bytes, MIN_SPLIT_BYTES);
-    const parts = isLimited ? files.map(wholeFile) : await this.#format.cut(files, bytes, description, action);
-    return packRanges(parts, bytes, bytes / FILES_PER_SPLIT).map((packed) => ({ parts: packed }));
-  }
+export async function splitInput(
+  format: FileFormat,
+  files: readonly InputFile[],
+  description: FileDescription,
+  rowLimit: number | undefined,
+  action: Action,
+): Promise<Split[]> {
+  const bytes = splitBytes(files, action);
+  if (totalBytes(files) <= Math.min(bytes, MIN_SPLIT_BYTES)) return [{ parts: files.map(wholeFile) }];
+  // A task stops reading at the limit, whereas cutting reads every footer, or all of a CSV file.
+  const isLimited = rowLimit !== undefined && rowLimit * description.bytesPerRow <= Math.max(bytes, MIN_SPLIT_BYTES);
+  const parts = isLimited ? files.map(wholeFile) : await format.cut(files, bytes, description, action);
+  return packRanges(parts, bytes, bytes / FILES_PER_SPLIT).map((packed) => ({ parts: packed }));
 }
 
 function wholeFile(file: InputFile): SplitPart {

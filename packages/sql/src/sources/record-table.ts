@@ -1,29 +1,35 @@
 /**
  * The table of files that are read with a zod schema. The readers of RDDs parse and check the rows, so the values and the
- * errors are the same in both APIs. DuckDB receives only the columns that the query uses.
+ * errors are the same in both APIs. DuckDB receives only the columns that the query uses. Parquet files with a schema of
+ * plain types are first checked in DuckDB, and if they are valid, DuckDB also reads them.
  */
 
 import type { ReadCsvOptions } from "volley";
 import {
   converterTo,
+  createSourceAsync,
   fieldSchema,
   formatScalar,
   type InputFile,
   mapBatchesAsync,
+  onlyStatesTypes,
   readRecordFiles,
   typeOfSchema,
   type ZodSchema,
 } from "volley/extend";
 import { quoteString } from "../base/sql-text.js";
 import type { Expression } from "../logical/nodes.js";
+import { allOf } from "../logical/range-tests.js";
 import type { ScanRequest } from "../logical/scan-requests.js";
+import { checkTypes } from "../task/check-types.js";
+import { partitionLiteral } from "../task/file-scan.js";
 import { ingestRows } from "../task/ingest-rows.js";
 import { scalarType, type TableColumn } from "../types/sql-type.js";
 import type { ZodColumns } from "../types/zod-columns.js";
 import type { FileFormat } from "./file-format.js";
-import { listFiles, scanSource, splitBytes, totalBytes } from "./file-table.js";
-import { prunePartitions } from "./partition-columns.js";
-import { type Action, piecesInput, type Table, type TableScan } from "./table.js";
+import { listFiles, scanSource, splitBytes, splitInput, totalBytes } from "./file-table.js";
+import { partitionKeys, prunePartitions } from "./partition-columns.js";
+import { type Action, emptyQuery, piecesInput, type Table, type TableScan } from "./table.js";
 
 export interface RecordSource extends ZodColumns {
   readonly format: FileFormat;
@@ -35,6 +41,9 @@ export interface RecordSource extends ZodColumns {
 const ASSUMED_BYTES_PER_VALUE = { csv: 8, json: 20, parquet: 4 };
 /** Holds the rows of a scan that needs no column. No row has a field of this name. */
 const PLACEHOLDER: TableColumn = { name: "", type: scalarType("BOOLEAN") };
+
+/** The listing of the files that last passed the check in DuckDB. */
+const sourceToValidFiles = new WeakMap<RecordSource, string | undefined>();
 
 export async function recordTable(source: RecordSource, action: Action): Promise<Table> {
   const { format, paths, columns } = source;
@@ -50,14 +59,18 @@ export async function recordTable(source: RecordSource, action: Action): Promise
 async function scanRecords(
   source: RecordSource,
   listed: readonly InputFile[],
-  { bindings, conditions }: ScanRequest,
+  request: ScanRequest,
   action: Action,
 ): Promise<TableScan> {
+  const { bindings, conditions } = request;
   const { context, settings, site, signal, isDryRun } = action;
   const { format, options } = source;
   const selected = bindings.map(({ name, index }) => ({ alias: name, column: source.columns[index]! }));
   const filtered = selected.filter(({ alias }) => conditions.some(({ columns }) => columns.includes(alias)));
   const files = await filesThatCanMatch(source, listed, filtered, conditions, action);
+
+  const direct = await scanIfValid(source, listed, files, request, action);
+  if (direct !== undefined) return direct;
 
   const minPartitions = Math.max(1, Math.ceil(totalBytes(files) / splitBytes(files, action)));
   const name = `read.${format.name}`;
@@ -78,6 +91,67 @@ async function scanRecords(
       columns,
       bindings.map(({ name }, index) => ({ name, index })),
     ),
+  };
+}
+
+/** Returns a scan in which DuckDB reads the files itself, unless a row or a file needs the JavaScript reader. */
+async function scanIfValid(
+  source: RecordSource,
+  listed: readonly InputFile[],
+  files: readonly InputFile[],
+  { bindings, conditions, rowLimit }: ScanRequest,
+  action: Action,
+): Promise<TableScan | undefined> {
+  const { context, site, signal, isDryRun } = action;
+  const { format, schema, columns } = source;
+  // A limit should not wait for a check of all files.
+  const applies = format.name === "parquet" && rowLimit === undefined && !isDryRun && files.length > 0;
+  if (!applies || !onlyStatesTypes(schema, { extended: true })) return undefined;
+  const keys = partitionKeys(files);
+  const fromDirectories = columns.filter(({ name }) => keys.includes(name));
+  const stored = columns.filter((column) => !fromDirectories.includes(column));
+  const isAsWritten = ({ name, type }: TableColumn) => {
+    const literals = type.id === "TIMESTAMP" ? undefined : directoryLiterals(files, name, fieldSchema(schema, name)!);
+    return files.every((file) => literals?.get(file) === partitionLiteral(file, name));
+  };
+  if (stored.length === 0 || !fromDirectories.every(isAsWritten)) return undefined;
+
+  const description = { layout: { format: "parquet" }, columns: stored, bytesPerRow: 1 } as const;
+  const splits = await splitInput(format, files, description, undefined, action);
+  const fingerprint = files.every(({ version }) => version !== undefined) ? JSON.stringify(files) : undefined;
+  if (fingerprint === undefined || sourceToValidFiles.get(source) !== fingerprint) {
+    const check = checkTypes.bind(undefined, stored, fromDirectories);
+    const results = await site.attribute(() =>
+      createSourceAsync(
+        context,
+        splits.map(({ parts }) => parts),
+        check,
+        { name: "checkSchema" },
+      ).collect({ signal }),
+    );
+    if (results.includes(false)) return undefined;
+    sourceToValidFiles.set(source, fingerprint);
+  }
+  const selected = bindings.map(({ name, index }) => ({
+    alias: name,
+    column: columns[index]!,
+    isStored: stored.includes(columns[index]!),
+  }));
+  const range = allOf(conditions.map((condition) => condition.range));
+  return {
+    source: scanSource({ ...source, listed, files, selected, count: splits.length }),
+    input: {
+      rdd: context.parallelize(splits, splits.length),
+      empty: emptyQuery(columns, bindings),
+      // Without merging, DuckDB would cast the values of each file to the types of the first one.
+      reader: {
+        kind: "files",
+        layout: { format: "parquet", mergesSchemas: files.length > 1 },
+        stored,
+        selected,
+        range,
+      },
+    },
   };
 }
 

@@ -113,7 +113,8 @@ export class KernelConnection {
       // Not cancellable, because the settings must agree with `slots` for the next task.
       await connection.native.run(`SET threads = ${threads}; SET memory_limit = '${memory}B'`);
     }
-    await connection.configure({ TimeZone: timeZone });
+    // That optimizer fails with an internal error on a limit over a filter on `file_row_number` or `file_index`.
+    await connection.configure({ TimeZone: timeZone, disabled_optimizers: "late_materialization" });
     return connection;
   }
 

@@ -190,6 +190,8 @@ async function run(
   const copies = files.filter(({ localPath, part }) => localPath !== part.file.path);
   // Copies and exchanges are read once, so caching their footers would only take memory.
   if (copies.length < files.length) await connection.configure({ parquet_metadata_cache: "true" });
+  if (spec.whole !== undefined && !/file_row_number|file_index/.test(sql))
+    await connection.configure({ disabled_optimizers: "" });
   const finishProfile = await startProfile(connection, scans);
   return runQuery(connection, sql, spec.output, partition, async (rows) => {
     const { rowsScanned, bytesRead, spilledBytes } = await finishProfile();

@@ -1,7 +1,7 @@
 /** Decides from the minimum and maximum of columns whether a set of rows can pass the filters of a scan. */
 
 import type { FieldReference, RangeTest } from "../logical/nodes.js";
-import type { SqlType } from "../types/sql-type.js";
+import { isFloat, type SqlType } from "../types/sql-type.js";
 import type { KernelConnection } from "./kernel.js";
 
 /** SQL expressions for the statistics of a field. Each is NULL if it is unknown. */
@@ -53,14 +53,13 @@ export async function statisticsFilter(test: RangeTest, connection: KernelConnec
 function mayCompare({ operator, value }: RangeTest & { kind: "compare" }, bounds: Bounds, valueType: SqlType): string {
   const { type, hasValues, hasNan } = bounds;
   if (!FAMILIES.some((family) => family.test(type.id) && family.test(valueType.id))) return "TRUE";
-  const isFloat = type.id === "FLOAT" || type.id === "DOUBLE";
   // Some writers store NaN as a bound, which then says nothing.
   const [min, max] = [bounds.min, bounds.max].map(
-    (bound) => `TRY_CAST(${isFloat ? `nullif(${bound}, 'nan')` : bound} AS ${valueType.sql})`,
+    (bound) => `TRY_CAST(${isFloat(type) ? `nullif(${bound}, 'nan')` : bound} AS ${valueType.sql})`,
   );
   const constant = `(${value.sql})`;
   const nanPasses = operator === "=" ? `isnan(${constant})` : hasNan;
-  const above = `(${max} ${operator === ">" ? ">" : ">="} ${constant}${isFloat ? ` OR ${nanPasses}` : ""})`;
+  const above = `(${max} ${operator === ">" ? ">" : ">="} ${constant}${isFloat(type) ? ` OR ${nanPasses}` : ""})`;
   const below = `${min} ${operator === "<" ? "<" : "<="} ${constant}`;
   const inRange = operator === "=" ? `${below} AND ${above}` : operator.startsWith("<") ? below : above;
   return `(${constant} IS NOT NULL AND ${hasValues} AND ${inRange})`;

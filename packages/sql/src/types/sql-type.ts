@@ -52,6 +52,14 @@ export function childType(type: SqlType, index = 0): SqlType {
   return type.children[index]!.type;
 }
 
+export function isFloat({ id }: SqlType): boolean {
+  return id === "FLOAT" || id === "DOUBLE";
+}
+
+export function isInteger({ id }: SqlType): boolean {
+  return /^U?(TINYINT|SMALLINT|INTEGER|BIGINT|HUGEINT)$/.test(id);
+}
+
 /** Returns the type of a nested field of a struct, if there is one. Names are not case-sensitive. */
 export function fieldType(type: SqlType, [name, ...rest]: readonly string[]): SqlType | undefined {
   if (name === undefined) return type;

@@ -1,0 +1,105 @@
+/**
+ * Merges consecutive calls of `withColumn`, `withColumnRenamed` and `drop` into one SELECT where that is safe. DuckDB's
+ * planning time grows with the number of nested queries times the number of their columns.
+ */
+
+import { quotedParts, quoteName, replaceQuotedNames, withoutQuotedParts } from "../base/sql-text.js";
+import type { Resolved } from "../execution/query-builder.js";
+import { type Item, selectFrom } from "./transformations.js";
+
+/** A SELECT to which further columns can be added. */
+interface Projection {
+  readonly base: Resolved;
+  /** The expression over `base` of each column, by its name in lower case. */
+  readonly values: ReadonlyMap<string, string>;
+}
+
+const projections = new WeakMap<Resolved, Projection>();
+
+/** These change or depend on the other rows or columns of their SELECT. */
+const NEEDS_OWN_SELECT =
+  /\b(unnest|unlist|generate_subscripts|regexp_split_to_table|over|columns|select|from)\b|#|\*\s*(\n|exclude|replace)/i;
+/** Expressions of only these words, columns and parameters mean the same wherever and however often they are written. */
+const PLAIN_WORDS = new Set(
+  `and or not is null in between like distinct case when then else end true false cast as coalesce lower upper length
+  substring concat round abs year month isnan boolean integer int bigint float double decimal varchar date timestamp`.split(
+    /\s+/,
+  ),
+);
+/** Substituting an expression that is used twice doubles its size, so a chain of them has to end. */
+const MAX_SUBSTITUTED_LENGTH = 500;
+
+/** Returns the query of `items`, which are expressions over `input`. */
+export function project(input: Resolved, items: readonly Item[]): Resolved {
+  const previous = projections.get(input);
+  const isMergeable = !items.some(([, sql]) => !isColumn(sql) && NEEDS_OWN_SELECT.test(withoutQuotedParts(sql)));
+  const merged = previous !== undefined && isMergeable ? rebase(items, previous) : undefined;
+  const [base, own] = merged === undefined ? [input, items] : [previous!.base, merged];
+
+  const result = { ...selectFrom(own, `(${base.sql})`) };
+  // A star binds faster than a list of the same columns.
+  if (base.names.every((name, index) => own[index]?.[0] === name && own[index][1] === quoteName(name))) {
+    const added = own.slice(base.names.length).map(([name, sql]) => `${sql} AS ${quoteName(name)}`);
+    result.sql = `SELECT ${["*", ...added].join(", ")} FROM (${base.sql})`;
+  }
+  if (isMergeable)
+    projections.set(result, { base, values: new Map(own.map(([name, sql]) => [name.toLowerCase(), sql])) });
+  return result;
+}
+
+/** Returns the items as expressions over the base of a projection, unless that could change their values or errors. */
+function rebase(items: readonly Item[], { base, values }: Projection): Item[] | undefined {
+  const baseNames = new Set(base.names.map((name) => name.toLowerCase()));
+  const isChanged = (name: string) =>
+    values.has(name) ? values.get(name)!.toLowerCase() !== quoteName(name) : baseNames.has(name);
+  const used = new Set<string>();
+  const rebased: Item[] = [];
+  for (const [name, sql, declared] of items) {
+    const [quoted, words] = isColumn(sql) ? [[unquote(sql)], []] : [namesIn(sql), wordsIn(sql)];
+    const changed = quoted.filter(isChanged);
+    if (words.some(isChanged) || changed.some((column) => !values.has(column))) return undefined;
+    const value = changed.length === 0 ? sql : replaceQuotedNames(sql, (part) => values.get(unquote(part)) ?? part);
+    // A column is either passed on once, or substituted where that makes no difference.
+    const isPassed = isColumn(sql) && !used.has(quoted[0]!);
+    const canSubstitute = () =>
+      isPlain(sql) &&
+      value.length <= MAX_SUBSTITUTED_LENGTH &&
+      changed.every((column) => isSubstitutable(values.get(column)!));
+    if (changed.length > 0 && !isPassed && !canSubstitute()) return undefined;
+    for (const column of changed) used.add(column);
+    rebased.push([name, value, declared]);
+  }
+  // An expression that is left out would no longer be checked.
+  return [...values].every(([name, sql]) => used.has(name) || isColumn(sql)) ? rebased : undefined;
+}
+
+function isColumn(sql: string): boolean {
+  return /^"(?:""|[^"])*"$/.test(sql);
+}
+
+function unquote(name: string): string {
+  return name.slice(1, -1).replaceAll('""', '"').toLowerCase();
+}
+
+function namesIn(sql: string): string[] {
+  return quotedParts(sql).filter(isColumn).map(unquote);
+}
+
+function wordsIn(sql: string): string[] {
+  return (
+    withoutQuotedParts(sql)
+      .replace(/\$\w+|\b\d+\b/g, " ")
+      .toLowerCase()
+      .match(/[\p{L}\p{N}_]+/gu) ?? []
+  );
+}
+
+/** A line break marks the text of `expr`, in which a quoted name may be a field or the parameter of a lambda. */
+function isPlain(sql: string): boolean {
+  return !sql.includes("\n") && wordsIn(sql).every((word) => PLAIN_WORDS.has(word));
+}
+
+/** A parameter on its own takes its type from the expression around it, which a column does not. */
+function isSubstitutable(sql: string): boolean {
+  return isPlain(sql) && namesIn(sql).length > 0;
+}

@@ -1,0 +1,94 @@
+/** The SQL of `pivot` and `describe`. */
+
+import { VolleyError } from "volley";
+import { quoteName } from "../base/sql-text.js";
+import { BoundQuery } from "../execution/bound-query.js";
+import type { QueryBuilder, QueryNode, Resolved } from "../execution/query-builder.js";
+import { isFloat, isInteger, type SqlType } from "../types/sql-type.js";
+import { aggregate, type Item, itemsOf, positionOf, selectFrom } from "./transformations.js";
+
+/** A value of a pivot column. */
+export type PivotValue = string | number | bigint | boolean | null;
+
+export interface Pivot {
+  readonly column: string;
+  readonly values: readonly PivotValue[];
+  /** Whether the values are DuckDB's text of the column's values. */
+  readonly isText: boolean;
+}
+
+/** More values are nearly always a mistake, and DuckDB would take minutes to plan their columns. */
+const MAX_PIVOT_VALUES = 1000;
+
+/** Runs a query for the distinct values of a column, and returns them in ascending order. */
+export async function findPivot(source: QueryNode, column: string, { action }: QueryBuilder): Promise<Pivot> {
+  const node: QueryNode = {
+    site: source.site,
+    async build(builder) {
+      const input = await builder.resolve(source);
+      const values = `SELECT DISTINCT ${itemsOf(input, [column])[0]![1]} AS v FROM (${input.sql})`;
+      const sql = `SELECT CAST(v AS VARCHAR) AS text FROM (${values}) ORDER BY v LIMIT ${MAX_PIVOT_VALUES + 1}`;
+      return { sql, names: ["text"] };
+    },
+  };
+  const query = await BoundQuery.of(node, { ...action, isDryRun: false });
+  const rows = await query.rows<{ text: string | null }, { text: string | null }[]>(false, (rdd) =>
+    rdd.collect({ signal: action.signal }),
+  );
+  if (rows.length <= MAX_PIVOT_VALUES) return { column, values: rows.map(({ text }) => text), isText: true };
+  throw new VolleyError(
+    "SQL_ANALYSIS",
+    `pivot: "${column}" has more than ${MAX_PIVOT_VALUES} values. List those that you need`,
+  );
+}
+
+/** Aggregates by the keys and the pivot column, and then moves each result into the column of its value. */
+export async function pivot(
+  input: Resolved,
+  keys: readonly string[],
+  { column, values, isText }: Pivot,
+  aggregates: readonly Item[],
+  builder: QueryBuilder,
+): Promise<Resolved> {
+  const grouped = aggregate(input, [...keys, column], "", aggregates);
+  const { type } = (await builder.describe(input.sql))[positionOf(column, input)]!;
+  const items = values.flatMap((value) => {
+    const constant = isText ? `CAST(${builder.parameter(value)} AS ${type.sql})` : builder.parameter(value);
+    const isValue = `${quoteName(column)} IS NOT DISTINCT FROM ${constant}`;
+    return aggregates.map(([name, , declared]): Item => {
+      const label = aggregates.length === 1 ? String(value) : `${value}_${name}`;
+      return [label || "(empty)", `first(${quoteName(name)}) FILTER (WHERE ${isValue})`, declared];
+    });
+  });
+  return aggregate(grouped, keys, "", items);
+}
+
+/** `names` are the columns to describe. Without any, those are the numeric and the text columns. */
+export async function describeColumns(
+  input: Resolved,
+  names: readonly string[],
+  builder: QueryBuilder,
+): Promise<Resolved> {
+  const columns = await builder.describe(input.sql);
+  const isNumeric = (type: SqlType) => isFloat(type) || isInteger(type) || type.id === "DECIMAL";
+  const positions =
+    names.length > 0
+      ? names.map((name) => positionOf(name, input))
+      : columns.flatMap(({ type }, index) => (isNumeric(type) || type.id === "VARCHAR" ? [index] : []));
+  const lists = positions.map((position): Item => {
+    const [name, { type }] = [input.names[position]!, columns[position]!];
+    const value = quoteName(name);
+    // DuckDB's stddev fails on a value that is not finite.
+    const deviation = isFloat(type)
+      ? `CASE WHEN bool_and(isfinite(${value})) IS FALSE THEN CAST('nan' AS DOUBLE) ELSE stddev(CASE WHEN isfinite(${value}) THEN ${value} END) END`
+      : `stddev(${value})`;
+    const moments = isNumeric(type) ? [`avg(${value})`, deviation] : ["NULL", "NULL"];
+    const statistics = [`count(${value})`, ...moments, `min(${value})`, `max(${value})`];
+    return [name, `[${statistics.map((sql) => `CAST(${sql} AS VARCHAR)`).join(", ")}]`];
+  });
+  const row = aggregate(input, [], "", [["summary", "['count', 'mean', 'stddev', 'min', 'max']"], ...lists]);
+  return selectFrom(
+    itemsOf(row).map(([name, sql]) => [name, `unnest(${sql})`]),
+    `(${row.sql})`,
+  );
+}

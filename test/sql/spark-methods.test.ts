@@ -1,0 +1,150 @@
+/** The methods that users of Spark look for, compared with plain arrays and with SQL in DuckDB. */
+
+import { inspect } from "node:util";
+import { describe, expect, it } from "vitest";
+import {
+  collectList,
+  count,
+  type DataFrame,
+  explode,
+  expr,
+  identifier,
+  lit,
+  SqlSession,
+  sum,
+  Window,
+} from "volley/sql";
+import { errorOf, startFixture } from "./fixture.ts";
+
+const { vc } = await startFixture();
+const sessions = { auto: await SqlSession.create(vc), always: await SqlSession.create(vc, { distribute: "always" }) };
+
+const STAFF = [
+  { id: 1, boss: null, city: "Lyon", pay: 10 },
+  { id: 2, boss: 1, city: "Oslo", pay: Number.NaN },
+  { id: 3, boss: 1, city: null, pay: 30 },
+  { id: 4, boss: null, city: null, pay: null },
+  { id: 5, boss: 3, city: "Lyon", pay: 50 },
+];
+const SCHEMA = { id: "integer", boss: "integer", city: "varchar", pay: "double" } as const;
+
+describe.each(["auto", "always"] as const)("with distribute: %s", (distribute) => {
+  const session = sessions[distribute];
+  const staff = session.createDataFrame(distribute === "auto" ? STAFF : vc.parallelize(STAFF, 2), SCHEMA);
+
+  it("fills and drops null and NaN", async () => {
+    expect(await staff.fillna(0.5).fillna("?").collect()).toEqual(
+      STAFF.map((row) => ({ ...row, city: row.city ?? "?", pay: row.pay || 0.5 })),
+    );
+    expect((await staff.fillna({ boss: 0 }).collect()).map(({ boss }) => boss + 1)).toEqual([1, 2, 2, 1, 4]);
+    expect((await errorOf(staff.fillna({ boss: 0.5 }).count())).message).toContain("cannot hold 0.5");
+    const ids = async (options?: Parameters<typeof staff.dropna>[0]) =>
+      (await staff.dropna(options).collect()).map(({ id }) => id);
+    expect(await ids()).toEqual([5]);
+    expect(await ids({ how: "all", subset: ["city", "pay"] })).toEqual([1, 2, 3, 5]);
+    expect(await ids({ thresh: 3 })).toEqual([1, 2, 3, 5]);
+  });
+
+  it("pivots with listed and with found values", async () => {
+    const pivoted = staff.groupBy("boss").pivot("city").count();
+    expect(await pivoted.orderBy("boss").collect()).toEqual([
+      { boss: 1, Lyon: null, Oslo: 1, null: 1 },
+      { boss: 3, Lyon: 1, Oslo: null, null: null },
+      { boss: null, Lyon: 1, Oslo: null, null: 1 },
+    ]);
+    const listed = staff
+      .groupBy()
+      .pivot("boss", [3, 9])
+      .agg((c) => ({ n: count(), pay: sum(c.pay) }));
+    expect(await listed.collect()).toEqual([{ "3_n": 1, "3_pay": 50, "9_n": null, "9_pay": null }]);
+  });
+
+  it("describes columns", async () => {
+    const rows = await staff.drop("boss").describe().collect();
+    expect(rows.map(Object.values)).toEqual([
+      ["count", "5", "3", "4"],
+      ["mean", "3.0", null, "nan"],
+      ["stddev", expect.stringMatching(/^1\.58113883/), null, "nan"],
+      ["min", "1", "Lyon", "10.0"],
+      ["max", "5", "Oslo", "nan"],
+    ]);
+  });
+
+  it("joins a table with itself, and puts the keys of a semi join first", async () => {
+    const pairs = staff.alias("e").join(staff.alias("m"), (e, m) => e["e.boss"].eq(m["m.id"]));
+    expect((await pairs.select("e.id", "m.id").orderBy("e.id").collect()).map(Object.values)).toEqual([
+      [2, 1],
+      [3, 1],
+      [5, 3],
+    ]);
+    for (const how of ["semi", "anti"] as const)
+      expect(Object.keys(await staff.join(staff, "city", how).first())).toEqual(["city", "id", "boss", "pay"]);
+  });
+
+  it("collects no values into an empty list", async () => {
+    expect(
+      await staff
+        .limit(0)
+        .agg((c) => ({ ids: collectList(c.id) }))
+        .first(),
+    ).toEqual({ ids: [] });
+    const earlier = staff.select((c) => ({ ids: collectList(c.id).over(Window.orderBy(c.id).rowsBetween(-1, -1)) }));
+    expect(await earlier.take(2)).toEqual([{ ids: [] }, { ids: [1] }]);
+  });
+
+  it("computes chains of columns as if each step were a query of its own", async () => {
+    const frame = staff
+      .withColumns((c) => ({ id: c.id.plus(10), old: c.id, noise: expr<number>`random()` }))
+      .withColumn("zero", (c) => c.noise.minus(c.noise))
+      .withColumn("id", (c) => c.id.times(2))
+      .withColumn("raw", () => expr<number>`id + 1`)
+      .withColumnRenamed("old", "first")
+      .withColumnRenamed("raw", "old")
+      .withColumn("both", (c) => c.old.plus(c.first))
+      .withColumn("a", () => explode(lit([1, 2])))
+      .withColumn("b", () => explode(lit([1, 2])));
+    const rows = await frame.select("id", "first", "old", "both", "zero").collect();
+    expect(rows).toHaveLength(20);
+    expect(rows[0]).toEqual({ id: 22, first: 1, old: 23, both: 24, zero: 0 });
+    const dropped = staff.drop("pay").withColumn("x", () => expr`pay`);
+    expect((await errorOf(dropped.collect())).code).toBe("SQL_ANALYSIS");
+  });
+
+  it("plans a long chain of columns as a few operators", async () => {
+    let frame: DataFrame = session.sql`select range as c0 from range(2)`;
+    for (let step = 1; step <= 200; step++) frame = frame.withColumn(`c${step}`, (c) => c[`c${step - 1}`]!.plus(1));
+    expect((await frame.explain()).split("\n").length).toBeLessThan(50);
+    expect((await frame.collect()).map(({ c200 }) => c200)).toEqual([200, 201]);
+  });
+});
+
+it("samples and splits equal rows independently, and in the same way however the query runs", async () => {
+  const rows = (session: SqlSession) => session.sql<{ k: number }>`select range % 4 as k from range(8000)`;
+  const counts = async (frame: DataFrame<{ k: number }>) =>
+    (await frame.groupBy("k").count().orderBy("k").collect()).map((row) => row.count);
+  const [train, test] = rows(sessions.auto).randomSplit([3, 1], 7);
+  const [kept, rest] = [await counts(train), await counts(test)];
+  expect(kept.map((n, k) => n + rest[k]!)).toEqual([2000, 2000, 2000, 2000]);
+  for (const n of rest) expect(Math.abs(n - 500)).toBeLessThan(80);
+  expect(await counts(rows(sessions.always).repartition(3).sample(0.75, 7))).toEqual(kept);
+  expect(await counts(rows(sessions.auto).sample(0.75, 8))).not.toEqual(kept);
+  expect(Math.abs((await rows(sessions.always).sample(0.25).count()) - 2000)).toBeLessThan(300);
+  expect((await errorOf(rows(sessions.auto).sample(0.5).randomSplit([1, 1])[0].count())).message).toContain("cache()");
+});
+
+it("quotes identifiers in templates", async () => {
+  const name = 'a"; drop -- $x';
+  sessions.auto.range(1).withColumnRenamed("id", name).createOrReplaceTempView("my view");
+  const frame = sessions.auto.sql`select ${identifier("my view", name)} from ${identifier("my view")}`;
+  expect(await frame.withColumn("next", () => expr`${identifier(name)} + ${1}`).collect()).toEqual([
+    { [name]: 0, next: 1 },
+  ]);
+});
+
+it("prints the columns", async () => {
+  const staff = sessions.auto.createDataFrame(STAFF);
+  expect(inspect(staff.drop("pay").withColumn("x", () => lit(1)))).toBe("DataFrame [id, boss, city, x]");
+  const text = sessions.auto.sql`select 1 as one`;
+  await text.schema();
+  expect(inspect(text.limit(1))).toBe("DataFrame [one]");
+});
