@@ -22,7 +22,7 @@ const UNORDERED = [
   "select count(*), sum(v), avg(v), first(s) from e",
   `select approx_count_distinct(s), arg_max(s, id), min_by(l, id), arg_min_null(k, id), kurtosis(v), skewness(v), sem(v),
     fsum(v), favg(v), product(1 + v / 100), regr_slope(v, k), regr_r2(v, k), regr_count(v, k), approx_quantile(id // 999, 0.9),
-    approx_top_k(least(id, 9), 1), max(s collate de), arg_max(id::tinyint, id) filter (where id < 99) from a`,
+    approx_top_k(least(id, 9), 1), max(s collate de), arg_max(id::utinyint, id) filter (where id < 99) from a`,
   "select s, approx_count_distinct(k), arg_max(v, id), regr_intercept(v, id) from b group by rollup (s)",
   "select s, arg_max(k, id, 2) from a group by s",
   `select avg(to_days(id)), min({k: k}), max(l), sum(id::hugeint), sum(k > 3), count(null), max(null), sum(null), bit_or(id::bit),

@@ -9,7 +9,15 @@ import { inputsOf, type LogicalNode } from "../logical/nodes.js";
 import { scalarType } from "../types/sql-type.js";
 import type { PlannerSettings } from "./context.js";
 import { explainPlan } from "./explain.js";
-import { type Measurement, type Relation, type ScanSource, type Stage, stagesOf } from "./physical.js";
+import {
+  type Measurement,
+  partitionCount,
+  type Relation,
+  type ScanSource,
+  type Stage,
+  stagesOf,
+  taskCount,
+} from "./physical.js";
 import { planQuery } from "./plan-query.js";
 
 const MIB = 2 ** 20;
@@ -113,6 +121,23 @@ describe("a join is chosen by the measured size of the smaller side", () => {
     const plan = await planner("select big.v, r from big join (select k, random() r from tiny) using (k)");
     expect(explainPlan(plan())).toContain("Read all of stage 1");
   });
+});
+
+it("sizes a shuffle by the slot's memory, and shuffles again if it turns out much larger", async () => {
+  const plan = await planner("select k, sum(v) from medium group by k");
+  const counts = (root: Relation) => stagesOf(root).map(partitionCount);
+  const settings = { slotMemory: 40 * MIB };
+  expect([counts(plan()), counts(plan(undefined, settings))]).toEqual([[4], [10]]);
+  const { id } = runnable(plan(undefined, settings))[0]!;
+  const after = (bytes: number) => counts(plan(new Map([[id, { bytes }]]), settings));
+  expect([after(90 * MIB), after(500 * MIB)]).toEqual([[10], [10, 100]]);
+});
+
+it("runs more tasks of a limit only while it lacks rows", async () => {
+  const plan = await planner("select k from big where v > 0 limit 10");
+  const after = (rows: number) =>
+    stagesOf(plan(new Map([[runnable(plan())[0]!.id, { bytes: 1, rows }]]))).map(taskCount);
+  expect([after(10), after(9)]).toEqual([[1], [1, 4]]);
 });
 
 it("divides a sort into ranges by the weights of the samples", async () => {

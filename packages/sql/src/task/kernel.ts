@@ -52,7 +52,7 @@ async function startKernel(task: TaskContext): Promise<Kernel> {
     ...BASE_SETTINGS,
     memory_limit: `${slotMemory()}B`,
     temp_directory: join(task.scratchDirectory("slot"), "duckdb"),
-    // Files are local, and a query with a limit would read row groups that it never uses.
+    // Files are local, and reading ahead would fetch row groups that a limit or a filter skips.
     read_ahead_depth: "0",
   });
   return { instance, slots: 1, connections: 0 };
@@ -113,8 +113,13 @@ export class KernelConnection {
       // Not cancellable, because the settings must agree with `slots` for the next task.
       await connection.native.run(`SET threads = ${threads}; SET memory_limit = '${memory}B'`);
     }
-    // That optimizer fails with an internal error on a limit over a filter on `file_row_number` or `file_index`.
-    await connection.configure({ TimeZone: timeZone, disabled_optimizers: "late_materialization" });
+    await connection.configure({
+      TimeZone: timeZone,
+      // It fails with an internal error on a limit over a filter on `file_row_number` or `file_index`.
+      disabled_optimizers: "late_materialization",
+      // For a file with structs, it reads several times the bytes that a selective query needs.
+      disable_parquet_prefetching: "true",
+    });
     return connection;
   }
 

@@ -60,5 +60,5 @@ async function rowsOf(scan: OperatorJson, files: readonly StagedFile[], connecti
     `SELECT sum(num_rows) / sum(num_row_groups) FROM parquet_file_metadata(${paths})`,
   );
   const rowsPerGroup = Number((await result.getRows())[0]![0]);
-  return Math.max(passed, Math.round(groups * rowsPerGroup) || 0);
+  return Math.round(groups * rowsPerGroup) || passed;
 }

@@ -197,7 +197,10 @@ async function run(
     const { rowsScanned, bytesRead, spilledBytes } = await finishProfile();
     requireUnchanged(files);
     const exchanged = [...pieces.values()].flat().reduce((sum, path) => sum + statSync(path).size, 0);
-    const bytesScanned = files.length === 0 ? 0 : Math.max(0, bytesRead - exchanged);
+    // DuckDB also counts the bytes that it reads back after spilling.
+    const limit =
+      spilledBytes > 0 || files.length === 0 ? files.reduce((sum, { part }) => sum + part.length, 0) : bytesRead;
+    const bytesScanned = Math.max(0, Math.min(bytesRead - exchanged, limit));
     // The bytes of copies were counted when they were fetched. A sparse copy takes only the blocks that it has.
     const copied = copies.reduce((sum, { localPath }) => sum + statSync(localPath).blocks * 512, 0);
     const inPlace = copies.length === files.length ? 0 : Math.max(0, bytesScanned - copied);

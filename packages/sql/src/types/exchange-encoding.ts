@@ -35,7 +35,7 @@ export function encode(sql: string, type: SqlType, depth = 0): string {
       // DuckDB writes a VARIANT only as a top-level column. These are the same bytes, and the lambda computes them once.
       const parts = `CAST(variant_to_parquet_variant(${sql}) AS STRUCT(metadata BLOB, value BLOB))`;
       const bytes = `struct_extract(x${depth}, 'metadata') || struct_extract(x${depth}, 'value')`;
-      return `list_extract(list_transform(list_value(${parts}), lambda x${depth}: ${bytes}), 1)`;
+      return unlessNull(sql, `list_extract(list_transform(list_value(${parts}), lambda x${depth}: ${bytes}), 1)`);
     }
     case "LIST":
     case "ARRAY":
