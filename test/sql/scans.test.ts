@@ -82,6 +82,15 @@ describe.each(Object.entries({ auto, always, remote }))("%s", (_, session) => {
   });
 });
 
+it("reads a field of remote files whose structs differ", async () => {
+  await duckDb.run(
+    `COPY (SELECT {text: s.text, n: s.n::INTEGER, deep: s.deep} AS s FROM source) TO '${pathOf("u.parquet")}'`,
+  );
+  const urls = ["t", "u"].map((name) => `http://127.0.0.1:${(server.address() as AddressInfo).port}/${name}.parquet`);
+  const total = remote.sql`select sum(s.n) as n from ${remote.read.parquet(urls)}`;
+  expect(await total.first()).toEqual({ n: 40_959 * 40_960 });
+});
+
 it("skips row groups by join keys of another type", async () => {
   for (const session of [always, remote]) {
     session.createDataFrame([{ k: 7000 }, { k: 7001 }]).createOrReplaceTempView("keys");

@@ -21,7 +21,7 @@ it("is distributed if an aggregate that cannot spill runs out of memory", async 
   );
   const plans: string[] = [];
   vc.addListener({ onQueryPlan: ({ plan }) => void plans.push(plan) });
-  const query = session.sql`select sum(length(texts)) as n from (select list(text) as texts from ${session.read.parquet(path)} group by k)`;
+  const query = session.sql`select sum(length(list_distinct(texts))) as n from (select list(text) as texts from ${session.read.parquet(path)} group by k)`;
   expect(await query.collect()).toEqual([{ n: 200_000 }]);
   expect(plans.at(-1)).toMatch(/^Distributed, because one DuckDB query ran out of memory/);
 });

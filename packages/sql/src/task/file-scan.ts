@@ -7,7 +7,7 @@ import { type FileRange, type InputFile, localPathOf, readFileRange } from "voll
 import { fileList, NO_HIVE_PARTITIONING, quoteName, quoteString, selectList } from "../base/sql-text.js";
 import type { RangeOperand, RangeTest } from "../logical/nodes.js";
 import { allOf } from "../logical/range-tests.js";
-import { type SqlType, scalarType, structType, type TableColumn } from "../types/sql-type.js";
+import { fieldType, type SqlType, scalarType, structType, type TableColumn } from "../types/sql-type.js";
 import { requireSchemaOrder } from "./csv-header.js";
 import { CsvScanner, NO_QUOTING, type Quoting } from "./csv-scanner.js";
 import { type DeltaLayout, type FileView, viewOfDeltaFile } from "./delta-file.js";
@@ -106,6 +106,8 @@ interface Reader {
   readonly runs?: readonly RowGroupRun[] | undefined;
   /** If the scan has a limit, the reader returns at least this many rows. */
   readonly rows?: number;
+  /** Whether the file has other types than the table for structs of which only some fields are selected. */
+  readonly castsStructs?: boolean;
   /** Set if the stored columns or rows differ from those of the table. */
   readonly view?: FileView | undefined;
 }
@@ -164,6 +166,7 @@ export async function stageParts(
     const last = scans.at(-1);
     if (last !== undefined && canShareScan(spec, last, reader, part.file)) last.files.push(file);
     else scans.push({ reader, files: [file] });
+    // The file is staged, but its query is known only when all are.
     file.query = "";
   }
   if (scans.length === 0) return undefined;
@@ -213,6 +216,7 @@ async function partsThatMayPass(
 function canShareScan({ stored, selected }: FileScanSpec, scan: Scan, reader: Reader, file: InputFile): boolean {
   if (scan.reader.options !== reader.options || scan.reader.runs !== undefined || reader.runs !== undefined)
     return false;
+  if (scan.reader.castsStructs === true || reader.castsStructs === true) return false;
   const [one, other] = [scan.reader.view, reader.view];
   if (one?.key !== other?.key || (one?.condition ?? other?.condition) !== undefined) return false;
   // A stored column of this name hides the one by which rows find the values of their directories.
@@ -271,9 +275,21 @@ async function stageParquet(staging: Staging): Promise<Reader> {
   if (footerStart === undefined) return rowLimit === undefined ? asSplit : select();
   const query = async (sql: string) => (await connection.run(sql)).getRows();
   const reader = await select();
-  const fields = stored.flatMap(({ column, fields = [[]] }) => fields.map((field) => [column.name, ...field]));
-  if (reader.runs?.length !== 0) await stageColumns(path, footerStart, { fields, runs: reader.runs }, { read, query });
-  return reader;
+  if (reader.runs?.length === 0) return reader;
+  // DuckDB reads all of a struct that it has to cast to the table's type.
+  const narrowed = stored.filter(({ fields }) => fields !== undefined);
+  const inFile =
+    narrowed.length === 0
+      ? []
+      : await connection.columnsOf(`FROM read_parquet(${fileList([path])}, ${NO_HIVE_PARTITIONING})`);
+  const castsStructs = narrowed.some(
+    ({ column }) => fieldType(structType(inFile), [column.name])?.sql !== column.type.sql,
+  );
+  const fields = stored.flatMap(({ column, fields = [[]] }) =>
+    (castsStructs ? [[]] : fields).map((field) => [column.name, ...field]),
+  );
+  await stageColumns(path, footerStart, { fields, runs: reader.runs }, { read, query });
+  return { ...reader, castsStructs };
 }
 
 /** Returns the selected columns that a file stores, under the names that it has for them. */
