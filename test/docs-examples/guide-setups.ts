@@ -1,12 +1,14 @@
 /** Runs the programs of the guide that need a server, other processes or a test runner. A block names one as `setup=`. */
 
 import { execFile } from "node:child_process";
+import { renameSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { gzipSync } from "node:zlib";
 import { expect, onTestFinished, vi } from "vitest";
 import { ROOT } from "../../scripts/workspace.mjs";
 import { freePort } from "../consensus/ports.ts";
+import { unpackSparkTables } from "../delta/kit.ts";
 import { startMinio } from "../kit/minio.ts";
 import { startPostgres } from "../kit/postgres.ts";
 import { startBroker } from "../streaming/kafka/broker.ts";
@@ -27,6 +29,13 @@ export const SETUPS: Readonly<Record<string, (program: Program, project: GuidePr
     const variables =
       source === program.source ? env : { KEY_ID: env.AWS_ACCESS_KEY_ID, KEY: env.AWS_SECRET_ACCESS_KEY };
     expectStatedOutput(program, await project.run(source, variables).ended);
+  },
+
+  /** Provides a table that Spark has written. */
+  async delta(program, project) {
+    const warehouse = unpackSparkTables(join(project.directory, "warehouse"));
+    renameSync(join(warehouse, "history"), join(warehouse, "orders"));
+    expectStatedOutput(program, await project.run(program.source).ended);
   },
 
   /** The `sql` blocks of the page create the tables. */
