@@ -48,6 +48,10 @@ export const COMMANDS = {
     "consensus-sim": command("the Raft and Paxos simulator", "run-source test/consensus/sim/run.ts"),
     "consensus-histories": command("linearizability of real replicas", "run test/consensus/histories/run.ts"),
     "consensus-tables": command("etcd's test tables", "run-source test/consensus/etcd-tables.ts"),
+    "file-corpus": command(
+      "the test files of Parquet and Arrow, compared with pyarrow",
+      "run test/formats/corpus/run.ts",
+    ),
     graphalytics: command("the validation cases of LDBC Graphalytics", "run test/graph/graphalytics.ts"),
     sql: command("random queries compared with DuckDB", "vitest run test/sql/random-queries", { SQL_SEEDS: "1-1000" }),
     tpcds: command("the 99 TPC-DS queries compared with DuckDB", "run test/sql/tpcds.ts"),

@@ -290,12 +290,17 @@ describe.each(["csv", "json", "parquet"] as const)("key=value directories of %s"
   });
 });
 
-it("reads a shredded VARIANT, but rejects one whose values would change", async () => {
-  const variant = (value: string) => copy(`select 1 id, {'a': ${value}}::variant payload`, ".parquet");
-  expect(await vc.parquetFile(await variant("'text'")).collect()).toEqual([{ id: 1, payload: { a: "text" } }]);
-  for (const value of ["12.50::decimal(6, 2)", "date '2026-01-05'"]) {
-    const path = await variant(value);
-    await expect(vc.parquetFile(path).collect()).rejects.toThrow('"payload" is a VARIANT');
-    expect(await vc.parquetFile(path, { columns: ["id"] }).collect()).toEqual([{ id: 1 }]);
-  }
+it("reads VARIANT values exactly, whether they are shredded or not", async () => {
+  const values = `({'a': 12.50::decimal(6, 2), 'b': [date '2026-01-05']}::variant), ({'a': 'text', 'c': null}::variant),
+    ({'a': 1.25::decimal(6, 2)}::variant), ([1234567890123456789012.345, null]::variant), (9007199254740993::variant), (null)`;
+  expect(await vc.parquetFile(await copy(`from (values ${values}) t(v)`, ".parquet")).collect()).toEqual(
+    [
+      { a: "12.50", b: [new Date("2026-01-05")] },
+      { a: "text", c: null },
+      { a: "1.25" },
+      ["1234567890123456789012.345", null],
+      9007199254740993n,
+      null,
+    ].map((v) => ({ v })),
+  );
 });

@@ -6,6 +6,8 @@ import { afterAll, describe, expect, it } from "vitest";
 import type { RDD, SaveMode } from "volley";
 import { SqlSession } from "volley/sql";
 import { z } from "zod";
+import { maintainDailyTable } from "../../examples/daily-table.ts";
+import { datasetFile } from "../../examples/data/vega.ts";
 import { failureOf, startFixture } from "./kit.ts";
 
 const { vc, newPath, put } = await startFixture();
@@ -211,4 +213,17 @@ it("a backfill spells a Date as the table does", async () => {
     .parallelize([{ id: 2, day: new Date("2026-01-05") }])
     .saveAsParquetFile(table, { mode: "overwritePartitions" });
   expect(await contents(table)).toEqual(["INTEGER 2 | DATE 2026-01-05"]);
+});
+
+it("the example's backfill completes one day, and leaves the others", async () => {
+  const table = newPath();
+  const countsIn = async (from: string) =>
+    (
+      await connection.runAndReadAll(`select day::varchar, count(*)::int from ${from} group by 1 order by 1`)
+    ).getRowsJS();
+  const flights = `(select replace(left(date, 10), '/', '-') as day, origin from read_json('${datasetFile("flights-20k.json")}', columns = {date: 'varchar', origin: 'varchar'})) where day < '2001-01-04'`;
+  const [before, after] = await maintainDailyTable(vc, table);
+  expect(before).toEqual(await countsIn(`${flights} and (day <> '2001-01-02' or origin <> 'ORD')`));
+  expect([after, await countsIn(`'${table}/*/*.parquet'`)]).toEqual([await countsIn(flights), after]);
+  expect(after).not.toEqual(before);
 });

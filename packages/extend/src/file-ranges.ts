@@ -19,7 +19,7 @@ export function splitFiles(files: readonly InputFile[], rangeBytes: number): Fil
   const length = Math.max(1, Math.floor(rangeBytes));
   return files.flatMap((file) => {
     const ranges: FileRange[] = [];
-    const isSplittable = file.codec === undefined && file.isSequential !== true;
+    const isSplittable = file.codec === undefined && file.encoding === undefined && file.isSequential !== true;
     let start = 0;
     for (; isSplittable && file.size - start > length * SLOP; start += length) ranges.push({ file, start, length });
     ranges.push({ file, start, length: file.size - start });
@@ -59,12 +59,12 @@ export function packRanges(ranges: readonly FileRange[], partitionBytes: number,
 export async function alignCsvRanges(
   context: ContextOfRdds,
   ranges: readonly FileRange[],
-  { sep, quote, allowsSpaces = false }: CsvDialect,
+  { sep, quote, escape: escapeCharacter, allowsSpaces = false }: CsvDialect,
   planner?: Planner,
 ): Promise<FileRange[]> {
   const parts = ranges.filter((range) => !isWholeFile(range));
   if (parts.length === 0) return [...ranges];
-  const scan = scanFileRange.bind(undefined, { sep, quote, allowsSpaces });
+  const scan = scanFileRange.bind(undefined, { sep, quote, escape: escapeCharacter, allowsSpaces });
   const job = createSource(context, parts, scan, { name: "scanCsvQuotes" });
   const scans = await (planner?.collect(job) ?? job.collect());
   const scanByRange = new Map(parts.map((range, index) => [range, scans[index]]));

@@ -50,6 +50,7 @@ export {
   addTaskMetrics,
   bytesOf,
   CsvQuotes,
+  canonicalEncoding,
   checkedPayload,
   childPath,
   combineTypes,

@@ -1,7 +1,7 @@
 /** Validates the options of the formats. The core has already rejected unknown options. */
 
 import { Accumulator, type BadRecordsOption, VolleyError } from "volley";
-import { isZodSchema, showValue, singleByteDecoder, type ZodSchema } from "volley/extend";
+import { canonicalEncoding, isZodSchema, showValue, type ZodSchema } from "volley/extend";
 
 /** The options that the user passed to `method`. */
 export class GivenOptions {
@@ -28,13 +28,12 @@ export class GivenOptions {
     return this.#get(name, true, (value) => typeof value === "boolean", "true or false");
   }
 
-  /** Returns undefined for UTF-8. */
+  /** Returns the canonical name, or undefined for UTF-8. */
   encoding(): string | undefined {
-    const isUtf8 = (value: unknown) => typeof value === "string" && /^utf-?8$/i.test(value);
-    const isValid = (value: unknown) => isUtf8(value) || (typeof value === "string" && !!singleByteDecoder(value));
-    const expected = '"utf-8" or an encoding with one byte per character, such as "windows-1252"';
-    const encoding = this.#get("encoding", "utf-8", isValid, expected);
-    if (isUtf8(encoding)) return undefined;
+    const isValid = (value: unknown) => typeof value === "string" && canonicalEncoding(value) !== undefined;
+    const expected = 'the name of an encoding, such as "utf-16" or "windows-1252"';
+    const encoding = canonicalEncoding(this.#get("encoding", "utf-8", isValid, expected));
+    if (encoding === "utf-8") return undefined;
     this.#get("nullValue", "", (value) => /^\p{ASCII}*$/u.test(String(value)), "ASCII unless the encoding is UTF-8");
     return encoding;
   }
@@ -51,7 +50,7 @@ export class GivenOptions {
     return this.#get("codec", undefined, isValid, allowed.map((codec) => `"${codec}"`).join(" or "));
   }
 
-  csvCharacters(): { sep: string; quote: string; nullValue: string } {
+  csvCharacters(): { sep: string; quote: string; escape: string; nullValue: string } {
     const isQuote = (value: unknown) => value === "" || isDelimiter(value);
     const quote = this.#get("quote", '"', isQuote, 'one ASCII character, or "" for no quoting');
     const isSep = (value: unknown) => isDelimiter(value) && value !== quote;
@@ -59,7 +58,9 @@ export class GivenOptions {
     const isNullValue = (value: unknown) =>
       typeof value === "string" && !Array.from(value).some((character) => `${sep}${quote}\r\n`.includes(character));
     const nullValue = this.#get("nullValue", "", isNullValue, "a string without separators, quotes and line breaks");
-    return { sep, quote, nullValue };
+    const isEscape = (value: unknown) => value === "" || (isDelimiter(value) && value !== sep);
+    const escapeCharacter = this.#get("escape", quote, isEscape, "one ASCII character other than the separator");
+    return { sep, quote, escape: escapeCharacter, nullValue };
   }
 
   invalid(problem: string): VolleyError {

@@ -12,6 +12,7 @@ import {
   type Planner,
   packRanges,
   reorderedKeys,
+  singleByteDecoder,
   splitFiles,
   typeOfSchema,
   type ValueType,
@@ -42,6 +43,8 @@ export function readRecords(
   let listed: readonly InputFile[] = [];
   const plan = async (planner: Planner) => {
     listed = "files" in input ? input.files : await fileSystem(context).listFiles(input);
+    if (settings.transcodedFrom !== undefined)
+      listed = listed.map((file) => ({ ...file, encoding: settings.transcodedFrom }));
     const minPartitions = minPartitionsFor(listed.reduce((sum, { size }) => sum + size, 0));
     // The partitions of listed files must not depend on the machine, because a stream repeats them after a restart.
     const packedMin = "files" in input ? minPartitions : Math.max(minPartitions, context.defaultParallelism);
@@ -100,10 +103,13 @@ function readSettings(format: FileFormat, given: GivenOptions): ReadSettings {
       );
   }
   warnOfRepeatedTransforms(schema, "reader", given.method);
-  const encoding = given.encoding();
+  const named = given.encoding();
+  // Text with one byte per character can be split first and decoded later.
+  const encoding = named !== undefined && singleByteDecoder(named) !== undefined ? named : undefined;
   return {
     format,
     encoding,
+    transcodedFrom: encoding === undefined ? named : undefined,
     type,
     schema: schema === undefined || onlyStatesTypes(schema) ? undefined : schema,
     columns: given.names("columns"),

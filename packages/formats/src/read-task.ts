@@ -16,8 +16,10 @@ export interface FormatSettings {
 
 export interface ReadSettings extends FormatSettings, RowOptions {
   readonly badRecords: BadRecordsOption;
-  /** The encoding of a text format, unless it is UTF-8. */
+  /** The encoding of a text format, if it has one byte per character. */
   readonly encoding: string | undefined;
+  /** Any other encoding but UTF-8. The files are converted as they are read. */
+  readonly transcodedFrom: string | undefined;
 }
 
 export interface InputPartition {

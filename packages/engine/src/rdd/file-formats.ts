@@ -47,7 +47,7 @@ export interface ReadRecordsOptions<T> {
 
 /** The options of `jsonFile`, which `csvFile` also has. */
 export interface ReadTextRecordsOptions<T> extends ReadRecordsOptions<T> {
-  /** "utf-8" (the default), or an encoding with one byte per character, such as "windows-1252". */
+  /** "utf-8" (the default), or another encoding of `textFile`. Files are split only if it has one byte per character. */
   readonly encoding?: string | undefined;
 }
 
@@ -59,6 +59,8 @@ export interface ReadCsvOptions<T> extends ReadTextRecordsOptions<T> {
   readonly sep?: string | undefined;
   /** The quote, one ASCII character, or "" for no quoting. The default is a double quote. */
   readonly quote?: string | undefined;
+  /** The character before a quote inside a quoted field. The default is the quote; Spark writes a backslash. */
+  readonly escape?: string | undefined;
   /** The text of null, unless it is quoted or the schema forbids null. The default is the empty string. */
   readonly nullValue?: string | undefined;
   /** Whether quoted fields may contain line breaks (the default). False saves one pass over files that are split. */
@@ -106,7 +108,7 @@ const SAVE_OPTIONS = ["schema", "partitionBy", "codec"];
 /** The names of each format's options, apart from `minPartitions`, `mode` and `signal`. */
 export const FORMAT_OPTIONS: Readonly<Record<"read" | "save", Readonly<Record<FileFormat, readonly string[]>>>> = {
   read: {
-    csv: [...READ_OPTIONS, "encoding", "header", "sep", "quote", "nullValue", "multiLine"],
+    csv: [...READ_OPTIONS, "encoding", "header", "sep", "quote", "escape", "nullValue", "multiLine"],
     json: [...READ_OPTIONS, "encoding"],
     parquet: [...READ_OPTIONS, "columns"],
     arrow: [...READ_OPTIONS, "columns"],

@@ -17,7 +17,8 @@ export interface ActionOptions {
 }
 
 /**
- * What a save does if its target exists: fail with OUTPUT_EXISTS, replace it, add files to it, or nothing.
+ * What a save does if its target exists: fail with OUTPUT_EXISTS, replace it, replace the partitions that receive rows,
+ * add files to it, or nothing.
  *
  * @see Spark's SaveMode
  */

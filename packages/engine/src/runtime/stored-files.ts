@@ -19,6 +19,8 @@ export interface InputFile {
   readonly modifiedMs?: number | undefined;
   /** The compression format that the extension names. A compressed file can only be read from its start. */
   readonly codec?: InputCodec | undefined;
+  /** A reader sets this to have `readFile` convert the text from this encoding to UTF-8. The file is then not split. */
+  readonly encoding?: string | undefined;
   /**
    * True if the file's HTTP server does not support ranges. The file must not be split, because every read downloads it
    * from the start.

@@ -75,8 +75,16 @@ test("brotli is one complete stream", async () => {
   await expect(read("brotli", stream.subarray(0, -2))).rejects.toMatchObject(DAMAGED);
 });
 
-test("zstd skips skippable frames, or is unsupported if Node lacks it", async () => {
+test("zstd skips skippable frames, and verifies checksums", async () => {
   const skippable = Buffer.from("5a2a4d18020000006162", "hex");
-  if (zstd === undefined) await expect(read("zstd", skippable)).rejects.toMatchObject({ code: "FILE_UNSUPPORTED" });
-  else expect(await read("zstd", skippable, zstd("one"), skippable)).toBe("one");
+  // The output of the zstd command for "one", and for the numbers from 0 to 30 with a space after each.
+  const one = Buffer.from("28b52ffd04581900006f6e65f6a10824", "hex");
+  const numbers = Buffer.from(
+    "KLUv/QRYbQEAMkUKCrAbxiRJiHDOmEVBeNZsWbJjxYbdasEeNVqU6FChQadSoKdZkqMYroIAO4htFQ==",
+    "base64",
+  );
+  const text = Array.from({ length: 31 }, (_, n) => `${n} `).join("");
+  expect(await read("zstd", skippable, one, skippable, numbers)).toBe(`one${text}`);
+  await expect(read("zstd", numbers.subarray(0, -1))).rejects.toMatchObject(DAMAGED);
+  await expect(read("zstd", Buffer.from(one).fill("x", 10, 11))).rejects.toMatchObject(DAMAGED);
 });

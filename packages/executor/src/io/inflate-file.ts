@@ -13,13 +13,14 @@ import type { ChunkSource } from "./chunk-source.js";
 import { CompressedInput, FormatError } from "./compressed-input.js";
 import { READ_CHUNK_BYTES } from "./read-file.js";
 import type { StoredFile } from "./stored-file.js";
+import { decodeZstdFrame } from "./zstd-frame.js";
 
 type Decoder = Transform & zlib.Zlib;
 
 export class InflatedFile implements ChunkSource {
   readonly #path: string;
   readonly #codec: string;
-  readonly #createDecoder: () => Decoder;
+  readonly #createDecoder: (() => Decoder) | undefined;
   readonly #chunks = this.#decodeFile();
   readonly #file: StoredFile;
   #decoder: Decoder | undefined;
@@ -28,7 +29,7 @@ export class InflatedFile implements ChunkSource {
     this.#file = file;
     this.#path = path;
     this.#codec = codec;
-    this.#createDecoder = decoderFactory(codec, path);
+    this.#createDecoder = decoderFactory(codec);
   }
 
   async next(): Promise<{ chunks: readonly Uint8Array[]; done: boolean }> {
@@ -52,7 +53,8 @@ export class InflatedFile implements ChunkSource {
   async *#decodeFile(): AsyncGenerator<Buffer> {
     const input = new CompressedInput(this.#file.chunks);
     while (await input.hasMore()) {
-      yield* this.#decodeStream(input);
+      const create = this.#createDecoder;
+      yield* create === undefined ? decodeZstdFrame(input.zstdFrame()) : this.#decodeStream(input, create());
       await input.skipPadding();
       // Brotli has neither a signature nor a checksum, so a second stream could not be told from garbage.
       if (this.#codec === "brotli" && (await input.hasMore()))
@@ -60,8 +62,7 @@ export class InflatedFile implements ChunkSource {
     }
   }
 
-  async *#decodeStream(input: CompressedInput): AsyncGenerator<Buffer> {
-    const decoder = this.#createDecoder();
+  async *#decodeStream(input: CompressedInput, decoder: Decoder): AsyncGenerator<Buffer> {
     this.#decoder = decoder;
     let written = 0;
     let lastChunk: Buffer = Buffer.alloc(0);
@@ -89,16 +90,12 @@ export class InflatedFile implements ChunkSource {
   }
 }
 
-function decoderFactory(codec: string, path: string): () => Decoder {
+/** Returns undefined for zstd before Node 22.15. */
+function decoderFactory(codec: string): (() => Decoder) | undefined {
   const options = { chunkSize: READ_CHUNK_BYTES };
   if (codec === "gzip") return () => zlib.createGunzip(options);
   if (codec === "deflate") return () => zlib.createInflate(options);
   if (codec === "brotli") return () => zlib.createBrotliDecompress(options);
   const zstd = (zlib as { createZstdDecompress?: (options: object) => Decoder }).createZstdDecompress;
-  if (codec === "zstd" && zstd !== undefined) return () => zstd(options);
-  throw new VolleyError(
-    "FILE_UNSUPPORTED",
-    `cannot read ${path}: ${codec} needs Node 22.15 or later. Upgrade Node, or decompress the file first`,
-    { details: { path } },
-  );
+  return zstd && (() => zstd(options));
 }

@@ -9,7 +9,7 @@ import { showValue } from "@volley/engine/lib/show-value.js";
 import { estimateSize } from "@volley/engine/lib/size-estimate.js";
 import { requireText } from "@volley/engine/runtime/text/file-signatures.js";
 import { formatRow } from "@volley/engine/runtime/text/format-row.js";
-import { singleByteDecoder } from "@volley/engine/runtime/text/text-encodings.js";
+import { canonicalEncoding, singleByteDecoder } from "@volley/engine/runtime/text/text-encodings.js";
 import { converterTo } from "@volley/engine/schema/convert.js";
 import { decimalColumnType, decimalText, unscaledDecimal } from "@volley/engine/schema/decimal.js";
 import {
@@ -64,6 +64,7 @@ export {
   addTaskMetrics,
   bytesOf,
   CsvQuotes,
+  canonicalEncoding,
   checkedPayload,
   childPath,
   combineTypes,

@@ -6,6 +6,8 @@ export interface CsvDialect {
   readonly sep: string;
   /** The quote, one ASCII character, or "" for no quoting. It opens a quoted field only at the start of a field. */
   readonly quote: string;
+  /** The character that escapes a quote inside a quoted field. By default, a quote is escaped by doubling it. */
+  readonly escape?: string | undefined;
   /** As in DuckDB, a quote also opens a field after one space, and reopens it after any number. Default: false. */
   readonly allowsSpaces?: boolean;
 }
@@ -46,7 +48,7 @@ export class CsvQuotes {
   /** -1 if spaces are ordinary text. */
   readonly #space: number;
 
-  constructor(dialect: CsvDialect & { readonly escape?: string }, state: QuoteState = "afterLineFeed") {
+  constructor(dialect: CsvDialect, state: QuoteState = "afterLineFeed") {
     const lastByte = (text = "") => Buffer.from(text).at(-1) ?? -1;
     this.#state = state;
     this.#separator = lastByte(dialect.sep);

@@ -6,6 +6,7 @@ import { systemPath } from "@volley/engine/lib/file-names.js";
 import { type DirectoryHandle, type InputFile, lengthInFile } from "@volley/engine/runtime/stored-files.js";
 import { runningTaskIo } from "@volley/engine/runtime/task-context.js";
 import type { FileSplit, TaskIo } from "@volley/engine/runtime/task-io.js";
+import { toUtf8 } from "./to-utf8.js";
 
 /** The options of `readFile`. */
 export interface ReadFileOptions {
@@ -27,10 +28,14 @@ export interface ReadFileOptions {
  * @example createSource(vc, files, function* (file) { for (const chunk of readFile(file)) yield chunk.length; })
  */
 export function readFile(file: InputFile, { start = 0, expectedLength }: ReadFileOptions = {}): Generator<Uint8Array> {
-  if (file.codec !== undefined && start !== 0)
-    throw new VolleyError("INVALID_ARGUMENT", `${file.path} is compressed, so it can only be read from its start`);
+  if ((file.codec ?? file.encoding) !== undefined && start !== 0)
+    throw new VolleyError(
+      "INVALID_ARGUMENT",
+      `${file.path} is compressed or transcoded, so it can only be read from its start`,
+    );
   const length = lengthInFile(file, start, expectedLength ?? file.size);
-  return countedChunks(taskIo("readFile"), { ...splitOf(file, start, length), codec: file.codec });
+  const chunks = countedChunks(taskIo("readFile"), { ...splitOf(file, start, length), codec: file.codec });
+  return file.encoding === undefined ? chunks : toUtf8(chunks, file.encoding, file.path);
 }
 
 /**
@@ -61,7 +66,7 @@ export function readFileRange(file: InputFile, start: number, length: number): U
  * @example const path = localPathOf(file)
  */
 export function localPathOf(file: InputFile): string | undefined {
-  const isPlain = file.codec === undefined && typeof systemPath(file.path) === "string";
+  const isPlain = file.codec === undefined && file.encoding === undefined && typeof systemPath(file.path) === "string";
   return isPlain && taskIo("localPathOf").hasLocalFile?.(splitOf(file, 0, file.size)) ? file.path : undefined;
 }
 

@@ -31,7 +31,7 @@ export function legacyCalendarError(path: string, column: string, limit: Date): 
   return new VolleyError(
     "FILE_UNSUPPORTED",
     `cannot read ${path}: column "${column}" has values before ${limit.toISOString().slice(0, 10)} in Spark's legacy ` +
-      "calendar. Leave the column out, or rewrite the file in Spark with spark.sql.parquet.datetimeRebaseModeInWrite " +
+      "calendar. Pass a schema without the column, or rewrite the file in Spark with spark.sql.parquet.datetimeRebaseModeInWrite " +
       "and int96RebaseModeInWrite set to CORRECTED",
     { details: { path } },
   );

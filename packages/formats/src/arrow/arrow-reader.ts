@@ -2,10 +2,18 @@ import type { RecordBatch, Schema } from "apache-arrow";
 import { converterTo, type FileRange, type ValueType } from "volley/extend";
 import { rowText } from "../read/bad-records.js";
 import type { Column, FormatReader, ReadContext } from "../read/format-reader.js";
-import { decoding, isInRange, openRandomAccess, type RandomAccess } from "../read/random-access.js";
+import {
+  damagedFile,
+  decoding,
+  isInRange,
+  openRandomAccess,
+  type RandomAccess,
+  unsupportedFile,
+} from "../read/random-access.js";
 import { RejectedRow, rowBuilder } from "../read/row-builder.js";
 import { storedTypeOf } from "./arrow-types.js";
-import { countRowsBefore, type IpcLayout, readLayout, schemaMessage } from "./ipc-messages.js";
+import { checkData } from "./check-data.js";
+import { countRowsBefore, type IpcLayout, readBlock, readLayout, schemaMessage } from "./ipc-messages.js";
 import { loadArrow } from "./load-arrow.js";
 import { describeType, nameOf, type Origin, type ValueReader, valueReader } from "./to-rows.js";
 
@@ -30,7 +38,11 @@ export const arrowReader: FormatReader<undefined> = {
     const input = openRandomAccess(file);
     try {
       const { schema } = decoding(input.path, () => readLayout(input));
-      return columnsOf(schema, []).map(({ name, type, stored }) => ({ name, type, stored }));
+      return decoding(input.path, () => columnsOf(schema, [])).map(({ name, type, stored }) => ({
+        name,
+        type,
+        stored,
+      }));
     } finally {
       input.close();
     }
@@ -43,16 +55,22 @@ function* readRows(input: RandomAccess, range: FileRange, context: ReadContext):
   // An empty RDD that was saved without a schema has no columns, and is compatible with any other file.
   if (layout.schema.fields.length === 0) return;
   const cursors: Cursor[] = [];
-  const build = rowBuilder(range.file, columnsOf(layout.schema, cursors), context);
+  const build = rowBuilder(
+    range.file,
+    decoding(path, () => columnsOf(layout.schema, cursors)),
+    context,
+  );
   const batches = decoding(path, () => loadArrow().RecordBatchReader.from(messagesOf(input, layout, range)));
   const origin: Origin = {
     Vector: loadArrow().Vector,
-    unsupported: (problem) => new Error(`${problem}. Leave it out with the option columns`),
+    unsupported: (problem) => unsupportedFile(path, `${problem}. Leave it out with the option columns`),
+    invalid: (problem) => damagedFile(path, problem),
   };
   const nextBatch = (): RecordBatch | undefined => {
     const { done, value: batch } = batches.next() as IteratorResult<RecordBatch, undefined>;
     // For a stream without batches, Arrow returns an empty placeholder whose nested columns have no children.
     if (done || batch.numRows === 0) return batch ?? undefined;
+    for (const { column } of cursors) checkData(batch.data.children[column]!, batch.numRows);
     for (const cursor of cursors)
       cursor.read = valueReader(
         batch.data.children[cursor.column]!,
@@ -80,9 +98,9 @@ function* readRows(input: RandomAccess, range: FileRange, context: ReadContext):
 /** Yields a stream of the record batches that begin in the range, with the schema and the dictionaries. */
 function* messagesOf(input: RandomAccess, layout: IpcLayout, range: FileRange): Generator<Uint8Array> {
   yield schemaMessage(layout.schema);
-  for (const { offset, length, isDictionary } of layout.blocks()) {
-    if (isDictionary || isInRange(range, offset)) yield input.read(offset, length);
-    else if (offset >= range.start) return;
+  for (const block of layout.blocks()) {
+    if (block.isDictionary || isInRange(range, block.offset)) yield readBlock(input, layout.schema, block);
+    else if (block.offset >= range.start) return;
   }
 }
 

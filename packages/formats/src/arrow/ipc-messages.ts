@@ -3,8 +3,9 @@
  * "Serialization and Interprocess Communication" in the Arrow columnar format.
  */
 
-import type { Message, Schema } from "apache-arrow";
+import type { Field, Message, Schema } from "apache-arrow";
 import { damagedFile, hasMagic, type RandomAccess } from "../read/random-access.js";
+import { checkFooter, checkMessage } from "./check-metadata.js";
 import { loadArrow } from "./load-arrow.js";
 
 const FILE_MAGIC = "ARROW1";
@@ -33,7 +34,9 @@ function fileLayout(input: RandomAccess): IpcLayout {
   if (trailerStart < 0 || !hasMagic(input.read(trailerStart + 4, FILE_MAGIC.length), FILE_MAGIC))
     throw damagedFile(input.path, "its Arrow footer is missing");
   const footerLength = readInt32(input, trailerStart);
-  const footer = loadArrow().Footer.decode(input.read(trailerStart - footerLength, footerLength));
+  const bytes = input.read(trailerStart - footerLength, footerLength);
+  checkFooter(bytes);
+  const footer = loadArrow().Footer.decode(bytes);
   const blocks = [footer.dictionaryBatches(), footer.recordBatches()].flatMap((list, index) =>
     Array.from(list, ({ offset, metaDataLength, bodyLength }) => ({
       offset,
@@ -72,10 +75,45 @@ function readMessage(input: RandomAccess, offset: number): { message: Message; l
   const prefixLength = readInt32(input, offset) === CONTINUATION ? 8 : 4;
   const metadataLength = readInt32(input, offset + prefixLength - 4);
   if (metadataLength === 0) return undefined;
-  const message = loadArrow().Message.decode(input.read(offset + prefixLength, metadataLength));
+  const metadata = input.read(offset + prefixLength, metadataLength);
+  checkMessage(metadata);
+  const message = loadArrow().Message.decode(metadata);
   const length = prefixLength + metadataLength + message.bodyLength;
   if (message.bodyLength >= 0 && offset + length <= input.size) return { message, length };
   throw damagedFile(input.path, `the message at byte ${offset} is incomplete`);
+}
+
+/** Returns the bytes of a dictionary or record batch, after checking its metadata. */
+export function readBlock(
+  input: RandomAccess,
+  schema: Schema,
+  { offset, length, isDictionary }: MessageBlock,
+): Uint8Array {
+  const bytes = input.read(offset, length);
+  const found = readMessage(
+    { ...input, size: length, read: (start, count) => bytes.subarray(start, start + count) },
+    0,
+  );
+  const message = found?.message;
+  const isValid = isDictionary
+    ? message?.isDictionaryBatch()
+    : message?.isRecordBatch() && hasWholeColumns(schema, message.header());
+  if (!isValid) throw damagedFile(input.path, `the message at byte ${offset} is not a valid batch`);
+  return bytes.subarray(0, found!.length);
+}
+
+/** apache-arrow would fill up a short column with nulls. */
+function hasWholeColumns({ fields }: Schema, batch: { length: number; nodes: { length: number }[] }): boolean {
+  const nodeCount = ({ type }: Field): number =>
+    loadArrow().DataType.isDictionary(type)
+      ? 1
+      : (type.children ?? []).reduce((sum: number, child: Field) => sum + nodeCount(child), 1);
+  let node = 0;
+  return fields.every((field) => {
+    const isWhole = batch.nodes[node]?.length === batch.length;
+    node += nodeCount(field);
+    return isWhole;
+  });
 }
 
 /** Returns the number of rows in the record batches before an offset. */

@@ -3,6 +3,7 @@
  * proxies and vectors for nested values and approximate numbers for timestamps, so these are read from their buffers.
  */
 
+import { isUtf8 } from "node:buffer";
 import type { Data, DataType, Field, Table, Vector } from "apache-arrow";
 import { VolleyError } from "volley";
 import { childPath, decimalText, timeReader, typeOfPart, UNKNOWN_TYPE, type ValueType } from "volley/extend";
@@ -17,6 +18,8 @@ export interface Origin {
   readonly Vector: typeof Vector;
   /** Creates the error for a field that cannot be read. */
   unsupported(problem: string): Error;
+  /** Creates the error for a value that is not valid. */
+  invalid(problem: string): Error;
 }
 
 /** A dictionary is usually shared by all batches. */
@@ -61,6 +64,7 @@ export function tableRows(table: Table): { length: number; slice(start?: number,
   const origin: Origin = {
     Vector: table.batches[0]?.getChildAt(0)?.constructor as typeof Vector,
     unsupported: (problem) => invalid(`fromArrow: ${problem}; leave it out with table.select`),
+    invalid: (problem) => invalid(`fromArrow: ${problem}`),
   };
   const read = concatenated(
     table.batches.map(({ numRows, data }) => [numRows, structReader(table.schema.fields, data.children, "", origin)]),
@@ -101,7 +105,12 @@ function presentValueReader(data: Data, path: string, origin: Origin, requested:
   if (is.isUtf8(type) || is.isLargeUtf8(type)) {
     // Arrow's getter drops a leading U+FEFF from each string.
     const bytes = Buffer.from(values.buffer, values.byteOffset, values.byteLength);
-    return (index) => bytes.toString("utf8", Number(valueOffsets[index]), Number(valueOffsets[index + 1]));
+    return (index) => {
+      const [start, end] = [Number(valueOffsets[index]), Number(valueOffsets[index + 1])];
+      const text = bytes.toString("utf8", start, end);
+      if (!text.includes("\ufffd") || isUtf8(bytes.subarray(start, end))) return text;
+      throw origin.invalid(`field ${JSON.stringify(path)} has a string that is not valid UTF-8`);
+    };
   }
   const vector = new origin.Vector([data]);
   return (index) => {

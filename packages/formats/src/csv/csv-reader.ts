@@ -57,7 +57,9 @@ function* readRows(file: InputFile, scanner: CsvScanner, { names, dataOffset }: 
 function syntaxProblem(scanner: CsvScanner, names: readonly string[]): Rejection | undefined {
   const { malformedField: field, fieldCount } = scanner;
   if (field >= 0)
-    return new Rejection(`${describeValueAt(names[field] ?? `_c${field}`, scanner.text(field))}: ${TEXT_AFTER_QUOTE}`);
+    return new Rejection(
+      `${describeValueAt(names[field] ?? `_c${field}`, scanner.text(field))}: ${TEXT_AFTER_QUOTE}${scanner.escapeHint(scanner.text(field))}`,
+    );
   if (fieldCount === names.length) return undefined;
   const text = JSON.stringify(scanner.recordText().slice(0, 100));
   return new Rejection(`expected ${names.length} fields, but found ${fieldCount} in ${text}`);
@@ -68,10 +70,14 @@ function fieldReader(field: number, type: ValueType): (scanner: CsvScanner) => u
   const forNull = type.isNullable === true ? null : undefined;
   const parse = textParser(type);
   if (parse === undefined) return (scanner) => (allowsNull && scanner.isNull(field) ? forNull : scanner.text(field));
+  // pandas quotes a missing value if it is the only field, or if all fields are quoted. It cannot be a number or a date.
+  const mayBeQuoted = type.kind !== "bytes" && type.allowsString !== true;
   if (!isNumeric(type.kind))
-    return (scanner) => (allowsNull && scanner.isNull(field) ? forNull : parse(scanner.text(field)));
+    return (scanner) => (allowsNull && scanner.isNull(field, mayBeQuoted) ? forNull : parse(scanner.text(field)));
   return (scanner) =>
-    allowsNull && scanner.isNull(field) ? forNull : (scanner.shortNumber(field) ?? parse(scanner.text(field)));
+    allowsNull && scanner.isNull(field, mayBeQuoted)
+      ? forNull
+      : (scanner.shortNumber(field) ?? parse(scanner.text(field)));
 }
 
 /** Returns undefined if the file has only blank lines. */

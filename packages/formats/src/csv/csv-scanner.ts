@@ -10,6 +10,8 @@ export interface CsvSyntax {
   readonly sep: string;
   /** The empty string turns quoting off. */
   readonly quote: string;
+  /** Inside quotes, it escapes a quote or itself. A doubled quote is always an escaped one. */
+  readonly escape?: string;
   readonly nullValue: string;
   readonly multiLine: boolean;
 }
@@ -31,6 +33,9 @@ export class CsvScanner {
   readonly #syntax: CsvSyntax;
   readonly #sep: number;
   readonly #quote: number;
+  /** -1 if quotes are only doubled. */
+  readonly #escape: number;
+  readonly #escapes: RegExp;
   readonly #nullBytes: Uint8Array;
   /** The start, end and quoting of each field. The quotes of a well-formed field are outside its bounds. */
   #fields = new Int32Array(3 * 32);
@@ -42,6 +47,11 @@ export class CsvScanner {
     this.#syntax = syntax;
     this.#sep = syntax.sep.charCodeAt(0);
     this.#quote = syntax.quote === "" ? -1 : syntax.quote.charCodeAt(0);
+    this.#escape = syntax.escape && syntax.escape !== syntax.quote ? syntax.escape.charCodeAt(0) : -1;
+    const special = [this.#quote, this.#escape].flatMap((byte) =>
+      byte < 0 ? [] : `\\x${byte.toString(16).padStart(2, "0")}`,
+    );
+    this.#escapes = new RegExp(`[${special.join("")}]([${special.join("")}])`, "g");
     this.#nullBytes = Buffer.from(syntax.nullValue);
   }
 
@@ -70,19 +80,25 @@ export class CsvScanner {
   text(field: number): string {
     const fields = this.#fields;
     const text = this.#window.decode(fields[3 * field]!, fields[3 * field + 1]!);
-    const { quote } = this.#syntax;
-    return fields[3 * field + 2] === QUOTED_WITH_ESCAPES ? text.split(quote + quote).join(quote) : text;
+    return fields[3 * field + 2] === QUOTED_WITH_ESCAPES ? text.replace(this.#escapes, "$1") : text;
   }
 
-  /** Whether a field is the unquoted `nullValue`. */
-  isNull(field: number): boolean {
+  /** Whether a field is the unquoted `nullValue` or, with `mayBeQuoted`, the quoted one. */
+  isNull(field: number, mayBeQuoted = false): boolean {
     const fields = this.#fields;
     const expected = this.#nullBytes;
     const start = fields[3 * field]!;
-    if (fields[3 * field + 1] !== start + expected.length || fields[3 * field + 2] !== UNQUOTED) return false;
+    if (fields[3 * field + 1] !== start + expected.length || (!mayBeQuoted && fields[3 * field + 2] !== UNQUOTED))
+      return false;
     const { bytes } = this.#window;
     for (let i = 0; i < expected.length; i++) if (bytes[start + i] !== expected[i]) return false;
     return true;
+  }
+
+  /** Returns advice for a malformed field if it looks like one that Spark wrote. */
+  escapeHint(text: string): string {
+    const mayNeedEscape = this.#escape < 0 && text.includes(`\\${this.#syntax.quote}`);
+    return mayNeedEscape ? '. If a backslash escapes quotes, as in the files of Spark, pass escape: "\\\\"' : "";
   }
 
   /** Parses a short decimal such as -12.5 from the bytes. Returns undefined for any other text. */
@@ -147,10 +163,14 @@ export class CsvScanner {
     const { bytes, isAtEndOfFile } = this.#window;
     const quote = this.#quote;
     const { multiLine } = this.#syntax;
+    const escapeByte = this.#escape;
     let quoting = QUOTED;
     for (let at = start + 1; at < bytes.length; at++) {
       const byte = bytes[at];
-      if (byte !== quote) {
+      if (byte === escapeByte && (bytes[at + 1] === quote || bytes[at + 1] === escapeByte)) {
+        quoting = QUOTED_WITH_ESCAPES;
+        at++;
+      } else if (byte !== quote) {
         if (!multiLine && (byte === LF || byte === CR)) throw this.#unclosedQuote(field, start, at);
       } else if (at + 1 < bytes.length && bytes[at + 1] === quote) {
         quoting = QUOTED_WITH_ESCAPES;
@@ -170,7 +190,8 @@ export class CsvScanner {
     const window = this.#window;
     const text = JSON.stringify(window.excerpt(start, Math.min(end, start + 40)));
     const limit = end === window.bytes.length ? "before the end of the file" : "on its line, and multiLine is false";
-    const reason = `field ${field + 1}, which begins with ${text}, has an unclosed quote: it is not closed ${limit}`;
+    const hint = this.escapeHint(window.excerpt(start, Math.min(end, start + BAD_TEXT_LENGTH_MAX)));
+    const reason = `field ${field + 1}, which begins with ${text}, has an unclosed quote: it is not closed ${limit}${hint}`;
     return invalidRecord(window.positionOf(window.at), reason);
   }
 

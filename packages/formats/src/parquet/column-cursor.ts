@@ -4,7 +4,8 @@ import type { DecodedArray, RowGroup, SchemaTree } from "hyparquet";
 import { assembleNested } from "hyparquet/src/assemble.js";
 import { DEFAULT_PARSERS } from "hyparquet/src/convert.js";
 import type { ByteRange } from "volley/extend";
-import { damagedFile, decoding, type RandomAccess } from "../read/random-access.js";
+import { VALUES_MAX } from "../read/memory-limits.js";
+import { damagedFile, decoding, type RandomAccess, unsupportedFile } from "../read/random-access.js";
 import { ColumnPages, chunkStart } from "./column-pages.js";
 
 /** Nested values are assembled from their leaf columns for this many rows at a time. */
@@ -68,7 +69,9 @@ export class ColumnCursor {
   }
 
   #assembleBatch(): ArrayLike<unknown> {
-    const batch = new Map<string, DecodedArray>(this.#leaves.map((leaf) => [leaf.path, takeRows(leaf)]));
+    const batch = new Map<string, DecodedArray>(
+      this.#leaves.map((leaf) => [leaf.path, takeRows(leaf, this.#input.path)]),
+    );
     decoding(this.#input.path, () => assembleNested(batch, this.#column, DEFAULT_PARSERS));
     return batch.get(this.#column.element.name) as DecodedArray;
   }
@@ -89,8 +92,11 @@ function readAheadOf(columns: RowGroup["columns"]): number {
 }
 
 /** The last decoded row is held back while there are more pages, because a list can continue on the next page. */
-function takeRows({ pages, rows }: Leaf): unknown[] {
+function takeRows({ path, pages, rows }: Leaf, file: string): unknown[] {
+  const { valuesLeft } = pages;
   while (rows.length === 0 || (rows.length <= NESTED_BATCH_ROWS && pages.hasNext)) {
+    if (valuesLeft - pages.valuesLeft > VALUES_MAX)
+      throw unsupportedFile(file, `the lists in column "${path}" are too long to fit in memory`);
     const page = pages.next(rows);
     if (page !== rows) for (const value of page) rows.push(value);
   }

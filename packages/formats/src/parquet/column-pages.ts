@@ -3,34 +3,23 @@
  * functions that hyparquet exports, because its `parquetRead` is asynchronous and decodes whole row groups.
  */
 
-import { brotliDecompressSync, crc32, gunzipSync } from "node:zlib";
-import type { ColumnMetaData, Compressors, DecodedArray, ParquetParsers, SchemaTree } from "hyparquet";
+import { crc32 } from "node:zlib";
+import type { ColumnMetaData, CompressionCodec, DecodedArray, ParquetParsers, SchemaTree } from "hyparquet";
 import { parquetHeader, readPage } from "hyparquet/src/column.js";
 import { convert, DEFAULT_PARSERS } from "hyparquet/src/convert.js";
-import { decompressLz4, decompressLz4Raw, decompressZstd } from "hyparquet-compressors";
 import { damagedFile, decoding, type RandomAccess } from "../read/random-access.js";
+import { dataHeaderOf, type PageHeader, pageContents } from "./page-contents.js";
+import { thriftLength } from "./thrift-length.js";
 
 type ColumnDecoder = Parameters<typeof readPage>[2];
-type PageHeader = ReturnType<typeof parquetHeader>;
 
 /** A page header has no stated length. It is small, except for the statistics of old writers. */
 const HEADER_BYTES = 1 << 10;
 
-/** hyparquet has Snappy built in. */
-const DECOMPRESSORS: Compressors = {
-  GZIP: (input) => gunzipSync(input),
-  BROTLI: (input) => brotliDecompressSync(input),
-  ZSTD: (input) => decompressZstd(input),
-  LZ4: decompressLz4,
-  LZ4_RAW: decompressLz4Raw,
-};
-
-const utf8 = new TextDecoder("utf-8", { ignoreBOM: true });
+const utf8 = new TextDecoder("utf-8", { ignoreBOM: true, fatal: true });
 const PARSERS: ParquetParsers = {
   ...DEFAULT_PARSERS,
   stringFromBytes: (bytes) => utf8.decode(bytes),
-  // Only INT96 values reach this parser. parquet-types.ts converts them.
-  timestampFromNanoseconds: (nanoseconds) => nanoseconds,
 };
 
 /** The offset of a column chunk's first page. Writers without a dictionary may set its offset to 0. */
@@ -40,6 +29,7 @@ export function chunkStart(chunk: ColumnMetaData): number {
 
 export class ColumnPages {
   readonly #input: RandomAccess;
+  readonly #codec: CompressionCodec;
   readonly #decoder: ColumnDecoder;
   readonly #readAheadBytes: number;
   readonly #end: number;
@@ -52,6 +42,7 @@ export class ColumnPages {
   /** `schemaPath` leads from the root of the schema to the column. */
   constructor(input: RandomAccess, chunk: ColumnMetaData, schemaPath: SchemaTree[], readAheadBytes: number) {
     this.#input = input;
+    this.#codec = chunk.codec;
     this.#readAheadBytes = readAheadBytes;
     this.#position = chunkStart(chunk);
     this.#end = this.#position + Number(chunk.total_compressed_size);
@@ -59,13 +50,17 @@ export class ColumnPages {
     this.#decoder = {
       pathInSchema: chunk.path_in_schema,
       type: chunk.type,
-      codec: chunk.codec,
+      codec: "UNCOMPRESSED",
       element: (schemaPath.at(-1) as SchemaTree).element,
       schemaPath,
       parsers: PARSERS,
-      compressors: DECOMPRESSORS,
       utf8: false,
     };
+    if (chunk.type !== this.#decoder.element.type) throw this.#damaged("has another type than in the schema");
+  }
+
+  get valuesLeft(): number {
+    return this.#valuesLeft;
   }
 
   get hasNext(): boolean {
@@ -78,15 +73,25 @@ export class ColumnPages {
       for (;;) {
         if (this.#position >= this.#end || !this.hasNext) throw this.#damaged("has fewer values than its row group");
         const { header, body } = this.#readPage();
-        const reader = { view: viewOf(body), offset: 0 };
-        const decode = () => readPage(reader, header, this.#decoder, this.#dictionary, rows, 0).data as DecodedArray;
-        if (header.type === "DICTIONARY_PAGE") this.#dictionary = convert(decode(), this.#decoder);
-        const valueCount = (header.data_page_header ?? header.data_page_header_v2)?.num_values ?? 0;
+        if (header.type === "DICTIONARY_PAGE") this.#dictionary = convert(this.#decode(header, body), this.#decoder);
+        const { num_values: valueCount = 0, encoding = "PLAIN" } = dataHeaderOf(header) ?? {};
         if (valueCount === 0) continue;
+        if (valueCount > this.#valuesLeft) throw this.#damaged("has more values than its metadata states");
         this.#valuesLeft -= valueCount;
-        return decode();
+        const firstRow = Math.max(0, (rows?.length ?? 0) - 1);
+        const values = this.#decode(header, body, rows);
+        if (encoding.endsWith("_DICTIONARY") && hasUndefined(values, firstRow))
+          throw this.#damaged("refers to a value that its dictionary does not have");
+        return values;
       }
     });
+  }
+
+  #decode(header: PageHeader, body: Uint8Array, rows?: unknown[]): DecodedArray {
+    const page = pageContents(header, body, this.#codec, this.#decoder.schemaPath);
+    const plain = { ...header, compressed_page_size: page.length, uncompressed_page_size: page.length };
+    const reader = { view: viewOf(page), offset: 0 };
+    return readPage(reader, plain, this.#decoder, this.#dictionary ?? [], rows, 0).data as DecodedArray;
   }
 
   #readPage(): { header: PageHeader; body: Uint8Array } {
@@ -103,13 +108,10 @@ export class ColumnPages {
 
   #readHeader(expectedBytes: number): { header: PageHeader; length: number } {
     this.#buffer(expectedBytes);
-    const reader = { view: viewOf(this.#buffered), offset: 0 };
-    try {
-      return { header: parquetHeader(reader), length: reader.offset };
-    } catch (error) {
-      if (!(error instanceof RangeError) || this.#position + this.#buffered.length >= this.#end) throw error;
-      return this.#readHeader(2 * this.#buffered.length);
-    }
+    const length = thriftLength(this.#buffered);
+    if (length !== undefined) return { header: parquetHeader({ view: viewOf(this.#buffered), offset: 0 }), length };
+    if (this.#position + this.#buffered.length >= this.#end) throw this.#damaged("ends inside a page header");
+    return this.#readHeader(2 * this.#buffered.length);
   }
 
   /** Makes `length` bytes available, or the rest of the chunk if that is shorter. */
@@ -124,6 +126,14 @@ export class ColumnPages {
   #damaged(problem: string): Error {
     return damagedFile(this.#input.path, `column ${JSON.stringify(this.#decoder.pathInSchema.join("."))} ${problem}`);
   }
+}
+
+function hasUndefined(values: ArrayLike<unknown>, from: number): boolean {
+  for (let at = from; at < values.length; at++) {
+    const value = values[at];
+    if (value === undefined || (Array.isArray(value) && hasUndefined(value, 0))) return true;
+  }
+  return false;
 }
 
 function viewOf(bytes: Uint8Array): DataView {

@@ -1,4 +1,4 @@
-import { type FileMetaData, parquetMetadata } from "hyparquet";
+import { type FileMetaData, parquetMetadata, type RowGroup } from "hyparquet";
 import { type InputFile, readFileRange } from "volley/extend";
 import {
   damagedFile,
@@ -8,6 +8,7 @@ import {
   type RandomAccess,
   unsupportedFile,
 } from "../read/random-access.js";
+import { thriftLength } from "./thrift-length.js";
 
 const MAGIC = "PAR1";
 const ENCRYPTED_MAGIC = "PARE";
@@ -35,5 +36,12 @@ export function readFooter(input: RandomAccess): FileMetaData {
   }
   const footerBytes = Buffer.from(trailer).readUInt32LE() + TRAILER_BYTES;
   const footer = footerBytes <= tail.length ? tail : input.read(size - footerBytes, footerBytes);
-  return decoding(path, () => parquetMetadata(footer.buffer as ArrayBuffer, { geoparquet: false }));
+  return decoding(path, () => {
+    if (thriftLength(footer.subarray(-footerBytes)) === undefined) throw new Error("its footer is incomplete");
+    const metadata = parquetMetadata(footer.buffer as ArrayBuffer, { geoparquet: false });
+    const isValid = ({ num_rows: rows, columns }: RowGroup) =>
+      rows >= 0 && columns.every(({ meta_data: chunk }) => chunk === undefined || Array.isArray(chunk.path_in_schema));
+    if (metadata.row_groups.every(isValid)) return metadata;
+    throw new Error("a row group has invalid metadata");
+  });
 }

@@ -8,7 +8,7 @@ import { ColumnCursor } from "./column-cursor.js";
 import { chunkStart } from "./column-pages.js";
 import { calendarCheck } from "./legacy-calendar.js";
 import { openParquet, readFooter } from "./parquet-footer.js";
-import { decoderOf, decodeValue, schemaForDecoding } from "./parquet-types.js";
+import { decoderOf, schemaForDecoding, valueConverter } from "./parquet-types.js";
 
 /** How a table format changes what a Parquet file holds. */
 export interface ParquetView {
@@ -80,18 +80,18 @@ function columnsOf(input: RandomAccess, metadata: FileMetaData, cursors: ColumnC
   const root = schemaForDecoding(annotated);
   const file = { path: input.path, checkCalendar: calendarCheck(input.path, metadata) };
   return annotated.children.map((node, index) => {
-    const { type: typeName, stored } = decoderOf(node, file);
+    const { type: typeName, stored } = decoding(input.path, () => decoderOf(node, file));
     return {
       name: node.element.name,
       type: typeName,
       stored,
       reader(type) {
-        const decoder = decoderOf(node, file, type);
+        const decode = valueConverter(decoderOf(node, file, type), input.path);
         const cursor = new ColumnCursor(input, root, root.children[index]!);
         cursors.push(cursor);
-        if (type.kind === "unknown") return () => decodeValue(decoder, cursor.next());
+        if (type.kind === "unknown") return () => decode(cursor.next());
         const convert = converterTo(type, "columnar");
-        return () => convert(decodeValue(decoder, cursor.next()));
+        return () => convert(decode(cursor.next()));
       },
     };
   });

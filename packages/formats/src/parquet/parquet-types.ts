@@ -16,9 +16,10 @@ import {
   UNKNOWN_TYPE,
   type ValueType,
 } from "volley/extend";
-import { unsupportedFile } from "../read/random-access.js";
+import { decodingError, unsupportedFile } from "../read/random-access.js";
 import type { CalendarCheck } from "./legacy-calendar.js";
 import { plainTypeOf } from "./stored-elements.js";
+import { decodeVariant } from "./variant.js";
 
 /** Converts the values that hyparquet decodes for one node of the schema. */
 export interface ValueDecoder {
@@ -28,6 +29,8 @@ export interface ValueDecoder {
   readonly stored: ValueType;
   /** Undefined if the values need no conversion. It is not called for nulls. */
   readonly convert?: ((value: never) => unknown) | undefined;
+  /** A repeated field is never null, but hyparquet returns null for one that is empty. */
+  readonly isRepeated?: boolean;
 }
 
 /** What decoders need to know about their file. */
@@ -39,9 +42,10 @@ export interface DecodedFile {
 const TEXT_ANNOTATIONS = new Set<unknown>(["UTF8", "STRING", "ENUM", "JSON"]);
 const MAP_ANNOTATIONS = new Set<unknown>(["MAP", "MAP_KEY_VALUE"]);
 /** The annotations that hyparquet converts correctly. */
-const KEPT_ANNOTATIONS = new Set<unknown>(["VARIANT", "UUID", "FLOAT16", "INTEGER", "UINT_32", "UINT_64"]);
+const KEPT_ANNOTATIONS = new Set<unknown>(["UUID", "FLOAT16", "INTEGER", "UINT_32", "UINT_64"]);
 /** That of PostgreSQL's `numeric`. */
 const SCALE_MAX = 1000;
+const JULIAN_DAY_OF_1970 = 2_440_588n;
 const TYPE_NAMES: Partial<Record<ValueType["kind"], string>> = {
   date: "Date",
   bytes: "Uint8Array",
@@ -62,6 +66,8 @@ function elementForDecoding(node: SchemaTree): SchemaElement {
   const { element } = node;
   if (KEPT_ANNOTATIONS.has(annotationOf(element))) return element;
   const { converted_type: _converted, logical_type: _logical, ...physical } = element;
+  // With any annotation, hyparquet returns the 96 bits as they are.
+  if (element.type === "INT96") return { ...physical, converted_type: "INT_64" };
   if (isThreeLevelList(node)) return { ...physical, converted_type: "LIST" };
   return TEXT_ANNOTATIONS.has(annotationOf(element)) ? { ...physical, converted_type: "UTF8" } : physical;
 }
@@ -81,15 +87,26 @@ function isRepeated({ element }: SchemaTree): boolean {
   return element.repetition_type === "REPEATED";
 }
 
-export function decodeValue({ convert }: ValueDecoder, value: unknown): unknown {
-  if (value === null || value === undefined) return null;
+function decodeValue({ convert, isRepeated }: ValueDecoder, value: unknown): unknown {
+  if (value === null || value === undefined) return isRepeated === true ? [] : null;
   return convert === undefined ? value : convert(value as never);
+}
+
+/** Returns a function that converts the values of a top-level column, and throws FILE_DAMAGED for one that is invalid. */
+export function valueConverter(decoder: ValueDecoder, path: string): (value: unknown) => unknown {
+  return (value) => {
+    try {
+      return decodeValue(decoder, value);
+    } catch (cause) {
+      throw decodingError(path, cause);
+    }
+  };
 }
 
 /** `requested` is the type that the user's schema gives the node. It decides whether timestamps are read as text. */
 export function decoderOf(node: SchemaTree, file: DecodedFile, requested = UNKNOWN_TYPE): ValueDecoder {
   if (!isRepeated(node)) return itemDecoder(node, file, requested);
-  return listDecoder(itemDecoder(node, file, typeOfPart(requested, "item")));
+  return { ...listDecoder(itemDecoder(node, file, typeOfPart(requested, "item"))), isRepeated: true };
 }
 
 /** The decoder of one occurrence of a node. */
@@ -111,29 +128,15 @@ function itemDecoder(node: SchemaTree, file: DecodedFile, requested: ValueType):
   return unwrapping(repeated, mapDecoder(part(first, "key"), part(second, "value")));
 }
 
-/**
- * hyparquet assembles a VARIANT from its shredded columns before they could be converted here, so a decimal would lose
- * its scale and a date would be a number.
- */
 function variantDecoder(node: SchemaTree, file: DecodedFile): ValueDecoder {
-  const needsConversion = (part: SchemaTree): boolean =>
-    part.children.length > 0
-      ? part.children.some(needsConversion)
-      : ["decimal", "Date"].includes(scalarDecoder(part, file, UNKNOWN_TYPE).type) ||
-        annotationOf(part.element) === "TIME";
-  const reject = () => {
-    throw unsupportedFile(
-      file.path,
-      `the Parquet column "${node.path.join(".")}" is a VARIANT with shredded decimals, dates or times, which Volley ` +
-        "cannot read. Leave it out with the option columns or a schema, or write it as JSON",
-    );
-  };
-  const stored: ValueType = { kind: "unknown", opaque: "VARIANT" };
-  return { type: "variant", stored, convert: needsConversion(node) ? reject : undefined };
+  const columns = structDecoder(node, file, UNKNOWN_TYPE);
+  const convert = (stored: unknown) => decodeVariant(decodeValue(columns, stored) as never);
+  return { type: "variant", stored: { kind: "unknown", opaque: "VARIANT" }, convert };
 }
 
 function unwrapping({ element }: SchemaTree, decoder: ValueDecoder): ValueDecoder {
-  return { ...decoder, convert: (wrapper: Record<string, unknown>) => decodeValue(decoder, wrapper[element.name]) };
+  const { type, stored } = decoder;
+  return { type, stored, convert: (wrapper: Record<string, unknown>) => decodeValue(decoder, wrapper[element.name]) };
 }
 
 function listDecoder(item: ValueDecoder): ValueDecoder {
@@ -185,10 +188,18 @@ function scalarDecoder(node: SchemaTree, file: DecodedFile, requested: ValueType
   const type = TYPE_NAMES[stored.kind] ?? stored.kind;
   if (stored.kind === "date" && isTemporal(stored.stored)) {
     const tick = element.type === "INT96" ? 1n : tickOf(stored.stored);
-    return { type, stored, convert: file.checkCalendar(node, tick, timeReader(tick, requested)) };
+    const read = file.checkCalendar(node, tick, timeReader(tick, requested));
+    return { type, stored, convert: element.type === "INT96" ? (bits: bigint) => read(nanosecondsOf(bits)) : read };
   }
   // The copy does not retain the page.
   return { type, stored, convert: stored.kind === "bytes" ? (bytes: Uint8Array) => new Uint8Array(bytes) : undefined };
+}
+
+/** An INT96 has a Julian day in its upper bits, and the nanoseconds since midnight in the lower 64. */
+function nanosecondsOf(bits: bigint): bigint {
+  const [day, time] = [tickOf("date"), BigInt.asUintN(64, bits)];
+  if (time > day) throw new Error("an INT96 timestamp has an invalid time of day");
+  return ((bits >> 64n) - JULIAN_DAY_OF_1970) * day + time;
 }
 
 type StoredInteger = number | bigint | Uint8Array;

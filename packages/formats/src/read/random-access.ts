@@ -81,10 +81,18 @@ export function decoding<T>(path: string, step: () => T): T {
   try {
     return step();
   } catch (cause) {
-    if (VolleyError.is(cause)) throw cause;
-    const message = cause instanceof Error ? cause.message : String(cause);
-    throw (/unsupported|not supported/i.test(message) ? unsupportedFile : damagedFile)(path, message, cause);
+    throw decodingError(path, cause);
   }
+}
+
+export function decodingError(path: string, cause: unknown): VolleyError {
+  if (VolleyError.is(cause)) return cause;
+  const message = cause instanceof Error ? cause.message : String(cause);
+  return (/unsupported|not supported|unrecognized type/i.test(message) ? unsupportedFile : damagedFile)(
+    path,
+    message,
+    cause,
+  );
 }
 
 export function hasMagic(bytes: Uint8Array, magic: string): boolean {

@@ -1,5 +1,5 @@
 import { type BadRecordsOption, type ReadCsvOptions, type RowSchema, VolleyError } from "volley";
-import { CallSite, checkOptions, isZodSchema, readRecordFiles } from "volley/extend";
+import { CallSite, canonicalEncoding, checkOptions, isZodSchema, readRecordFiles } from "volley/extend";
 import { deltaTable } from "../sources/delta-table.js";
 import type { FileFormat } from "../sources/file-format.js";
 import { FileSource } from "../sources/file-table.js";
@@ -15,8 +15,14 @@ import type { SessionState } from "./session-state.js";
 /** A file, a directory or a glob pattern, or several of them. Each may be local, `s3://`, or one `http(s)://` file. */
 export type Paths = string | URL | readonly (string | URL)[];
 
+/** The options of CSV and JSON files. */
+export interface TextOptions {
+  /** An encoding of `textFile`, such as "utf-16" or "windows-1252". The default is UTF-8; in others, files are not split. */
+  readonly encoding?: string | undefined;
+}
+
 /** The dialect of CSV files. */
-export interface CsvOptions {
+export interface CsvOptions extends TextOptions {
   /** Whether each file starts with the names of the columns. The default is true. */
   readonly header?: boolean | undefined;
   /** The field separator. The default is a comma. */
@@ -37,7 +43,7 @@ export interface ZodReadOptions<T> {
   readonly badRecords?: BadRecordsOption | undefined;
 }
 
-interface SchemaOptions {
+interface SchemaOptions extends TextOptions {
   readonly schema?: Schema | RowSchema | undefined;
   readonly badRecords?: BadRecordsOption | undefined;
 }
@@ -98,13 +104,13 @@ export class DataFrameReader {
   }
 
   /** Reads one JSON object per line, with the fields that a zod schema names. */
-  json<T>(paths: Paths, options: ZodReadOptions<T>): DataFrame<T>;
+  json<T>(paths: Paths, options: TextOptions & ZodReadOptions<T>): DataFrame<T>;
   /** Reads one JSON object per line. The schema selects fields by name and determines the row type. */
-  json<const S extends Schema>(paths: Paths, options: { readonly schema: S }): DataFrame<RowOf<S>>;
+  json<const S extends Schema>(paths: Paths, options: TextOptions & { readonly schema: S }): DataFrame<RowOf<S>>;
   /** Reads one JSON object per line, and infers the types as DuckDB does. The type argument is not checked. */
-  json<T = Row>(paths: Paths, options?: { readonly schema?: undefined }): DataFrame<T>;
+  json<T = Row>(paths: Paths, options?: TextOptions & { readonly schema?: undefined }): DataFrame<T>;
   json(paths: Paths, options: SchemaOptions = {}): DataFrame<unknown> {
-    checkOptions(options, "read.json", ["schema", "badRecords"]);
+    checkOptions(options, "read.json", ["schema", "badRecords", "encoding"]);
     return this.#read(JSON_LINES, paths, options);
   }
 
@@ -113,7 +119,7 @@ export class DataFrameReader {
    *
    * @example session.read.csv("orders/", { schema: z.object({ country: z.string(), total: z.number().nullable() }) })
    */
-  csv<T>(paths: Paths, options: Omit<CsvOptions, "escape"> & ZodReadOptions<T>): DataFrame<T>;
+  csv<T>(paths: Paths, options: CsvOptions & ZodReadOptions<T>): DataFrame<T>;
   /**
    * Reads CSV files. A schema of type names goes by position, and determines the row type. An action fails with
    * `INVALID_DATA` if a header has the schema's names in another order.
@@ -125,7 +131,16 @@ export class DataFrameReader {
   csv<T = Row>(paths: Paths, options?: CsvOptions & { readonly schema?: undefined }): DataFrame<T>;
   csv(paths: Paths, options: CsvOptions & SchemaOptions = {}): DataFrame<unknown> {
     const method = "read.csv";
-    checkOptions(options, method, ["schema", "badRecords", "header", "sep", "quote", "escape", "nullValue"]);
+    checkOptions(options, method, [
+      "schema",
+      "badRecords",
+      "header",
+      "sep",
+      "quote",
+      "escape",
+      "nullValue",
+      "encoding",
+    ]);
     const { header = true, sep = ",", quote = '"', nullValue = "" } = options;
     const dialect = { header, sep, quote, escape: options.escape ?? quote, nullValue };
     const isText = (value: unknown, min: number, max: number) =>
@@ -141,8 +156,6 @@ export class DataFrameReader {
     if (!isText(nullValue, 0, 1000) || nullValue.includes(sep)) {
       throw invalidArgument(method, "a string without the separator as nullValue", nullValue);
     }
-    if (isZodSchema(options.schema) && dialect.escape !== quote)
-      throw invalidArgument(method, "only the quote as escape if the schema is of zod", dialect.escape);
     return this.#read(csvFormat(dialect), paths, options);
   }
 
@@ -182,7 +195,10 @@ export class DataFrameReader {
     } else {
       if (options.badRecords !== undefined)
         throw new VolleyError("INVALID_ARGUMENT", `${method}: badRecords needs a zod schema`);
-      const source = new FileSource(format, list, schema?.types);
+      const { encoding: label = "utf-8" } = options;
+      const encoding = typeof label === "string" ? canonicalEncoding(label) : undefined;
+      if (encoding === undefined) throw invalidArgument(method, 'the name of an encoding, such as "utf-16"', label);
+      const source = new FileSource(encoding === "utf-8" ? format : { ...format, encoding }, list, schema?.types);
       table = (action) => source.table(action);
     }
     return new DataFrame(this.#session, {

@@ -16,6 +16,8 @@ export interface FileDescription {
 /** The parts of reading files that depend on their format. */
 export interface FileFormat {
   readonly name: FileLayout["format"];
+  /** The encoding of text files, unless it is UTF-8. */
+  readonly encoding?: string;
   /** `declared` are the columns of the user's schema. Without a schema, `files` is not empty. */
   describe(
     files: readonly InputFile[],

@@ -189,6 +189,7 @@ function reasonToDistribute(listing: Listing): string | undefined {
   if (files.some(({ path }) => !isAbsolute(path))) return "it reads remote files";
   if (totalBytes(files) <= MIN_SPLIT_BYTES) return undefined;
   if (files.some(({ codec }) => codec !== undefined)) return "it reads compressed files";
+  if (files.some(({ encoding }) => encoding !== undefined)) return "it converts text to UTF-8";
   return isInferredJson(listing) ? "it checks the fields of JSON without a schema" : undefined;
 }
 
@@ -202,7 +203,7 @@ function plainBytes({ name, type }: TableColumn, { bytesPerValue }: FileDescript
 export async function listFiles(format: FileFormat, paths: readonly (string | URL)[], { context }: Action) {
   const isParquet = format.name === "parquet";
   const listed = await fileSystem(context).listFiles(paths, { subdirectories: "all", raw: isParquet });
-  return isParquet ? listed : listed.filter(({ size }) => size > 0);
+  return isParquet ? listed : listed.flatMap((file) => (file.size > 0 ? [{ ...file, encoding: format.encoding }] : []));
 }
 
 /** Returns the size of the splits of these files. */

@@ -140,9 +140,9 @@ async function copySamples(
 /** Returns whole records from the start of a file: as many as DuckDB looks at, unless they are very long. */
 async function readSample(file: InputFile, quoting: Quoting, { context, signal }: Action): Promise<Uint8Array> {
   for (let bytes = MIN_SAMPLE_BYTES; ; bytes *= 4) {
-    // Only tasks can decompress.
+    // Only tasks can decompress and transcode.
     const head =
-      file.codec === undefined
+      (file.codec ?? file.encoding) === undefined
         ? await fileSystem(context).readRange(file, 0, bytes)
         : await createSource(context, [file], readHead.bind(undefined, bytes), { name: "inferSchema" }).first({
             signal,

@@ -12,6 +12,8 @@ import { requireSchemaOrder } from "./csv-header.js";
 import { CsvScanner, NO_QUOTING, type Quoting } from "./csv-scanner.js";
 import { type DeltaLayout, type FileView, viewOfDeltaFile } from "./delta-file.js";
 import { type KernelConnection, newScratchDirectory } from "./kernel.js";
+import { rejectLegacyDates } from "./legacy-calendar.js";
+import { rejectLegacyLists } from "./legacy-lists.js";
 import { stageColumns, stageFooter } from "./parquet-file.js";
 import { readChunks } from "./pieces.js";
 import { type RowGroupRun, selectRowGroups } from "./row-groups.js";
@@ -175,6 +177,11 @@ export async function stageParts(
   for (const path of extra) await writeEmptyFile(spec.stored, path, connection);
   for (const { reader, files } of scans)
     for (const file of files) file.query = scanQuery(spec, { reader, files: [file] }, extra);
+  if (layout.format === "parquet") {
+    const files = scans.flatMap((scan) => scan.files);
+    await rejectLegacyLists(files, spec.selected, connection, layout.delta !== undefined);
+    await rejectLegacyDates(files, spec.selected, connection);
+  }
   return scans.map((scan) => scanQuery(spec, scan, extra)).join(" UNION ALL ");
 }
 

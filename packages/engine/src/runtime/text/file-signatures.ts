@@ -65,7 +65,7 @@ export function requireText(firstBytes: Uint8Array, path: string, encoding = "ut
   throw new VolleyError(
     "FILE_NOT_TEXT",
     `${path} is ${marked.toUpperCase()}, not ${encoding.toUpperCase()}: read it with ` +
-      `textFile(path, { encoding: "${marked}" }), or decode the bytes that binaryFiles returns`,
+      `the option { encoding: "${marked}" }, or decode the bytes that binaryFiles returns`,
     { details: { path } },
   );
 }

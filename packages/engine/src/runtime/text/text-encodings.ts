@@ -16,6 +16,8 @@ const MULTIBYTE_TRAIL_MIN = 0x30;
 /**
  * Returns the canonical name of an encoding, or undefined if it is unknown. "utf-16" is kept, and means that each
  * file's byte order mark decides.
+ *
+ * @example canonicalEncoding("latin1") // "iso-8859-1"
  */
 export function canonicalEncoding(label: string): string | undefined {
   const lowerCase = label.trim().toLowerCase();
@@ -30,10 +32,10 @@ export function canonicalEncoding(label: string): string | undefined {
   }
 }
 
-/** Returns a function that decodes successive chunks, and flushes when it is called without one. */
-export function chunkDecoder(encoding: string): (chunk?: Uint8Array) => string {
+/** Returns a function that decodes successive chunks, and flushes when it is called without one. With `fatal`, invalid bytes throw. */
+export function chunkDecoder(encoding: string, { fatal = false } = {}): (chunk?: Uint8Array) => string {
   if (encoding === "iso-8859-1") return (chunk) => (chunk === undefined ? "" : Buffer.from(chunk).toString("latin1"));
-  const decoder = new TextDecoder(encoding, { ignoreBOM: true });
+  const decoder = new TextDecoder(encoding, { ignoreBOM: true, fatal });
   // Streaming also avoids a shortcut in some Node versions that decodes windows-1252 as ISO-8859-1.
   return (chunk) => (chunk === undefined ? decoder.decode() : decoder.decode(chunk, { stream: true }));
 }

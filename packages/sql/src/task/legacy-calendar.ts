@@ -1,0 +1,58 @@
+/** Rejects the old dates and timestamps of Parquet files in Spark's legacy calendar, which DuckDB would misread. */
+
+import { legacyCalendarError, legacyCalendarLimit } from "volley/extend";
+import { fileList, quoteName } from "../base/sql-text.js";
+import type { SqlType } from "../types/sql-type.js";
+import type { SelectedColumn, StagedFile } from "./file-scan.js";
+import type { KernelConnection } from "./kernel.js";
+
+/** The Parquet types from which DuckDB reads these types in Spark's files and Delta tables. */
+const PARQUET_TYPES = [
+  ["DATE", "INT32"],
+  ["TIMESTAMP", "INT96"],
+  ["TIMESTAMP_TZ", "INT64"],
+  ["TIMESTAMP_TZ", "INT96"],
+] as const;
+
+/** Throws FILE_UNSUPPORTED. Only the files whose footer announces that calendar are scanned. */
+export async function rejectLegacyDates(
+  files: readonly StagedFile[],
+  selected: readonly SelectedColumn[],
+  connection: KernelConnection,
+): Promise<void> {
+  const checks = selected.flatMap(({ alias, column, isStored }) =>
+    PARQUET_TYPES.flatMap(([id, type]) => {
+      const earliest = isStored ? earliestOf(alias, column.type, id) : undefined;
+      return earliest === undefined ? [] : [{ name: column.name, type, earliest }];
+    }),
+  );
+  if (checks.length === 0) return;
+  const query = async (sql: string) => (await connection.run(sql)).getRows();
+  const pathToMetadata = new Map<unknown, Map<string, string>>();
+  const entries = await query(
+    `SELECT file_name, key::VARCHAR AS name, value::VARCHAR FROM parquet_kv_metadata(${fileList(files.map(({ localPath }) => localPath))})
+     WHERE name = 'org.apache.spark.version' OR name LIKE 'org.apache.spark.legacy%'`,
+  );
+  for (const [path, key, value] of entries)
+    pathToMetadata.set(path, (pathToMetadata.get(path) ?? new Map()).set(key, value ?? ""));
+  for (const file of files) {
+    for (const { name, type, earliest } of checks) {
+      const limit = legacyCalendarLimit(pathToMetadata.get(file.localPath) ?? new Map(), type);
+      if (limit === undefined) continue;
+      const old = await query(`SELECT 1 FROM (${file.query}) WHERE epoch_ms(${earliest}) < ${limit.getTime()} LIMIT 1`);
+      if (old.length > 0) throw legacyCalendarError(file.part.file.path, name, limit);
+    }
+  }
+}
+
+/** Returns an expression for the least value of the type `id` within a value, or undefined if it can have none. */
+function earliestOf(value: string, type: SqlType, id: string, depth = 0): string | undefined {
+  if (type.id === id) return value;
+  const parts = type.children.flatMap(({ name, type: child }, index) => {
+    if (type.id === "STRUCT") return earliestOf(`(${value}).${quoteName(name)}`, child, id, depth) ?? [];
+    const list = type.id === "MAP" ? `map_${index === 0 ? "keys" : "values"}(${value})` : value;
+    const item = earliestOf(`item${depth}`, child, id, depth + 1);
+    return item === undefined ? [] : [`list_min(list_transform(${list}, lambda item${depth}: ${item}))`];
+  });
+  return parts.length === 0 ? undefined : `least(${parts.join(", ")})`;
+}
