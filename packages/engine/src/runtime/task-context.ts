@@ -1,5 +1,6 @@
 /** The public view of the running task. */
 
+import { RUNNING_TASK_IO } from "../lib/task-warnings.js";
 import type { TaskIo } from "./task-io.js";
 
 /**
@@ -7,7 +8,6 @@ import type { TaskIo } from "./task-io.js";
  * Volley. A worker thread runs one task at a time, so one value per thread also serves asynchronous functions.
  */
 const RUNNING_TASK = Symbol.for("volley.runningTask");
-const RUNNING_TASK_IO = Symbol.for("volley.runningTaskIo");
 const thread = globalThis as { [RUNNING_TASK]?: TaskContext | undefined; [RUNNING_TASK_IO]?: TaskIo | undefined };
 
 /**

@@ -1,6 +1,6 @@
 /** Converts between the integers in which columns store dates and timestamps, and Dates or ISO 8601 text. */
 
-import { warnOnce } from "../runtime/task-warnings.js";
+import { warnOnce } from "../lib/task-warnings.js";
 import { parseIsoDate } from "./iso-date.js";
 import type { StoredType } from "./stored-type.js";
 import type { ScalarType, ValueType } from "./type.js";

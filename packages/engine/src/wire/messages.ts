@@ -29,7 +29,7 @@
 
 import { z } from "zod";
 import { ERROR_CODE_PATTERN, ERROR_FIELDS_MAX, type ErrorCode, type SerializedError } from "../lib/errors.js";
-import { TASK_WARNINGS_MAX, WARNING_LENGTH_MAX } from "../runtime/task-warnings.js";
+import { TASK_WARNINGS_MAX, WARNING_LENGTH_MAX } from "../lib/task-warnings.js";
 import { MEMO_FILES_MAX, PERMITS_MAX } from "./limits.js";
 
 export const WIRE_VERSION = 30;

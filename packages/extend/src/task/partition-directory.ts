@@ -1,6 +1,6 @@
 /** Writes Hive's `key=value` directory names, which `listFiles`, Spark and DuckDB read. */
 
-import { warnOnce } from "@volley/engine/runtime/task-warnings.js";
+import { warnOnce } from "@volley/engine/lib/task-warnings.js";
 
 const NULL_VALUE = "__HIVE_DEFAULT_PARTITION__";
 const EMPTY_VALUE_WARNING =

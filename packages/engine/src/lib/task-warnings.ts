@@ -1,6 +1,8 @@
 /** Warnings that tasks send to the driver with their results. */
 
-import { runningTaskIo } from "./task-context.js";
+/** The key under which a thread keeps the host of its running task, for all copies of this module. */
+export const RUNNING_TASK_IO = Symbol.for("volley.runningTaskIo");
+const thread = globalThis as { [RUNNING_TASK_IO]?: { warnings?: Set<string> | undefined } | undefined };
 
 /** The protocol's limits on the warnings of one task. */
 export const TASK_WARNINGS_MAX = 16;
@@ -11,7 +13,7 @@ export const WARNING_LENGTH_MAX = 1000;
  * every row. Outside a task, it does nothing.
  */
 export function warnOnce(message: string): void {
-  const io = runningTaskIo();
+  const io = thread[RUNNING_TASK_IO];
   if (io === undefined) return;
   io.warnings ??= new Set();
   if (io.warnings.size < TASK_WARNINGS_MAX) io.warnings.add(message.slice(0, WARNING_LENGTH_MAX));
