@@ -10,6 +10,8 @@ import { VolleyContext } from "volley";
 
 const sizes = process.argv.length > 2 ? process.argv.slice(2).map(Number) : [100, 250, 500, 1_000];
 const TASKS_PER_EXECUTOR = 10;
+/** The cost of heartbeats depends on the wall time, so frequent ones would blur the cost per task. */
+const HEARTBEATS = { heartbeatIntervalMs: 30_000, heartbeatTimeoutMs: 300_000 };
 
 async function driverCpuMs(f: () => Promise<unknown>): Promise<number> {
   const before = process.cpuUsage();
@@ -21,13 +23,15 @@ async function driverCpuMs(f: () => Promise<unknown>): Promise<number> {
 async function measure(count: number): Promise<number[]> {
   const secret = randomBytes(32).toString("hex");
   const options = { master: "external", driverHost: "127.0.0.1", insecure: true, secret, progress: false };
-  const vc = await VolleyContext.create({ ...options, logLevel: "error" });
+  const vc = await VolleyContext.create({ ...options, ...HEARTBEATS, logLevel: "error" });
   const standIns = fork(new URL("kit/stand-in-executors.ts", import.meta.url), {
     execArgv: ["--conditions=volley-source", "--import", "tsx"],
   });
+  const exited = new AbortController();
+  standIns.on("exit", () => exited.abort());
   const ask = async (message: object) => {
     standIns.send(message);
-    return (await once(standIns, "message"))[0] as { locationBytes: number };
+    return (await once(standIns, "message", { signal: exited.signal }))[0] as { locationBytes: number };
   };
   try {
     const driverUrl = `http://${vc.driverAddress}`;

@@ -9,6 +9,7 @@ import { FakeExecutor, type FakeExecutorOptions, succeeded } from "@volley/testk
 type Start = Pick<FakeExecutorOptions, "driverUrl" | "secret" | "applicationId"> & { readonly count: number };
 
 const SEGMENT_BYTES = 1_000;
+const STARTS_AT_ONCE = 50;
 const COUNT_RESULT = encodeRows([1], { idOf: () => undefined, byId: () => undefined as never });
 let locationBytes = 0;
 
@@ -41,6 +42,7 @@ async function start({ count, ...connection }: Start, executorId: string): Promi
 
 process.on("disconnect", () => process.exit());
 process.on("message", async (message: Start) => {
-  for (let index = 0; index < (message.count ?? 0); index++) await start(message, String(index));
+  const ids = Array.from({ length: message.count ?? 0 }, (_, index) => String(index));
+  while (ids.length > 0) await Promise.all(ids.splice(0, STARTS_AT_ONCE).map((id) => start(message, id)));
   process.send?.({ locationBytes });
 });

@@ -10,7 +10,9 @@ import {
   Accumulator,
   VolleyContext as Context,
   HashPartitioner,
+  mapBatches,
   Partitioner,
+  packVectors,
   RDD,
   StorageLevel,
   TaskContext,
@@ -72,7 +74,7 @@ export async function createWorld(vc: VolleyContext): Promise<Record<string, unk
   await vc.parallelize([{ x: 1.5 }], 1).saveAsArrowFile("points");
   return {
     ...{ Accumulator, HashPartitioner, Partitioner, RDD, StorageLevel, TaskContext, VolleyContext: Context },
-    ...{ createInterface, readFileSync, tableFromArrays, ByUser, z },
+    ...{ createInterface, readFileSync, tableFromArrays, ByUser, z, mapBatches, packVectors },
     Longest: MaxAccumulator,
     vc,
     rdd: numbers,

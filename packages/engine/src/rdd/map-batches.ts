@@ -30,7 +30,7 @@ export interface BatchOptions {
  *
  * @param f receives one iterable of batches per parent, then the partition index, and returns an iterable of rows
  * @throws UNEQUAL_PARTITIONS from the action, if the parents differ in their number of partitions
- * @example mapBatches(blocks, function* (batches) { for (const batch of batches) yield batch.rowCount; })
+ * @example mapBatches(numbers, function* (batches) { for (const batch of batches) yield batch.rowCount; })
  */
 export function mapBatches<const P extends Parents, U>(
   parents: P,
