@@ -11,7 +11,7 @@ import { VolleyContext } from "volley";
 const sizes = process.argv.length > 2 ? process.argv.slice(2).map(Number) : [100, 250, 500, 1_000];
 const TASKS_PER_EXECUTOR = 10;
 /** The cost of heartbeats depends on the wall time, so frequent ones would blur the cost per task. */
-const HEARTBEATS = { heartbeatIntervalMs: 30_000, heartbeatTimeoutMs: 300_000 };
+const HEARTBEATS = { heartbeatIntervalMs: 30_000, executorLossTimeoutMs: 300_000 };
 
 async function driverCpuMs(f: () => Promise<unknown>): Promise<number> {
   const before = process.cpuUsage();
