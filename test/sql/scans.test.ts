@@ -219,8 +219,8 @@ it("checks a zod schema of plain types in DuckDB, with the values and errors of 
 it("posts the plan with the metrics of each stage", async () => {
   let stages: readonly QueryStage[] | undefined;
   vc.addListener({
-    onQueryPlan(event) {
-      stages = event.stages;
+    onEvent(event) {
+      if (event.kind === "queryPlan") stages = event.stages;
     },
   });
   await always.sql("select id % 3, count(*) from t group by 1").collect();

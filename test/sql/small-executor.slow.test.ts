@@ -20,7 +20,7 @@ it("is distributed if an aggregate that cannot spill runs out of memory", async 
     `COPY (SELECT range % 5000 AS k, repeat(md5(range::VARCHAR), 16) AS text FROM range(200000)) TO '${path}' (ROW_GROUP_SIZE 4096)`,
   );
   const plans: string[] = [];
-  vc.addListener({ onQueryPlan: ({ plan }) => void plans.push(plan) });
+  vc.addListener({ onEvent: (event) => void (event.kind === "queryPlan" && plans.push(event.plan)) });
   const query = session.sql`select sum(length(list_distinct(texts))) as n from (select list(text) as texts from ${session.read.parquet(path)} group by k)`;
   expect(await query.collect()).toEqual([{ n: 200_000 }]);
   expect(plans.at(-1)).toMatch(/^Distributed, because one DuckDB query ran out of memory/);

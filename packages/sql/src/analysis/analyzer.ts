@@ -21,6 +21,8 @@ const DISABLED_OPTIMIZERS = [
   "in_clause",
   "grouping_sets",
   "partial_aggregate_pushdown",
+  // Tasks apply it to their fragments. Here it would add a projection for each step of a chain of columns.
+  "common_subexpressions",
 ];
 
 interface DeclaredTable {
