@@ -54,6 +54,7 @@ try {
     // Some queries leave the order of ties open.
     const expected = comparable(await expectedRows(duckDb, sql), false);
     if (expected.length === 0) empty++;
+    if (number % 10 === 0) console.log(`query ${number}...`);
     for (const [distribute, session] of Object.entries(sessions)) {
       const problem = await actualRows(session, sql).then(
         (rows) => (isDeepStrictEqual(comparable(rows, false), expected) ? undefined : "the rows differ from DuckDB's"),

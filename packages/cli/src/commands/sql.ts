@@ -26,6 +26,7 @@ export function sqlCommand(): Command {
     .option("--quote <character>", 'CSV: the quote character, or "" for none')
     .option("--escape <character>", "CSV: the character before a quote inside a quoted field")
     .option("--null-value <text>", "CSV: the text of a null value")
+    .option("--encoding <name>", "CSV and JSON: the encoding, such as windows-1252 (default: UTF-8)")
     .addOption(masterOption())
     .action(runQuery);
 }
@@ -74,6 +75,6 @@ async function readTable(vc: VolleyContext, session: SqlSession, path: string, c
     );
   }
   if (extension === "parquet") return session.read.parquet(path);
-  if (extension.includes("json")) return session.read.json(path);
+  if (extension.includes("json")) return session.read.json(path, { encoding: csv.encoding });
   return session.read.csv(path, { ...csv, sep: csv.sep?.replace("\\t", "\t") ?? (extension === "tsv" ? "\t" : ",") });
 }
