@@ -1,7 +1,15 @@
 /** Idle inputs, future and late rows, and draining. */
 
 import { expect, it, vi } from "vitest";
-import { foreachBatch, iterableSource, type LateRow, memorySink, memorySource, readStream } from "volley/streaming";
+import {
+  fileSink,
+  foreachBatch,
+  iterableSource,
+  type LateRow,
+  memorySink,
+  memorySource,
+  readStream,
+} from "volley/streaming";
 import { allRows, feed, gate, sharedContext, sorted, warningsOf } from "./kit.ts";
 
 const context = sharedContext();
@@ -52,6 +60,11 @@ it("gives late rows to lateRowSink without computing them again", async () => {
   await feed(query, source, [50], [5, 49, 50]);
   expect(sorted(allRows(lateRowSink))).toEqual([49, 5].map((row) => ({ operator: "window", eventTime: row, row })));
   expect(calls.value).toHaveLength(4);
+});
+
+it("rejects one directory for both the output and the late rows", async () => {
+  const options = { sink: fileSink("out"), lateRowSink: fileSink("./out/") };
+  await expect(readStream(context(), memorySource()).writeStream(options)).rejects.toThrow("different places");
 });
 
 it("draining commits the rows that were read, without waiting for the trigger", async () => {

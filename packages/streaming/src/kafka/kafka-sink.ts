@@ -1,7 +1,7 @@
 import { checkOptions, partitionOfKey, postEvent } from "volley/extend";
 import { requireText } from "../core/arguments.js";
 import { currentQuery } from "../sinks/current-query.js";
-import type { Sink } from "../sinks/sink.js";
+import { type AttachableSink, DESTINATION, type Sink } from "../sinks/sink.js";
 import { retrying } from "./client.js";
 import { CONNECTION_OPTIONS, type KafkaConnectionOptions, parseCluster } from "./connection-options.js";
 import { describeWrite, writePartition } from "./write-partition.js";
@@ -44,7 +44,8 @@ export function kafkaSink(options: KafkaSinkOptions): Sink<KafkaMessage> {
   const cluster = parseCluster(options, "kafkaSink");
   requireText(topic, "kafkaSink: topic");
   requireText(transactionalId, "kafkaSink: transactionalId");
-  return {
+  const sink: Sink<KafkaMessage> & AttachableSink = {
+    [DESTINATION]: `kafka ${transactionalId} ${topic}`,
     addBatch(rdd, batchId, query) {
       const { queryId, numPartitions } = currentQuery(rdd.context, "kafkaSink");
       const target = { cluster, topic, transactionalId, queryId, batchId };
@@ -61,6 +62,7 @@ export function kafkaSink(options: KafkaSinkOptions): Sink<KafkaMessage> {
       });
     },
   };
+  return sink;
 }
 
 /** Rows with the same key stay together and in order. Invalid rows are rejected when they are written. */

@@ -199,7 +199,7 @@ class RunningQuery implements StreamingQuery {
   async stop(options: { readonly drain?: boolean | undefined } = {}): Promise<void> {
     checkOptions(options, "stop", ["drain"]);
     requireOneOf(options.drain ?? false, "stop: drain", [true, false]);
-    if (options.drain && this.#isActive) {
+    if (options.drain) {
       this.#execution.drain();
       return this.#context.getJobTags().has(this.#jobTag) ? undefined : this.awaitTermination();
     }
@@ -214,7 +214,7 @@ class RunningQuery implements StreamingQuery {
     return this.stop();
   }
 
-  async #run({ recovered, close, settings }: QueryParts): Promise<void> {
+  async #run({ recovered, close, settings, checkpoint }: QueryParts): Promise<void> {
     const listener = { onApplicationEnd: () => this.#onContextStopped() };
     this.#context.addListener(listener);
     try {
@@ -225,7 +225,7 @@ class RunningQuery implements StreamingQuery {
     } catch (error) {
       const canRestart = settings.checkpointLocation !== undefined;
       if (!this.#stopping.signal.aborted)
-        this.#fail(canRestart ? withRecovery(error, this.#execution.openBatchId) : error);
+        this.#fail(canRestart ? withRecovery(error, checkpoint.directory.path, this.#execution.openBatchId) : error);
     }
     this.#context.removeListener(listener);
     const releases = await Promise.allSettled(this.#execution.release());
@@ -281,13 +281,9 @@ class RunningQuery implements StreamingQuery {
 }
 
 /** Adds to a failure how the query can continue. The errors about the checkpoint itself have their own advice. */
-function withRecovery(error: unknown, openBatchId: number | undefined): unknown {
-  if (
-    !VolleyError.is(error) ||
-    error.code.startsWith("CHECKPOINT_") ||
-    error.message.includes("the checkpoint is damaged")
-  )
-    return error;
+function withRecovery(error: unknown, checkpointPath: string, openBatchId: number | undefined): unknown {
+  if (!VolleyError.is(error) || error.code.startsWith("CHECKPOINT_")) return error;
+  if (error.code === "FILE_DAMAGED" && error.details.path?.startsWith(`${checkpointPath}/`)) return error;
   const skipping = openBatchId === undefined ? "" : `, or skip this batch's input with skipBatch: ${openBatchId}`;
   const message = `${error.message}\nThe checkpoint keeps the state. Fix the cause and restart the query${skipping}.`;
   const extended = new VolleyError(error.code, message, { cause: error.cause, details: error.details });

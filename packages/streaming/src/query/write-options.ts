@@ -3,7 +3,7 @@ import { invalidArgument, requireCount, requireOneOf, requirePath, requireText }
 import { type Duration, parseDuration } from "../core/duration.js";
 import type { LateRow } from "../operators/event-time.js";
 import type { OutputMode } from "../operators/stateful-operator.js";
-import type { Sink } from "../sinks/sink.js";
+import { type AttachableSink, DESTINATION, type Sink } from "../sinks/sink.js";
 
 /**
  * When batches start. `processingTime` is the least time between two starts. `availableNow` processes the rows that the
@@ -64,7 +64,10 @@ export function parseWriteOptions(options: WriteStreamOptions<unknown>): QuerySe
   const { sink, lateRowSink, checkpointLocation, numPartitions, queryName, skipBatch } = rest;
   requireSink(sink, "writeStream");
   if (lateRowSink !== undefined) requireSink(lateRowSink, "writeStream: lateRowSink");
-  if (lateRowSink === sink) throw invalidArgument("writeStream: sink and lateRowSink must be two different sinks");
+  // The second write of a batch to one destination would be skipped as a repeated one.
+  const destinationOf = (to: Sink<never> | undefined) => (to as AttachableSink | undefined)?.[DESTINATION] ?? to;
+  if (destinationOf(lateRowSink) === destinationOf(sink))
+    throw invalidArgument("writeStream: sink and lateRowSink must write to different places");
   if (queryName !== undefined) requireText(queryName, "writeStream: queryName");
   if (skipBatch !== undefined) requireInteger(skipBatch, "writeStream", "skipBatch", 0);
   if (!Array.isArray(allowChanges))

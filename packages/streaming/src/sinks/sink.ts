@@ -37,12 +37,16 @@ export const CHECK = Symbol("check");
 /** The key of an optional method by which a sink learns of the query that writes to it. */
 export const ATTACH = Symbol("attach");
 
+/** The key of an optional property that identifies where a sink records the batches that it has written. */
+export const DESTINATION = Symbol("destination");
+
 export interface AttachedQuery {
   awaitTermination(): Promise<void>;
   stop(): Promise<void>;
 }
 
 export interface AttachableSink {
+  readonly [DESTINATION]?: string;
   [CHECK]?(context: VolleyContext): void;
   [ATTACH]?(query: AttachedQuery): void;
 }

@@ -42,8 +42,14 @@ export function compareEntries(a: Entry, b: Entry): number {
 /** Takes entries from newest to oldest, and returns the newest version of each, in order. */
 export function newestVersions(entries: Entry[]): Entry[] {
   if (entries.length < 2) return entries;
+  // Usually all are versions of one entry, and calling `sort` would take longer than the rest.
+  for (let at = 1; at < entries.length; at++) {
+    if (compareEntries(entries[at - 1]!, entries[at]!) <= 0) continue;
+    entries.sort(compareEntries);
+    break;
+  }
   const newest: Entry[] = [];
-  for (const entry of entries.sort(compareEntries)) {
+  for (const entry of entries) {
     let isHidden = false;
     for (let at = newest.length - 1; !isHidden && at >= 0 && compareEntries(newest[at]!, entry) === 0; at--)
       isHidden = keysEqual(newest[at]!.key, entry.key);

@@ -2,7 +2,7 @@
 
 import { keysEqual } from "volley/extend";
 import { ABSENT, createEntry, type Entry, type Maybe, NEVER } from "./entry.js";
-import type { Changes, StateUpdater } from "./state-tasks.js";
+import type { Changes, KeyInput, StateUpdater } from "./state-tasks.js";
 
 /** The behavior of such an operator in one batch. A key has state `S`, and at most one input `I` per batch. */
 export interface StateLogic<K = unknown, S = unknown, I = unknown> {
@@ -61,16 +61,25 @@ export function keyedUpdater(createLogic: () => StateLogic, expiry: Expiry): Sta
     changes.entries.push(entry);
   }
 
+  function* visitKeys(hash: number, inputs: readonly KeyInput[], stored: Entry[], changes: Changes) {
+    for (const [key, input] of inputs) {
+      const at = stored.findIndex((entry) => keysEqual(entry.key, key));
+      const old = at < 0 ? undefined : stored.splice(at, 1)[0];
+      yield* visitKey(hash, old === undefined ? key : old.key, old, input, changes);
+    }
+    for (const old of stored) yield* visitKey(hash, old.key, old, ABSENT, changes);
+  }
+
   return {
     visitsAllKeys: hasNewTimeToLive || logic.unchangedRow !== undefined,
-    *visit(hash, inputs, state, changes) {
+    visit(hash, inputs, state, changes) {
       const stored = state.read(hash);
-      for (const [key, input] of inputs) {
-        const at = stored.findIndex((entry) => keysEqual(entry.key, key));
-        const old = at < 0 ? undefined : stored.splice(at, 1)[0];
-        yield* visitKey(hash, old === undefined ? key : old.key, old, input, changes);
-      }
-      for (const old of stored) yield* visitKey(hash, old.key, old, ABSENT, changes);
+      const input = inputs[0];
+      const old = stored[0];
+      // Few keys share a hash, and another level of generators is a large part of the cost of a key.
+      if (inputs.length === 1 && stored.length <= 1 && (old === undefined || keysEqual(old.key, input![0])))
+        return visitKey(hash, old === undefined ? input![0] : old.key, old, input![1], changes);
+      return visitKeys(hash, inputs, stored, changes);
     },
   };
 }

@@ -39,6 +39,11 @@ class Cursor {
     return this.#page < this.#pages.length ? this.#pages[this.#page]!.hashes[this.#index]! : NEVER;
   }
 
+  /** Moves forward to the first entry with at least this hash. In a large batch, that is usually the current one. */
+  skipTo(hash: number): void {
+    if (this.hash < hash) this.seek(hash, undefined);
+  }
+
   seek(hash: number, range: TimeRange | undefined): void {
     const pages = this.#pages;
     const isBefore = (page: number, index: number) => {
@@ -85,14 +90,19 @@ export class StateReader {
     this.#cursors = segments.map((pages) => new Cursor(pages)).reverse();
   }
 
-  /** Returns the live entries with this hash, in order. They may belong to several keys. */
+  /**
+   * Returns the live entries with this hash, in order. They may belong to several keys. Without `range`, the
+   * hash must be larger than all that were read before.
+   */
   read(hash: number, range?: TimeRange): Entry[] {
     const entries: Entry[] = [];
     for (const cursor of this.#cursors) {
-      cursor.seek(hash, range);
+      if (range === undefined) cursor.skipTo(hash);
+      else cursor.seek(hash, range);
       cursor.take(hash, range, entries);
     }
-    return newestVersions(entries).filter(isLive);
+    const newest = newestVersions(entries);
+    return newest.every(isLive) ? newest : newest.filter(isLive);
   }
 
   /** The least hash after those that were read or taken, or NEVER. */

@@ -104,7 +104,9 @@ class SortedInputs {
       throw new VolleyError("RECORD_TOO_LARGE", `a partition of the batch has ${inputs.length} keys. ${advice}`);
     }
     this.#inputs = inputs;
-    this.#order = new Float64Array(inputs.map((input, index) => hashOf(input[0]) * BATCH_KEYS_MAX + index)).sort();
+    this.#order = new Float64Array(inputs.length);
+    for (let at = 0; at < inputs.length; at++) this.#order[at] = hashOf(inputs[at]![0]) * BATCH_KEYS_MAX + at;
+    this.#order.sort();
   }
 
   get nextHash(): number {
