@@ -18,6 +18,15 @@ function file(name: string, contents: string | Uint8Array): string {
 }
 
 describe("CSV", () => {
+  it("rejects a malformed header, after which DuckDB would return no rows", async () => {
+    const read = (name: string, text: string) =>
+      session.read.csv(file(name, text), { schema: { name: "varchar", delay: "double" } }).collect();
+    for (const [index, header] of ['"name";"delay"', 'name,"delay"x', 'name,"delay'].entries())
+      expect((await errorOf(read(`header${index}.csv`, `${header}\na,1\n`))).code).toBe("FILE_DAMAGED");
+    expect(await read("quoted-header.csv", '"name","de""\nlay"\r\na,1\r\n')).toEqual([{ name: "a", delay: 1 }]);
+    expect(await read("marked-header.csv", '\uFEFF"name","delay"\na,1')).toEqual([{ name: "a", delay: 1 }]);
+  });
+
   it("is split exactly, even inside quoted line breaks", async () => {
     const rows = Array.from({ length: 40 }, (_, id) => ({
       id,

@@ -50,7 +50,8 @@ try {
   const numbers = values.queries?.split(",").map(Number) ?? queries.map((_, index) => index + 1);
   let [failures, empty] = [0, 0];
   for (const number of numbers) {
-    const sql = queries[number - 1]!.replace(/;\s*$/, "");
+    // Query 90 has an alias that has since become a reserved word.
+    const sql = queries[number - 1]!.replace(/;\s*$/, "").replace(/\) AT,/, ') "at",');
     // Some queries leave the order of ties open.
     const expected = comparable(await expectedRows(duckDb, sql), false);
     if (expected.length === 0) empty++;

@@ -47,5 +47,15 @@ export class CsvScanner {
   }
 }
 
+/** Returns the first record without its line end. With `endsAtLineFeed`, a lone carriage return does not end it. */
+export function headerRecord(head: Uint8Array, quoting: Quoting, endsAtLineFeed: boolean): string {
+  const quotes = new CsvQuotes({ ...quoting, allowsSpaces: true });
+  let start = head[0] === 0xef && head[1] === 0xbb && head[2] === 0xbf ? 3 : 0;
+  while (head[start] === 10 || head[start] === 13) start++;
+  let end = quotes.readLine(head, start);
+  while (endsAtLineFeed && end >= 0 && quotes.state !== "afterLineFeed") end = quotes.readLine(head, end);
+  return new TextDecoder().decode(head.subarray(start, end < 0 ? head.length : end)).replace(/\r?\n$|\r$/, "");
+}
+
 /** The quoting of JSON Lines, in which every line feed ends a record. */
 export const NO_QUOTING: Quoting = { sep: "", quote: "", escape: "" };

@@ -9,7 +9,7 @@ import type { RangeOperand, RangeTest } from "../logical/nodes.js";
 import { allOf } from "../logical/range-tests.js";
 import { fieldType, type SqlType, scalarType, structType, type TableColumn } from "../types/sql-type.js";
 import { requireSchemaOrder } from "./csv-header.js";
-import { CsvScanner, NO_QUOTING, type Quoting } from "./csv-scanner.js";
+import { CsvScanner, headerRecord, NO_QUOTING, type Quoting } from "./csv-scanner.js";
 import { type DeltaLayout, type FileView, viewOfDeltaFile } from "./delta-file.js";
 import { type KernelConnection, newScratchDirectory } from "./kernel.js";
 import { rejectLegacyDates } from "./legacy-calendar.js";
@@ -360,10 +360,41 @@ async function stageLines(staging: Staging, maxBytes: number): Promise<Reader & 
     `parallel = ${isParallel || (isComplete && scanner.isInsideQuotes)}`,
   ].join(", ");
   const hasHeader = layout.header && part.start === 0;
+  if (hasHeader) await requireWellFormedHeader(layout.quoting, { options, lineEnd: scanner.lineEnd }, staging);
   if (hasHeader && layout.headerLine === undefined)
     await checkHeader(layout, stored, part, { path, options }, connection);
   const columns = columnsArgument(await csvColumns(layout, staging));
   return { options: `, ${options}, header = ${hasHeader}, ${columns}`, isComplete };
+}
+
+/** The header that each scan has last accepted, with its options. Most files of a table have the same one. */
+const specToHeader = new WeakMap<FileScanSpec, string>();
+
+/** DuckDB returns no rows and no error for a file whose header is malformed, so it has to find a row after that header. */
+async function requireWellFormedHeader(
+  quoting: Quoting,
+  { options, lineEnd }: { options: string; lineEnd: string | undefined },
+  { spec, file, scratchPath, connection }: Staging,
+): Promise<void> {
+  const [head = new Uint8Array()] = readChunks(file.localPath, HEADER_BYTES);
+  const header = headerRecord(head, quoting, lineEnd !== undefined);
+  const isSuspect = header.includes("\r") || (quoting.quote !== "" && header.includes(quoting.quote));
+  if (!isSuspect || specToHeader.get(spec) === options + header) return;
+  const path = scratchPath("probe");
+  writeFileSync(path, [header, spec.stored.map(() => "0").join(quoting.sep), ""].join(lineEnd ?? "\n"));
+  const asText = columnsArgument(spec.stored.map(({ name }) => ({ name, type: scalarType("VARCHAR") })));
+  const result = await connection.run(
+    `FROM read_csv(${fileList([path])}, ${options}, header = true, hive_partitioning = false, ${asText})`,
+  );
+  if ((await result.getRows()).length !== 1) {
+    const advice = "Check the options sep, quote and escape";
+    const shown = header.split("\n")[0]!.slice(0, 200);
+    throw new VolleyError(
+      "FILE_DAMAGED",
+      `${file.part.file.path} has a malformed header in line 1: ${shown}. ${advice}`,
+    );
+  }
+  specToHeader.set(spec, options + header);
 }
 
 /** Compares the header of a staged file with a schema that goes by position. */
