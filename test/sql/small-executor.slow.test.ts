@@ -1,12 +1,11 @@
 /** One DuckDB query on a local executor with little memory. */
 
-import { join } from "node:path";
 import { expect, it, vi } from "vitest";
 import { expr, SqlSession, sum } from "volley/sql";
 import { cpuTimeMs } from "../kit/processor-time.ts";
 import { errorOf, startFixture } from "./fixture.ts";
 
-const { vc, duckDb, directory } = await startFixture({ master: "local[2]", executorMemoryMiB: 400 });
+const { vc } = await startFixture({ master: "local[2]", executorMemoryMiB: 400 });
 const session = await SqlSession.create(vc);
 const executorPid = () =>
   vc
@@ -14,15 +13,11 @@ const executorPid = () =>
     .map(() => process.pid)
     .first();
 
-it("is distributed if an aggregate that cannot spill runs out of memory", async () => {
-  const path = join(directory, "notes.parquet");
-  await duckDb.run(
-    `COPY (SELECT range % 5000 AS k, repeat(md5(range::VARCHAR), 16) AS text FROM range(200000)) TO '${path}' (ROW_GROUP_SIZE 4096)`,
-  );
+it("is run again distributed if it runs out of memory, before the action fails", async () => {
   const plans: string[] = [];
   vc.addListener({ onEvent: (event) => void (event.kind === "queryPlan" && plans.push(event.plan)) });
-  const query = session.sql`select sum(length(list_distinct(texts))) as n from (select list(text) as texts from ${session.read.parquet(path)} group by k)`;
-  expect(await query.collect()).toEqual([{ n: 200_000 }]);
+  const query = session.sql`select length(list_distinct(list(repeat('x', 2000) || range))) n from range(400000)`;
+  expect((await errorOf(query.collect())).code).toBe("OUT_OF_MEMORY");
   expect(plans.at(-1)).toMatch(/^Distributed, because one DuckDB query ran out of memory/);
 });
 
