@@ -38,7 +38,7 @@ export function newScratchDirectory(): string {
 }
 
 /** Returns DuckDB's memory limit in the running slot. It never changes, so a retry spills at the same points. */
-export function slotMemory(): number {
+function slotMemory(): number {
   return Math.floor(runningTask().memory.slotShare * MEMORY_FRACTION);
 }
 
