@@ -199,7 +199,7 @@ function writeBootScript(out) {
 async function bundleUi(out) {
   const { metafile } = await build({
     absWorkingDir: ROOT,
-    entryPoints: ["packages/ui/src/main.tsx", "packages/ui/src/style.css"].map((path) => ({ in: path, out: "ui" })),
+    entryPoints: [{ in: "packages/ui/src/main.tsx", out: "ui" }],
     outdir: join(out, "ui"),
     bundle: true,
     minify: true,

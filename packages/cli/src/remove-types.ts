@@ -21,6 +21,19 @@ export function removeTypes(source: string, filePath: string): string {
   return `${code}\n//# sourceMappingURL=data:application/json;base64,${map}`;
 }
 
+/**
+ * Returns the JavaScript for the input of a REPL, or undefined if the input continues on the next line. Input with another
+ * syntax error is returned unchanged, so that Node reports it.
+ */
+export function removeTypesOfInput(input: string): string | undefined {
+  try {
+    return transform(input, { transforms: ["typescript"], disableESTransforms: true, keepUnusedImports: true }).code;
+  } catch (error) {
+    const { pos = -1, message } = error as Error & { pos?: number };
+    return pos >= input.trimEnd().length || /^Unterminated (?:template|comment)/.test(message) ? undefined : input;
+  }
+}
+
 function compile(source: string, filePath: string) {
   try {
     return transform(source, {

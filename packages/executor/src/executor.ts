@@ -91,6 +91,7 @@ export class Executor {
   #server: ExecutorServer | undefined;
   #crashReporter: CrashReportWriter | undefined;
   #epoch: number | undefined;
+  #cpuAtStart: NodeJS.CpuUsage | undefined;
   #ending = false;
   #invalidationScheduled = false;
   /** Whether the driver has more tasks waiting for this executor's slots. */
@@ -169,6 +170,7 @@ export class Executor {
     this.#dependencies.pool.attach(this.#poolHost());
     const { epoch, heartbeatIntervalMs } = await this.#register(this.#config.advertisedPort ?? this.#server.port);
     this.#epoch = epoch;
+    this.#cpuAtStart = process.cpuUsage();
     this.#reporter.start(epoch, heartbeatIntervalMs);
   }
 
@@ -381,6 +383,7 @@ export class Executor {
       serve: (slotId, task, request) => this.#service.serve(slotId, task, request),
       localInputBlocks: (task) => this.#service.localInputBlocks(task),
       closeStream: (slotId, stream) => this.#service.closeStream(slotId, stream),
+      profiled: (stageId, nodes) => this.#reporter.profile(stageId, nodes),
       printed: (text) => this.#reporter.output(text),
       lostBlock: (name) => this.#blocks.markLost(name),
       release: (slotId) => this.#service.release(slotId),
@@ -418,7 +421,9 @@ export class Executor {
   }
 
   #status(): NonNullable<ReportRequest["status"]> {
+    const { user, system } = process.cpuUsage(this.#cpuAtStart);
     return {
+      cpuMs: Math.round((user + system) / 1000),
       memoryUsedBytes: this.#blocks.usedBytes,
       memoryBytes: this.#config.memoryBytes,
       rssBytes: process.memoryUsage.rss(),

@@ -9,6 +9,7 @@ export {
   type OptionRules,
 } from "@volley/engine/lib/check-options.js";
 export type { ErrorRow as ErrorDefinition } from "@volley/engine/lib/errors.js";
+export { withoutSecrets } from "@volley/engine/lib/locations.js";
 export { requireActionOptions, requireInteger, requireRdd } from "@volley/engine/rdd/arguments.js";
 export type {
   DeletionVector,
@@ -29,6 +30,7 @@ export type { Destination } from "@volley/engine/schema/storable.js";
 export type { StoredType } from "@volley/engine/schema/stored-type.js";
 export type { DecimalType, Field, ScalarKind, StructType, ValueType } from "@volley/engine/schema/type.js";
 export { claimDirectory, type DirectoryClaim, lastEntry } from "@volley/storage/claim-directory.js";
+export { type ComputationOptions, runComputation } from "./computation.js";
 export { type ExistingTable, findExistingTable } from "./existing-table.js";
 export { alignCsvRanges, packRanges, splitFiles } from "./file-ranges.js";
 export { fileSystem } from "./file-system.js";

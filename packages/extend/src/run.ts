@@ -2,7 +2,9 @@ import { CallSite, optionsToCallSite } from "@volley/engine/lib/call-site.js";
 import { checkOptions, SIGNAL_RULE } from "@volley/engine/lib/check-options.js";
 import { type ErrorCode, VolleyError } from "@volley/engine/lib/errors.js";
 import type { RDD } from "@volley/engine/rdd/rdd.js";
-import type { ActionOptions } from "@volley/engine/rdd/rdd-context.js";
+import type { ActionOptions, ContextOfRdds } from "@volley/engine/rdd/rdd-context.js";
+import { runComputation } from "./computation.js";
+import { postEvent } from "./post-event.js";
 import { releaseRdd, retainRdd } from "./retain.js";
 import { userFunctionError } from "./task/user-function-error.js";
 
@@ -33,6 +35,8 @@ export class Run<Report = never> {
   readonly onProgress: ((report: Report) => unknown) | undefined;
   readonly #callbackName: string;
   readonly #persisted = new Set<RDD<unknown>>();
+  #isRecorded = false;
+  #post: ((metrics: Record<string, number>) => void) | undefined;
 
   /** Validates the user's options. */
   constructor(
@@ -67,6 +71,24 @@ export class Run<Report = never> {
     }
   }
 
+  /** Calls `body` as one entry of the web UI, which charts the numbers in the reports of this run. */
+  track<T>(context: ContextOfRdds, library: string, body: () => Promise<T>): Promise<T> {
+    this.#post = (metrics) => postEvent(context, { kind: "libraryProgress", library, id: this.name, metrics });
+    return runComputation(
+      context,
+      { library, name: this.name, site: optionsToCallSite.get(this.action) },
+      (isRecorded) => {
+        this.#isRecorded = isRecorded;
+        return body();
+      },
+    );
+  }
+
+  /** Whether the user's callback or the web UI receives reports. If not, a report that costs a job can be skipped. */
+  get isObserved(): boolean {
+    return this.onProgress !== undefined || this.#isRecorded;
+  }
+
   /** Persists an RDD until the run ends. Partitions that do not fit in memory go to disk. */
   persist<T>(rdd: RDD<T>): RDD<T> {
     retainRdd(rdd, this);
@@ -86,6 +108,8 @@ export class Run<Report = never> {
    * @throws USER_FUNCTION_FAILED if the callback throws, and CANCELLED if the signal is aborted
    */
   async report(report: Report): Promise<void> {
+    const numbers = Object.entries<unknown>(Object(report)).filter(([, value]) => Number.isFinite(value));
+    this.#post?.(Object.fromEntries(numbers) as Record<string, number>);
     try {
       await this.onProgress?.(report);
     } catch (error) {

@@ -39,7 +39,7 @@ const splitsOperator = defineOperator<Params, SourceOperator<Params>>({
   },
   partitions: (node, metadata) => metadata.prepared(node) as number,
   input: (node, partition) => ({ kind: "block", block: { kind: "source", rddId: node.id, partition } }),
-  emit: (e) => e.scanBatches(`t.blocks.blockBatches(${e.taskInput()})`),
+  emit: (e) => e.scanBatches(`t.blocks.splitBatches(${e.taskInput()})`),
 });
 
 /**

@@ -6,21 +6,26 @@ import { type ComponentChildren, render } from "preact";
 import { useEffect, useState } from "preact/hooks";
 import { MODE, urlOf, useChanges, useData } from "./data-source.js";
 import { ClosuresPage } from "./pages/closures.js";
+import { AlgorithmsPage, ComputationPage, SqlPage, StreamingPage } from "./pages/computations.js";
+import { ExecutorPage, ExecutorsPage } from "./pages/executors.js";
 import { FailuresPage } from "./pages/failures.js";
 import { JobPage, JobsPage } from "./pages/jobs.js";
-import { SqlPage, StreamingPage } from "./pages/libraries.js";
 import { LogsPage } from "./pages/logs.js";
-import { ConfigurationPage, ExecutorsPage, MessagesPage, StoragePage } from "./pages/resources.js";
+import { ProfilePage } from "./pages/profile.js";
+import { ConfigurationPage, MessagesPage, StoragePage } from "./pages/resources.js";
 import { StagePage, StagesPage } from "./pages/stages.js";
+import "./style.css";
 
 const TABS: Readonly<Record<string, (props: { app: Overview }) => ComponentChildren>> = {
   Jobs: JobsPage,
   Stages: StagesPage,
   Failures: FailuresPage,
+  Profile: ProfilePage,
   Storage: StoragePage,
   Closures: ClosuresPage,
   SQL: SqlPage,
   Streaming: StreamingPage,
+  Algorithms: AlgorithmsPage,
   Executors: ExecutorsPage,
   Configuration: ConfigurationPage,
   Messages: MessagesPage,
@@ -43,9 +48,13 @@ function Page({ app, section, id }: { app: Overview; section: string; id: number
   if (job !== undefined) return <JobPage app={app} job={job} />;
   const stage = section === "stages" ? app.stages.find(({ stageId }) => stageId === id) : undefined;
   if (stage !== undefined) return <StagePage app={app} stage={stage} />;
+  const computation = section === "computations" && app.computations.find((one) => one.computationId === id);
+  if (computation) return <ComputationPage app={app} computation={computation} />;
+  const executor = section === "executors" && app.executors.find(({ index }) => index === id);
+  if (executor) return <ExecutorPage app={app} executor={executor} />;
   const [, Tab] = Object.entries(TABS).find(([title]) => title.toLowerCase() === section) ?? [];
   if (Tab !== undefined && id === undefined) return <Tab app={app} />;
-  return <p class="empty">Page not found. Only the last 1,000 jobs and stages are retained.</p>;
+  return <p class="empty">Page not found. Only the latest jobs, stages and queries are retained.</p>;
 }
 
 function Application() {

@@ -24,6 +24,20 @@ for (const [word, count] of commonest) console.log(count, word);
 await vc.stop();
 `;
 
+/** `volley run` only removes types, so this is for editors and for `npx tsc`. */
+const TSCONFIG = {
+  compilerOptions: {
+    target: "es2023",
+    module: "preserve",
+    types: ["node"],
+    strict: true,
+    noEmit: true,
+    allowImportingTsExtensions: true,
+    verbatimModuleSyntax: true,
+    skipLibCheck: true,
+  },
+};
+
 interface Manifest {
   scripts?: Record<string, string>;
   dependencies?: Record<string, string>;
@@ -50,10 +64,17 @@ function init(directory: string): void {
   const ownPackage = dirname(dirname(fileURLToPath(import.meta.url)));
   if (manifest.devDependencies?.volley === undefined)
     manifest.dependencies = { volley: ownDependency(ownPackage, project), ...manifest.dependencies };
+  const hasConfig = existsSync(join(project, "tsconfig.json"));
+  if (!hasConfig && manifest.dependencies?.["@types/node"] === undefined)
+    manifest.devDependencies = {
+      "@types/node": `^${Number.parseInt(process.versions.node, 10)}`,
+      ...manifest.devDependencies,
+    };
 
   try {
     mkdirSync(project, { recursive: true });
     writeFileSync(script, SCRIPT, { flag: "wx" });
+    if (!hasConfig) writeFileSync(join(project, "tsconfig.json"), `${JSON.stringify(TSCONFIG, null, 2)}\n`);
     writeFileSync(manifestPath, `${JSON.stringify(manifest, null, 2)}\n`);
   } catch (cause) {
     throw new VolleyError("INVALID_ARGUMENT", `cannot create a project in ${project}: ${(cause as Error).message}`, {

@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { homedir } from "node:os";
 import { join } from "node:path";
 import { createInterface, type Key } from "node:readline";
-import type { REPLServer } from "node:repl";
+import type { REPLEval, REPLServer } from "node:repl";
 import { PassThrough } from "node:stream";
 import { Command } from "commander";
 import { VolleyContext } from "volley";
@@ -10,7 +10,7 @@ import { masterOption } from "../options.js";
 
 export function shellCommand(): Command {
   return new Command("shell")
-    .description("start a JavaScript REPL in which vc is a running context")
+    .description("start a TypeScript REPL in which vc is a running context")
     .addOption(masterOption())
     .action(shell);
 }
@@ -29,16 +29,34 @@ async function shell(options: { master?: string }): Promise<void> {
     // The terminal is in raw mode, so Ctrl-C arrives as a key instead of a signal.
     process.stdin.on("keypress", (_text, key?: Key) => key?.ctrl === true && key.name === "c" && cancel());
     const repl = start({ prompt: "volley> ", useGlobal: true, breakEvalOnSigint: true });
+    await acceptTypeScript(repl);
     // The REPL itself reports a history file that it cannot open, and continues without it.
     repl.setupHistory(join(homedir(), ".volley_history"), () => {});
     await once(repl, "exit");
   } else {
     const input = new PassThrough();
-    await feedLines(start({ prompt: "", useGlobal: true, input, output: process.stdout, terminal: false }), input);
+    const repl = start({ prompt: "", useGlobal: true, input, output: process.stdout, terminal: false });
+    await acceptTypeScript(repl);
+    await feedLines(repl, input);
   }
   await vc.stop();
   // Like `node`, the shell does not wait for the timers and servers that the user started.
   process.stdout.write("", () => process.exit());
+}
+
+/** Removes the types from each input before Node evaluates it. Types are not checked. */
+async function acceptTypeScript(repl: REPLServer): Promise<void> {
+  const [{ Recoverable }, { removeTypesOfInput }] = await Promise.all([
+    import("node:repl"),
+    import("../remove-types.js"),
+  ]);
+  const evaluate = repl.eval;
+  const evaluateTypeScript: REPLEval = (input, context, file, done) => {
+    const code = removeTypesOfInput(input);
+    if (code === undefined) done(new Recoverable(new SyntaxError("Unexpected end of input")), undefined);
+    else evaluate.call(repl, code, context, file, done);
+  };
+  Object.assign(repl, { eval: evaluateTypeScript });
 }
 
 /** Passes piped input to the REPL one line at a time. Otherwise it would start a line while an earlier one awaits. */

@@ -305,6 +305,18 @@ export const OPTIONS = {
     "VOLLEY_REPORT_FILE",
     "An HTML file to write when the application ends. It contains all pages of the web UI and opens without a server. An existing file is replaced.",
   ),
+  profile: row(
+    z.boolean(),
+    false,
+    "VOLLEY_PROFILE",
+    "Sample tasks with V8's CPU profiler, and show a flame graph for each stage in the web UI. Without `uiPort`, `eventLogDir`, `reportFile` or `profileFile`, the report is written to `volley-report.html`.",
+  ),
+  profileFile: row(
+    z.string().min(1),
+    undefined,
+    "VOLLEY_PROFILE_FILE",
+    "A `.cpuprofile` file to write the merged profile of all tasks to when the application ends. It turns `profile` on. An existing file is replaced.",
+  ),
   progress: row(
     z.boolean().optional(),
     undefined,

@@ -21,6 +21,7 @@ import type { Formats } from "@volley/engine/rdd/file-formats.js";
 import { RDD } from "@volley/engine/rdd/rdd.js";
 import {
   type ActionOptions,
+  type ComputationInfo,
   type ContextOfRdds,
   defaultRddSettings,
   type JobRequest,
@@ -45,6 +46,7 @@ import { Checkpoints } from "../job/checkpoints.js";
 import { ClassTable } from "../job/class-table.js";
 import { Cleaner } from "../job/cleaner.js";
 import { collectGarbage } from "../job/collect-garbage.js";
+import { Computations } from "../job/computations.js";
 import { GcScheduler } from "../job/gc-scheduler.js";
 import type { CaptureValues } from "../job/job-capture.js";
 import { type JobLabels, JobRunner } from "../job/job-runner.js";
@@ -54,6 +56,7 @@ import { MetadataStore } from "../job/metadata-store.js";
 import { ResultDecoder } from "../job/result-decoder.js";
 import { type BroadcastStore, SharedVariables } from "../job/shared-variables.js";
 import { LARGE_CLOSURE_BYTES, largeClosureAdvice } from "../observe/advice/code-advice.js";
+import type { EventBody } from "../observe/events.js";
 import { formatBytes } from "../observe/units.js";
 import { LargeValues } from "../runtime/blocks/large-values.js";
 import type { Driver } from "../runtime/driver.js";
@@ -85,6 +88,7 @@ export class ContextServices implements RddServices {
   readonly shared: SharedVariables;
   readonly jobs: JobRunner;
   readonly scope = new JobScope();
+  readonly #computations = new Computations((event) => this.#post(event));
   readonly addedCode = new AddedCode();
   readonly fileSystem: DriverFileSystem;
   readonly formats: LazyModules["formats"];
@@ -146,7 +150,7 @@ export class ContextServices implements RddServices {
       optimizations: this.optimizations,
       classes: this.#classes,
       capture: (roots, siteOf) => this.#addEnvelope(roots, siteOf),
-      labels: () => this.scope.labels(),
+      labels: () => ({ ...this.scope.labels(), computationId: this.#computations.currentId }),
       exchangeOf: (shuffleId) => this.#cleaner.exchange(shuffleId),
       onAccumulators: (bytes) => this.shared.merge(bytes),
       onWarning: (message) => this.#warnForTask(message),
@@ -461,7 +465,16 @@ export class ContextServices implements RddServices {
   }
 
   postEvent(event: LibraryEvent): void {
-    if (!this.driver.isStopped) this.driver.observers.log.append({ ...event });
+    const computationId = event.kind === "log" ? undefined : this.#computations.currentId;
+    this.#post({ ...event, ...(computationId !== undefined && { computationId }) });
+  }
+
+  runComputation<T>(info: ComputationInfo, body: (isRecorded: boolean) => Promise<T>): Promise<T> {
+    return this.#computations.run(info, () => body(this.driver.observers.recordsDetails));
+  }
+
+  #post(event: EventBody): void {
+    if (!this.driver.isStopped) this.driver.observers.log.append(event);
   }
 
   assertRunning(): void {

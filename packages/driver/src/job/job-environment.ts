@@ -11,13 +11,18 @@ let latest: StageEnvironment | undefined;
  * Returns a snapshot of this process, as tasks should see it. Equal snapshots are shared, because every retained map
  * stage holds one.
  */
-export function currentEnvironment({ cluster, executorEnv }: DriverConfig): StageEnvironment {
+export function currentEnvironment({ cluster, executorEnv, observers, profile }: DriverConfig): StageEnvironment {
   const variables: Record<string, string> = {};
   // Test frameworks replace process.env with a plain object, whose values need not be strings.
   for (const [name, value] of Object.entries(process.env)) if (value !== undefined) variables[name] = String(value);
   const own = { variables, workingDirectory: workingDirectory() };
   const visible = cluster?.restrict(own) ?? own;
-  const snapshot = { ...visible, variables: { ...visible.variables, ...executorVariables(executorEnv) } };
+  const snapshot = {
+    ...visible,
+    variables: { ...visible.variables, ...executorVariables(executorEnv) },
+    ...(observers?.recordsDetails === true && { recordsOutput: true }),
+    ...(profile === true && { profile }),
+  };
   if (latest === undefined || JSON.stringify(latest) !== JSON.stringify(snapshot)) latest = snapshot;
   return latest;
 }

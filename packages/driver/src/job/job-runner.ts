@@ -37,6 +37,7 @@ export interface JobLabels {
   readonly tags: readonly string[];
   /** The text that the user or a library has put before the names of its jobs. */
   readonly description?: string | undefined;
+  readonly computationId?: number | undefined;
 }
 
 type OnResult = (partition: number, bytes: Uint8Array) => void;

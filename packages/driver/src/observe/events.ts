@@ -5,6 +5,7 @@
  * Increment EVENT_LOG_VERSION when a field changes its meaning. Adding optional fields or new kinds needs no new
  * version. The constant has its own file so that writers do not have to load zod.
  */
+import { CallNodesSchema } from "@volley/engine/wire/call-tree-schema.js";
 import { z } from "zod";
 
 const count = z.number().int().min(0);
@@ -69,6 +70,7 @@ export const EventSchema = z.discriminatedUnion("kind", [
     stageIds: z.array(count),
     group: text.optional(),
     tags: z.array(text),
+    computationId: count.optional(),
   }),
   z.object({
     ...base,
@@ -125,6 +127,10 @@ export const EventSchema = z.discriminatedUnion("kind", [
     code: text.optional(),
     message: text.optional(),
   }),
+  /** A detail event with text that tasks have printed. */
+  z.object({ ...base, kind: z.literal("taskOutput"), executorId: text, text }),
+  /** The CPU profile of some tasks of a stage, if the option `profile` is set. */
+  z.object({ ...base, kind: z.literal("stageProfile"), stageId: count, nodes: CallNodesSchema }),
   z.object({
     ...base,
     kind: z.literal("executorAdded"),
@@ -143,6 +149,8 @@ export const EventSchema = z.discriminatedUnion("kind", [
     executorId: text,
     memoryUsedBytes: count,
     rssBytes: count,
+    /** The CPU time of the process since it registered. */
+    cpuMs: count.optional(),
     runningTasks: count,
   }),
   z.object({
@@ -166,6 +174,25 @@ export const EventSchema = z.discriminatedUnion("kind", [
     level: text.optional(),
   }),
   z.object({ ...base, kind: z.literal("mapOutputLost"), shuffleId: count, mapPartitions: z.array(count) }),
+  /** A library has started a query or an algorithm. Its jobs, progress and plans have its `computationId`. */
+  z.object({
+    ...base,
+    kind: z.literal("computationStart"),
+    computationId: count,
+    /** The computation that has started this one, as a cross-validation starts fits. */
+    parentId: count.optional(),
+    library: text,
+    name: text,
+    site: text,
+    text: text.optional(),
+  }),
+  z.object({
+    ...base,
+    kind: z.literal("computationEnd"),
+    computationId: count,
+    outcome: z.enum(["succeeded", "failed", "cancelled"]),
+    message: text.optional(),
+  }),
   /** A step of a library's long computation, such as a batch of a streaming query. `id` identifies the computation. */
   z.object({
     ...base,
@@ -173,6 +200,7 @@ export const EventSchema = z.discriminatedUnion("kind", [
     library: text,
     id: text,
     name: text.optional(),
+    computationId: count.optional(),
     metrics: z.record(z.string(), z.number()),
   }),
   /** The plan of a query. A later event with the same `library` and `id` replaces it. */
@@ -181,6 +209,7 @@ export const EventSchema = z.discriminatedUnion("kind", [
     kind: z.literal("queryPlan"),
     library: text,
     id: text,
+    computationId: count.optional(),
     site: text,
     plan: text,
     /** The plan as data, with the metrics of the stages that have run; see `QueryStage`. */
@@ -192,6 +221,7 @@ export const EventSchema = z.discriminatedUnion("kind", [
           inputs: z.array(z.number()).readonly(),
           steps: z.array(text).readonly(),
           output: text,
+          fallback: text.optional(),
           metrics: z.record(z.string(), z.number()).optional(),
         }),
       )

@@ -71,6 +71,8 @@ export interface DriverConfig {
   /** The number of executors to request from the source at startup. */
   readonly initialExecutors: number;
   readonly executorEnv?: ResolvedOptions["executorEnv"];
+  /** Whether tasks are sampled with the CPU profiler. */
+  readonly profile?: boolean | undefined;
   readonly heartbeatIntervalMs: number;
   readonly maxResultBytes: number;
   /** Determines `Math.random` in tasks and samples without a seed. Random by default. */

@@ -17,6 +17,7 @@ export interface NotificationContext {
         readonly stageIds: readonly number[];
         readonly group: string | undefined;
         readonly tags: readonly string[];
+        readonly computationId?: number | undefined;
       }
     | undefined;
   /** Returns the message of the error that a failing job rejects with. */
@@ -88,7 +89,7 @@ export function eventOfNotification(
 function jobStart({ jobId }: JobNotification, context: NotificationContext): EventBody | undefined {
   const job = context.job(jobId);
   if (job === undefined) return undefined;
-  const { description, stageIds, group, tags } = job;
+  const { description, stageIds, group, tags, computationId } = job;
   return {
     kind: "jobStart",
     jobId,
@@ -96,6 +97,7 @@ function jobStart({ jobId }: JobNotification, context: NotificationContext): Eve
     stageIds: [...stageIds],
     ...(group === undefined ? {} : { group }),
     tags: [...tags],
+    ...(computationId === undefined ? {} : { computationId }),
   };
 }
 

@@ -11,6 +11,7 @@ export interface RunJobOptions {
   readonly pool: string;
   readonly group: string | undefined;
   readonly tags: readonly string[];
+  readonly computationId?: number | undefined;
   /**
    * Called for each requested partition, in order of arrival. An exception fails the job. Unless `isFinal` is set, a
    * partition may be delivered again, and the last delivery wins.
@@ -67,13 +68,15 @@ export class RunningJob {
     readonly stageIds: readonly number[];
     readonly group: string | undefined;
     readonly tags: readonly string[];
+    readonly computationId: number | undefined;
   } {
-    const { group, tags } = this.options;
+    const { group, tags, computationId } = this.options;
     return {
       description: this.options.name ?? this.plan.description,
       stageIds: this.plan.stages.map((stage) => stage.stageId),
       group,
       tags,
+      computationId,
     };
   }
 

@@ -1,5 +1,6 @@
 /** The JSON that the server sends to the pages in `packages/ui`, and that a report embeds. Times are epoch ms. */
 
+import type { CallNode } from "@volley/engine/lib/call-tree.js";
 import type { EventOf } from "../observe/events.js";
 import type { RowSummary } from "../observe/row-progress.js";
 
@@ -19,6 +20,8 @@ export interface Job {
   readonly jobId: number;
   readonly name: string;
   readonly group: string | undefined;
+  /** The computations that the job is a part of, outermost first. */
+  readonly computationIds: readonly number[];
   readonly startMs: number;
   endMs?: number;
   state: State;
@@ -41,6 +44,7 @@ export interface Stage {
   startMs?: number;
   endMs?: number | undefined;
   runs: number;
+  /** In a finished log, attempts that have no end count as killed if their stage has ended. */
   readonly attempts: Record<"running" | "succeeded" | "failed" | "killed", number>;
   /** Totals over the successful attempts. */
   readonly totals: Metrics;
@@ -49,6 +53,8 @@ export interface Stage {
 }
 
 export interface Executor {
+  /** Identifies the executor in URLs, which must not contain text from the application. */
+  readonly index: number;
   readonly executorId: string;
   readonly host: string;
   readonly slots: number;
@@ -75,11 +81,52 @@ export interface CachedRdd {
   evictions: number;
 }
 
-/** The most recent progress reports of a computation, such as the batches of a streaming query. */
-export interface Progress {
+/** One iteration of an algorithm, or one batch of a streaming query. */
+export interface Step {
+  readonly timeMs: number;
+  readonly metrics: Readonly<Record<string, number>>;
+}
+
+/** A query, a fit or a graph algorithm. */
+export interface Computation {
+  readonly computationId: number;
+  readonly parentId?: number | undefined;
   readonly library: string;
-  readonly id: string;
-  readonly steps: { readonly timeMs: number; readonly metrics: Readonly<Record<string, number>> }[];
+  readonly name: string;
+  readonly site: string;
+  /** The start of the query's text, on one line. */
+  readonly summary: string | undefined;
+  readonly startMs: number;
+  endMs?: number;
+  /** Undefined if the library has reported only progress or a plan. */
+  state?: State | undefined;
+  /** Includes the jobs of nested computations, and jobs that are no longer retained. */
+  jobCount: number;
+  stepCount: number;
+  lastStep?: Step;
+  hasFallback?: boolean | undefined;
+}
+
+export interface ComputationDetails {
+  readonly text: string | undefined;
+  readonly error?: string | undefined;
+  readonly plan?: string;
+  readonly planStages?: EventOf<"queryPlan">["stages"];
+  readonly steps: readonly Step[];
+}
+
+export interface ExecutorSample {
+  readonly timeMs: number;
+  /** The mean number of busy cores since the previous sample. Older logs do not have it. */
+  readonly cores: number | undefined;
+  readonly rssBytes: number;
+  readonly memoryUsedBytes: number;
+}
+
+export interface ExecutorDetails {
+  readonly samples: readonly ExecutorSample[];
+  /** The end of what the executor's tasks have printed. */
+  readonly output: string;
 }
 
 export interface Advice {
@@ -103,8 +150,9 @@ export interface Overview {
   readonly executors: readonly Executor[];
   readonly storage: readonly CachedRdd[];
   readonly closures: readonly Closure[];
-  readonly queries: readonly EventOf<"queryPlan">[];
-  readonly progress: readonly Progress[];
+  readonly computations: readonly Computation[];
+  /** Whether any task has been profiled. */
+  readonly hasProfile: boolean;
   readonly advice: readonly Advice[];
   readonly options: EventOf<"configuration">["options"];
   readonly messages: readonly Message[];
@@ -138,6 +186,7 @@ export interface TaskDetails {
   readonly quartiles?: Record<keyof Metrics | "runMs", readonly number[]> | undefined;
   readonly slowest?: readonly Task[];
   readonly failures?: readonly Task[];
+  readonly profile?: readonly CallNode[];
 }
 
 /** An event log in the directory of a history server. */

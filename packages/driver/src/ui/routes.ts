@@ -68,9 +68,12 @@ function addDataRoutes(
 ): void {
   const send = (reply: FastifyReply, data: unknown) => reply.code(data === undefined ? 404 : 200).send(data);
   app.get("/overview", async (request, reply) => send(reply, (await viewOf(request))?.overview()));
+  app.get("/profile", async (request, reply) => send(reply, (await viewOf(request))?.profile()));
   for (const [path, method] of [
     ["/jobs/:id", "jobTasks"],
     ["/stages/:id", "stageTasks"],
+    ["/computations/:id", "computation"],
+    ["/executors/:id", "executor"],
   ] as const) {
     app.get(path, async (request, reply) => {
       const id = idOf(request);
@@ -85,7 +88,7 @@ function addDataRoutes(
   });
 }
 
-/** Parses the job or stage id in the URL. */
+/** Parses the id in the URL. */
 function idOf(request: FastifyRequest): number | undefined {
   const { id } = request.params as { id: string };
   return /^\d{1,9}$/.test(id) ? Number(id) : undefined;

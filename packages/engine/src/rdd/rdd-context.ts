@@ -106,6 +106,8 @@ export interface QueryStage {
   readonly steps: readonly string[];
   /** Where the rows go, such as `gather` or `result`. */
   readonly output: string;
+  /** The step that runs in one task because it could not be distributed, if there is one. */
+  readonly fallback?: string | undefined;
   /** Set once the stage has run: `rowsScanned`, `bytesScanned`, `spilledBytes`, `rows` and, for an exchange, `bytes`. */
   readonly metrics?: Readonly<Record<string, number>> | undefined;
 }
@@ -137,6 +139,14 @@ export type LibraryEvent =
       /** The same plan as data. The last stage produces the result. */
       readonly stages?: readonly QueryStage[] | undefined;
     };
+
+/** See `ComputationOptions` of `volley/extend`. */
+export interface ComputationInfo {
+  readonly library: string;
+  readonly name: string;
+  readonly site: CallSite;
+  readonly text: string | undefined;
+}
 
 export interface RddServices {
   /** The user's context, which `rdd.context` returns. */
@@ -183,6 +193,7 @@ export interface RddServices {
   /** Takes over a directory of memoized results for the operator at `site`. `source` identifies its function. */
   openMemo(path: string | URL, source: string, site: CallSite): Promise<Memo>;
   postEvent(event: LibraryEvent): void;
+  runComputation<T>(info: ComputationInfo, body: (isRecorded: boolean) => Promise<T>): Promise<T>;
   /** Directory for reliable checkpoints; undefined when unset. */
   readonly checkpointDir: string | undefined;
   /**

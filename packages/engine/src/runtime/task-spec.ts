@@ -48,6 +48,10 @@ export interface StageEnvironment {
   readonly workingDirectory?: string | undefined;
   /** On a cluster, the number of `addFile` and `addPackage` calls so far. */
   readonly additions?: number | undefined;
+  /** Whether to send what tasks print to the driver, for the web UI. Executors on a cluster always do. */
+  readonly recordsOutput?: boolean | undefined;
+  /** Whether to sample tasks with the CPU profiler. */
+  readonly profile?: boolean | undefined;
 }
 
 /**

@@ -30,6 +30,7 @@
 import { z } from "zod";
 import { ERROR_CODE_PATTERN, ERROR_FIELDS_MAX, type ErrorCode, type SerializedError } from "../lib/errors.js";
 import { TASK_WARNINGS_MAX, WARNING_LENGTH_MAX } from "../lib/task-warnings.js";
+import { CallNodesSchema } from "./call-tree-schema.js";
 import { MEMO_FILES_MAX, PERMITS_MAX } from "./limits.js";
 
 export const WIRE_VERSION = 30;
@@ -141,6 +142,8 @@ export const StageSpecSchema = z.strictObject({
       variables: z.record(z.string(), z.string()),
       workingDirectory: z.string().optional(),
       additions: count.optional(),
+      recordsOutput: z.boolean().optional(),
+      profile: z.boolean().optional(),
     })
     .optional(),
 });
@@ -343,7 +346,13 @@ export const ReportRequestSchema = z.strictObject({
   blocks: z.array(BlockChangeSchema),
   /** Present in heartbeats. */
   status: z
-    .strictObject({ memoryUsedBytes: count, memoryBytes: count, rssBytes: count, runningTaskIds: z.array(count) })
+    .strictObject({
+      memoryUsedBytes: count,
+      memoryBytes: count,
+      rssBytes: count /** The CPU time of the process since it registered. */,
+      cpuMs: count.optional(),
+      runningTaskIds: z.array(count),
+    })
     .optional(),
   /**
    * Included in every report from a decommissioning executor: it exits after `graceMs` milliseconds, or right away if
@@ -352,8 +361,10 @@ export const ReportRequestSchema = z.strictObject({
   leaving: z.strictObject({ graceMs: count, hasLeft: z.boolean() }).optional(),
   moved: z.array(OutputMoveSchema).optional(),
   released: z.array(LockReleaseSchema).optional(),
-  /** What tasks on a cluster host have printed since the last report. */
+  /** What tasks have printed since the last report, on a cluster host or if the stage asks for it. */
   output: z.string().optional(),
+  /** The CPU profiles of the tasks that have ended since the last report. */
+  profiles: z.array(z.strictObject({ stageId: count, nodes: CallNodesSchema })).optional(),
 });
 export const LaunchReplySchema = z.strictObject({
   executorId: shortString,

@@ -8,6 +8,7 @@
  * request.
  */
 
+import { type CallNode, CallTree } from "@volley/engine/lib/call-tree.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { OutputLimiter } from "@volley/engine/lib/output-limiter.js";
 import type { BlockChange, LockRelease, OutputMove, ReportRequest, TaskEnd } from "@volley/engine/wire/messages.js";
@@ -62,6 +63,7 @@ export class Reporter {
   #blocks: BlockChange[] = [];
   #moved: OutputMove[] = [];
   #released: LockRelease[] = [];
+  readonly #profiles = new Map<number, CallTree>();
   #output = "";
   readonly #outputLimiter = new OutputLimiter(OUTPUT_BURST);
   /** The limiter's clock, which stands still while too much output is waiting. */
@@ -154,6 +156,11 @@ export class Reporter {
     this.#pumpSoon();
   }
 
+  /** The profile is sent with the end of its task. */
+  profile(stageId: number, nodes: readonly CallNode[]): void {
+    this.#profiles.set(stageId, (this.#profiles.get(stageId) ?? new CallTree()).merge(nodes));
+  }
+
   moved(move: OutputMove): void {
     this.#moved.push(move);
     this.#pumpSoon();
@@ -243,6 +250,9 @@ export class Reporter {
       ...(this.#moved.length > 0 ? { moved: this.#moved } : {}),
       ...(this.#released.length > 0 ? { released: this.#released } : {}),
       ...(this.#output === "" ? {} : { output: this.#output }),
+      ...(this.#profiles.size === 0
+        ? {}
+        : { profiles: Array.from(this.#profiles, ([stageId, { nodes }]) => ({ stageId, nodes })) }),
       ...(deadline === undefined
         ? {}
         : { leaving: { graceMs: Math.max(0, Math.round(deadline - performance.now())), hasLeft } }),
@@ -250,6 +260,7 @@ export class Reporter {
     this.#blocks = [];
     this.#moved = [];
     this.#released = [];
+    this.#profiles.clear();
     this.#output = "";
     this.#heartbeatDue = false;
     return { request, frames };

@@ -6,6 +6,7 @@
  * replaced, and its task fails.
  */
 
+import type { CallNode } from "@volley/engine/lib/call-tree.js";
 import { type Failure, VolleyError } from "@volley/engine/lib/errors.js";
 import type { TaskMetrics } from "@volley/engine/runtime/task-io.js";
 import type { TaskSpec } from "@volley/engine/runtime/task-spec.js";
@@ -39,8 +40,10 @@ export interface SlotPoolHost {
   localInputBlocks(task: TaskSpec): LocalInputBlocks;
   serve(slotId: number, task: TaskSpec, request: SlotRequest): SlotReply | Promise<SlotReply>;
   closeStream(slotId: number, stream: number): void;
-  /** User code on a cluster host has printed this text. */
+  /** User code has printed this text, and the driver wants it. */
   printed(text: string): void;
+  /** A task of this stage has ended with this CPU profile. */
+  profiled(stageId: number, nodes: readonly CallNode[]): void;
   /** A cached partition's file turned out to be gone or damaged. */
   lostBlock(name: string): void;
   /** The slot's task has ended, so its resources must be released. */
@@ -231,6 +234,8 @@ export class SlotPool {
         return this.#host?.closeStream(slot.thread.id, message.stream);
       case "lostBlock":
         return this.#host?.lostBlock(message.name);
+      case "profiled":
+        return this.#host?.profiled(message.stageId, message.nodes);
       case "printed":
         return this.#host?.printed(message.text);
       case "exiting":

@@ -7,6 +7,7 @@
  */
 
 import type { MessagePort } from "node:worker_threads";
+import type { CallNode } from "@volley/engine/lib/call-tree.js";
 import type { Failure } from "@volley/engine/lib/errors.js";
 import type { DirectoryHandle } from "@volley/engine/runtime/stored-files.js";
 import type { FileSplit, MapOutput, SegmentChunks, TaskMetrics } from "@volley/engine/runtime/task-io.js";
@@ -152,6 +153,7 @@ export type FromSlot =
   | { readonly type: "call"; readonly call: number; readonly request: SlotRequest }
   /** On a cluster host, output of user code for the driver. No reply is sent. */
   | { readonly type: "printed"; readonly text: string }
+  | { readonly type: "profiled"; readonly stageId: number; readonly nodes: readonly CallNode[] }
   /** A cached partition's file cannot be read. No reply is sent. */
   | { readonly type: "lostBlock"; readonly name: string }
   /** The slot has stopped reading a stream. No reply is sent. */

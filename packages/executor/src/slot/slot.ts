@@ -37,6 +37,7 @@ import { exitWhenIdle } from "./pending-work.js";
 import { RemoteCode } from "./remote-code.js";
 import type { SlotCancellation } from "./slot-cancellation.js";
 import { SlotIo } from "./slot-io.js";
+import { TaskProfiler } from "./task-profiler.js";
 
 /**
  * After this much idle time, a slot checks its intrinsics, so that the next job does not have to wait for the check.
@@ -54,7 +55,7 @@ export function startSlot(createStageRunner: CreateStageRunner): void {
   const data = workerData as SlotData;
   const slot = new Slot(data, post, createStageRunner);
   writeThrough();
-  if (data.remoteRoot !== undefined) forwardOutput((text) => post({ type: "printed", text }));
+  if (data.remoteRoot !== undefined) slot.forwardOutput();
   useHiddenClasses(true);
   watchExits(post, slot);
   port.on("message", (message: ToSlot) => {
@@ -89,6 +90,9 @@ class Slot {
   #next: RunTask | undefined;
   #cancellation: SlotCancellation | undefined;
   #isOver = false;
+  #forwardsOutput = false;
+  /** It is created for the first task that is profiled, and then used for all. */
+  #profiler: TaskProfiler | undefined;
   #jobId = -1;
   /** How many tasks of the current job have run in this slot. */
   #tasksOfJob = 0;
@@ -135,6 +139,11 @@ class Slot {
     this.#storeProgram(message);
     if (this.running !== undefined) this.#next = message;
     else if (!this.#isReclaimed(message)) this.#begin(message);
+  }
+
+  forwardOutput(): void {
+    if (!this.#forwardsOutput) forwardOutput((text) => this.#channel.post({ type: "printed", text }));
+    this.#forwardsOutput = true;
   }
 
   #cancel(run: number): void {
@@ -234,6 +243,9 @@ class Slot {
       const environment = this.#stages.get(message.task.stageKey)?.environment;
       this.#variables.adopt(environment);
       this.#remoteCode?.adopt(environment);
+      if (environment?.recordsOutput === true) this.forwardOutput();
+      if (environment?.profile === true) this.#profiler ??= new TaskProfiler();
+      this.#profiler?.beginTask();
       const run = () => this.#runnerOf(message.task.stageKey).run(message.task, io);
       const outcome = needsBzip2Decoder(message.task) ? loadBzip2Decoder().then(run) : run();
       if (outcome instanceof Promise) outcome.then(succeed, fail);
@@ -258,6 +270,8 @@ class Slot {
       outcomeMessage = last();
       if (outcomeMessage.type === "succeeded") io.keepMapOutput();
       io.end();
+      const nodes = this.#profiler?.endTask() ?? [];
+      if (nodes.length > 0) this.#channel.post({ type: "profiled", stageId: message.task.stageId, nodes });
     } catch (error) {
       outcomeMessage = {
         type: "failed",

@@ -3,6 +3,7 @@
 import { assert } from "@volley/engine/lib/assert.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { systemPath } from "@volley/engine/lib/file-names.js";
+import { countedChunks } from "@volley/engine/runtime/counted-chunks.js";
 import { type DirectoryHandle, type InputFile, lengthInFile } from "@volley/engine/runtime/stored-files.js";
 import { runningTaskIo } from "@volley/engine/runtime/task-context.js";
 import type { FileSplit, TaskIo } from "@volley/engine/runtime/task-io.js";
@@ -97,14 +98,6 @@ export function writeObject(directory: DirectoryHandle, name: string, bytes: Uin
 function splitOf(file: InputFile, start: number, length: number): FileSplit {
   const { path, url, size, version, isSequential, signature } = file;
   return { path, url, start, length, fileLength: size, version, isSequential, signature };
-}
-
-function* countedChunks(io: TaskIo, split: FileSplit): Generator<Uint8Array> {
-  for (const chunk of io.readFile(split)) {
-    io.checkCancelled();
-    io.metrics.bytesRead += chunk.byteLength;
-    yield chunk;
-  }
 }
 
 function taskIo(caller: string): TaskIo {

@@ -12,20 +12,13 @@ export function readSplit<S, R>(
   partition: number,
   fields?: readonly string[],
 ): R {
-  return countRows(read(takeSplit(batch as Batch<S>), partition, fields)) as R;
+  return countRows(read(batch!.rows()[0] as S, partition, fields)) as R;
 }
 
 export async function readSplitAsync<S, R>(read: Reader<S, R>, batches: AsyncIterable<Batch<S>>, partition: number) {
   const all: Batch<S>[] = [];
   for await (const batch of batches) all.push(batch);
-  return countRows(await read(takeSplit(all[0]!), partition));
-}
-
-/** Reading the split's block has counted it as a row, but it is not one of the source's rows. */
-function takeSplit<S>(batch: Batch<S>): S {
-  const metrics = runningTaskIo()?.metrics;
-  if (metrics !== undefined) metrics.rowsRead--;
-  return batch.rows()[0] as S;
+  return countRows(await read(all[0]!.rows()[0] as S, partition));
 }
 
 /** Adds the rows to the metric `rowsRead` as they are consumed. Other values are left for the caller to reject. */

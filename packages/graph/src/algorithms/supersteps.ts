@@ -91,7 +91,7 @@ export class Supersteps {
     graph: GraphData<Id, V, E>,
     algorithm: () => Promise<RDD<VertexPartition<Id, V2>>>,
   ): Promise<GraphData<Id, V2, E>> {
-    const vertices = await this.#withRestarts(async () => {
+    const compute = async () => {
       const computed = await algorithm();
       const result = await this.#storeResult(computed, graph.partitioner);
       if (this.#checkpoint !== undefined && computed.getCheckpointFile() === undefined) {
@@ -101,7 +101,8 @@ export class Supersteps {
         );
       }
       return result.rdd;
-    });
+    };
+    const vertices = await this.#run.track(graph.vertices.context, "graph", () => this.#withRestarts(compute));
     return { ...graph, vertices };
   }
 

@@ -30,7 +30,9 @@ export async function startRun<Row, T>(
   body: (run: FitRun, rows: RDD<unknown>) => Promise<T>,
 ): Promise<T> {
   const run: FitRun = new Run(name, options, { callback: "onIteration" });
-  return run.execute(() => withRdd(rows, name, run.action, (rdd) => body(run, rdd as RDD<unknown>)));
+  return run.execute(() =>
+    withRdd(rows, name, run.action, (rdd) => run.track(rdd.context, "ml", () => body(run, rdd as RDD<unknown>))),
+  );
 }
 
 /** Logs that a result is probably not what the user expects. */

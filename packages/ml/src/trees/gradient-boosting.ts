@@ -187,7 +187,7 @@ async function boost(
       best.loss - validationLoss > validationTol * Math.max(validationLoss, MIN_REFERENCE_LOSS)
     )
       best = { iteration, loss: validationLoss ?? Infinity };
-    if (run.onProgress === undefined) continue;
+    if (!run.isObserved) continue;
     await run.report({
       iteration,
       loss: await training.meanLoss(ensemble),

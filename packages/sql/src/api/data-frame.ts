@@ -603,6 +603,7 @@ export class DataFrame<T = Row> {
     return new DataFrame(session, {
       site: new CallSite(method),
       names: names ?? undefined,
+      origin: node,
       build: async (builder) => build(await builder.resolve(node), builder),
     });
   }

@@ -1,5 +1,5 @@
 import { type BadRecordsOption, type ReadCsvOptions, type RowSchema, VolleyError } from "volley";
-import { CallSite, canonicalEncoding, checkOptions, isZodSchema, readRecordFiles } from "volley/extend";
+import { CallSite, canonicalEncoding, checkOptions, isZodSchema, readRecordFiles, withoutSecrets } from "volley/extend";
 import { deltaTable } from "../sources/delta-table.js";
 import type { FileFormat } from "../sources/file-format.js";
 import { FileSource } from "../sources/file-table.js";
@@ -175,6 +175,7 @@ export class DataFrameReader {
     const { version } = options;
     return new DataFrame(this.#session, {
       site: new CallSite(method),
+      origin: describeRead(method, [location]),
       build: async (builder) => builder.table(await deltaTable(location, version, builder.action)),
     });
   }
@@ -204,7 +205,12 @@ export class DataFrameReader {
     return new DataFrame(this.#session, {
       site: new CallSite(method),
       names: namesInSchema(schema),
+      origin: describeRead(method, list),
       build: async (builder) => builder.table(await table(builder.action)),
     });
   }
+}
+
+function describeRead(method: string, paths: readonly (string | URL)[]): string {
+  return `${method}(${paths.map((path) => JSON.stringify(withoutSecrets(String(path)))).join(", ")})`;
 }

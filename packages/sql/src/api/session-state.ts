@@ -1,7 +1,7 @@
 /** The state that a session shares with its DataFrames, and the frame in which each of their actions runs. */
 
 import { type ActionOptions, type VolleyContext, VolleyError } from "volley";
-import { type CallSite, requireActionOptions, withCallSite } from "volley/extend";
+import { type CallSite, requireActionOptions, runComputation, withCallSite } from "volley/extend";
 import { Analyzer } from "../analysis/analyzer.js";
 import { BoundQuery } from "../execution/bound-query.js";
 import type { QueryNode } from "../execution/query-builder.js";
@@ -35,13 +35,24 @@ export class SessionState {
     try {
       requireActionOptions({ signal }, site.operator);
       throwIfCancelled();
-      return await Analyzer.using(settings.timeZone, async (analyzer) => {
-        const query = await BoundQuery.of(node, { context, settings, analyzer, site, signal, isDryRun });
-        throwIfCancelled();
-        return await use(query);
-      });
+      const body = () =>
+        Analyzer.using(settings.timeZone, async (analyzer) => {
+          const query = await BoundQuery.of(node, { context, settings, analyzer, site, signal, isDryRun });
+          throwIfCancelled();
+          return await use(query);
+        });
+      const computation = { library: "sql", name: site.operator, site, text: describeQuery(node) };
+      return await (isDryRun ? body() : runComputation(context, computation, body));
     } catch (error) {
       throw withCallSite(error, site);
     }
   }
+}
+
+/** Returns the SQL text or the source of a DataFrame, and one line for each method that has transformed it. */
+function describeQuery(last: QueryNode): string {
+  const methods: string[] = [];
+  let node = last;
+  for (; typeof node.origin === "object"; node = node.origin) methods.push(`\n  .${node.site.operator}(…)`);
+  return (node.origin ?? `${node.site.operator}(…)`).trim() + methods.reverse().join("");
 }

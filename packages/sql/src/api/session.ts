@@ -124,6 +124,7 @@ export class SqlSession {
     const [views, functions] = [new Map(state.views), new Map(state.functions)];
     return new DataFrame(state, {
       site: new CallSite("sql"),
+      origin: text,
       build(builder) {
         const names = {
           views: new Map([...state.views, ...views, ...subqueries]),
@@ -142,6 +143,7 @@ export class SqlSession {
     return new DataFrame(this.#state, {
       site: new CallSite("table"),
       names: current?.names,
+      origin: `table(${JSON.stringify(name)})`,
       async build(builder) {
         const view = current ?? views.get(name.toLowerCase());
         if (view !== undefined) return builder.resolve(view);

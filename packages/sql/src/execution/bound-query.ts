@@ -2,6 +2,7 @@
 
 import { type RDD, type SaveMode, VolleyError } from "volley";
 import { findExistingTable, postEvent, saveFiles } from "volley/extend";
+import { namesOf } from "../logical/nodes.js";
 import { describePlan, explainPlan } from "../planner/explain.js";
 import { type Relation, taskCount } from "../planner/physical.js";
 import type { Action } from "../sources/table.js";
@@ -10,6 +11,7 @@ import type { Piece } from "../task/pieces.js";
 import { keepByteOrderMarks } from "../types/byte-order-mark.js";
 import { encode } from "../types/exchange-encoding.js";
 import { type Field, type TableColumn, transferType } from "../types/sql-type.js";
+import { columnLabeler } from "./column-labels.js";
 import { chooseDistribution, type Distribution, describeDistribution } from "./distribution.js";
 import { QueryBuilder, type QueryNode } from "./query-builder.js";
 import { savedColumns } from "./saved-columns.js";
@@ -119,11 +121,10 @@ export class BoundQuery {
   /** Adds the plan to the event log, for the web UI. */
   #postPlan(id: string, distribution: Distribution, runner: StageRunner, root: Relation): void {
     const { context, site } = this.#builder.action;
-    const stages = describePlan(root, (stageId) => runner.metricsOf(stageId)).map((stage) => ({
-      ...stage,
-      steps: stage.steps.map((step) => this.#builder.restoreNames(step)),
-    }));
-    const plan = this.#explain(distribution, root);
+    const label = columnLabeler(runner.logicalPlan, namesOf(this.columns), (scan) => this.#builder.namesOfTable(scan));
+    const readable = (text: string) => label(this.#builder.restoreNames(text));
+    const stages = describePlan(root, (stageId) => runner.metricsOf(stageId), readable);
+    const plan = `${describeDistribution(distribution)}\n${explainPlan(root, readable)}`;
     postEvent(context, { kind: "queryPlan", library: "sql", id, site: String(site), plan, stages });
   }
 

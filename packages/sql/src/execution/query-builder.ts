@@ -8,7 +8,7 @@ import { instantParameters, withInstants } from "../analysis/instant-parameters.
 import { optimize } from "../analysis/optimize.js";
 import { GENERATED_PREFIX, quoteName } from "../base/sql-text.js";
 import { NameGenerator, TABLE_FUNCTION } from "../logical/builder.js";
-import { type LogicalPlan, namesOf, type OpaqueNode } from "../logical/nodes.js";
+import { type LogicalPlan, namesOf, type OpaqueNode, type ScanNode } from "../logical/nodes.js";
 import { scanRequests } from "../logical/scan-requests.js";
 import type { Action, Table, TableScan, WholeTable } from "../sources/table.js";
 import type { UserFunction } from "../task/user-functions.js";
@@ -42,6 +42,8 @@ export interface QueryNode {
   readonly site: CallSite;
   /** The names of the columns, if they follow from the definition or an action has found them. Only for display. */
   names?: readonly string[] | undefined;
+  /** The SQL text or the path that defines it, or else the DataFrame that it transforms. Only for display. */
+  readonly origin?: string | QueryNode | undefined;
   build(builder: QueryBuilder): Promise<Resolved>;
   /** Set while the DataFrame is cached. The function returns undefined if the query has to be computed instead. */
   cached?: ((builder: QueryBuilder) => Promise<Table | undefined>) | undefined;
@@ -223,6 +225,11 @@ export class QueryBuilder {
     const columns = Array.from({ length: width }, () => this.#names.next());
     const node = { kind: "opaque", query: { sql: text }, columns, inputs, reason: "", step: "Query" } as const;
     return { plan: { node, outputs: columns }, scans, functions: [], whole: { slots, parameters: this.#usedIn(sql) } };
+  }
+
+  /** Returns the names of the columns of the table that a scan reads. */
+  namesOfTable({ table }: ScanNode): string[] {
+    return namesOf(this.#tables.get(table)!.columns);
   }
 
   /** Replaces the generated names of parameters and functions with the user's. */

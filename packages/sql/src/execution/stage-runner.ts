@@ -77,6 +77,10 @@ export class StageRunner {
     this.#slotMemory = contextToSlotMemory.get(action.context);
   }
 
+  get logicalPlan(): LogicalPlan {
+    return this.#query.plan;
+  }
+
   /** Returns the plan for the measurements so far. */
   plan(): Relation {
     const { settings, context } = this.#action;

@@ -85,6 +85,10 @@ export function fallbackStep(reason: string): string {
   return `Fallback: ${reason} runs in a single task`;
 }
 
+export function isFallbackStep(step: string): boolean {
+  return step.startsWith("Fallback: ");
+}
+
 function shuffle(
   relation: Relation,
   keys: readonly string[],

@@ -2,7 +2,7 @@
 
 import { isAbsolute } from "node:path";
 import { VolleyError } from "volley";
-import { fileSystem, type InputFile, packRanges } from "volley/extend";
+import { fileSystem, type InputFile, packRanges, withoutSecrets } from "volley/extend";
 import { resolveSchema } from "../analysis/schema.js";
 import type { ColumnBinding } from "../logical/nodes.js";
 import { allOf } from "../logical/range-tests.js";
@@ -231,7 +231,7 @@ export function scanSource({ format, paths, listed, files, columns, selected, co
   const total = totalBytes(files);
   return {
     kind: "partitions",
-    label: `${format.name} ${paths.join(", ")} (files: ${fileCount}) [${items.join(", ")}]`,
+    label: `${format.name} ${paths.map((path) => withoutSecrets(String(path))).join(", ")} (files: ${fileCount}) [${items.join(", ")}]`,
     count,
     bytes: bytesOfColumns(total, selected, columns),
     cheap: total <= MIN_SPLIT_BYTES && files.length <= 1,

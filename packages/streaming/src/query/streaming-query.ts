@@ -2,7 +2,7 @@
 
 import { randomUUID } from "node:crypto";
 import { type VolleyContext, VolleyError } from "volley";
-import { checkOptions, fileSystem, postEvent, type StorageDirectory } from "volley/extend";
+import { CallSite, checkOptions, fileSystem, postEvent, runComputation, type StorageDirectory } from "volley/extend";
 import { Checkpoint, lastRecords } from "../checkpoint/checkpoint.js";
 import { describePart, findAmbiguous } from "../checkpoint/match-parts.js";
 import { invalidArgument, requireOneOf } from "../core/arguments.js";
@@ -55,6 +55,7 @@ export async function startQuery(
   stream: StreamPlan,
   settings: QuerySettings,
 ): Promise<StreamingQuery> {
+  const site = new CallSite("writeStream");
   // Throws CONTEXT_STOPPED before anything is written.
   context.emptyRDD();
   for (const { source } of stream.sources) source.check(context);
@@ -81,7 +82,7 @@ export async function startQuery(
       sources: sources.map((index) => stream.sources[index]!),
       stateful: operators.map((index) => stream.stateful[index]!),
     };
-    query = new RunningQuery({ context, stream: ordered, settings, checkpoint, recovered, close });
+    query = new RunningQuery({ context, stream: ordered, settings, checkpoint, recovered, site, close });
   } catch (error) {
     await close();
     throw error;
@@ -121,6 +122,8 @@ interface QueryParts {
   readonly settings: QuerySettings;
   readonly checkpoint: Checkpoint;
   readonly recovered: QueryEvent;
+  /** The user's call of `writeStream`. */
+  readonly site: CallSite;
   /** Releases the checkpoint. */
   readonly close: () => Promise<void>;
 }
@@ -214,14 +217,22 @@ class RunningQuery implements StreamingQuery {
     return this.stop();
   }
 
-  async #run({ recovered, close, settings, checkpoint }: QueryParts): Promise<void> {
+  async #run({ recovered, close, settings, checkpoint, site }: QueryParts): Promise<void> {
     const listener = { onApplicationEnd: () => this.#onContextStopped() };
     this.#context.addListener(listener);
     try {
       // The tag applies to the current async context, which after this line is no longer the caller's.
       await undefined;
       this.#context.addJobTag(this.#jobTag);
-      await this.#execution.run(recovered);
+      await runComputation(
+        this.#context,
+        { library: "streaming", name: this.name ?? `query ${this.id.slice(0, 8)}`, site },
+        () =>
+          this.#execution.run(recovered).catch((error: unknown) => {
+            // Stopping is how a query normally ends.
+            if (!this.#stopping.signal.aborted) throw error;
+          }),
+      );
     } catch (error) {
       const canRestart = settings.checkpointLocation !== undefined;
       if (!this.#stopping.signal.aborted)

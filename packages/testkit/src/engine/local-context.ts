@@ -277,6 +277,10 @@ export class LocalContext implements RddServices {
     this.store.files.set(`${path}/_SUCCESS`, new Uint8Array(0));
   }
 
+  runComputation<T>(_: unknown, body: (isRecorded: boolean) => Promise<T>): Promise<T> {
+    return body(false);
+  }
+
   postEvent(): never {
     throw new VolleyError("INTERNAL", "this context has no event log");
   }

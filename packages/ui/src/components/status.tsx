@@ -1,11 +1,21 @@
 /** Small displays of the state of jobs and stages. */
 
-import type { State } from "@volley/driver/ui/page-data.js";
+import type { Computation, State } from "@volley/driver/ui/page-data.js";
 
 export const stateClass = (state: State): string => `state-${state.replace(" ", "-")}`;
 
 export function Badge({ state }: { state: State }) {
   return <span class={`badge ${stateClass(state)}`}>{state}</span>;
+}
+
+/** A site begins with the name of the function that the user called, which is often the computation's name too. */
+export function computationLink({ computationId, name, site }: Computation) {
+  return (
+    <>
+      <a href={`#/computations/${computationId}`}>{name}</a>{" "}
+      <span class="muted">{site.startsWith(`${name} `) ? site.slice(name.length + 1) : site}</span>
+    </>
+  );
 }
 
 export function ProgressBar({ done, total, state }: { done: number; total: number; state: State }) {

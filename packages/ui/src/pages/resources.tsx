@@ -1,7 +1,7 @@
 /** The pages that consist of one table. */
 
-import { formatBytes, formatDuration, formatTime } from "@volley/driver/observe/units.js";
-import type { CachedRdd, Executor, Message, Overview } from "@volley/driver/ui/page-data.js";
+import { formatBytes, formatTime } from "@volley/driver/observe/units.js";
+import type { CachedRdd, Message, Overview } from "@volley/driver/ui/page-data.js";
 import { numeric, Table } from "../components/table.js";
 
 const formatShare = (share: number) => (Number.isNaN(share) ? "–" : `${Math.round(100 * share)}%`);
@@ -26,36 +26,6 @@ export function StoragePage({ app }: { app: Overview }) {
           numeric("Misses", (rdd) => rdd.misses),
           numeric("Hit rate", ({ hits, misses }) => hits / (hits + misses), formatShare),
           numeric("Evictions", (rdd) => rdd.evictions),
-        ]}
-      />
-    </>
-  );
-}
-
-export function ExecutorsPage({ app }: { app: Overview }) {
-  return (
-    <>
-      <h1>Executors</h1>
-      <Table<Executor>
-        label="Executors"
-        empty="No executor has registered."
-        rows={app.executors}
-        columns={[
-          { title: "Executor", value: (executor) => executor.executorId },
-          { title: "Host", value: (executor) => executor.host },
-          { title: "State", value: ({ state, reason }) => (reason === undefined ? state : `${state} (${reason})`) },
-          numeric("Slots", (executor) => executor.slots),
-          numeric("Running", (executor) => executor.attempts.running),
-          numeric("Succeeded", (executor) => executor.attempts.succeeded),
-          numeric("Failed", (executor) => executor.attempts.failed),
-          numeric("Task time", (executor) => executor.taskMs, formatDuration),
-          numeric("Block memory", (executor) => executor.memoryUsedBytes, formatBytes),
-          numeric("Memory limit", (executor) => executor.memoryBytes, formatBytes),
-          numeric(
-            "Process memory",
-            (executor) => executor.rssBytes,
-            (bytes) => (bytes > 0 ? formatBytes(bytes) : "–"),
-          ),
         ]}
       />
     </>

@@ -2,6 +2,7 @@ import { formatRows } from "@volley/driver/observe/row-progress.js";
 import { formatBytes, formatCount, formatDuration } from "@volley/driver/observe/units.js";
 import type { Overview, Stage, Task, TaskDetails } from "@volley/driver/ui/page-data.js";
 import { AdviceList, adviceAbout } from "../components/advice.js";
+import { Profile } from "../components/flame-graph.js";
 import { Badge, durationOf, ProgressBar } from "../components/status.js";
 import { type Column, numeric, Table } from "../components/table.js";
 import { Timeline } from "../components/timeline.js";
@@ -66,7 +67,7 @@ function TaskCounts({ stage: { attempts, numTasks, state, rows } }: { stage: Sta
   return (
     <>
       <ProgressBar done={Math.min(attempts.succeeded, numTasks)} total={numTasks} state={state} />
-      {others.map((name) => `, ${attempts[name]} ${name}`)}
+      {others.map((name) => `, ${attempts[name]} ${name === "running" && state === "unfinished" ? state : name}`)}
       {rows && <div class="muted">Rows: {formatRows(state === "running" ? rows : { ...rows, leftMs: undefined })}</div>}
     </>
   );
@@ -85,6 +86,8 @@ export function StagePage({ app, stage }: { app: Overview; stage: Stage }) {
       <StageTable stages={[stage]} nowMs={app.nowMs} />
       <h2>Operators</h2>
       <pre>{sites.join("\n")}</pre>
+      {tasks?.profile?.[0] && <h2>Profile</h2>}
+      {tasks?.profile?.[0] && <Profile nodes={tasks.profile} />}
       <h2>Task timeline</h2>
       <Timeline bars={tasks?.bars} startMs={stage.startMs ?? 0} />
       <h2>Distribution over the tasks</h2>

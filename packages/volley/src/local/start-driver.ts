@@ -1,12 +1,15 @@
 /** The steps of starting a driver that are the same for all masters. */
 
 import { randomBytes } from "node:crypto";
+import { resolve } from "node:path";
 import type { ResolvedOptions } from "@volley/driver/config/options.js";
 import { readSecretFile } from "@volley/driver/net/shared-secret.js";
 import { Observers } from "@volley/driver/observe/observers.js";
 import { writeStderr } from "@volley/driver/observe/write-stderr.js";
 import { Driver, type DriverConfig } from "@volley/driver/runtime/driver.js";
 import type { UiServer } from "@volley/driver/ui/server.js";
+
+const PROFILE_REPORT = "volley-report.html";
 
 export interface StartedDriver {
   readonly driver: Driver;
@@ -24,14 +27,16 @@ export function newApplicationId(): string {
 
 /** Resolves as soon as the driver is listening. `stopped` is called after it has stopped. */
 export async function startDriver(
-  options: ResolvedOptions,
+  given: ResolvedOptions,
   config: MasterConfig,
   stopped: () => void,
 ): Promise<StartedDriver> {
+  const options = withProfileDestination(given);
   const observers = createObservers(options, config.applicationId);
-  if (options.reportFile !== undefined) {
-    const { writeReportAtEnd } = await import("@volley/driver/ui/report-file.js");
-    writeReportAtEnd(observers.log, options.reportFile);
+  const { reportFile, profileFile } = options;
+  if ((reportFile ?? profileFile) !== undefined) {
+    const { writeFilesAtEnd } = await import("@volley/driver/ui/report-file.js");
+    writeFilesAtEnd(observers.log, { reportFile, profileFile });
   }
   const driver = await Driver.start({
     ...config,
@@ -41,6 +46,7 @@ export async function startDriver(
     heartbeatIntervalMs: options.heartbeatIntervalMs,
     maxResultBytes: options.maxResultSizeMiB * (1 << 20),
     executorEnv: options.executorEnv,
+    profile: options.profile || profileFile !== undefined,
     seed: options.seed,
     s3: options.s3,
     speculation: options.speculation,
@@ -65,6 +71,14 @@ export async function startDriver(
       stopped();
     },
   };
+}
+
+/** A profile that nothing shows or saves would be lost. */
+function withProfileDestination(options: ResolvedOptions): ResolvedOptions {
+  const { profile, uiPort, eventLogDir, reportFile, profileFile, logLevel } = options;
+  if (!profile || (uiPort ?? eventLogDir ?? reportFile ?? profileFile) !== undefined) return options;
+  if (logLevel !== "silent") writeStderr(`volley: the profile will be in ${resolve(PROFILE_REPORT)}\n`);
+  return { ...options, reportFile: PROFILE_REPORT };
 }
 
 function createObservers(options: ResolvedOptions, applicationId: string): Observers {

@@ -1,5 +1,8 @@
+import { isAbsolute } from "node:path";
+import { type CallNode, FRAME_TEXT_MAX } from "@volley/engine/lib/call-tree.js";
 import { blockName } from "@volley/engine/wire/block-id.js";
 import type { LockRelease, ReportReply, ReportRequest } from "@volley/engine/wire/messages.js";
+import { mapPosition } from "../../capture/inspector/source-position.js";
 import type { CoreEvent } from "../../core/events.js";
 import { HttpError } from "../../net/http-error.js";
 import type { PartitionLocks } from "../blocks/partition-locks.js";
@@ -8,6 +11,9 @@ import type { ExecutorLink } from "../executors/executor-link.js";
 
 import type { ServicesDependencies } from "./dependencies.js";
 import { TaskResults } from "./task-results.js";
+
+/** The web UI shows only the end of the output. */
+const LOGGED_OUTPUT_LENGTH_MAX = 32 << 10;
 
 export class Reports {
   readonly #dependencies: ServicesDependencies;
@@ -26,7 +32,9 @@ export class Reports {
     if (link === undefined || link.identity.epoch !== request.epoch)
       throw new HttpError(410, "EXECUTOR_LOST", "this incarnation was declared lost");
     if (link.markReportSeen(request.seq)) {
-      if (request.output !== undefined) config.cluster?.printTaskOutput(request.executorId, request.output);
+      if (request.output !== undefined) this.#printed(request.executorId, request.output);
+      for (const { stageId, nodes } of request.profiles ?? [])
+        this.#dependencies.events.append({ kind: "stageProfile", stageId, nodes: nodes.map(inOriginalSource) });
       const events: QueuedEvent[] = [];
       // Queued first, so that tasks which the executor hands back from now on do not count as failures.
       if (request.leaving !== undefined)
@@ -39,7 +47,7 @@ export class Reports {
         events.push({ event: { type: "mapOutputMoved", executorId, incarnation, ...move } });
       }
       if (request.status !== undefined) {
-        const { memoryUsedBytes, rssBytes, runningTaskIds } = request.status;
+        const { memoryUsedBytes, rssBytes, cpuMs, runningTaskIds } = request.status;
         const { executorId, incarnation } = link.identity;
         events.push({ event: { type: "heartbeat", executorId, incarnation, runningTaskIds, now: now() } });
         this.#dependencies.events.append({
@@ -47,6 +55,7 @@ export class Reports {
           executorId,
           memoryUsedBytes,
           rssBytes,
+          cpuMs,
           runningTasks: runningTaskIds.length,
         });
       }
@@ -55,6 +64,13 @@ export class Reports {
       this.#removeUnpersisted(request.blocks);
     }
     return { epoch: link.identity.epoch, applicationId: config.applicationId };
+  }
+
+  #printed(executorId: string, text: string): void {
+    const { config, events } = this.#dependencies;
+    config.cluster?.printTaskOutput(executorId, text);
+    if (config.observers?.recordsDetails === true)
+      events.append({ kind: "taskOutput", executorId, text: text.slice(-LOGGED_OUTPUT_LENGTH_MAX) });
   }
 
   #decommissioningEvent({ identity: { executorId, incarnation } }: ExecutorLink, graceMs: number): CoreEvent {
@@ -115,4 +131,11 @@ export class Reports {
         events.append({ kind: "blockUpdated", executorId, block, where: "gone", bytes: 0 });
     }
   }
+}
+
+/** Executors run compiled code, and only the driver has its source maps. */
+function inOriginalSource(node: CallNode): CallNode {
+  if (node.line === 0 || !isAbsolute(node.file)) return node;
+  const { file, line, column } = mapPosition(node.file, node.line, node.column);
+  return { ...node, file: file.slice(-FRAME_TEXT_MAX), line, column };
 }

@@ -3,16 +3,30 @@
  * application. Its size is bounded however long the application runs.
  */
 
+import { type CallNode, CallTree } from "@volley/engine/lib/call-tree.js";
 import { EVENT_LOG_VERSION } from "../../observe/event-log-version.js";
 import type { EventOf, VolleyEvent } from "../../observe/events.js";
 import { evictFinished } from "../../observe/retention.js";
 import { formatCount } from "../../observe/units.js";
-import type { Advice, Closure, Executor, Message, Overview, Progress, State, TaskDetails } from "../page-data.js";
+import type {
+  Advice,
+  Closure,
+  ComputationDetails,
+  Executor,
+  ExecutorDetails,
+  Message,
+  Overview,
+  Stage,
+  State,
+  TaskDetails,
+} from "../page-data.js";
+import { ComputationsView } from "./computations-view.js";
+import { ExecutorHistory } from "./executor-history.js";
 import { JobsView } from "./jobs-view.js";
 import { StorageView } from "./storage-view.js";
 import { Lanes, mergeBars } from "./timeline.js";
 
-/** The limit for messages, advice, closures, query plans, computations, and the steps of each computation. */
+/** The limit for messages, advice and closures. */
 const RECENT_MAX = 200;
 const BARS_TARGET = 800;
 const ATTEMPT_STATES = {
@@ -40,8 +54,10 @@ export class ApplicationView {
   readonly #storage = new StorageView();
   readonly #executors = new Map<string, Executor>();
   readonly #closures = new Map<string, Closure>();
-  readonly #queries = new Map<string, EventOf<"queryPlan">>();
-  readonly #progress = new Map<string, Progress>();
+  readonly #histories = new WeakMap<Executor, ExecutorHistory>();
+  #executorCount = 0;
+  readonly #computations = new ComputationsView();
+  readonly #profile = new CallTree();
   readonly #advice: Advice[] = [];
   readonly #messages: Message[] = [];
 
@@ -70,7 +86,7 @@ export class ApplicationView {
         this.#options = event.options;
         return;
       case "jobStart":
-        return this.#jobs.jobStarted(event);
+        return this.#jobs.jobStarted(event, this.#computations.jobStarted(event));
       case "jobEnd":
         return this.#jobs.jobEnded(event);
       case "stagePlanned":
@@ -94,9 +110,16 @@ export class ApplicationView {
       case "closureCaptured":
         return setRecent(this.#closures, `${event.site} ${event.source}`, event);
       case "queryPlan":
-        return setRecent(this.#queries, `${event.library} ${event.id}`, event);
+        return this.#computations.planned(event);
       case "libraryProgress":
-        return this.#progressed(event);
+        return this.#computations.progressed(event);
+      case "computationStart":
+        return this.#computations.started(event);
+      case "computationEnd":
+        return this.#computations.ended(event);
+      case "stageProfile":
+        this.#jobs.tasksOf(event.stageId)?.profile.merge(event.nodes);
+        return void this.#profile.merge(event.nodes);
       case "advice":
         return pushRecent(this.#advice, event);
       case "log":
@@ -111,19 +134,19 @@ export class ApplicationView {
   }
 
   overview(): Overview {
-    const settle = <T extends { state: State }>(item: T): T =>
+    const settle = <T extends { state?: State | undefined }>(item: T): T =>
       item.state === "running" ? { ...item, state: this.#runningState } : item;
     return {
       application: this.#application,
       nowMs: this.#nowMs,
       notices: this.#notices(),
       jobs: this.#jobs.jobs().map((job) => settle({ ...job, stages: job.stages.map(settle) })),
-      stages: this.#jobs.stages().map(settle),
-      executors: [...this.#executors.values()],
+      stages: this.#jobs.stages().map((stage) => settle(stage.state === "running" ? stage : this.#stopped(stage))),
+      executors: Array.from(this.#executors.values(), (executor) => this.#stopped(executor)),
       storage: this.#storage.list(),
       closures: [...this.#closures.values()],
-      queries: [...this.#queries.values()],
-      progress: [...this.#progress.values()],
+      computations: this.#computations.list().map(settle),
+      hasProfile: this.#profile.nodes.length > 0,
       advice: this.#advice,
       options: this.#options,
       messages: this.#messages,
@@ -145,6 +168,27 @@ export class ApplicationView {
     return { bars: this.#bars([stageId], barsTarget), ...this.#jobs.tasksOf(stageId)?.statistics() };
   }
 
+  computation(computationId: number): ComputationDetails | undefined {
+    return this.#computations.details(computationId);
+  }
+
+  executor(index: number): ExecutorDetails | undefined {
+    const executor = [...this.#executors.values()].find((other) => other.index === index);
+    return executor && this.#histories.get(executor)?.details();
+  }
+
+  /** Returns the merged profile of all tasks. */
+  profile(): readonly CallNode[] {
+    return this.#profile.nodes;
+  }
+
+  /** After an uncaught failure, the process exits before its executors report the end of the tasks that it has killed. */
+  #stopped<T extends Pick<Stage, "attempts">>(item: T): T {
+    const { running, killed } = item.attempts;
+    if (this.#clock !== undefined || running === 0) return item;
+    return { ...item, attempts: { ...item.attempts, running: 0, killed: killed + running } };
+  }
+
   get #nowMs(): number {
     return this.#clock?.() ?? this.#lastEventMs;
   }
@@ -156,6 +200,8 @@ export class ApplicationView {
   #bars(stageIds: readonly number[], target: number) {
     const ended = stageIds.flatMap((stageId) => this.#jobs.tasksOf(stageId)?.bars ?? []);
     const running = this.#lanes.runningBars(this.#nowMs, this.#runningState);
+    for (const bar of running)
+      if (this.#clock === undefined && this.#jobs.stage(bar.stageId)?.state !== "running") bar.state = "killed";
     return [...mergeBars(ended, target), ...running.filter(({ stageId }) => stageIds.includes(stageId))];
   }
 
@@ -215,12 +261,15 @@ export class ApplicationView {
     this.#storage.taskEnded(event);
   }
 
-  #executorAdded({ executorId, host, slots, memoryBytes }: EventOf<"executorAdded">): void {
+  #executorAdded({ executorId, host, slots, memoryBytes, timeMs }: EventOf<"executorAdded">): void {
     this.#lanes.addExecutor(executorId, slots);
-    this.#executors.set(executorId, {
+    const executor: Executor = {
+      index: this.#executorCount++,
       ...{ executorId, host, slots, memoryBytes, state: "active", memoryUsedBytes: 0, rssBytes: 0, taskMs: 0 },
       attempts: { running: 0, succeeded: 0, failed: 0, killed: 0 },
-    });
+    };
+    this.#executors.set(executorId, executor);
+    this.#histories.set(executor, new ExecutorHistory(timeMs));
     evictFinished(this.#executors, ({ state }) => state === "removed");
   }
 
@@ -230,7 +279,9 @@ export class ApplicationView {
     if (event.kind === "executorStatus") {
       executor.memoryUsedBytes = event.memoryUsedBytes;
       executor.rssBytes = event.rssBytes;
-    } else if (event.kind === "executorExcluded") executor.state = "excluded";
+      this.#histories.get(executor)?.addStatus(event);
+    } else if (event.kind === "taskOutput") this.#histories.get(executor)?.addOutput(event.text);
+    else if (event.kind === "executorExcluded") executor.state = "excluded";
     else if (event.kind === "executorDecommissioning") executor.state = "decommissioning";
     else if (event.kind === "executorRemoved") {
       executor.state = "removed";
@@ -241,13 +292,6 @@ export class ApplicationView {
       this.#storage.executorLost(event.executorId);
       this.#warn(event, `executor ${event.executorId} was removed: ${executor.reason}`);
     }
-  }
-
-  #progressed({ library, id, timeMs, metrics }: EventOf<"libraryProgress">): void {
-    const key = `${library} ${id}`;
-    const progress = this.#progress.get(key) ?? { library, id, steps: [] };
-    pushRecent(progress.steps, { timeMs, metrics });
-    setRecent(this.#progress, key, progress);
   }
 
   #warn({ timeMs }: VolleyEvent, message: string): void {

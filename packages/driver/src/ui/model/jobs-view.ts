@@ -8,6 +8,7 @@ import { StageTasks } from "./stage-tasks.js";
 const DETAILED_STAGES_MAX = 100;
 /** An iterative job lists every stage of its lineage, although it runs only the last few. */
 const JOB_STAGES_MAX = 100;
+const COMPUTATION_JOBS_MAX = 100;
 
 interface JobEntry {
   readonly job: Job;
@@ -22,8 +23,11 @@ export class JobsView {
   readonly #rows = new WeakMap<Stage, RowProgress>();
   readonly #tasks = new Map<number, StageTasks>();
 
-  jobStarted({ jobId, description, group, stageIds, timeMs }: EventOf<"jobStart">): void {
-    const job: Job = { jobId, name: description, group, startMs: timeMs, state: "running", stages: [] };
+  jobStarted(
+    { jobId, description, group, stageIds, timeMs }: EventOf<"jobStart">,
+    computationIds: readonly number[],
+  ): void {
+    const job: Job = { jobId, name: description, group, computationIds, startMs: timeMs, state: "running", stages: [] };
     this.#jobs.set(jobId, { job, stageIds: stageIds.slice(-JOB_STAGES_MAX), skipped: new Set() });
   }
 
@@ -37,6 +41,7 @@ export class JobsView {
       return { stageId, state: finalState(state, outcome) };
     });
     Object.assign(entry.job, { state: outcome, endMs: timeMs, error: report ?? message, stages });
+    this.#evictOldestOf(entry.job.computationIds[0]);
     evictFinished(this.#jobs, ({ job }) => job.state !== "running");
     evictFinished(this.#stages, ({ state }) => state !== "running" && (state !== "pending" || !this.#isBusy()));
   }
@@ -120,6 +125,21 @@ export class JobsView {
     return [...this.#stages.values()].map((stage) =>
       stage.state === "pending" && !isBusy ? { ...stage, state: "not run" } : stage,
     );
+  }
+
+  /** Keeps a stream or a long algorithm from displacing all other jobs and their stages. */
+  #evictOldestOf(computationId: number | undefined): void {
+    if (computationId === undefined) return;
+    const all = [...this.#jobs.values()];
+    const own = all.filter(({ job }) => job.computationIds[0] === computationId && job.state === "succeeded");
+    const [oldest] = own;
+    if (oldest === undefined || own.length <= COMPUTATION_JOBS_MAX) return;
+    this.#jobs.delete(oldest.job.jobId);
+    for (const stageId of oldest.stageIds) {
+      if (all.some((other) => other !== oldest && other.stageIds.includes(stageId))) continue;
+      this.#stages.delete(stageId);
+      this.#tasks.delete(stageId);
+    }
   }
 
   #isBusy(): boolean {

@@ -1,3 +1,4 @@
+import { CallTree } from "@volley/engine/lib/call-tree.js";
 import { type Bar, METRICS, type Task, type TaskDetails } from "../page-data.js";
 import { mergeBars } from "./timeline.js";
 
@@ -8,6 +9,7 @@ const MEASURES = ["runMs", ...METRICS] as const;
 
 /** A summary of a stage's finished attempts, whose size does not depend on their number. */
 export class StageTasks {
+  readonly profile = new CallTree();
   #bars: Bar[] = [];
   #mergeAt = 2 * BARS_TARGET;
   /** Every `#stride`-th successful attempt. The stride doubles whenever the sample is full. */
@@ -52,6 +54,6 @@ export class StageTasks {
       return [name, [min, ...[0.25, 0.5, 0.75].map((share) => values[Math.round(share * (values.length - 1))]), max]];
     });
     const quartiles = this.#successes === 0 ? undefined : Object.fromEntries(entries);
-    return { quartiles, slowest: this.#slowest, failures: this.#failures };
+    return { quartiles, slowest: this.#slowest, failures: this.#failures, profile: this.profile.nodes };
   }
 }

@@ -15,6 +15,8 @@ export class TaskBlocks {
   readonly #classes: ClassRegistry;
   readonly #inputs: TaskInputs;
   readonly #openPipeline: OpenPipeline;
+  /** The cached partitions that this task has computed. Their source has already counted the rows that were read. */
+  readonly #computed = new Set<TaskInput>();
 
   constructor(io: TaskIo, classes: ClassRegistry, inputs: TaskInputs, openPipeline: OpenPipeline) {
     this.#io = io;
@@ -31,6 +33,12 @@ export class TaskBlocks {
     return this.#counted(readBatches(bytes, this.#classes));
   }
 
+  /** Reads a block that describes a task's input. It does not count as input itself. */
+  splitBatches(input: TaskInput): Iterable<BatchView> {
+    assert(input.kind === "block", "a block input");
+    return readBatches(this.#io.readBlock(input.block), this.#classes);
+  }
+
   /** Returns a block input as stored, without decoding it. */
   wholeBlock(input: TaskInput): Uint8Array {
     assert(input.kind === "block", "a block input");
@@ -41,31 +49,31 @@ export class TaskBlocks {
   }
 
   blockCount(input: TaskInput): number {
-    assert(input.kind === "block", "a block input");
-    return countRows(this.#io.readBlock(input.block));
+    return countRows(this.wholeBlock(input));
   }
 
-  *#counted(batches: Iterable<BatchView>): Iterable<BatchView> {
+  *#counted(batches: Iterable<BatchView>, isInput = true): Iterable<BatchView> {
     for (const batch of batches) {
       this.#io.checkCancelled();
-      this.#io.metrics.rowsRead += batch.rowCount;
+      if (isInput) this.#io.metrics.rowsRead += batch.rowCount;
       yield batch;
     }
   }
 
   /** Reads the batches of a persisted partition, computing and caching it on a miss. */
   cachedBatches(input: TaskInput, zeroCopy = false): Iterable<BatchView> {
-    return this.#counted(readBatches(this.#cachedBlock(input), this.#classes, zeroCopy));
+    const block = this.#cachedBlock(input);
+    return this.#counted(readBatches(block, this.#classes, zeroCopy), !this.#computed.has(input));
   }
 
   cachedCount(input: TaskInput): number {
-    return countRows(this.#cachedBlock(input));
+    return countRows(this.cachedBlock(input));
   }
 
   /** Returns the block of a persisted partition without decoding it. */
   cachedBlock(input: TaskInput): Uint8Array {
     const block = this.#cachedBlock(input);
-    this.#io.metrics.rowsRead += countRows(block);
+    if (!this.#computed.has(input)) this.#io.metrics.rowsRead += countRows(block);
     return block;
   }
 
@@ -73,7 +81,7 @@ export class TaskBlocks {
   async *cachedBatchesAsync(input: TaskInput, zeroCopy = false): AsyncIterable<BatchView> {
     assert(input.kind === "cached", "a cached input");
     const block = await getOrComputeAsync(this.#io, input, () => this.#compute(input));
-    yield* this.#counted(readBatches(block, this.#classes, zeroCopy));
+    yield* this.#counted(readBatches(block, this.#classes, zeroCopy), !this.#computed.has(input));
   }
 
   #cachedBlock(input: TaskInput): Uint8Array {
@@ -83,6 +91,7 @@ export class TaskBlocks {
 
   /** Runs the pipeline that computes the block. */
   #compute(input: CachedInput): Uint8Array | PromiseLike<Uint8Array> {
+    this.#computed.add(input);
     const compute = this.#inputs.entry(input.compute);
     assert(compute.kind === "pipeline", "a pipeline fills the cache");
     return this.#openPipeline(compute) as Uint8Array | PromiseLike<Uint8Array>;

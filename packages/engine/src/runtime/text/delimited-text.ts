@@ -8,6 +8,7 @@
  */
 
 import { VolleyError } from "../../lib/errors.js";
+import { countedChunks } from "../counted-chunks.js";
 import type { FileSplit, TaskIo } from "../task-io.js";
 import { encodingOfMark, requireText } from "./file-signatures.js";
 import { chunkDecoder, codeUnitBytes, searchableBytes } from "./text-encodings.js";
@@ -99,11 +100,9 @@ function* decodeRange(io: TaskIo, split: FileSplit, start: number, end: number, 
   const decode = chunkDecoder(encoding);
   let position = start;
   let mayHaveMark = start === 0;
-  for (const chunk of io.readFile({ ...split, start })) {
-    io.checkCancelled();
+  for (const chunk of countedChunks(io, { ...split, start, length: Math.min(end, split.fileLength) - start })) {
     if (position === 0) requireText(chunk, path, encoding);
     const bytes = chunk.subarray(0, Math.min(chunk.length, end - position));
-    io.metrics.bytesRead += bytes.length;
     position += bytes.length;
     const text = decode(bytes);
     yield mayHaveMark && text.startsWith("\ufeff") ? text.slice(1) : text;

@@ -11,6 +11,7 @@
  */
 
 import { VolleyError } from "../../lib/errors.js";
+import { countedChunks } from "../counted-chunks.js";
 import type { FileSplit, TaskIo } from "../task-io.js";
 import { decodeLines } from "./decode-lines.js";
 
@@ -64,9 +65,7 @@ class SplitReader<T> {
   *read(): Generator<T> {
     const from = this.#seeking ? this.#split.start : 0;
     let position = from;
-    for (const chunk of this.#io.readFile({ ...this.#split, start: from })) {
-      this.#io.checkCancelled();
-      this.#io.metrics.bytesRead += chunk.byteLength;
+    for (const chunk of countedChunks(this.#io, { ...this.#split, start: from })) {
       yield* this.#chunk(chunk, position);
       position += chunk.byteLength;
       // Lines that begin from here on belong to the next split, but an unfinished line is read to its end.

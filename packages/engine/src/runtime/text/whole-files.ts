@@ -1,6 +1,7 @@
 /** Files that are read whole or in records of equal length. */
 
 import { VolleyError } from "../../lib/errors.js";
+import { countedChunks } from "../counted-chunks.js";
 import type { FileSplit, TaskIo } from "../task-io.js";
 import { requireText } from "./file-signatures.js";
 
@@ -64,9 +65,7 @@ function* records(io: TaskIo, split: FileSplit, first: number, until: number, le
 function readWhole(io: TaskIo, split: FileSplit): Uint8Array {
   const chunks: Uint8Array[] = [];
   let length = 0;
-  for (const chunk of io.readFile({ ...split, start: 0, length: split.fileLength })) {
-    io.checkCancelled();
-    io.metrics.bytesRead += chunk.byteLength;
+  for (const chunk of countedChunks(io, { ...split, start: 0, length: split.fileLength })) {
     length += chunk.byteLength;
     // Copy the chunk, because the reader may reuse its memory.
     chunks.push(chunk.slice());

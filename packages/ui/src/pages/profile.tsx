@@ -1,0 +1,39 @@
+import { toCpuProfile } from "@volley/driver/observe/cpu-profile.js";
+import type { Overview } from "@volley/driver/ui/page-data.js";
+import type { CallNode } from "@volley/engine/lib/call-tree.js";
+import { Profile } from "../components/flame-graph.js";
+import { useData } from "../data-source.js";
+
+export function ProfilePage({ app }: { app: Overview }) {
+  const { data: nodes = [] } = useData<CallNode[]>("profile", app);
+  if (nodes.length === 0) {
+    return (
+      <>
+        <h1>Profile</h1>
+        <p class="empty">
+          No task has been profiled. Set the option <code>profile</code>, or use <code>volley run --profile</code>.
+        </p>
+      </>
+    );
+  }
+  return (
+    <>
+      <h1>
+        Profile
+        <button type="button" class="action" onClick={() => download(toCpuProfile(nodes))}>
+          Save as .cpuprofile
+        </button>
+      </h1>
+      <p class="muted">
+        All tasks that have ended. The page of each stage has its own flame graph. Click a frame to zoom.
+      </p>
+      <Profile nodes={nodes} />
+    </>
+  );
+}
+
+function download(json: string): void {
+  const href = URL.createObjectURL(new Blob([json], { type: "application/json" }));
+  Object.assign(document.createElement("a"), { href, download: "volley.cpuprofile" }).click();
+  URL.revokeObjectURL(href);
+}
