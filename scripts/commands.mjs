@@ -35,6 +35,7 @@ export const COMMANDS = {
     sql: command("TPC-H next to DuckDB", "run bench/sql.ts"),
     streaming: command("a streaming batch next to Spark", "run bench/streaming.ts"),
     "streaming-state": command("a small batch with little and with much state", "run bench/streaming-state.ts"),
+    profiler: command("the cost of the option profile", "run bench/profiler.ts"),
     ui: command("the cost of the web UI", "run bench/ui.ts"),
     peers: command("installs the other engines", "node bench/peers/setup.mjs"),
   },

@@ -83,8 +83,10 @@ describe("volley shell", () => {
     onTestFailed(() => {
       shell.child.kill("SIGTERM");
     });
-    shell.child.stdin.end(`const factor = 3
-      await vc.range(0, 4).map((x) => {
+    shell.child.stdin.end(`interface Scale {
+        factor: number }
+      const { factor }: Scale = { factor: 3 }
+      await vc.range(0, 4).map<number>((x: number) => {
         return x * factor; }).sum()
       missing
       await vc.range(0, 1).foreachAsync(async () => { console.log("started"); await new Promise((r) => setTimeout(r, 1e6)); })
@@ -144,6 +146,9 @@ describe("volley init", () => {
       env: offline,
     });
     expect(stdout.split("\n").slice(0, 2)).toEqual(["3 to", "2 be"]);
+    const tsc = [join(ROOT, "node_modules/typescript/bin/tsc"), "--showConfig"];
+    const config = JSON.parse((await promisify(execFile)(process.execPath, tsc, { cwd })).stdout);
+    expect(config).toMatchObject({ compilerOptions: { strict: true }, files: ["./main.ts"] });
   });
 
   it("never overwrites a script", async () => {

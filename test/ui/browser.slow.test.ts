@@ -8,13 +8,16 @@ import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { type RDD, VolleyContext } from "volley";
 import { postEvent } from "volley/extend";
+import { Graph } from "volley/graph";
+import { logisticRegression } from "volley/ml";
 import { SqlSession } from "volley/sql";
 import { memorySink, memorySource, readStream } from "volley/streaming";
 import { launchChromium, openPage, type WatchedPage } from "../kit/browser.ts";
 import { startVolley } from "../kit/volley-command.ts";
 
 const HOSTILE = `</script><img src=x onerror=alert(1)><!--<script>`;
-const TABS = "Jobs Stages Failures Storage Closures SQL Streaming Executors Configuration Messages".split(" ");
+const TABS =
+  "Jobs Stages Failures Profile Storage Closures SQL Streaming Algorithms Executors Configuration Messages".split(" ");
 const WAIT = { timeout: 60_000 };
 
 const directory = mkdtempSync(join(tmpdir(), "volley-ui-"));
@@ -45,15 +48,44 @@ async function runJobs(): Promise<void> {
 }
 
 async function runLibraries(): Promise<void> {
-  await (await SqlSession.create(vc)).sql("select 41 + 1 as answer").collect();
+  const session = await SqlSession.create(vc, { distribute: "always", shufflePartitions: 2 });
+  const orders = vc.range(0, 1_000, 1, 2).map((id) => ({ city: `city ${id % 7}`, total: id }));
+  session.createDataFrame(orders).createOrReplaceTempView("orders");
+  await session.sql("select city, sum(total * 2) as revenue from orders where total > 9 group by city").collect();
+  await session.sql("select city, row_number() over () as position from orders").collect();
+  await expect(session.sql(`select "${HOSTILE}" from orders`).collect()).rejects.toThrow();
+
   const source = memorySource<number>();
-  const doubled = readStream(vc, source).map((n) => 2 * n);
-  const query = await doubled.writeStream({ sink: memorySink() });
-  for (const rows of [[1, 2, 3], [4]]) {
-    source.addData(rows);
+  const timed = readStream(vc, source).withWatermark((time) => time, 1_000);
+  const query = await timed.writeStream({ sink: memorySink(), queryName: HOSTILE });
+  for (const rows of [[1, 2, 3], [4], [5, 6]]) {
+    source.addData(rows.map((n) => Date.now() + n));
     await query.processAllAvailable();
   }
   await query.stop();
+
+  const points = vc
+    .range(0, 100, 1, 2)
+    .map((n) => ({ features: [n / 100, (n % 7) / 7], label: Number(n + (n % 9) > 54) }));
+  await logisticRegression({ maxIter: 5, regParam: 0.01 }).fit(points);
+  await Graph.fromEdges(
+    vc.range(0, 4, 1, 2).map((n) => ({ srcId: n, dstId: n + 1, attr: 0 })),
+    0,
+  ).connectedComponents();
+  await vc.range(0, 1, 1, 1).foreach(() => {
+    console.log(HOSTILE);
+    countPrimes(400_000);
+  });
+}
+
+function countPrimes(end: number): number {
+  let count = 0;
+  for (let n = 2; n < end; n++) {
+    let divisor = 2;
+    while (divisor * divisor <= n && n % divisor !== 0) divisor++;
+    if (divisor * divisor > n) count++;
+  }
+  return count;
 }
 
 beforeAll(async () => {
@@ -61,7 +93,7 @@ beforeAll(async () => {
     launchChromium(),
     VolleyContext.create({
       ...{ master: "local[2]", appName: HOSTILE, logLevel: "silent", executorEnv: { TOKEN: "hunter2" } },
-      ...{ uiPort: 0, eventLogDir: logs, reportFile },
+      ...{ profile: true, heartbeatIntervalMs: 200, uiPort: 0, eventLogDir: logs, reportFile },
     }),
   ]);
   await runJobs();
@@ -88,6 +120,78 @@ async function rowsOf(page: Page, label: string): Promise<Record<string, string>
   );
 }
 
+/** Follows the link of a query or an algorithm on a list page. */
+async function openEntry(page: Page, tab: string, row: string | RegExp): Promise<void> {
+  await visit(page, tab.toLowerCase(), tab);
+  await page.locator("tr", { hasText: row }).first().getByRole("link").click();
+  await page.locator("h2", { hasText: "Jobs" }).waitFor();
+}
+
+const chartsOf = (page: Page) => page.locator(".chart strong").allTextContents();
+
+async function expectLibraries(page: Page): Promise<void> {
+  await visit(page, "jobs", "Jobs");
+  const actions = (await rowsOf(page, "Jobs")).map((row) => row["Action"]!);
+  for (const library of ["streaming", "ml", "graph"])
+    expect(actions.filter((text) => text.endsWith(` ${library}`))).toHaveLength(1);
+
+  await visit(page, "sql", "SQL");
+  expect(await rowsOf(page, "SQL")).toMatchObject([
+    { Text: `select "${HOSTILE}" from orders`, State: "failed" },
+    { Text: expect.stringMatching(/row_number.* fallback$/), State: "succeeded" },
+    { Name: expect.stringMatching(/^collect at browser\.slow\.test\.ts:\d+$/), State: "succeeded" },
+  ]);
+  await openEntry(page, "SQL", "revenue");
+  await page.locator(".node").first().waitFor();
+  const plan = (await page.locator(".node title").allTextContents()).join("\n");
+  expect(plan).toMatch(/total > 9[\s\S]*AS revenue by city[\s\S]*hash of city/);
+  expect(plan).not.toMatch(/\b_\d/);
+  // Each of the two tasks has all seven cities.
+  expect(await page.locator(".edge").allTextContents()).toEqual([expect.stringMatching(/^14 rows, [\d.]+ \w*B$/)]);
+
+  await openEntry(page, "Streaming", "img src");
+  await expect
+    .poll(() => chartsOf(page), WAIT)
+    .toEqual(expect.arrayContaining(["Rows per second", "Batch duration", "Watermark delay", "State size"]));
+  expect((await rowsOf(page, "Batches")).map((row) => row["Input rows"]).filter((rows) => rows !== "0")).toEqual([
+    "2",
+    "1",
+    "3",
+  ]);
+  await page.getByRole("link", { name: /batch 1: count$/ }).click();
+  expect(await page.locator(".node title").textContent()).toMatch(/withWatermark at browser\.slow\.test\.ts:\d+\n/);
+
+  await visit(page, "algorithms", "Algorithms");
+  expect(await rowsOf(page, "Algorithms")).toMatchObject([
+    { Name: expect.stringMatching(/^connectedComponents at /), State: "succeeded", "Active vertices": "0" },
+    { Name: expect.stringMatching(/^logisticRegression.fit at /), Iterations: "5" },
+  ]);
+  await expect.poll(() => chartsOf(page), WAIT).toEqual(["Active vertices", "Loss"]);
+
+  await visit(page, "executors", "Executors");
+  await expect.poll(() => chartsOf(page), WAIT).toEqual(["CPU", "Memory"]);
+  expect(await page.locator(".output").textContent()).toBe(`${HOSTILE}\n`);
+}
+
+async function expectProfile(page: Page): Promise<void> {
+  const line =
+    readFileSync(import.meta.filename, "utf8")
+      .split("\n")
+      .findIndex((text) => text.startsWith("function countPrimes")) + 1;
+  const frame = `countPrimes browser.slow.test.ts:${line}`;
+  await visit(page, "stages", "Stages");
+  await page.getByRole("link", { name: /^foreach at/ }).click();
+  await page.locator(".d3-flame-graph-label", { hasText: frame }).waitFor();
+  expect((await rowsOf(page, "Hottest functions"))[0]).toMatchObject({ Function: frame, "Part of": "Your code" });
+
+  await visit(page, "profile", "Profile");
+  const [download] = await Promise.all([
+    page.waitForEvent("download"),
+    page.getByRole("button", { name: "Save as" }).click(),
+  ]);
+  expect(readFileSync(await download.path(), "utf8")).toContain('"functionName":"countPrimes"');
+}
+
 /** Checks everything that the live UI, the report and the history server must show alike. */
 async function expectRun({ page, problems }: WatchedPage): Promise<void> {
   const main = () => page.locator("main").textContent();
@@ -99,10 +203,6 @@ async function expectRun({ page, problems }: WatchedPage): Promise<void> {
     { State: "succeeded", Stages: "1/1", Tasks: "4/4" },
     { State: "failed", Stages: "0/2, 1 failed", Tasks: "0/3" },
   ]);
-  const batchJobs = page.getByRole("link", { name: /^streaming query \w{8}, batch 1: / });
-  expect(await batchJobs.allTextContents()).toEqual([/collect$/, /count$/].map((end) => expect.stringMatching(end)));
-  await batchJobs.last().click();
-  expect(await page.locator(".node title").textContent()).toMatch(/\nmap at browser\.slow\.test\.ts:\d+\n/);
 
   await visit(page, "jobs/0", "Job 0");
   const [map, reduce] = await rowsOf(page, "Stages");
@@ -129,10 +229,8 @@ async function expectRun({ page, problems }: WatchedPage): Promise<void> {
   expect(await rowsOf(page, "Variables of map")).toEqual([
     { Variable: "weights", Type: "Float64Array", Size: expect.stringMatching(/^32\.\d KiB$/) },
   ]);
-  await visit(page, "sql", "SQL");
-  expect(await main()).toMatch(/Query 0: collect at browser\.slow\.test\.ts:\d+\S+/);
-  await visit(page, "streaming", "Streaming");
-  expect((await rowsOf(page, "Progress")).map((row) => row["numInputRows"])).toEqual(["1", "3"]);
+  await expectLibraries(page);
+  await expectProfile(page);
   await visit(page, "configuration", "Configuration");
   expect(await rowsOf(page, "Options")).toContainEqual({ Option: "executorEnv", Value: "(hidden)", Source: "call" });
   await visit(page, "messages", "Messages");
@@ -154,11 +252,27 @@ describe("the live UI", { timeout: 300_000 }, () => {
     const { page, problems } = live;
     await page.emulateMedia({ colorScheme });
     const pages = [...TABS.map((tab) => [tab.toLowerCase(), tab]), ["jobs/1", "Job 1"], ["stages/0", "Stage 0"]];
+    const check = async (name: string) => {
+      expect([name, await page.evaluate("document.documentElement.scrollWidth")]).toEqual([name, 1_200]);
+      const screenshots = process.env["UI_SCREENSHOTS"];
+      if (!screenshots) return;
+      // The details of a page arrive after its heading.
+      await page.evaluate("fetch('/overview').then(() => new Promise(requestAnimationFrame))");
+      await page.screenshot({ path: join(screenshots, `${colorScheme}-${name}.png`), fullPage: true });
+    };
     for (const [path, heading] of pages as [string, string][]) {
       await visit(page, path, heading);
-      expect([path, await page.evaluate("document.documentElement.scrollWidth")]).toEqual([path, 1_200]);
-      const screenshots = process.env["UI_SCREENSHOTS"];
-      if (screenshots) await page.screenshot({ path: join(screenshots, `${colorScheme}-${heading}.png`) });
+      await check(heading);
+    }
+    for (const [tab, row] of [
+      ["SQL", "revenue"],
+      ["SQL", "fallback"],
+      ["SQL", "failed"],
+      ["Streaming", "img"],
+      ["Algorithms", "fit"],
+    ] as const) {
+      await openEntry(page, tab, row);
+      await check(`${tab} ${row}`);
     }
     const red = await page.evaluate("getComputedStyle(document.body).backgroundColor.match(/\\d+/)[0]");
     expect(Number(red) < 128 ? "dark" : "light").toBe(colorScheme);
@@ -223,6 +337,28 @@ describe("a finished run", { timeout: 300_000 }, () => {
     expect([await page.locator(".advice").count(), await page.locator(".advice:visible").count()]).toEqual([4, 3]);
     await visit(page, "jobs/0", "Job 0");
     expect(await page.locator(".advice code").allTextContents()).toEqual(["a.ts:1", site]);
+
+    // Logs from before computations existed have plans and progress without a start, and no CPU times.
+    const events = log
+      .trim()
+      .split("\n")
+      .map((line) => JSON.parse(line));
+    const earlier = events
+      .filter(({ kind }) => !/^computation|^stageProfile|^taskOutput/.test(kind))
+      .map(
+        ({ computationId: _id, cpuMs: _cpu, stages: _stages, ...event }, seq) =>
+          `${JSON.stringify({ ...event, seq })}\n`,
+      );
+    writeFileSync(join(logs, "earlier.jsonl"), earlier.join(""));
+    await page.getByRole("link", { name: "All runs" }).click();
+    await page.locator("tr", { hasText: "earlier" }).getByRole("link").click();
+    await page.locator("nav").waitFor();
+    expect(await page.locator(".notice").count()).toBe(0);
+    await openEntry(page, "SQL", "collect at");
+    await page.locator("details pre", { hasText: "Result" }).waitFor();
+    await visit(page, "streaming", "Streaming");
+    await expect.poll(() => chartsOf(page), WAIT).toContain("Batch duration");
+    expect(watched.problems).toEqual([]);
     await page.close();
     history.child.kill("SIGINT");
     expect(await history.ended).toMatchObject({ status: 0, stderr: "" });

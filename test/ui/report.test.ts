@@ -51,11 +51,17 @@ it("writes the report when a failed job ends the script", () => {
   writeFileSync(
     script,
     `import { VolleyContext } from ${JSON.stringify(PACKAGE_ENTRY)};
-const vc = await VolleyContext.create({ master: "local[1]" });
-await vc.parallelize(["{"]).map((text) => JSON.parse(text)).collect();`,
+const vc = await VolleyContext.create({ master: "local[2]" });
+await vc.parallelize(["{", "1"], 2).mapAsync(async (text) => new Promise(() => setInterval(() => {}, 1000 * JSON.parse(text)))).collect();`,
   );
   expect(spawnSync(process.execPath, [script], { env: { ...process.env, VOLLEY_REPORT_FILE: report } }).status).toBe(1);
-  expect(overviewIn(report).jobs).toMatchObject([{ state: "failed", error: expect.stringContaining("record: ") }]);
+  const { jobs, stages, executors } = overviewIn(report);
+  expect(jobs).toMatchObject([{ state: "failed", error: expect.stringContaining("record: ") }]);
+  // The second task never ends by itself.
+  expect([...stages, ...executors].map(({ attempts }) => attempts)).toMatchObject([
+    { running: 0, killed: 1 },
+    { running: 0, killed: 1 },
+  ]);
 });
 
 it("rejects a report file or a log directory that cannot be used", async () => {

@@ -65,11 +65,6 @@ function init(directory: string): void {
   if (manifest.devDependencies?.volley === undefined)
     manifest.dependencies = { volley: ownDependency(ownPackage, project), ...manifest.dependencies };
   const hasConfig = existsSync(join(project, "tsconfig.json"));
-  if (!hasConfig && manifest.dependencies?.["@types/node"] === undefined)
-    manifest.devDependencies = {
-      "@types/node": `^${Number.parseInt(process.versions.node, 10)}`,
-      ...manifest.devDependencies,
-    };
 
   try {
     mkdirSync(project, { recursive: true });
@@ -96,14 +91,20 @@ function readManifest(path: string): Manifest {
 }
 
 function install(cwd: string): void {
+  if (!npmInstall(cwd)) {
+    const message = `the project was created, but npm install failed; run it again in ${cwd}`;
+    throw new VolleyError("PACKAGE_UNAVAILABLE", message);
+  }
+  // Only editors need these types, so the project also works if they cannot be downloaded.
+  const types = `@types/node@${Number.parseInt(process.versions.node, 10)}`;
+  if (!existsSync(join(cwd, "node_modules/@types/node")) && !npmInstall(cwd, "--save-dev", "--silent", types))
+    console.error(`volley: warn: could not install Node's types. Run: npm install --save-dev ${types}`);
+}
+
+function npmInstall(cwd: string, ...more: string[]): boolean {
   // npm is a script on Windows, so it needs a shell there.
   const shell = process.platform === "win32";
   // npx has just fetched the same dependencies, so npm need not ask the registry again.
-  const args = ["install", "--prefer-offline", "--no-audit", "--no-fund"];
-  const { status } = spawnSync("npm", args, { cwd, shell, stdio: ["ignore", 2, 2] });
-  if (status !== 0)
-    throw new VolleyError(
-      "PACKAGE_UNAVAILABLE",
-      `the project was created, but npm install failed; run it again in ${cwd}`,
-    );
+  const args = ["install", "--prefer-offline", "--no-audit", "--no-fund", ...more];
+  return spawnSync("npm", args, { cwd, shell, stdio: ["ignore", 2, 2] }).status === 0;
 }

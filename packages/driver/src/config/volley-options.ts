@@ -84,6 +84,10 @@ export interface VolleyOptions {
   readonly eventLogDir?: string | undefined;
   /** An HTML file to write when the application ends. It contains all pages of the web UI and opens without a server. An existing file is replaced. */
   readonly reportFile?: string | undefined;
+  /** Sample tasks with V8's CPU profiler, and show a flame graph for each stage in the web UI. Without `uiPort`, `eventLogDir`, `reportFile` or `profileFile`, the report is written to `volley-report.html`. Default: `false`. */
+  readonly profile?: boolean | undefined;
+  /** A `.cpuprofile` file to write the merged profile of all tasks to when the application ends. It turns `profile` on. An existing file is replaced. */
+  readonly profileFile?: string | undefined;
   /** Show a progress line on stderr. By default it is shown only on a terminal and outside CI. */
   readonly progress?: boolean | undefined;
   /** The minimum level of the log messages that Volley writes to stderr. Default: `"warn"`. */

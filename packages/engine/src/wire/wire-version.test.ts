@@ -41,6 +41,7 @@ const VERSION_TO_HASH: Readonly<Record<number, string>> = {
   28: "f237310618304999",
   29: "0d0e22c586427678",
   30: "073f9f836cf2396a",
+  31: "c59eb91550abf087",
 };
 
 /**

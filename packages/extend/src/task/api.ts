@@ -7,6 +7,7 @@ import { compareValues as compareKeys } from "@volley/engine/lib/ordering.js";
 import { withRetries } from "@volley/engine/lib/retry.js";
 import { showValue } from "@volley/engine/lib/show-value.js";
 import { estimateSize } from "@volley/engine/lib/size-estimate.js";
+import { nullValueHint, separatorHint } from "@volley/engine/runtime/text/csv-hints.js";
 import { requireText } from "@volley/engine/runtime/text/file-signatures.js";
 import { formatRow } from "@volley/engine/runtime/text/format-row.js";
 import { canonicalEncoding, singleByteDecoder } from "@volley/engine/runtime/text/text-encodings.js";
@@ -100,6 +101,7 @@ export {
   legacyCalendarLimit,
   localPathOf,
   mergeRanges,
+  nullValueHint,
   onlyStatesTypes,
   parseJson,
   partitionDirectory,
@@ -111,6 +113,7 @@ export {
   requirePeer,
   requireStorable,
   requireText,
+  separatorHint,
   serialize,
   showValue,
   singleByteDecoder,

@@ -1,7 +1,17 @@
-import { describeValueAt, type FileRange, type InputFile, isNumeric, textParser, type ValueType } from "volley/extend";
+import { VolleyError } from "volley";
+import {
+  describeValueAt,
+  type FileRange,
+  type InputFile,
+  isNumeric,
+  nullValueHint,
+  separatorHint,
+  textParser,
+  type ValueType,
+} from "volley/extend";
 import { invalidRecord, Rejection } from "../read/bad-records.js";
 import type { Column, FormatReader, ReadContext } from "../read/format-reader.js";
-import { rowBuilder } from "../read/row-builder.js";
+import { type RowBuilder, rowBuilder } from "../read/row-builder.js";
 import { TextWindow } from "../read/text-window.js";
 import { CsvScanner, type CsvSyntax } from "./csv-scanner.js";
 
@@ -24,7 +34,7 @@ export const csvReader: FormatReader<CsvReadSettings> = {
     try {
       const scanner = new CsvScanner(window, settings);
       const header = headerOf(range, scanner, context, settings);
-      if (header !== undefined) yield* readRows(range.file, scanner, header, context);
+      if (header !== undefined) yield* readRows(range.file, scanner, header, context, settings.sep);
     } finally {
       window.close();
     }
@@ -33,7 +43,13 @@ export const csvReader: FormatReader<CsvReadSettings> = {
   describe: (file, settings) => readFileHeader(file, settings)?.names.map((name) => ({ name, type: "string" })),
 };
 
-function* readRows(file: InputFile, scanner: CsvScanner, { names, dataOffset }: Header, context: ReadContext) {
+function* readRows(
+  file: InputFile,
+  scanner: CsvScanner,
+  { names, dataOffset }: Header,
+  context: ReadContext,
+  sep: string,
+) {
   const columns = names.map(
     (name, field): Column<CsvScanner> => ({
       name,
@@ -42,14 +58,22 @@ function* readRows(file: InputFile, scanner: CsvScanner, { names, dataOffset }: 
       reader: (type) => fieldReader(field, type),
     }),
   );
-  const build = rowBuilder(file, columns, context);
+  let build: RowBuilder<CsvScanner>;
+  try {
+    build = rowBuilder(file, columns, context);
+  } catch (error) {
+    if (VolleyError.is(error) && names.length === 1) error.message += separatorHint(names[0]!, sep);
+    throw error;
+  }
+  const hint = (reason: string) =>
+    nullValueHint(reason) + separatorHint(names.length === 1 ? names[0]! : scanner.recordText(), sep);
   let isInData = false;
   while (scanner.next()) {
     isInData ||= scanner.position.offset >= dataOffset;
     // In a file with one column, a blank line is a null.
     if (!isInData || (scanner.isBlankLine && names.length > 1)) continue;
     const row = syntaxProblem(scanner, names) ?? build(scanner);
-    if (row instanceof Rejection) context.badRecords.report(scanner.position, row, () => scanner.recordText());
+    if (row instanceof Rejection) context.badRecords.report(scanner.position, row, () => scanner.recordText(), hint);
     else yield row;
   }
 }
@@ -83,7 +107,8 @@ function fieldReader(field: number, type: ValueType): (scanner: CsvScanner) => u
 /** Returns undefined if the file has only blank lines. */
 function headerOf(range: FileRange, scanner: CsvScanner, { type }: ReadContext, settings: CsvReadSettings) {
   const { file } = range;
-  if (settings.header) return range.length === file.size ? scanHeader(scanner, true) : readFileHeader(file, settings);
+  if (settings.header)
+    return range.length === file.size ? scanHeader(scanner, settings) : readFileHeader(file, settings);
   if (type?.kind !== "struct") return readFileHeader(file, settings);
   const isStored = (name: string) => !file.partitionValues?.some(([key]) => key === name);
   return { names: type.fields.map(({ name }) => name).filter(isStored), dataOffset: 0 };
@@ -92,22 +117,25 @@ function headerOf(range: FileRange, scanner: CsvScanner, { type }: ReadContext, 
 function readFileHeader(file: InputFile, settings: CsvReadSettings): Header | undefined {
   const window = new TextWindow(
     { file, start: 0, length: file.size },
-    { expectedLength: 1 << 16, encoding: settings.encoding },
+    { expectedLength: 1 << 12, encoding: settings.encoding },
   );
   try {
-    return scanHeader(new CsvScanner(window, settings), settings.header);
+    return scanHeader(new CsvScanner(window, settings), settings);
   } finally {
     window.close();
   }
 }
 
 /** As in Spark, a column without a name is called `_c0`, `_c1` and so on, by its position. */
-function scanHeader(scanner: CsvScanner, hasNames: boolean): Header | undefined {
+function scanHeader(scanner: CsvScanner, { header: hasNames, sep }: CsvReadSettings): Header | undefined {
   while (scanner.next()) {
     if (scanner.isBlankLine) continue;
     if (hasNames && scanner.malformedField >= 0) {
       const name = JSON.stringify(scanner.text(scanner.malformedField));
-      throw invalidRecord(scanner.position, `the header has the name ${name}: ${TEXT_AFTER_QUOTE}`);
+      throw invalidRecord(
+        scanner.position,
+        `the header has the name ${name}: ${TEXT_AFTER_QUOTE}${separatorHint(scanner.recordText(), sep)}`,
+      );
     }
     const names = Array.from({ length: scanner.fieldCount }, (_, at) => (hasNames && scanner.text(at)) || `_c${at}`);
     return { names, dataOffset: hasNames ? scanner.position.offset + 1 : 0 };

@@ -34,11 +34,19 @@ export class BadRecords {
     return typeof this.#option !== "string";
   }
 
-  /** Throws INVALID_DATA unless the record is to be skipped. */
-  report(position: RecordPosition, { reason }: Rejection, textOf: () => string): void {
+  /** Throws INVALID_DATA unless the record is to be skipped. `hint` returns further lines for the error. */
+  report(
+    position: RecordPosition,
+    { reason }: Rejection,
+    textOf: () => string,
+    hint?: (reason: string) => string,
+  ): void {
     if (this.#option === "skip") return;
     if (this.#option === "fail")
-      throw invalidRecord(position, `${reason}\nTo skip or collect such records, set the option badRecords.`);
+      throw invalidRecord(
+        position,
+        `${reason}${hint?.(reason) ?? ""}\nTo skip or collect such records, set the option badRecords.`,
+      );
     if (this.#collected++ >= COLLECTED_MAX) return;
     // The copy does not retain the chunk that the text is a slice of.
     const text = Buffer.from(textOf().slice(0, BAD_TEXT_LENGTH_MAX)).toString();

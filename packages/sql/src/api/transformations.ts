@@ -4,7 +4,13 @@ import { VolleyError } from "volley";
 import type { ValueType } from "volley/extend";
 import { requireDistinct } from "../analysis/schema.js";
 import { quoteName } from "../base/sql-text.js";
-import { declaredIn, declaredTypes, type QueryBuilder, type Resolved } from "../execution/query-builder.js";
+import {
+  declaredIn,
+  declaredTypes,
+  type QueryBuilder,
+  type Resolved,
+  wrongSeparatorHint,
+} from "../execution/query-builder.js";
 import type { Table } from "../sources/table.js";
 import type { Column } from "./column.js";
 import type { JoinType } from "./row-types.js";
@@ -27,7 +33,7 @@ export function positionOf(name: string, { names }: Resolved): number {
   if (position >= 0) return position;
   throw new VolleyError(
     "SQL_ANALYSIS",
-    `there is no column "${name}"; the columns are ${names.map(quoteName).join(", ")}`,
+    `there is no column "${name}"; the columns are ${names.map(quoteName).join(", ")}${wrongSeparatorHint(names)}`,
   );
 }
 

@@ -2,7 +2,7 @@
 
 import type * as DuckDB from "@duckdb/node-api";
 import { type ErrorCode, VolleyError } from "volley";
-import { requirePeer } from "volley/extend";
+import { nullValueHint, requirePeer } from "volley/extend";
 
 const PACKAGE = "@duckdb/node-api";
 
@@ -87,5 +87,5 @@ export function executionError(error: unknown): VolleyError {
     .replace(/ when casting from source column \S+/, "")
     .replace(/ in expression .*?(?=\. Use TRY|$)/s, "")
     .replace(/(?:\s*Use "SET |, or SET ).*/s, "");
-  return new VolleyError("SQL_EXECUTION", message);
+  return new VolleyError("SQL_EXECUTION", message + nullValueHint(message));
 }

@@ -1,7 +1,7 @@
 /** Turns the definition of a DataFrame into one SQL query, and collects its parameters, functions and tables. */
 
 import { VolleyError } from "volley";
-import { type CallSite, containsKind, TypeInference, type ValueType, withCallSite } from "volley/extend";
+import { type CallSite, containsKind, separatorHint, TypeInference, type ValueType, withCallSite } from "volley/extend";
 import { checkQuery } from "../analysis/check-query.js";
 import { restoreTypes, withCollations } from "../analysis/collations.js";
 import { instantParameters, withInstants } from "../analysis/instant-parameters.js";
@@ -35,6 +35,11 @@ export function declaredTypes(columns: readonly Pick<Field, "name" | "declared">
 
 export function declaredIn(query: Resolved, name: string): ValueType | undefined {
   return query.declared?.get(name.toLowerCase());
+}
+
+/** With the wrong separator, a CSV file has one column that is named like its whole header. */
+export function wrongSeparatorHint(names: readonly string[]): string {
+  return names.length === 1 ? separatorHint(names[0]!, "\0") : "";
 }
 
 /** The definition of a DataFrame. */
@@ -251,7 +256,9 @@ export class QueryBuilder {
     } catch (error) {
       if (!VolleyError.is(error)) throw error;
       // The text of a DataFrame's query is generated, so a position in it would not help.
-      throw new VolleyError(error.code, this.restoreNames(error.message).replace(/ in line \d+ of the query: .*$/, ""));
+      const message = this.restoreNames(error.message).replace(/ in line \d+ of the query: .*$/, "");
+      const hints = [...this.#tables.values()].map(({ columns }) => wrongSeparatorHint(namesOf(columns)));
+      throw new VolleyError(error.code, message + (hints.find((hint) => hint !== "") ?? ""));
     }
   }
 

@@ -1,7 +1,16 @@
 /** CSV and JSON Lines. Their schema is inferred once on the driver, from the first rows of the first files. */
 
 import { writeFileSync } from "node:fs";
-import { alignCsvRanges, createSource, fileSystem, type InputFile, type Planner, splitFiles } from "volley/extend";
+import { VolleyError } from "volley";
+import {
+  alignCsvRanges,
+  createSource,
+  fileSystem,
+  type InputFile,
+  type Planner,
+  separatorHint,
+  splitFiles,
+} from "volley/extend";
 import { fileList, quoteString } from "../base/sql-text.js";
 import { requireSchemaOrder } from "../task/csv-header.js";
 import { CsvScanner, NO_QUOTING, type Quoting } from "../task/csv-scanner.js";
@@ -63,6 +72,13 @@ export function csvFormat(dialect: CsvDialect): FileFormat {
       inspector,
       action,
     );
+    // DuckDB's own error for quoted names with another separator does not say what is wrong.
+    const hint = quote !== "" && headerLine.startsWith(quote) ? separatorHint(headerLine, sep) : "";
+    if (hint !== "")
+      throw new VolleyError(
+        "FILE_DAMAGED",
+        `${files[0]!.path} has text after a closing quote in its first line${hint}`,
+      );
     const readOptions = `${options.join(", ")}, header = ${header}`;
     const columns = await inspector.columnsOf(
       `read_csv(${fileList(paths)}, ${readOptions}, hive_partitioning = false)`,

@@ -1,6 +1,7 @@
 /** Attributes DuckDB's errors to the user's files. */
 
 import { VolleyError } from "volley";
+import { nullValueHint, separatorHint } from "volley/extend";
 import { parseError } from "../base/duckdb.js";
 import type { StagedFile } from "./file-scan.js";
 import type { KernelConnection } from "./kernel.js";
@@ -45,6 +46,12 @@ export function damagedFileError(error: unknown, { part }: StagedFile, staged: r
   let detail = parseError(error).text.split(advice)[0]!;
   for (const file of staged) detail = detail.replaceAll(file.localPath, file.part.file.path);
   detail = detail.trim().replace(/\s*\n\s*/g, "; ");
+  // DuckDB quotes the line that it cannot read, and lists the options in its advice.
+  const [, line = ""] = /Original Line: (.*)/.exec(parseError(error).text) ?? [];
+  const [, sep = ","] = /delimiter = (.+?) \(Set By User/.exec(parseError(error).text) ?? [];
   const origin = part.start > 0 && /\bline\b/i.test(detail) ? ` (lines are counted from byte ${part.start})` : "";
-  return new VolleyError("FILE_DAMAGED", `cannot read ${part.file.path}${origin}: ${detail}`);
+  return new VolleyError(
+    "FILE_DAMAGED",
+    `cannot read ${part.file.path}${origin}: ${detail}${nullValueHint(detail)}${separatorHint(line, sep)}`,
+  );
 }

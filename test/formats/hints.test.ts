@@ -1,0 +1,43 @@
+/** Errors name the option of the CSV readers that is probably missing. */
+
+import { expect, it } from "vitest";
+import { SqlSession } from "volley/sql";
+import { z } from "zod";
+import { failureOf, startFixture } from "./kit.ts";
+
+const { vc, put } = await startFixture();
+const session = await SqlSession.create(vc);
+const schema = z.object({ name: z.string(), delay: z.number().nullable() });
+const typeNames = { name: "varchar", delay: "double" };
+const messageOf = async (action: Promise<unknown>) => (await failureOf(action)).message;
+
+it.each(["NA", "\\N"])("suggests nullValue for %s in a number", async (value) => {
+  const path = put(`missing-${value[0] === "N"}.csv`, `name,delay\na,1\nb,${value}\n`);
+  session.read.csv(path).createOrReplaceTempView("flights");
+  for (const action of [
+    () => vc.csvFile(path, { schema }).collect(),
+    () => session.read.csv(path, { schema: typeNames }).collect(),
+    () => session.sql("select delay::double from flights").collect(),
+  ])
+    expect(await messageOf(action())).toContain(`nullValue: ${JSON.stringify(value)}`);
+});
+
+it.each([
+  [";", "name;delay\na;1\n"],
+  [";", '"name";"delay"\n"a";1\n'],
+  ["\t", "name\tdelay\na\t1\n"],
+])("suggests the separator %j for %j", async (sep, text) => {
+  const path = put(`separated-${text.length}-${sep === ";"}.csv`, text);
+  for (const action of [
+    () => vc.csvFile(path, { schema }).collect(),
+    () => vc.csvFile(path, { schema, header: false }).collect(),
+    () => session.read.csv(path, { schema: typeNames }).collect(),
+    () => session.read.csv(path).select("delay").collect(),
+  ])
+    expect(await messageOf(action())).toContain(`sep: ${JSON.stringify(sep)}`);
+});
+
+it("suggests nothing for other bad values", async () => {
+  const path = put("other.csv", "name,delay\na;b,late\n");
+  expect(await messageOf(vc.csvFile(path, { schema }).collect())).not.toMatch(/option (?:nullValue|sep)/);
+});
