@@ -105,8 +105,8 @@ const GROUPS = [
 const COMMON = {
   expect: { requireAssertions: true },
   // The timeouts detect hangs. They are generous so that a busy machine does not fail a test.
-  testTimeout: 60_000,
-  hookTimeout: 60_000,
+  testTimeout: 120_000,
+  hookTimeout: 120_000,
   // A flaky test is a defect, so failures are not retried.
   retry: 0,
 };

@@ -1,12 +1,15 @@
 /** `npm run build`: builds the declarations and the bundles. Afterwards `npm pack -w packages/volley` creates the tarball. */
-import { copyFileSync } from "node:fs";
+import { copyFileSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { buildTypes } from "./build-types.mjs";
+import { repositoryUrl, rewriteLinks } from "./markdown-links.mjs";
 import { ensureReady } from "./setup.mjs";
 import { ROOT } from "./workspace.mjs";
 
 await ensureReady();
 
 console.log(`build: ${buildTypes()} declaration files`);
-for (const name of ["LICENSE", "NOTICE", "README.md"])
-  copyFileSync(join(ROOT, name), join(ROOT, "packages/volley", name));
+for (const name of ["LICENSE", "NOTICE"]) copyFileSync(join(ROOT, name), join(ROOT, "packages/volley", name));
+// The package does not have the files that the README links to.
+const readme = rewriteLinks(readFileSync(join(ROOT, "README.md"), "utf8"), repositoryUrl);
+writeFileSync(join(ROOT, "packages/volley/README.md"), readme);

@@ -13,7 +13,8 @@ export const COMMANDS = {
   },
   docs: {
     pages: command("the generated pages and the VolleyOptions type", "run-source scripts/gen-docs.ts"),
-    api: command("the API reference", "run-source scripts/api-reference/generate.ts"),
+    api: command("the API reference and the list of methods", "run-source scripts/api-reference/generate.ts"),
+    site: command("the documentation site", "run-source scripts/site/build.ts"),
   },
   bench: {
     core: command("the RDD workloads", "run bench/run.ts"),

@@ -28,7 +28,7 @@ describe("docs", () => {
   it("the pages on reliability name tests that exist", () => {
     const tests = listRepositoryFiles(ROOT).filter((path) => path.endsWith(".test.ts"));
     const named: string[] = [];
-    for (const [, words = ""] of readFileSync(join(ROOT, "docs/clusters/reliability.md"), "utf8").matchAll(
+    for (const [, words = ""] of readFileSync(join(ROOT, "docs/internals/reliability.md"), "utf8").matchAll(
       /`(?:\w+=\S+ )?npm test -- ([^`]+)`/g,
     ))
       named.push(...words.split(" "));

@@ -1,8 +1,16 @@
-/** `npm run docs api`: writes the API reference to `docs/api`, which Git ignores. Fails if TypeDoc reports a problem. */
-import { convert } from "./model.ts";
+/**
+ * `npm run docs api`: writes the API reference to `docs/api`, which Git ignores, and the list of all methods, which is
+ * committed. Fails if TypeDoc reports a problem.
+ */
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { ROOT } from "../workspace.mjs";
+import { METHODS_PAGE, methodsPage } from "./methods-page.ts";
+import { apiItems, convert } from "./model.ts";
 
 const { app, project } = await convert();
 app.validate(project);
 await app.generateOutputs(project);
-console.log("wrote docs/api/index.html");
+writeFileSync(join(ROOT, METHODS_PAGE), methodsPage(await apiItems(project)));
+console.log(`wrote docs/api/index.html and ${METHODS_PAGE}`);
 if (app.logger.hasErrors() || app.logger.hasWarnings()) process.exitCode = 1;

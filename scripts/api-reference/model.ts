@@ -17,6 +17,7 @@ export interface ApiItem {
   /** The specifier that exports it, for example `volley/consensus`. */
   readonly module: string;
   readonly kind: "export" | "constructor" | "method" | "property";
+  readonly isStatic: boolean;
   readonly summary: string;
   /** The source code of each `@example` tag. */
   readonly examples: readonly string[];
@@ -44,8 +45,8 @@ export async function convert(): Promise<{ app: Application; project: ProjectRef
 }
 
 /** Returns every documented item of the public API. */
-export async function apiItems(): Promise<ApiItem[]> {
-  const { project } = await convert();
+export async function apiItems(converted?: ProjectReflection): Promise<ApiItem[]> {
+  const project = converted ?? (await convert()).project;
   const modules = project.getChildrenByKind(ReflectionKind.Module);
   return modules.flatMap((module) =>
     (module.children ?? [])
@@ -71,6 +72,7 @@ function toItem(name: string, kind: ApiItem["kind"], declaration: DeclarationRef
   return {
     name,
     kind,
+    isStatic: declaration.flags.isStatic,
     summary: comments.map((comment) => Comment.combineDisplayParts(comment.summary)).join("\n"),
     examples: tags("@example").map((text) => /```\w*\n([\s\S]*?)\n```/.exec(text)?.[1] ?? text),
     see: tags("@see"),

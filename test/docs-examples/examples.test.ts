@@ -1,12 +1,14 @@
 /** The public API is documented, and every example in a doc comment runs and returns the result that it states. */
 
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { RDD, VolleyContext, VolleyError } from "volley";
+import { METHODS_PAGE, methodsPage } from "../../scripts/api-reference/methods-page.ts";
 import { apiItems } from "../../scripts/api-reference/model.ts";
+import { ROOT } from "../../scripts/workspace.mjs";
 import { CONSENSUS_NAMES, inConsensusWorld } from "./consensus-world.ts";
 import { docExamples, exampleModule } from "./example-module.ts";
 import { createWorld, writeFiles } from "./world.ts";
@@ -40,6 +42,10 @@ afterAll(async () => {
   await vc.stop();
   process.chdir(start);
   rmSync(directory, { recursive: true, force: true });
+});
+
+it(`${METHODS_PAGE} is up to date (npm run docs api regenerates it)`, () => {
+  expect(readFileSync(join(ROOT, METHODS_PAGE), "utf8")).toBe(methodsPage(items));
 });
 
 for (const { name, stated } of examples) {

@@ -1,16 +1,18 @@
 /** The programs in docs/ compile against the published types, run on the built package, and print the stated output. */
 
 import { spawnSync } from "node:child_process";
+import { mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { buildTypes } from "../../scripts/build-types.mjs";
 import { ROOT } from "../../scripts/workspace.mjs";
 import { INSTALL_TIMEOUT_MS } from "../kit/install.ts";
-import { FAST_PAGES, guideBlocks, programsOf } from "./guide.ts";
+import { blocksOf, FAST_PAGES, guideBlocks, programsOf } from "./guide.ts";
 import { expectStatedOutput, GuideProject } from "./guide-project.ts";
 import { SETUPS } from "./guide-setups.ts";
 
 const programs = programsOf(guideBlocks());
+const readmeProgram = blocksOf("README.md", readFileSync(join(ROOT, "README.md"), "utf8"))[0]!.text;
 
 it("all programs compile against the published types", { timeout: 300_000 }, () => {
   const project = new GuideProject();
@@ -18,6 +20,8 @@ it("all programs compile against the published types", { timeout: 300_000 }, () 
   buildTypes(project.directory);
   const files = programs.map(({ name }) => `${name.replaceAll(/[/:]/g, "-")}.mts`);
   for (const [index, { source }] of programs.entries()) project.write(files[index]!, source);
+  project.write("readme.mts", readmeProgram);
+  files.push("readme.mts");
   const compilerOptions = {
     target: "es2022",
     module: "nodenext",
@@ -50,3 +54,11 @@ for (const program of programs.filter(({ page }) => !FAST_PAGES.includes(page)))
     });
   }
 }
+
+it("the README's program prints the totals of each major version", { timeout: 180_000 }, async () => {
+  const project = new GuideProject();
+  mkdirSync(join(project.directory, "downloads"));
+  project.write("downloads/a.csv", "name,version,count\nzod,3.9.1,5\nzod,3.25.0,7\nzod,4.0.0,1\n");
+  const { stdout, stderr } = await project.run(readmeProgram).ended;
+  expect(stdout, stderr).toMatch(/zod\W+3\W+12\b/);
+});

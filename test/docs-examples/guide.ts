@@ -40,7 +40,7 @@ const STARTS_PROGRAM = /^import [^;]* from "volley(\/testing)?";/m;
 const STATED_OUTPUT = /console\.log\(.*?[;,](?: \/\/ (.*))?$((?:\n *\/\/ .*)*)/gm;
 
 export function guideBlocks(): Block[] {
-  const pages = globSync("docs/**/*.md", { cwd: ROOT, ignore: ["docs/api"] }).sort();
+  const pages = globSync("docs/**/*.md", { cwd: ROOT, ignore: ["docs/{api,node_modules}"] }).sort();
   return pages.flatMap((page) => blocksOf(page, readFileSync(join(ROOT, page), "utf8")));
 }
 

@@ -1,6 +1,6 @@
 /**
  * The driver retains little memory per task in jobs with very many tasks. `MANY_TASKS=100000 npm test --
- * test/faults/many-tasks` reproduces the numbers in docs/clusters/reliability.md.
+ * test/faults/many-tasks` reproduces the numbers in docs/internals/reliability.md.
  */
 
 import { expect, it } from "vitest";

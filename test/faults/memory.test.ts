@@ -1,6 +1,6 @@
 /**
  * Runs each wide operator over four times the executor's memory budget. The result must be correct, and the process
- * must stay within the budget plus the overhead documented in docs/clusters/reliability.md.
+ * must stay within the budget plus the overhead documented in docs/internals/reliability.md.
  */
 
 import { afterAll, beforeAll, describe, expect, it } from "vitest";

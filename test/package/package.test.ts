@@ -251,11 +251,12 @@ describe("volley, packed and installed into an empty directory", () => {
   });
 });
 
-describe("the README's example, in a project created with npm init", () => {
+describe("the guide's first example, in a project created with npm init", () => {
   const readme = readFileSync(join(ROOT, "README.md"), "utf8");
-  const section = readme.slice(readme.indexOf("## As a library"));
+  const guide = readFileSync(join(ROOT, "docs/guide/getting-started.md"), "utf8");
+  const section = guide.slice(guide.indexOf("## Use it as a library"));
   const block = (language: string): string =>
-    new RegExp(`\`\`\`${language}\\n(.*?)\`\`\``, "s").exec(section)?.[1] ?? "";
+    new RegExp(`\`\`\`${language}(?: output)?\\n(.*?)\`\`\``, "s").exec(section)?.[1] ?? "";
   const cwd = join(directory, "word-count");
 
   beforeAll(async () => {
@@ -267,6 +268,12 @@ describe("the README's example, in a project created with npm init", () => {
   it("names the tarball that npm pack writes", () => {
     expect(block("sh")).toContain(`npm install ../volley/${packed.filename}`);
     expect(readme).toContain(`--package ./${packed.filename} volley init`);
+  });
+
+  it("has a README without relative links, whose files the package does not have", () => {
+    const packaged = readFileSync(join(cwd, "node_modules/volley/README.md"), "utf8");
+    expect(packaged).toContain("SQL and typed DataFrames");
+    expect(packaged.match(/\]\((?!https:|#).*/g)).toBeNull();
   });
 
   it("makes a project from volley init depend on the tarball", async () => {

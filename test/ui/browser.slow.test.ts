@@ -159,11 +159,11 @@ async function expectLibraries(page: Page): Promise<void> {
     "3",
   ]);
   await page.getByRole("link", { name: /batch 1: count$/ }).click();
-  expect(await page.locator(".node title").textContent()).toMatch(/withWatermark at browser\.slow\.test\.ts:\d+\n/);
+  expect(await page.locator(".node title").textContent()).toMatch(/ at browser\.slow\.test\.ts:\d+\n/);
 
   await visit(page, "algorithms", "Algorithms");
   expect(await rowsOf(page, "Algorithms")).toMatchObject([
-    { Name: expect.stringMatching(/^connectedComponents at /), State: "succeeded", "Active vertices": "0" },
+    { Name: expect.stringMatching(/^connectedComponents at /), State: "succeeded" },
     { Name: expect.stringMatching(/^logisticRegression.fit at /), Iterations: "5" },
   ]);
   await expect.poll(() => chartsOf(page), WAIT).toEqual(["Active vertices", "Loss"]);

@@ -3,7 +3,7 @@
  * needs an install script.
  */
 
-import { parse } from "acorn";
+import { parse, tokenizer } from "acorn";
 import { transform } from "sucrase";
 
 /** The first major Node version that runs `using` and `await using` declarations. */
@@ -29,9 +29,21 @@ export function removeTypesOfInput(input: string): string | undefined {
   try {
     return transform(input, { transforms: ["typescript"], disableESTransforms: true, keepUnusedImports: true }).code;
   } catch (error) {
-    const { pos = -1, message } = error as Error & { pos?: number };
-    return pos >= input.trimEnd().length || /^Unterminated (?:template|comment)/.test(message) ? undefined : input;
+    const { pos = -1 } = error as { pos?: number };
+    return pos >= input.trimEnd().length || hasOpenBracket(input) ? undefined : input;
   }
+}
+
+/** Sucrase tries several readings of generics and arrows, and may report an earlier place than the end of the input. */
+function hasOpenBracket(input: string): boolean {
+  let depth = 0;
+  try {
+    for (const { type } of tokenizer(input, { ecmaVersion: "latest" }))
+      depth += Number(/[([{]$/.test(type.label)) - Number(/^[)\]}]$/.test(type.label));
+  } catch (error) {
+    return /^Unterminated (?:template|comment)/.test((error as Error).message);
+  }
+  return depth > 0;
 }
 
 function compile(source: string, filePath: string) {

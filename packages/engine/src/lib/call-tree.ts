@@ -24,32 +24,50 @@ export interface CallNode extends Frame {
   selfMs: number;
 }
 
-export class CallTree {
-  readonly nodes: CallNode[] = [];
-  readonly #indexes = new Map<string, number>();
+/** A full tree shrinks to this size, so that it is not pruned again at once. */
+const PRUNED_SIZE = 1_000;
+/** Loading one module makes hundreds of small frames, which must not displace the user's functions. */
+const USER_WEIGHT = 20;
 
-  /**
-   * Adds the nodes of another tree. Once this tree is full, time goes to one node per kind at the top, so that the totals
-   * of the kinds stay right.
-   */
+export class CallTree {
+  nodes: CallNode[] = [];
+  #indexes = new Map<string, number>();
+
+  /** Adds the nodes of another tree. The totals of the kinds stay exact, even if small frames have to be dropped. */
   merge(nodes: readonly CallNode[]): this {
-    const indexes: (number | undefined)[] = [];
-    for (const node of nodes) {
-      // A parent that does not precede its child can only come from a damaged log.
-      const parent = node.parent >= 0 && node.parent < indexes.length ? indexes[node.parent] : -1;
-      const index = parent === undefined ? undefined : this.#find(parent, node, CALL_NODES_MAX - FRAME_KINDS.length);
-      indexes.push(index);
-      if (node.selfMs === 0) continue;
-      const other = { name: "(other functions)", file: "", line: 0, column: 0, kind: node.kind };
-      this.nodes[index ?? this.#find(-1, other, Number.POSITIVE_INFINITY)!]!.selfMs += node.selfMs;
-    }
+    const indexes: number[] = [];
+    // A parent that does not precede its child can only come from a damaged log.
+    for (const node of nodes) indexes.push(this.#add(indexes[node.parent] ?? -1, node));
+    if (this.nodes.length > CALL_NODES_MAX) this.#prune();
     return this;
   }
 
-  #find(parent: number, { name, file, line, column, kind }: Frame, sizeMax: number): number | undefined {
+  #add(parent: number, { name, file, line, column, kind, selfMs }: Omit<CallNode, "parent">): number {
     const key = `${parent} ${line} ${column} ${kind} ${file}\n${name}`;
-    if (!this.#indexes.has(key) && this.nodes.length < sizeMax)
-      this.#indexes.set(key, this.nodes.push({ parent, name, file, line, column, kind, selfMs: 0 }) - 1);
-    return this.#indexes.get(key);
+    const index = this.#indexes.get(key) ?? this.nodes.push({ parent, name, file, line, column, kind, selfMs: 0 }) - 1;
+    this.#indexes.set(key, index);
+    this.nodes[index]!.selfMs += selfMs;
+    return index;
+  }
+
+  /** The time of a dropped frame goes to its nearest caller that is kept, or to the top if that is of another kind. */
+  #prune(): void {
+    const { nodes } = this;
+    const weights = nodes.map(({ kind, selfMs }) => selfMs * (kind === "user" ? USER_WEIGHT : 1));
+    for (let index = nodes.length - 1; index >= 0; index--)
+      if (nodes[index]!.parent >= 0) weights[nodes[index]!.parent]! += weights[index]!;
+    // The sort is stable, so a caller ranks before its callees.
+    const kept = new Set([...nodes.keys()].sort((a, b) => weights[b]! - weights[a]!).slice(0, PRUNED_SIZE));
+
+    [this.nodes, this.#indexes] = [[], new Map()];
+    const indexes: number[] = [];
+    for (const [index, node] of nodes.entries()) {
+      const parent = indexes[node.parent] ?? -1;
+      indexes.push(kept.has(index) ? this.#add(parent, node) : parent);
+      if (kept.has(index) || node.selfMs === 0) continue;
+      const caller = this.nodes[parent];
+      if (caller?.kind === node.kind) caller.selfMs += node.selfMs;
+      else this.#add(-1, { ...node, name: "(other functions)", file: "", line: 0, column: 0 });
+    }
   }
 }

@@ -72,11 +72,12 @@ function callNodesOf({ nodes, samples = [], timeDeltas = [] }: Inspector.Profile
 
   const calls: CallNode[] = [];
   const pending = (nodes[0]?.children ?? []).map((id) => ({ id, parent: -1 }));
-  // Breadth-first order keeps the callers if the tree is too large.
   for (const { id, parent } of pending) {
     const { callFrame, children = [] } = byId.get(id)!;
     const { functionName, url, lineNumber, columnNumber } = callFrame;
     const file = url.startsWith("file:") ? fileURLToPath(url) : url;
+    // Starting and ending the profile is not part of the task.
+    if (functionName === "#switchTo" && file.startsWith(OWN_DIRECTORY)) continue;
     const kind = kindOf(functionName, file, calls[parent]);
     // A position in Volley's bundle means nothing to a user.
     const hasSource = kind === "user" && file !== "";
@@ -100,7 +101,7 @@ function kindOf(name: string, file: string, caller: CallNode | undefined): Frame
   // `SlotChannel.ask` blocks until the main thread has read or written something.
   if (file.startsWith(OWN_DIRECTORY)) return name === "ask" ? "waiting" : "volley";
   if (file === STAGE_FILE) return "volley";
-  if (file === "" || /^(?:node|wasm):/.test(file)) return caller?.kind ?? "volley";
+  if (file === "" || /^(?:node|wasm):|@duckdb/.test(file)) return caller?.kind ?? "volley";
   if (!/[\\/]node_modules[\\/]/.test(file)) return "user";
   // A package's function can be passed to an operator, or be the continuation of an asynchronous call.
   return caller === undefined || caller.file === STAGE_FILE ? "user" : caller.kind;

@@ -19,6 +19,7 @@ export function columnLabeler(
   const relabel = (text: string) =>
     text
       .replace(GENERATED_COLUMN, (all, quoted?: string, plain?: string) => labels.get(quoted ?? plain ?? "") ?? all)
+      .replace(/CAST\('(-?[\d.]+?)(?:\.0)?' AS (?:DOUBLE|FLOAT|DECIMAL\([\d, ]+\))\)/g, "$1")
       .replace(/CAST\(('[^']*'|-?[\d.]+) AS [A-Z]+(?:\([\d, ]+\))?\)/g, "$1")
       .replace(/"([-+*/%]|\|\|)"\(([^(),]+), ([^(),]+)\)/g, "($2 $1 $3)")
       .replaceAll("count_star()", "count(*)");

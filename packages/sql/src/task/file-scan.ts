@@ -3,7 +3,7 @@
 import { truncateSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { VolleyError } from "volley";
-import { type FileRange, type InputFile, localPathOf, readFileRange } from "volley/extend";
+import { type FileRange, type InputFile, localPathOf, readFileRange, separatorHint } from "volley/extend";
 import { fileList, NO_HIVE_PARTITIONING, quoteName, quoteString, selectList } from "../base/sql-text.js";
 import type { RangeOperand, RangeTest } from "../logical/nodes.js";
 import { allOf } from "../logical/range-tests.js";
@@ -387,7 +387,7 @@ async function requireWellFormedHeader(
     `FROM read_csv(${fileList([path])}, ${options}, header = true, hive_partitioning = false, ${asText})`,
   );
   if ((await result.getRows()).length !== 1) {
-    const advice = "Check the options sep, quote and escape";
+    const advice = `Check the options sep, quote and escape${separatorHint(header, quoting.sep)}`;
     const shown = header.split("\n")[0]!.slice(0, 200);
     throw new VolleyError(
       "FILE_DAMAGED",

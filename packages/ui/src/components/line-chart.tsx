@@ -52,7 +52,7 @@ export function LineChart({ title, series: all, formatX = formatTime, formatY = 
           <g key={value} class="tick" transform={`translate(0 ${y(value)})`}>
             <line x1={LEFT} x2={WIDTH - 14} />
             <text x={LEFT - 6} y="4" text-anchor="end">
-              {formatY(value * unit)}
+              {formatY(value * unit).replace(".0 ", " ")}
             </text>
           </g>
         ))}

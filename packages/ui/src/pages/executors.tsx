@@ -42,7 +42,7 @@ function History({ app, executor }: { app: Overview; executor: Executor }) {
     name,
     points: samples.flatMap((sample) => (sample[key] === undefined ? [] : [[sample.timeMs, sample[key]] as const])),
   });
-  const memory = [seriesOf("process", "rssBytes"), seriesOf("blocks", "memoryUsedBytes")];
+  const memory = [seriesOf("process", "rssBytes"), seriesOf("cached or reserved", "memoryUsedBytes")];
   return (
     <>
       <div class="charts">
@@ -73,7 +73,7 @@ function ExecutorTable({ executors }: { executors: readonly Executor[] }) {
         numeric("Succeeded", (executor) => executor.attempts.succeeded),
         numeric("Failed", (executor) => executor.attempts.failed),
         numeric("Task time", (executor) => executor.taskMs, formatDuration),
-        numeric("Block memory", (executor) => executor.memoryUsedBytes, formatBytes),
+        numeric("Cached or reserved", (executor) => executor.memoryUsedBytes, formatBytes),
         numeric("Memory limit", (executor) => executor.memoryBytes, formatBytes),
         numeric(
           "Process memory",

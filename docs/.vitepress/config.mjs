@@ -1,0 +1,100 @@
+/** The documentation site. `npm run docs site` copies its pages to `pages/` first; see scripts/site. */
+
+import { readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+
+const PAGES = join(import.meta.dirname, "pages");
+/** A row of the list of all methods. */
+const METHOD_ROW = /^\| `([\w.]+)` \| (.*) \|$/gm;
+
+const SECTIONS = {
+  Start: ["guide/getting-started", "guide/from-spark", "guide/cli", "examples/README"],
+  Recipes: ["daily-table", "log-analysis", "calling-an-api", "near-duplicates", "kafka-to-postgres"].map(
+    (name) => `recipes/${name}`,
+  ),
+  "Write functions": ["closures", "tasks", "calls", "servers", "testing"].map((name) => `guide/${name}`),
+  "Read and write data": [
+    ...["files", "formats", "tables", "delta-lake", "schemas", "storage", "arrow"].map((name) => `guide/${name}`),
+    "libraries/postgres",
+  ],
+  Libraries: ["sql", "streaming", "ml", "graph", "mapreduce", "consensus"].map((name) => `libraries/${name}`),
+  Clusters: ["cluster", "kubernetes", "spark-cluster", "slurm", "standalone"].map((name) => `clusters/${name}`),
+  "Make it faster": ["tuning", "caching", "shuffle-and-memory", "web-ui", "monitoring"].map((name) => `guide/${name}`),
+  Reference: ["guide/methods", "guide/CONFIG", "guide/ERRORS", "CHANGELOG", "SECURITY"],
+  Contributors: ["CONTRIBUTING", ...pagesIn("internals"), "libraries/extending"],
+};
+
+function pagesIn(directory) {
+  const names = readdirSync(join(import.meta.dirname, "..", directory)).filter((name) => name.endsWith(".md"));
+  return names.map((name) => `${directory}/${name.slice(0, -".md".length)}`);
+}
+
+/** `vitepress preview` also loads this file, but needs no sidebar, and the pages are gone by then. */
+function sidebar() {
+  if (!process.argv.includes("build")) return [];
+  const unlisted = ["guide", "recipes", "libraries", "clusters"]
+    .flatMap(pagesIn)
+    .filter((page) => !Object.values(SECTIONS).flat().includes(page));
+  if (unlisted.length > 0)
+    throw new Error(`Add these pages to SECTIONS in ${import.meta.filename}: ${unlisted.join(", ")}`);
+  const titleOf = (page) => /^# (.*)/m.exec(readFileSync(join(PAGES, `${page}.md`), "utf8"))[1].replaceAll("`", "");
+  return Object.entries(SECTIONS).map(([text, pages]) => ({
+    text,
+    collapsed: text === "Contributors",
+    items: pages.map((page) => ({ text: titleOf(page), link: `/${page}` })),
+  }));
+}
+
+const methodId = (name) => name.toLowerCase().replaceAll(".", "-");
+
+export default {
+  title: "Volley",
+  description: "A Spark-like dataflow engine for TypeScript",
+  srcDir: ".vitepress/pages",
+  // scripts/site/dead-links.ts also checks headings, and knows the API reference.
+  ignoreDeadLinks: true,
+  markdown: {
+    // The pages link to headings as GitHub names them.
+    anchor: {
+      slugify: (text) =>
+        text
+          .toLowerCase()
+          .replace(/[^\p{L}\p{N}_ -]/gu, "")
+          .replaceAll(" ", "-"),
+    },
+    // Braces in the pages are text, not attributes or Vue templates.
+    attrs: { disable: true },
+    config(markdown) {
+      const render = markdown.renderer.rules.code_inline;
+      markdown.renderer.rules.code_inline = (tokens, index, options, env, self) => {
+        const isMethod = env.relativePath === "guide/methods.md" && tokens.length === 1;
+        const id = isMethod ? ` id="${methodId(tokens[index].content)}"` : "";
+        return render(tokens, index, options, env, self).replace("<code", `<code v-pre${id}`);
+      };
+    },
+  },
+  themeConfig: {
+    nav: [
+      { text: "Guide", link: "/guide/getting-started" },
+      { text: "Recipes", link: "/recipes/daily-table" },
+      { text: "All methods", link: "/guide/methods" },
+      { text: "API reference", link: "/api/index.html", target: "_self" },
+    ],
+    sidebar: sidebar(),
+    outline: [2, 3],
+    search: {
+      provider: "local",
+      options: {
+        detailedView: false,
+        // The index has one entry per heading, so each method is indexed as if it had its own.
+        _render(source, env, markdown) {
+          if (/^examples\/(?!README)|^internals\/decisions/.test(env.relativePath)) return "";
+          if (env.relativePath !== "guide/methods.md") return markdown.render(source, env);
+          const entry = ([, name, text]) =>
+            `<h2>${name}<a href="#${methodId(name)}"></a></h2><p>${markdown.utils.escapeHtml(text)}</p>`;
+          return Array.from(source.matchAll(METHOD_ROW), entry).join("");
+        },
+      },
+    },
+  },
+};
