@@ -104,7 +104,7 @@ function resolveUri(table: string, uri: string): string {
   const path = decodeURIComponent(rest);
   if (scheme === undefined && !path.startsWith("/")) return isS3 ? `${table}/${path}` : join(table, path);
   if (/^s3[an]?$/i.test(scheme ?? "")) return `s3:${path}`;
-  // Whoever can write to a bucket must not be able to make the driver read its local files.
+  // A user who can write to a bucket must not be able to make the driver read its local files.
   if (!isS3 && /^(?:file)?$/i.test(scheme ?? "")) return join(path.replace(/^\/\/(?:localhost)?(?=\/)/, ""));
   throw unsupportedFile(table, `its log refers to ${uri}, which is in another kind of storage`);
 }

@@ -25,7 +25,7 @@ const ALGORITHM_CHARTS: readonly Chart[] = [
   { title: "Active vertices", metrics: { activeVertices: "vertices" } },
 ];
 /** These metrics number the steps. */
-export const COUNTERS = ["iteration", "superstep"];
+const COUNTERS = ["iteration", "superstep"];
 
 /** A stream that replays old events is days or years behind. */
 function formatDelay(ms: number): string {
