@@ -1,6 +1,6 @@
 /** The names that examples in doc comments assume. */
 
-import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { createInterface } from "node:readline";
 import { Readable } from "node:stream";
@@ -19,6 +19,7 @@ import {
   type VolleyContext,
 } from "volley";
 import { z } from "zod";
+import { unpackSparkTables } from "../delta/kit.ts";
 import { MaxAccumulator } from "../spark/kit/accumulators.ts";
 
 /** Partitions events by user, the first element of their keys. */
@@ -50,6 +51,8 @@ export function writeFiles(): void {
     mkdirSync(dirname(path), { recursive: true });
     writeFileSync(path, content);
   }
+  unpackSparkTables("warehouse");
+  renameSync("warehouse/history", "warehouse/orders");
 }
 
 export async function createWorld(vc: VolleyContext): Promise<Record<string, unknown>> {

@@ -17,7 +17,7 @@ type TypeJson =
   | { type: "udt"; sqlType: TypeJson };
 
 /** The primitive types, with the types that the Parquet reader reports for them (see `ColumnInfo.type`). */
-export const PRIMITIVE_TYPES: Readonly<Record<string, string>> = {
+const PRIMITIVE_TYPES: Readonly<Record<string, string>> = {
   string: "string",
   byte: "number",
   short: "number",

@@ -329,11 +329,11 @@ export class VolleyContext {
    * their declared types, and columns that were added later are null in older rows. The first action reads the log, and
    * later actions of this RDD see the same version. See docs/guide/delta-lake.md.
    *
-   * @example vc.deltaTable("s3://shop/orders", { version: 12, columns: ["id", "total"] })
+   * @example vc.deltaTable("warehouse/orders", { version: 4, columns: ["id", "day"] })
    * @throws FILE_NOT_FOUND from the action, if the table or the version does not exist, or its files have been vacuumed
    * @throws FILE_UNSUPPORTED from the action, if the table needs a reader feature other than column mapping, deletion
    *   vectors and timestamps without a time zone
-   * @see Delta Lake's PROTOCOL.md
+   * @see Spark's `read.format("delta")`, and Delta Lake's PROTOCOL.md
    */
   deltaTable<T = Record<string, unknown>>(path: string | URL, options: ReadDeltaOptions<T> = {}): RDD<T> {
     const method = "deltaTable";
