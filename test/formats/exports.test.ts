@@ -101,6 +101,7 @@ describe("Parquet", () => {
     expect(await vc.parquetFile(path).collect()).toEqual(expected);
     if (name === "bag") return expect(await session.read.parquet(path).collect()).toEqual(expected);
     await expect(session.read.parquet(path).collect()).rejects.toThrow("two-level");
+    expect(await session.read.parquet(path).count()).toBe(3);
     const schema = z.object({ items: z.array(z.object({ sku: z.number() })).nullable() });
     expect(await session.read.parquet(path, { schema }).collect()).toEqual(expected);
   });
@@ -122,6 +123,7 @@ describe("Parquet", () => {
             code: "FILE_UNSUPPORTED",
             message: expect.stringContaining("legacy calendar"),
           });
+        expect(await session.read.parquet(path).count()).toBe(1);
       }
     },
   );

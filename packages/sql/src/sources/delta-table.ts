@@ -18,11 +18,11 @@ export async function deltaTable(path: string, version: number | undefined, acti
   const columns = snapshot.columns.map(({ name, type }) => ({ name, type: deltaSqlType(type) }));
   const partitionColumns = columns.filter(({ name }) => snapshot.partitionColumns.includes(name));
   const files = snapshot.files.map((file) => withSqlPartitionValues(file, snapshot));
-  const { bytesPerRow = ASSUMED_BYTES_PER_ROW } =
+  const { bytesPerRow = ASSUMED_BYTES_PER_ROW, mayBeLegacy } =
     files.length === 0 ? {} : await PARQUET.describe(files, undefined, action);
   const delta = { fields: snapshot.columns, deletedRows: snapshot.deletedRows };
   const stored = columns.filter((column) => !partitionColumns.includes(column));
-  const description = { layout: { format: "parquet", delta } as const, columns: stored, bytesPerRow };
+  const description = { layout: { format: "parquet", delta } as const, columns: stored, bytesPerRow, mayBeLegacy };
 
   const source = new FileSource(PARQUET, [`${snapshot.path} (Delta version ${snapshot.version})`]);
   const table = source.tableOf({ fingerprint: "", files, description, columns, partitionColumns }, action);

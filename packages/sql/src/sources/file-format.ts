@@ -9,6 +9,8 @@ export interface FileDescription {
   readonly columns: readonly TableColumn[];
   /** The stored bytes per row, from which the number of rows is estimated. */
   readonly bytesPerRow: number;
+  /** Whether the writer of the first file may use Spark's legacy calendar or two-level lists, which a scan rejects. */
+  readonly mayBeLegacy?: boolean | undefined;
   /** The uncompressed bytes per row of each column, if the format records them. */
   readonly bytesPerValue?: ReadonlyMap<string, number>;
 }

@@ -63,7 +63,8 @@ export class FileSource {
       estimatedRows: totalBytes(listing.files) / listing.description.bytesPerRow,
       scan: (request) => this.#scan(listing, request, action),
       whole: reasonToDistribute(listing) ?? {
-        needsRequests: listing.partitionColumns.length > 0 || isInferredJson(listing),
+        needsRequests:
+          listing.partitionColumns.length > 0 || isInferredJson(listing) || listing.description.mayBeLegacy === true,
         scan: (bindings, requests) => this.#scanWhole(listing, bindings, requests, action),
       },
     };
@@ -114,7 +115,13 @@ export class FileSource {
     const files = listing.files.filter((file) => needed?.has(file) ?? true);
     const onlyCounts = isInferredJson(listing) && requests?.every((request) => request.bindings.length === 0);
     const layout = onlyCounts ? ({ format: "json", isInferred: false } as const) : listing.description.layout;
-    const spec = { selected: selectColumns(listing, bindings), layout };
+    const used =
+      requests && new Set(requests.flatMap((item) => item.bindings.map(({ index }) => listing.columns[index])));
+    const selected = selectColumns(listing, bindings).map((item) => ({
+      ...item,
+      isUnused: used?.has(item.column) === false,
+    }));
+    const spec = { selected, layout };
     return this.#tableScan(listing, files, [{ parts: files.map(wholeFile) }], spec, action);
   }
 

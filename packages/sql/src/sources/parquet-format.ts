@@ -22,11 +22,16 @@ export const PARQUET: FileFormat = {
         `SELECT split_part(path_in_schema, ', ', 1), sum(total_uncompressed_size) / ${Math.max(1, rows)}
          FROM parquet_metadata(${copy}) GROUP BY 1`,
       );
+      const legacySigns = await inspector.query(
+        `SELECT 1 FROM parquet_kv_metadata(${copy}) WHERE key::VARCHAR LIKE 'org.apache.spark.%' UNION ALL
+         SELECT 1 FROM parquet_schema(${copy}) WHERE repetition_type = 'REPEATED' AND regexp_matches(name, '^array$|_tuple$')`,
+      );
       const bytesPerRow = rows > 0 ? file.size / rows : columns.length * 4;
       return {
         layout: { format: "parquet" },
         columns,
         bytesPerRow,
+        mayBeLegacy: legacySigns.length > 0,
         bytesPerValue: new Map(sizes as [string, number][]),
       };
     });

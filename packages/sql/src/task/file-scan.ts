@@ -46,6 +46,8 @@ export interface SelectedColumn {
   readonly column: TableColumn;
   /** A column that is not stored is a `key=value` directory. */
   readonly isStored: boolean;
+  /** Set if the scan returns the column although the query does not use it, in which case DuckDB does not read it. */
+  readonly isUnused?: boolean;
   /** Set if the query reads only these fields of a struct. The others are returned as null. */
   readonly fields?: readonly (readonly string[])[] | undefined;
 }
@@ -179,8 +181,9 @@ export async function stageParts(
     for (const file of files) file.query = scanQuery(spec, { reader, files: [file] }, extra);
   if (layout.format === "parquet") {
     const files = scans.flatMap((scan) => scan.files);
-    await rejectLegacyLists(files, spec.selected, connection, layout.delta !== undefined);
-    await rejectLegacyDates(files, spec.selected, connection);
+    const used = spec.selected.filter(({ isUnused }) => isUnused !== true);
+    await rejectLegacyLists(files, used, connection, layout.delta !== undefined);
+    await rejectLegacyDates(files, used, connection);
   }
   return scans.map((scan) => scanQuery(spec, scan, extra)).join(" UNION ALL ");
 }
@@ -282,7 +285,8 @@ async function stageParquet(staging: Staging): Promise<Reader> {
   if (footerStart === undefined) return rowLimit === undefined ? asSplit : select();
   const query = async (sql: string) => (await connection.run(sql)).getRows();
   const reader = await select();
-  if (reader.runs?.length === 0) return reader;
+  // Without stored columns, DuckDB needs only the numbers of rows in the footer.
+  if (reader.runs?.length === 0 || stored.length === 0) return reader;
   // DuckDB reads all of a struct that it has to cast to the table's type.
   const narrowed = stored.filter(({ fields }) => fields !== undefined);
   const inFile =
