@@ -1,6 +1,6 @@
 /** Directories as tables that DuckDB also reads and writes: appends, backfills, and copies that keep their types. */
 
-import { readdirSync, rmSync } from "node:fs";
+import { mkdirSync, readdirSync, rmSync } from "node:fs";
 import { DuckDBInstance } from "@duckdb/node-api";
 import { afterAll, describe, expect, it } from "vitest";
 import type { RDD, SaveMode } from "volley";
@@ -213,6 +213,19 @@ it("a backfill spells a Date as the table does", async () => {
     .parallelize([{ id: 2, day: new Date("2026-01-05") }])
     .saveAsParquetFile(table, { mode: "overwritePartitions" });
   expect(await contents(table)).toEqual(["INTEGER 2 | DATE 2026-01-05"]);
+});
+
+it.each([
+  ["", ""],
+  ["NULL", null],
+  ["True", true],
+])("a backfill does not duplicate the partition k=%s of another writer", async (text, k) => {
+  const table = newPath();
+  mkdirSync(`${table}/k=${text}`, { recursive: true });
+  await copy("select 1 id", "", `${table}/k=${text}/data.parquet`);
+  const save = vc.parallelize([{ id: 2, k }]).saveAsParquetFile(table, { mode: "overwritePartitions" });
+  await expect(save).rejects.toThrow("spell the same value differently");
+  expect(readdirSync(table)).toEqual([`k=${text}`]);
 });
 
 it("the example's backfill completes one day, and leaves the others", async () => {

@@ -1,13 +1,15 @@
 import { realpathSync } from "node:fs";
 import { homedir } from "node:os";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { isRemote } from "@volley/engine/lib/locations.js";
 import { throwInvalid } from "@volley/engine/rdd/arguments.js";
 import type { SaveMode } from "@volley/engine/rdd/rdd-context.js";
 import { absolutePath } from "../listing/input-paths.js";
+import { tableRoot } from "../listing/table-logs.js";
 import { localFileStore } from "../local-file-store.js";
 import type { S3Store } from "../s3/s3-store.js";
 import { parseS3Url } from "../s3/s3-url.js";
+import { withSharedLocks } from "./commit-lock.js";
 import type { Output } from "./output.js";
 import { OutputJob } from "./output-job.js";
 import { isOwnerAlive, newOwnerName } from "./owner.js";
@@ -40,14 +42,20 @@ export function openOutput(path: string, mode: SaveMode, { s3, checkCancelled }:
       throwInvalid(`overwriting ${target} would delete the whole bucket; save to a directory in it`);
     return new S3OutputJob({ store: s3, target, mode, checkCancelled });
   }
-  const options = { store: localFileStore, isAlive: isOwnerAlive, owner: newOwnerName() };
-  if (mode === "errorIfExists" || mode === "ignore") return new OutputJob({ ...options, target });
+  const options = { store: localFileStore, isAlive: isOwnerAlive, owner: newOwnerName(), checkCancelled };
+  const inTable = (output: Output, directory: string) => withSharedLocks(output, tableAncestors(directory), options);
+  if (mode === "errorIfExists" || mode === "ignore") return inTable(new OutputJob({ ...options, target }), target);
   const realTarget = followLinks(target);
   if ([absolutePath("."), homedir()].some((directory) => join(directory, "/").startsWith(join(realTarget, "/"))))
     throwInvalid(
       `cannot ${mode} ${target}, which contains the working or home directory; save to a directory of its own`,
     );
-  return new ReplaceJob({ ...options, target: realTarget, mode, checkCancelled });
+  return inTable(new ReplaceJob({ ...options, target: realTarget, mode }), realTarget);
+}
+
+/** Returns "table" and "table/year=1" for "table/year=1/day=3", and nothing unless the path is a partition directory. */
+function tableAncestors(path: string): string[] {
+  return tableRoot(path) === path ? [] : [...tableAncestors(dirname(path)), followLinks(dirname(path))];
 }
 
 /** The directory that a link refers to is replaced, not the link. */

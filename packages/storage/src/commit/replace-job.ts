@@ -5,13 +5,13 @@
  */
 
 import { basename, dirname, join } from "node:path";
-import { setTimeout as delay } from "node:timers/promises";
 import { appendDirectoryName } from "@volley/engine/runtime/output-name.js";
 import { mapBounded } from "../bounded-concurrency.js";
 import { errorCode } from "../file-store.js";
 import { isPartitionDirectory } from "../listing/partition-directories.js";
 import { rejectLoggedTarget } from "../listing/table-logs.js";
 import { deadOwner, outputExists, removeDirectories } from "./claim-target.js";
+import { acquireLock, EXCLUSIVE_LOCK } from "./commit-lock.js";
 import { createDirectories } from "./create-directories.js";
 import { encodeManifest, MANIFEST_BYTES_MAX, SUCCESS_NAME, TEMPORARY_NAME } from "./manifest.js";
 import { newJobTag, type Output, type PartFile } from "./output.js";
@@ -21,10 +21,6 @@ import { moveParts, OPERATIONS_MAX, outputStep } from "./part-files.js";
 import { removeTree } from "./remove-tree.js";
 import { discardStaging, NEW_NAME, OLD_NAME, recoverTarget } from "./staging.js";
 import { type KeepingMode, keepsFiles, planTableChange, type TableChange } from "./table-change.js";
-
-/** The directory in a staging directory that says that its save is committing. */
-const LOCK_NAME = "lock";
-const LOCK_RETRY_MS = 100;
 
 interface ReplaceJobOptions extends OutputJobOptions {
   readonly mode: "overwrite" | KeepingMode;
@@ -66,7 +62,7 @@ export class ReplaceJob implements Output {
     await outputStep(target, () => this.#publish(files));
     try {
       await store.syncDirectory(dirname(target));
-      await store.removeDirectory(join(this.#staging, LOCK_NAME));
+      await store.removeDirectory(join(this.#staging, EXCLUSIVE_LOCK));
       await removeTree(this.#staging, store);
       return { leftover: undefined };
     } catch (leftover) {
@@ -87,7 +83,7 @@ export class ReplaceJob implements Output {
     const next = join(this.#staging, NEW_NAME);
     await store.mkdir(next);
     await moveParts(files, this.directory, next, store);
-    await this.#lock();
+    await acquireLock(target, EXCLUSIVE_LOCK, this.#options);
     const names = await this.#existingNames();
     const { replaced, manifests } = await this.#planChange(files, names);
     const skipped = new Set([...replaced].map((directory) => join(target, directory)));
@@ -117,23 +113,6 @@ export class ReplaceJob implements Output {
     }
     const read = (name: string) => store.read(join(target, name), MANIFEST_BYTES_MAX);
     return planTableChange(mode, files, { target, names, read });
-  }
-
-  /**
-   * Waits until no other save to the target is committing. Each save announces itself before it looks for others, so two
-   * cannot both see none. If they see each other, both try again after a random delay.
-   */
-  async #lock(): Promise<void> {
-    const { target, store, checkCancelled } = this.#options;
-    for (;;) {
-      await store.mkdir(join(this.#staging, LOCK_NAME));
-      const others = (await recoverTarget(target, this.#options)).filter((staging) => staging !== this.#staging);
-      const locks = await Promise.all(others.map((staging) => store.occupied(join(staging, LOCK_NAME))));
-      if (!locks.includes(true)) return;
-      await store.removeDirectory(join(this.#staging, LOCK_NAME));
-      await delay(Math.random() * LOCK_RETRY_MS);
-      checkCancelled();
-    }
   }
 
   /** Lists the target, without what a crashed save left in it. Rejects if a running save is creating the target. */

@@ -79,7 +79,7 @@ function replacedPartitions(
 ): Set<string> {
   const exactKey = (directory: string) => JSON.stringify(partitionValuesOf(`${directory}/`));
   const looseKey = (directory: string) =>
-    JSON.stringify(partitionValuesOf(`${directory}/`).map(([key, value]) => [key, value && meaningOf(value)]));
+    JSON.stringify(partitionValuesOf(`${directory}/`).map(([key, value]) => [key, meaningOf(value)]));
   const written = [
     ...new Set(added.map(({ name }) => partitionOf(name) ?? refuse(target, `${name} is not in a partition`))),
   ];
@@ -95,12 +95,15 @@ function replacedPartitions(
   return refuse(
     target,
     `the new partition ${keyToNew.get(looseKey(similar))} and the existing ${similar} spell the same value differently. ` +
-      "Convert the field to the existing text, or use an append to keep both",
+      "Convert the field to the existing text, delete the existing directory, or use an append to keep both",
   );
 }
 
-/** Returns the same value for "03" and "3.0", and for "2026-01-05" and "2026-01-05 00:00:00". */
-function meaningOf(value: string): string | number {
+/** Returns the same value for "03" and "3.0", for "True" and "true", and for "2026-01-05" and "2026-01-05 00:00:00". */
+function meaningOf(value: string | null): string | number | null {
+  // pyarrow writes the empty string as it is, which Volley writes as null. Older versions of DuckDB write null as NULL.
+  if (value === null || value === "" || value === "NULL") return null;
+  if (/^(true|false)$/i.test(value)) return value.toLowerCase();
   if (/^-?\d{1,15}(\.\d{1,15})?$/.test(value)) return Number(value);
   return /\.\d{3}0*[1-9]/.test(value) ? value : (parseIsoDate(value)?.toISOString() ?? value);
 }
