@@ -17,7 +17,7 @@ import { INSTALL_TIMEOUT_MS } from "../kit/install.ts";
 import { startPostgres } from "../kit/postgres.ts";
 import { type Broker, startBroker } from "./kafka/broker.ts";
 import { expectExactlyOnce, KILLS, KILLS_TIMEOUT_MS } from "./kills/kill-loop.ts";
-import { AVAILABLE_NOW, allRows, sharedContext, sorted, temporaryDirectories, warningsOf } from "./kit.ts";
+import { AVAILABLE_NOW, allRows, gate, sharedContext, sorted, temporaryDirectories, warningsOf } from "./kit.ts";
 
 const context = sharedContext({ taskAttemptsMax: 1 });
 const newDirectory = temporaryDirectories();
@@ -200,6 +200,55 @@ it("drops nothing when it replays skewed partitions, and reports their lag", asy
   expect(allRows(sink)).toEqual([130, 130, 160]);
   expect(query.recentProgress.map(({ lag }) => lag)).toEqual([330, 220, 110, 0, 0]);
   expect(query.recentProgress[0]?.lagByPartition).toEqual({ "skewed-0": 300, "skewed-1": 30 });
+});
+
+it("reports the records that arrive during a batch as lag, and draining does not move the watermark past them", async () => {
+  await broker.run("create", "behind");
+  await broker.run("produce", "behind", "none", 0, 0, 10);
+  await broker.run("produce", "behind", "none", 1, 90, 100);
+  const warnings = warningsOf(context());
+  const source = kafkaSource({ bootstrapServers: broker.address, subscribe: "behind", startingOffsets: "earliest" });
+  const times = readStream(context(), source).map((record) => record.timestamp);
+  const [entered, mayFinish] = [gate(), gate()];
+  let first: number[] = [];
+  const sink = foreachBatch<number>(async (rdd, batchId) => {
+    if (batchId === 0) first = (await rdd.collect()).sort((a, b) => a - b);
+    entered.open();
+    await mayFinish.opened;
+  });
+  const query = await times
+    .withWatermark(Number, 0, { idleTimeout: 1 })
+    .transform((rdd) => rdd)
+    .withWatermark(Number, 0)
+    .dropDuplicatesWithinWatermark(Number)
+    .writeStream({ sink });
+  await entered.opened;
+  await broker.run("produce", "behind", "none", 0, 10, 15);
+  const stopped = query.stop({ drain: true });
+  mayFinish.open();
+  await stopped;
+  expect(query.recentProgress[0]?.lagByPartition).toEqual({ "behind-0": 5 });
+  expect(query.lastProgress?.watermark).toBe(first[9]);
+  expect(warnings).toEqual([]);
+
+  const mixed = times.transform((rdd) => rdd).withWatermark(Number, 0);
+  await (await mixed.writeStream({ sink, trigger: AVAILABLE_NOW })).awaitTermination();
+  expect(warnings).toEqual([expect.stringContaining("no watermark per partition for its kafkaSource of behind")]);
+});
+
+it("kafkaSink rejects a checkpoint that was restored to an earlier batch", async () => {
+  await broker.run("create", "restored");
+  const source = memorySource<KafkaMessage>();
+  source.addData([{ value: "a" }]);
+  const kafka = kafkaSink({ bootstrapServers: broker.address, topic: "restored", transactionalId: "restored" });
+  const sink: typeof kafka = {
+    async addBatch(rdd, _batchId, query) {
+      for (const batchId of [1, 1, 0]) await kafka.addBatch(rdd, batchId, query);
+    },
+  };
+  const query = await readStream(context(), source).writeStream({ sink, numPartitions: 1 });
+  await expect(query.awaitTermination()).rejects.toMatchObject({ code: "OUTPUT_EXISTS" });
+  expect(await broker.run("read", "restored", "read_committed")).toHaveLength(1);
 });
 
 it("aborts the transaction of a partition that has an invalid row", async () => {

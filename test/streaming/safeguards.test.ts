@@ -1,5 +1,6 @@
 /** Idle inputs, future and late rows, and draining. */
 
+import { cpSync } from "node:fs";
 import { expect, it, vi } from "vitest";
 import {
   fileSink,
@@ -10,9 +11,10 @@ import {
   memorySource,
   readStream,
 } from "volley/streaming";
-import { allRows, feed, gate, sharedContext, sorted, warningsOf } from "./kit.ts";
+import { AVAILABLE_NOW, allRows, feed, gate, sharedContext, sorted, temporaryDirectories, warningsOf } from "./kit.ts";
 
 const context = sharedContext();
+const newDirectory = temporaryDirectories();
 
 it("an idle input stops holding the watermark back", async () => {
   const [busy, silent] = [memorySource<number>(), memorySource<number>()];
@@ -88,4 +90,33 @@ it("draining commits the rows that were read, without waiting for the trigger", 
   expect(read).toBe(10);
   expect(written).toEqual([0, 1, 2, 3, 4, 5, 6, 7, 8, 9]);
   expect(query.isActive).toBe(false);
+});
+
+it("each input keeps its watermark when the sides of a union are swapped", async () => {
+  const [fast, slow] = [memorySource<number>(), memorySource<number>()];
+  const a = readStream(context(), fast).name("fast").withWatermark(Number, 0);
+  const b = readStream(context(), slow).name("slow").withWatermark(Number, 0);
+  const options = { sink: memorySink<number>(), checkpointLocation: newDirectory(), trigger: AVAILABLE_NOW };
+  fast.addData([1000]);
+  slow.addData([10]);
+  await (await a.union(b).dropDuplicatesWithinWatermark(Number).writeStream(options)).awaitTermination();
+  fast.addData([1001]);
+  const swapped = await b.union(a).dropDuplicatesWithinWatermark(Number).writeStream(options);
+  await swapped.awaitTermination();
+  expect(swapped.lastProgress?.watermark).toBe(10);
+});
+
+it("fileSink rejects a checkpoint that was restored to an earlier batch", async () => {
+  const source = memorySource<number>();
+  const [sink, original, backup] = [fileSink(newDirectory()), newDirectory(), newDirectory()];
+  const run = async (checkpointLocation: string) => {
+    source.addData([1]);
+    const query = await readStream(context(), source).writeStream({ sink, checkpointLocation, trigger: AVAILABLE_NOW });
+    await query.awaitTermination();
+  };
+  await run(original);
+  cpSync(original, backup, { recursive: true, filter: (path) => !path.includes("lock") });
+  await run(original);
+  await run(original);
+  await expect(run(backup)).rejects.toThrow("remove batch-00000001 and all later batches");
 });

@@ -139,7 +139,11 @@ export async function lastRecords(
 export async function readMetadata(directory: StorageDirectory): Promise<QueryMetadata> {
   const metadata = await readRecord<QueryMetadata>(directory, "metadata");
   if (metadata.formatVersion === FORMAT_VERSION) return metadata;
-  throw mismatch(directory.path, "the format version", metadata.formatVersion, FORMAT_VERSION);
+  throw new VolleyError(
+    "CHECKPOINT_MISMATCH",
+    `the checkpoint ${directory.path} has the format version ${metadata.formatVersion}, but this version of Volley reads ` +
+      `only ${FORMAT_VERSION}. Continue with the version that wrote it, or use a new checkpointLocation, which starts without state`,
+  );
 }
 
 async function loadMetadata(directory: StorageDirectory, shape: QueryShape, defaults: Defaults) {

@@ -29,5 +29,12 @@ it("a partition whose rows are all filtered out becomes idle", () => {
   const progress = read(undefined, 0, { filtered: NONE, other: 50 });
   expect(watermarkAt(progress, 10, "filtered")).toBe(NONE);
   expect(watermarkAt(progress, 10)).toBe(50);
-  expect(watermarkAt(read(progress, 101, { filtered: NONE, other: 50 }), 102, "filtered")).toBe(50);
+  let later = progress;
+  for (let clockMs = 92; clockMs <= 101; clockMs++) later = read(later, clockMs, { filtered: NONE, other: 50 });
+  expect(watermarkAt(later, 102, "filtered")).toBe(50);
+});
+
+it("one batch without rows after a long downtime does not make a partition idle", () => {
+  const progress = read(read(undefined, 0, { slow: 5, fast: 50 }), 1_000_000, { slow: NONE, fast: 60 });
+  expect(watermarkAt(progress, 1_000_001, "slow")).toBe(5);
 });

@@ -10,6 +10,8 @@ import { finiteOrNull, type InputProgress, type TimeProgress } from "./log-recor
 const NONE = Number.NEGATIVE_INFINITY;
 /** A partition always becomes idle at some point, because topics often have partitions that nothing writes to. */
 const PARTITION_IDLE_TIMEOUT_MS = 60_000;
+/** Time alone does not show that reading produces nothing, because it also passes while the query is down. */
+const EMPTY_READS_UNTIL_IDLE = 10;
 
 /** What one batch has read of an input or a partition. */
 export interface TimeReading {
@@ -42,6 +44,7 @@ export function advance(previous: InputProgress | undefined, reading: InputReadi
     watermark: finiteOrNull(Math.max(watermark, before?.watermark ?? NONE)),
     lastRowMs: hasRows || before === undefined ? clockMs : before.lastRowMs,
     lastReadMs: wasRead || before === undefined ? clockMs : before.lastReadMs,
+    emptyReads: hasRows ? 0 : (before?.emptyReads ?? 0) + Number(wasRead),
   });
   const partitions = { ...previous?.partitions };
   for (const [name, partition] of Object.entries(reading.partitions))
@@ -58,7 +61,10 @@ export function inputWatermark(
   const part = (part: TimeProgress | undefined, hasBacklog: boolean, timeoutMs: number): PartWatermark => ({
     watermark: part?.watermark ?? NONE,
     // Unread rows prevent idleness, unless reading has long produced nothing because a filter drops every row.
-    isIdle: part !== undefined && (hasBacklog ? part.lastReadMs : nowMs) - part.lastRowMs > timeoutMs,
+    isIdle:
+      part !== undefined &&
+      (!hasBacklog || part.emptyReads >= EMPTY_READS_UNTIL_IDLE) &&
+      (hasBacklog ? part.lastReadMs : nowMs) - part.lastRowMs > timeoutMs,
   });
   const whole = part(progress, backlog.hasRows, idleTimeoutMs ?? Number.POSITIVE_INFINITY);
   if (backlog.partitions === undefined || progress === undefined) return whole;

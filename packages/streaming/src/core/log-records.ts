@@ -28,6 +28,8 @@ export interface TimeProgress {
   /** The processing times of the last batch that had rows, and of the last that read new offsets. */
   readonly lastRowMs: number;
   readonly lastReadMs: number;
+  /** The batches since the last row that read new offsets. */
+  readonly emptyReads: number;
 }
 
 export interface InputProgress extends TimeProgress {

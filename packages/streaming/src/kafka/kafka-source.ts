@@ -1,3 +1,4 @@
+import { setTimeout } from "node:timers/promises";
 import type { CollectionAccumulator } from "volley";
 import { checkOptions, createSourceAsync } from "volley/extend";
 import { requireCount, requireOneOf } from "../core/arguments.js";
@@ -53,6 +54,7 @@ interface Settings {
 
 /** A new query that cannot connect more likely has a wrong address than an outage, so it fails sooner. */
 const FIRST_CONNECTION_TIMEOUT_MS = 5000;
+const LAG_TIMEOUT_MS = 2000;
 
 /**
  * Creates a source of the committed records of Kafka topics. Each Kafka partition is read by one task, and offsets are
@@ -114,6 +116,8 @@ class KafkaReader implements SourceReader<KafkaRecord> {
   readonly #query: ReaderContext;
   readonly #settings: Settings;
   readonly #session: Session;
+  readonly #lagSession: Session;
+  #lagRequest: Promise<Position | undefined> | undefined;
   /** With `availableNow`, the latest offsets at the start of the query. */
   #available: Position | undefined;
   #lastPoll: { readonly previous: Position; readonly start: TopicOffsets; readonly latest: TopicOffsets } | undefined;
@@ -127,6 +131,7 @@ class KafkaReader implements SourceReader<KafkaRecord> {
     this.#query = query;
     this.#settings = settings;
     this.#session = new Session(settings.cluster, query);
+    this.#lagSession = new Session({ ...settings.cluster, retryTimeoutMs: 0 }, {});
   }
 
   async limitToAvailable(start: Offset): Promise<void> {
@@ -163,13 +168,24 @@ class KafkaReader implements SourceReader<KafkaRecord> {
   lagAfter(offset: Offset): Record<string, number> | undefined {
     if (this.#lastPoll === undefined) return undefined;
     const { previous, start, latest } = this.#lastPoll;
-    const ranges = rangesBetween(offset === previous ? start : (offset as Position).offsets, latest);
-    return Object.fromEntries(ranges.map((range) => [nameOf(range), range.end - range.start]));
+    return lagBetween(offset === previous ? start : (offset as Position).offsets, latest);
   }
 
-  close(): Promise<void> {
+  async measureLag(offset: Offset): Promise<Record<string, number> | undefined> {
+    // A report must not hold up the query, so a failed or slow request leaves the figures of the last poll. The next
+    // poll reports the failure.
+    this.#lagRequest ??= listOffsets(this.#lagSession, this.#settings.topics, "latest")
+      .catch(() => undefined)
+      .finally(() => {
+        this.#lagRequest = undefined;
+      });
+    const latest = await Promise.race([this.#lagRequest, setTimeout(LAG_TIMEOUT_MS, undefined, { ref: false })]);
+    return latest === undefined ? this.lagAfter(offset) : lagBetween((offset as Position).offsets, latest.offsets);
+  }
+
+  async close(): Promise<void> {
     this.#reportTaskLosses();
-    return this.#session.close();
+    await Promise.all([this.#session.close(), this.#lagSession.close()]);
   }
 
   /** Leaves out the topics that were deleted, if that is allowed. */
@@ -230,6 +246,10 @@ class KafkaReader implements SourceReader<KafkaRecord> {
 
 function rangesOf(start: Offset, end: Offset): OffsetRange[] {
   return rangesBetween((end as Position).start ?? (start as Position).offsets, (end as Position).offsets);
+}
+
+function lagBetween(start: TopicOffsets, latest: TopicOffsets): Record<string, number> {
+  return Object.fromEntries(rangesBetween(start, latest).map((range) => [nameOf(range), range.end - range.start]));
 }
 
 function nameOf({ topic, partition }: OffsetRange): string {

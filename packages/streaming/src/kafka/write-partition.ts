@@ -93,7 +93,14 @@ class PartitionWriter {
     const { topic, batchId } = this.#target;
     await this.#group.metadata({ topics: [topic], autocreateTopics: true });
     const committed = await this.#group.listCommittedOffsets({ topics: [{ topic, partitions: [0] }] });
-    return (committed.get(topic)?.[0] ?? -1n) <= batchId;
+    const lastBatchId = Number(committed.get(topic)?.[0] ?? -1n) - 1;
+    if (lastBatchId <= batchId) return lastBatchId < batchId;
+    // A restored checkpoint divides the input into other batches, so skipping them would lose or repeat rows.
+    throw new VolleyError(
+      "OUTPUT_EXISTS",
+      `the topic "${topic}" already has batch ${lastBatchId} of this query, but its checkpoint is at batch ${batchId}, as ` +
+        "after a restore. To write those rows again, give kafkaSink another transactionalId",
+    );
   }
 
   async send(messages: MessageToProduce[]): Promise<void> {

@@ -30,7 +30,7 @@ export interface StreamingQueryProgress {
   readonly watermark: number;
   /** How far the watermark is behind the batch's processing time. Undefined without a watermark. */
   readonly watermarkDelayMs: number | undefined;
-  /** The offsets of all Kafka partitions that existed when the batch was planned, but are left for later batches. */
+  /** The offsets of all Kafka partitions that were still unread when the batch was committed. */
   readonly lag: number | undefined;
   /** The same for each Kafka partition that has a lag, by `topic-partition`. */
   readonly lagByPartition: Readonly<Record<string, number>>;

@@ -1,8 +1,9 @@
 /** Executes the commands of a query's state machine against the checkpoint, the sources, the executors and the sink. */
 
-import type { RDD, VolleyContext } from "volley";
+import { type RDD, type VolleyContext, VolleyError } from "volley";
 import { userFunctionError } from "volley/extend";
 import { type Checkpoint, lastRecords } from "../checkpoint/checkpoint.js";
+import { describePart } from "../checkpoint/match-parts.js";
 import { type BatchCommit, type BatchPlan, type Offset, sameOffset } from "../core/log-records.js";
 import { type QueryCommand, type QueryEvent, QueryMachine } from "../core/query-machine.js";
 import { setCurrentQuery } from "../sinks/current-query.js";
@@ -12,7 +13,7 @@ import { Alarm } from "./alarm.js";
 import { type BatchResult, BatchRunner } from "./batch-runner.js";
 import { progressOf, type StreamingQueryProgress } from "./progress.js";
 import type { StreamPlan } from "./stream-plan.js";
-import { partitionNames, sourcesOf, watermarkFlow } from "./watermarks.js";
+import { mixedSources, partitionNames, sourcesOf, watermarkFlow, withOrderedWatermarks } from "./watermarks.js";
 import type { QuerySettings } from "./write-options.js";
 
 export interface ExecutionParts {
@@ -48,7 +49,8 @@ export class QueryExecution {
   #batch: (BatchResult & { readonly startedAt: number }) | undefined;
   #previousClockMs: number | undefined;
 
-  constructor(parts: ExecutionParts) {
+  constructor(given: ExecutionParts) {
+    const parts = { ...given, stream: withOrderedWatermarks(given.stream) };
     const { stream, settings, checkpoint, signal } = parts;
     const { intervalMs } = settings;
     const { initialOffsets, numPartitions } = checkpoint.metadata;
@@ -77,6 +79,7 @@ export class QueryExecution {
   /** Resolves when the sources are exhausted. Rejects if the query fails or is stopped. */
   async run(recovered: QueryEvent): Promise<void> {
     this.#openReaders();
+    this.#warnOfMixedPartitions();
     if (this.#isDraining) this.drain();
     for (let command = this.#machine.step(recovered); command.kind !== "end"; ) {
       // A batch that the sink has finished is committed even if the query is stopping, so that it is not repeated.
@@ -111,6 +114,17 @@ export class QueryExecution {
     for (const [index, { source }] of stream.sources.entries()) {
       const log = { directory, epoch, prefix: `sources/${index}` };
       this.#readers.push(source.open({ context, numPartitions: metadata.numPartitions, log, signal, wake, warn }));
+    }
+  }
+
+  #warnOfMixedPartitions(): void {
+    const { stream, checkpoint, warn } = this.#parts;
+    for (const index of mixedSources(stream)) {
+      warn(
+        `has no watermark per partition for its ${describePart(checkpoint.metadata.sources[index]!)}, so it will drop ` +
+          "the records of a partition that is behind the others as late. Also call withWatermark on that source's " +
+          "stream before any transform, stateful operator or union with another kind of source",
+      );
     }
   }
 
@@ -161,10 +175,14 @@ export class QueryExecution {
       this.#isLimited = true;
     }
     const isDraining = this.#isDraining;
+    const isPaused = this.#readers.map((reader) => isDraining && reader.stopReading === undefined);
     const end = await Promise.all(
-      this.#readers.map((reader, index) =>
-        isDraining && reader.stopReading === undefined ? start[index] : reader.poll(start[index]),
-      ),
+      this.#readers.map(async (reader, index) => {
+        if (!isPaused[index]) return reader.poll(start[index]);
+        // The partitions with unread records must still hold the watermark back, or a restart would drop those records.
+        if (reader.lagAfter !== undefined && this.#parts.stream.watermarks.length > 0) await reader.poll(start[index]);
+        return start[index];
+      }),
     );
     const finite = this.#readers.filter((reader) => reader.hasEnded !== undefined);
     const isExhausted =
@@ -172,7 +190,7 @@ export class QueryExecution {
     const { stream } = this.#parts;
     const lags = this.#readers.map((reader, index) => reader.lagAfter?.(start[index]));
     const backlogs = stream.watermarks.map((node) => ({
-      hasRows: sourcesOf(stream, node).some((index) => !sameOffset(start[index], end[index])),
+      hasRows: sourcesOf(stream, node).some((index) => isPaused[index] || !sameOffset(start[index], end[index])),
       partitions: partitionNames(stream, node, (index) => Object.keys(lags[index] ?? {})),
     }));
     return { kind: "polled", end, backlogs, isExhausted, isDraining, nowMs: Date.now() };
@@ -190,6 +208,8 @@ export class QueryExecution {
       try {
         await sink?.addBatch(rows, batchId, { queryId: checkpoint.metadata.queryId, signal });
       } catch (error) {
+        // The later batches that the sink has found may be those of a newer query, and not a sign of a restore.
+        if (VolleyError.is(error) && error.code === "OUTPUT_EXISTS") await checkpoint.requireOwnership();
         throw userFunctionError(name, error);
       }
     };
@@ -204,10 +224,9 @@ export class QueryExecution {
     if (batch === undefined || !(await checkpoint.append("commits", commit))) return { kind: "conflict" };
     const plan = this.#openPlan as BatchPlan;
     this.#openPlan = undefined;
-    const lags = this.#readers
-      .map((reader, index) => reader.lagAfter?.(commit.end[index]))
-      .filter((lag) => lag !== undefined);
     const durationMs = performance.now() - batch.startedAt;
+    const measured = await Promise.all(this.#readers.map((reader, index) => reader.measureLag?.(commit.end[index])));
+    const lags = measured.filter((lag) => lag !== undefined);
     onProgress(
       progressOf({ plan, commit, counts: batch.counts, lags, previousClockMs: this.#previousClockMs, durationMs }),
     );

@@ -44,6 +44,26 @@ export function sourcesOf({ sources }: StreamPlan, node: StreamNode): number[] {
 }
 
 /**
+ * Sorts the `withWatermark`s by their sources, which are in checkpoint order. A commit lists their progress by position,
+ * so swapping the sides of a union would otherwise give one input the watermark of the other.
+ */
+export function withOrderedWatermarks(stream: StreamPlan): StreamPlan {
+  const keyOf = (node: StreamNode) => String(sourcesOf(stream, node).sort());
+  const watermarks = stream.watermarks.toSorted((a, b) => Number(keyOf(a) > keyOf(b)) - Number(keyOf(a) < keyOf(b)));
+  return { ...stream, watermarks };
+}
+
+/** Returns the sources with ordered partitions whose rows get a watermark only after the partitions were mixed. */
+export function mixedSources(stream: StreamPlan): number[] {
+  const perPartition = stream.watermarks.filter((node) => partitionNames(stream, node, () => []) !== undefined);
+  const safe = perPartition.flatMap((node) => sourcesOf(stream, node));
+  const watermarked = new Set(stream.watermarks.flatMap((node) => sourcesOf(stream, node)));
+  return [...watermarked].filter(
+    (index) => stream.sources[index]!.source.hasOrderedPartitions && !safe.includes(index),
+  );
+}
+
+/**
  * Names the source partition of each of a node's RDD partitions, given the partitions of each source. Returns undefined
  * if a source has no ordered partitions, or if an operator in between may have mixed them.
  */

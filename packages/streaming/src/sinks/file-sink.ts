@@ -40,7 +40,7 @@ const SAVE_METHODS = {
  * S3 cannot rename, so there a batch is complete once its `_SUCCESS` object exists.
  *
  * @throws INVALID_ARGUMENT from `writeStream`, if the format cannot store a field of `schema`
- * @throws OUTPUT_EXISTS from the query, if the directory has the batches of another checkpoint
+ * @throws OUTPUT_EXISTS from the query, if the directory has the batches of another checkpoint, or later batches
  * @example fileSink("orders", { format: "parquet", schema: Order, partitionBy: ["day"] })
  */
 export function fileSink<T = unknown>(path: string | URL, options?: FileSinkOptions<T>): Sink<T> {
@@ -63,7 +63,8 @@ export function fileSink<T = unknown>(path: string | URL, options?: FileSinkOpti
     async addBatch(rdd, batchId) {
       const directory = fileSystem(rdd.context).directory(path);
       await claim(directory, currentQuery(rdd.context, "fileSink").queryId);
-      const name = `batch-${String(batchId).padStart(8, "0")}`;
+      const name = batchName(batchId);
+      await rejectLaterBatch(directory, batchId);
       const saveBatch: Save = (target) => save(rdd, target);
       if (directory.rename === undefined) await saveInPlace(saveBatch, directory, name);
       else await saveAndRename(saveBatch, directory, name, directory.rename);
@@ -86,6 +87,20 @@ async function claim(directory: StorageDirectory, queryId: string): Promise<void
     "OUTPUT_EXISTS",
     `${directory.path} has the batches of another streaming query. Continue that query with its checkpointLocation, ` +
       "or give fileSink an empty directory",
+  );
+}
+
+function batchName(batchId: number): string {
+  return `batch-${String(batchId).padStart(8, "0")}`;
+}
+
+/** A restored checkpoint divides the input into other batches, so skipping those that exist would lose or repeat rows. */
+async function rejectLaterBatch(directory: StorageDirectory, batchId: number): Promise<void> {
+  if ((await directory.list(batchName(batchId + 1))).length === 0) return;
+  throw new VolleyError(
+    "OUTPUT_EXISTS",
+    `${directory.path} already has batch ${batchId + 1} of this query, but its checkpoint is at batch ${batchId}, as after ` +
+      `a restore. To write those rows again, remove ${batchName(batchId)} and all later batches`,
   );
 }
 

@@ -55,6 +55,8 @@ export interface SourceReader<T> {
   partitionsOf?(start: Offset, end: Offset): string[];
   /** With `hasOrderedPartitions`, how many offsets after `offset` the last poll found, for the partitions with any. */
   lagAfter?(offset: Offset): Record<string, number> | undefined;
+  /** Like `lagAfter`, but includes the rows that have arrived since the last poll. It never rejects. */
+  measureLag?(offset: Offset): Promise<Record<string, number> | undefined>;
   /** Defined only for sources that read ahead. It ends that, and later polls return only the rows that were read. */
   stopReading?(): void;
   /** Defined only for sources that can end: whether the last poll found that no more rows will come. */
