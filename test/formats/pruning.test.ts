@@ -59,6 +59,19 @@ describe.each(["csv", "json", "parquet", "arrow"] as const)("%s", (format) => {
   });
 });
 
+it("skips the other fields of JSON lines, but finds the same bad lines", async () => {
+  const path = join(directory, "long.jsonl");
+  const lines = Array.from({ length: 100 }, (_, id) => JSON.stringify({ id, note: "a note", score: 1, a: 2, b: [3] }));
+  writeFileSync(path, [...lines, '{"id":1000,"note":"a note",}', '{"id":50,"note":7}'].join("\n"));
+  const read = (schema?: z.ZodObject) => vc.jsonFile(path, { schema, badRecords: "skip", minPartitions: 1 } as object);
+  const sumOfIds = (schema?: z.ZodObject) =>
+    read(schema)
+      .map((row) => (row as { id: number }).id)
+      .sum();
+  expect([await sumOfIds(), await sumOfIds(STORED.omit({ score: true }))]).toEqual([5_000, 4_950]);
+  expect(await read().count()).toBe(101);
+});
+
 it("does not read the other columns of a Parquet file, and counts from its footer", async () => {
   const name = readdirSync(join(directory, "parquet")).find((file) => file.endsWith(".parquet"))!;
   const bytes = readFileSync(join(directory, "parquet", name));

@@ -14,6 +14,7 @@ import { invalidRecord, Rejection } from "../read/bad-records.js";
 import type { Column, FormatReader, ReadContext } from "../read/format-reader.js";
 import { parseRow, type RowBuilder, rowBuilder } from "../read/row-builder.js";
 import { TextWindow } from "../read/text-window.js";
+import { PrunedLineParser } from "./pruned-lines.js";
 
 const BOM_BYTES = 3;
 const INDENT_BYTES_MAX = 16;
@@ -26,6 +27,7 @@ const NOT_JSON_LINES =
 export const jsonReader: FormatReader<{ readonly encoding: string | undefined }> = {
   *read(range, context, { encoding }) {
     const build = valueBuilder(range.file, context);
+    const parse = lineParser(context);
     const window = new TextWindow(range, { encoding });
     try {
       while (window.hasRecord()) {
@@ -39,7 +41,7 @@ export const jsonReader: FormatReader<{ readonly encoding: string | undefined }>
         const line = window.decode(start, end);
         window.at = next;
         if (line.trim() === "") continue;
-        const value = parseLine(line);
+        const value = parseLine(line, parse);
         const row = value instanceof Rejection ? value : build(value);
         // Skipping the bad lines of a file that is one JSON value would silently lose most or all of its rows.
         if (row instanceof Rejection && window.positionOf(start).offset <= BOM_BYTES) {
@@ -60,9 +62,16 @@ export const jsonReader: FormatReader<{ readonly encoding: string | undefined }>
   },
 };
 
-function parseLine(line: string): unknown {
+/** A schema can reject any field that it names, and a refinement may look at the others too. */
+function lineParser({ usedFields, type, schema }: ReadContext): (line: string) => unknown {
+  if (usedFields === undefined || schema !== undefined) return parseJson;
+  const parser = new PrunedLineParser(type?.kind === "struct" ? type.fields.map(({ name }) => name) : usedFields);
+  return (line) => parser.parse(line);
+}
+
+function parseLine(line: string, parse: (line: string) => unknown): unknown {
   try {
-    return parseJson(line);
+    return parse(line);
   } catch (error) {
     return new Rejection(
       `the line ${showValue(line)} is not valid JSON: ${(error as Error).message}. Each line must be a complete value`,
