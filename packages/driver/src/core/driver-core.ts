@@ -101,6 +101,10 @@ export class DriverCore {
     return outputs;
   }
 
+  mapOutputsChangedStep(shuffleId: number): number | undefined {
+    return this.#state.outputs.byId.get(shuffleId)?.lastChangedStep;
+  }
+
   reduceBytes(shuffleId: number, reducePartition: number): number {
     return this.#state.outputs.byId.get(shuffleId)?.reduceBytesOf(reducePartition) ?? 0;
   }

@@ -51,6 +51,8 @@ export class Shuffle {
   propagatedIsComplete = false;
   /** Incremented whenever an output is lost or migrated. Locations fetched under an older version may be stale. */
   version = 0;
+  /** The scheduler step at which any output was last accepted, lost or migrated. */
+  lastChangedStep = -1;
   /** Incremented whenever recomputation produces different rows. */
   rowsVersion = 0;
   /** RDDs whose cached partitions may have been computed from this shuffle. */
@@ -186,7 +188,7 @@ export class Shuffle {
     this.#holder[mapPartition] = holder.index;
     this.#attempt[mapPartition] = attempt;
     this.#taskId[mapPartition] = taskId;
-    this.#changedStep[mapPartition] = step;
+    this.#changedStep[mapPartition] = this.lastChangedStep = step;
     this.availableCount++;
     if (this.isComplete) this.wasComplete = true;
     this.#chain(mapPartition, holder.index);
@@ -228,7 +230,7 @@ export class Shuffle {
     assert(this.has(mapPartition), "only a registered output is migrated");
     this.#unchain(mapPartition);
     this.#holder[mapPartition] = to.index;
-    this.#changedStep[mapPartition] = step;
+    this.#changedStep[mapPartition] = this.lastChangedStep = step;
     this.version++;
     this.#chain(mapPartition, to.index);
   }
@@ -238,7 +240,7 @@ export class Shuffle {
     assert(this.has(mapPartition), "only a registered output is dropped");
     this.#unchain(mapPartition);
     this.#holder[mapPartition] = NO_HOLDER;
-    this.#changedStep[mapPartition] = step;
+    this.#changedStep[mapPartition] = this.lastChangedStep = step;
     this.availableCount--;
     this.version++;
   }

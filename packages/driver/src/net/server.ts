@@ -225,8 +225,12 @@ function addRoutes(app: FastifyInstance, services: DriverServices, { s3Settings 
   app.post("/v1/calls", json, async (request) =>
     services.calls(parseMessage(CallsRequestSchema, request.body as string)),
   );
+  // The executors of a stage all get the same large reply, which is serialized once.
+  const locationsToJson = new WeakMap<LocationsReply, Buffer>();
   app.post("/v1/locations", json, (request, reply) => {
-    sendJson(reply, services.locations(parseMessage(LocationsRequestSchema, request.body as string)));
+    const locations = services.locations(parseMessage(LocationsRequestSchema, request.body as string));
+    if (!locationsToJson.has(locations)) locationsToJson.set(locations, Buffer.from(JSON.stringify(locations)));
+    void reply.header("content-type", "application/json").send(locationsToJson.get(locations));
   });
   app.post(
     "/v1/report",

@@ -11,6 +11,8 @@ export interface SchedulerCore {
   readonly hasPendingTasks: boolean;
   /** Accepted outputs only, by map partition. */
   mapOutputs(shuffleId: number): readonly MapStatus[];
+  /** The step at which the result of `mapOutputs` last changed, or undefined if that is not known. */
+  mapOutputsChangedStep?(shuffleId: number): number | undefined;
   /** The total size of the segments of a reduce partition. */
   reduceBytes(shuffleId: number, reducePartition: number): number;
   isShuffleComplete(shuffleId: number): boolean;
