@@ -1,6 +1,7 @@
 /** Reads files from HTTP servers, in ranges if the server supports them (RFC 9110, section 14). */
 
 import { unescape as unescapeUrl } from "node:querystring";
+import { crc32 } from "node:zlib";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { withoutSecrets } from "@volley/engine/lib/locations.js";
 import type { InputFile } from "@volley/engine/runtime/stored-files.js";
@@ -48,24 +49,43 @@ async function readRangeOnce(file: InputFile, start: number, length: number, sig
   return bytes;
 }
 
-/** Without ranges, a download that is cut off starts again, and skips the bytes that have been delivered. */
+/**
+ * Without ranges, a download that is cut off starts again, and skips the bytes that have been delivered. They must be the
+ * same again, because a response that is generated on request has no version, and may have its rows in another order.
+ */
 async function* readResuming({ file, start, signal }: StreamRequest): AsyncGenerator<Uint8Array> {
-  let position = start;
+  const delivered = { length: 0, checksum: 0 };
   let chunks = readSequentially({ file, start, signal });
   const nextChunk = () =>
     chunks.next().catch((error: unknown) => {
-      chunks = readSequentially({ file, start: position, signal });
+      chunks = skipDelivered(readSequentially({ file, start, signal }), { ...delivered }, file.path);
       throw error;
     });
   try {
     for (;;) {
       const { done, value } = await retryRequest(nextChunk, signal);
       if (done) return;
-      position += value.length;
+      delivered.length += value.length;
+      delivered.checksum = crc32(value, delivered.checksum);
       yield value;
     }
   } finally {
     await chunks.return();
+  }
+}
+
+async function* skipDelivered(
+  chunks: AsyncIterable<Uint8Array>,
+  delivered: { length: number; checksum: number },
+  path: string,
+) {
+  let [remaining, checksum] = [delivered.length, 0];
+  for await (const chunk of chunks) {
+    const skipped = chunk.subarray(0, remaining);
+    remaining -= skipped.length;
+    if (skipped.length > 0) checksum = crc32(skipped, checksum);
+    if (remaining === 0 && checksum !== delivered.checksum) throw fileChanged(path);
+    if (skipped.length < chunk.length) yield chunk.subarray(skipped.length);
   }
 }
 
