@@ -228,6 +228,16 @@ it.each([
   expect(readdirSync(table)).toEqual([`k=${text}`]);
 });
 
+it("a backfill does not repeat the rows of an empty partition value in the null partition", async () => {
+  const table = newPath();
+  for (const directory of [`${table}/k=`, `${table}/k=__HIVE_DEFAULT_PARTITION__`]) {
+    mkdirSync(directory, { recursive: true });
+    await copy("select 1 id", "", `${directory}/data.parquet`);
+  }
+  const save = vc.parquetFile(table).saveAsParquetFile(table, { mode: "overwritePartitions" });
+  await expect(save).rejects.toThrow("spell the same value differently");
+});
+
 it("the example's backfill completes one day, and leaves the others", async () => {
   const table = newPath();
   const countsIn = async (from: string) =>

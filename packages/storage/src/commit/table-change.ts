@@ -87,14 +87,16 @@ function replacedPartitions(
   const partitions = [...existing].filter((directory) => partitionOf(`${directory}/`) !== undefined);
   const replaced = partitions.filter((directory) => writtenKeys.has(exactKey(directory)));
   const replacedKeys = new Set(replaced.map(exactKey));
-  const keyToNew = new Map(
-    written.filter((one) => !replacedKeys.has(exactKey(one))).map((one) => [looseKey(one), one]),
-  );
-  const similar = partitions.find((one) => !writtenKeys.has(exactKey(one)) && keyToNew.has(looseKey(one)));
+  const keyToWritten = new Map(written.map((one) => [looseKey(one), one]));
+  const newKeys = new Set(written.filter((one) => !replacedKeys.has(exactKey(one))).map(looseKey));
+  // The rows of `key=` are written as null, so they would be in the table twice even if it has that partition already.
+  const mayRepeat = (one: string) =>
+    (partitionValuesOf(`${one}/`).some(([, value]) => value === "") ? keyToWritten : newKeys).has(looseKey(one));
+  const similar = partitions.find((one) => !writtenKeys.has(exactKey(one)) && mayRepeat(one));
   if (similar === undefined) return new Set(replaced);
   return refuse(
     target,
-    `the new partition ${keyToNew.get(looseKey(similar))} and the existing ${similar} spell the same value differently. ` +
+    `the new partition ${keyToWritten.get(looseKey(similar))} and the existing ${similar} spell the same value differently. ` +
       "Convert the field to the existing text, delete the existing directory, or use an append to keep both",
   );
 }
