@@ -53,6 +53,8 @@ export default {
   srcDir: ".vitepress/pages",
   // scripts/site/dead-links.ts also checks headings, and knows the API reference.
   ignoreDeadLinks: true,
+  // Lines of code have up to 120 characters, and the theme's column has room for about 70.
+  head: [["style", {}, ".vp-doc .language-ts pre code { white-space: pre-wrap; width: auto; }"]],
   markdown: {
     // The pages link to headings as GitHub names them.
     anchor: {

@@ -3,7 +3,7 @@
 import { formatDuration } from "@volley/driver/observe/units.js";
 import type { Overview } from "@volley/driver/ui/page-data.js";
 import { type ComponentChildren, render } from "preact";
-import { useEffect, useState } from "preact/hooks";
+import { useEffect, useErrorBoundary, useState } from "preact/hooks";
 import { MODE, urlOf, useChanges, useData } from "./data-source.js";
 import { ClosuresPage } from "./pages/closures.js";
 import { AlgorithmsPage, ComputationPage, SqlPage, StreamingPage } from "./pages/computations.js";
@@ -44,6 +44,9 @@ function useRoute(): { section: string; id: number | undefined } {
 }
 
 function Page({ app, section, id }: { app: Overview; section: string; id: number | undefined }) {
+  // A damaged event log can have values that a chart or a graph cannot draw.
+  const [error] = useErrorBoundary();
+  if (error !== undefined) return <p class="notice">{`This page cannot be shown. ${String(error)}`}</p>;
   const job = section === "jobs" ? app.jobs.find(({ jobId }) => jobId === id) : undefined;
   if (job !== undefined) return <JobPage app={app} job={job} />;
   const stage = section === "stages" ? app.stages.find(({ stageId }) => stageId === id) : undefined;

@@ -42,7 +42,7 @@ export function codeFrame(file: string, line: number, column: number): readonly 
 }
 
 /** Replaces each character of a secret with `*`, which keeps the columns of the line. */
-function maskSecrets(line: string): string {
+export function maskSecrets(line: string): string {
   return line.replace(SECRETS, (secret) => "*".repeat(secret.length));
 }
 

@@ -3,10 +3,13 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import type { ComputationInfo } from "@volley/engine/rdd/rdd-context.js";
+import { maskSecrets } from "../errors/code-frame.js";
 import type { EventBody } from "../observe/events.js";
 
 /** A query's text can hold a large literal, and a line of the event log is limited. */
 const TEXT_LENGTH_MAX = 20_000;
+
+const forLog = (text: string) => maskSecrets(text.slice(0, TEXT_LENGTH_MAX));
 
 export class Computations {
   readonly #current = new AsyncLocalStorage<number>();
@@ -24,7 +27,7 @@ export class Computations {
 
   async run<T>({ library, name, site, text }: ComputationInfo, body: () => Promise<T>): Promise<T> {
     const computationId = this.#count++;
-    const described = { library, name, site: String(site), text: text?.slice(0, TEXT_LENGTH_MAX) };
+    const described = { library, name, site: String(site), text: text && forLog(text) };
     this.#post({ kind: "computationStart", computationId, parentId: this.currentId, ...described });
     try {
       const result = await this.#current.run(computationId, body);
@@ -32,7 +35,7 @@ export class Computations {
       return result;
     } catch (error) {
       const outcome = VolleyError.is(error, "CANCELLED") ? "cancelled" : "failed";
-      const message = (error instanceof Error ? error.message : String(error)).slice(0, TEXT_LENGTH_MAX);
+      const message = forLog(error instanceof Error ? error.message : String(error));
       this.#post({ kind: "computationEnd", computationId, outcome, message });
       throw error;
     }

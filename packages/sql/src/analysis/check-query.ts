@@ -1,6 +1,7 @@
 /** Keeps SQL text from reaching anything but the session's views. */
 
 import { VolleyError } from "volley";
+import { withoutSecrets } from "volley/extend";
 import { GENERATED_PREFIX } from "../base/sql-text.js";
 import { findAll, isExpression, isTable, type QueryTree, type TableTree } from "../logical/syntax-tree.js";
 
@@ -31,7 +32,7 @@ export function checkQuery(tree: QueryTree, options: { generated: boolean; views
     }
     const path = schema ? `${schema}.${table}` : table;
     if (!options.generated && FILE_NAME.test(path) && !options.views?.has(path.toLowerCase())) {
-      throw new VolleyError("SQL_UNSUPPORTED", `a query cannot read the file ${path}. ${advice}`);
+      throw new VolleyError("SQL_UNSUPPORTED", `a query cannot read the file ${withoutSecrets(path)}. ${advice}`);
     }
   }
   // The catalog that these would list is that of an executor's DuckDB, which has none of the session's views.

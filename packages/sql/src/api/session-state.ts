@@ -8,6 +8,9 @@ import type { QueryNode } from "../execution/query-builder.js";
 import type { FunctionDefinition } from "../execution/user-function.js";
 import type { SessionSettings } from "../sources/table.js";
 
+/** Without a limit, the description of nested queries could grow exponentially. */
+const SUBQUERY_LENGTH_MAX = 200;
+
 export class SessionState {
   readonly context: VolleyContext;
   readonly settings: SessionSettings;
@@ -55,4 +58,13 @@ function describeQuery(last: QueryNode): string {
   let node = last;
   for (; typeof node.origin === "object"; node = node.origin) methods.push(`\n  .${node.site.operator}(…)`);
   return (node.origin ?? `${node.site.operator}(…)`).trim() + methods.reverse().join("");
+}
+
+/** Returns SQL text, followed by one comment for each DataFrame that was interpolated into it. */
+export function describeText(text: string, subqueries: ReadonlyMap<string, QueryNode>): string {
+  const comments = Array.from(subqueries, ([name, node]) => {
+    const line = describeQuery(node).replaceAll("\n  .", ".").replace(/\s+/g, " ");
+    return `\n-- ${name}: ${line.length > SUBQUERY_LENGTH_MAX ? `${line.slice(0, SUBQUERY_LENGTH_MAX)}…` : line}`;
+  });
+  return text.trim() + comments.join("");
 }

@@ -18,7 +18,7 @@ import { DataFrame, nodeOf } from "./data-frame.js";
 import { Identifier } from "./identifier.js";
 import { DataFrameReader } from "./reader.js";
 import type { Row, RowOf, Schema, StoredAs } from "./row-types.js";
-import { SessionState } from "./session-state.js";
+import { describeText, SessionState } from "./session-state.js";
 import { definitionOf } from "./udf.js";
 
 /** The options of `SqlSession.create`. */
@@ -124,7 +124,7 @@ export class SqlSession {
     const [views, functions] = [new Map(state.views), new Map(state.functions)];
     return new DataFrame(state, {
       site: new CallSite("sql"),
-      origin: text,
+      origin: describeText(text, subqueries),
       build(builder) {
         const names = {
           views: new Map([...state.views, ...views, ...subqueries]),

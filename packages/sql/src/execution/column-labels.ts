@@ -29,7 +29,9 @@ export function columnLabeler(
   };
   const labelComputed = (computed: readonly NamedExpression[]) => {
     for (const { name, expression } of computed) {
-      const text = resultNames[plan.outputs.indexOf(name)] ?? relabel(expression.sql.replaceAll('"system".main.', ""));
+      // The step that computes a window function shows its window, which is too long for a name.
+      const sql = expression.sql.replaceAll('"system".main.', "").replace(/\) OVER \(.*/s, ")");
+      const text = resultNames[plan.outputs.indexOf(name)] ?? relabel(sql);
       labels.set(name, text.length <= LABEL_LENGTH_MAX ? text : `${text.slice(0, LABEL_LENGTH_MAX - 1)}…`);
     }
   };

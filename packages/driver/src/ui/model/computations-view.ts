@@ -22,7 +22,11 @@ export class ComputationsView {
   readonly #implicit = new Map<string, Entry>();
   #implicitCount = 0;
 
-  started({ computationId, parentId, library, name, site, text, timeMs }: EventOf<"computationStart">): void {
+  started(event: EventOf<"computationStart">): void {
+    const { computationId, parentId, library, name, text, timeMs } = event;
+    // A library starts its own parts after an await, where the stack no longer has the user's call.
+    const parent = this.#entries.get(parentId ?? -1)?.computation;
+    const site = parent?.library === library ? parent.site : event.site;
     this.#add({ computationId, parentId, library, name, site, startMs: timeMs, state: "running" }, text);
   }
 
