@@ -69,7 +69,7 @@ it("finds a method by searching, and links to the API reference", async () => {
   await page.getByRole("button", { name: "Search" }).click();
   await page.locator("#localsearch-input").fill("aggregateByKey");
   await page.locator("a.result", { hasText: "rdd.aggregateByKey" }).click();
-  await expect.poll(() => page.url()).toBe(`${home}guide/methods.html#rdd-aggregatebykey`);
+  await page.waitForURL(`${home}guide/methods.html#rdd-aggregatebykey`);
   await page.locator("#rdd-aggregatebykey").waitFor();
   await page.getByRole("link", { name: "API reference" }).first().click();
   await page.getByRole("link", { name: "volley/sql" }).first().waitFor();
