@@ -14,7 +14,7 @@ const ORDERS = [
   { id: 4, country: null, total: 4 },
   { id: 5, country: "FR", total: 30 },
 ];
-const orders = session.createDataFrame(vc.parallelize(ORDERS, 2), {
+const orders = session.createDataFrame(distribute === "auto" ? ORDERS : vc.parallelize(ORDERS, 2), {
   id: "integer not null",
   country: "varchar",
   total: "double",

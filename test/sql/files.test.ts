@@ -17,6 +17,9 @@ function file(name: string, contents: string | Uint8Array): string {
   return path;
 }
 
+/** These tests are distributed whatever `distribute` is, so they run once. */
+const inSplits = it.skipIf(distribute === "auto");
+
 describe("CSV", () => {
   it("rejects a malformed header, after which DuckDB would return no rows", async () => {
     const read = (name: string, text: string) =>
@@ -27,7 +30,7 @@ describe("CSV", () => {
     expect(await read("marked-header.csv", '\uFEFF"name","delay"\na,1')).toEqual([{ name: "a", delay: 1 }]);
   });
 
-  it("is split exactly, even inside quoted line breaks", async () => {
+  inSplits("is split exactly, even inside quoted line breaks", async () => {
     const rows = Array.from({ length: 40 }, (_, id) => ({
       id,
       text: ['5" disk', `a\n${id},"b"\n`, "x,y"][id % 3]!,
@@ -42,7 +45,7 @@ describe("CSV", () => {
     expect(await frame.collect()).toEqual(rows);
   });
 
-  it.each([1, 7, 1000])("treats spaces next to quotes as DuckDB does, in splits of %i bytes", async (bytes) => {
+  inSplits.each([1, 7, 1000])("treats spaces next to quotes as DuckDB does, in splits of %i bytes", async (bytes) => {
     const path = file("spaces.csv", ' "a\r\n1,b",c\n2, "d\n3,e"\n4,  "f\n5,"g"  "h\n6,i" \n7,j "k\n8, "l\n9,m"\n');
     const frame = (await splitting(bytes)).read.csv(path, { header: false, schema: { x: "varchar", y: "varchar" } });
     expect((await frame.collect()).map(({ x, y }) => [x, y])).toEqual([
@@ -85,7 +88,7 @@ describe("CSV", () => {
 });
 
 describe("JSON Lines", () => {
-  it.each([41, 42, 300])("returns every line once with splits of %i bytes", async (bytes) => {
+  inSplits.each([41, 42, 300])("returns every line once with splits of %i bytes", async (bytes) => {
     const rows = Array.from({ length: 8 }, (_, id) => ({
       id,
       tags: ["é".repeat(id === 3 ? 60 : 0)],
@@ -109,7 +112,7 @@ describe("JSON Lines", () => {
 });
 
 describe("Parquet", () => {
-  it("reads some columns of runs of row groups, with bloom filters", async () => {
+  inSplits("reads some columns of runs of row groups, with bloom filters", async () => {
     const path = join(directory, "groups.parquet");
     const columns = "i AS id, md5(i::VARCHAR) AS hash, 'k' || i % 50 AS key, {a: i, b: [hash(i)::DOUBLE]} AS nested";
     await duckDb.run(`COPY (SELECT ${columns} FROM range(40000) t(i)) TO '${path}' (ROW_GROUP_SIZE 4096)`);

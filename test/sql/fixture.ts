@@ -8,13 +8,21 @@ import { openDuckDb } from "./oracle.ts";
 /** The option of the sessions in the files that one-query.test.ts runs a second time. */
 export const distribute = process.env["SQL_DISTRIBUTE"] === "auto" ? "auto" : "always";
 
+let shared: VolleyContext | undefined;
+
+/** Makes the fixtures of the test files that the calling file imports use one context. */
+export async function shareContext(): Promise<void> {
+  shared = (await startFixture()).vc;
+}
+
 /** Starts a context, a DuckDB and a temporary directory that last until the tests of the calling file have run. */
 export async function startFixture(options: VolleyOptions = { master: "local[2]" }) {
   const directory = mkdtempSync(join(tmpdir(), "volley-sql-test-"));
-  const vc = await VolleyContext.create(options);
+  const isOwn = shared === undefined;
+  const vc = shared ?? (await VolleyContext.create(options));
   const duckDb = await openDuckDb();
   afterAll(async () => {
-    await vc.stop();
+    if (isOwn) await vc.stop();
     duckDb.closeSync();
     rmSync(directory, { recursive: true, force: true });
   });

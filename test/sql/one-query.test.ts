@@ -3,6 +3,7 @@
 import { describe, vi } from "vitest";
 
 vi.stubEnv("SQL_DISTRIBUTE", "auto");
+await (await import("./fixture.ts")).shareContext();
 describe("DataFrames", () => import("./data-frame.test.ts").then(() => undefined));
 describe("files", () => import("./files.test.ts").then(() => undefined));
 describe("traps", () => import("./traps.test.ts").then(() => undefined));

@@ -140,6 +140,7 @@ describe.each(Object.entries({ auto, always }))("%s", (name, session) => {
     const splitting = await SqlSession.create(vc, { distribute: "always", maxPartitionBytes: 8000 });
     splitting.read.parquet(path).createOrReplaceTempView("days");
     expect((await measure(splitting, "select id from days join range(3, 5) on d = range")).rows).toBe(20);
+    await measure(splitting, "from (select d, unnest([id, 0]) u from days) join range(3, 5) on d = range where u > 9");
   });
 
   it("merges the schemas of Parquet files", async () => {
@@ -152,6 +153,25 @@ describe.each(Object.entries({ auto, always }))("%s", (name, session) => {
     await duckDb.run(`CREATE OR REPLACE VIEW m AS FROM read_parquet('${path}/*', union_by_name = true)`);
     await measure(splitting, "from m");
     await measure(splitting, "select s.b from m where added is null");
+  });
+
+  it("casts each file to the types of the table's first file, and does not round", async () => {
+    const path = pathOf(`mixed-${name}`);
+    const rows = [
+      "0.5::DOUBLE x, {a: 1, b: 2} s, 1 n, 1 z",
+      "1 x, {a: 1} s, 2::DOUBLE n",
+      "2.5::DOUBLE x, {a: 1, b: 7} s, 2.5 n",
+    ];
+    for (const [k, row] of rows.entries()) {
+      mkdirSync(`${path}/k=${k}`, { recursive: true });
+      await duckDb.run(`COPY (SELECT ${row}) TO '${path}/k=${k}/0.parquet'`);
+    }
+    session.read.parquet(path).createOrReplaceTempView("mixed");
+    await duckDb.run(`CREATE OR REPLACE VIEW mixed AS FROM '${path}/*/*.parquet'`);
+    await measure(session, "select x, s.b from mixed where k > 0");
+    await measure(session, "select n from mixed where k < 2");
+    expect((await errorOf(session.sql("select n from mixed").collect())).message).toContain("would round");
+    expect((await errorOf(session.sql("select z from mixed").collect())).message).toContain("mergeSchema");
   });
 
   it("carries VARIANT values through scans, exchanges and caches", async () => {

@@ -38,6 +38,8 @@ describe.each(["auto", "always"] as const)("with distribute: %s", (distribute) =
     );
     expect((await staff.fillna({ boss: 0 }).collect()).map(({ boss }) => boss + 1)).toEqual([1, 2, 2, 1, 4]);
     expect((await errorOf(staff.fillna({ boss: 0.5 }).count())).message).toContain("cannot hold 0.5");
+    const narrow = session.sql`select null::tinyint a, null::decimal(3, 1) b, null::usmallint c`;
+    expect(await narrow.fillna(999).first()).toEqual({ a: null, b: null, c: 999 });
     const ids = async (options?: Parameters<typeof staff.dropna>[0]) =>
       (await staff.dropna(options).collect()).map(({ id }) => id);
     expect(await ids()).toEqual([5]);
@@ -110,11 +112,34 @@ describe.each(["auto", "always"] as const)("with distribute: %s", (distribute) =
     expect((await errorOf(dropped.collect())).code).toBe("SQL_ANALYSIS");
   });
 
+  it("filters between the steps of a chain by the values at that step", async () => {
+    const frame = staff
+      .withColumn("id", (c) => c.id.times(2))
+      .where((c) => c.id.gt(2).or(c.boss.eq(9)))
+      .withColumn("id", (c) => c.id.plus(100))
+      .withColumnRenamed("boss", "old")
+      .withColumn("boss", (c) => c.id.minus(100))
+      .where((c) => c.boss.lt(10))
+      .withColumn("n", () => count().over(Window.partitionBy(lit(1))))
+      .where((c) => c.id.gt(104));
+    expect((await frame.orderBy("id").collect()).map(({ id, n }) => `${id} of ${n}`)).toEqual(["106 of 3", "108 of 3"]);
+  });
+
+  it("samples distinct rows, and splits a part again with the same seed", async () => {
+    const distinct = session.sql`select distinct range % 200 from range(20000)`;
+    expect(Math.abs((await distinct.sample(0.5).count()) - 100)).toBeLessThan(45);
+    const [train] = session.range(0, 2000).randomSplit([4, 1], 42);
+    expect(Math.abs((await train.randomSplit([4, 1], 42)[1].count()) - 320)).toBeLessThan(70);
+  });
+
   it("plans a long chain of columns as a few operators", async () => {
     let frame: DataFrame = session.sql`select range as c0 from range(2)`;
-    for (let step = 1; step <= 200; step++) frame = frame.withColumn(`c${step}`, (c) => c[`c${step - 1}`]!.plus(1));
-    expect((await frame.explain()).split("\n").length).toBeLessThan(50);
-    expect((await frame.collect()).map(({ c200 }) => c200)).toEqual([200, 201]);
+    for (let step = 1; step <= 80; step++) {
+      frame = frame.withColumn(`c${step}`, (c) => c[`c${step - 1}`]!.plus(1));
+      frame = frame.where((c) => c[`c${step}`]!.gt(0));
+    }
+    expect((await frame.explain()).split("\n").length).toBeLessThan(30);
+    expect((await frame.collect()).map(({ c80 }) => c80)).toEqual([80, 81]);
   });
 });
 
@@ -139,6 +164,8 @@ it("quotes identifiers in templates", async () => {
   expect(await frame.withColumn("next", () => expr`${identifier(name)} + ${1}`).collect()).toEqual([
     { [name]: 0, next: 1 },
   ]);
+  expect(() => sessions.auto.sql`select 1 -- ${identifier("\n, 2 --")}`).toThrow("could end a comment");
+  expect(() => expr`1 /* ${identifier("*/ + 2 /*")} */`).toThrow("could end a comment");
 });
 
 it("prints the columns", async () => {

@@ -17,7 +17,7 @@ await duckDb.run(
    CREATE VIEW visits AS FROM '${path}'`,
 );
 const visits = session.read.parquet<{ id: number; city: string; active: boolean }>(path);
-visits.repartition(2).createOrReplaceTempView("visits");
+(distribute === "auto" ? visits : visits.repartition(2)).createOrReplaceTempView("visits");
 
 async function expectIds<T extends { id?: number }>(frame: DataFrame<T>, condition: string): Promise<void> {
   const expected = (await expectedRows(duckDb, `SELECT id FROM visits WHERE ${condition}`)).flat().map(Number);

@@ -19,9 +19,9 @@ import {
 import { formatTable } from "./format-table.js";
 import { count } from "./functions.js";
 import { type DropnaOptions, dropMissing, type FillValue, fillMissing, isFillValue } from "./missing-values.js";
-import { project } from "./projections.js";
+import { filter, project } from "./projections.js";
 import type { ColumnName, Joined, JoinType, Nullable, Row, Simplify, WithBigints } from "./row-types.js";
-import { requireRepeatable, rowsWithDraw } from "./sampling.js";
+import { randomRows, requireRepeatable, rowsWithDraw } from "./sampling.js";
 import type { SessionState } from "./session-state.js";
 import { describeColumns, findPivot, type PivotValue, pivot } from "./summaries.js";
 import * as sql from "./transformations.js";
@@ -107,6 +107,7 @@ export class DataFrame<T = Row> {
    * Replaces or appends several columns. Each is computed from the columns of this DataFrame, not from the others.
    *
    * @example orders.withColumns((c) => ({ net: c.total.div(1.2), large: c.total.gt(100) }))
+   * @see Spark's `Dataset.withColumns`
    */
   withColumns<S extends Selection>(columns: (c: Columns<T>) => S): DataFrame<Simplify<Omit<T, keyof S> & Selected<S>>> {
     return this.#withColumns(
@@ -128,6 +129,7 @@ export class DataFrame<T = Row> {
    * Puts `name` and a dot before the name of every column, so that the two sides of a self-join have different names.
    *
    * @example orders.alias("a").join(orders.alias("b"), (a, b) => a["a.total"].lt(b["b.total"])).select("a.country", "b.country")
+   * @see Spark's `Dataset.alias`
    */
   alias<Name extends string>(name: Name): DataFrame<{ [K in ColumnName<T> as `${Name}.${K}`]: T[K] }> {
     requireNames([name], "alias");
@@ -153,6 +155,7 @@ export class DataFrame<T = Row> {
    * Replaces null and NaN in the named columns. An action fails with `SQL_ANALYSIS` if a column cannot hold its value.
    *
    * @example orders.fillna({ total: 0 })
+   * @see Spark's `DataFrame.fillna`
    */
   fillna<V extends { readonly [K in keyof T]?: FillValue }>(
     values: V,
@@ -173,6 +176,7 @@ export class DataFrame<T = Row> {
    * Removes the rows that have null or NaN.
    *
    * @example orders.dropna({ subset: ["total"] })
+   * @see Spark's `DataFrame.dropna`
    */
   dropna(options: DropnaOptions<ColumnName<T>> = {}): DataFrame<T> {
     checkOptions(options, "dropna", ["how", "thresh", "subset"]);
@@ -191,12 +195,12 @@ export class DataFrame<T = Row> {
    * cached. With a seed, the same rows give the same sample on any master, at the cost of a shuffle and of their order.
    *
    * @example orders.sample(0.01)
+   * @see Spark's `Dataset.sample`
    */
   sample(fraction: number, seed?: number): DataFrame<T> {
     if (typeof fraction !== "number" || !(fraction >= 0 && fraction <= 1))
       throw invalidArgument("sample", "a fraction from 0 to 1, and then a seed", fraction);
-    if (seed === undefined)
-      return this.#withClause("sample", (builder) => `WHERE random() < ${builder.parameter(fraction)}`);
+    if (seed === undefined) return this.#derive("sample", (input) => randomRows(input, fraction));
     requireInteger(seed, "sample", "the seed", Number.MIN_SAFE_INTEGER);
     return this.#derive("sample", (input, builder) => rowsWithDraw(input, { seed, from: 0, to: fraction }, builder));
   }
@@ -206,6 +210,7 @@ export class DataFrame<T = Row> {
    * that this DataFrame has the same rows each time; cache it if it does not. Each part shuffles the rows.
    *
    * @example const [train, test] = orders.randomSplit([0.8, 0.2], 42)
+   * @see Spark's `Dataset.randomSplit`
    */
   randomSplit<const Weights extends readonly number[]>(
     weights: Weights,
@@ -231,6 +236,7 @@ export class DataFrame<T = Row> {
    * text columns. The column `summary` has the name of each row.
    *
    * @example await orders.describe("total").show()
+   * @see Spark's `Dataset.describe`
    */
   describe(...names: ColumnName<T>[]): DataFrame<Record<string, string | null>> {
     requireNames(names, "describe");
@@ -252,7 +258,7 @@ export class DataFrame<T = Row> {
     );
     return this.#derive("where", async (input, builder) => {
       await checkUnused(`(${input.sql})`, builder);
-      return { ...input, sql: `SELECT * FROM (${input.sql}) WHERE ${render(builder)}` };
+      return filter(input, render(builder));
     });
   }
 
@@ -723,6 +729,7 @@ export class GroupedData<T, Keys> {
    * them, and fails with `SQL_ANALYSIS` if there are more than 1,000.
    *
    * @example orders.groupBy("id").pivot("country", ["FR", "DE"]).agg((c) => ({ total: sum(c.total) }))
+   * @see Spark's `RelationalGroupedDataset.pivot`
    */
   pivot(column: ColumnName<T>, values?: readonly PivotValue[]): PivotedData<T, Keys> {
     requireNames([column], "pivot");

@@ -22,7 +22,7 @@ import {
   type Widen,
   WindowSpec,
 } from "./column.js";
-import { Identifier } from "./identifier.js";
+import { Identifier, requireInertNames } from "./identifier.js";
 import { markUsed } from "./unused-columns.js";
 
 function call<T>(name: string, ...operands: unknown[]): Column<T> {
@@ -62,6 +62,7 @@ export function expr<T = unknown>(strings: TemplateStringsArray, ...operands: un
   if (!Array.isArray(strings)) throw invalidArgument("expr", "a template literal, as in expr`a + 1`", strings);
   const parts = strings.map((part, index) => part ?? strings.raw[index]);
   requireUnquotedValues(parts, "expr");
+  requireInertNames(parts, operands, "expr");
   // The line break ends a trailing comment.
   const columns = operands.map((operand) => (operand instanceof Identifier ? new Column(() => operand.sql) : operand));
   const inner = compose(columns, (...sql) => `${parts.map((part, index) => part + (sql[index] ?? "")).join("")}\n`);

@@ -1,3 +1,4 @@
+import { VolleyError } from "volley";
 import { quoteName } from "../base/sql-text.js";
 import { requireNames } from "./arguments.js";
 
@@ -10,6 +11,20 @@ export class Identifier {
   constructor(parts: readonly string[]) {
     // The spaces keep two adjacent names from becoming one.
     this.sql = ` ${parts.map(quoteName).join(".")} `;
+  }
+}
+
+/** Quotes mean nothing inside a comment, so a name in one could end it. `parts` is the text around the values. */
+export function requireInertNames(parts: readonly string[], values: readonly unknown[], method: string): void {
+  for (const [index, value] of values.entries()) {
+    if (!(value instanceof Identifier)) continue;
+    const before = parts.slice(0, index + 1).join(" ");
+    const endsLine = /--[^\r\n]*$/.test(before) && /[\r\n]/.test(value.sql);
+    if (endsLine || (before.includes("/*") && /\/\*|\*\//.test(value.sql)))
+      throw new VolleyError(
+        "INVALID_ARGUMENT",
+        `${method}: the name${value.sql}could end a comment. Remove the comment`,
+      );
   }
 }
 

@@ -79,8 +79,13 @@ function canHold(type: SqlType, value: FillValue): boolean {
   if (typeof value === "boolean") return type.id === "BOOLEAN";
   if (value instanceof Date)
     return type.id.startsWith("TIMESTAMP") || (type.id === "DATE" && value.getTime() % MS_PER_DAY === 0);
-  if (isInteger(type)) return Number.isInteger(Number(value)) && (value >= 0 || !type.id.startsWith("U"));
-  const scale = /^DECIMAL\(\d+, ?(\d+)\)$/.exec(type.sql)?.[1];
+  if (isInteger(type)) {
+    const bits = 8 * 2 ** ["TINYINT", "SMALLINT", "INTEGER", "BIGINT", "HUGEINT"].indexOf(type.id.replace(/^U/, ""));
+    const wrap = type.id.startsWith("U") ? BigInt.asUintN : BigInt.asIntN;
+    return Number.isInteger(Number(value)) && wrap(bits, BigInt(value)) === BigInt(value);
+  }
+  const [precision, scale] = /^DECIMAL\((\d+), ?(\d+)\)$/.exec(type.sql)?.slice(1).map(Number) ?? [];
   if (scale === undefined) return isFloat(type);
-  return Number.isFinite(Number(value)) && Number(Number(value).toFixed(Number(scale))) === Number(value);
+  const number = Number(value);
+  return Math.abs(number) < 10 ** (precision! - scale) && Number(number.toFixed(scale)) === number;
 }

@@ -1,17 +1,19 @@
 /**
- * Merges consecutive calls of `withColumn`, `withColumnRenamed` and `drop` into one SELECT where that is safe. DuckDB's
- * planning time grows with the number of nested queries times the number of their columns.
+ * Merges consecutive calls of `withColumn`, `withColumnRenamed`, `drop` and `where` into one SELECT where that is safe.
+ * DuckDB's planning time grows with the number of nested queries times the number of their columns.
  */
 
 import { quotedParts, quoteName, replaceQuotedNames, withoutQuotedParts } from "../base/sql-text.js";
 import type { Resolved } from "../execution/query-builder.js";
-import { type Item, selectFrom } from "./transformations.js";
+import { type Item, itemsOf, selectFrom } from "./transformations.js";
 
 /** A SELECT to which further columns can be added. */
 interface Projection {
   readonly base: Resolved;
   /** The expression over `base` of each column, by its name in lower case. */
   readonly values: ReadonlyMap<string, string>;
+  /** The conditions on the rows of `base`. */
+  readonly conditions: readonly string[];
 }
 
 const projections = new WeakMap<Resolved, Projection>();
@@ -34,16 +36,33 @@ export function project(input: Resolved, items: readonly Item[]): Resolved {
   const previous = projections.get(input);
   const isMergeable = !items.some(([, sql]) => !isColumn(sql) && NEEDS_OWN_SELECT.test(withoutQuotedParts(sql)));
   const merged = previous !== undefined && isMergeable ? rebase(items, previous) : undefined;
-  const [base, own] = merged === undefined ? [input, items] : [previous!.base, merged];
+  if (merged !== undefined) return select(previous!.base, merged, previous!.conditions, true);
+  return select(input, items, [], isMergeable);
+}
 
-  const result = { ...selectFrom(own, `(${base.sql})`) };
+/** Returns the rows of `input` that pass a condition. */
+export function filter(input: Resolved, condition: string): Resolved {
+  const previous = projections.get(input);
+  const names = namesIn(condition);
+  // In a merged SELECT, an unknown name could refer to a column that is added later.
+  if (previous && isPlain(condition) && names.length > 0 && names.every((name) => previous.values.has(name))) {
+    const merged = rebase([...itemsOf(input), ["", condition]], previous);
+    if (merged) return select(previous.base, merged.slice(0, -1), [...previous.conditions, merged.at(-1)![1]], true);
+  }
+  return { ...input, sql: `SELECT * FROM (${input.sql}) WHERE ${condition}` };
+}
+
+function select(base: Resolved, own: readonly Item[], conditions: readonly string[], isMergeable: boolean): Resolved {
+  const where = conditions.length === 0 ? "" : ` WHERE (${conditions.join(") AND (")})`;
+  const from = `(${base.sql})${where}`;
+  const result = { ...selectFrom(own, from) };
   // A star binds faster than a list of the same columns.
   if (base.names.every((name, index) => own[index]?.[0] === name && own[index][1] === quoteName(name))) {
     const added = own.slice(base.names.length).map(([name, sql]) => `${sql} AS ${quoteName(name)}`);
-    result.sql = `SELECT ${["*", ...added].join(", ")} FROM (${base.sql})`;
+    result.sql = `SELECT ${["*", ...added].join(", ")} FROM ${from}`;
   }
   if (isMergeable)
-    projections.set(result, { base, values: new Map(own.map(([name, sql]) => [name.toLowerCase(), sql])) });
+    projections.set(result, { base, conditions, values: new Map(own.map(([name, sql]) => [name.toLowerCase(), sql])) });
   return result;
 }
 

@@ -1,4 +1,4 @@
-/** The SQL of `sample` with a seed, and of `randomSplit`. */
+/** The SQL of `sample` and `randomSplit`. */
 
 import { VolleyError } from "volley";
 import { GENERATED_PREFIX, quoteName, withoutQuotedParts } from "../base/sql-text.js";
@@ -6,11 +6,23 @@ import type { QueryBuilder, Resolved } from "../execution/query-builder.js";
 import { isFloat } from "../types/sql-type.js";
 
 const DRAW = `${GENERATED_PREFIX}draw`;
+const POPULATION = `${GENERATED_PREFIX}population`;
 const RANDOM_ROWS = /\b(random|uuid\w*|gen_random_uuid)\s*\(|\b(using\s+sample|tablesample)\b/i;
 
+/** Keeps each row with a probability. DuckDB would move a plain filter on `random()` below a DISTINCT or an EXCEPT. */
+export function randomRows(input: Resolved, fraction: number): Resolved {
+  return { ...input, sql: withDrawIn("random()", `(${input.sql})`, 0, fraction) };
+}
+
+function withDrawIn(draw: string, source: string, from: number, to: number): string {
+  const inRange = `${DRAW} >= CAST('${from}' AS DOUBLE) AND ${DRAW} < CAST('${to}' AS DOUBLE)`;
+  return `SELECT * EXCLUDE (${DRAW}) FROM (SELECT *, ${draw} AS ${DRAW} FROM ${source}) WHERE ${inRange}`;
+}
+
 /**
- * Keeps the rows whose draw, a number from 0 up to 1, is in a range. The draw is a hash of the seed, the row, and its
- * number among equal rows. Unlike `random()`, it does not depend on the partitions, the threads or the rest of the query.
+ * Keeps the rows whose draw, a number from 0 up to 1, is in a range. The draw is a hash of the seed, the row, its number
+ * among equal rows, and the number of all rows. Unlike `random()`, it does not depend on the partitions, the threads or
+ * the rest of the query. Without the number of all rows, a sample of a sample with the same seed would repeat its draws.
  */
 export async function rowsWithDraw(
   input: Resolved,
@@ -25,12 +37,8 @@ export async function rowsWithDraw(
   const keys = columns.map(({ type, sql }) => (isFloat(type) ? `TRY_CAST(${sql} AS FLOAT)` : sql)).join(", ");
   const floats = columns.filter(({ type }) => isFloat(type)).map(({ sql }) => sql);
   const copy = `row_number() OVER (PARTITION BY ${keys} ORDER BY ${[...floats, `hash(${keys})`].join(", ")})`;
-  const draw = `(hash(hash(${keys}, ${copy}, CAST(${seed} AS BIGINT))) >> 11) / ${2 ** 53}`;
-  const inRange = `${DRAW} >= CAST('${from}' AS DOUBLE) AND ${DRAW} < CAST('${to}' AS DOUBLE)`;
-  return {
-    ...input,
-    sql: `SELECT * EXCLUDE (${DRAW}) FROM (SELECT *, ${draw} AS ${DRAW} FROM (${input.sql})) WHERE ${inRange}`,
-  };
+  const draw = `(hash(hash(${keys}, ${copy}, CAST(${seed} AS BIGINT), (SELECT count(*) FROM ${POPULATION}))) >> 11) / ${2 ** 53}`;
+  return { ...input, sql: `WITH ${POPULATION} AS (${input.sql}) ${withDrawIn(draw, POPULATION, from, to)}` };
 }
 
 /** Each part of a split evaluates the input again, so the parts of random rows would overlap. */

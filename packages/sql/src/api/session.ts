@@ -15,7 +15,7 @@ import {
 } from "./arguments.js";
 import { Column } from "./column.js";
 import { DataFrame, nodeOf } from "./data-frame.js";
-import { Identifier } from "./identifier.js";
+import { Identifier, requireInertNames } from "./identifier.js";
 import { DataFrameReader } from "./reader.js";
 import type { Row, RowOf, Schema, StoredAs } from "./row-types.js";
 import { describeText, SessionState } from "./session-state.js";
@@ -220,6 +220,7 @@ export class SqlSession {
     });
     const parts = strings.map((part, index) => part ?? strings.raw[index]);
     requireUnquotedValues(parts, "sql");
+    requireInertNames(parts, values, "sql");
     const text = parts.map((part, index) => part + (placeholders[index] ?? "")).join("");
     return { text, parameters, subqueries };
   }

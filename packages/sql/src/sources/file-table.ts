@@ -149,7 +149,13 @@ export class FileSource {
       input: {
         rdd: action.context.parallelize(splits, splits.length),
         empty: emptyQuery(columns, bindings),
-        reader: { kind: "files", layout: description.layout, stored: description.columns, ...spec },
+        reader: {
+          kind: "files",
+          layout: description.layout,
+          stored: description.columns,
+          hasSeveralFiles: listed.length > 1,
+          ...spec,
+        },
       },
     };
   }

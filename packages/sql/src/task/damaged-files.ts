@@ -5,6 +5,7 @@ import { nullValueHint, separatorHint } from "volley/extend";
 import { parseError } from "../base/duckdb.js";
 import type { StagedFile } from "./file-scan.js";
 import type { KernelConnection } from "./kernel.js";
+import { MERGE_ADVICE } from "./stored-types.js";
 
 /** Errors of these kinds say nothing about the input. */
 const UNRELATED = ["Out of Memory", "INTERNAL", "FATAL"];
@@ -32,6 +33,9 @@ export async function findDamagedFile(
       await connection.run(`SELECT max(hash(COLUMNS(*))) FROM (${file.query})`);
     } catch (readError) {
       if (VolleyError.is(readError) || UNRELATED.includes(parseError(readError).kind)) return undefined;
+      // This read has all selected columns, so it can fail to convert one that the query does not use.
+      const found = parseError(readError).text;
+      if (found.includes(MERGE_ADVICE) && found !== text) continue;
       return damagedFileError(readError, file, staged);
     }
   }

@@ -18,6 +18,7 @@ import { stageColumns, stageFooter } from "./parquet-file.js";
 import { readChunks } from "./pieces.js";
 import { type RowGroupRun, selectRowGroups } from "./row-groups.js";
 import { leavesOf, type StatisticsFilter, statisticsFilter } from "./statistics.js";
+import { type Conversions, conversionsOf } from "./stored-types.js";
 import { firstLine, readExactRange, readHead, readLinesInRange } from "./text-file.js";
 import { requireKnownFields } from "./unknown-fields.js";
 
@@ -61,6 +62,8 @@ export interface FileScanSpec {
   readonly range?: RangeTest | undefined;
   /** Rows after this many may be left out. */
   readonly rowLimit?: number | undefined;
+  /** Whether the table has several files, whose types may differ from those of the first one. */
+  readonly hasSeveralFiles?: boolean;
 }
 
 export interface SplitPart extends FileRange {
@@ -114,6 +117,7 @@ interface Reader {
   readonly castsStructs?: boolean;
   /** Set if the stored columns or rows differ from those of the table. */
   readonly view?: FileView | undefined;
+  readonly conversions?: Conversions | undefined;
 }
 
 interface Scan {
@@ -147,7 +151,7 @@ export async function stageParts(
   const parts = joinsDirectories ? await partsThatMayPass(spec, allParts, (await filter())!, connection) : allParts;
 
   // Consecutive files that are read in the same way share one scan.
-  const scans: Scan[] = [];
+  let scans: Scan[] = [];
   let { rowLimit } = spec;
   for (const [index, part] of parts.entries()) {
     if (rowLimit !== undefined && rowLimit <= 0) break;
@@ -177,15 +181,40 @@ export async function stageParts(
 
   const extra = layout.format === "parquet" && layout.mergesSchemas ? [scratchPath("schema.parquet")] : [];
   for (const path of extra) await writeEmptyFile(spec.stored, path, connection);
-  for (const { reader, files } of scans)
-    for (const file of files) file.query = scanQuery(spec, { reader, files: [file] }, extra);
+  const setQueries = () => {
+    for (const { reader, files } of scans)
+      for (const file of files) file.query = scanQuery(spec, { reader, files: [file] }, extra);
+  };
+  // The queries tell which file is damaged, if one of the steps below fails.
+  setQueries();
   if (layout.format === "parquet") {
+    if (spec.hasSeveralFiles && !layout.mergesSchemas && layout.delta === undefined) {
+      scans = await splitByTypes(spec, scans, connection);
+      setQueries();
+    }
     const files = scans.flatMap((scan) => scan.files);
     const used = spec.selected.filter(({ isUnused }) => isUnused !== true);
     await rejectLegacyLists(files, used, connection, layout.delta !== undefined);
     await rejectLegacyDates(files, used, connection);
   }
   return scans.map((scan) => scanQuery(spec, scan, extra)).join(" UNION ALL ");
+}
+
+/** Cuts scans of Parquet wherever the types of the selected columns change from one file to the next. */
+async function splitByTypes({ selected }: FileScanSpec, scans: Scan[], connection: KernelConnection): Promise<Scan[]> {
+  const columns = selected.flatMap(({ column, isStored }) => (isStored ? [column] : []));
+  if (columns.length === 0) return scans;
+  const paths = new Set(scans.flatMap(({ files }) => files.map(({ localPath }) => localPath)));
+  const pathToConversions = await conversionsOf([...paths], columns, connection);
+  return scans.flatMap(({ reader, files }) => {
+    const parts: Scan[] = [];
+    for (const file of files) {
+      const [last, conversions] = [parts.at(-1), pathToConversions.get(file.localPath)];
+      if (last !== undefined && last.reader.conversions === conversions) last.files.push(file);
+      else parts.push({ reader: { ...reader, conversions }, files: [file] });
+    }
+    return parts;
+  });
 }
 
 /** Throws if a file that was read in place is no longer the one that was listed. */
@@ -212,8 +241,9 @@ async function partsThatMayPass(
   if (parts.length === 0) return parts;
   const files = parts.map(({ file }) => file);
   const condition = filter(({ column: alias, path }) => {
-    const { column, isStored } = selected.find((item) => item.alias === alias)!;
-    if (isStored || path.length > 0) return undefined;
+    // A filter can also test a computed column.
+    const column = selected.find((item) => item.alias === alias && !item.isStored)?.column;
+    if (column === undefined || path.length > 0) return undefined;
     const { type } = column;
     const value = partitionValue(files, column);
     return { type, min: value, max: value, hasNulls: "TRUE", hasValues: "TRUE", hasNan: "TRUE" };
@@ -238,7 +268,7 @@ function canShareScan({ stored, selected }: FileScanSpec, scan: Scan, reader: Re
 /** `extra` are files without rows that add their columns to those of the others. */
 function scanQuery({ layout, selected }: FileScanSpec, { reader, files }: Scan, extra: readonly string[] = []): string {
   const sources = files.map(({ part }) => part.file);
-  const select = selectList(selected.map((item) => `${columnValue(item, sources, reader.view)} AS ${item.alias}`));
+  const select = selectList(selected.map((item) => `${columnValue(item, sources, reader)} AS ${item.alias}`));
   const paths = fileList([...files.map(({ localPath }) => localPath), ...extra]);
   const options = `${NO_HIVE_PARTITIONING}${reader.options}${extra.length > 0 ? ", union_by_name = true" : ""}`;
   const query = `SELECT ${select} FROM read_${layout.format}(${paths}, ${options})`;
@@ -463,11 +493,13 @@ function columnsArgument(columns: readonly TableColumn[]): string {
 function columnValue(
   { column, isStored, fields = [[]] }: SelectedColumn,
   files: readonly InputFile[],
-  view: FileView | undefined,
+  { view, conversions }: Reader,
 ): string {
   const { name, type, notNull } = column;
   const value = fieldValues(
-    isStored ? (view?.columns.get(name)?.sql ?? quoteName(name)) : partitionValue(files, column),
+    isStored
+      ? (view?.columns.get(name)?.sql ?? conversions?.get(name) ?? quoteName(name))
+      : partitionValue(files, column),
     type,
     fields,
   );

@@ -1,0 +1,56 @@
+/** Reads the Parquet files of a table whose columns are missing or have other types in some of them. */
+
+import { fileList, NO_HIVE_PARTITIONING, quoteName, quoteString } from "../base/sql-text.js";
+import { type Field, fieldType, isFloat, isInteger, type SqlType, structType } from "../types/sql-type.js";
+import type { KernelConnection } from "./kernel.js";
+
+/** SQL for the columns that a file does not store with the table's type, by name. */
+export type Conversions = ReadonlyMap<string, string>;
+
+export const MERGE_ADVICE = "Read the files with mergeSchema: true";
+
+/**
+ * Returns the conversions of each file, by its path. Files with the same types get the same object, and only those may
+ * share a scan: DuckDB casts all files of a scan to the types of the first one, which need not be the table's.
+ */
+export async function conversionsOf(
+  paths: readonly string[],
+  columns: readonly Field[],
+  connection: KernelConnection,
+): Promise<Map<string, Conversions>> {
+  const element =
+    "[name, type, type_length, repetition_type, converted_type, logical_type], num_children, scale, precision";
+  const result = await connection.run(
+    `SELECT list(file_name) FROM (
+       SELECT file_name, list(row(${element}) ORDER BY column_id) AS elements
+       FROM parquet_schema(${fileList(paths)}) GROUP BY file_name
+     ) GROUP BY elements`,
+  );
+  const typesToConversions = new Map<string, Conversions>();
+  const pathToConversions = new Map<string, Conversions>();
+  for (const [alike] of (await result.getRowsJS()) as [string[]][]) {
+    const file = `read_parquet(${fileList([alike[0]!])}, ${NO_HIVE_PARTITIONING})`;
+    const row = structType(await connection.columnsOf(`FROM ${file}`));
+    const types = columns.map(({ name }) => fieldType(row, [name]));
+    const key = JSON.stringify(types.map((type) => type?.sql));
+    const entries = columns.flatMap((column, index) =>
+      types[index]?.sql === column.type.sql ? [] : [[column.name, convert(column, types[index])] as const],
+    );
+    if (!typesToConversions.has(key)) typesToConversions.set(key, new Map(entries));
+    for (const path of alike) pathToConversions.set(path, typesToConversions.get(key)!);
+  }
+  return pathToConversions;
+}
+
+/** Returns an expression that fails if the column is missing, or if the cast to the table's type rounds a value. */
+function convert({ name, type }: Field, stored: SqlType | undefined): string {
+  const value = quoteName(name);
+  const fail = (problem: string) => `error(${quoteString(`${problem}. ${MERGE_ADVICE}`)})`;
+  if (stored === undefined) return fail(`column "${name}" of the first file is missing`);
+  const isNumber = (one: SqlType) => isInteger(one) || isFloat(one) || one.id === "DECIMAL";
+  const isTime = (one: SqlType) => /^(DATE|TIMESTAMP(_S|_MS|_NS)?)$/.test(one.id);
+  const mayRound = (isNumber(stored) && (isNumber(type) || type.id === "BOOLEAN")) || (isTime(stored) && isTime(type));
+  if (!mayRound || type.id === "DOUBLE") return value;
+  const problem = `column "${name}" has a ${stored.sql} value that the first file's type, ${type.sql}, would round`;
+  return `CASE WHEN CAST(CAST(${value} AS ${type.sql}) AS ${stored.sql}) <> ${value} THEN ${fail(problem)} ELSE ${value} END`;
+}
