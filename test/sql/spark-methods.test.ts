@@ -175,3 +175,18 @@ it("prints the columns", async () => {
   await text.schema();
   expect(inspect(text.limit(1))).toBe("DataFrame [one]");
 });
+
+it("pivots a FLOAT column by a number that it cannot hold exactly", async () => {
+  const floats = sessions.auto.sql<{ k: number; f: number }>("select 1 as k, 0.1::float as f");
+  expect(await floats.groupBy("k").pivot("f", [0.1]).count().collect()).toEqual([{ k: 1, "0.1": 1 }]);
+});
+
+it("warns when randomSplit depends on which duplicate is kept, unless the rows are cached", async () => {
+  const warnings: string[] = [];
+  vc.addListener({ onEvent: (event) => event.kind === "log" && warnings.push(event.message) });
+  const unique = () => sessions.auto.createDataFrame(STAFF, SCHEMA).dropDuplicates("city");
+  await unique().cache().randomSplit([1, 1], 1)[0].count();
+  expect(warnings).toEqual([]);
+  await unique().randomSplit([1, 1], 1)[0].count();
+  await expect.poll(() => warnings).toEqual([expect.stringContaining("Call cache() before randomSplit")]);
+});

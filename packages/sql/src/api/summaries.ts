@@ -53,7 +53,9 @@ export async function pivot(
   const grouped = aggregate(input, [...keys, column], "", aggregates);
   const { type } = (await builder.describe(input.sql))[positionOf(column, input)]!;
   const items = values.flatMap((value) => {
-    const constant = isText ? `CAST(${builder.parameter(value)} AS ${type.sql})` : builder.parameter(value);
+    // As a DOUBLE, 0.1 equals no FLOAT.
+    const constant =
+      isText || type.id === "FLOAT" ? `CAST(${builder.parameter(value)} AS ${type.sql})` : builder.parameter(value);
     const isValue = `${quoteName(column)} IS NOT DISTINCT FROM ${constant}`;
     return aggregates.map(([name, , declared]): Item => {
       const label = aggregates.length === 1 ? String(value) : `${value}_${name}`;
