@@ -443,4 +443,16 @@ describe("the streaming sink", () => {
     expect(await stored()).toBe("1 2 3 10|1");
     await sql("DROP TABLE volley_streaming_batches");
   });
+
+  it("rejects a second write of a batch to one table under another name, but allows a retry", async () => {
+    await sql("CREATE TABLE twice (n int CHECK (n < 10))");
+    const query = { queryId: "twice", signal: new AbortController().signal };
+    const write = (table: string, n: number) =>
+      postgresSink({ url, table }).addBatch(vc.parallelize([{ n }], 1), 0, query);
+    await expect(write("twice", 10)).rejects.toMatchObject({ code: "INVALID_DATA" });
+    await write("twice", 1);
+    await expect(write("public.twice", 2)).rejects.toThrow("only once");
+    expect(await sql("SELECT sum(n) FROM twice")).toBe("1");
+    await sql("DROP TABLE volley_streaming_batches");
+  });
 });

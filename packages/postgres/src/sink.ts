@@ -43,15 +43,21 @@ export function postgresSink<T extends object>(given: PostgresSinkOptions): Post
       if (query?.queryId === undefined)
         throw invalid("postgresSink needs all three arguments of addBatch. Pass it to writeStream, or pass them on");
       const written = runToBatches.get(query.signal) ?? new Map<string, number>();
-      const target = `${options.url} ${options.table}`;
-      // The second write would look like a repeated batch, and would be skipped.
-      if (written.get(target) === batchId)
-        throw invalid(`postgresSink: a query can write each batch to the table ${options.table} only once`);
-      runToBatches.set(query.signal, written.set(target, batchId));
+      runToBatches.set(query.signal, written);
       if (mode !== "overwrite" && (await rdd.isEmpty())) return;
-      await saveRows(rdd, { ...options, signal: query.signal }, "postgresSink", (connection, table) =>
-        recordBatch(connection, table, query.queryId, batchId),
-      );
+      await saveRows(rdd, { ...options, signal: query.signal }, "postgresSink", async (connection, table) => {
+        const isNew = await recordBatch(connection, table, query.queryId, batchId);
+        // Several URLs and names can mean the same table.
+        const [{ database }] = await connection.query<[{ database: string }]>(
+          "SELECT concat(extract(epoch FROM pg_postmaster_start_time()), current_database()) AS database",
+        );
+        const target = `${database} ${table.name}`;
+        // The second write looks like a repeated batch, and would be skipped.
+        if (!isNew && written.get(target) === batchId)
+          throw invalid(`postgresSink: a query can write each batch to the table ${options.table} only once`);
+        written.set(target, batchId);
+        return isNew;
+      });
     },
   };
 }
