@@ -118,7 +118,13 @@ describe("input that could be misread", () => {
     await expect(vc[method](path, { badRecords: "skip" }).collect()).rejects.toThrow("not valid UTF-8");
     expect(await vc[method](path, { encoding: "windows-1252" }).collect()).toEqual([{ größe: "Möller €" }]);
     expect(await vc[method](put(`valid-${method}`, text.replace("\x80", "\ufffd"))).count()).toBe(1);
-    expect(() => vc[method](path, { encoding: "shift_jis" })).toThrow("one byte per character");
+    // The second byte of this character is a backslash in ASCII.
+    const japanese = put(
+      `japanese-${method}`,
+      Buffer.from(text.replace("größe", "k").replace("Möller \x80", "\x83\x5c"), "latin1"),
+    );
+    expect(await vc[method](japanese, { encoding: "shift_jis" }).collect()).toEqual([{ k: "ソ" }]);
+    expect(() => vc[method](path, { encoding: "utf-9" })).toThrow("the name of an encoding");
   });
 
   it.each([JSON.stringify([{ name: "a", age: 1 }]), JSON.stringify({ name: "a", age: 1 }, null, 2)])(
