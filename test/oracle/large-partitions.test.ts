@@ -19,7 +19,7 @@ const groups = Array.from({ length: KEYS }, (_, key) => [key, numbers.filter((i)
 onEveryMaster("a text file with two 17 MiB partitions", (context) => {
   const keyed = () =>
     context()
-      .textFile(path)
+      .textFile(path, 2)
       .map((line): [number, number] => [Number.parseInt(line, 10) % KEYS, Number.parseInt(line, 10)]);
   const tasksOf = async (rdd: { explain(): Promise<string> }) => /(\d+) tasks.*, writes/.exec(await rdd.explain())?.[1];
 
