@@ -60,5 +60,5 @@ it("the README's program prints the totals of each major version", { timeout: 18
   mkdirSync(join(project.directory, "downloads"));
   project.write("downloads/a.csv", "name,version,count\nzod,3.9.1,5\nzod,3.25.0,7\nzod,4.0.0,1\n");
   const { stdout, stderr } = await project.run(readmeProgram).ended;
-  expect(stdout, stderr).toMatch(/zod\W+3\W+12\b/);
+  expect(stdout, stderr).toMatch(/zod +\| 3\.0 +\| 12\.0 /);
 });
