@@ -19,9 +19,10 @@ export function sharedContext(options: VolleyOptions = {}): () => VolleyContext 
 
 /** Returns a function that creates empty directories, which are removed after the tests of the file. */
 export function temporaryDirectories(): () => string {
-  const root = mkdtempSync(join(tmpdir(), "volley-streaming-"));
-  afterAll(() => rmSync(root, { recursive: true, force: true }));
-  return () => mkdtempSync(join(root, "directory-"));
+  // It is created on first use, because the hooks of a file whose tests are all skipped do not run.
+  let root: string | undefined;
+  afterAll(() => root && rmSync(root, { recursive: true, force: true }));
+  return () => mkdtempSync(join((root ??= mkdtempSync(join(tmpdir(), "volley-streaming-"))), "directory-"));
 }
 
 /** Adds each array as a batch of its own. */

@@ -53,7 +53,7 @@ async function segment(executor: ExecutorProcess, mapPartition: number, reducePa
   const response = await executor.post("/v1/segments", request);
   const { json, frames } = decodeFrames(new Uint8Array(await response.arrayBuffer()));
   const [bytes] = frames as [Uint8Array];
-  expect(JSON.parse(json)).toEqual({ checksums: [crc32(bytes)] });
+  expect(JSON.parse(json)).toEqual({ checksums: [crc32(bytes)], sizes: [bytes.length] });
   return bytes;
 }
 
