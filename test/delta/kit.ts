@@ -20,7 +20,7 @@ export function expectedRows(table: string, version = versionsOf(table).at(-1)):
   return plainRows(JSON.parse(readFileSync(`${table}.${version}.json`, "utf8")) as unknown[]);
 }
 
-/** Returns sorted JSON texts, which also show the order of the fields. */
+/** Returns sorted JSON strings, which also show the order of the fields. */
 export function plainRows(rows: readonly unknown[]): string[] {
   return rows.map((row) => JSON.stringify(row, plainValue)).sort();
 }

@@ -12,7 +12,7 @@ export const READ_COMMITTED = 1;
 export const POSITIONS = { earliest: -2n, latest: -1n };
 
 /**
- * The codes of errors that waiting does not cure. The client's own `canRetry` does not tell, because it is also false for
+ * The codes of errors that are not temporary. The client's own `canRetry` does not tell, because it is also false for
  * timeouts and for errors that only need a new connection or a new transaction.
  */
 const PERMANENT_CODES =

@@ -29,7 +29,7 @@ export function describeWrite({ batchId, topic }: BatchTarget): string {
   return `write batch ${batchId} to the topic "${topic}"`;
 }
 
-/** Returns the cause if the write has failed in a way that another attempt may cure, and otherwise nothing. */
+/** Returns the cause if the write has failed with an error that can be retried, and otherwise nothing. */
 export async function writePartition(
   target: BatchTarget,
   rows: PartitionRows<unknown>,
