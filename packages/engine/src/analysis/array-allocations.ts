@@ -17,6 +17,14 @@ interface Allocation {
 /** The callback of `map` is duplicated, so deeply nested calls could make the source very long. */
 const ALLOCATIONS_MAX = 12;
 
+/**
+ * `map` of a typed array. Each call gets its own copy of the loop, because V8 does not inline the callbacks of a loop
+ * that has seen several. It is one line, which keeps the line numbers of the function.
+ */
+const MAP_LOOP =
+  `((a, f) => { if (typeof f !== "function") return a.map(f); const b = ${POOL_NAMES.pool}.takeLike(a); ` +
+  "for (let i = 0; i < b.length; i++) b[i] = f(a[i], i, a); return b; })";
+
 /** Returns these functions and all the functions that they capture. */
 export function functionsIn(values: readonly ValueInfo[]): FunctionInfo[] {
   const functions = new Set(values.filter((value) => value.kind === "function"));
@@ -57,7 +65,7 @@ export function pooledSource(info: FunctionInfo): string | undefined {
     const args = node.arguments.map((arg) => `(${print(arg)})`);
     if (kind === "create" || kind === "from") return `${pool}.${kind}(${print(subject)}, ${args})`;
     // Other receivers keep a call site of their own, which V8 inlines.
-    const choice = `${pool}.${kind}(${[receiver, ...args]}) : ${receiver}.${kind}(${args})`;
+    const choice = `${kind === "map" ? MAP_LOOP : `${pool}.slice`}(${[receiver, ...args]}) : ${receiver}.${kind}(${args})`;
     return `${pool}.same(${pool}.handles(${receiver} = (${print(subject)})) ? ${choice})`;
   };
   return print({ start: base, end: base + source.length });

@@ -157,11 +157,9 @@ export class ArrayPool {
     return this.#copy(values.constructor as PooledType, values) ?? values.slice();
   }
 
-  map(values: Pooled, f: (value: number, index: number, array: Pooled) => number): Pooled {
-    if (typeof f !== "function") return values.map(f as never);
-    const array = this.#take(values.constructor as PooledType, values.length);
-    for (let i = 0; i < array.length; i++) array[i] = f(values[i]!, i, values);
-    return array;
+  /** Returns an array of the same type and length, with arbitrary contents. */
+  takeLike(values: Pooled): Pooled {
+    return this.#take(values.constructor as PooledType, values.length);
   }
 
   #copy(type: PooledType, values: unknown): Pooled | undefined {
