@@ -17,6 +17,7 @@ import { INSTALL_TIMEOUT_MS } from "../kit/install.ts";
 import { appears, blockUntil, temporaryDirectory } from "../kit/marker-files.ts";
 import { type Postgres, startPostgres } from "../kit/postgres.ts";
 import { PACKAGE_ENTRY } from "../kit/script-process.ts";
+import { backedUpQuery } from "../streaming/backed-up-query.ts";
 
 const POLL = { timeout: 30_000 };
 let server: Postgres;
@@ -441,6 +442,16 @@ describe("the streaming sink", () => {
     await sql("DELETE FROM volley_streaming_batches");
     await run(sink);
     expect(await stored()).toBe("1 2 3 10|1");
+    await sql("DROP TABLE volley_streaming_batches");
+  });
+
+  it("rejects a checkpoint that was restored to one batch earlier", async () => {
+    await sql("CREATE TABLE restored (n int)");
+    const sink = postgresSink<{ n: number }>({ url, table: "restored" });
+    const { runOriginal, runBackup } = await backedUpQuery(vc, sink, (n) => ({ n }), temporaryDirectory);
+    await runOriginal();
+    await expect(runBackup()).rejects.toMatchObject({ code: "OUTPUT_EXISTS" });
+    expect(await sql("SELECT count(*) FROM restored")).toBe("2");
     await sql("DROP TABLE volley_streaming_batches");
   });
 

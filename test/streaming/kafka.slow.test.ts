@@ -15,6 +15,7 @@ import { publishFlights, readFlights, trackDelays } from "../../examples/kafka-t
 import { freePort } from "../kit/free-port.ts";
 import { INSTALL_TIMEOUT_MS } from "../kit/install.ts";
 import { startPostgres } from "../kit/postgres.ts";
+import { backedUpQuery } from "./backed-up-query.ts";
 import { type Broker, startBroker } from "./kafka/broker.ts";
 import { expectExactlyOnce, KILLS, KILLS_TIMEOUT_MS } from "./kills/kill-loop.ts";
 import { AVAILABLE_NOW, allRows, gate, sharedContext, sorted, temporaryDirectories, warningsOf } from "./kit.ts";
@@ -238,17 +239,13 @@ it("reports the records that arrive during a batch as lag, and draining does not
 
 it("kafkaSink rejects a checkpoint that was restored to an earlier batch", async () => {
   await broker.run("create", "restored");
-  const source = memorySource<KafkaMessage>();
-  source.addData([{ value: "a" }]);
   const kafka = kafkaSink({ bootstrapServers: broker.address, topic: "restored", transactionalId: "restored" });
-  const sink: typeof kafka = {
-    async addBatch(rdd, _batchId, query) {
-      for (const batchId of [1, 1, 0]) await kafka.addBatch(rdd, batchId, query);
-    },
-  };
-  const query = await readStream(context(), source).writeStream({ sink, numPartitions: 1 });
-  await expect(query.awaitTermination()).rejects.toMatchObject({ code: "OUTPUT_EXISTS" });
-  expect(await broker.run("read", "restored", "read_committed")).toHaveLength(1);
+  const { runOriginal, runBackup } = await backedUpQuery(context(), kafka, (n) => ({ value: `${n}` }), newDirectory);
+  for (let batchesBehind = 1; batchesBehind <= 2; batchesBehind++) {
+    await runOriginal();
+    await expect(runBackup()).rejects.toMatchObject({ code: "OUTPUT_EXISTS" });
+  }
+  expect(await broker.run("read", "restored", "read_committed")).toHaveLength(4);
 });
 
 it("aborts the transaction of a partition that has an invalid row", async () => {

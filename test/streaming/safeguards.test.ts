@@ -1,6 +1,7 @@
 /** Idle inputs, future and late rows, and draining. */
 
-import { cpSync } from "node:fs";
+import { rmSync } from "node:fs";
+import { join } from "node:path";
 import { expect, it, vi } from "vitest";
 import {
   fileSink,
@@ -11,6 +12,7 @@ import {
   memorySource,
   readStream,
 } from "volley/streaming";
+import { backedUpQuery } from "./backed-up-query.ts";
 import { AVAILABLE_NOW, allRows, feed, gate, sharedContext, sorted, temporaryDirectories, warningsOf } from "./kit.ts";
 
 const context = sharedContext();
@@ -106,17 +108,16 @@ it("each input keeps its watermark when the sides of a union are swapped", async
   expect(swapped.lastProgress?.watermark).toBe(10);
 });
 
-it("fileSink rejects a checkpoint that was restored to an earlier batch", async () => {
-  const source = memorySource<number>();
-  const [sink, original, backup] = [fileSink(newDirectory()), newDirectory(), newDirectory()];
-  const run = async (checkpointLocation: string) => {
-    source.addData([1]);
-    const query = await readStream(context(), source).writeStream({ sink, checkpointLocation, trigger: AVAILABLE_NOW });
-    await query.awaitTermination();
-  };
-  await run(original);
-  cpSync(original, backup, { recursive: true, filter: (path) => !path.includes("lock") });
-  await run(original);
-  await run(original);
-  await expect(run(backup)).rejects.toThrow("remove batch-00000001 and all later batches");
+it.each([1, 2])("fileSink rejects a checkpoint that was restored to %i batches earlier", async (batches) => {
+  const output = newDirectory();
+  const { runOriginal, runBackup } = await backedUpQuery(context(), fileSink(output), String, newDirectory);
+  for (let batch = 0; batch < batches; batch++) await runOriginal();
+  // The second attempt finds the batch in the offset log, as it would after a crash.
+  for (let attempt = 0; attempt < 2; attempt++)
+    await expect(runBackup()).rejects.toThrow("remove batch-00000001 and all later batches");
+
+  for (let batch = 1; batch <= batches; batch++) rmSync(join(output, `batch-0000000${batch}`), { recursive: true });
+  await runBackup();
+  const rows = await context().textFile(`${output}/batch-*`).map(Number).collect();
+  expect(sorted(rows)).toEqual(Array.from({ length: batches + 4 }, (_, row) => row));
 });

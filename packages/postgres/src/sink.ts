@@ -9,14 +9,17 @@ import { saveRows } from "./save.js";
 /** The options of `postgresSink`. With `key`, the mode is "upsert" by default, and otherwise "append". */
 export type PostgresSinkOptions = Omit<SaveToPostgresOptions, "signal">;
 
+/** The fields of `SinkContext` that the sink uses. */
+interface CallingQuery {
+  readonly queryId: string;
+  readonly batchTimeMs?: number;
+  readonly signal: AbortSignal;
+}
+
 /** A sink that `writeStream` of `volley/streaming` accepts. */
 export interface PostgresSink<T> {
   /** Writes one batch, unless the query has already committed it to the table. */
-  addBatch(
-    rdd: RDD<T>,
-    batchId: number,
-    query: { readonly queryId: string; readonly signal: AbortSignal },
-  ): Promise<void>;
+  addBatch(rdd: RDD<T>, batchId: number, query: CallingQuery): Promise<void>;
 }
 
 const BATCHES_TABLE = "volley_streaming_batches";
@@ -30,7 +33,7 @@ const runToBatches = new WeakMap<AbortSignal, Map<string, number>>();
  * batch that is repeated after a crash is skipped.
  *
  * @throws the errors of `saveToPostgres`, from the query
- * @throws OUTPUT_EXISTS from the query, if the table has later batches than the checkpoint
+ * @throws OUTPUT_EXISTS from the query, if the table has batches that a restored checkpoint lacks
  * @example postgresSink({ url, table: "page_views", key: "page" })
  */
 export function postgresSink<T extends object>(given: PostgresSinkOptions): PostgresSink<T> {
@@ -46,7 +49,7 @@ export function postgresSink<T extends object>(given: PostgresSinkOptions): Post
       runToBatches.set(query.signal, written);
       if (mode !== "overwrite" && (await rdd.isEmpty())) return;
       await saveRows(rdd, { ...options, signal: query.signal }, "postgresSink", async (connection, table) => {
-        const isNew = await recordBatch(connection, table, query.queryId, batchId);
+        const isNew = await recordBatch(connection, table, query, batchId);
         // Several URLs and names can mean the same table.
         const [{ database }] = await connection.query<[{ database: string }]>(
           "SELECT concat(extract(epoch FROM pg_postmaster_start_time()), current_database()) AS database",
@@ -63,33 +66,40 @@ export function postgresSink<T extends object>(given: PostgresSinkOptions): Post
 }
 
 /** Returns false if the batch is recorded already. */
-async function recordBatch(connection: Connection, target: Table, queryId: string, batchId: number): Promise<boolean> {
+async function recordBatch(
+  connection: Connection,
+  target: Table,
+  query: CallingQuery,
+  batchId: number,
+): Promise<boolean> {
+  const { queryId, batchTimeMs = 0 } = query;
   const batches = `${target.schema}.${BATCHES_TABLE}`;
-  const [{ exists }] = await connection.query<[{ exists: boolean }]>('SELECT to_regclass($1) IS NOT NULL AS "exists"', [
-    batches,
-  ]);
-  if (!exists) {
+  const timeColumn = "SELECT 1 FROM pg_attribute WHERE attrelid = to_regclass($1) AND attname = 'batch_time_ms'";
+  if ((await connection.query<unknown[]>(timeColumn, [batches])).length === 0) {
     // Without the lock, one of two queries that create the table at once would fail.
     await connection.query("SELECT pg_advisory_xact_lock(hashtextextended($1, 0))::text", [batches]);
     await connection.query(
       `CREATE TABLE IF NOT EXISTS ${batches} (query_id text, target text, batch_id bigint NOT NULL, PRIMARY KEY (query_id, target))`,
     );
+    // A table from an earlier version lacks this column.
+    await connection.query(`ALTER TABLE ${batches} ADD COLUMN IF NOT EXISTS batch_time_ms bigint`);
   }
   // The row stays locked until the commit, so a fenced query that writes the same batch waits and then skips it.
   const recorded = await connection.query<unknown[]>(
-    `INSERT INTO ${batches} AS last VALUES ($1, $2, $3) ON CONFLICT (query_id, target)
-     DO UPDATE SET batch_id = excluded.batch_id WHERE last.batch_id < excluded.batch_id RETURNING query_id`,
-    [queryId, target.name, batchId],
+    `INSERT INTO ${batches} AS last VALUES ($1, $2, $3, $4) ON CONFLICT (query_id, target)
+     DO UPDATE SET batch_id = $3, batch_time_ms = $4 WHERE last.batch_id < excluded.batch_id RETURNING query_id`,
+    [queryId, target.name, batchId, batchTimeMs],
   );
   if (recorded.length > 0) return true;
-  const [{ last }] = await connection.query<[{ last: string }]>(
-    `SELECT batch_id::text AS last FROM ${batches} WHERE query_id = $1 AND target = $2`,
+  const [{ last, time }] = await connection.query<[{ last: string; time: string | null }]>(
+    `SELECT batch_id::text AS last, batch_time_ms::text AS time FROM ${batches} WHERE query_id = $1 AND target = $2`,
     [queryId, target.name],
   );
-  if (Number(last) === batchId) return false;
+  if (Number(last) === batchId && Number(time ?? batchTimeMs) === batchTimeMs) return false;
+  // A restored checkpoint divides the input into other batches, so skipping them would lose or repeat rows.
   throw new VolleyError(
     "OUTPUT_EXISTS",
-    `${target.name} already has batch ${last} of this query, but its checkpoint is at batch ${batchId}, as after a ` +
-      `restore. To write those rows again, delete the row with query_id '${queryId}' from ${batches}`,
+    `${target.name} has batch ${last} of this query, which its checkpoint does not record, as after a restore from a ` +
+      `backup. To write those rows again, delete the row with query_id '${queryId}' from ${batches}`,
   );
 }

@@ -23,8 +23,7 @@ export async function readRecord<T>(directory: StorageDirectory, name: string): 
 export function damaged(path: string, problem: string): VolleyError {
   return new VolleyError(
     "FILE_DAMAGED",
-    `the checkpoint is damaged: ${path} ${problem}. Restore it from a backup, or use a new checkpointLocation. ` +
-      "With a backup, first remove the newer batches from the sink, which may otherwise skip their rows",
+    `the checkpoint is damaged: ${path} ${problem}. Restore it from a backup, or use a new checkpointLocation`,
     { details: { path } },
   );
 }

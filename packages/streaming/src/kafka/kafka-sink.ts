@@ -47,8 +47,8 @@ export function kafkaSink(options: KafkaSinkOptions): Sink<KafkaMessage> {
   const sink: Sink<KafkaMessage> & AttachableSink = {
     [DESTINATION]: `kafka ${transactionalId} ${topic}`,
     addBatch(rdd, batchId, query) {
-      const { queryId, numPartitions } = currentQuery(rdd.context, "kafkaSink");
-      const target = { cluster, topic, transactionalId, queryId, batchId };
+      const { queryId, numPartitions, batchTimeMs } = currentQuery(rdd.context, "kafkaSink");
+      const target = { cluster, topic, transactionalId, queryId, batchId, batchTimeMs };
       // A repeated batch may be partitioned differently, for example on more cores. Its rows must still fall into the
       // same transactions, or skipping the committed ones would repeat some rows and lose others.
       const rows = rdd.keyBy(hashMessage).partitionBy(numPartitions).values();

@@ -1,6 +1,6 @@
 /**
- * The task side of the Kafka sink. Each partition of a batch is one transaction, which also commits the batch id as the
- * offset of a consumer group. A task that finds its batch id there has nothing to do.
+ * The task side of the Kafka sink. Each partition of a batch is one transaction, which also commits the batch's id and
+ * time as the offset of a consumer group. A task that finds them there has nothing to do.
  */
 
 import type { Consumer, Message, MessageToProduce, Producer } from "@platformatic/kafka";
@@ -15,6 +15,7 @@ export interface BatchTarget {
   readonly transactionalId: string;
   readonly queryId: string;
   readonly batchId: number;
+  readonly batchTimeMs: number;
 }
 
 type Transaction = Awaited<ReturnType<Producer["beginTransaction"]>>;
@@ -24,6 +25,13 @@ const SEND_BYTES = 256 << 10;
 const RECORD_OVERHEAD_BYTES = 32;
 /** The broker aborts a transaction that takes longer. Until then, a crashed writer delays readers of committed data. */
 const TRANSACTION_TIMEOUT_MS = 5 * 60_000;
+const BATCH_ID_BITS = 40;
+const BATCH_TIME_BITS = 22;
+
+/** The client cannot commit metadata with an offset, so the offset holds both the id and the low bits of the time. */
+function markerOffset({ batchId, batchTimeMs }: BatchTarget): bigint {
+  return (BigInt.asUintN(BATCH_TIME_BITS, BigInt(batchTimeMs)) << BigInt(BATCH_ID_BITS)) + BigInt(batchId);
+}
 
 export function describeWrite({ batchId, topic }: BatchTarget): string {
   return `write batch ${batchId} to the topic "${topic}"`;
@@ -93,13 +101,15 @@ class PartitionWriter {
     const { topic, batchId } = this.#target;
     await this.#group.metadata({ topics: [topic], autocreateTopics: true });
     const committed = await this.#group.listCommittedOffsets({ topics: [{ topic, partitions: [0] }] });
-    const lastBatchId = Number(committed.get(topic)?.[0] ?? -1n) - 1;
-    if (lastBatchId <= batchId) return lastBatchId < batchId;
+    const lastMarker = (committed.get(topic)?.[0] ?? -1n) - 1n;
+    if (lastMarker === markerOffset(this.#target)) return false;
+    const lastBatchId = lastMarker < 0n ? -1 : Number(BigInt.asUintN(BATCH_ID_BITS, lastMarker));
+    if (lastBatchId < batchId) return true;
     // A restored checkpoint divides the input into other batches, so skipping them would lose or repeat rows.
     throw new VolleyError(
       "OUTPUT_EXISTS",
-      `the topic "${topic}" already has batch ${lastBatchId} of this query, but its checkpoint is at batch ${batchId}, as ` +
-        "after a restore. To write those rows again, give kafkaSink another transactionalId",
+      `the topic "${topic}" has batch ${lastBatchId} of this query, which its checkpoint does not record, as after a ` +
+        "restore from a backup. To write those rows again, give kafkaSink another transactionalId",
     );
   }
 
@@ -113,11 +123,11 @@ class PartitionWriter {
   }
 
   async commit(): Promise<void> {
-    const { topic, batchId } = this.#target;
+    const { topic } = this.#target;
     const coordinatorId = await this.#group.findGroupCoordinator();
-    // A commit from outside the group has no generation and no member. The stored offset is `batchId + 1`.
+    // A commit from outside the group has no generation and no member. The client adds 1 to the offset.
     const consumer = { coordinatorId, groupId: this.#group.groupId, generationId: -1, memberId: "" };
-    const marker = { topic, partition: 0, offset: BigInt(batchId), metadata: { consumer } };
+    const marker = { topic, partition: 0, offset: markerOffset(this.#target), metadata: { consumer } };
     await this.#transaction?.addConsumer(this.#group);
     await this.#transaction?.addOffset(marker as unknown as Message);
     await this.#transaction?.commit();

@@ -99,7 +99,7 @@ export class QueryExecution {
     const { context, settings, checkpoint, warn } = this.#parts;
     const { queryId } = checkpoint.metadata;
     this.#openPlan = plan;
-    setCurrentQuery(context, { queryId, numPartitions: plan.numPartitions });
+    setCurrentQuery(context, { queryId, numPartitions: plan.numPartitions, batchTimeMs: plan.clockMs });
     const name = settings.queryName ?? queryId.slice(0, 8);
     context.setLocalProperty("spark.job.description", `streaming query ${name}, batch ${plan.batchId}`);
     if (plan.batchId === settings.skipBatch) warn(`skips the input of batch ${plan.batchId}, as skipBatch asks`);
@@ -204,9 +204,10 @@ export class QueryExecution {
   async #write(batchId: number): Promise<void> {
     const { settings, checkpoint, signal } = this.#parts;
     const { output, lateRows } = this.#batch as BatchResult;
+    const query = { queryId: checkpoint.metadata.queryId, batchTimeMs: (this.#openPlan as BatchPlan).clockMs, signal };
     const write = async <T>(name: string, sink: Sink<T> | undefined, rows: RDD<T>) => {
       try {
-        await sink?.addBatch(rows, batchId, { queryId: checkpoint.metadata.queryId, signal });
+        await sink?.addBatch(rows, batchId, query);
       } catch (error) {
         // The later batches that the sink has found may be those of a newer query, and not a sign of a restore.
         if (VolleyError.is(error) && error.code === "OUTPUT_EXISTS") await checkpoint.requireOwnership();

@@ -10,12 +10,14 @@ export interface CurrentQuery {
   readonly queryId: string;
   /** The checkpoint's number of partitions, which is the same after a restart. */
   readonly numPartitions: number;
+  /** See `SinkContext`. */
+  readonly batchTimeMs: number;
 }
 
 const PROPERTY = "volley.streaming.query";
 
-export function setCurrentQuery(context: VolleyContext, { queryId, numPartitions }: CurrentQuery): void {
-  context.setLocalProperty(PROPERTY, JSON.stringify({ queryId, numPartitions }));
+export function setCurrentQuery(context: VolleyContext, query: CurrentQuery): void {
+  context.setLocalProperty(PROPERTY, JSON.stringify(query));
 }
 
 export function currentQuery(context: VolleyContext, sink: string): CurrentQuery {

@@ -20,7 +20,7 @@ export type FileSinkOptions<T = unknown> = {
 
 type Save = (path: string) => Promise<void>;
 
-/** The file in a sink's directory that holds the id of its query. */
+/** The file in a sink's directory that holds the id of its query, and the id and time of the last batch that it began. */
 const OWNER_FILE = "_QUERY";
 
 const SAVE_METHODS = {
@@ -40,7 +40,7 @@ const SAVE_METHODS = {
  * S3 cannot rename, so there a batch is complete once its `_SUCCESS` object exists.
  *
  * @throws INVALID_ARGUMENT from `writeStream`, if the format cannot store a field of `schema`
- * @throws OUTPUT_EXISTS from the query, if the directory has the batches of another checkpoint, or later batches
+ * @throws OUTPUT_EXISTS from the query, if the directory has the batches of another checkpoint, or batches that a restored checkpoint lacks
  * @example fileSink("orders", { format: "parquet", schema: Order, partitionBy: ["day"] })
  */
 export function fileSink<T = unknown>(path: string | URL, options?: FileSinkOptions<T>): Sink<T> {
@@ -62,9 +62,16 @@ export function fileSink<T = unknown>(path: string | URL, options?: FileSinkOpti
     },
     async addBatch(rdd, batchId) {
       const directory = fileSystem(rdd.context).directory(path);
-      await claim(directory, currentQuery(rdd.context, "fileSink").queryId);
+      const { queryId, batchTimeMs } = currentQuery(rdd.context, "fileSink");
+      const [owner = "", lastId, lastTimeMs] = new TextDecoder().decode(await directory.read(OWNER_FILE)).split(" ");
+      if (owner !== queryId) await requireUnused(directory, owner);
       const name = batchName(batchId);
-      await rejectLaterBatch(directory, batchId);
+      const isSaved = await isComplete(directory, name);
+      const isOtherBatch = isSaved && Number(lastId) >= batchId && Number(lastTimeMs) !== batchTimeMs;
+      if (isOtherBatch || (await directory.list(batchName(batchId + 1))).length > 0) throw restored(directory, batchId);
+      if (isSaved) return directory.remove(stagingName(name));
+
+      await directory.write(OWNER_FILE, new TextEncoder().encode(`${queryId} ${batchId} ${batchTimeMs}`));
       const saveBatch: Save = (target) => save(rdd, target);
       if (directory.rename === undefined) await saveInPlace(saveBatch, directory, name);
       else await saveAndRename(saveBatch, directory, name, directory.rename);
@@ -74,15 +81,11 @@ export function fileSink<T = unknown>(path: string | URL, options?: FileSinkOpti
 }
 
 /** Another checkpoint numbers its batches from 0 too, so its batches would be taken for repeated ones and skipped. */
-async function claim(directory: StorageDirectory, queryId: string): Promise<void> {
-  const owner = new TextDecoder().decode(await directory.read(OWNER_FILE));
-  if (owner === queryId) return;
+async function requireUnused(directory: StorageDirectory, owner: string): Promise<void> {
   const batches = (await directory.list()).filter((name) => name.startsWith("batch-"));
   // In S3, an unfinished first batch that no query owns is replaced, not skipped.
-  const isAbandoned = async (name: string) =>
-    owner === "" && directory.rename === undefined && !(await directory.list(name)).includes("_SUCCESS");
-  if (batches.length === 0 || (batches.length === 1 && (await isAbandoned(batches[0]!))))
-    return directory.write(OWNER_FILE, new TextEncoder().encode(queryId));
+  const isAbandoned = async (name: string) => owner === "" && !(await isComplete(directory, name));
+  if (batches.length === 0 || (batches.length === 1 && (await isAbandoned(batches[0]!)))) return;
   throw new VolleyError(
     "OUTPUT_EXISTS",
     `${directory.path} has the batches of another streaming query. Continue that query with its checkpointLocation, ` +
@@ -94,13 +97,21 @@ function batchName(batchId: number): string {
   return `batch-${String(batchId).padStart(8, "0")}`;
 }
 
+function stagingName(name: string): string {
+  return `.${name}`;
+}
+
+async function isComplete(directory: StorageDirectory, name: string): Promise<boolean> {
+  const files = await directory.list(name);
+  return directory.rename === undefined ? files.includes("_SUCCESS") : files.length > 0;
+}
+
 /** A restored checkpoint divides the input into other batches, so skipping those that exist would lose or repeat rows. */
-async function rejectLaterBatch(directory: StorageDirectory, batchId: number): Promise<void> {
-  if ((await directory.list(batchName(batchId + 1))).length === 0) return;
-  throw new VolleyError(
+function restored(directory: StorageDirectory, batchId: number): VolleyError {
+  return new VolleyError(
     "OUTPUT_EXISTS",
-    `${directory.path} already has batch ${batchId + 1} of this query, but its checkpoint is at batch ${batchId}, as after ` +
-      `a restore. To write those rows again, remove ${batchName(batchId)} and all later batches`,
+    `${directory.path} has batches of this query that its checkpoint does not record, as after a restore from a ` +
+      `backup. To write those rows again, remove ${batchName(batchId)} and all later batches`,
   );
 }
 
@@ -110,9 +121,8 @@ async function saveAndRename(
   name: string,
   rename: (from: string, to: string) => Promise<void>,
 ): Promise<void> {
-  const staging = `.${name}`;
+  const staging = stagingName(name);
   try {
-    if ((await directory.list(name)).length > 0) return;
     // The executors of a killed driver may still be writing their own attempt.
     const attempt = `${staging}/${randomUUID()}`;
     await save(`${directory.path}/${attempt}`);
@@ -123,8 +133,6 @@ async function saveAndRename(
 }
 
 async function saveInPlace(save: Save, directory: StorageDirectory, name: string): Promise<void> {
-  const existing = await directory.list(name);
-  if (existing.includes("_SUCCESS")) return;
-  if (existing.length > 0) await directory.remove(name);
+  if ((await directory.list(name)).length > 0) await directory.remove(name);
   await save(`${directory.path}/${name}`);
 }

@@ -5,6 +5,11 @@ import { requireFunction } from "../core/arguments.js";
 export interface SinkContext {
   /** Identifies the checkpoint. It is the same after a restart, so `queryId` and `batchId` identify a batch. */
   readonly queryId: string;
+  /**
+   * The batch's processing time, in epoch milliseconds. A repeated batch has the same time. A batch with a known id and
+   * another time comes from a checkpoint that was restored from a backup, and may have other rows.
+   */
+  readonly batchTimeMs: number;
   /** Aborted when the query is stopped. */
   readonly signal: AbortSignal;
 }
