@@ -6,7 +6,6 @@ import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { onTestFinished } from "vitest";
-import type { VolleyContext } from "volley";
 
 /** Returns the status of the response to the `attempt`-th call for `id`, or undefined to never respond. */
 type Respond = (id: number, attempt: number) => number | undefined;
@@ -43,18 +42,6 @@ export function temporaryDirectory(): string {
   const directory = mkdtempSync(join(tmpdir(), "volley-calls-"));
   onTestFinished(() => rmSync(directory, { recursive: true, force: true, maxRetries: 5 }));
   return directory;
-}
-
-/** Collects the context's warnings during the test. */
-export function warningsOf(vc: VolleyContext): string[] {
-  const warnings: string[] = [];
-  const listener: Parameters<VolleyContext["addListener"]>[0] = {
-    onEvent: (event) => void (event.kind === "log" && event.level === "warn" && warnings.push(event.message)),
-  };
-  vc.setLogLevel("error");
-  vc.addListener(listener);
-  onTestFinished(() => vc.removeListener(listener));
-  return warnings;
 }
 
 export function upTo(count: number): number[] {

@@ -6,7 +6,8 @@ import { INSTALL_TIMEOUT_MS } from "../kit/install.ts";
 import { MASTERS, onEveryMaster } from "../kit/masters.ts";
 import { startMinio } from "../kit/minio.ts";
 import { PACKAGE_ENTRY, ScriptProcess } from "../kit/script-process.ts";
-import { countingServer, temporaryDirectory, upTo, warningsOf } from "./counting-server.ts";
+import { warningsOf } from "../kit/warnings.ts";
+import { countingServer, temporaryDirectory, upTo } from "./counting-server.ts";
 
 vi.setConfig({ testTimeout: 120_000 });
 const memoAt = (path = temporaryDirectory()) => ({ path, key: (id: number) => id });

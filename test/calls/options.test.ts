@@ -3,7 +3,8 @@ import { join } from "node:path";
 import { expect, it, vi } from "vitest";
 import { TaskContext, VolleyContext } from "volley";
 import { onEveryMaster } from "../kit/masters.ts";
-import { countingServer, temporaryDirectory, upTo, warningsOf } from "./counting-server.ts";
+import { warningsOf } from "../kit/warnings.ts";
+import { countingServer, temporaryDirectory, upTo } from "./counting-server.ts";
 
 vi.setConfig({ testTimeout: 60_000 });
 const retry = { minDelayMs: 1, maxDelayMs: 5 };

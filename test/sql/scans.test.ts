@@ -8,6 +8,7 @@ import { afterAll, describe, expect, it } from "vitest";
 import type { QueryStage } from "volley/extend";
 import { SqlSession, udf } from "volley/sql";
 import { z } from "zod";
+import { warningsOf } from "../kit/warnings.ts";
 import { errorOf, startFixture } from "./fixture.ts";
 import { actualRows, comparable, expectedRows } from "./oracle.ts";
 
@@ -172,6 +173,18 @@ describe.each(Object.entries({ auto, always }))("%s", (name, session) => {
     await measure(session, "select n from mixed where k < 2");
     expect((await errorOf(session.sql("select n from mixed").collect())).message).toContain("would round");
     expect((await errorOf(session.sql("select z from mixed").collect())).message).toContain("mergeSchema");
+  });
+
+  it("warns of the fields that only later files have", async () => {
+    const path = pathOf(`added-${name}`);
+    mkdirSync(path);
+    await duckDb.run(`COPY (SELECT 1 x, [{a: 1}] s) TO '${path}/0.parquet';
+      COPY (SELECT 2 X, [{A: 2, ${name}_field: 3}] s, 4 ${name}_column) TO '${path}/1.parquet'`);
+    const warnings = warningsOf(vc);
+    await session.read.parquet(path, { mergeSchema: true }).collect();
+    expect(warnings).toEqual([]);
+    await session.read.parquet(path).collect();
+    expect(warnings).toEqual([expect.stringContaining(`ignores "s[].${name}_field", "${name}_column"`)]);
   });
 
   it("carries VARIANT values through scans, exchanges and caches", async () => {

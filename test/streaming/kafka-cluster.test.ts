@@ -13,8 +13,9 @@ import {
   readStream,
 } from "volley/streaming";
 import { INSTALL_TIMEOUT_MS } from "../kit/install.ts";
+import { warningsOf } from "../kit/warnings.ts";
 import { startCluster } from "./kafka/broker.ts";
-import { AVAILABLE_NOW, allRows, sharedContext, temporaryDirectories, warningsOf } from "./kit.ts";
+import { AVAILABLE_NOW, allRows, sharedContext, temporaryDirectories } from "./kit.ts";
 
 const PASSWORD = "correct-horse-battery";
 const PATIENTLY = { timeout: 150_000, interval: 250 };

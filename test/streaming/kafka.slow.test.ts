@@ -15,10 +15,11 @@ import { publishFlights, readFlights, trackDelays } from "../../examples/kafka-t
 import { freePort } from "../kit/free-port.ts";
 import { INSTALL_TIMEOUT_MS } from "../kit/install.ts";
 import { startPostgres } from "../kit/postgres.ts";
+import { warningsOf } from "../kit/warnings.ts";
 import { backedUpQuery } from "./backed-up-query.ts";
 import { type Broker, startBroker } from "./kafka/broker.ts";
 import { expectExactlyOnce, KILLS, KILLS_TIMEOUT_MS } from "./kills/kill-loop.ts";
-import { AVAILABLE_NOW, allRows, gate, sharedContext, sorted, temporaryDirectories, warningsOf } from "./kit.ts";
+import { AVAILABLE_NOW, allRows, gate, sharedContext, sorted, temporaryDirectories } from "./kit.ts";
 
 const context = sharedContext({ taskAttemptsMax: 1 });
 const newDirectory = temporaryDirectories();

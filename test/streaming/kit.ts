@@ -1,8 +1,8 @@
 import { mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, beforeAll, onTestFinished } from "vitest";
-import { VolleyContext, type VolleyListener, type VolleyOptions } from "volley";
+import { afterAll, beforeAll } from "vitest";
+import { VolleyContext, type VolleyOptions } from "volley";
 import type { MemorySink, MemorySource, StreamingQuery } from "volley/streaming";
 
 export const AVAILABLE_NOW = { availableNow: true } as const;
@@ -53,19 +53,6 @@ export function savedLines(directory: string): string[] {
     .filter((path) => /^batch-\d{8}\/part-\d+$/.test(path))
     .sort()
     .flatMap((path) => readFileSync(join(directory, path), "utf8").split("\n").slice(0, -1));
-}
-
-/** Collects the context's warnings until the test ends. */
-export function warningsOf(vc: VolleyContext): string[] {
-  const warnings: string[] = [];
-  const listener: VolleyListener = {
-    onEvent(event) {
-      if (event.kind === "log" && event.level === "warn") warnings.push(event.message);
-    },
-  };
-  vc.addListener(listener);
-  onTestFinished(() => vc.removeListener(listener));
-  return warnings;
 }
 
 /** A promise that the test resolves. */

@@ -12,8 +12,9 @@ import {
   memorySource,
   readStream,
 } from "volley/streaming";
+import { warningsOf } from "../kit/warnings.ts";
 import { backedUpQuery } from "./backed-up-query.ts";
-import { AVAILABLE_NOW, allRows, feed, gate, sharedContext, sorted, temporaryDirectories, warningsOf } from "./kit.ts";
+import { AVAILABLE_NOW, allRows, feed, gate, sharedContext, sorted, temporaryDirectories } from "./kit.ts";
 
 const context = sharedContext();
 const newDirectory = temporaryDirectories();

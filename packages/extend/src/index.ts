@@ -116,6 +116,7 @@ export {
   UNKNOWN_TYPE,
   unscaledDecimal,
   userFunctionError,
+  warnOnce,
   withChecksum,
   withRetries,
   writeObject,

@@ -10,7 +10,9 @@ export const WARNING_LENGTH_MAX = 1000;
 
 /**
  * Has the driver log a warning, unless a task of the context has already sent the same text. It is cheap enough to call for
- * every row. Outside a task, it does nothing.
+ * every row. Outside a task, it does nothing. A task sends at most 16 warnings, of up to 1,000 characters each.
+ *
+ * @example warnOnce("the reader ignores the comments of this file")
  */
 export function warnOnce(message: string): void {
   const io = thread[RUNNING_TASK_IO];

@@ -7,6 +7,7 @@ import { compareValues as compareKeys } from "@volley/engine/lib/ordering.js";
 import { withRetries } from "@volley/engine/lib/retry.js";
 import { showValue } from "@volley/engine/lib/show-value.js";
 import { estimateSize } from "@volley/engine/lib/size-estimate.js";
+import { warnOnce } from "@volley/engine/lib/task-warnings.js";
 import { nullValueHint, separatorHint } from "@volley/engine/runtime/text/csv-hints.js";
 import { requireText } from "@volley/engine/runtime/text/file-signatures.js";
 import { formatRow } from "@volley/engine/runtime/text/format-row.js";
@@ -129,6 +130,7 @@ export {
   UNKNOWN_TYPE,
   unscaledDecimal,
   userFunctionError,
+  warnOnce,
   withChecksum,
   withRetries,
   writeObject,

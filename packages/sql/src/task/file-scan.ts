@@ -201,11 +201,13 @@ export async function stageParts(
 }
 
 /** Cuts scans of Parquet wherever the types of the selected columns change from one file to the next. */
-async function splitByTypes({ selected }: FileScanSpec, scans: Scan[], connection: KernelConnection): Promise<Scan[]> {
+async function splitByTypes(spec: FileScanSpec, scans: Scan[], connection: KernelConnection): Promise<Scan[]> {
+  const { stored, selected } = spec;
   const columns = selected.flatMap(({ column, isStored }) => (isStored ? [column] : []));
   if (columns.length === 0) return scans;
   const paths = new Set(scans.flatMap(({ files }) => files.map(({ localPath }) => localPath)));
-  const pathToConversions = await conversionsOf([...paths], columns, connection);
+  const table = structType([...stored, ...selected.map(({ column }) => column)]);
+  const pathToConversions = await conversionsOf([...paths], table, columns, connection);
   return scans.flatMap(({ reader, files }) => {
     const parts: Scan[] = [];
     for (const file of files) {

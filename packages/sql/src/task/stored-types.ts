@@ -1,5 +1,6 @@
 /** Reads the Parquet files of a table whose columns are missing or have other types in some of them. */
 
+import { childPath, warnOnce } from "volley/extend";
 import { fileList, NO_HIVE_PARTITIONING, quoteName, quoteString } from "../base/sql-text.js";
 import { type Field, fieldType, isFloat, isInteger, type SqlType, structType } from "../types/sql-type.js";
 import type { KernelConnection } from "./kernel.js";
@@ -12,9 +13,11 @@ export const MERGE_ADVICE = "Read the files with mergeSchema: true";
 /**
  * Returns the conversions of each file, by its path. Files with the same types get the same object, and only those may
  * share a scan: DuckDB casts all files of a scan to the types of the first one, which need not be the table's.
+ * Warns if a file has fields that the table lacks.
  */
 export async function conversionsOf(
   paths: readonly string[],
+  table: SqlType,
   columns: readonly Field[],
   connection: KernelConnection,
 ): Promise<Map<string, Conversions>> {
@@ -31,6 +34,7 @@ export async function conversionsOf(
   for (const [alike] of (await result.getRowsJS()) as [string[]][]) {
     const file = `read_parquet(${fileList([alike[0]!])}, ${NO_HIVE_PARTITIONING})`;
     const row = structType(await connection.columnsOf(`FROM ${file}`));
+    warnOfIgnoredFields(row, table);
     const types = columns.map(({ name }) => fieldType(row, [name]));
     const key = JSON.stringify(types.map((type) => type?.sql));
     const entries = columns.flatMap((column, index) =>
@@ -40,6 +44,24 @@ export async function conversionsOf(
     for (const path of alike) pathToConversions.set(path, typesToConversions.get(key)!);
   }
   return pathToConversions;
+}
+
+function warnOfIgnoredFields(row: SqlType, table: SqlType): void {
+  const ignored = missingFields(row, table);
+  if (ignored.length === 0) return;
+  const names = ignored.map((name) => `"${name}"`).join(", ");
+  warnOnce(`read.parquet ignores ${names}, which some files have but the first one lacks. ${MERGE_ADVICE}`);
+}
+
+/** Returns the paths of the struct fields that `stored` has and `type` lacks. */
+function missingFields(stored: SqlType, type: SqlType, path = ""): string[] {
+  if (stored.id !== type.id) return [];
+  return stored.children.flatMap((child, index) => {
+    const isField = stored.id === "STRUCT";
+    const known = isField ? fieldType(type, [child.name]) : type.children[index]?.type;
+    const at = isField ? childPath(path, child.name) : `${path}[]`;
+    return known === undefined ? [at] : missingFields(child.type, known, at);
+  });
 }
 
 /** Returns an expression that fails if the column is missing, or if the cast to the table's type rounds a value. */
