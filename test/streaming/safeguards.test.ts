@@ -115,7 +115,7 @@ it.each([1, 2])("fileSink rejects a checkpoint that was restored to %i batches e
   for (let batch = 0; batch < batches; batch++) await runOriginal();
   // The second attempt finds the batch in the offset log, as it would after a crash.
   for (let attempt = 0; attempt < 2; attempt++)
-    await expect(runBackup()).rejects.toThrow("remove batch-00000001 and all later batches");
+    await expect(runBackup()).rejects.toThrow(/remove batch-00000001 and all later batches(?!.*skipBatch)/s);
 
   for (let batch = 1; batch <= batches; batch++) rmSync(join(output, `batch-0000000${batch}`), { recursive: true });
   await runBackup();

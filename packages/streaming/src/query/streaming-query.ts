@@ -295,7 +295,9 @@ class RunningQuery implements StreamingQuery {
 function withRecovery(error: unknown, checkpointPath: string, openBatchId: number | undefined): unknown {
   if (!VolleyError.is(error) || error.code.startsWith("CHECKPOINT_")) return error;
   if (error.code === "FILE_DAMAGED" && error.details.path?.startsWith(`${checkpointPath}/`)) return error;
-  const skipping = openBatchId === undefined ? "" : `, or skip this batch's input with skipBatch: ${openBatchId}`;
+  // A batch that a restored checkpoint plans again may also have rows that the sink lacks, which skipping it would lose.
+  const canSkip = openBatchId !== undefined && error.code !== "OUTPUT_EXISTS";
+  const skipping = canSkip ? `, or skip this batch's input with skipBatch: ${openBatchId}` : "";
   const message = `${error.message}\nThe checkpoint keeps the state. Fix the cause and restart the query${skipping}.`;
   const extended = new VolleyError(error.code, message, { cause: error.cause, details: error.details });
   if (error.stack !== undefined) extended.stack = error.stack.replace(error.message, () => message);
