@@ -48,8 +48,11 @@ describe("arrayPooling", () => {
     await numbers.map(vectorOf).reduce((a) => a);
     const pairs = numbers.map((i): [number, Float64Array] => [i % 2, vectorOf(i)]);
     await pairs.reduceByKey((a) => a).count();
+    // The pool handles `map`, but not `from` with a callback.
+    await numbers.map((i) => Float64Array.from({ length: 16 }, () => i)).reduce((a) => a.map((v) => v));
     const site = expect.stringMatching(/^map at array-pooling.test.ts:\d+/);
-    await expect.poll(() => vc.summary().advice).toMatchObject([{ rule: "typed-array-per-row", site }]);
+    const advice = { rule: "typed-array-per-row", site };
+    await expect.poll(() => vc.summary().advice).toMatchObject([advice, advice]);
   });
 });
 

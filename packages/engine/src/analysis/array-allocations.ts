@@ -8,7 +8,7 @@ import { staticKeyOf } from "./function-tree.js";
 
 interface Allocation {
   readonly node: CallExpression | NewExpression;
-  /** `new T(x)`, `T.from(x)`, `x.map(f)` or `x.slice()`. The last two allocate a typed array if `x` is one. */
+  /** `new T(x)`, `T.from(x, f?)`, `x.map(f)` or `x.slice()`. The last two allocate a typed array if `x` is one. */
   readonly kind: "create" | "from" | "map" | "slice";
   /** `T` or `x`. */
   readonly subject: AnyNode;
@@ -37,17 +37,24 @@ export function functionsIn(values: readonly ValueInfo[]): FunctionInfo[] {
   return [...functions];
 }
 
-/** Whether a function, or one that it calls, constructs a typed array that may be too large for V8's heap. */
-export function constructsTypedArrays(value: ValueInfo): boolean {
+/**
+ * Whether a function, or one that it calls, constructs a typed array that may be too large for V8's heap. In a pipeline
+ * that has a pool, only the arrays that do not come from it count.
+ */
+export function constructsTypedArrays(value: ValueInfo, hasPool: boolean): boolean {
   return functionsIn([value]).some((info) =>
-    allocationsOf(info).some(({ kind }) => kind === "create" || kind === "from"),
+    allocationsOf(info).some(
+      (allocation) => (allocation.kind === "create" || allocation.kind === "from") && !(hasPool && canPool(allocation)),
+    ),
   );
 }
 
 /** Returns the function's source with its allocations taken from the pool, or undefined if it has none. */
 export function pooledSource(info: FunctionInfo): string | undefined {
   const { source } = info;
-  const allocations = allocationsOf(info).sort((a, b) => a.node.start - b.node.start || b.node.end - a.node.end);
+  const allocations = allocationsOf(info)
+    .filter(canPool)
+    .sort((a, b) => a.node.start - b.node.start || b.node.end - a.node.end);
   const { pool, receiver } = POOL_NAMES;
   if (allocations.length === 0 || allocations.length > ALLOCATIONS_MAX || source.includes(pool)) return undefined;
   const { base } = analyzeFunction(source).parsed!;
@@ -71,6 +78,11 @@ export function pooledSource(info: FunctionInfo): string | undefined {
   return print({ start: base, end: base + source.length });
 }
 
+/** The pool has no `from` that takes a callback. */
+function canPool({ node }: Allocation): boolean {
+  return node.arguments.length <= 1;
+}
+
 function allocationsOf(info: FunctionInfo): Allocation[] {
   return info.tree?.nodes.flatMap((node) => allocationOf(node, info) ?? []) ?? [];
 }
@@ -78,17 +90,17 @@ function allocationsOf(info: FunctionInfo): Allocation[] {
 function allocationOf(node: AnyNode, info: FunctionInfo): Allocation | undefined {
   if (node.type !== "NewExpression" && node.type !== "CallExpression") return undefined;
   const { callee, arguments: args } = node;
-  if (args.length > 1 || args[0]?.type === "SpreadElement" || isOptional(node)) return undefined;
+  if (args[0]?.type === "SpreadElement" || isOptional(node)) return undefined;
   const typeOf = (name: AnyNode) => POOLED_TYPES.find((type) => type.name === info.globalPath(name));
   if (node.type === "NewExpression") {
     const [type, length] = [typeOf(callee), args[0]];
-    if (type === undefined || length === undefined) return undefined;
+    if (type === undefined || length === undefined || args.length > 1) return undefined;
     const isSmall = length.type === "Literal" && Number(length.value) * type.BYTES_PER_ELEMENT <= HEAP_ARRAY_BYTES_MAX;
     return isSmall ? undefined : { node, kind: "create", subject: callee };
   }
   if (callee.type !== "MemberExpression" || callee.object.type === "Super") return undefined;
   const [kind, subject] = [staticKeyOf(callee), callee.object];
-  if (kind === "from") return typeOf(subject) && args.length === 1 ? { node, kind, subject } : undefined;
+  if (kind === "from") return typeOf(subject) && args.length > 0 ? { node, kind, subject } : undefined;
   if ((info.resolve(callee) ?? info.globalPath(callee)) !== undefined) return undefined;
   return (kind === "map" && args.length === 1) || (kind === "slice" && args.length === 0)
     ? { node, kind, subject }

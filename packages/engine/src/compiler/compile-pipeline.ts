@@ -262,9 +262,9 @@ class PipelineCompiler {
 
   #allocatingOperator(): Owner | undefined {
     const { chain, end } = this.#request;
-    if (this.#fired.has("arrayPooling")) return undefined;
+    const hasPool = this.#fired.has("arrayPooling");
     const owners = end.kind === "sink" && this.#isFold ? [...chain, end.sink] : chain;
-    return owners.find((owner) => this.#describe(owner).some(constructsTypedArrays));
+    return owners.find((owner) => this.#describe(owner).some((value) => constructsTypedArrays(value, hasPool)));
   }
 }
 
