@@ -28,6 +28,12 @@ describe("arrayPooling", () => {
     expect(await doubled.collect()).toEqual(Array.from({ length: ROWS }, (_, i) => vectorOf(2 * i)));
   });
 
+  it("returns the same results when typed arrays begin only after many plain ones", async () => {
+    const rows = vc.range(0, 3000, 1, 1).map((i) => (i < 2000 ? (Array(16).fill(i) as never) : vectorOf(i)));
+    const sum = await rows.map((x) => x.map((v) => 2 * v)).reduce((a, b) => b.map((v, d) => v + a[d]!));
+    expect(sum).toEqual(vectorOf(3000 * 2999));
+  });
+
   it("does not apply to a function that can keep an array", async () => {
     const kept: Float64Array[] = [];
     expect(await vectors().explain()).toContain("arrayPooling");

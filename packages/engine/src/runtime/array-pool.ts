@@ -23,6 +23,8 @@ const POOL_BYTES_MAX = 4 << 20;
 const FOLD_ARRAYS = 128;
 /** A state with more values than this is not searched. */
 const STATE_VALUES_MAX = 256;
+/** A pool that is still empty after this many calls is given up. */
+const EMPTY_CALLS_MAX = 1024;
 
 export class ArrayPool {
   readonly #sources: ReadonlyMap<string, string>;
@@ -33,6 +35,7 @@ export class ArrayPool {
   readonly #bufferToIndex = new Map<unknown, number>();
   #bytes = 0;
   #next = 0;
+  #emptyCalls = 0;
   #isOpen = builtinsAreUnmodified();
 
   /** `sources` pairs the source of each function with its rewritten source. */
@@ -63,6 +66,14 @@ export class ArrayPool {
       this.#copies.set(value, isSame ? value : (this.#compile({ ...template, text })(this) as UserFunction)(...values));
     }
     return this.#copies.get(value);
+  }
+
+  /**
+   * Whether a wrapper should call the rewritten copy. The pass cannot tell whether `map` is called on typed arrays, and
+   * on plain arrays the copy is about a quarter slower than the original.
+   */
+  wantsCall(): boolean {
+    return this.#arrays.length > 0 || (this.#isOpen && this.#emptyCalls++ < EMPTY_CALLS_MAX);
   }
 
   /** Called before each batch. Rows that are not plain data can run code that the pass has not seen. */

@@ -14,7 +14,7 @@ import { codeOf } from "./expressions.js";
 
 export const POOL = "$pool";
 /** The wrapper for `ArrayPool.bind`. Each binding gets its own copy of this code, so that V8 can inline it. */
-const RETHROW = "(f, original) => (...a) => { try { return f(...a); } catch (e) { original(...a); throw e; } }";
+const RETHROW = `(f, original) => (...a) => { if (!${POOL}.wantsCall()) return original(...a); try { return f(...a); } catch (e) { original(...a); throw e; } }`;
 
 /** Says what `b[i]` is: an element of an operator's `bindings`, or of its `lateBindings`. */
 export interface BindingRef {
