@@ -13,16 +13,8 @@ import {
   readStream,
   type WriteStreamOptions,
 } from "volley/streaming";
-import {
-  AVAILABLE_NOW,
-  addFile,
-  allRows,
-  savedLines,
-  sharedContext,
-  sorted,
-  temporaryDirectories,
-  warningsOf,
-} from "./kit.ts";
+import { warningsOf } from "../kit/warnings.ts";
+import { AVAILABLE_NOW, addFile, allRows, savedLines, sharedContext, sorted, temporaryDirectories } from "./kit.ts";
 
 const context = sharedContext();
 const newDirectory = temporaryDirectories();
