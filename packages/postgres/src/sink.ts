@@ -12,6 +12,7 @@ export type PostgresSinkOptions = Omit<SaveToPostgresOptions, "signal">;
 /** The fields of `SinkContext` that the sink uses. */
 interface CallingQuery {
   readonly queryId: string;
+  /** Without it, a checkpoint that was restored to the previous batch is not detected. A query always passes it. */
   readonly batchTimeMs?: number;
   readonly signal: AbortSignal;
 }
@@ -29,8 +30,8 @@ const runToBatches = new WeakMap<AbortSignal, Map<string, number>>();
 
 /**
  * Creates a streaming sink that writes each batch as `saveToPostgres` does, exactly once. The transaction that writes the
- * rows also records the batch id in the table `volley_streaming_batches`, which it creates in the target's schema, so a
- * batch that is repeated after a crash is skipped.
+ * rows also records the batch's id and time in the table `volley_streaming_batches`, which it creates in the target's
+ * schema, so a batch that is repeated after a crash is skipped.
  *
  * @throws the errors of `saveToPostgres`, from the query
  * @throws OUTPUT_EXISTS from the query, if the table has batches that a restored checkpoint lacks

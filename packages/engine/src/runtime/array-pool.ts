@@ -23,7 +23,7 @@ const POOL_BYTES_MAX = 4 << 20;
 const FOLD_ARRAYS = 128;
 /** A state with more values than this is not searched. */
 const STATE_VALUES_MAX = 256;
-/** A pool that is still empty after this many calls is given up. */
+/** If the pool is still empty after this many calls, the task calls the original functions from then on. */
 const EMPTY_CALLS_MAX = 1024;
 
 export class ArrayPool {
@@ -70,7 +70,8 @@ export class ArrayPool {
 
   /**
    * Whether a wrapper should call the rewritten copy. The pass cannot tell whether `map` is called on typed arrays, and
-   * on plain arrays the copy is about a quarter slower than the original.
+   * on plain arrays the copy is about a quarter slower than the original. Switching between the two is safe at any call,
+   * because the functions are pure and the original never uses the pool.
    */
   wantsCall(): boolean {
     return this.#arrays.length > 0 || (this.#isOpen && this.#emptyCalls++ < EMPTY_CALLS_MAX);

@@ -40,7 +40,8 @@ const SAVE_METHODS = {
  * S3 cannot rename, so there a batch is complete once its `_SUCCESS` object exists.
  *
  * @throws INVALID_ARGUMENT from `writeStream`, if the format cannot store a field of `schema`
- * @throws OUTPUT_EXISTS from the query, if the directory has the batches of another checkpoint, or batches that a restored checkpoint lacks
+ * @throws OUTPUT_EXISTS from the query, if the directory has the batches of another checkpoint, or batches that a
+ *   restored checkpoint lacks
  * @example fileSink("orders", { format: "parquet", schema: Order, partitionBy: ["day"] })
  */
 export function fileSink<T = unknown>(path: string | URL, options?: FileSinkOptions<T>): Sink<T> {

@@ -14,7 +14,7 @@ import { codeOf } from "./expressions.js";
 
 export const POOL = "$pool";
 /** The wrapper for `ArrayPool.bind`. Each binding gets its own copy of this code, so that V8 can inline it. */
-const RETHROW = `(f, original) => (...a) => { if (!${POOL}.wantsCall()) return original(...a); try { return f(...a); } catch (e) { original(...a); throw e; } }`;
+const POOL_WRAPPER = `(f, original) => (...a) => { if (!${POOL}.wantsCall()) return original(...a); try { return f(...a); } catch (e) { original(...a); throw e; } }`;
 
 /** Says what `b[i]` is: an element of an operator's `bindings`, or of its `lateBindings`. */
 export interface BindingRef {
@@ -182,7 +182,7 @@ export class FunctionBuilder {
         out.line('"use strict";');
         if (this.pooledSources !== undefined) {
           out.line(`const ${POOL} = t.arrayPool(${JSON.stringify(this.pooledSources)});`);
-          for (const at of this.bindings.keys()) out.line(`const $b${at} = ${POOL}.bind(b[${at}], ${RETHROW});`);
+          for (const at of this.bindings.keys()) out.line(`const $b${at} = ${POOL}.bind(b[${at}], ${POOL_WRAPPER});`);
         } else if (this.bindings.length > 0)
           out.line(`const ${this.bindings.map((_, at) => `$b${at} = b[${at}]`).join(", ")};`);
         out.line(this.#function.declaration());
