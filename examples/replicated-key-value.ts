@@ -44,17 +44,18 @@ async function ask(server: ChildProcess, request: Request | Options): Promise<un
   return answer;
 }
 
-async function freeUrl(): Promise<string> {
-  const server = createServer().listen(0, "127.0.0.1");
-  await once(server, "listening");
-  const { port } = server.address() as AddressInfo;
-  await once(server.close(), "close");
-  return `http://127.0.0.1:${port}`;
+/** Holds all the ports at once, because the system may hand out a port again as soon as it is closed. */
+async function freeUrls(ids: string[]): Promise<Record<string, string>> {
+  const servers = ids.map(() => createServer().listen(0, "127.0.0.1"));
+  await Promise.all(servers.map((server) => once(server, "listening")));
+  const ports = servers.map((server) => (server.address() as AddressInfo).port);
+  await Promise.all(servers.map((server) => once(server.close(), "close")));
+  return Object.fromEntries(ids.map((id, index) => [id, `http://127.0.0.1:${ports[index]}`]));
 }
 
 async function demonstrate(protocol: "raft" | "paxos"): Promise<void> {
   const root = await mkdtemp(join(tmpdir(), "volley-key-value-"));
-  const peers = { a: await freeUrl(), b: await freeUrl(), c: await freeUrl() };
+  const peers = await freeUrls(["a", "b", "c"]);
   const secret = randomUUID();
   const servers = new Map(Object.keys(peers).map((id) => [id, fork(fileURLToPath(import.meta.url), ["serve"])]));
   const exits = [...servers.values()].map((server) => once(server, "exit"));

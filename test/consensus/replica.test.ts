@@ -8,7 +8,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { VolleyError } from "volley";
 import { type Replica, type ReplicaOptions, startReplica } from "volley/consensus";
 import { Authority } from "../kit/certificates.js";
-import { freePort } from "./ports.js";
+import { freePort } from "../kit/free-port.js";
 
 /** A list of all commands. The result is the list's new length. A command that is an Error is thrown. */
 type Options = ReplicaOptions<unknown[], unknown, number>;

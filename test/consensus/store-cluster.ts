@@ -9,7 +9,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Pool } from "undici";
 import type { ReplicaStatus } from "volley/consensus";
-import { freePort } from "./ports.js";
+import { freePort } from "../kit/free-port.js";
 
 /** "put" and "append" return the previous value. */
 export interface StoreRequest {

@@ -4,7 +4,7 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import * as consensus from "volley/consensus";
-import { freePort } from "../consensus/ports.ts";
+import { freePort } from "../kit/free-port.ts";
 
 export const CONSENSUS_NAMES = [...Object.keys(consensus).filter((name) => name !== "default"), "replica"];
 
