@@ -17,6 +17,7 @@ import { INSTALL_TIMEOUT_MS } from "../kit/install.ts";
 import { appears, blockUntil, temporaryDirectory } from "../kit/marker-files.ts";
 import { type Postgres, startPostgres } from "../kit/postgres.ts";
 import { PACKAGE_ENTRY } from "../kit/script-process.ts";
+import { warningsOf } from "../kit/warnings.ts";
 import { backedUpQuery } from "../streaming/backed-up-query.ts";
 
 const POLL = { timeout: 30_000 };
@@ -448,10 +449,32 @@ describe("the streaming sink", () => {
   it("rejects a checkpoint that was restored to one batch earlier", async () => {
     await sql("CREATE TABLE restored (n int)");
     const sink = postgresSink<{ n: number }>({ url, table: "restored" });
-    const { runOriginal, runBackup } = await backedUpQuery(vc, sink, (n) => ({ n }), temporaryDirectory);
+    const { runOriginal, runBackup, runBackupWithoutRows } = await backedUpQuery(
+      vc,
+      sink,
+      (n) => ({ n }),
+      temporaryDirectory,
+    );
     await runOriginal();
+    await expect(runBackupWithoutRows()).rejects.toMatchObject({ code: "OUTPUT_EXISTS" });
     await expect(runBackup()).rejects.toMatchObject({ code: "OUTPUT_EXISTS" });
     expect(await sql("SELECT count(*) FROM restored")).toBe("2");
+    await sql("DROP TABLE volley_streaming_batches");
+  });
+
+  it("warns if it skips a batch whose time it was not given, and does not record an empty batch", async () => {
+    await sql("CREATE TABLE untimed (n int)");
+    const warnings = warningsOf(vc);
+    const writeInNewRun = (rows: { n: number }[]) => {
+      const query = { queryId: "untimed", signal: new AbortController().signal };
+      return postgresSink({ url, table: "untimed" }).addBatch(vc.parallelize(rows, 1), 0, query);
+    };
+    await writeInNewRun([]);
+    await writeInNewRun([{ n: 1 }]);
+    expect(warnings).toEqual([]);
+    await writeInNewRun([{ n: 2 }]);
+    await expect.poll(() => warnings, POLL).toEqual([expect.stringContaining("skips batch 0")]);
+    expect(await sql("SELECT sum(n) FROM untimed")).toBe("1");
     await sql("DROP TABLE volley_streaming_batches");
   });
 

@@ -241,12 +241,21 @@ it("reports the records that arrive during a batch as lag, and draining does not
 it("kafkaSink rejects a checkpoint that was restored to an earlier batch", async () => {
   await broker.run("create", "restored");
   const kafka = kafkaSink({ bootstrapServers: broker.address, topic: "restored", transactionalId: "restored" });
-  const { runOriginal, runBackup } = await backedUpQuery(context(), kafka, (n) => ({ value: `${n}` }), newDirectory);
+  const toMessage = (n: number) => ({ value: `${n}` });
+  const { runOriginal, runBackup, runBackupWithoutRows } = await backedUpQuery(
+    context(),
+    kafka,
+    toMessage,
+    newDirectory,
+  );
   for (let batchesBehind = 1; batchesBehind <= 2; batchesBehind++) {
     await runOriginal();
+    await expect(runBackupWithoutRows()).rejects.toMatchObject({ code: "OUTPUT_EXISTS" });
     await expect(runBackup()).rejects.toMatchObject({ code: "OUTPUT_EXISTS" });
   }
-  expect(await broker.run("read", "restored", "read_committed")).toHaveLength(4);
+  // The original's last run has read all the input up to 4.
+  const written = await broker.run("read", "restored", "read_committed");
+  expect(written.map((line) => Number(line.split(" ")[2])).sort()).toEqual(range(0, 5));
 });
 
 it("aborts the transaction of a partition that has an invalid row", async () => {

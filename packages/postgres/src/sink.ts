@@ -1,6 +1,7 @@
 /** A sink for `volley/streaming`. It matches that library's `Sink` by its shape, so neither library loads the other. */
 
 import { type RDD, VolleyError } from "volley";
+import { postEvent } from "volley/extend";
 import type { Table } from "./catalog.js";
 import type { Connection } from "./connection.js";
 import { invalid, type SaveToPostgresOptions, upsertKey, validateOptions } from "./options.js";
@@ -12,7 +13,7 @@ export type PostgresSinkOptions = Omit<SaveToPostgresOptions, "signal">;
 /** The fields of `SinkContext` that the sink uses. */
 interface CallingQuery {
   readonly queryId: string;
-  /** Without it, a checkpoint that was restored to the previous batch is not detected. A query always passes it. */
+  /** A query always passes it. Without it, a repeated batch cannot be told from a restored one, which causes a warning. */
   readonly batchTimeMs?: number;
   readonly signal: AbortSignal;
 }
@@ -42,15 +43,21 @@ export function postgresSink<T extends object>(given: PostgresSinkOptions): Post
   const mode = given.mode ?? (given.key === undefined ? "append" : "upsert");
   const options = { ...given, mode, key: given.key && upsertKey("postgresSink", { ...given, mode }) };
   upsertKey("postgresSink", options);
+  /** The signal of each run of a query whose checkpoint has been compared with the table. */
+  const checkedRuns = new WeakSet<AbortSignal>();
   return {
     async addBatch(rdd, batchId, query) {
       if (query?.queryId === undefined)
         throw invalid("postgresSink needs all three arguments of addBatch. Pass it to writeStream, or pass them on");
       const written = runToBatches.get(query.signal) ?? new Map<string, number>();
       runToBatches.set(query.signal, written);
-      if (mode !== "overwrite" && (await rdd.isEmpty())) return;
+      const hasNothingToWrite = mode !== "overwrite" && (await rdd.isEmpty());
+      // After a restore, empty batches could pass the last written id unnoticed, and later ones would repeat rows.
+      if (hasNothingToWrite && checkedRuns.has(query.signal)) return;
       await saveRows(rdd, { ...options, signal: query.signal }, "postgresSink", async (connection, table) => {
         const isNew = await recordBatch(connection, table, query, batchId);
+        checkedRuns.add(query.signal);
+        if (hasNothingToWrite) return false;
         // Several URLs and names can mean the same table.
         const [{ database }] = await connection.query<[{ database: string }]>(
           "SELECT concat(extract(epoch FROM pg_postmaster_start_time()), current_database()) AS database",
@@ -60,6 +67,12 @@ export function postgresSink<T extends object>(given: PostgresSinkOptions): Post
         if (!isNew && written.get(target) === batchId)
           throw invalid(`postgresSink: a query can write each batch to the table ${options.table} only once`);
         written.set(target, batchId);
+        if (!isNew && query.batchTimeMs === undefined) {
+          const message =
+            `postgresSink skips batch ${batchId}, because ${table.name} has a batch with that id. If the checkpoint was ` +
+            "restored from a backup, its rows are lost. Pass batchTimeMs on to addBatch, so that the sink can detect that";
+          postEvent(rdd.context, { kind: "log", level: "warn", message });
+        }
         return isNew;
       });
     },

@@ -35,6 +35,7 @@ export interface KafkaMessage {
  * batch skips the partitions that were committed. It needs the package `@platformatic/kafka` 1.x.
  *
  * @throws KAFKA_FAILED from the query, if no broker is reachable or a record is rejected
+ * @throws OUTPUT_EXISTS from the query, if the topic has batches that a restored checkpoint lacks
  * @throws INVALID_DATA from the query, if a key or a value is neither a string nor bytes
  * @example kafkaSink({ bootstrapServers: "localhost:9092", topic: "views", transactionalId: "view-counter" })
  */
@@ -44,11 +45,14 @@ export function kafkaSink(options: KafkaSinkOptions): Sink<KafkaMessage> {
   const cluster = parseCluster(options, "kafkaSink");
   requireText(topic, "kafkaSink: topic");
   requireText(transactionalId, "kafkaSink: transactionalId");
+  let previousBatch: string | undefined;
   const sink: Sink<KafkaMessage> & AttachableSink = {
     [DESTINATION]: `kafka ${transactionalId} ${topic}`,
-    addBatch(rdd, batchId, query) {
+    async addBatch(rdd, batchId, query) {
       const { queryId, numPartitions, batchTimeMs } = currentQuery(rdd.context, "kafkaSink");
-      const target = { cluster, topic, transactionalId, queryId, batchId, batchTimeMs };
+      // After a restore, empty batches could pass the last written id unnoticed, and later ones would repeat rows.
+      const checksEmptyPartitions = previousBatch !== `${queryId} ${batchId - 1}`;
+      const target = { cluster, topic, transactionalId, queryId, batchId, batchTimeMs, checksEmptyPartitions };
       // A repeated batch may be partitioned differently, for example on more cores. Its rows must still fall into the
       // same transactions, or skipping the committed ones would repeat some rows and lose others.
       const rows = rdd.keyBy(hashMessage).partitionBy(numPartitions).values();
@@ -56,10 +60,11 @@ export function kafkaSink(options: KafkaSinkOptions): Sink<KafkaMessage> {
       const warn = (message: string) =>
         postEvent(rdd.context, { kind: "log", level: "warn", message: `kafkaSink ${message}` });
       // A task cannot read its rows twice, so the driver repeats the job. The committed partitions are skipped.
-      return retrying(cluster, describeWrite(target), { signal: query?.signal, warn }, async () => {
+      await retrying(cluster, describeWrite(target), { signal: query?.signal, warn }, async () => {
         const [failure] = await failures.collect();
         if (failure !== undefined) throw new Error(failure);
       });
+      previousBatch = `${queryId} ${batchId}`;
     },
   };
   return sink;

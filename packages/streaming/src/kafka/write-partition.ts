@@ -16,6 +16,8 @@ export interface BatchTarget {
   readonly queryId: string;
   readonly batchId: number;
   readonly batchTimeMs: number;
+  /** Whether a partition without rows also checks that its marker is not ahead of the checkpoint. */
+  readonly checksEmptyPartitions: boolean;
 }
 
 type Transaction = Awaited<ReturnType<Producer["beginTransaction"]>>;
@@ -54,19 +56,23 @@ export async function writePartition(
       throw kafkaFailure(target.cluster, describeWrite(target), error);
     }
   };
+  const createWriter = () => {
+    const created = new PartitionWriter(target, task.partitionId);
+    task.addTaskCompletionListener(() => created.close());
+    return created;
+  };
   for (const messages of groupMessages(target.topic, rows)) {
     let isCommitted = false;
     const failure = await attempt(async () => {
       if (writer === undefined) {
-        const created = new PartitionWriter(target, task.partitionId);
-        task.addTaskCompletionListener(() => created.close());
-        writer = created;
-        isCommitted = !(await created.begin());
+        writer = createWriter();
+        isCommitted = !(await writer.begin());
       }
       if (!isCommitted) await writer.send(messages);
     });
     if (isCommitted || failure.length > 0) return failure;
   }
+  if (writer === undefined && target.checksEmptyPartitions) return attempt(() => createWriter().isUnwritten());
   return attempt(() => writer?.commit());
 }
 
@@ -98,6 +104,11 @@ class PartitionWriter {
   async begin(): Promise<boolean> {
     // This fences earlier attempts and completes or aborts their transaction, so the offset cannot change afterwards.
     this.#transaction = await this.#producer.beginTransaction();
+    return this.isUnwritten();
+  }
+
+  /** Returns false if this batch is committed. Throws OUTPUT_EXISTS if a batch that the checkpoint lacks is. */
+  async isUnwritten(): Promise<boolean> {
     const { topic, batchId } = this.#target;
     await this.#group.metadata({ topics: [topic], autocreateTopics: true });
     const committed = await this.#group.listCommittedOffsets({ topics: [{ topic, partitions: [0] }] });
