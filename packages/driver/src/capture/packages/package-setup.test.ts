@@ -1,4 +1,6 @@
+import { runInNewContext } from "node:vm";
 import { expect, it } from "vitest";
+import { packageAccesses, sourceWords } from "./package-accesses.js";
 import { configuredPackages } from "./package-setup.js";
 
 const setUp = (source: string) => configuredPackages(source, (specifier) => !specifier.startsWith("."));
@@ -28,6 +30,13 @@ it("finds packages whose decorators are called by hand", () => {
     "inversify",
   ]);
   expect(setUp(`import debug from "debug"; debug("app")("started"); const f = curry(g)(x);`)).toEqual([]);
+});
+
+it("scans a source with an inline source map of megabytes", () => {
+  const source = `import { a } from "a"; import "b"; a.c();\n//# sourceMappingURL=data:;base64,${"QUFD".repeat(1 << 19)}`;
+  const scan = () => [setUp(source), packageAccesses(source, () => true).touches.length, sourceWords(source).called];
+  // A pattern that is quadratic in the length of a word would run for hours, and only this timeout can interrupt it.
+  expect(runInNewContext("scan()", { scan }, { timeout: 30_000 })).toEqual([["b"], 1, new Set(["c"])]);
 });
 
 it("does not treat ordinary use of a package as setup", () => {

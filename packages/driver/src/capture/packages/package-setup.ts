@@ -22,8 +22,11 @@ export function configuredPackages(source: string, isPackage: (specifier: string
 /** Matches the helpers that compilers emit for decorators: `__decorate([IsInt()], Dto.prototype, "age")`. */
 const DECORATE = /\b_*(?:ts_)?decorate(?:Class|Element)?\(/;
 
-/** Matches the same calls in minified code: `a([b()],C.prototype,"age",2)`, `C=a([b()],C)`. */
-const MINIFIED = /\)\],\s*[\w$]+\.prototype,\s*["']|([\w$]+)=[\w$]+\(\[[^;]{1,500}\)\],\1\)/;
+/**
+ * Matches the same calls in minified code: `a([b()],C.prototype,"age",2)`, `C=a([b()],C)`. Without the lookbehind, the
+ * time is quadratic in the length of a word, such as an inline source map.
+ */
+const MINIFIED = /\)\],\s*[\w$]+\.prototype,\s*["']|(?<![\w$])([\w$]+)=[\w$]+\(\[[^;]{1,500}\)\],\1\)/;
 
 /** Matches decorators that are applied manually: `Type(() => Leg)(Animal.prototype, "legs")`, `Entity()(Animal)`. */
 const MANUAL_DECORATOR = /\)\(\s*[\w$]+\s*[.,)]/;
