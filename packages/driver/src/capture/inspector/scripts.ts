@@ -136,7 +136,7 @@ export interface LocatedFunction {
  * Lists script names from V8's coverage counters. This is tens of times faster than the Debugger domain, which hashes
  * every source first. It is still memoized, because V8 also lists every function.
  */
-export const scriptNames = memoizePerCapture(countedScripts);
+const scriptNames = memoizePerCapture(countedScripts);
 
 /** The script of a function. V8 is asked once for each script. */
 export function scriptOf(located: LocatedFunction, inspector: Inspector): Script | undefined {

@@ -22,6 +22,10 @@ it("finds calls and writes to package members anywhere in a source", () => {
     touched(`import b from "handlebars";\nclass Views { constructor() {\n b.registerHelper("a", String);\n} }`),
   ).toEqual(["registerHelper;"]);
   expect(touched(`var a=require("numeral");!function(){a.locale("de")}();`)).toContain("locale;");
+  expect(touched(`import a from "axios"; a.defaults.headers[names[0]].type = 1; f(a.all[0] === 1);`)).toEqual([
+    "defaults.headers.*=",
+    "all",
+  ]);
   expect(touched(`import A from "amounts"; const one = new A(1);`)).toEqual([]);
   expect(touched(`import { own } from "./own.js"; own.start();`)).toEqual([]);
 });
@@ -36,6 +40,7 @@ it("finds packages that a source passes to other code", () => {
       `const __vite_ssr_import_0__ = await __vite_ssr_import__("moment", {}); setup((0,__vite_ssr_import_0__.default), 1);`,
     ),
   ).toEqual(["moment"]);
+  expect(escaping(`const luxon_1 = require("luxon"); const settings = luxon_1.Settings;`)).toEqual(["luxon"]);
   expect(escaping(`import _ from "lodash"; words.map(_.trim);`)).toEqual([]);
   expect(escaping(`import p from "pluralize"; const { addIrregularRule } = p;`)).toEqual(["pluralize"]);
   expect(escaping(`export { default as pluralize } from "pluralize";`)).toEqual(["pluralize"]);

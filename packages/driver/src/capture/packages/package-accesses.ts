@@ -6,6 +6,9 @@
 
 import { importedNames } from "../modules/imported-names.js";
 
+/** Ends the path of a write to a computed member: `axios.defaults.headers.common["Accept"] = type`. */
+export const COMPUTED_MEMBER = "*";
+
 export interface PackageAccess {
   readonly specifier: string;
   /**
@@ -18,6 +21,8 @@ export interface PackageAccess {
   readonly isStatement: boolean;
   /** The call is passed another value from the same package: `yup.addMethod(yup.string, "phone", check)`. */
   readonly takesPackageValue: boolean;
+  /** The member is read as a value, so it may be changed under another name: `const options = axios.defaults`. */
+  readonly escapes: boolean;
 }
 
 export interface PackageAccesses {
@@ -44,8 +49,6 @@ const WRITER = /\b(?:Object|Reflect)\.(?:assign|define\w+|set)\(\s*$/;
 const AFTER_NEW = /\bnew\s+$/;
 /** The names that compilers generate for module objects: `luxon_1.Settings`, `_luxon.Settings`. */
 const MODULE = /^(?:__vite_ssr_import_\d+__|import_[\w$]+|_[\w$]+|[\w$]+_\d+)$/;
-/** Matches the text before an argument of a call statement, such as `setup(`. */
-const BEFORE_ARGUMENT = /(?:^|[;{})\n])\s*(?:await\s+)?(?:\(0,\s*)?[\w$.]+\)?\((?:[^()]|\(0,[^()]*\))*(?:\(0,\s*)?$/;
 /** With `const type = Type(() => Leg); type(Animal.prototype, "legs")`, any call may have returned the decorator. */
 const DECORATES = /(?<!\b(?:Object|Reflect)\.\w+)\(\s*[\w$]+\.prototype\s*,/;
 const LOOKBEHIND_CHARS = 60;
@@ -68,18 +71,20 @@ export function packageAccesses(source: string, isPackage: (specifier: string) =
     const [, name = "", members = "", next = ""] = match;
     const before = used.slice(Math.max(0, match.index - LOOKBEHIND_CHARS), match.index);
     if (AFTER_NEW.test(before)) continue;
-    const path = members.match(/[\w$]+/g) ?? [];
+    const path: string[] = members.match(/[\w$]+/g) ?? [];
+    if (next.startsWith("[")) path.push(COMPUTED_MEMBER);
     const isWritten = path.length > 0 && next !== "" && next !== "(";
     const isWriter = WRITER.test(before);
-    const isOfModule = path.length === 1 && MODULE.test(name) && BEFORE_ARGUMENT.test(before);
-    const isWhole = next === "" && (path.length === 0 || isOfModule);
+    const isImportedName = path.length === 0 || (path.length === 1 && MODULE.test(name));
+    const escapes = next === "" && isValue(before, used.slice(match.index + name.length + members.length));
     for (const specifier of names.get(name) ?? []) {
-      if (isWhole && isValue(before, used.slice(match.index + name.length + members.length))) escaping.add(specifier);
+      if (escapes && isImportedName) escaping.add(specifier);
       const isStatement = next === "(" && (decorates || STATEMENT.test(before));
       const takesPackageValue = isStatement && isOwn(specifier, used.slice(match.index + match[0].length));
       touches.push({
         specifier,
         takesPackageValue,
+        escapes: escapes && !isImportedName,
         path: path.length === 0 ? [name] : path,
         isWritten: isWritten || isWriter,
         isStatement,
@@ -104,16 +109,19 @@ function isValue(before: string, after: string): boolean {
 /** Returns a test for whether a call's first argument, at the start of `text`, is a name from the same package. */
 function ownNames(names: ReadonlyMap<string, readonly string[]>): (specifier: string, text: string) => boolean {
   return (specifier, text) =>
-    names.get(/^\s*([\w$]+)/.exec(text.slice(0, LOOKBEHIND_CHARS))?.[1] ?? "")?.includes(specifier) === true;
+    names.get(/^\s*(?:\(0,\s*)?([\w$]+)/.exec(text.slice(0, LOOKBEHIND_CHARS))?.[1] ?? "")?.includes(specifier) ===
+    true;
 }
 
 /** Keywords that appear in import clauses and are not names. */
 const IMPORT_KEYWORDS = new Set(["as", "default", "type", "const", "let", "var"]);
 
+const COMPUTED = String.raw`(?:\[(?:[^[\]\n]|\[[^[\]\n]*\])+\][\w$.]*\s*)*`;
+
 function useOf(names: readonly string[]): RegExp {
   const escaped = names.map((name) => name.replaceAll("$", "\\$"));
   return new RegExp(
-    `(?<![\\w$"'/-]|(?<!\\.\\.)\\.)(${escaped.join("|")})(?![\\w$"'/-])((?:\\s*\\??\\.\\s*[\\w$]+)*)\\)?\\s*(\\(|[-+*/|&?]{0,2}=(?![=>]))?`,
+    `(?<![\\w$"'/-]|(?<!\\.\\.)\\.)(${escaped.join("|")})(?![\\w$"'/-])((?:\\s*\\??\\.\\s*[\\w$]+)*)\\)?\\s*(\\(|${COMPUTED}[-+*/|&?]{0,2}=(?![=>]))?`,
     "g",
   );
 }

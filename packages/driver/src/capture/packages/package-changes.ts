@@ -17,7 +17,13 @@ import { scriptPath } from "../inspector/scripts.js";
 import { isPackageFile, loadedExports, packageDirectory, packageRoot } from "../modules/module-refs.js";
 import { readMember } from "../modules/module-values.js";
 import { isGlobalName } from "../values/globals.js";
-import { type PackageAccess, packageAccesses, type SourceWords, sourceWords } from "./package-accesses.js";
+import {
+  COMPUTED_MEMBER,
+  type PackageAccess,
+  packageAccesses,
+  type SourceWords,
+  sourceWords,
+} from "./package-accesses.js";
 
 /** One use of a package in a user's source file. */
 interface Use {
@@ -59,13 +65,12 @@ export function packageChangesOf(root: string, inspector: Inspector): PackageCha
   let [isChanged, isDeliberate] = [false, false];
   for (const { specifier, path, touch } of rootToUses.get(root) ?? []) {
     const holders = holdersIn(specifier, path);
-    const found =
-      touch === undefined
-        ? holders?.map((holder) => changes.byAnyOf(holder, sourcesWords())).includes(true)
-        : changes.byAccess(holders, touch);
-    if (found !== true) continue;
-    isChanged = true;
-    isDeliberate ||= touch === undefined || touch.isStatement || touch.isWritten;
+    if (touch !== undefined && changes.byAccess(holders, touch)) {
+      isChanged = true;
+      isDeliberate ||= touch.isStatement || touch.isWritten;
+    }
+    for (const holder of escapingObjects(holders ?? [], touch))
+      if (changes.byAnyOf(holder, sourcesWords())) [isChanged, isDeliberate] = [true, true];
   }
   return { roots: isChanged ? changes.roots.add(root) : new Set(), isDeliberate };
 }
@@ -79,6 +84,28 @@ function holdersIn(specifier: string, path: string): readonly object[] | undefin
   if (exported === undefined) return undefined;
   const members = Object.keys(exported).map((name) => readMember(exported, name).value);
   return [...new Set([exported, ...members.filter(isHolder)])];
+}
+
+/** Returns the objects that the program may use under names of its own. */
+function escapingObjects(exported: readonly object[], touch: PackageAccess | undefined): readonly object[] {
+  if (touch === undefined) return exported;
+  const members = touch.escapes ? membersAt(exported, touch.path) : [];
+  return members.map(({ value }) => value).filter(isHolder);
+}
+
+/** Follows a member path from each of the objects, and returns the values that it finds with their holders. */
+function membersAt(exported: readonly object[], path: readonly string[]): { value: unknown; holder: object }[] {
+  let holders = exported;
+  for (const name of path.slice(0, -1)) {
+    const found = holders.map((holder) => memberOf(holder, name)?.value).filter(isHolder);
+    if (found.length > 0) holders = found;
+    else if (name !== "default") return [];
+  }
+  const last = path.at(-1) ?? "";
+  return holders.flatMap((holder) => {
+    const member = last === COMPUTED_MEMBER ? {} : memberOf(holder, last);
+    return member === undefined ? [] : [{ value: member.value, holder }];
+  });
 }
 
 function sourcesWords(): readonly SourceWords[] {
@@ -109,18 +136,8 @@ class Changes {
   ): boolean {
     // A module that cannot be inspected may do anything.
     if (exported === undefined) return isStatement;
-    let holders = exported;
-    for (const name of path.slice(0, -1)) {
-      const found = holders.map((holder) => memberOf(holder, name)?.value).filter(isHolder);
-      if (found.length > 0) holders = found;
-      else if (name !== "default") return false;
-    }
-    const last = path.at(-1) ?? "";
-    const members = holders.flatMap((holder) => {
-      const member = memberOf(holder, last);
-      return member === undefined ? [] : [{ value: member.value as unknown, holder }];
-    });
-    if (isWritten) for (const holder of holders) if (memberOf(holder, last) !== undefined) this.#recordWritten(holder);
+    const members = membersAt(exported, path);
+    if (isWritten) for (const { holder } of members) this.#recordWritten(holder);
     if (isWritten) return members.length > 0;
     if (takesPackageValue && members.some(({ value }) => writesToParameter(value))) return true;
     return members.some(({ value, holder }) => this.#writes(value, isStatement ? DEPTH_MAX : 1, holder));
@@ -134,7 +151,8 @@ class Changes {
       at = Object.getPrototypeOf(at) as object | null
     ) {
       for (const [name, { value, set }] of Object.entries(Object.getOwnPropertyDescriptors(at))) {
-        const isSetting = set !== undefined || (!isHolder(value) && name !== "name" && name !== "length");
+        const isSetting =
+          set !== undefined || (typeof value !== "function" && !["name", "length", "prototype"].includes(name));
         if (isSetting && sources.some(({ assigned }) => assigned.has(name))) return true;
         if (typeof value !== "function" || !sources.some(({ all }) => all.has(name))) continue;
         if (this.#writes(value, sources.some(({ called }) => called.has(name)) ? DEPTH_MAX : 1, holder)) return true;
@@ -266,15 +284,18 @@ function writesToParameter(fn: unknown): boolean {
 }
 
 const MEMBER_WRITTEN = String.raw`(?:\.[\w$]+|\[[^\]]+\])+\s*(?:[-+*/|&?]{0,2}=(?![=>])|\.(?:push|unshift|splice|set|add)\()`;
-const WRITES_TO_THIS = new RegExp(`\\bthis${MEMBER_WRITTEN}`);
+/** Matches `self` in `var self = this`. */
+const ALIAS_OF_THIS = /(?<![\w$.])[\w$]+(?=\s*=\s*this\s*[;,)\n])/g;
 
 /** Whether a function assigns to or mutates an outer variable, or passes one to a callback parameter. */
 function writesOutside(text: string, analysis: FunctionAnalysis): boolean {
   const { free, parsed, info } = analysis;
   if (free === undefined || parsed === undefined) return false;
-  if (info.kind !== "arrow" && WRITES_TO_THIS.test(text)) return true;
+  const receivers = info.kind === "arrow" ? [] : ["this", ...(text.match(ALIAS_OF_THIS) ?? [])];
   const own = parsed.node.id?.name;
-  if (own !== undefined && new RegExp(`\\b${own.replaceAll("$", "\\$")}${MEMBER_WRITTEN}`).test(text)) return true;
+  if (own !== undefined) receivers.push(own);
+  if (receivers.some((name) => new RegExp(`\\b${name.replaceAll("$", "\\$")}${MEMBER_WRITTEN}`).test(text)))
+    return true;
   for (const [name, uses] of free.names) {
     if (isGlobalName(name)) continue;
     if (uses.some(isMutation)) return true;
@@ -282,6 +303,9 @@ function writesOutside(text: string, analysis: FunctionAnalysis): boolean {
   }
   const isOutside = (node: AnyNode | undefined): boolean =>
     node?.type === "Identifier" && free.names.has(node["name"] as string) && !isGlobalName(node["name"] as string);
+  // Compiled CommonJS has `exports.config` for an exported variable `config`.
+  const isBelowOutside = (node: AnyNode | undefined): boolean =>
+    node?.type === "MemberExpression" ? isBelowOutside(node["object"] as AnyNode) : isOutside(node);
   return [...nodesOf(parsed.node)].some((node) => {
     if (node.type !== "CallExpression") return false;
     const [callee, args] = [node["callee"] as AnyNode, node["arguments"] as AnyNode[]];
@@ -290,7 +314,7 @@ function writesOutside(text: string, analysis: FunctionAnalysis): boolean {
       callee.type === "MemberExpression" &&
       (callee["object"] as AnyNode)["name"] === "Object" &&
       /^(assign|define)/.test(String((callee["property"] as AnyNode)["name"])) &&
-      isOutside(args[0])
+      isBelowOutside(args[0])
     );
   });
 }

@@ -32,6 +32,16 @@ it("finds packages whose decorators are called by hand", () => {
   expect(setUp(`import debug from "debug"; debug("app")("started"); const f = curry(g)(x);`)).toEqual([]);
 });
 
+it("tells decorators from other calls in the output of Vite, where every imported function is called indirectly", () => {
+  const underVite = (body: string) =>
+    setUp(`async () => { const __vite_ssr_import_0__ = await __vite_ssr_import__("p"); ${body} }`);
+  expect(underVite(`const y = (0,__vite_ssr_import_0__.parse)(x);`)).toEqual([]);
+  expect(underVite(`(0,__vite_ssr_import_0__.Type)(() => B)(A.prototype, "b");`)).toEqual(["p"]);
+  const helper = `const __vite_ssr_import_1__ = await __vite_ssr_import__("./helpers/decorate.js");`;
+  const decorated = `A = (0,__vite_ssr_import_1__.default)([(0,__vite_ssr_import_0__.Entity)(options)], A);`;
+  expect(underVite(helper + decorated)).toEqual(["p"]);
+});
+
 it("scans a source with an inline source map of megabytes", () => {
   const source = `import { a } from "a"; import "b"; a.c();\n//# sourceMappingURL=data:;base64,${"QUFD".repeat(1 << 19)}`;
   const scan = () => [setUp(source), packageAccesses(source, () => true).touches.length, sourceWords(source).called];

@@ -35,7 +35,9 @@ function decoratorPackages(source: string, isPackage: (specifier: string) => boo
   const named = [...importedNames(source)].filter(
     ([name, specifiers]) => [...specifiers].some(isPackage) && mayDecorate(source, name),
   );
-  if (source.includes("__vite_ssr_import_")) return named.flatMap(([, specifiers]) => [...specifiers]);
+  // Vite may import the compiler's helpers under generated names, which hides the calls that apply decorators.
+  if (source.includes("__vite_ssr_import_") && /decorate/i.test(source))
+    return named.flatMap(([, specifiers]) => [...specifiers]);
   if (named.length === 0) return [];
   const { names } = importTable(source);
   const roots = rootsOfDecorators(topStatements(source));

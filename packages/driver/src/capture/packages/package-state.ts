@@ -7,15 +7,17 @@
 
 import { readFileSync } from "node:fs";
 import { isBuiltin } from "node:module";
-import { basename, dirname } from "node:path";
+import { basename, dirname, isAbsolute } from "node:path";
 import type { CaptureOptions } from "@volley/engine/closure/types.js";
 import { hasExternalState } from "@volley/engine/columnar/values/row-classes.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
+import { memoizePerCapture } from "../capture-memo.js";
 import type { CaptureWarning } from "../capture-warnings.js";
 import type { Inspector } from "../inspector/inspector.js";
-import { scriptByUrl, scriptNames, scriptPath, userScriptCount } from "../inspector/scripts.js";
+import { scriptByUrl, scriptPath, userScriptCount } from "../inspector/scripts.js";
 import { importTable } from "../modules/import-table.js";
 import { importedNames } from "../modules/imported-names.js";
+import { forEachLiveScript, requiredFiles } from "../modules/loaded-files.js";
 import type { ModuleRef } from "../modules/module-refs.js";
 import {
   entryRef,
@@ -51,6 +53,7 @@ const states = new Map<PackageOrClass, "tried" | "works" | "never">();
 /** The packages and classes that the current capture serializes by value. */
 const used = new Set<PackageOrClass>();
 const scannedScripts = new Set<string>();
+const scannedFiles = new Set<string>();
 /** Packages whose use in the user's sources has been analyzed. */
 const analyzed = new Set<string>();
 /**
@@ -67,7 +70,7 @@ const ownDirectory = dirname(scriptPath(import.meta.url));
  */
 export function isSerializedByName(fn: Function, url: string, inspector: Inspector): boolean {
   if (!isPackageFile(url)) return false;
-  scanPackageConfiguration(inspector);
+  scanPackageConfiguration();
   return !isPackageByValue(packageRoot(scriptPath(url)), inspector) && !isByValue(fn);
 }
 
@@ -99,7 +102,7 @@ function isByValue(what: PackageOrClass): boolean {
 export function nameOfModule(specifier: string, fromUrl: string, inspector: Inspector): string | undefined {
   const name = requirableSpecifier(specifier, fromUrl);
   if (name === undefined || isBuiltin(name)) return name;
-  scanPackageConfiguration(inspector);
+  scanPackageConfiguration();
   const root = packageDirectory(specifier, scriptPath(fromUrl));
   return root !== undefined && isPackageByValue(root, inspector) ? undefined : name;
 }
@@ -160,7 +163,7 @@ export function checkForAdditions(
 /** Returns a reference to a package class that matches a freshly loaded one, except for additions made on first use. */
 export function namedClass(fn: Function, url: string, inspector: Inspector): ModuleRef | undefined {
   if (!isPackageFile(url)) return undefined;
-  scanPackageConfiguration(inspector);
+  scanPackageConfiguration();
   const ref = packageRef(fn, url) ?? entryRef(fn);
   return ref === undefined || isPackageByValue(packageRoot(ref.file), inspector) ? undefined : ref;
 }
@@ -220,22 +223,38 @@ function settle(state: "works" | "never"): PackageOrClass[] {
 /**
  * Scans the top level of the user's scripts for package configuration. Runs again once captures have found new scripts.
  */
-function scanPackageConfiguration(inspector: Inspector): void {
-  if (scriptCountAtLastScan === userScriptCount()) return;
+function scanPackageConfiguration(): void {
+  if (scriptCountAtLastScan !== userScriptCount()) scanLiveScripts();
   scriptCountAtLastScan = userScriptCount();
-  for (const { scriptId, url } of scriptNames()) {
-    const path = scriptPath(url);
-    if (scannedScripts.has(scriptId) || path === "" || isPackageFile(url) || path.startsWith(ownDirectory)) continue;
+  scanRequiredFiles();
+}
+
+const scanLiveScripts = memoizePerCapture(() =>
+  forEachLiveScript(({ scriptId, path, source }) => {
+    if (scannedScripts.has(scriptId) || !isUserFile(path)) return;
     scannedScripts.add(scriptId);
-    const source = /\.[cm]?js$/.test(path) ? readSource(path) : inspector.scriptSource(scriptId);
-    recordImports(source, path);
-    recordPackageAccesses(source, path);
-    analyzed.clear();
-    for (const specifier of configuredPackages(source, (name) => packageDirectory(name, path) !== undefined)) {
-      const root = packageDirectory(specifier, path);
-      for (const one of root === undefined ? [] : directoriesOfDependencies(root))
-        if (!states.has(one)) states.set(one, "tried");
-    }
+    scanSource(/\.[cm]?js$/.test(path) ? readSource(path) : source(), path);
+  }),
+);
+
+const scanRequiredFiles = memoizePerCapture(() => {
+  for (const path of requiredFiles())
+    if (!scannedFiles.has(path) && isUserFile(path)) scanSource(readSource(path), path);
+});
+
+function isUserFile(path: string): boolean {
+  return isAbsolute(path) && !isPackageFile(path) && !path.startsWith(ownDirectory);
+}
+
+function scanSource(source: string, path: string): void {
+  scannedFiles.add(path);
+  recordImports(source, path);
+  recordPackageAccesses(source, path);
+  analyzed.clear();
+  for (const specifier of configuredPackages(source, (name) => packageDirectory(name, path) !== undefined)) {
+    const root = packageDirectory(specifier, path);
+    for (const one of root === undefined ? [] : directoriesOfDependencies(root))
+      if (!states.has(one)) states.set(one, "tried");
   }
 }
 

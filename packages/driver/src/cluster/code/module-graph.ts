@@ -5,12 +5,12 @@ import { createRequire, isBuiltin } from "node:module";
 import { dirname, isAbsolute, join, resolve, sep } from "node:path";
 import { fileURLToPath } from "node:url";
 import { vitePath } from "@volley/engine/closure/vite-path.js";
+import { SOURCE_FILE } from "../../capture/modules/loaded-files.js";
 import { typeScriptLoader } from "../../capture/modules/typescript-loader.js";
 import { PACKAGE_NAME, type PackageContents, RELATIVE_SPECIFIER, readManifest } from "./package-contents.js";
 import { assetsIn, importsIn } from "./references.js";
 
 const EXTENSIONS = [".js", ".json", ".node", ".ts", ".tsx", ".mjs", ".cjs", ".jsx"];
-export const SOURCE_FILE = /\.[cm]?[jt]sx?$/;
 const TYPESCRIPT_FILE = /\.([cm]?ts|[jt]sx)$/;
 /** Captures the directory of the innermost installed package that contains a path. Tools keep caches there too. */
 const INSTALLED_PACKAGE = /^(.*[\\/]node_modules[\\/](?:@[^\\/]+[\\/])?(?!@|\.(?:bin|cache|pnpm|store|vite))[^\\/]+)/;

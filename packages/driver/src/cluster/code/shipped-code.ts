@@ -7,9 +7,10 @@ import { existsSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join, sep } from "node:path";
 import type { CodeReply, CodeRequest } from "@volley/engine/wire/cluster.js";
+import { SOURCE_FILE } from "../../capture/modules/loaded-files.js";
 import { distDirectory } from "../program.js";
 import { Archives, listTree } from "./archives.js";
-import { ModuleGraph, SOURCE_FILE } from "./module-graph.js";
+import { ModuleGraph } from "./module-graph.js";
 import { PACKAGE_NAME, type PackageContents, packageContents, readManifest } from "./package-contents.js";
 import type { ModuleReference } from "./references.js";
 

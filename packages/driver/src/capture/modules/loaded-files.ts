@@ -1,0 +1,51 @@
+/**
+ * Finds all the code that the program has loaded. V8's coverage counters are not enough, because they omit many files
+ * that have only run their top level, such as one that configures a package.
+ */
+
+import { createRequire } from "node:module";
+import { connectedSession, postSync } from "../inspector/inspector-session.js";
+import { preservePreciseCoverage } from "../inspector/script-counts.js";
+import { scriptPath } from "../inspector/scripts.js";
+
+export const SOURCE_FILE = /\.[cm]?[jt]sx?$/;
+const { cache } = createRequire(import.meta.url);
+
+export interface LiveScript {
+  readonly scriptId: string;
+  /** Empty for code that has no file. */
+  readonly path: string;
+  /** Returns the text that V8 has run, which a loader may have compiled. */
+  source(): string;
+}
+
+/** Visits the scripts that V8 still holds, which include every ES module. V8 hashes each source, so this is slow. */
+export function forEachLiveScript(visit: (script: LiveScript) => void): void {
+  preservePreciseCoverage();
+  const session = connectedSession();
+  const scripts: LiveScript[] = [];
+  session.on("Debugger.scriptParsed", ({ params: { scriptId, url } }) => {
+    const source = () => postSync<{ scriptSource: string }>(session, "Debugger.getScriptSource", { scriptId });
+    scripts.push({ scriptId, path: scriptPath(url), source: () => source().scriptSource });
+  });
+  try {
+    // The cache keeps the source of a script that is garbage collected before it is visited.
+    postSync(session, "Debugger.enable", { maxScriptsCacheSize: 2 ** 30 });
+    for (const script of scripts) visit(script);
+  } finally {
+    session.disconnect();
+  }
+}
+
+/** Vitest runs modules itself. It records them in `evaluatedModules` since version 4, and in `moduleCache` before. */
+interface VitestWorker {
+  readonly evaluatedModules?: { readonly fileToModulesMap?: ReadonlyMap<string, unknown> };
+  readonly moduleCache?: ReadonlyMap<string, unknown>;
+}
+
+/** Returns the files that `require` or Vitest has run. V8 discards their scripts if no function of theirs is left. */
+export function requiredFiles(): string[] {
+  const vitest = (globalThis as { __vitest_worker__?: VitestWorker }).__vitest_worker__;
+  const runByVitest = vitest?.evaluatedModules?.fileToModulesMap ?? vitest?.moduleCache;
+  return [...Object.keys(cache), ...(runByVitest?.keys() ?? [])].filter((file) => SOURCE_FILE.test(file));
+}
