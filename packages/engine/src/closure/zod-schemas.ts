@@ -1,6 +1,6 @@
 /** Rebuilds zod 4 schemas by running their constructor on their definition. */
 
-/** Maps each uninitialized schema to its class, definition, metadata and nested schemas. */
+/** Maps each uninitialized schema to its class, definition, metadata, added internals and nested schemas. */
 export type UnfinishedSchemas = Map<object, () => readonly unknown[]>;
 
 /** Runs the schema's constructor, once its definition is complete. */
@@ -8,9 +8,16 @@ export function finishSchema(schema: object, unfinished: UnfinishedSchemas): voi
   const partsOf = unfinished.get(schema);
   if (partsOf === undefined) return;
   unfinished.delete(schema);
-  const [schemaClass, definition, metadata, ...inner] = partsOf() as [Function, unknown, unknown, ...object[]];
+  const [schemaClass, definition, metadata, added, ...inner] = partsOf() as [
+    Function,
+    unknown,
+    unknown,
+    unknown,
+    ...object[],
+  ];
   for (const one of inner) finishSchema(one, unfinished);
   Reflect.apply(schemaClass, schema, [definition]);
+  if (added !== undefined) Object.assign((schema as { _zod: object })._zod, added);
   // Bypasses the registry's `add`, because some versions reject a second schema with the same id.
   if (metadata !== undefined) zodRegistry()?._map.set(schema, metadata);
 }

@@ -13,6 +13,8 @@ import { namedClass } from "../packages/package-state.js";
 interface Internals {
   readonly constr: Function;
   readonly def: object;
+  readonly bag?: { readonly Class?: unknown };
+  readonly check?: unknown;
 }
 
 /**
@@ -22,24 +24,28 @@ interface Internals {
 export function captureZodSchema(run: CaptureRun, node: GraphNode, value: object): boolean {
   const internals = internalsOf(value);
   if (internals === undefined) return false;
-  const { constr, def } = internals;
+  const { constr, def, bag, check } = internals;
   const ref = namedClass(constr, urlOf(run, constr), run.inspector);
   if (ref === undefined) return false;
   const schemaClass = run.graph.addSynthetic(run.moduleDescription(ref), node, { kind: "silent" });
   run.graph.reach(def, node, { kind: "silent" });
   const described = zodRegistry()?.get(value);
   run.graph.reach(described, node, { kind: "silent" });
-  node.description = { kind: NODE.schema, slots: [schemaClass, def, described, ...schemasIn(def)] };
+  // `z.instanceof` sets these after the constructor has run. Readers and writers find the column's type by the class.
+  const added = bag?.Class === undefined ? undefined : { bag, check };
+  run.graph.reach(added, node, { kind: "silent" });
+  node.description = { kind: NODE.schema, slots: [schemaClass, def, described, added, ...schemasIn(def)] };
   node.hard = [schemaClass];
   return true;
 }
 
 function internalsOf(value: object): Internals | undefined {
-  const { constr, def } = (Object.getOwnPropertyDescriptor(value, "_zod")?.value ?? {}) as Partial<Internals>;
+  const internals = (Object.getOwnPropertyDescriptor(value, "_zod")?.value ?? {}) as Partial<Internals>;
+  const { constr, def } = internals;
   if (typeof constr !== "function" || typeof def !== "object") return undefined;
   // Excludes user subclasses, and checks whose function was attached after construction.
   if (Object.getPrototypeOf(value) !== constr.prototype || constr.name === "$ZodCheck") return undefined;
-  return { constr, def };
+  return internals as Internals;
 }
 
 /** Finds the nested schemas, which must be complete before this one is built, unless they are recursive. */
