@@ -9,15 +9,15 @@ import { temporaryDirectory } from "../kit/marker-files.ts";
 
 const PACKAGE = `
   const loadedBy = process.pid;
-  exports.settings = { zone: "default", pattern: /default/, headers: {} };
+  exports.settings = { zone: "default", pattern: /default/, headers: {}, tags: [], removable: 1 };
   exports.Kind = function Kind() {};
   exports.setZone = (zone) => { exports.settings.zone = zone; };
   exports.configure = (changes) => Object.assign(exports.settings, changes);
   exports.addMethod = (kind, name, method) => { kind.prototype[name] = method; };
   exports.engine = { mixin(place) { var self = this; self.place = place; } };
   exports.describe = () => {
-    const { zone, pattern, headers } = exports.settings;
-    const values = [zone, pattern.source, headers.accept, new exports.Kind().extra?.(), exports.engine.place];
+    const { zone, pattern, headers, tags, removable = "changed" } = exports.settings;
+    const values = [zone, pattern.source, headers.accept, tags[0], removable, new exports.Kind().extra?.(), exports.engine.place];
     return values.includes("changed") ? "changed" : loadedBy === process.pid ? "loaded" : "copied";
   };`;
 
@@ -31,6 +31,9 @@ const CONFIGURATIONS: Readonly<Record<string, string>> = {
   destructuring: `import pkg from "pkg"; const { setZone: set } = pkg; set("changed");`,
   computedKey: `import pkg from "pkg"; for (const key of ["accept"]) pkg.settings.headers[key] = "changed";`,
   addedMethod: `import { addMethod, Kind } from "pkg"; addMethod(Kind, "extra", () => "changed");`,
+  arrayMethod: `import { settings } from "pkg"; settings.tags.push("changed");`,
+  deletion: `import { settings } from "pkg"; delete settings.removable;`,
+  helper: `import pkg from "pkg"; const merge = Object.assign; merge(pkg.settings, { zone: "changed" });`,
   aliasOfThis: `import { engine } from "pkg"; engine.mixin("changed");`,
 };
 const NAMES = [...Object.keys(CONFIGURATIONS), "untouched"];

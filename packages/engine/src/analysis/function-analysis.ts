@@ -46,7 +46,7 @@ export interface FunctionAnalysis {
 const ANALYSES_MAX = 20_000;
 const analyses = new Map<string, FunctionAnalysis>();
 
-const MUTATORS = new Set([
+export const MUTATORS = new Set([
   "push",
   "pop",
   "shift",

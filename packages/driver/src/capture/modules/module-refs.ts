@@ -349,7 +349,7 @@ export function packageDirectory(specifier: string, from: string): string | unde
   if (!directories.has(key)) {
     const found = resolvePackage(specifier, from);
     const file = found === undefined || isAbsolute(found) ? found : createRequire(from).resolve(found);
-    directories.set(key, file === undefined ? undefined : packageRoot(realpathSync(file)));
+    directories.set(key, file === undefined || !existsSync(file) ? undefined : packageRoot(realpathSync(file)));
   }
   return directories.get(key);
 }

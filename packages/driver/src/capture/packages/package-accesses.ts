@@ -6,7 +6,7 @@
 
 import { importedNames } from "../modules/imported-names.js";
 
-/** Ends the path of a write to a computed member: `axios.defaults.headers.common["Accept"] = type`. */
+/** Ends the path of a write to a deleted or computed member: `axios.defaults.headers.common["Accept"] = type`. */
 export const COMPUTED_MEMBER = "*";
 
 export interface PackageAccess {
@@ -43,8 +43,15 @@ const REEXPORTS = /\bexport\s*(?:\*|\{[^{}]*\})[\w$\s]*from\s*["']([^"'\n]+)["']
  */
 const LOADS =
   /(?:\bimport|\)|\b(?!require\b)[\w$]*[rR]equire[\w$]*|\brequire(?=[^)]*\)\s*\.))\s*\(\s*["']([^"'\n]+)["']\s*\)/g;
-const STATEMENT = /(?:^|[;{})\n])\s*(?:await\s+)?(?:\(0,\s*)?$/;
-const WRITER = /\b(?:Object|Reflect)\.(?:assign|define\w+|set)\(\s*$/;
+/** Matches the text before a call whose result is unused: `; `, `; isReady && `, `beforeAll(() => `. */
+const STATEMENT =
+  /(?:(?:^|[;{})\n])\s*(?:[\w$.!]+\s*(?:&&|\|\|)\s*)?|\b(?:else|void)\s*|\b(?:before\w*|forEach)\)?\([\w$\s(),]*=>\s*)(?:await\s*)?(?:\(0,\s*)?$/;
+const WRITER = /\b(?:Object|Reflect)\.(?:assign|define\w+|set)\(\s*(?:\(0,\s*)?$/;
+/** Helpers such as lodash's write to their first argument, if they have more than one. */
+const MERGER = /\b(?:assign\w*|merge\w*|defaults\w*|extend)\)?\(\s*(?:\(0,\s*)?$/;
+const AFTER_DELETE = /\bdelete\s+$/;
+/** Some files are scanned before a compiler has removed their types. */
+const ANNOTATION = /\b(?:const|let|var)\s+[\w$]+\s*:\s*$/;
 /** A `new` expression uses an instance, not the package itself. */
 const AFTER_NEW = /\bnew\s+$/;
 /** The names that compilers generate for module objects: `luxon_1.Settings`, `_luxon.Settings`. */
@@ -70,21 +77,24 @@ export function packageAccesses(source: string, isPackage: (specifier: string) =
   for (const match of used.matchAll(useOf([...names.keys()]))) {
     const [, name = "", members = "", next = ""] = match;
     const before = used.slice(Math.max(0, match.index - LOOKBEHIND_CHARS), match.index);
-    if (AFTER_NEW.test(before)) continue;
+    if (AFTER_NEW.test(before) || ANNOTATION.test(before)) continue;
+    const after = used.slice(match.index + name.length + members.length);
     const path: string[] = members.match(/[\w$]+/g) ?? [];
     if (next.startsWith("[")) path.push(COMPUTED_MEMBER);
-    const isWritten = path.length > 0 && next !== "" && next !== "(";
-    const isWriter = WRITER.test(before);
-    const isImportedName = path.length === 0 || (path.length === 1 && MODULE.test(name));
-    const escapes = next === "" && isValue(before, used.slice(match.index + name.length + members.length));
+    const isDeleted = AFTER_DELETE.test(before);
+    if (isDeleted) path.splice(after.startsWith("[") ? path.length : -1, 1, COMPUTED_MEMBER);
+    const isWritten = isDeleted || (path.length > 0 && next !== "" && next !== "(");
+    const isWriter = WRITER.test(before) || (MERGER.test(before) && /^\)?\s*,/.test(after));
+    const isWhole = path.length === 0 || (path.join() === "default" && MODULE.test(name));
+    const escapes = next === "" && isValue(before, after);
     for (const specifier of names.get(name) ?? []) {
-      if (escapes && isImportedName) escaping.add(specifier);
+      if (escapes && isWhole) escaping.add(specifier);
       const isStatement = next === "(" && (decorates || STATEMENT.test(before));
       const takesPackageValue = isStatement && isOwn(specifier, used.slice(match.index + match[0].length));
       touches.push({
         specifier,
         takesPackageValue,
-        escapes: escapes && !isImportedName,
+        escapes: escapes && !isWhole,
         path: path.length === 0 ? [name] : path,
         isWritten: isWritten || isWriter,
         isStatement,
@@ -130,7 +140,8 @@ const MEMBERS = /(?:\.\s*|["'`])([\w$]+)/g;
 /** In patterns: `const { addIrregularRule: add } = pluralize`. */
 const DESTRUCTURED = /(?<=[{,]\s*)([\w$]+)(?=\s*[,}:=])/g;
 const CALLED = /(?:^|[;{})\n])\s*(?:await\s+)?(?:\(0,\s*)?(?:[\w$]+\??\.)*([\w$]+)\)?\s*\(/g;
-const ASSIGNED = /\.([\w$]+)\s*=(?![=>])/g;
+/** A program's own instances and exports are not objects of a package. */
+const ASSIGNED = /(?<!\bthis|\bexports)\.([\w$]+)\s*=(?![=>])/g;
 
 /**
  * The member names that a source mentions, calls as a statement, or assigns to. Any of them may apply to a package

@@ -4,7 +4,12 @@
  * (`dayjs.extend(plugin)`). It analyzes the functions themselves rather than using a list of known packages.
  */
 
-import { analyzeFunction, type FunctionAnalysis, isMutation } from "@volley/engine/analysis/function-analysis.js";
+import {
+  analyzeFunction,
+  type FunctionAnalysis,
+  isMutation,
+  MUTATORS,
+} from "@volley/engine/analysis/function-analysis.js";
 import { memberName } from "@volley/engine/analysis/member-names.js";
 import type { NameUse } from "@volley/engine/analysis/name-use.js";
 import type { AnyNode } from "@volley/engine/analysis/syntax.js";
@@ -90,7 +95,9 @@ function holdersIn(specifier: string, path: string): readonly object[] | undefin
 function escapingObjects(exported: readonly object[], touch: PackageAccess | undefined): readonly object[] {
   if (touch === undefined) return exported;
   const members = touch.escapes ? membersAt(exported, touch.path) : [];
-  return members.map(({ value }) => value).filter(isHolder);
+  const objects = members.map(({ value }) => value).filter(isHolder);
+  const below = objects.flatMap((object) => Object.keys(object).map((name) => valueIn(object, name)));
+  return [...objects, ...below.filter(isHolder)];
 }
 
 /** Follows a member path from each of the objects, and returns the values that it finds with their holders. */
@@ -139,6 +146,7 @@ class Changes {
     const members = membersAt(exported, path);
     if (isWritten) for (const { holder } of members) this.#recordWritten(holder);
     if (isWritten) return members.length > 0;
+    if (MUTATORS.has(path.at(-1) ?? "") && members.some(({ holder }) => isCollection(holder))) return true;
     if (takesPackageValue && members.some(({ value }) => writesToParameter(value))) return true;
     return members.some(({ value, holder }) => this.#writes(value, isStatement ? DEPTH_MAX : 1, holder));
   }
@@ -249,6 +257,10 @@ function valueIn(holder: unknown, name: string): unknown {
 
 function variableIn(scopes: readonly ScopeSnapshot[], name: string): unknown {
   return scopes.find(({ object }) => Object.hasOwn(object, name))?.object[name];
+}
+
+function isCollection(value: object): boolean {
+  return Array.isArray(value) || value instanceof Map || value instanceof Set;
 }
 
 function isHolder(value: unknown): value is object {
