@@ -34,6 +34,7 @@ const CONFIGURATIONS: Readonly<Record<string, string>> = {
   arrayMethod: `import { settings } from "pkg"; settings.tags.push("changed");`,
   deletion: `import { settings } from "pkg"; delete settings.removable;`,
   helper: `import pkg from "pkg"; const merge = Object.assign; merge(pkg.settings, { zone: "changed" });`,
+  importedLate: `import { setZone } from "pkg"; setZone("changed");`,
   aliasOfThis: `import { engine } from "pkg"; engine.mixin("changed");`,
 };
 const NAMES = [...Object.keys(CONFIGURATIONS), "untouched"];
@@ -44,6 +45,7 @@ const MAIN = `
   import { runInNewContext } from "node:vm";
   import { VolleyContext } from "volley";
   ${Object.keys(CONFIGURATIONS)
+    .filter((name) => name !== "importedLate")
     .map((name) => `import "./${name}.ts";`)
     .join("\n")}
   ${NAMES.map((name) => `import { describe as ${name} } from "${name}";`).join("\n")}
@@ -53,6 +55,8 @@ const MAIN = `
     for (let count = 0; count < 12; count++) runInNewContext("gc")();
     const vc = await VolleyContext.create({ master: "local-cluster[1,1,256]" });
     const states = vc.parallelize([0], 1).map(() => ({ ${NAMES.map((name) => `${name}: ${name}()`).join(", ")} }));
+    await states.first();
+    await import("./importedLate.ts");
     writeFileSync("states.json", JSON.stringify(await states.first()));
     await vc.stop();
   }`;

@@ -63,6 +63,10 @@ const analyzed = new Set<string>();
 const changed = new Set<string>();
 const changedButByName = new Set<string>();
 let scriptCountAtLastScan = -1;
+/** Whether the program may load more of its own ES modules. Looking for them adds about 20 ms to each capture. */
+let importsDynamically = false;
+/** Matches `import(...)`, unless its argument is the name of a package. */
+const DYNAMIC_IMPORT = /\bimport\s*\(\s*(?!\s|["'](?!file:)[\w@])/;
 const ownDirectory = dirname(scriptPath(import.meta.url));
 
 /**
@@ -224,7 +228,7 @@ function settle(state: "works" | "never"): PackageOrClass[] {
  * Scans the top level of the user's scripts for package configuration. Runs again once captures have found new scripts.
  */
 function scanPackageConfiguration(): void {
-  if (scriptCountAtLastScan !== userScriptCount()) scanLiveScripts();
+  if (importsDynamically || scriptCountAtLastScan !== userScriptCount()) scanLiveScripts();
   scriptCountAtLastScan = userScriptCount();
   scanRequiredFiles();
 }
@@ -248,6 +252,7 @@ function isUserFile(path: string): boolean {
 
 function scanSource(source: string, path: string): void {
   scannedFiles.add(path);
+  importsDynamically ||= DYNAMIC_IMPORT.test(source);
   recordImports(source, path);
   recordPackageAccesses(source, path);
   analyzed.clear();
