@@ -126,6 +126,7 @@ function ownNames(names: ReadonlyMap<string, readonly string[]>): (specifier: st
 /** Keywords that appear in import clauses and are not names. */
 const IMPORT_KEYWORDS = new Set(["as", "default", "type", "const", "let", "var"]);
 
+/** Matches the end of an assignment's target from its first computed key on: `[names[0]].type`. */
 const COMPUTED = String.raw`(?:\[(?:[^[\]\n]|\[[^[\]\n]*\])+\][\w$.]*\s*)*`;
 
 function useOf(names: readonly string[]): RegExp {
@@ -140,7 +141,7 @@ const MEMBERS = /(?:\.\s*|["'`])([\w$]+)/g;
 /** In patterns: `const { addIrregularRule: add } = pluralize`. */
 const DESTRUCTURED = /(?<=[{,]\s*)([\w$]+)(?=\s*[,}:=])/g;
 const CALLED = /(?:^|[;{})\n])\s*(?:await\s+)?(?:\(0,\s*)?(?:[\w$]+\??\.)*([\w$]+)\)?\s*\(/g;
-/** A program's own instances and exports are not objects of a package. */
+/** Skips `this.name =` and `exports.name =`, which almost always write to the program's own objects. */
 const ASSIGNED = /(?<!\bthis|\bexports)\.([\w$]+)\s*=(?![=>])/g;
 
 /**

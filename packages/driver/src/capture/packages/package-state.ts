@@ -225,7 +225,8 @@ function settle(state: "works" | "never"): PackageOrClass[] {
 }
 
 /**
- * Scans the top level of the user's scripts for package configuration. Runs again once captures have found new scripts.
+ * Scans each of the user's files once for package configuration. Listing V8's scripts is slow, so it is repeated only if
+ * a capture has found a new script, or if the program may have imported one since.
  */
 function scanPackageConfiguration(): void {
   if (importsDynamically || scriptCountAtLastScan !== userScriptCount()) scanLiveScripts();
