@@ -9,7 +9,7 @@ import { DIST, LIBRARIES, ROOT } from "./scripts/workspace.mjs";
 
 /**
  * The fast tier, which `npm test` runs: the unit tests, and these files. List at most one end-to-end file per feature.
- * Everything else, and every `*.slow.test.ts`, is in the slow tier.
+ * Every `*.long.test.ts` is in the long tier, and everything else is in the slow tier.
  */
 const FAST = [
   "packages/*/src/**/*.test.ts",
@@ -38,6 +38,7 @@ const FAST = [
   "test/tasks/task-context.test.ts",
   "test/ui/report.test.ts",
 ];
+const LONG = "**/*.long.test.ts";
 const IGNORED = ["**/node_modules/**", "**/dist/**", "bench/.*/**"];
 
 /** Unit tests that need their own process: they mock modules, search the heap, or wait for the garbage collector. */
@@ -125,12 +126,12 @@ function projects(prefix: string, files: readonly string[], masters: string): Te
 
 /** The slow tier also repeats the fast tests that depend on the master, on the second one. */
 function slowProjects(): TestProjectInlineConfiguration[] {
-  const slowFiles = findFiles(["**/*.test.ts"], []).filter((file) => !fastFiles.includes(file));
+  const slowFiles = findFiles(["**/*.test.ts"], [LONG]).filter((file) => !fastFiles.includes(file));
   const repeated = fastFiles.filter((file) => /\bonEveryMaster\b/.test(readFileSync(join(ROOT, file), "utf8")));
   return [...projects("slow-", slowFiles, "all"), ...projects("slow-second-master-", repeated, "second")];
 }
 
-/** The tests of `npm run stress backends`, which need namespaces of their own and are in neither tier. */
+/** The tests of `npm run stress backends`, which need namespaces of their own and are in no tier. */
 function backendsProject(): TestProjectInlineConfiguration {
   const { vite, server } = GROUPS.find(({ name }) => name === "programs")!;
   const timeouts = { testTimeout: 600_000, hookTimeout: 600_000 };
@@ -142,8 +143,8 @@ function findFiles(patterns: readonly string[], exclude: readonly string[]): str
   return globSync(patterns, { cwd: ROOT, ignore: [...IGNORED, ...exclude] });
 }
 
-const fastFiles = findFiles(FAST, ["**/*.slow.test.ts"]);
-// The slow tier is left out unless the command line selects tests by path or by project.
+const fastFiles = findFiles(FAST, [LONG]);
+// The other tiers are left out unless the command line selects tests by path or by project.
 const { filter, options } = parseCLI(["vitest", ...process.argv.slice(2)], { allowUnknownOptions: true });
 const selectsTests = filter.length > 0 || options.project !== undefined;
 const testsBackends = String(options.project) === "backends";
@@ -157,6 +158,9 @@ export default defineConfig({
     teardownTimeout: 5_000,
     projects: testsBackends
       ? [backendsProject()]
-      : [...projects("", fastFiles, "first"), ...(selectsTests ? slowProjects() : [])],
+      : [
+          ...projects("", fastFiles, "first"),
+          ...(selectsTests ? [...slowProjects(), ...projects("long-", findFiles([LONG], []), "all")] : []),
+        ],
   },
 });

@@ -41,6 +41,7 @@ export const COMMANDS = {
     peers: command("installs the other engines", "node bench/peers/setup.mjs"),
   },
   stress: {
+    all: command("every suite that needs no checkout of another project", "node scripts/stress-all.mjs"),
     sim: command("the scheduler simulator", "run-source test/sim/run.ts"),
     chaos: command("jobs whose processes are killed and paused", "run-source test/chaos/run.ts"),
     network: command("jobs on a faulty network", "run-source test/network/run.ts"),
@@ -60,9 +61,7 @@ export const COMMANDS = {
     "streaming-kills": command("streaming queries that are killed", "vitest run test/streaming -t kills", {
       STREAMING_KILLS: "100",
     }),
-    "streaming-kafka": command("two secured Kafka brokers that restart", "vitest run test/streaming/kafka-cluster", {
-      KAFKA_CLUSTER: "1",
-    }),
+    "streaming-kafka": command("two secured Kafka brokers that restart", "vitest run test/streaming/kafka-cluster"),
     "streaming-endurance": command("10,000 streaming batches", "vitest run test/streaming/endurance", {
       STREAMING_BATCHES: "10000",
     }),

@@ -23,5 +23,20 @@ jobs:
           node-version: 20
           cache: npm
       - uses: mamba-org/setup-micromamba@v2
-      # The slow tests install Debian packages and create network namespaces, which needs root.
+      # The slow tests install PostgreSQL from a Debian package, which needs root.
       - run: sudo --preserve-env env "PATH=$PATH" bash .ci/run
+
+  newer-node:
+    runs-on: ubuntu-latest
+    timeout-minutes: 20
+    strategy:
+      fail-fast: false
+      matrix:
+        node: [22, 24]
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-node@v4
+        with:
+          node-version: ${{ matrix.node }}
+          cache: npm
+      - run: npm test

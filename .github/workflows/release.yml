@@ -10,7 +10,7 @@ permissions:
 jobs:
   pack:
     runs-on: ubuntu-latest
-    timeout-minutes: 60
+    timeout-minutes: 180
     steps:
       - uses: actions/checkout@v4
         with:
@@ -23,7 +23,7 @@ jobs:
       - name: Name this repository in the package, which provenance requires
         run: npm pkg set -w packages/volley repository.type=git "repository.url=git+$GITHUB_SERVER_URL/$GITHUB_REPOSITORY.git"
       - uses: mamba-org/setup-micromamba@v2
-      - run: sudo --preserve-env env "PATH=$PATH" sh -c 'bash .ci/run && npm run build && npm pack -w packages/volley'
+      - run: sudo --preserve-env env "PATH=$PATH" sh -c 'bash .ci/run && npm run test:long && npm run build && npm pack -w packages/volley'
       - uses: actions/upload-artifact@v4
         with:
           name: tarball

@@ -2,9 +2,7 @@ import { readdirSync, readFileSync, truncateSync, writeFileSync } from "node:fs"
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { VolleyContext, type VolleyOptions } from "volley";
-import { INSTALL_TIMEOUT_MS } from "../kit/install.ts";
 import { MASTERS, onEveryMaster } from "../kit/masters.ts";
-import { startMinio } from "../kit/minio.ts";
 import { PACKAGE_ENTRY, ScriptProcess } from "../kit/script-process.ts";
 import { warningsOf } from "../kit/warnings.ts";
 import { countingServer, temporaryDirectory, upTo } from "./counting-server.ts";
@@ -200,24 +198,6 @@ it("gives tasks access only to the subdirectory of results", async () => {
     services: { openMemo(path: string, source: string): Promise<unknown> };
   };
   expect(await services.openMemo(path, "00000000")).toMatchObject({ directory: { path: join(path, "results") } });
-});
-
-it("lets a newer application on S3 reuse the results and fence the older", {
-  timeout: INSTALL_TIMEOUT_MS,
-}, async () => {
-  const minio = await startMinio();
-  onTestFinished(minio.stop);
-  const { call, calls } = await countingServer();
-  const run = (vc: VolleyContext, count: number) =>
-    vc
-      .range(count)
-      .mapAsync(call, { memoize: memoAt("s3://test/memo") })
-      .collect();
-  const [older, newer] = [await start({ s3: minio.options }), await start({ s3: minio.options })];
-  await run(older, 200);
-  expect(await run(newer, 220)).toEqual(doubled(upTo(220)));
-  await expect(run(older, 300)).rejects.toMatchObject({ code: "MEMO_IN_USE" });
-  expect(calls).toHaveLength(220);
 });
 
 describe.each(MASTERS)("memoize after SIGKILL on %s", (master) => {

@@ -7,7 +7,6 @@ import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { type BuildOptions, build, transformSync } from "esbuild";
 import { build as buildWithVite } from "vite";
-import { EVERY_CASE } from "../kit/every-case.js";
 
 const here = dirname(fileURLToPath(import.meta.url));
 const fixtures = join(here, "fixtures");
@@ -211,12 +210,10 @@ export const RUNNERS: readonly Runner[] = [
   },
   {
     name: "esbuild to CommonJS",
-    isSkipped: !EVERY_CASE,
     prepare: () => transpiled("cjs", "commonjs", { target: "es2022", format: "cjs" }),
   },
   {
     name: "esbuild to ES2020",
-    isSkipped: !EVERY_CASE,
     prepare: () => transpiled("es2020", "module", { target: "es2020", format: "esm" }),
   },
   {
@@ -229,7 +226,6 @@ export const RUNNERS: readonly Runner[] = [
   },
   {
     name: "tsc to CommonJS of ES2020",
-    isSkipped: !EVERY_CASE,
     prepare: () => compiled("tsc-2020", "commonjs", ["--module", "nodenext", "--target", "es2020", "--importHelpers"]),
   },
   { name: "tsx, ES modules", prepare: () => [tsxCli, copied("tsx-esm", "module")] },
@@ -239,7 +235,6 @@ export const RUNNERS: readonly Runner[] = [
   { name: "bundle", prepare: () => bundled("bundle", "main.mjs", { format: "esm", packages: "external" }) },
   {
     name: "bundle as CommonJS",
-    isSkipped: !EVERY_CASE,
     prepare: () => bundled("bundle-cjs", "main.cjs", { format: "cjs" }),
   },
   {
@@ -248,7 +243,6 @@ export const RUNNERS: readonly Runner[] = [
   },
   {
     name: "minified bundle without names",
-    isSkipped: !EVERY_CASE,
     prepare: () => bundled("nameless", "main.mjs", { format: "esm", packages: "external", minify: true }),
   },
 ];

@@ -1,16 +1,14 @@
-/** Delta tables that Spark and the deltalake package wrote, compared with the rows that these writers read from them. */
+/** Delta tables that Spark wrote, compared with the rows that Spark reads from them. */
 
-import { execFileSync } from "node:child_process";
 import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { globSync } from "tinyglobby";
-import { beforeAll, describe, expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
 import { z } from "zod";
 import { writeAirportsTable } from "../../examples/data/delta.ts";
 import { changesBetween } from "../../examples/delta-versions.ts";
 import { failureOf, startFixture } from "../formats/kit.ts";
-import { INSTALL_TIMEOUT_MS, installPython } from "../kit/install.ts";
 import { expectedRows, plainRows, unpackSparkTables, versionsOf } from "./kit.ts";
 
 const { vc, newPath } = await startFixture();
@@ -24,13 +22,8 @@ function copyOf(name: string): string {
   return copy;
 }
 
-beforeAll(() => {
-  const python = join(installPython("deltalake", "deltalake", "pyarrow"), "python");
-  execFileSync(python, ["-B", join(import.meta.dirname, "write-with-deltalake.py"), root]);
-}, INSTALL_TIMEOUT_MS);
-
 describe("deltaTable", () => {
-  it.each(["types", "partitions", "mapping-by-name", "mapping-by-id", "history", "orders", "with-features"])(
+  it.each(["types", "partitions", "mapping-by-name", "mapping-by-id", "history"])(
     "reads the versions of the table %s",
     async (name) => {
       const table = join(root, name);

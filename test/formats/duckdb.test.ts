@@ -222,7 +222,7 @@ describe("JSON", () => {
   });
 });
 
-/** DuckDB's Arrow extension is not on npm, so apache-arrow is the oracle here. python.slow.test.ts has DuckDB. */
+/** DuckDB's Arrow extension is not on npm, so apache-arrow is the oracle here. python.long.test.ts has DuckDB. */
 describe("Arrow", () => {
   it("writes the rows of DuckDB's Parquet file so that apache-arrow reads them", async () => {
     const out = newPath();

@@ -1,4 +1,4 @@
-"""Writes the same rows with pyarrow and Polars, in several encodings, and as JSON. See python.slow.test.ts."""
+"""Writes the same rows with pyarrow and Polars, in several encodings, and as JSON. See python.long.test.ts."""
 
 import datetime
 import decimal

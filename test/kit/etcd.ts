@@ -1,4 +1,4 @@
-/** A real etcd for slow tests. Start it in a hook or test with a timeout of INSTALL_TIMEOUT_MS. */
+/** A real etcd. Start it in a hook or test with a timeout of INSTALL_TIMEOUT_MS. */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { join } from "node:path";

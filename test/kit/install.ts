@@ -1,5 +1,5 @@
 /**
- * Installs the real servers and tools that slow tests run against. Everything but Debian packages goes to one cache
+ * Installs the real servers and tools that tests run against. Everything but Debian packages goes to one cache
  * directory, which checkouts share: `VOLLEY_TEST_TOOLS`, or `volley-test-tools` in the user's cache directory. The
  * functions block, so call them in a hook with a timeout of INSTALL_TIMEOUT_MS.
  */

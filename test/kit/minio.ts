@@ -1,4 +1,4 @@
-/** A real S3 server for slow tests. Start it in a hook with a timeout of INSTALL_TIMEOUT_MS. */
+/** A real S3 server. Start it in a hook with a timeout of INSTALL_TIMEOUT_MS. */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";

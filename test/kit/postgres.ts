@@ -1,4 +1,4 @@
-/** A real PostgreSQL server for slow tests. Start it in a hook with a timeout of INSTALL_TIMEOUT_MS. */
+/** A real PostgreSQL server. Start it in a hook with a timeout of INSTALL_TIMEOUT_MS. */
 import { execFile, execFileSync } from "node:child_process";
 import { chownSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

@@ -1,9 +1,7 @@
 /** Locality-sensitive hashing, compared with measuring every pair. */
 
 import { expect, it } from "vitest";
-import { VolleyContext } from "volley";
 import { bucketedRandomProjectionLSH, minHashLSH, modelFromJSON } from "volley/ml";
-import { EVERY_CASE } from "../kit/every-case.ts";
 import { DATA } from "./data.ts";
 import { errorWith, toSparse, useContext } from "./kit.ts";
 
@@ -75,24 +73,6 @@ it("returns every pair of a bucket that is cut into chunks", async () => {
   const { count, sum } = await pairs.map(({ datasetA, datasetB }) => datasetA.id * datasetB.id).stats();
   expect(count).toBe(1100 ** 2);
   expect(sum / ((1099 * 1100) / 2) ** 2).toBeCloseTo(1, 9);
-});
-
-it.runIf(EVERY_CASE)("joins a bucket that is larger than the executor's memory", { timeout: 300_000 }, async () => {
-  const vc = await VolleyContext.create({ master: "local-cluster[1,1,128]", progress: false });
-  try {
-    // 40,000 texts of 5,000 characters are 190 MiB.
-    const many = vc
-      .range(0, 40_000, 1, 2)
-      .map((id) => ({ text: `${id} `.repeat(5000).slice(0, 5000), features: [1, 1] }));
-    const few = vc.parallelize([{ features: [1, 1] }], 1);
-    expect(
-      await minHashLSH({ ...COLUMNS, numHashTables: 1 })
-        .approxSimilarityJoin(many, few, 0.1)
-        .count(),
-    ).toBe(40_000);
-  } finally {
-    await vc.stop();
-  }
 });
 
 it("rejects empty sets, vectors of different sizes and a wrong threshold", async () => {

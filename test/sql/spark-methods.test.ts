@@ -132,6 +132,13 @@ describe.each(["auto", "always"] as const)("with distribute: %s", (distribute) =
     expect(Math.abs((await train.randomSplit([4, 1], 42)[1].count()) - 320)).toBeLessThan(70);
   });
 
+  it("plans a chain of 200 columns as a few operators", async () => {
+    let frame: DataFrame = session.sql`select range as c0 from range(2)`;
+    for (let step = 1; step <= 200; step++) frame = frame.withColumn(`c${step}`, (c) => c[`c${step - 1}`]!.plus(1));
+    expect((await frame.explain()).split("\n").length).toBeLessThan(50);
+    expect((await frame.collect()).map(({ c200 }) => c200)).toEqual([200, 201]);
+  });
+
   it("plans a long chain of columns as a few operators", async () => {
     let frame: DataFrame = session.sql`select range as c0 from range(2)`;
     for (let step = 1; step <= 80; step++) {

@@ -80,7 +80,7 @@ import_image "node:$(node -p 'parseInt(process.versions.node)')" '["node"]' "$(n
 until grep -q 'Serving securely' apiserver.log && kubectl get --raw /readyz &>/dev/null; do pause; done
 kube-scheduler --kubeconfig "$KUBECONFIG" --leader-elect=false --secure-port 0 &>scheduler.log &
 kube-controller-manager --kubeconfig "$KUBECONFIG" --leader-elect=false --secure-port 0 --root-ca-file apiserver.crt \
-  --controllers garbagecollector,serviceaccount,job,root-ca-cert-publisher,nodelifecycle,resourcequota \
+  --controllers garbagecollector,serviceaccount,job,root-ca-cert-publisher,nodelifecycle,resourcequota,persistentvolume-binder \
   &>controller-manager.log &
 cat >kubelet.yaml <<END
 apiVersion: kubelet.config.k8s.io/v1beta1

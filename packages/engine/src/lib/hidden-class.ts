@@ -9,7 +9,7 @@
 import { types } from "node:util";
 import { setFlagsFromString } from "node:v8";
 
-/** The V8 of Node 26. Before raising it, add the newer Node to test/package/node-versions.test.ts. */
+/** The V8 of Node 26. Before raising it, add the newer Node to test/package/node-versions.long.test.ts. */
 const NEWEST_TESTED_V8 = 14;
 /** Another thread may reset the flag just when this thread needs it. */
 const COMPILE_ATTEMPTS = 10;

@@ -1,12 +1,11 @@
 /**
  * Runs wide operators over four times a memory budget that is large compared with Node itself. The result must be
- * correct, and the process must stay within 130% of the budget. One case runs by default. Run all with `EVERY_CASE=1
- * npm test -- test/faults/large-memory` (a few minutes), and change the budget with `WIDE_MEMORY_MIB=512`.
+ * correct, and the process must stay within 130% of the budget. To use another budget: `WIDE_MEMORY_MIB=512 npm test
+ * -- test/faults/large-memory`.
  */
 
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { VolleyContext } from "volley";
-import { EVERY_CASE } from "../kit/every-case.js";
 import { takePeakMiB } from "../kit/peak-memory.js";
 
 const BUDGET_MIB = Number(process.env.WIDE_MEMORY_MIB ?? 256);
@@ -34,8 +33,6 @@ const REDUCERS = 16;
 
 interface Case {
   readonly name: string;
-  /** Whether the case runs without EVERY_CASE. */
-  readonly runsByDefault?: boolean;
   job(): Promise<unknown>;
   readonly answer: unknown;
 }
@@ -45,7 +42,6 @@ const MANY_NUMBERS = 20_000_000;
 const CASES: readonly Case[] = [
   {
     name: "five million rows under one key",
-    runsByDefault: true,
     job: () =>
       vc
         .range(0, 5_000_000, 1, PARTITIONS)
@@ -147,8 +143,8 @@ const CASES: readonly Case[] = [
 ];
 
 describe.runIf(process.platform === "linux")(`four times ${BUDGET_MIB} MiB`, () => {
-  for (const { name, runsByDefault, job, answer } of CASES) {
-    it.runIf(runsByDefault === true || EVERY_CASE)(name, { timeout: 600_000 }, async () => {
+  for (const { name, job, answer } of CASES) {
+    it(name, { timeout: 600_000 }, async () => {
       takePeakMiB(vc);
       const startedAt = performance.now();
       expect(await job()).toEqual(answer);

@@ -5,7 +5,7 @@ import { startDifferential } from "./differential.ts";
 import { randomQuery } from "./random-queries.ts";
 
 const { expectSameRows } = await startDifferential();
-const [first = 0, last = first] = (process.env.SQL_SEEDS ?? "100-111").split("-").map(Number);
+const [first = 0, last = first] = (process.env.SQL_SEEDS ?? "100-124").split("-").map(Number);
 
 it.each(Array.from({ length: last - first + 1 }, (_, index) => first + index))(
   "random query %i returns what DuckDB returns",

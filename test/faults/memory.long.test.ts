@@ -5,7 +5,6 @@
 
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { VolleyContext } from "volley";
-import { EVERY_CASE } from "../kit/every-case.js";
 import { takePeakMiB } from "../kit/peak-memory.js";
 
 const BUDGET_MIB = 16;
@@ -62,16 +61,12 @@ describe.runIf(process.platform === "linux")("over four times the budget", () =>
     );
   }, 120_000);
 
-  it.runIf(EVERY_CASE)(
-    "reduceByKey of distinct strings",
-    async () => {
-      const counts = rows()
-        .map(([, value]) => [value, 1])
-        .reduceByKey((a, b) => a + b, 4);
-      await expectWithinBudget(() => counts.count(), ROWS);
-    },
-    120_000,
-  );
+  it("reduceByKey of distinct strings", async () => {
+    const counts = rows()
+      .map(([, value]) => [value, 1])
+      .reduceByKey((a, b) => a + b, 4);
+    await expectWithinBudget(() => counts.count(), ROWS);
+  }, 120_000);
 
   it("reduceByKey of two million distinct numbers", async () => {
     const many = 2_000_000;
@@ -82,20 +77,16 @@ describe.runIf(process.platform === "linux")("over four times the budget", () =>
     await expectWithinBudget(async () => [await counts.count(), await counts.values().sum()], [many, many]);
   }, 120_000);
 
-  it.runIf(EVERY_CASE)(
-    "distinct",
-    async () => {
-      await expectWithinBudget(
-        () =>
-          rows()
-            .map(([, value]) => value)
-            .distinct(4)
-            .count(),
-        ROWS,
-      );
-    },
-    120_000,
-  );
+  it("distinct", async () => {
+    await expectWithinBudget(
+      () =>
+        rows()
+          .map(([, value]) => value)
+          .distinct(4)
+          .count(),
+      ROWS,
+    );
+  }, 120_000);
 
   it("sortBy", async () => {
     const sorted = rows().sortBy(([, value]) => value, { numPartitions: 4 });
@@ -124,34 +115,26 @@ describe.runIf(process.platform === "linux")("over four times the budget", () =>
     );
   }, 120_000);
 
-  it.runIf(EVERY_CASE)(
-    "cogroup",
-    async () => {
-      const lengths = rows().mapValues((value) => value.length);
-      const sizes = rows()
-        .cogroup(lengths, 4)
-        .map(([, [left, right]]) => left.length + right.length);
-      await expectWithinBudget(() => sizes.sum(), 2 * ROWS);
-    },
-    120_000,
-  );
+  it("cogroup", async () => {
+    const lengths = rows().mapValues((value) => value.length);
+    const sizes = rows()
+      .cogroup(lengths, 4)
+      .map(([, [left, right]]) => left.length + right.length);
+    await expectWithinBudget(() => sizes.sum(), 2 * ROWS);
+  }, 120_000);
 
   it("cartesian", async () => {
     const left = vc.range(0, ROWS, 1, PARTITIONS).map(text);
     await expectWithinBudget(() => left.cartesian(vc.range(0, 3, 1, 2)).count(), 3 * ROWS);
   }, 120_000);
 
-  it.runIf(EVERY_CASE)(
-    "cogroup of two sides that are both larger than memory",
-    async () => {
-      const others = rows().mapValues((value) => `other ${value}`);
-      const sizes = rows()
-        .cogroup(others, 4)
-        .map(([, [left, right]]) => left.length * right.length);
-      await expectWithinBudget(() => sizes.sum(), KEYS * (ROWS / KEYS) ** 2);
-    },
-    120_000,
-  );
+  it("cogroup of two sides that are both larger than memory", async () => {
+    const others = rows().mapValues((value) => `other ${value}`);
+    const sizes = rows()
+      .cogroup(others, 4)
+      .map(([, [left, right]]) => left.length * right.length);
+    await expectWithinBudget(() => sizes.sum(), KEYS * (ROWS / KEYS) ** 2);
+  }, 120_000);
 
   it("cartesian whose right side is larger than memory", async () => {
     const right = vc.range(0, ROWS, 1, 1).map(text);

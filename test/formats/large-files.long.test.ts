@@ -4,7 +4,6 @@ import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { z } from "zod";
-import { EVERY_CASE } from "../kit/every-case.ts";
 import { takePeakMiB } from "../kit/peak-memory.ts";
 import { failureOf, startFixture } from "./kit.ts";
 
@@ -20,7 +19,7 @@ const rows = vc.range(0, ROWS, 1, 1).map((id) => ({
   text: Buffer.alloc(10_000, `${id} of the rows in this large file,\n`).toString(),
 }));
 
-it.each((["Csv", "Json", "Parquet", "Arrow"] as const).filter((name) => EVERY_CASE || name !== "Json"))(
+it.each(["Csv", "Json", "Parquet", "Arrow"] as const)(
   "one task writes and reads a large %s file",
   async (name) => {
     const out = newPath();

@@ -3,7 +3,6 @@
 import { expect, it } from "vitest";
 import { VolleyContext } from "volley";
 import { als, decisionTreeClassifier, fpGrowth, kMeans, logisticRegression } from "volley/ml";
-import { EVERY_CASE } from "../kit/every-case.ts";
 import { pidsOf, sharedCluster } from "../kit/local-cluster.ts";
 import { DATA } from "./data.ts";
 import { create, type Row } from "./kit.ts";
@@ -61,28 +60,24 @@ it("trains on one partition that is larger than the executor's memory", async ()
   }
 }, 300_000);
 
-it.runIf(EVERY_CASE)(
-  "finds frequent itemsets whose prefix tree is larger than the executor's memory",
-  async () => {
-    const vc = await VolleyContext.create({ master: "local-cluster[1,1,128]", progress: false });
-    try {
-      // Pseudorandom baskets share few prefixes, so the whole tree would have over two million nodes.
-      const basket = (index: number) => {
-        let state = Math.imul(index + 1, 0x9e3779b1) >>> 1;
-        const items = Array.from(
-          { length: 12 },
-          (_, shelf) => 50 * shelf + ((state = (state * 48271) % 2147483647) % 50),
-        );
-        return { items: index % 10 === 0 ? [...items, 1000, 1001] : items };
-      };
-      const expected = new Map([["1000,1001", 25_000]]);
-      for (let index = 0; index < 250_000; index++)
-        for (const item of basket(index).items) expected.set(`${item}`, (expected.get(`${item}`) ?? 0) + 1);
-      const { freqItemsets } = await fpGrowth({ minSupport: 0.01 }).fit(vc.range(0, 250_000, 1, 1).map(basket));
-      expect(new Map(freqItemsets.map(({ items, freq }) => [items.join(), freq]))).toEqual(expected);
-    } finally {
-      await vc.stop();
-    }
-  },
-  300_000,
-);
+it("finds frequent itemsets whose prefix tree is larger than the executor's memory", async () => {
+  const vc = await VolleyContext.create({ master: "local-cluster[1,1,128]", progress: false });
+  try {
+    // Pseudorandom baskets share few prefixes, so the whole tree would have over two million nodes.
+    const basket = (index: number) => {
+      let state = Math.imul(index + 1, 0x9e3779b1) >>> 1;
+      const items = Array.from(
+        { length: 12 },
+        (_, shelf) => 50 * shelf + ((state = (state * 48271) % 2147483647) % 50),
+      );
+      return { items: index % 10 === 0 ? [...items, 1000, 1001] : items };
+    };
+    const expected = new Map([["1000,1001", 25_000]]);
+    for (let index = 0; index < 250_000; index++)
+      for (const item of basket(index).items) expected.set(`${item}`, (expected.get(`${item}`) ?? 0) + 1);
+    const { freqItemsets } = await fpGrowth({ minSupport: 0.01 }).fit(vc.range(0, 250_000, 1, 1).map(basket));
+    expect(new Map(freqItemsets.map(({ items, freq }) => [items.join(), freq]))).toEqual(expected);
+  } finally {
+    await vc.stop();
+  }
+}, 300_000);

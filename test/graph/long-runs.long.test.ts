@@ -6,7 +6,6 @@ import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import { afterAll, expect, it } from "vitest";
 import type { SuperstepReport } from "volley/graph";
-import { EVERY_CASE } from "../kit/every-case.ts";
 import { pidsOf, startCluster } from "../kit/local-cluster.ts";
 import { pathGraph, valuesOf } from "./kit.ts";
 
@@ -84,19 +83,15 @@ it("does not replace a lost result by a different one", { timeout: 300_000 }, as
   await expect(valuesOf(result)).rejects.toMatchObject({ code: "NONDETERMINISTIC_OUTPUT" });
 });
 
-it.runIf(EVERY_CASE || process.env.GRAPH_SUPERSTEPS)(
-  "keeps the driver's memory level",
-  { timeout: 1_800_000 },
-  async () => {
-    const length = Number(process.env.GRAPH_SUPERSTEPS ?? 400);
-    const vc = await startCluster({}, 1);
-    const heaps: number[] = [];
-    const onSuperstep = ({ superstep }: SuperstepReport) => {
-      if (superstep % 100 !== 0) return;
-      collectGarbage();
-      heaps.push(process.memoryUsage().heapUsed);
-    };
-    expect(await valuesOf(pathGraph(vc, length, 1).bfs(0, { onSuperstep }))).toEqual(distances(length));
-    expect(heaps.at(-1)! - heaps[1]!).toBeLessThan(8 << 20);
-  },
-);
+it("keeps the driver's memory level", { timeout: 1_800_000 }, async () => {
+  const length = Number(process.env.GRAPH_SUPERSTEPS ?? 400);
+  const vc = await startCluster({}, 1);
+  const heaps: number[] = [];
+  const onSuperstep = ({ superstep }: SuperstepReport) => {
+    if (superstep % 100 !== 0) return;
+    collectGarbage();
+    heaps.push(process.memoryUsage().heapUsed);
+  };
+  expect(await valuesOf(pathGraph(vc, length, 1).bfs(0, { onSuperstep }))).toEqual(distances(length));
+  expect(heaps.at(-1)! - heaps[1]!).toBeLessThan(8 << 20);
+});

@@ -6,10 +6,9 @@
 
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { type RDD, VolleyContext } from "volley";
-import { EVERY_CASE } from "../kit/every-case.ts";
 import { RandomData } from "../kit/random-data.ts";
 
-const [FIRST = 1, LAST = FIRST] = (process.env["WIDE_JOBS"] ?? (EVERY_CASE ? "1-4" : "1")).split("-").map(Number);
+const [FIRST = 1, LAST = FIRST] = (process.env["WIDE_JOBS"] ?? "1-4").split("-").map(Number);
 const JOB_TIMEOUT_MS = 60_000;
 /** A third of it is for blocks and tasks. */
 const BUDGET_MIB = 8;

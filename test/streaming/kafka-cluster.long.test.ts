@@ -1,4 +1,4 @@
-/** Two replicated Kafka brokers with SCRAM over TLS. Only `npm run stress streaming-kafka` runs these tests. */
+/** Two replicated Kafka brokers with SCRAM over TLS. */
 
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -24,7 +24,7 @@ const ascending = (numbers: number[]) => numbers.sort((a, b) => a - b);
 const numbersOf = (records: KafkaRecord[]) => ascending(records.map(({ value }) => Number(String(value))));
 const newDirectory = temporaryDirectories();
 
-describe.runIf(process.env.KAFKA_CLUSTER !== undefined)("a secured cluster", { timeout: 600_000 }, () => {
+describe("a secured cluster", { timeout: 600_000 }, () => {
   const context = sharedContext({ taskAttemptsMax: 1 });
   const events: string[] = [];
   let cluster: Awaited<ReturnType<typeof startCluster>>;

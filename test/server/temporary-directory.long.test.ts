@@ -5,12 +5,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
 import { StorageLevel, VolleyContext } from "volley";
-import { EVERY_CASE } from "../kit/every-case.ts";
 
 const ROWS = 12_000;
 const SUM = (ROWS * (ROWS - 1)) / 2;
 
-it.each(["local-cluster[1,2,16]", ...(EVERY_CASE ? ["local-cluster[5,1,16]"] : [])])(
+it.each(["local-cluster[1,2,16]", "local-cluster[5,1,16]"])(
   "recreates the directory and recomputes lost shuffles and caches on %s",
   async (master) => {
     const localDir = mkdtempSync(join(tmpdir(), "server-test-"));

@@ -139,7 +139,7 @@ async function expectLibraries(page: Page): Promise<void> {
   expect(await rowsOf(page, "SQL")).toMatchObject([
     { Text: `select "${HOSTILE}" from orders`, State: "failed" },
     { Text: expect.stringMatching(/row_number.* fallback$/), State: "succeeded" },
-    { Name: expect.stringMatching(/^collect at browser\.slow\.test\.ts:\d+$/), State: "succeeded" },
+    { Name: expect.stringMatching(/^collect at browser\.long\.test\.ts:\d+$/), State: "succeeded" },
   ]);
   await openEntry(page, "SQL", "revenue");
   await page.locator(".node").first().waitFor();
@@ -159,7 +159,7 @@ async function expectLibraries(page: Page): Promise<void> {
     "3",
   ]);
   await page.getByRole("link", { name: /batch 1: count$/ }).click();
-  expect(await page.locator(".node title").textContent()).toMatch(/ at browser\.slow\.test\.ts:\d+\n/);
+  expect(await page.locator(".node title").textContent()).toMatch(/ at browser\.long\.test\.ts:\d+\n/);
 
   await visit(page, "algorithms", "Algorithms");
   expect(await rowsOf(page, "Algorithms")).toMatchObject([
@@ -178,7 +178,7 @@ async function expectProfile(page: Page): Promise<void> {
     readFileSync(import.meta.filename, "utf8")
       .split("\n")
       .findIndex((text) => text.startsWith("function countPrimes")) + 1;
-  const frame = `countPrimes browser.slow.test.ts:${line}`;
+  const frame = `countPrimes browser.long.test.ts:${line}`;
   await visit(page, "stages", "Stages");
   await page.getByRole("link", { name: /^foreach at/ }).click();
   await page.locator(".d3-flame-graph-label", { hasText: frame }).waitFor();

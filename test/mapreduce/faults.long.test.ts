@@ -3,7 +3,6 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
 import { mapReduce } from "volley/mapreduce";
-import { EVERY_CASE } from "../kit/every-case.ts";
 import { startCluster } from "../kit/local-cluster.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "volley-mapreduce-"));
@@ -33,24 +32,20 @@ it("counts a map task once if it runs again after its executor was killed", { ti
   expect(counters.task).toMatchObject({ MAP_INPUT_RECORDS: 1000, REDUCE_INPUT_RECORDS: 1000, REDUCE_INPUT_GROUPS: 10 });
 });
 
-it.runIf(EVERY_CASE)(
-  "reduces one key with 600 MB of values on an executor with 256 MiB",
-  { timeout: 300_000 },
-  async () => {
-    const vc = await startCluster({}, 1);
-    const job = mapReduce({
-      mapper: (n: number) => [["key", String(n).padEnd(2000, "x")]],
-      reducer(key, values) {
-        let [characters, peakBytes] = [0, 0];
-        for (const value of values) {
-          characters += value.length;
-          if (characters % 2e7 === 0) peakBytes = Math.max(peakBytes, process.memoryUsage().heapUsed);
-        }
-        return [[key, { characters, peakBytes }]];
-      },
-    });
-    const { rows } = await job.collect(vc.range(0, 300_000, 1, 4).map((n) => [n, null]));
-    expect(rows[0]?.[1].characters).toBe(600e6);
-    expect(rows[0]?.[1].peakBytes).toBeLessThan(256 << 20);
-  },
-);
+it("reduces one key with 600 MB of values on an executor with 256 MiB", { timeout: 300_000 }, async () => {
+  const vc = await startCluster({}, 1);
+  const job = mapReduce({
+    mapper: (n: number) => [["key", String(n).padEnd(2000, "x")]],
+    reducer(key, values) {
+      let [characters, peakBytes] = [0, 0];
+      for (const value of values) {
+        characters += value.length;
+        if (characters % 2e7 === 0) peakBytes = Math.max(peakBytes, process.memoryUsage().heapUsed);
+      }
+      return [[key, { characters, peakBytes }]];
+    },
+  });
+  const { rows } = await job.collect(vc.range(0, 300_000, 1, 4).map((n) => [n, null]));
+  expect(rows[0]?.[1].characters).toBe(600e6);
+  expect(rows[0]?.[1].peakBytes).toBeLessThan(256 << 20);
+});

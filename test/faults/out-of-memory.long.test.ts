@@ -1,13 +1,11 @@
 /**
  * Ways to run out of memory in a user function. Each fails with OUT_OF_MEMORY and reports what held the memory, after
  * one retry with an executor to itself. Concurrent jobs stay correct, and the next job works. Depending on the pattern,
- * V8 terminates the thread or the process, or the executor stops itself. One pattern of each kind runs by default; run
- * all ten with `EVERY_CASE=1 npm test -- test/faults/out-of-memory`.
+ * V8 terminates the thread or the process, or the executor stops itself.
  */
 
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { VolleyContext, VolleyError } from "volley";
-import { EVERY_CASE } from "../kit/every-case.js";
 
 let vc: VolleyContext;
 /** The number of attempts that ran out of memory. */
@@ -19,7 +17,6 @@ beforeAll(async () => {
 });
 afterAll(() => vc.stop());
 
-const DEFAULT_PATTERNS = ["huge arrays", "many small objects", "Buffers"];
 const patterns: readonly (readonly [string, (x: number) => unknown])[] = [
   [
     "a growing Map",
@@ -94,7 +91,7 @@ const patterns: readonly (readonly [string, (x: number) => unknown])[] = [
 ];
 
 describe("a function that exhausts memory", () => {
-  it.each(patterns.filter(([name]) => EVERY_CASE || DEFAULT_PATTERNS.includes(name)))(
+  it.each(patterns)(
     "%s",
     async (_, hoard) => {
       ranOut = 0;

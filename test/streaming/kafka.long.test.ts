@@ -168,22 +168,6 @@ it("starts a new topic at its earliest retained offset, and rejects a misspelled
   expect(numbersOf(allRows(sink)).slice(-20)).toEqual(range(100, 120));
 });
 
-it("reads the codecs of Java's producer, and copies headers", async () => {
-  await broker.run("create", "compressed");
-  await broker.run("create", "copied");
-  for (const [index, codec] of ["gzip", "snappy", "lz4", "zstd"].entries())
-    await broker.run("produce", "compressed", codec, 0, index * 3000, index * 3000 + 3000);
-  const bootstrapServers = broker.address;
-  const source = kafkaSource({ bootstrapServers, subscribe: "compressed", startingOffsets: "earliest" });
-  const sink = kafkaSink({ bootstrapServers, topic: "copied", transactionalId: "copier" });
-  await (await readStream(context(), source).writeStream({ sink, trigger: AVAILABLE_NOW })).awaitTermination();
-  const read = async (topic: string) =>
-    (await broker.run("read", topic, "read_committed")).map((line) => line.slice(2)).sort();
-  const copied = await read("copied");
-  expect(copied).toContain("11999 11999 trace=zstd trace=null");
-  expect(copied).toEqual(await read("compressed"));
-});
-
 it("drops nothing when it replays skewed partitions, and reports their lag", async () => {
   await broker.run("create", "skewed");
   await broker.run("produce", "skewed", "none", 0, 0, 400);

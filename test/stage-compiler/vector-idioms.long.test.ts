@@ -2,8 +2,7 @@
 
 import { describe, expect, it } from "vitest";
 import type { VolleyContext } from "volley";
-import { EVERY_CASE } from "../kit/every-case.ts";
-import { MASTERS, onEveryMaster } from "../kit/masters.ts";
+import { onEveryMaster } from "../kit/masters.ts";
 import { functionOf, MAPS, MERGES, OBJECT_MERGES, PAIR_MERGES, PARTITION_FUNCTIONS } from "./vector-idioms.ts";
 
 type Vector = ArrayLike<number>;
@@ -87,4 +86,4 @@ function suite(context: () => VolleyContext): void {
 }
 
 // The cases have one partition and test generated code, which is the same on every master.
-onEveryMaster("functions on vectors", suite, EVERY_CASE ? MASTERS : MASTERS.slice(0, 1));
+onEveryMaster("functions on vectors", suite);

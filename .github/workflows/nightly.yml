@@ -1,0 +1,85 @@
+name: Nightly
+
+on:
+  schedule:
+    - cron: "17 2 * * *"
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  long:
+    runs-on: ubuntu-latest
+    timeout-minutes: 90
+    strategy:
+      fail-fast: false
+      matrix:
+        shard: [1, 2, 3, 4]
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 20
+          cache: npm
+      - uses: mamba-org/setup-micromamba@v2
+      # The long tests install Debian packages and create network namespaces, which needs root.
+      - run: sudo --preserve-env env "PATH=$PATH" npm run test:long -- --shard=${{ matrix.shard }}/${{ strategy.job-total }}
+
+  suites:
+    runs-on: ubuntu-latest
+    outputs:
+      names: ${{ steps.list.outputs.names }}
+    steps:
+      - uses: actions/checkout@v4
+      - id: list
+        run: echo "names=$(node scripts/stress-all.mjs --list)" >> "$GITHUB_OUTPUT"
+
+  stress:
+    needs: suites
+    runs-on: ubuntu-latest
+    timeout-minutes: 180
+    strategy:
+      fail-fast: false
+      matrix:
+        suite: ${{ fromJSON(needs.suites.outputs.names) }}
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 20
+          cache: npm
+      - uses: mamba-org/setup-micromamba@v2
+      - run: sudo --preserve-env env "PATH=$PATH" npm run stress all -- ${{ matrix.suite }}
+
+  corpora:
+    runs-on: ubuntu-latest
+    timeout-minutes: 60
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - suite: consensus-tables
+            repositories: etcd-io/raft
+            directories: raft
+          - suite: file-corpus
+            repositories: apache/parquet-testing apache/arrow-testing
+            directories: parquet-testing arrow-testing
+          - suite: graphalytics
+            repositories: ldbc/ldbc_graphalytics
+            directories: ldbc_graphalytics/graphalytics-validation/src/main/resources/validation-graphs
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 20
+          cache: npm
+      - name: Run the suite on the other projects' test data
+        env:
+          REPOSITORIES: ${{ matrix.repositories }}
+          DIRECTORIES: ${{ matrix.directories }}
+        run: |
+          for repository in $REPOSITORIES; do git -C "$RUNNER_TEMP" clone --depth 1 "$GITHUB_SERVER_URL/$repository"; done
+          paths=()
+          for directory in $DIRECTORIES; do paths+=("$RUNNER_TEMP/$directory"); done
+          npm run stress ${{ matrix.suite }} -- "${paths[@]}"

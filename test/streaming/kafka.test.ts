@@ -1,0 +1,30 @@
+/** One query on a real Kafka broker, between Kafka's own Java clients. kafka.long.test.ts has the details and the faults. */
+
+import { afterAll, beforeAll, expect, it } from "vitest";
+import { kafkaSink, kafkaSource, readStream } from "volley/streaming";
+import { INSTALL_TIMEOUT_MS } from "../kit/install.ts";
+import { type Broker, startBroker } from "./kafka/broker.ts";
+import { AVAILABLE_NOW, sharedContext } from "./kit.ts";
+
+const context = sharedContext({ taskAttemptsMax: 1 });
+let broker: Broker;
+beforeAll(async () => {
+  broker = await startBroker();
+}, INSTALL_TIMEOUT_MS);
+afterAll(() => broker.stop());
+
+it("reads the codecs of Java's producer, and copies headers", async () => {
+  await broker.run("create", "compressed");
+  await broker.run("create", "copied");
+  for (const [index, codec] of ["gzip", "snappy", "lz4", "zstd"].entries())
+    await broker.run("produce", "compressed", codec, 0, index * 3000, index * 3000 + 3000);
+  const bootstrapServers = broker.address;
+  const source = kafkaSource({ bootstrapServers, subscribe: "compressed", startingOffsets: "earliest" });
+  const sink = kafkaSink({ bootstrapServers, topic: "copied", transactionalId: "copier" });
+  await (await readStream(context(), source).writeStream({ sink, trigger: AVAILABLE_NOW })).awaitTermination();
+  const read = async (topic: string) =>
+    (await broker.run("read", topic, "read_committed")).map((line) => line.slice(2)).sort();
+  const copied = await read("copied");
+  expect(copied).toContain("11999 11999 trace=zstd trace=null");
+  expect(copied).toEqual(await read("compressed"));
+});
