@@ -14,6 +14,7 @@ import { afterEach, beforeEach, expect, it, onTestFinished, vi } from "vitest";
 import { VolleyContext } from "volley";
 import { fileSystem, saveFiles } from "volley/extend";
 import { fileSource, memorySink, readStream } from "volley/streaming";
+import { writeDeltaLog } from "../delta/kit.ts";
 import { freePort } from "../kit/free-port.ts";
 import { type BootProcess, boot } from "./boot-process.js";
 
@@ -172,6 +173,15 @@ it("gets the credentials for S3 only after the program has used S3", async () =>
   expect(await json("/v1/s3", {})).toEqual({ unavailable: expect.stringContaining("s3://") });
   fileSystem(vc).directory("s3://bucket/state");
   expect(await json("/v1/s3", {})).toMatchObject({ credentials: { secretAccessKey: PRIVATE } });
+});
+
+it("gets no credentials for S3 because a table's log names an object", async () => {
+  const received = await startTappedExecutor();
+  const table = writeDeltaLog(join(directory, "table"), { path: "s3://bucket/part-0.parquet" });
+  await expect(vc.deltaTable(table).count()).rejects.toMatchObject({ code: "PATH_NOT_ALLOWED" });
+  const incarnation = /x-volley-incarnation: (.*)\r/.exec(received())![1]!;
+  headers = requestHeaders({ applicationId: vc.applicationId, secret: SECRET }, incarnation);
+  expect(await json("/v1/s3", {})).toEqual({ unavailable: expect.stringContaining("s3://") });
 });
 
 it("gets nothing once it has been declared lost", async () => {

@@ -65,7 +65,7 @@ describe("deltaTable", () => {
     for (const name of globSync("*.parquet", { cwd: clone })) rmSync(join(clone, name));
     const text = readFileSync(commit(clone, 1), "utf8");
     writeFileSync(commit(clone, 1), text.replaceAll('"path":"', `"path":"file:${source}/`));
-    expect(plainRows(await vc.deltaTable(clone).collect())).toEqual(expectedRows(source));
+    expect(plainRows(await vc.deltaTable(clone, { allowedRoots: [source] }).collect())).toEqual(expectedRows(source));
     writeFileSync(commit(clone, 1), text.replaceAll('"path":"', '"path":"http://127.0.0.1:1/'));
     await expect(vc.deltaTable(clone).count()).rejects.toThrow("another kind of storage");
   });

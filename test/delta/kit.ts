@@ -1,7 +1,7 @@
 /** The tables in spark-tables.tar.gz, which `npm run record delta` writes, and the rows that are recorded beside tables. */
 
 import { execFileSync } from "node:child_process";
-import { mkdirSync, readFileSync } from "node:fs";
+import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { globSync } from "tinyglobby";
 
@@ -9,6 +9,20 @@ export function unpackSparkTables(directory: string): string {
   mkdirSync(directory, { recursive: true });
   execFileSync("tar", ["-xzf", join(import.meta.dirname, "spark-tables.tar.gz"), "-C", directory]);
   return directory;
+}
+
+/** Writes the log of a table with one string column `name` and one `add` action, and returns the table's path. */
+export function writeDeltaLog(table: string, add: object): string {
+  const fields = [{ name: "name", type: "string", nullable: true, metadata: {} }];
+  const actions = [
+    { protocol: { minReaderVersion: 1, minWriterVersion: 2 } },
+    { metaData: { schemaString: JSON.stringify({ type: "struct", fields }), partitionColumns: [] } },
+    { add },
+  ];
+  mkdirSync(join(table, "_delta_log"), { recursive: true });
+  const commit = join(table, "_delta_log", `${"0".repeat(20)}.json`);
+  writeFileSync(commit, actions.map((action) => JSON.stringify(action)).join("\n"));
+  return table;
 }
 
 export function versionsOf(table: string): number[] {

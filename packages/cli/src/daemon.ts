@@ -1,10 +1,12 @@
 /** What the subcommands that serve until they are stopped have in common. */
 
+import { stripTerminalEscapes } from "@volley/engine/lib/terminal-text.js";
+
 const SIGNALS = ["SIGINT", "SIGTERM"] as const;
 
 /** Writes to stderr, because stdout has only the `ready` line. */
 export function log(message: string): void {
-  process.stderr.write(`${new Date().toISOString()} ${message}\n`);
+  process.stderr.write(`${new Date().toISOString()} ${stripTerminalEscapes(message)}\n`);
 }
 
 /**

@@ -18,7 +18,7 @@ export type {
   DeltaSnapshot,
   DeltaType,
 } from "@volley/engine/rdd/delta-snapshot.js";
-export { FORMAT_OPTIONS } from "@volley/engine/rdd/file-formats.js";
+export { DELTA_LOG_OPTIONS, type DeltaLogOptions, FORMAT_OPTIONS } from "@volley/engine/rdd/file-formats.js";
 export type { FileSystem, ListFilesOptions, StorageDirectory } from "@volley/engine/rdd/file-system.js";
 export { type BatchesOf, type BatchOptions, mapBatches, mapBatchesAsync } from "@volley/engine/rdd/map-batches.js";
 export type { LibraryEvent, QueryStage } from "@volley/engine/rdd/rdd-context.js";

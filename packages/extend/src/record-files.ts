@@ -1,6 +1,6 @@
 import { CallSite, optionsToCallSite } from "@volley/engine/lib/call-site.js";
 import type { DeltaSnapshot } from "@volley/engine/rdd/delta-snapshot.js";
-import type { FileFormat, ReadCsvOptions } from "@volley/engine/rdd/file-formats.js";
+import type { DeltaLogOptions, FileFormat, ReadCsvOptions } from "@volley/engine/rdd/file-formats.js";
 import type { RDD } from "@volley/engine/rdd/rdd.js";
 import type { ContextOfRdds } from "@volley/engine/rdd/rdd-context.js";
 import type { InputFile } from "@volley/engine/runtime/stored-files.js";
@@ -25,9 +25,7 @@ export function readRecordFiles<T>(
 }
 
 /** The options of `readDeltaSnapshot`. */
-export interface SnapshotOptions {
-  /** The number of a commit. The default is the latest. */
-  readonly version?: number | undefined;
+export interface SnapshotOptions extends DeltaLogOptions {
   /** Cancels the job that reads the log. */
   readonly signal?: AbortSignal | undefined;
   /** The user's call, which the job and its errors show. */
@@ -43,12 +41,12 @@ export interface SnapshotOptions {
 export function readDeltaSnapshot(
   context: ContextOfRdds,
   path: string,
-  { version, signal, site }: SnapshotOptions = {},
+  { signal, site, ...log }: SnapshotOptions = {},
 ): Promise<DeltaSnapshot> {
   const formats = servicesOf(context, "readDeltaSnapshot").formats();
   const options = { signal };
   optionsToCallSite.set(options, site ?? new CallSite("readDeltaSnapshot"));
-  return formats.readDeltaSnapshot(context, path, version, (log: RDD<unknown>) => log.collect(options));
+  return formats.readDeltaSnapshot(context, path, log, (actions: RDD<unknown>) => actions.collect(options));
 }
 
 /**

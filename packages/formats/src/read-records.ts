@@ -4,6 +4,7 @@ import { type FileFormat, type RDD, type VolleyContext, VolleyError } from "voll
 import {
   alignCsvRanges,
   createSource,
+  type DeltaLogOptions,
   declareRowType,
   type FileRange,
   fileSystem,
@@ -67,7 +68,7 @@ export function readRecords(
 export function readDelta(
   context: VolleyContext,
   path: string,
-  version: number | undefined,
+  log: DeltaLogOptions,
   minPartitionsFor: (totalBytes: number) => number,
   options: object,
 ): RDD<unknown> {
@@ -75,7 +76,7 @@ export function readDelta(
   const settings = readSettings("parquet", given);
   let type: ValueType;
   const plan = async (planner: Planner) => {
-    const { files, columns } = await readDeltaSnapshot(context, path, version, (log) => planner.collect(log));
+    const { files, columns } = await readDeltaSnapshot(context, path, log, (actions) => planner.collect(actions));
     const minPartitions = minPartitionsFor(files.reduce((sum, { size }) => sum + size, 0));
     type = withColumns(storedTypeOf({ kind: "struct", fields: columns }), settings.columns);
     const packedMin = Math.max(minPartitions, context.defaultParallelism);

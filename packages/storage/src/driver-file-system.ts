@@ -9,6 +9,7 @@ import type { FileSystem, ListFilesOptions, StorageDirectory } from "@volley/eng
 import type { SaveMode } from "@volley/engine/rdd/rdd-context.js";
 import { type InputFile, lengthInFile, objectPath } from "@volley/engine/runtime/stored-files.js";
 import type { FileSplit } from "@volley/engine/runtime/task-io.js";
+import { requireUnderRoots } from "./allowed-roots.js";
 import { applicationDirectoryName, createApplicationDirectory } from "./application-directory.js";
 import { openOutput } from "./commit/open-output.js";
 import type { Output } from "./commit/output.js";
@@ -53,8 +54,9 @@ export class DriverFileSystem implements FileSystem {
     return files.map((file) => this.#signed("input", file));
   }
 
-  async describeFiles(paths: readonly string[]): Promise<InputFile[]> {
-    const files = await describeFiles(paths, localFileStore, new S3Listing(this.#stores.s3));
+  async describeFiles(paths: readonly string[], roots: readonly string[]): Promise<InputFile[]> {
+    const allowed = await requireUnderRoots(paths, roots);
+    const files = await describeFiles(allowed, localFileStore, new S3Listing(this.#stores.s3));
     return files.map((file) => this.#signed("input", file));
   }
 

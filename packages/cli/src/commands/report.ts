@@ -1,4 +1,5 @@
 import { reportOfLog } from "@volley/driver/ui/history.js";
+import { stripTerminalEscapes } from "@volley/engine/lib/terminal-text.js";
 import { Command } from "commander";
 
 export function reportCommand(): Command {
@@ -7,7 +8,8 @@ export function reportCommand(): Command {
     .argument("<log>", "an event log, or a directory whose newest log is used")
     .option("-o, --output <file>", "the file to write", "volley-report.html")
     .action(async (log: string, { output }: { output: string }) => {
-      for (const notice of await reportOfLog(log, output)) console.error(`volley: warn: ${notice}`);
+      for (const notice of await reportOfLog(log, output))
+        console.error(`volley: warn: ${stripTerminalEscapes(notice)}`);
       console.log(output);
     });
 }

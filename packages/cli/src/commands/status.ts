@@ -1,3 +1,4 @@
+import { stripTerminalEscapes } from "@volley/engine/lib/terminal-text.js";
 import { Command } from "commander";
 import type { ClusterStatus } from "volley/cluster";
 import { type ConnectionFlags, connectionOf, secretFileOption, standaloneMasterOption } from "../options.js";
@@ -11,7 +12,7 @@ export function statusCommand(): Command {
     .action(async (flags: ConnectionFlags & { json?: boolean }) => {
       const { clusterStatus } = await import("volley/cluster");
       const status = await clusterStatus(connectionOf(flags));
-      console.log(flags.json ? JSON.stringify(status) : formatStatus(status));
+      console.log(stripTerminalEscapes(flags.json ? JSON.stringify(status) : formatStatus(status)));
     });
 }
 

@@ -1,7 +1,7 @@
 /** Serves the executors of a cluster, which have neither Volley nor the user's project. */
 
-import { stripVTControlCharacters } from "node:util";
 import { OutputLimiter } from "@volley/engine/lib/output-limiter.js";
+import { stripTerminalEscapes } from "@volley/engine/lib/terminal-text.js";
 import type { StageEnvironment } from "@volley/engine/runtime/task-spec.js";
 import type { JoinRequest } from "@volley/engine/wire/cluster.js";
 import { executorVariables } from "../config/executor-variables.js";
@@ -23,8 +23,6 @@ const MEMORY_MIB = 1024;
 const DRIVER_SILENCE_MIN_MS = 30_000;
 /** All executors together may print this many characters at once. */
 const OUTPUT_BURST = 1 << 20;
-/** These would let a host drive the user's terminal. */
-const CONTROL_CHARACTER = /(?![\t\n])\p{Cc}/gu;
 
 export class RemoteHosts implements ClusterSupport {
   readonly files = new ServedFiles();
@@ -88,7 +86,7 @@ export class RemoteHosts implements ClusterSupport {
     const lines = text.slice(0, OUTPUT_BURST).replace(/\n$/, "").split("\n");
     const prefixed = lines.map((line) => `[executor ${executorId}] ${line}\n`).join("");
     const allowed = this.#output.take(prefixed, performance.now());
-    if (allowed !== "") writeStderr(stripVTControlCharacters(allowed).replace(CONTROL_CHARACTER, ""));
+    if (allowed !== "") writeStderr(stripTerminalEscapes(allowed));
   }
 
   captured(envelope: Uint8Array): void {

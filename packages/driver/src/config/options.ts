@@ -239,6 +239,15 @@ export const OPTIONS = {
     "A port on which the driver serves only the Prometheus endpoint `/metrics`, over plain HTTP, to other machines. If `uiSecretFile` is set, requests need that bearer token.",
   ),
   metricsHost: row(nonEmpty, "0.0.0.0", "VOLLEY_METRICS_HOST", "The address on which `metricsPort` is opened."),
+  allowedHosts: row(
+    z
+      .array(z.string().regex(/^[\w.-]+$/, "must be a host name, without a scheme or a port"))
+      .readonly()
+      .optional(),
+    undefined,
+    "VOLLEY_ALLOWED_HOSTS",
+    "More host names by which `metricsPort` may be reached. IP addresses and the names of Kubernetes services (`name`, `name.namespace.svc`) are always allowed. In the variable, separate the names with commas.",
+  ),
   uiPort: row(
     z.number().int().min(0).max(65535).optional(),
     undefined,
@@ -408,10 +417,11 @@ function shorten(value: unknown): string {
   return text.length > 60 ? `${text.slice(0, 59)}…` : text;
 }
 
-/** Parses an environment variable as its option's type: a number, a boolean or a string. */
+/** Parses an environment variable as its option's type: a number, a boolean, a comma-separated list or a string. */
 function parseEnvValue(schema: z.ZodType, text: string): unknown {
   const base = schema instanceof z.ZodOptional ? schema.unwrap() : schema;
   if (base instanceof z.ZodNumber) return text.trim() === "" ? text : Number(text);
+  if (base instanceof z.ZodReadonly) return text.split(",").map((item) => item.trim());
   if (base instanceof z.ZodBoolean || base instanceof z.ZodUnion)
     return text === "true" || text === "1" ? true : text === "false" || text === "0" ? false : text;
   return text;

@@ -62,6 +62,8 @@ export interface VolleyOptions {
   readonly metricsPort?: number | undefined;
   /** The address on which `metricsPort` is opened. Default: `"0.0.0.0"`. */
   readonly metricsHost?: string | undefined;
+  /** More host names by which `metricsPort` may be reached. IP addresses and the names of Kubernetes services (`name`, `name.namespace.svc`) are always allowed. In the variable, separate the names with commas. */
+  readonly allowedHosts?: readonly (string)[] | undefined;
   /** The port of the web UI, which shows jobs, stages, executors and cached data. The UI is off unless this is set. 0 picks a free port, and if the port is in use, the following ones are tried. The URL is printed to stderr and available as `vc.uiWebUrl`. */
   readonly uiPort?: number | undefined;
   /** Certificates for TLS between the driver and executors, instead of the pre-shared key that clusters use by default: the private key, the certificate and the certificate authority that signed both sides' certificates, each as a PEM string or file path. The certificate must be valid for the host names they use to reach each other (`driverHost` with a local master). */

@@ -1,4 +1,5 @@
 import { readFileSync } from "node:fs";
+import { isProgramFile } from "../capture/inspector/source-position.js";
 
 /** Longer lines are truncated, because minified code would fill the terminal. */
 const LINE_WIDTH_MAX = 120;
@@ -18,7 +19,7 @@ const SECRETS = new RegExp(
 
 /**
  * Returns three lines of a file around a location, with the middle line marked. Returns no lines if the file cannot be
- * read (it is on another machine, or the location refers to generated code).
+ * read, or is not part of the program that this process has loaded.
  */
 export function codeFrame(file: string, line: number, column: number): readonly string[] {
   const lines = linesOf(file);
@@ -47,7 +48,7 @@ export function maskSecrets(line: string): string {
 }
 
 function linesOf(file: string): readonly string[] | undefined {
-  if (file === "" || !file.startsWith("/")) return undefined;
+  if (!file.startsWith("/") || !isProgramFile(file)) return undefined;
   try {
     const text = readFileSync(file, "utf8");
     return text.length > FILE_BYTES_MAX ? undefined : text.split("\n").map((line) => line.replace(/\r$/, ""));

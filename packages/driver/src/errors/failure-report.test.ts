@@ -1,6 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { Script } from "node:vm";
 import type { Failure, UserPlace } from "@volley/engine/lib/errors.js";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { failureReport } from "./failure-report.js";
@@ -8,13 +9,14 @@ import { REPORT_LINES_MAX } from "./print-failure.js";
 
 let directory: string;
 let file: string;
+/** A report quotes only scripts that the process has loaded. */
+const loaded: Script[] = [];
 beforeAll(() => {
   directory = mkdtempSync(join(tmpdir(), "report-"));
   file = join(directory, "words.ts");
-  writeFileSync(
-    file,
-    "const rdd = words\n  .map((word) => word.length)\n  .map((n) => n.toFixed(200))\n  .collect();\n",
-  );
+  const source = "const rdd = words\n  .map((word) => word.length)\n  .map((n) => n.toFixed(200))\n  .collect();\n";
+  writeFileSync(file, source);
+  loaded.push(new Script(source, { filename: file }));
 });
 afterAll(() => rmSync(directory, { recursive: true }));
 

@@ -9,6 +9,7 @@ import { stacksAreMapped } from "../capture/inspector/source-position.js";
 import { codeFrame } from "./code-frame.js";
 import { deserializeError } from "./deserialize-error.js";
 import { printConcisely, REPORT_LINES_MAX } from "./print-failure.js";
+import { framesOf, isFrame } from "./stack-frames.js";
 
 /** Limits for the user's error message. The full message is available in `cause`. */
 const MESSAGE_LINES_MAX = 3;
@@ -55,8 +56,7 @@ export function failureReport(failure: Failure, context: ReportContext): VolleyE
     },
   );
   // Show the stack of the user's function. The driver frames that created this error are of no use to the user.
-  const frames = cause?.stack === undefined ? [] : framesOf(cause.stack);
-  error.stack = [`VolleyError [${error.code}]: ${error.message}`, ...frames].join("\n");
+  error.stack = [`VolleyError [${error.code}]: ${error.message}`, ...framesOf(cause)].join("\n");
   printConcisely(error);
   return error;
 }
@@ -72,17 +72,12 @@ function locationOf(
   if (failure.details.place !== undefined) return mapSite(failure.details.place);
   // Outside user functions the stack is Volley's own, unless user code terminated the thread.
   const isUsers = failure.details.site !== undefined || failure.code === "SLOT_LOST";
-  const stack = isUsers ? failure.cause?.stack : undefined;
-  for (const line of stack?.split("\n") ?? []) {
-    const place = isFrame(line) ? locationOfFrame(line) : undefined;
+  for (const line of isUsers ? framesOf(failure.cause) : []) {
+    const place = locationOfFrame(line);
     if (place?.file.startsWith("/") && !place.file.includes("/node_modules/") && !isOwnFile(place.file))
       return mapLocation(place);
   }
   return site === undefined || site.file === "" ? undefined : mapSite(site);
-}
-
-function isFrame(line: string): boolean {
-  return /^\s+at /.test(line);
 }
 
 /** A thread or process that was killed or ran out of memory cannot report what it was running. */
@@ -153,10 +148,6 @@ function truncateLines(text: string): readonly string[] {
 
 function shorten(text: string, width: number): string {
   return text.length <= width ? text : `${text.slice(0, width - 1)}…`;
-}
-
-function framesOf(stack: string): readonly string[] {
-  return stack.split("\n").filter(isFrame);
 }
 
 /** Source-maps each frame, and drops the frames of the generated stage program, of Volley and of its Node callers. */

@@ -7,6 +7,8 @@ import { basename } from "node:path";
 import { inspect } from "node:util";
 import { isMainThread } from "node:worker_threads";
 import { VolleyError } from "@volley/engine/lib/errors.js";
+import { stripTerminalEscapes } from "@volley/engine/lib/terminal-text.js";
+import { framesOf } from "./stack-frames.js";
 
 export const REPORT_LINES_MAX = 12;
 const NOTE_WIDTH_MAX = 200;
@@ -62,9 +64,9 @@ function causeNotes({ cause, message }: VolleyError): string[] {
   for (let at: unknown = cause; at instanceof Error && !chain.has(at); at = at.cause) chain.add(at);
   const [headline = ""] = message.split("\n");
   for (const inner of chain) {
-    const [firstLine = ""] = inner.message.split("\n");
+    const [firstLine = ""] = stripTerminalEscapes(inner.message).split("\n");
     if (!headline.includes(firstLine.slice(0, NOTE_WIDTH_MAX))) notes.push(`  caused by ${inner.name}: ${firstLine}`);
   }
-  const frames = (cause.stack ?? "").split("\n").filter((line) => /^\s+at .*:\d+\)?$/.test(line));
-  return [...notes.map((note) => note.slice(0, NOTE_WIDTH_MAX)), ...frames];
+  const frames = framesOf(cause).filter((line) => /:\d+\)?$/.test(line));
+  return [...notes.map((note) => stripTerminalEscapes(note.slice(0, NOTE_WIDTH_MAX))), ...frames];
 }

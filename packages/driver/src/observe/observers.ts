@@ -1,3 +1,4 @@
+import { stripTerminalEscapes } from "@volley/engine/lib/terminal-text.js";
 import type { Advice } from "./advice/advice.js";
 import { CacheAdvisor } from "./advice/cache-advisor.js";
 import { StageAdvisor } from "./advice/stage-advisor.js";
@@ -66,7 +67,7 @@ export class Observers {
     this.recordsDetails = options.recordsDetails ?? false;
     this.log.subscribe((event) => {
       if (event.kind !== "log" || LOG_LEVELS.indexOf(event.level) > LOG_LEVELS.indexOf(this.logLevel)) return;
-      writeStderr(`volley: ${event.level}: ${event.message}\n`);
+      writeStderr(`volley: ${event.level}: ${stripTerminalEscapes(event.message)}\n`);
     });
     if (options.progress) void this.#startProgress();
   }

@@ -5,6 +5,7 @@
  * is generated from this table. When adding a row, also add a test that triggers the error.
  */
 
+import { stripTerminalEscapes } from "./terminal-text.js";
 import { userFrames } from "./user-frames.js";
 
 /** The description of an error code, as listed in docs/guide/ERRORS.md. */
@@ -176,6 +177,11 @@ export const ERRORS = {
     retry: false,
     doc: "The driver and an executor have different secrets, one rejected the other's certificate, or only one uses TLS.",
   },
+  PATH_NOT_ALLOWED: {
+    blame: "data",
+    retry: false,
+    doc: "Data or an executor names a file outside the directories that the program has named, as the log of a shallow clone does.",
+  },
   UNAUTHORIZED: {
     blame: "environment",
     retry: false,
@@ -297,7 +303,7 @@ export class VolleyError extends Error {
 
   /** `cause` is the underlying error, and `details` describes where the error occurred. */
   constructor(code: ErrorCode, message: string, options: { cause?: unknown; details?: ErrorDetails } = {}) {
-    super(message, options.cause === undefined ? undefined : { cause: options.cause });
+    super(printable(message), options.cause === undefined ? undefined : { cause: options.cause });
     this.name = "VolleyError";
     this.code = code;
     // The descriptors have no prototype, because a `get` that user code added to Object.prototype would make this
@@ -319,6 +325,16 @@ export class VolleyError extends Error {
       // User code may throw a proxy whose traps throw. That is not a VolleyError.
       return false;
     }
+  }
+}
+
+/** Messages quote rows, file names and the reports of other hosts, and most end up in a terminal. */
+function printable(message: string): string {
+  try {
+    return stripTerminalEscapes(message);
+  } catch {
+    // User code on an executor may have patched the string built-ins. The driver strips the message when it arrives.
+    return message;
   }
 }
 

@@ -4,6 +4,7 @@
  */
 
 import type * as Arrow from "apache-arrow";
+import type { OptionRules } from "../lib/check-options.js";
 import type { InputFile } from "../runtime/stored-files.js";
 import type { DeltaSnapshot } from "./delta-snapshot.js";
 import type { ContextOfRdds, SaveOptions } from "./rdd-context.js";
@@ -73,11 +74,26 @@ export interface ReadColumnsOptions<T> extends ReadRecordsOptions<T> {
   readonly columns?: readonly string[] | undefined;
 }
 
-/** The options of `deltaTable`. */
-export interface ReadDeltaOptions<T> extends ReadColumnsOptions<T> {
+/** The options of `deltaTable` and `session.read.delta` that concern the table's log. */
+export interface DeltaLogOptions {
   /** The number of the commit as of which the table is read. The default is the latest. */
   readonly version?: number | undefined;
+  /**
+   * The other directories in which the table may have files, such as the source of a shallow clone. By default, reading
+   * fails with PATH_NOT_ALLOWED if the log names a file outside the table's own directory.
+   */
+  readonly allowedRoots?: readonly (string | URL)[] | undefined;
 }
+
+const isLocation = (value: unknown) => value instanceof URL || (typeof value === "string" && value !== "");
+
+export const DELTA_LOG_OPTIONS = {
+  version: [(value) => Number.isSafeInteger(value) && (value as number) >= 0, "an integer of at least 0"],
+  allowedRoots: [(value) => Array.isArray(value) && value.every(isLocation), "an array of paths or URLs"],
+} satisfies OptionRules;
+
+/** The options of `deltaTable`. */
+export interface ReadDeltaOptions<T> extends ReadColumnsOptions<T>, DeltaLogOptions {}
 
 /** The options of `saveAsJsonFile` and `saveAsArrowFile`, which the other writers also have. */
 export interface SaveRecordsOptions<Codec = "gzip"> extends SaveOptions {
@@ -133,15 +149,15 @@ export interface Formats {
   readDelta(
     context: ContextOfRdds,
     path: string,
-    version: number | undefined,
+    log: DeltaLogOptions,
     minPartitionsFor: (totalBytes: number) => number,
     options: object,
   ): unknown;
   readDeltaSnapshot(
     context: ContextOfRdds,
     path: string,
-    version: number | undefined,
-    collect: (log: never) => Promise<unknown[]>,
+    log: DeltaLogOptions,
+    collect: (actions: never) => Promise<unknown[]>,
   ): Promise<DeltaSnapshot>;
   saveRecords(rdd: object, format: FileFormat, path: string, options: SaveOptions): Promise<void>;
   checkSave(format: FileFormat, method: string, options: object): void;

@@ -17,18 +17,23 @@ export interface ListFilesOptions {
 /** Lists and reads input files, and stores small objects. */
 export interface FileSystem {
   /**
-   * Lists the files that paths, directories, globs and URLs name, with the syntax and in the order of `textFile`.
+   * Lists the files that paths, directories, globs and URLs name, with the syntax and in the order of `textFile`. The
+   * paths must come from the user's program. For other paths, use `describeFiles`.
    *
    * @throws FILE_NOT_FOUND if a path does not exist or a pattern matches nothing
    * @throws INPUT_INCOMPLETE for the output of an unfinished save
    */
   listFiles(paths: string | URL | readonly (string | URL)[], options?: ListFilesOptions): Promise<InputFile[]>;
   /**
-   * Returns one file for each path, without a `codec`. Unlike in `listFiles`, no character of a path is special.
+   * Returns one file for each path, without a `codec`. Unlike in `listFiles`, no character of a path is special. Use it
+   * for every path that comes from data or from a task, such as those in a table's log, because executors can read the
+   * files that the driver has listed.
    *
+   * @param roots the directories in which the files may be. They must come from the user's program, and never from data.
+   * @throws PATH_NOT_ALLOWED if a file is outside the roots, or is a symbolic link to such a file
    * @throws FILE_NOT_FOUND if a file does not exist
    */
-  describeFiles(paths: readonly string[]): Promise<InputFile[]>;
+  describeFiles(paths: readonly string[], roots: readonly string[]): Promise<InputFile[]>;
   /**
    * Reads stored bytes, without decompression, into a buffer of their own. The result is shorter than `length` only if
    * the file ends first.

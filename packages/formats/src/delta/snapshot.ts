@@ -6,6 +6,7 @@ import {
   createSource,
   type DeletionVector,
   type DeltaField,
+  type DeltaLogOptions,
   type DeltaSnapshot,
   entriesOf,
   type FileSystem,
@@ -28,14 +29,16 @@ const OPEN_COST_BYTES = 256 << 10;
 export async function readDeltaSnapshot(
   context: VolleyContext,
   location: string,
-  wanted: number | undefined,
+  { version: wanted, allowedRoots = [] }: DeltaLogOptions,
   collect: (actions: RDD<Action>) => Promise<Action[]>,
 ): Promise<DeltaSnapshot> {
   const files = fileSystem(context);
   const directory = files.directory(location);
   const { path } = directory;
   const { version, names } = findLogSegment(path, await directory.list("_delta_log"), wanted);
-  const log = await files.describeFiles(names.map((name) => `${path}/_delta_log/${name}`));
+  const describe = (paths: string[]) =>
+    describeFiles(files, paths, [path, ...allowedRoots.map(String)], `version ${version} of the Delta table ${path}`);
+  const log = [...(await describe(names.map((name) => `${path}/_delta_log/${name}`))).values()];
   const ranges = log.map((file) => ({ file, start: 0, length: file.size }));
   const splits = packRanges(ranges, PARTITION_BYTES, OPEN_COST_BYTES).map((packed) => packed.map(({ file }) => file));
   const actions = await collect(createSource(context, splits, readActions, { name: "readDeltaLog" }));
@@ -63,7 +66,7 @@ export async function readDeltaSnapshot(
   const paths = current.flatMap(({ file, vector }) =>
     typeof vector?.source === "string" ? [file, vector.source] : file,
   );
-  const stored = await describeFiles(files, paths, `version ${version} of the Delta table ${path}`);
+  const stored = await describe(paths);
   return {
     path,
     version,
@@ -146,15 +149,26 @@ function warnOfMissingZone(table: string, column: string): void {
   );
 }
 
-async function describeFiles(files: FileSystem, paths: string[], subject: string): Promise<Map<string, InputFile>> {
+async function describeFiles(
+  files: FileSystem,
+  paths: string[],
+  roots: string[],
+  subject: string,
+): Promise<Map<string, InputFile>> {
   const distinct = [...new Set(paths)];
   try {
-    const described = await files.describeFiles(distinct);
+    const described = await files.describeFiles(distinct, roots);
     return new Map(described.map((file, index) => [distinct[index]!, file]));
   } catch (cause) {
-    if (!VolleyError.is(cause, "FILE_NOT_FOUND")) throw cause;
-    const message = `${subject} cannot be read: ${cause.message}. VACUUM deletes the files of old versions`;
-    throw new VolleyError("FILE_NOT_FOUND", message, { cause, details: cause.details });
+    if (!VolleyError.is(cause) || !["FILE_NOT_FOUND", "PATH_NOT_ALLOWED"].includes(cause.code)) throw cause;
+    const advice =
+      cause.code === "PATH_NOT_ALLOWED"
+        ? "If the table is a shallow clone that you trust, list the directories of its files in the option allowedRoots"
+        : "VACUUM deletes the files of old versions";
+    throw new VolleyError(cause.code, `${subject} cannot be read: ${cause.message}. ${advice}`, {
+      cause,
+      details: cause.details,
+    });
   }
 }
 

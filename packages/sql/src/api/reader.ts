@@ -1,5 +1,14 @@
 import { type BadRecordsOption, type ReadCsvOptions, type RowSchema, VolleyError } from "volley";
-import { CallSite, canonicalEncoding, checkOptions, isZodSchema, readRecordFiles, withoutSecrets } from "volley/extend";
+import {
+  CallSite,
+  canonicalEncoding,
+  checkOptions,
+  DELTA_LOG_OPTIONS,
+  type DeltaLogOptions,
+  isZodSchema,
+  readRecordFiles,
+  withoutSecrets,
+} from "volley/extend";
 import { deltaTable } from "../sources/delta-table.js";
 import type { FileFormat } from "../sources/file-format.js";
 import { FileSource } from "../sources/file-table.js";
@@ -166,17 +175,16 @@ export class DataFrameReader {
    * @example session.read.delta<{ id: number; total: number }>("s3://shop/orders", { version: 12 })
    * @see docs/guide/delta-lake.md
    */
-  delta<T = Row>(path: string | URL, options: { readonly version?: number | undefined } = {}): DataFrame<T> {
+  delta<T = Row>(path: string | URL, options: DeltaLogOptions = {}): DataFrame<T> {
     const method = "read.delta";
-    const isVersion = (value: unknown) => Number.isSafeInteger(value) && (value as number) >= 0;
-    checkOptions(options, method, { version: [isVersion, "an integer of at least 0"] });
+    checkOptions(options, method, DELTA_LOG_OPTIONS);
     const location: unknown = path instanceof URL ? path.href : path;
     if (typeof location !== "string" || location === "") throw invalidArgument(method, "the path of one table", path);
-    const { version } = options;
+    const log = { ...options };
     return new DataFrame(this.#session, {
       site: new CallSite(method),
       origin: describeRead(method, [location]),
-      build: async (builder) => builder.table(await deltaTable(location, version, builder.action)),
+      build: async (builder) => builder.table(await deltaTable(location, log, builder.action)),
     });
   }
 

@@ -1,6 +1,12 @@
 /** The table of `session.read.delta`: the log decides the files and the columns, and the Parquet scan reads them. */
 
-import { type DeltaFile, type DeltaSnapshot, type DeltaType, readDeltaSnapshot } from "volley/extend";
+import {
+  type DeltaFile,
+  type DeltaLogOptions,
+  type DeltaSnapshot,
+  type DeltaType,
+  readDeltaSnapshot,
+} from "volley/extend";
 import { deltaSqlType } from "../types/delta-types.js";
 import { FileSource } from "./file-table.js";
 import { PARQUET } from "./parquet-format.js";
@@ -13,8 +19,8 @@ const ASSUMED_BYTES_PER_ROW = 100;
 /** Both sides of a self-join must see the same version. */
 const snapshotsOfActions = new WeakMap<Action, Map<string, Promise<DeltaSnapshot>>>();
 
-export async function deltaTable(path: string, version: number | undefined, action: Action): Promise<Table> {
-  const snapshot = await snapshotOf(path, version, action);
+export async function deltaTable(path: string, options: DeltaLogOptions, action: Action): Promise<Table> {
+  const snapshot = await snapshotOf(path, options, action);
   const columns = snapshot.columns.map(({ name, type }) => ({ name, type: deltaSqlType(type) }));
   const partitionColumns = columns.filter(({ name }) => snapshot.partitionColumns.includes(name));
   const files = snapshot.files.map((file) => withSqlPartitionValues(file, snapshot));
@@ -30,12 +36,12 @@ export async function deltaTable(path: string, version: number | undefined, acti
   return vectors.length > WHOLE_QUERY_VECTORS_MAX ? { ...table, whole: "it reads many deletion vectors" } : table;
 }
 
-function snapshotOf(path: string, version: number | undefined, action: Action): Promise<DeltaSnapshot> {
+function snapshotOf(path: string, options: DeltaLogOptions, action: Action): Promise<DeltaSnapshot> {
   const { context, site, signal } = action;
   const snapshots = snapshotsOfActions.get(action) ?? new Map<string, Promise<DeltaSnapshot>>();
   snapshotsOfActions.set(action, snapshots);
-  const key = `${version} ${path}`;
-  if (!snapshots.has(key)) snapshots.set(key, readDeltaSnapshot(context, path, { version, signal, site }));
+  const key = JSON.stringify([path, options.version, options.allowedRoots]);
+  if (!snapshots.has(key)) snapshots.set(key, readDeltaSnapshot(context, path, { ...options, signal, site }));
   return snapshots.get(key)!;
 }
 

@@ -4,6 +4,7 @@
  * commit. An overwrite replaces objects, so it is finished. Any other save only adds objects, so it is undone.
  */
 
+import { requireUnderRoots } from "../allowed-roots.js";
 import { mapBounded } from "../bounded-concurrency.js";
 import { S3_REQUESTS_MAX, type S3Store } from "../s3/s3-store.js";
 import { abortUpload, completeUpload, type PendingUpload, SAVE_STATE } from "../s3/uploads.js";
@@ -39,6 +40,9 @@ export async function resolveCommit(store: S3Store, target: string): Promise<voi
   const bytes = await store.read(journalPath(target));
   if (bytes === undefined) return;
   const journal = JSON.parse(Buffer.from(bytes).toString()) as CommitJournal;
+  // Anyone who can write to the target can plant a journal, and even a reader of the target resolves it.
+  const { uploads, removed = [], innerManifests = [] } = journal;
+  await requireUnderRoots([...removed, ...[...uploads, ...innerManifests].map(({ path }) => path)], [target]);
   // With `_SUCCESS`, the commit has either not started or ended.
   if ((await store.head(`${target}/${SUCCESS_NAME}`)) === undefined)
     await (journal.isOverwrite ? finish : undo)(store, target, journal);

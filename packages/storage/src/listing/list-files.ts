@@ -73,9 +73,9 @@ export async function findFiles(
   return options.raw === true ? files : files.map((file) => ({ ...file, codec: codecOf(file.path) }));
 }
 
-/** Implements `FileSystem.describeFiles`. */
+/** Implements `FileSystem.describeFiles`, for absolute paths and normalized URLs. */
 export function describeFiles(paths: readonly string[], store: ListingStore, s3: ListingStore): Promise<InputFile[]> {
-  return mapBounded(paths.map(absolutePath), LOOKUPS_MAX, async (path) => {
+  return mapBounded(paths, LOOKUPS_MAX, async (path) => {
     const itsStore = isS3Url(path) ? s3 : store;
     const found = await findPath(path, itsStore);
     if (found === undefined) throw new VolleyError("FILE_NOT_FOUND", `${path} does not exist`, { details: { path } });

@@ -189,7 +189,7 @@ class FileReader implements SourceReader<unknown> {
     const { context, numPartitions } = this.#query;
     const { format, readerOptions } = this.#settings;
     const { files, partitionValues } = await this.#entry(end as string);
-    const listed = await this.#list(files);
+    const listed = await (end === this.#pending?.name ? this.#list(files) : this.#select(files));
     const inputs = listed.flatMap((file, at) => (file ? { ...file, partitionValues: partitionValues?.[at] } : []));
     if (inputs.length === 0) return context.emptyRDD();
     const paths = inputs.map(({ path }) => escapeWildcards(path));
@@ -231,14 +231,27 @@ class FileReader implements SourceReader<unknown> {
         const half = files.length >> 1;
         return [...(await this.#list(files.slice(0, half))), ...(await this.#list(files.slice(half)))];
       }
-      const problem = `${files[0]!.path}, which belongs to an unfinished batch and has been removed`;
-      if (!this.#settings.ignoreMissingFiles) {
-        const advice = "Restore it, or skip it by giving fileSource the option ignoreMissingFiles: true";
-        throw new VolleyError("FILE_NOT_FOUND", `fileSource cannot read ${problem}. ${advice}`, { cause });
-      }
-      this.#query.warn(`skips ${problem}`);
-      return [undefined];
+      return [this.#skipMissing(files[0]!, cause)];
     }
+  }
+
+  /**
+   * Like `#list`, for a batch from the log. Executors can write to a checkpoint in an object store, so its paths only
+   * select from the source's own files.
+   */
+  async #select(files: readonly ReadFile[]): Promise<(InputFile | undefined)[]> {
+    const listing = await listDirectory(this.#query.context, this.#settings, true);
+    const pathToFile = new Map(listing.map((file) => [file.path, file]));
+    return files.map((file) => pathToFile.get(file.path) ?? this.#skipMissing(file));
+  }
+
+  #skipMissing({ path }: ReadFile, cause?: unknown): undefined {
+    const problem = `${path}, which belongs to an unfinished batch and has been removed`;
+    if (!this.#settings.ignoreMissingFiles) {
+      const advice = "Restore it, or skip it by giving fileSource the option ignoreMissingFiles: true";
+      throw new VolleyError("FILE_NOT_FOUND", `fileSource cannot read ${problem}. ${advice}`, { cause });
+    }
+    this.#query.warn(`skips ${problem}`);
   }
 
   /** Follows the log backwards from `offset`, to the current position or to a compacted entry. */

@@ -50,6 +50,7 @@ import {
   throwInvalid,
 } from "@volley/engine/rdd/arguments.js";
 import {
+  DELTA_LOG_OPTIONS,
   type FileFormat,
   FORMAT_OPTIONS,
   type ReadColumnsOptions,
@@ -331,19 +332,20 @@ export class VolleyContext {
    *
    * @example vc.deltaTable("warehouse/orders", { version: 4, columns: ["id", "day"] })
    * @throws FILE_NOT_FOUND from the action, if the table or the version does not exist, or its files have been vacuumed
+   * @throws PATH_NOT_ALLOWED from the action, if the log names a file outside the table and `allowedRoots`
    * @throws FILE_UNSUPPORTED from the action, if the table needs a reader feature other than column mapping, deletion
    *   vectors and timestamps without a time zone
    * @see Spark's `read.format("delta")`, and Delta Lake's PROTOCOL.md
    */
   deltaTable<T = Record<string, unknown>>(path: string | URL, options: ReadDeltaOptions<T> = {}): RDD<T> {
     const method = "deltaTable";
-    checkOptions(options, method, [...FORMAT_OPTIONS.read.parquet, "version", "minPartitions"]);
-    const { version } = options;
+    checkOptions(options, method, [...FORMAT_OPTIONS.read.parquet, ...Object.keys(DELTA_LOG_OPTIONS), "minPartitions"]);
+    const log = { version: options.version, allowedRoots: options.allowedRoots };
+    checkOptions(log, method, DELTA_LOG_OPTIONS);
     const minPartitions = this.#minPartitionsFor(options.minPartitions, method);
-    if (version !== undefined) requireInteger(version, method, "version", 0);
     const location: unknown = path instanceof URL ? path.href : path;
     if (typeof location !== "string" || location === "") throwInvalid(`${method} takes the path of one table`);
-    return this.services.formats().readDelta(this, location, version, minPartitions, options) as RDD<T>;
+    return this.services.formats().readDelta(this, location, log, minPartitions, options) as RDD<T>;
   }
 
   #minPartitions(given: number | undefined, method: string): MinPartitions {

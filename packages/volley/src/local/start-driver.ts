@@ -110,8 +110,9 @@ async function openUi(driver: Driver, { insecure, uiSecretFile }: ResolvedOption
   return ui;
 }
 
-async function openMetrics(observers: Observers, { metricsHost: host, uiSecretFile }: ResolvedOptions, port: number) {
+async function openMetrics(observers: Observers, options: ResolvedOptions, port: number) {
+  const { metricsHost: host, uiSecretFile, allowedHosts = [] } = options;
   const { startMetricsServer } = await import("@volley/driver/ui/metrics-server.js");
   const token = uiSecretFile === undefined ? undefined : readSecretFile(uiSecretFile);
-  return startMetricsServer({ host, port, token, observers });
+  return startMetricsServer({ host, port, token, allowedHosts, observers });
 }

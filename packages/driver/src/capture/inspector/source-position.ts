@@ -7,6 +7,7 @@ import { readFileSync } from "node:fs";
 import { findSourceMap, SourceMap } from "node:module";
 import { dirname, isAbsolute, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
+import { isLoadedScript, loadedScripts } from "./loaded-scripts.js";
 import { scriptByUrl, scriptPath, sourceMapLink } from "./scripts.js";
 
 export interface SourcePosition {
@@ -64,8 +65,22 @@ export function mapStack(stack: string): string {
 }
 
 function mapOf(file: string): LoadedMap | undefined {
-  if (!maps.has(file)) maps.set(file, loadMap(file));
-  return maps.get(file);
+  if (maps.has(file)) return maps.get(file);
+  const path = scriptPath(file);
+  if (scriptByUrl(file) === undefined && (path === "" || !isLoadedScript(path))) return undefined;
+  const loaded = loadMap(file);
+  maps.set(file, loaded);
+  return loaded;
+}
+
+/** Whether an absolute path is a script that this process has loaded, or the original source of one. */
+export function isProgramFile(path: string): boolean {
+  if (isLoadedScript(path) || [...maps.values()].some((loaded) => hasSource(loaded, path))) return true;
+  return [...loadedScripts().values()].some((url) => !url.includes("node_modules") && hasSource(mapOf(url), path));
+}
+
+function hasSource(loaded: LoadedMap | undefined, path: string): boolean {
+  return loaded?.map.payload.sources?.some((source) => sourceFile(source, loaded.baseDirectory) === path) === true;
 }
 
 function loadMap(file: string): LoadedMap | undefined {
