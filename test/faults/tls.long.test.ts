@@ -96,7 +96,9 @@ it("the web UI uses the certificate too, and requires no client certificate", as
   const { cookie } = await get(link);
   expect(cookie).toMatch(/; Secure$/);
   expect(await vc.range(0, 100, 1, 4).sum()).toBe(4_950);
-  expect((await get(new URL("/overview", link).href, cookie.split(";")[0])).text).toMatch(/sum at tls\.test\.ts:\d+/);
+  expect((await get(new URL("/overview", link).href, cookie.split(";")[0])).text).toMatch(
+    /sum at tls\.long\.test\.ts:\d+/,
+  );
   await vc.stop();
   expect(vc.uiWebUrl).toBeUndefined();
   await expect(get(link)).rejects.toThrow();

@@ -47,7 +47,7 @@ async function fails(job: Promise<unknown>, code: ErrorCode, limitMs = 15_000): 
 
 /** The line on which this is called. */
 function lineHere(): number {
-  return Number(/user-code\.test\.ts:(\d+)/.exec((new Error().stack as string).split("\n")[2]!)?.[1]);
+  return Number(/user-code\.long\.test\.ts:(\d+)/.exec((new Error().stack as string).split("\n")[2]!)?.[1]);
 }
 
 describe("a function that throws names line, partition and record, in", () => {
@@ -166,7 +166,7 @@ describe("a function that throws names line, partition and record, in", () => {
   ])("%s", async (_, job, record) => {
     const error = await fails(job(), "USER_FUNCTION_FAILED");
     expect(error.cause).toMatchObject({ name: "RangeError", message: "boom" });
-    expect(error.details.place?.file).toMatch(/user-code\.test\.ts$/);
+    expect(error.details.place?.file).toMatch(/user-code\.long\.test\.ts$/);
     expect(error.details).toMatchObject({ partition: 1, ...(record === undefined ? {} : { record }) });
     expect(error.message).toContain("boom");
   });
@@ -266,7 +266,7 @@ describe("a task that ends its thread or process", () => {
       expect(error.message).toContain(`process.exit(${status})`);
       expect(error.details).toMatchObject({
         partition: 1,
-        place: { file: expect.stringMatching(/user-code\.test\.ts$/) },
+        place: { file: expect.stringMatching(/user-code\.long\.test\.ts$/) },
       });
     }
     await fails(
@@ -307,7 +307,7 @@ describe("a task that ends its thread or process", () => {
     expect(error.message).toContain("partition 1 of stage");
     expect(error.message).toContain("failed 4 times");
     expect(error.message).toContain("SIGKILL");
-    expect(error.details.place?.file).toMatch(/user-code\.test\.ts$/);
+    expect(error.details.place?.file).toMatch(/user-code\.long\.test\.ts$/);
   }, 90_000);
 
   it("by an unhandled rejection is blamed for it", async () => {
@@ -477,7 +477,7 @@ describe("unbounded memory use", () => {
       expect(error.details).toMatchObject({
         partition: 0,
         operator: "map",
-        place: { file: expect.stringMatching(/user-code\.test\.ts$/) },
+        place: { file: expect.stringMatching(/user-code\.long\.test\.ts$/) },
       });
       await works();
     },
