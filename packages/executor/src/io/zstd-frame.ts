@@ -1,18 +1,21 @@
 /** Decompresses zstd on the versions of Node that lack it, with the decoder that also reads Parquet pages. */
 
+import type { XXHashAPI } from "xxhash-wasm";
 import { FormatError } from "./compressed-input.js";
-import { Xxhash64 } from "./xxhash64.js";
 
 const MAGIC = 0xfd2fb528;
 const HEADER_BYTES_MAX = 18;
 /** The default limit of the zstd library, and so of Node's decoder. */
 const WINDOW_BYTES_MAX = 1 << 27;
 
+let hasher: Promise<XXHashAPI> | undefined;
+
 /** Yields the blocks of one frame. No piece may have more than one block, so that memory stays bounded. */
 export async function* decodeZstdFrame(pieces: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
   const { Decompress } = await import("fzstd");
   const blocks: Buffer[] = [];
-  const hash = new Xxhash64();
+  hasher ??= import("xxhash-wasm").then(({ default: load }) => load());
+  const hash = (await hasher).create64();
   const decoder = new Decompress((block) => void (block.length > 0 && blocks.push(Buffer.from(block))));
   let header = Buffer.alloc(0);
   let tail = Buffer.alloc(0);
@@ -36,7 +39,8 @@ export async function* decodeZstdFrame(pieces: AsyncIterable<Buffer>): AsyncGene
     if (header.readUInt32LE() === MAGIC) yield* push(piece, false);
   }
   yield* push(Buffer.alloc(0), true);
-  if (hasChecksum(header) && tail.readUInt32LE() !== hash.low32()) throw new FormatError("its checksum does not match");
+  if (hasChecksum(header) && tail.readUInt32LE() !== Number(BigInt.asUintN(32, hash.digest())))
+    throw new FormatError("its checksum does not match");
 }
 
 function hasChecksum(header: Buffer): boolean {
