@@ -15,9 +15,9 @@ import { flatMapPartition } from "./operators/partition-rdds.js";
 import {
   isVertexId,
   requireArgument,
-  requireFunction,
   requireKnownOptions,
   requireOption,
+  requireSynchronous,
 } from "./partitions/checks.js";
 import { edgesOf, mapEdgeAttrs, mergeParallelEdges, reverseEdges, tripletsOf } from "./partitions/edge-partition.js";
 import { parseEdgeLine } from "./partitions/input-blocks.js";
@@ -169,7 +169,7 @@ export class Graph<Id extends VertexId, V, E> {
    * @example graph.mapVertices((id, name) => name.length)
    */
   mapVertices<V2>(f: (id: Id, attr: V) => V2): Graph<Id, V2, E> {
-    requireFunction(f, "the argument of mapVertices");
+    requireSynchronous(f, "the argument of mapVertices");
     return new Graph(mapVertices("mapVertices", this.#data, f));
   }
 
@@ -179,7 +179,7 @@ export class Graph<Id extends VertexId, V, E> {
    * @example graph.mapEdges((edge) => 1 / edge.attr)
    */
   mapEdges<E2>(f: (edge: Edge<Id, E>) => E2): Graph<Id, V, E2> {
-    requireFunction(f, "the argument of mapEdges");
+    requireSynchronous(f, "the argument of mapEdges");
     return new Graph(mapEdgePartitions("mapEdges", this.#data, (edges) => mapEdgeAttrs(edges, edgesOf(edges), f)));
   }
 
@@ -189,7 +189,7 @@ export class Graph<Id extends VertexId, V, E> {
    * @example graph.mapTriplets(({ srcAttr, dstAttr }) => srcAttr === dstAttr)
    */
   mapTriplets<E2>(f: (triplet: EdgeTriplet<Id, V, E>) => E2): Graph<Id, V, E2> {
-    requireFunction(f, "the argument of mapTriplets");
+    requireSynchronous(f, "the argument of mapTriplets");
     const edges = zipWithMirrors("mapTriplets", this.#data, (own, mirrors) => [
       mapEdgeAttrs(own, tripletsOf(own, mirrors.attrs), f),
     ]);
@@ -207,7 +207,7 @@ export class Graph<Id extends VertexId, V, E> {
    * @example graph.groupEdges((a, b) => a + b)
    */
   groupEdges(merge: (a: E, b: E) => E): Graph<Id, V, E> {
-    requireFunction(merge, "the argument of groupEdges");
+    requireSynchronous(merge, "the argument of groupEdges");
     return new Graph(mapEdgePartitions("groupEdges", this.#data, (edges) => mergeParallelEdges(edges, merge)));
   }
 
@@ -259,7 +259,7 @@ export class Graph<Id extends VertexId, V, E> {
    */
   joinVertices<U>(rdd: RDD<[Id, U]> | RDD<readonly [Id, U]>, f: (id: Id, attr: V, value: U) => V): Graph<Id, V, E> {
     requireRdd(rdd, "joinVertices");
-    requireFunction(f, "the second argument of joinVertices");
+    requireSynchronous(f, "the second argument of joinVertices");
     return new Graph(joinVertices("joinVertices", this.#data, rdd as RDD<readonly [Id, U]>, f, (_id, attr) => attr));
   }
 
@@ -273,7 +273,7 @@ export class Graph<Id extends VertexId, V, E> {
     f: (id: Id, attr: V, value: U | undefined) => V2,
   ): Graph<Id, V2, E> {
     requireRdd(rdd, "outerJoinVertices");
-    requireFunction(f, "the second argument of outerJoinVertices");
+    requireSynchronous(f, "the second argument of outerJoinVertices");
     const unmatched = (id: Id, attr: V) => f(id, attr, undefined);
     return new Graph(joinVertices("outerJoinVertices", this.#data, rdd as RDD<readonly [Id, U]>, f, unmatched));
   }
@@ -285,8 +285,8 @@ export class Graph<Id extends VertexId, V, E> {
    * @example graph.aggregateMessages<number>((edge) => edge.sendToDst(edge.attr), (a, b) => a + b)
    */
   aggregateMessages<M>(sendMsg: (edge: EdgeContext<Id, V, E, M>) => void, mergeMsg: (a: M, b: M) => M): RDD<[Id, M]> {
-    requireFunction(sendMsg, "the first argument of aggregateMessages");
-    requireFunction(mergeMsg, "the second argument of aggregateMessages");
+    requireSynchronous(sendMsg, "the first argument of aggregateMessages");
+    requireSynchronous(mergeMsg, "the second argument of aggregateMessages");
     return aggregateMessages("aggregateMessages", this.#data, { sendMsg, mergeMsg });
   }
 
@@ -447,7 +447,7 @@ export class Graph<Id extends VertexId, V, E> {
     weight: (edge: Edge<Id, E>) => number | bigint,
     options: AlgorithmOptions = {},
   ): Promise<Graph<Id, number, E>> {
-    requireFunction(weight, "the second argument of sssp");
+    requireSynchronous(weight, "the second argument of sssp");
     const run = new Supersteps("sssp", options);
     return this.#execute(run, (graph) => distancesFrom(run, graph, source, weight as (edge: unknown) => number));
   }

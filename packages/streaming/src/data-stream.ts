@@ -5,10 +5,11 @@ import {
   checkOptions,
   mapValuesAsync,
   type RddLike,
+  requireAnyFunction,
   showValue,
   userFunctionError,
 } from "volley/extend";
-import { invalidArgument, requireFunction, requireOneOf, requireText } from "./core/arguments.js";
+import { invalidArgument, requireOneOf, requireText } from "./core/arguments.js";
 import { type Duration, parseDuration, parsePositiveDuration } from "./core/duration.js";
 import { KeyedStream, parseTimeToLive, type StateOptions } from "./keyed-stream.js";
 import { deduplicate, deduplicateWithinWatermark } from "./operators/deduplicate.js";
@@ -110,7 +111,7 @@ export class DataStream<T> {
 
   /** Applies `f` to each row. The result keeps the row's event time. */
   map<U>(f: (row: T) => U): DataStream<U> {
-    requireFunction(f, "map");
+    requireAnyFunction(f, "map");
     return this.#mapRows(
       (rows) => rows.map(f as never),
       (pairs) => pairs.mapValues(f as never),
@@ -121,7 +122,7 @@ export class DataStream<T> {
   filter<U extends T>(f: (row: T) => row is U): DataStream<U>;
   filter(f: (row: T) => unknown): DataStream<T>;
   filter(f: (row: T) => unknown): DataStream<T> {
-    requireFunction(f, "filter");
+    requireAnyFunction(f, "filter");
     return this.#mapRows(
       (rows) => rows.filter(f),
       (pairs) => pairs.filter((pair) => f(pair[1])),
@@ -130,7 +131,7 @@ export class DataStream<T> {
 
   /** Replaces each row with the rows that `f` returns. They all have the row's event time. */
   flatMap<U>(f: (row: T) => Iterable<U>): DataStream<U> {
-    requireFunction(f, "flatMap");
+    requireAnyFunction(f, "flatMap");
     return this.#mapRows(
       (rows) => rows.flatMap(f as never),
       (pairs) => pairs.flatMapValues(f as never),
@@ -142,7 +143,7 @@ export class DataStream<T> {
     f: (row: T) => U | PromiseLike<U>,
     options: AsyncOptions<T, E> = {},
   ): DataStream<U | NoInfer<E>> {
-    requireFunction(f, "mapAsync");
+    requireAnyFunction(f, "mapAsync");
     checkAsyncOptions(options, "mapAsync");
     return this.#mapRows(
       (rows) => rows.mapAsync(f as never, options as AsyncOptions),
@@ -170,7 +171,7 @@ export class DataStream<T> {
    * @example orders.transform((rdd) => rdd.keyBy((order) => order.customerId).join(customers))
    */
   transform<U>(f: (rdd: RDD<T>) => RddLike<U> | PromiseLike<RddLike<U>>): DataStream<U> {
-    requireFunction(f, "transform");
+    requireAnyFunction(f, "transform");
     const apply = async (rdd: RDD<unknown>) => {
       let result: unknown;
       try {
@@ -202,7 +203,7 @@ export class DataStream<T> {
    * @see Spark's Dataset.withWatermark
    */
   withWatermark(eventTime: (row: T) => number | Date, delay: Duration, options: WatermarkOptions = {}): DataStream<T> {
-    requireFunction(eventTime, "withWatermark");
+    requireAnyFunction(eventTime, "withWatermark");
     checkOptions(options, "withWatermark", ["idleTimeout", "maxAhead"]);
     const { idleTimeout, maxAhead = "1 day" } = options;
     return this.#derive({
@@ -223,7 +224,7 @@ export class DataStream<T> {
    * @see Spark's Dataset.dropDuplicates
    */
   dropDuplicates(key: (row: T) => unknown, options: StateOptions = {}): DataStream<T> {
-    requireFunction(key, "dropDuplicates");
+    requireAnyFunction(key, "dropDuplicates");
     const { delayMs } = this.#node;
     const operator = deduplicate(key as RowFunction, delayMs !== undefined, parseTimeToLive(options, "dropDuplicates"));
     return this.#derive({ kind: "stateful", parents: [this.#node], delayMs, operator });
@@ -236,7 +237,7 @@ export class DataStream<T> {
    * @see Spark's Dataset.dropDuplicatesWithinWatermark
    */
   dropDuplicatesWithinWatermark(key: (row: T) => unknown): DataStream<T> {
-    requireFunction(key, "dropDuplicatesWithinWatermark");
+    requireAnyFunction(key, "dropDuplicatesWithinWatermark");
     const { delayMs } = this.#node;
     const operator = deduplicateWithinWatermark(key as RowFunction, delayMs ?? 0);
     return this.#derive({ kind: "stateful", parents: [this.#node], delayMs, operator });
@@ -258,8 +259,8 @@ export class DataStream<T> {
     const parents = [this.#node, this.#nodeOf(right, "join")];
     checkOptions(options, "join", ["leftKey", "rightKey", "before", "after", "joinType"]);
     const { leftKey, rightKey, before, after, joinType = "inner" } = options;
-    requireFunction(leftKey, "join: leftKey");
-    requireFunction(rightKey, "join: rightKey");
+    requireAnyFunction(leftKey, "join: leftKey");
+    requireAnyFunction(rightKey, "join: rightKey");
     requireOneOf(joinType, "join: joinType", ["inner", "leftOuter"]);
     const operator = intervalJoin(leftKey as RowFunction, rightKey as RowFunction, {
       beforeMs: parseDuration(before, "join: before"),
@@ -276,7 +277,7 @@ export class DataStream<T> {
    * @see Spark's Dataset.groupByKey
    */
   groupByKey<K>(key: (row: T) => K, options: StateOptions = {}): KeyedStream<K, T> {
-    requireFunction(key, "groupByKey");
+    requireAnyFunction(key, "groupByKey");
     const timeToLiveMs = parseTimeToLive(options, "groupByKey");
     return new KeyedStream({
       node: this.#node,

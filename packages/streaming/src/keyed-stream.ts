@@ -1,5 +1,5 @@
-import { checkOptions, showValue } from "volley/extend";
-import { invalidArgument, requireFunction } from "./core/arguments.js";
+import { checkOptions, requireAnyFunction, showValue } from "volley/extend";
+import { invalidArgument } from "./core/arguments.js";
 import { type Duration, parsePositiveDuration } from "./core/duration.js";
 import type { DataStream } from "./data-stream.js";
 import { type Aggregator, COUNT, folding, reducer } from "./operators/aggregator.js";
@@ -58,7 +58,7 @@ export class GroupedStream<K, T, HasWindow extends boolean> {
    * @example readings.groupByKey((reading) => reading.sensor).reduce((a, b) => (a.value > b.value ? a : b))
    */
   reduce(f: (a: T, b: T) => T): DataStream<Total<K, T, HasWindow>> {
-    requireFunction(f, "reduce");
+    requireAnyFunction(f, "reduce");
     return this.#aggregate(reducer(f as Aggregator["merge"]));
   }
 
@@ -69,8 +69,8 @@ export class GroupedStream<K, T, HasWindow extends boolean> {
    * @example orders.groupByKey((order) => order.shop).aggregate(0, (sum, order) => sum + order.cents, (a, b) => a + b)
    */
   aggregate<V>(zero: V, seqOp: (total: V, row: T) => V, combOp: (a: V, b: V) => V): DataStream<Total<K, V, HasWindow>> {
-    requireFunction(seqOp, "aggregate: seqOp");
-    requireFunction(combOp, "aggregate: combOp");
+    requireAnyFunction(seqOp, "aggregate: seqOp");
+    requireAnyFunction(combOp, "aggregate: combOp");
     return this.#aggregate(folding(zero, seqOp as Aggregator["add"], combOp as Aggregator["merge"]));
   }
 }
@@ -135,7 +135,7 @@ export class KeyedStream<K, T> extends GroupedStream<K, T, false> {
    * @see Spark's KeyValueGroupedDataset.flatMapGroupsWithState
    */
   flatMapGroupsWithState<S, U>(f: (key: K, rows: T[], state: GroupState<S>) => Iterable<U>): DataStream<U> {
-    requireFunction(f, "flatMapGroupsWithState");
+    requireAnyFunction(f, "flatMapGroupsWithState");
     const { node, key, timeToLiveMs, derive } = this.#grouping;
     const operator = groupsWithState(key, f as GroupFunction, node.delayMs !== undefined, timeToLiveMs);
     return derive({ kind: "stateful", parents: [node], delayMs: undefined, operator });

@@ -1,6 +1,7 @@
 /** Validation of the options in `options.ts`. */
 
 import { resolve } from "node:path";
+import { INT32_MAX } from "@volley/engine/lib/int32.js";
 import { z } from "zod";
 import { volleyError } from "../errors.js";
 import type { ReadOptions, RequestOptions } from "./options.js";
@@ -8,7 +9,7 @@ import type { StateMachine } from "./state-machine.js";
 import { type Security, securityOf, urlProblem } from "./transport/security.js";
 
 /** Node's timers cannot wait longer. */
-const MAX_TIMER_MS = 2 ** 31 - 1;
+const MAX_TIMER_MS = INT32_MAX;
 
 const Timeout = z.custom<number>(
   (ms) => typeof ms === "number" && ms > 0 && (ms <= MAX_TIMER_MS || ms === Number.POSITIVE_INFINITY),

@@ -1,7 +1,8 @@
 import { assert } from "@volley/engine/lib/assert.js";
+import { INT32_MAX } from "@volley/engine/lib/int32.js";
 
 /** The timer only has to exist. With this delay it practically never fires. */
-const FOREVER_MS = 2 ** 31 - 1;
+const FOREVER_MS = INT32_MAX;
 
 /** Keeps Node's event loop alive while acquired. The driver's sockets and child processes are all unref'd. */
 export class EventLoopHold {

@@ -1,5 +1,7 @@
 /** Retries with exponential back-off and jitter. The caller provides time and randomness. */
 
+import { INT32_MAX } from "./int32.js";
+
 export interface RetryPolicy {
   /** The number of attempts, including the first. */
   readonly attempts: number;
@@ -17,7 +19,7 @@ export interface RetryHost {
 }
 
 /** Node runs a timer at once if its delay is longer than this. */
-export const DELAY_MS_MAX = 2 ** 31 - 1;
+export const DELAY_MS_MAX = INT32_MAX;
 
 /**
  * Calls `attempt` until it succeeds, and rejects with its last error if the policy allows no further attempt. The n-th

@@ -30,9 +30,14 @@ const ASYNC_METHODS: Readonly<Record<string, string>> = {
   foreachPartition: "foreachPartitionAsync",
 };
 
+/** Requires a function, which may be asynchronous. */
+export function requireAnyFunction(f: unknown, method: string, what = "a function"): void {
+  if (typeof f !== "function") throwInvalid(`${method} takes ${what}, not ${showValue(f)}`);
+}
+
 /** Requires a synchronous function. */
 export function requireFunction(f: unknown, method: string, what = "a function"): void {
-  if (typeof f !== "function") throwInvalid(`${method} takes ${what}, not ${showValue(f)}`);
+  requireAnyFunction(f, method, what);
   const kind = Object.prototype.toString.call(f);
   if (kind !== "[object AsyncFunction]" && kind !== "[object AsyncGeneratorFunction]") return;
   const instead = ASYNC_METHODS[method];
@@ -117,11 +122,6 @@ export function requireKey(key: unknown, method: string): void {
   throwInvalid(
     `${method} takes a function that returns a row's key, not a comparator of two rows; pass a key comparator as an option: ${method}((row) => row, { compare })`,
   );
-}
-
-/** Requires a function, which may be asynchronous. */
-export function requireAnyFunction(f: unknown, method: string): void {
-  if (typeof f !== "function") throwInvalid(`${method} takes a function, not ${showValue(f)}`);
 }
 
 /**

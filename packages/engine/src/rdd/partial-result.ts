@@ -4,12 +4,13 @@ import type { Sink } from "../compiler/operator.js";
 import { rejectSurplusArguments } from "../lib/argument-count.js";
 import { assert } from "../lib/assert.js";
 import type { CallSite } from "../lib/call-site.js";
+import { INT32_MAX } from "../lib/int32.js";
 import { requireActionOptions, requireNumber } from "./arguments.js";
 import type { RddBase } from "./rdd-base.js";
 import type { ActionOptions } from "./rdd-context.js";
 
 /** The longest delay that a timer supports, about 24 days. */
-const TIMEOUT_MAX_MS = 2 ** 31 - 1;
+const TIMEOUT_MAX_MS = INT32_MAX;
 
 /**
  * The result of an approximate action at the time it finished or timed out.

@@ -14,13 +14,9 @@ export function requireOption(isValid: boolean, name: string, expected: string, 
     throw new VolleyError("INVALID_OPTION", `the option ${name} must be ${expected}, not ${showValue(value)}`);
 }
 
-export function requireFunction(value: unknown, name: string): void {
-  requireArgument(typeof value === "function", name, "a function", value);
-  requireSynchronous(value, name);
-}
-
-/** Messages that an asynchronous function sent after an `await` would be lost without an error. */
+/** Requires a synchronous function. Messages that an asynchronous function sent after an `await` would be lost without an error. */
 export function requireSynchronous(f: unknown, name: string): void {
+  requireArgument(typeof f === "function", name, "a function", f);
   if (types.isAsyncFunction(f)) throw new VolleyError("PROMISE_IN_SYNC_FUNCTION", `${name} must be synchronous`);
 }
 

@@ -5,10 +5,6 @@ export function invalidArgument(message: string): VolleyError {
   return new VolleyError("INVALID_ARGUMENT", message);
 }
 
-export function requireFunction(value: unknown, name: string): void {
-  if (typeof value !== "function") throw invalidArgument(`${name} takes a function, not ${showValue(value)}`);
-}
-
 /** Accepts undefined, because all counts are optional. */
 export function requireCount(value: unknown, name: string): void {
   if (value !== undefined && !(Number.isSafeInteger(value) && (value as number) > 0))

@@ -1,5 +1,7 @@
+import { INT32_MAX } from "volley/extend";
+
 /** A delay that `setTimeout` can represent. */
-const DELAY_MAX_MS = 2 ** 31 - 1;
+const DELAY_MAX_MS = INT32_MAX;
 
 /** A sleep that can be cut short. A wake-up that arrives between two sleeps ends the next one at once. */
 export class Alarm {

@@ -1,5 +1,5 @@
 import type { RDD, VolleyContext } from "volley";
-import { requireFunction } from "../core/arguments.js";
+import { requireAnyFunction } from "volley/extend";
 
 /** Describes the query that calls a sink. */
 export interface SinkContext {
@@ -65,6 +65,6 @@ export interface AttachableSink {
  * @see Spark's DataStreamWriter.foreachBatch
  */
 export function foreachBatch<T>(f: (rdd: RDD<T>, batchId: number) => unknown): Sink<T> {
-  requireFunction(f, "foreachBatch");
+  requireAnyFunction(f, "foreachBatch");
   return { addBatch: (rdd, batchId) => f(rdd, batchId) };
 }

@@ -1,5 +1,6 @@
 /** Encodes a column plan as Arrow buffers of its own type or a wider one (see mergeTypes). */
 
+import { INT32_MAX } from "../../lib/int32.js";
 import type { ColumnType, VectorType } from "../column-type.js";
 import type { ClassRegistry } from "../types.js";
 import { ValueEncoder } from "../values/value-encoder.js";
@@ -19,7 +20,7 @@ export interface EncodedColumns {
 
 const NO_BYTES = new Uint8Array(0);
 /** A column's size must fit in int32 offsets. */
-const ANY_BYTES_MAX = 2 ** 31 - 1;
+const ANY_BYTES_MAX = INT32_MAX;
 
 /** Encodes a plan as `type`, which must hold its values. Throws BatchTooLarge, ROW_NOT_TRANSFERABLE, RECORD_TOO_LARGE. */
 export function encodeColumn(plan: ColumnPlan, type: ColumnType, classes: ClassRegistry): EncodedColumns {

@@ -1,12 +1,13 @@
 /** Columns of typed arrays and of bytes. */
 
 import { VolleyError } from "../../lib/errors.js";
+import { INT32_MAX } from "../../lib/int32.js";
 import { extraKeys, keysBesideElements } from "../../lib/own-properties.js";
 import type { BytesForm, NullKind, VectorElement } from "../column-type.js";
 import { BatchTooLarge } from "./batch-too-large.js";
 import { type ColumnPlan, plan } from "./column-plan.js";
 
-const BYTES_MAX = 2 ** 31 - 1;
+const BYTES_MAX = INT32_MAX;
 export const VECTORS = new Map<object, VectorElement>([
   [Int8Array.prototype, "Int8"],
   [Uint8ClampedArray.prototype, "Uint8Clamped"],

@@ -1,4 +1,5 @@
 /** A column of strings as UTF-8 bytes and offsets. */
+import { INT32_MAX } from "../../lib/int32.js";
 import { BatchTooLarge } from "../encode/batch-too-large.js";
 
 /** Longer strings use Node's native encoder, whose call overhead equals a loop over this many characters. */
@@ -11,7 +12,7 @@ const LOOP_UNITS_MAX = 48;
 const CHUNK_UNITS_MIN = 1 << 10;
 const CHUNK_UNITS_MAX = 1 << 15;
 /** A code unit takes at most three bytes, so more units than this could overflow the int32 offsets. */
-const UNITS_MAX = Math.floor((2 ** 31 - 1) / 3);
+const UNITS_MAX = Math.floor(INT32_MAX / 3);
 /** Spare room after the last string, so that a truncated write can be distinguished from a complete one. */
 const SLACK_BYTES = 4;
 

@@ -4,6 +4,7 @@
  */
 
 import { VolleyError } from "../../lib/errors.js";
+import { INT32_MAX } from "../../lib/int32.js";
 import { KeyMap } from "../../lib/key-map.js";
 import { extraKeys, hasHiddenProperties, isIndex, keysBesideElements, type OwnKey } from "../../lib/own-properties.js";
 import { isPlainObject } from "../../lib/plain-object.js";
@@ -29,7 +30,7 @@ type FrameKind = "plain" | "array" | "extra";
 const EXTRA_PENDING = -1;
 const SPARSE_LENGTH_MIN = 64;
 /** A record must fit in a column's int32 offsets. */
-const VALUE_BYTES_MAX = 2 ** 31 - 1;
+const VALUE_BYTES_MAX = INT32_MAX;
 
 export class ValueEncoder {
   readonly sink: ByteSink;
