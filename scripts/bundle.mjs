@@ -27,7 +27,8 @@ const PROGRAMS = {
   launcher: "packages/volley/src/cluster/launcher.ts",
 };
 
-const BZIP2_WASM = join(ROOT, "node_modules/@foxglove/wasm-bz2/wasm/module.wasm");
+/** The WebAssembly files of bundled packages, which read them from the directory of the bundle. */
+const WASM_FILES = ["@foxglove/wasm-bz2/wasm/module.wasm", "parquet-wasm/node/parquet_wasm_bg.wasm"];
 
 /** Libraries do not bundle these modules. They use the main bundle's copy, so that each class and table exists once. */
 const CORE_MODULE = /^(volley|@volley\/(engine|driver)\/.+)$/;
@@ -83,7 +84,7 @@ export async function bundle({ dist = DIST, libraries = LIBRARY_ENTRIES } = {}) 
     await writeEntry(join(out, "entries/import-meta.js"), "esm", ["export const { resolve } = import.meta;"]);
     await writeBootScript(out);
     bundles.push(await bundleUi(out));
-    copyFileSync(BZIP2_WASM, join(out, "code/module.wasm"));
+    for (const file of WASM_FILES) copyFileSync(join(ROOT, "node_modules", file), join(out, "code", basename(file)));
 
     const packages = bundledPackages(bundles.flatMap(({ files }) => files));
     writeFileSync(join(out, "THIRD_PARTY_LICENSES.txt"), licenseTexts(packages));

@@ -38,7 +38,9 @@ export interface SaveLayout {
   readonly writesEmptyFiles: boolean;
 }
 
-const WRITERS: Readonly<Record<FileFormat, (settings: WriteSettings) => FormatWriter<unknown>>> = {
+type CreateWriter = (settings: WriteSettings) => FormatWriter<unknown> | Promise<FormatWriter<unknown>>;
+
+const WRITERS: Readonly<Record<FileFormat, CreateWriter>> = {
   csv: csvWriter,
   json: jsonWriter,
   parquet: parquetWriter,
@@ -86,7 +88,7 @@ export async function writePartition(
   { columns, keys, writesEmptyFiles }: SaveLayout,
 ): Promise<void> {
   const partitionBy = keys.map(({ name }) => name);
-  const format = WRITERS[settings.format]({ ...settings, columns, partitionBy });
+  const format = await WRITERS[settings.format]({ ...settings, columns, partitionBy });
   const open = () => (keys.length > 0 ? new PartitionedFiles(format, output) : new PartFile(format, output));
   let files = writesEmptyFiles ? open() : undefined;
   for await (const batch of batches) {

@@ -42,7 +42,8 @@ export async function packProgram(): Promise<Buffer> {
   const dist = distDirectory();
   const entries = readdirSync(join(dist, "entries")).filter((name) => name !== "boot.cjs");
   const bundles = entries.map((name) => `code/${name.replace(/^library-/, "")}`);
-  const names = [...entries.map((name) => `entries/${name}`), ...bundles, "code/module.wasm"];
+  const modules = ["code/module.wasm", "code/parquet_wasm_bg.wasm"];
+  const names = [...entries.map((name) => `entries/${name}`), ...bundles, ...modules];
   // The package's manifest makes Node treat `.js` entries as ES modules.
   const files: Record<string, string> = { [join(dist, "package.json")]: JSON.stringify({ type: "module" }) };
   for (const path of names.map((name) => join(dist, name)).filter(existsSync))

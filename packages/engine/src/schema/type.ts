@@ -50,6 +50,8 @@ export interface Field {
   readonly name: string;
   /** The type of its values. */
   readonly type: ValueType;
+  /** @internal The id that the Parquet writer stores, by which table formats identify a column that is renamed. */
+  readonly fieldId?: number | undefined;
 }
 
 /** The type of objects, and of tuples. */

@@ -14,28 +14,16 @@ import { type Arrow, loadArrow } from "./load-arrow.js";
 
 export const ARROW: Destination = { name: "Arrow", holds: "columns", hasEmptyStructs: true };
 
-/** All fields are nullable, except the keys of maps. `unknown` is the type of a field that has only been null. */
-export function arrowSchema(arrow: Arrow, columns: readonly Column[], unknown: DataType): Schema {
-  const { Binary, Bool, Decimal, Field, Float64, Int32, Int64, List, Map_, Struct, Utf8 } = arrow;
-  const scalars = {
-    string: Utf8,
-    number: Float64,
-    int32: Int32,
-    safeint: Int64,
-    bigint: Int64,
-    boolean: Bool,
-    bytes: Binary,
-  };
+/** A type that has no children. */
+export type LeafType = Exclude<ValueType, { kind: "struct" | "list" | "map" }>;
+
+/** All fields are nullable, except the keys of maps. */
+export function arrowSchema(arrow: Arrow, columns: readonly Column[], leafType: (type: LeafType) => DataType): Schema {
+  const { Field, List, Map_, Struct } = arrow;
   const fieldOf = ({ name, type }: Column): Field => new Field(name, typeOf(type), true);
 
   function typeOf(type: ValueType): DataType {
     switch (type.kind) {
-      case "unknown":
-        return unknown;
-      case "date":
-        return storedTypes(arrow)[type.stored ?? "timestamp_ms"];
-      case "decimal":
-        return new Decimal(type.scale, type.precision, 128);
       case "struct":
         return new Struct(type.fields.map(fieldOf));
       case "list":
@@ -45,11 +33,31 @@ export function arrowSchema(arrow: Arrow, columns: readonly Column[], unknown: D
         return new Map_(new Field("entries", new Struct<{ key: DataType; value: DataType }>(entry), false));
       }
       default:
-        return type.stored === undefined ? new scalars[type.kind]() : storedTypes(arrow)[type.stored];
+        return leafType(type);
     }
   }
 
   return new arrow.Schema(columns.map(fieldOf));
+}
+
+/** The leaf types of Arrow files and tables. `unknown` is the type of a field that has only been null. */
+export function arrowLeafTypes(arrow: Arrow, unknown: DataType): (type: LeafType) => DataType {
+  const { Binary, Bool, Decimal, Float64, Int32, Int64, Utf8 } = arrow;
+  const scalars = {
+    string: Utf8,
+    number: Float64,
+    int32: Int32,
+    safeint: Int64,
+    bigint: Int64,
+    boolean: Bool,
+    bytes: Binary,
+  };
+  return (type) => {
+    if (type.kind === "unknown") return unknown;
+    if (type.kind === "date") return storedTypes(arrow)[type.stored ?? "timestamp_ms"];
+    if (type.kind === "decimal") return new Decimal(type.scale, type.precision, 128);
+    return type.stored === undefined ? new scalars[type.kind]() : storedTypes(arrow)[type.stored];
+  };
 }
 
 function storedTypes(arrow: Arrow): Record<StoredType, DataType> {

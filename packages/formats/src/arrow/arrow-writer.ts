@@ -2,14 +2,14 @@
 
 import { columnValuesEncoder } from "../write/column-values.js";
 import { COLUMNAR_BATCH_BYTES, type FormatWriter, type WriteSettings } from "../write/format-writer.js";
-import { arrowSchema } from "./arrow-types.js";
+import { arrowLeafTypes, arrowSchema } from "./arrow-types.js";
 import { batchBuilder } from "./build-batch.js";
 import { loadArrow } from "./load-arrow.js";
 
 export function arrowWriter({ columns, partitionBy, codec }: WriteSettings): FormatWriter<unknown[]> {
   const arrow = loadArrow();
   const { AsyncByteQueue, RecordBatchFileWriter, Utf8 } = arrow;
-  const schema = arrowSchema(arrow, columns, new Utf8());
+  const schema = arrowSchema(arrow, columns, arrowLeafTypes(arrow, new Utf8()));
   const build = batchBuilder(arrow, schema);
   return {
     extension: ".arrow",

@@ -10,6 +10,9 @@ import type { Arrow } from "./load-arrow.js";
 
 type ColumnBuilder = (values: readonly unknown[]) => Data;
 
+/** Well below the maximum length of a string. */
+const JOINED_LENGTH_MAX = 1 << 26;
+
 /** The returned function takes the values of each row's columns. Its batches share their dictionaries. */
 export function batchBuilder(arrow: Arrow, schema: Schema): (rows: readonly unknown[][]) => RecordBatch {
   const builders = schema.fields.map(({ type }) => columnBuilder(arrow, type));
@@ -36,11 +39,30 @@ function columnBuilder(arrow: Arrow, type: DataType): ColumnBuilder {
       return makeData({ type, data, ...validityOf(values) } as never);
     };
   }
+  if (is.isUtf8(type)) return (values) => makeData({ type, ...utf8Buffers(values), ...validityOf(values) });
+  // A UUID is stored as its 16 bytes.
+  const isUuid = (value: unknown): value is string => typeof value === "string" && is.isFixedSizeBinary(type);
   return (values) => {
     const builder = makeBuilder({ type, nullValues: [null] });
-    for (const value of values) builder.append(value);
+    for (const value of values) builder.append(isUuid(value) ? Buffer.from(value.replaceAll("-", ""), "hex") : value);
     return builder.finish().flush();
   };
+}
+
+/** Encodes all strings with one call, whereas Arrow's builder allocates a buffer for each. */
+function utf8Buffers(values: readonly unknown[]): { data: Uint8Array; valueOffsets: Int32Array } {
+  const strings = values as readonly (string | null)[];
+  const valueOffsets = new Int32Array(strings.length + 1);
+  let length = 0;
+  for (let at = 0; at < strings.length; at++) valueOffsets[at + 1] = length += strings[at]?.length ?? 0;
+  if (length <= JOINED_LENGTH_MAX) {
+    const ascii = Buffer.from(strings.join(""));
+    if (ascii.length === length) return { data: ascii, valueOffsets };
+  }
+  const data = Buffer.allocUnsafe(strings.reduce((sum, text) => sum + Buffer.byteLength(text ?? ""), 0));
+  let end = 0;
+  for (let at = 0; at < strings.length; at++) valueOffsets[at + 1] = end += data.write(strings[at] ?? "", end);
+  return { data, valueOffsets };
 }
 
 function structBuilder(arrow: Arrow, type: Struct): ColumnBuilder {

@@ -16,7 +16,7 @@ import {
   type ValueType,
   type ZodSchema,
 } from "volley/extend";
-import { ARROW, arrowSchema } from "./arrow-types.js";
+import { ARROW, arrowLeafTypes, arrowSchema } from "./arrow-types.js";
 import { batchBuilder } from "./build-batch.js";
 import { type Arrow, applicationArrow, type ImportArrow } from "./load-arrow.js";
 import { fieldsEncoder } from "./stored-values.js";
@@ -41,7 +41,10 @@ export async function tableBuilder(schema: unknown, importArrow: ImportArrow): P
   const declared = zod === undefined ? UNKNOWN_TYPE : declaredType(zod);
   return (given) => {
     const read = zod === undefined ? given : () => validated(zod, given());
-    return builderFor(arrow, arrowSchema(arrow, inferColumns(declared, read), new arrow.Null()))(read);
+    return builderFor(
+      arrow,
+      arrowSchema(arrow, inferColumns(declared, read), arrowLeafTypes(arrow, new arrow.Null())),
+    )(read);
   };
 }
 

@@ -1,114 +1,105 @@
-import { gzipSync } from "node:zlib";
-import type { SchemaElement } from "hyparquet";
-import { ByteWriter, ParquetWriter } from "hyparquet-writer";
-import { VolleyError } from "volley";
-import { containsKind, type DecimalType, type OutputWriter, type ScalarKind, type ValueType } from "volley/extend";
-import { columnOf, columnValuesEncoder } from "../write/column-values.js";
-import { COLUMNAR_BATCH_BYTES, type FormatWriter, type WriteSettings } from "../write/format-writer.js";
-import { type Element, STORED_ELEMENTS } from "./stored-elements.js";
+/**
+ * Writes Parquet files one row group at a time. parquet-wasm encodes the column chunks. hyparquet-writer serializes only
+ * the footer, because parquet-wasm cannot write a footer for chunks that it has encoded earlier.
+ */
 
-const CODECS = { snappy: "SNAPPY", gzip: "GZIP", none: "UNCOMPRESSED" } as const;
+import { type ColumnChunk, type FileMetaData, parquetSchema, type RowGroup, type SchemaTree } from "hyparquet";
+import { ByteWriter } from "hyparquet-writer";
+import { writeMetadata } from "hyparquet-writer/src/metadata.js";
+import type { OutputWriter } from "volley/extend";
+import { columnValuesEncoder } from "../write/column-values.js";
+import {
+  COLUMNAR_BATCH_BYTES,
+  type FormatWriter,
+  type PartWriter,
+  type WriteSettings,
+} from "../write/format-writer.js";
+import { chunkStart } from "./column-pages.js";
+import { type EncodedRowGroup, rowGroupEncoder } from "./row-group-encoder.js";
+import { schemaElements } from "./schema-elements.js";
 
-const INT64_DIGITS = 18;
+const MAGIC = Buffer.from("PAR1");
 
-const STRING = { type: "BYTE_ARRAY", converted_type: "UTF8", logical_type: { type: "STRING" } } as const;
-const SCALAR_ELEMENTS: Readonly<Record<ScalarKind, Element>> = {
-  unknown: STRING,
-  string: STRING,
-  number: { type: "DOUBLE" },
-  int32: { type: "INT32" },
-  safeint: { type: "INT64" },
-  bigint: { type: "INT64" },
-  boolean: { type: "BOOLEAN" },
-  date: STORED_ELEMENTS.timestamp_ms,
-  bytes: { type: "BYTE_ARRAY" },
-};
+/** Bounds are already truncated, to 64 bytes, unless their maximum cannot be rounded up. */
+const BOUND_BYTES_MAX = 1 << 10;
 
-export function parquetWriter({ columns, partitionBy, codec = "snappy" }: WriteSettings): FormatWriter<unknown[]> {
-  const schema: SchemaElement[] = [
-    { name: "schema", num_children: columns.length },
-    ...columns.flatMap(({ name, type }) => elementsOf(name, type)),
-  ];
+export interface ParquetWriter extends FormatWriter<unknown[]> {
+  open(file: OutputWriter): ParquetFileWriter;
+}
+
+export interface ParquetFileWriter extends PartWriter<unknown[]> {
+  /**
+   * Writes the footer and returns it. The `statistics` of a column chunk have its `null_count`, and its `min_value` and
+   * `max_value` as values of the physical type: bytes for text, and an unscaled bigint for a decimal. Long bounds are
+   * truncated outwards. A chunk has no bounds if all its values are null, or if one is NaN.
+   */
+  finish(): FileMetaData;
+}
+
+export async function parquetWriter({
+  columns,
+  partitionBy,
+  codec = "snappy",
+}: Pick<WriteSettings, "columns" | "partitionBy" | "codec">): Promise<ParquetWriter> {
+  const schema = schemaElements(columns);
+  const paths = leafPaths(parquetSchema({ schema }));
+  const encodeRowGroup = await rowGroupEncoder(columns, codec);
   return {
     extension: ".parquet",
     codec: undefined,
     batchBytes: COLUMNAR_BATCH_BYTES,
     encode: columnValuesEncoder(columns, partitionBy),
     open(file) {
-      const bytes = new ByteWriter();
-      const compressors = { GZIP: (input: Uint8Array) => gzipSync(input) };
-      const elements = schema.map((element) => ({ ...element }));
-      const writer = new ParquetWriter({ writer: bytes, schema: elements, codec: CODECS[codec], compressors });
+      const groups: RowGroup[] = [];
+      let offset = MAGIC.length;
+      file.write(MAGIC);
       return {
         write(rows) {
-          const columnData = columns.map(({ name, type }, index) => {
-            const data = columnOf(rows, index);
-            // hyparquet-writer's dictionaries merge 0 and -0.
-            const isPlain = containsKind(type, "number") && containsNegativeZero(data);
-            return isPlain ? { name, data, encoding: "PLAIN" as const } : { name, data };
-          });
-          writer.write({ columnData, rowGroupSize: rows.length });
-          drain(bytes, file, rows.length);
+          // Without columns, a row has nothing to store.
+          if (paths.length === 0) return;
+          const group = appendRowGroup(file, offset, encodeRowGroup(rows), paths, rows.length);
+          groups.push(group);
+          offset += Number(group.total_compressed_size);
         },
         finish() {
-          // DuckDB needs this annotation. Any earlier, it would make the writer encode the text as a JSON string.
-          for (const element of elements) if (element.logical_type?.type === "JSON") element.converted_type = "JSON";
-          writer.finish();
-          drain(bytes, file, 0);
+          const rowCount = groups.reduce((sum, group) => sum + group.num_rows, 0n);
+          const footer = { version: 1, created_by: "volley", schema, num_rows: rowCount, row_groups: groups };
+          const bytes = new ByteWriter();
+          writeMetadata(bytes, { ...footer, metadata_length: 0 }, BOUND_BYTES_MAX);
+          file.write(Buffer.concat([bytes.getBytes(), MAGIC]));
+          return { ...footer, metadata_length: bytes.offset - 4 };
         },
       };
     },
   };
 }
 
-function containsNegativeZero(value: unknown): boolean {
-  if (typeof value !== "object" || value === null || value instanceof Uint8Array) return Object.is(value, -0);
-  return (Array.isArray(value) ? value : Object.values(value)).some(containsNegativeZero);
+function leafPaths({ children }: SchemaTree): string[][] {
+  return children.flatMap((child) => (child.children.length === 0 ? [child.path] : leafPaths(child)));
 }
 
-/** Moves the buffered bytes to the file. The writer keeps counting its `offset` in the file. */
-function drain(bytes: ByteWriter, file: OutputWriter, rows: number): void {
-  file.write(bytes.getBytes(), rows);
-  bytes.index = 0;
-}
-
-/** Returns a field and its descendants in depth-first order. As in Spark, every field is nullable. */
-function elementsOf(name: string, type: ValueType, repetition: "OPTIONAL" | "REQUIRED" = "OPTIONAL"): SchemaElement[] {
-  const field = { name, repetition_type: repetition };
-  switch (type.kind) {
-    case "struct":
-      if (type.fields.length === 0)
-        throw new VolleyError("INVALID_DATA", `Parquet cannot store field "${name}", an object without fields`);
-      return [
-        { ...field, num_children: type.fields.length },
-        ...type.fields.flatMap((child) => elementsOf(child.name, child.type)),
-      ];
-    case "list":
-      return [
-        { ...field, num_children: 1, converted_type: "LIST", logical_type: { type: "LIST" } },
-        { name: "list", repetition_type: "REPEATED", num_children: 1 },
-        ...elementsOf("element", type.item),
-      ];
-    case "map":
-      return [
-        { ...field, num_children: 1, converted_type: "MAP", logical_type: { type: "MAP" } },
-        { name: "key_value", repetition_type: "REPEATED", num_children: 2 },
-        ...elementsOf("key", type.key, "REQUIRED"),
-        ...elementsOf("value", type.value),
-      ];
-    case "decimal":
-      return [{ ...field, ...decimalElement(type) }];
-    default:
-      return [{ ...field, ...(type.stored === undefined ? SCALAR_ELEMENTS[type.kind] : STORED_ELEMENTS[type.stored]) }];
-  }
-}
-
-function decimalElement({ precision, scale }: DecimalType): Element {
+/** Copies the column chunks, which are adjacent, to the end of the file, which is at `offset`. */
+function appendRowGroup(
+  file: OutputWriter,
+  offset: number,
+  { bytes, chunks }: EncodedRowGroup,
+  paths: readonly string[][],
+  rowCount: number,
+): RowGroup {
+  const start = chunkStart(chunks[0]!);
+  const end = chunkStart(chunks.at(-1)!) + Number(chunks.at(-1)!.total_compressed_size);
+  file.write(bytes.subarray(start, end), rowCount);
+  const shift = BigInt(offset - start);
+  const columns = chunks.map((chunk, index): ColumnChunk => {
+    const { data_page_offset: data, dictionary_page_offset: dictionary } = chunk;
+    const moved = { data_page_offset: data + shift, ...(dictionary && { dictionary_page_offset: dictionary + shift }) };
+    return { file_offset: 0n, meta_data: { ...chunk, ...moved, path_in_schema: paths[index]! } };
+  });
   return {
-    ...(precision <= INT64_DIGITS ? { type: "INT64" } : { type: "FIXED_LEN_BYTE_ARRAY", type_length: 16 }),
-    converted_type: "DECIMAL",
-    logical_type: { type: "DECIMAL", precision, scale },
-    precision,
-    scale,
+    columns,
+    num_rows: BigInt(rowCount),
+    file_offset: BigInt(offset),
+    total_byte_size: chunks.reduce((sum, chunk) => sum + chunk.total_uncompressed_size, 0n),
+    total_compressed_size: BigInt(end - start),
   };
 }
