@@ -15,8 +15,9 @@ import { partName } from "./text/text-output.js";
 /** "VOLO", then the version of the format. */
 const MAGIC = new Uint8Array([0x56, 0x4f, 0x4c, 0x4f, 1, 0, 0, 0]);
 const FRAME_HEAD_BYTES = 8;
-/** Rows per frame. A reader holds one frame in memory at a time. */
+/** A frame ends at either limit. A reader holds one frame in memory at a time. */
 const FRAME_ROWS = 16_384;
+const FRAME_BYTES = 8 << 20;
 /** Far larger than any frame this engine writes, so a larger length indicates corruption. */
 const FRAME_BYTES_MAX = 2 ** 31;
 
@@ -56,7 +57,7 @@ export class ObjectOutput {
   push(row: unknown): void {
     this.#writer.push(row);
     this.#rows++;
-    if (++this.#framed >= FRAME_ROWS) this.#flush();
+    if (++this.#framed >= FRAME_ROWS || this.#writer.encodedBytes >= FRAME_BYTES) this.#flush();
   }
 
   #flush(): void {

@@ -21,7 +21,6 @@ const TUPLE_WIDTH_MAX = 4;
 const BYTES_MAX = 2 ** 32 - 2 ** 16;
 /** Target size of an output batch in bytes, so that its columns stay in a core's cache. */
 const OUTPUT_BYTES = 1 << 18;
-const OUTPUT_ROWS_MIN = 8;
 const OUTPUT_ROWS_MAX = 4096;
 
 /** Batches of pairs with a common type. */
@@ -106,7 +105,7 @@ export class PairBatches {
   #rowsPerBatch(): number {
     const bytes = this.#batches.reduce((sum, batch) => sum + batch.byteLength, 0);
     const rows = Math.floor((OUTPUT_BYTES * this.rowCount) / Math.max(1, bytes));
-    return Math.min(OUTPUT_ROWS_MAX, Math.max(OUTPUT_ROWS_MIN, rows));
+    return Math.min(OUTPUT_ROWS_MAX, Math.max(1, rows));
   }
 
   #typeOf(element: number): ColumnType {

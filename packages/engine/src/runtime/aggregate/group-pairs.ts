@@ -16,6 +16,7 @@ export interface Groups {
 
 /** Groups are materialized in small chunks so that they are collected in the young generation. */
 const CHUNK_GROUPS = 128;
+const CHUNK_BYTES = 4 << 20;
 
 /** Yields keys in first-seen order, unless the table spilled. The values of a key are always in input order. */
 export function* groupPairs(
@@ -43,7 +44,8 @@ export function* groupPairs(
     if (table.mustSpill()) spill();
   }
   if (spilled === undefined) {
-    yield* chunks(table.keys, table.valuesInOrder(classes));
+    const groupsMax = Math.min(CHUNK_GROUPS, Math.ceil((CHUNK_BYTES * table.keys.size) / Math.max(1, table.bytes)));
+    yield* chunks(table.keys, groupsMax, table.valuesInOrder(classes));
   } else {
     spill();
     for (let bucket = 0; bucket < spilled.bucketCount; bucket++) yield* mergeSpilledGroups(spilled.read(bucket));
@@ -66,7 +68,7 @@ function* mergeSpilledGroups(batches: Iterable<BatchView>): Generator<Groups> {
     }
   }
   // Concatenate the parts only at the end, because a growing array is copied repeatedly.
-  yield* chunks(index, (groupId) => {
+  yield* chunks(index, CHUNK_GROUPS, (groupId) => {
     const own = parts[groupId]!;
     parts[groupId] = [];
     return own.length === 1 ? own[0]! : joinArrays(own);
@@ -74,11 +76,11 @@ function* mergeSpilledGroups(batches: Iterable<BatchView>): Generator<Groups> {
 }
 
 /** Calls `valuesOfGroup` for each group id in ascending order. */
-function* chunks(index: KeyIndex, valuesOfGroup: (groupId: number) => unknown[]): Generator<Groups> {
-  for (let start = 0; start < index.size; start += CHUNK_GROUPS) {
+function* chunks(index: KeyIndex, groupsMax: number, valuesOfGroup: (groupId: number) => unknown[]): Generator<Groups> {
+  for (let start = 0; start < index.size; start += groupsMax) {
     const keys: unknown[] = [];
     const values: unknown[][] = [];
-    for (let groupId = start; groupId < Math.min(index.size, start + CHUNK_GROUPS); groupId++) {
+    for (let groupId = start; groupId < Math.min(index.size, start + groupsMax); groupId++) {
       keys.push(index.keyAt(groupId));
       values.push(valuesOfGroup(groupId));
     }

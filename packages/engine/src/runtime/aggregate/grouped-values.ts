@@ -126,6 +126,11 @@ export class GroupedValues {
     }
   }
 
+  /** The number of values in a group. */
+  countOf(groupId: number): number {
+    return this.#counts[groupId]!;
+  }
+
   /** Returns a new array with a group's values in input order. */
   at(groupId: number): unknown[] {
     const flat = this.#flat as ArrayLike<unknown>;

@@ -28,6 +28,8 @@ export class PairTable {
   readonly #keepsColumns: boolean;
   #keys = new KeyIndex();
   #values = new GroupedValues();
+  /** The encoded size of the batches. Unlike a sample, it does not miss a few large values. */
+  #encodedBytes = 0;
 
   /** `site` is the operator's site index. `keepsColumns` defers materializing the values until `valuesInOrder`. */
   constructor(io: TaskIo, site: number, hasValues = true, keepsColumns = false) {
@@ -46,10 +48,17 @@ export class PairTable {
     return this.#values;
   }
 
+  /** The estimated size at the last call of `mustSpill` that measured it. */
+  get bytes(): number {
+    return this.#watch.bytes;
+  }
+
   /** Throws UNSUPPORTED_KEY. */
   add(batch: BatchView): void {
     const groupIds = groupIdsOf(this.#keys, batch);
+    this.#watch.addBytes(batch.byteLength);
     if (!this.#hasValues) return;
+    this.#encodedBytes += batch.byteLength;
     const values = this.#keepsColumns && hasObjects(batch) ? batch : valuesOf(batch);
     this.#values.add(groupIds, values, this.#keys.size);
   }
@@ -58,8 +67,9 @@ export class PairTable {
   mustSpill(): boolean {
     const [keys, values] = [this.#keys, this.#values];
     const rows = this.#hasValues ? values.rows : keys.size;
-    if (rows < this.#watch.next) return false;
-    const valueBytes = BUFFERED_ROW_BYTES + (values.isTyped ? 0 : estimateSize(values.sample()));
+    if (rows === 0 || rows < this.#watch.next) return false;
+    const heapBytes = values.isTyped ? 0 : Math.max(estimateSize(values.sample()), this.#encodedBytes / values.rows);
+    const valueBytes = BUFFERED_ROW_BYTES + heapBytes;
     const perKey = (values.rows / keys.size) * valueBytes;
     const isFull = keys.isFull || (values.rows > ROWS_MAX && !values.isTyped);
     return this.#watch.mustSpill(rows, keys.size, (groupId) => keys.sizeAt(groupId) + perKey, isFull);
@@ -83,6 +93,7 @@ export class PairTable {
 
   clear(): void {
     [this.#keys, this.#values] = [new KeyIndex(), new GroupedValues()];
+    this.#encodedBytes = 0;
     this.#watch.reset();
   }
 }

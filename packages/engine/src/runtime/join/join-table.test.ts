@@ -209,3 +209,29 @@ it("rejects unsupported keys", () => {
   table.add(new PairsBatch(["a"], [1]));
   expect(() => [...table.probe([new PairsBatch([() => 1], [1])])]).toThrow(refused);
 });
+
+it.each(Object.keys(forms))("reads the values of a frequent key from disk, in input order: %s", (form) => {
+  const { io, files } = task(false);
+  const table = new JoinTable(io, classes, 0, true);
+  // The key null is rare in the first spill, frequent in the following ones, and rare again at the end.
+  const keyOf = (row: number) => (row % 1000 === 0 || (row > 6000 && row < 18_000 && row % 4 > 0) ? null : row);
+  const build = Array.from({ length: 24_000 }, (_, row) => [keyOf(row), `${row} ${PADDING}`] as const);
+  for (let from = 0; from < build.length; from += 500)
+    for (const batch of forms[form]!(build.slice(from, from + 500))) table.add(batch);
+  const probe = [...Array.from({ length: 600 }, (_, row) => (row % 200 === 50 ? null : 4 * row + 1)), -1];
+  const rowToMatches = probe.map((): number[] => []);
+  let valuesMax = 0;
+  for (const batch of table.probe(forms[form]!(probe.map((key, row) => [key, row])))) {
+    valuesMax = Math.max(valuesMax, table.values.length);
+    for (const [index, row] of Array.from(batch.column(1) as ArrayLike<number>).entries()) {
+      // An outer join takes an empty range to mean that the row has no match.
+      if (table.from[index] === table.until[index]) rowToMatches[row]!.push(-1);
+      for (let at = table.from[index]!; at < table.until[index]!; at++)
+        rowToMatches[row]!.push(Number.parseInt(table.values[at] as string, 10));
+    }
+  }
+  const matches = (key: unknown) => build.flatMap(([own], row) => (own === key ? [row] : []));
+  expect(rowToMatches).toEqual(probe.map((key) => (key === -1 ? [-1] : matches(key))));
+  expect(valuesMax).toBeLessThan(2000);
+  expect(files()).toBe(0);
+});

@@ -1,8 +1,10 @@
 /**
  * The hash table of a hash join. The build side is held in memory and the probe side streams past it in batches. If the
  * build side outgrows the task's memory, both sides are spilled to buckets by key and joined one bucket at a time.
+ * The values of a frequent key that do not fit then stay on disk. Either way, a row's matches come in input order.
  */
 
+import { PairsBatch } from "../../columnar/pairs-batch.js";
 import type { BatchView, ClassRegistry } from "../../columnar/types.js";
 import { findSlots, keysOf, valuesOf } from "../../kernels/hash/pair-columns.js";
 import { estimateSize } from "../../lib/size-estimate.js";
@@ -10,6 +12,10 @@ import { PairTable } from "../aggregate/pair-table.js";
 import { MemoryWatch } from "../spill/memory-watch.js";
 import { SpilledPairs } from "../spill/spilled-pairs.js";
 import type { TaskIo } from "../task-io.js";
+import { type LargeGroup, LargeGroups } from "./large-groups.js";
+
+/** A key is stored on its own once its values take this much memory in one spill. */
+const LARGE_GROUP_BYTES = 1 << 20;
 
 export class JoinTable {
   readonly #io: TaskIo;
@@ -18,6 +24,9 @@ export class JoinTable {
   readonly #buildSide: PairTable;
   readonly #hasValues: boolean;
   #spilled: SpilledPairs | undefined;
+  #large: LargeGroups | undefined;
+  /** The matches of the current row, while they are being read from disk. */
+  #valuesFromDisk: ArrayLike<unknown> | undefined;
   /** For tables without values: 1 for each key that `takeKey` has already matched. */
   #taken = new Uint8Array(0);
   #from = new Int32Array(0);
@@ -53,7 +62,7 @@ export class JoinTable {
 
   /** The values of the build side. */
   get values(): ArrayLike<unknown> {
-    return this.#buildSide.values.values;
+    return this.#valuesFromDisk ?? this.#buildSide.values.values;
   }
 
   /** For a table without values, returns true if the key of row `index` is present, but only once per key. */
@@ -65,8 +74,9 @@ export class JoinTable {
   }
 
   /**
-   * Yields the batches of the probe side. While a batch is current, the table holds all build rows for its keys. The
-   * table is empty afterwards. Throws UNSUPPORTED_KEY.
+   * Yields the batches of the probe side. While a batch is current, the table holds build rows for its keys. A row
+   * whose matches do not fit in memory is yielded once for each part of them. The table is empty afterwards. Throws
+   * UNSUPPORTED_KEY.
    */
   *probe(batches: Iterable<BatchView>): Generator<BatchView> {
     if (this.#spilled === undefined) {
@@ -120,9 +130,68 @@ export class JoinTable {
     for (let bucket = 0; bucket < spilledBuildSide.bucketCount; bucket++) {
       this.#buildSide.clear();
       for (const batch of spilledBuildSide.read(bucket)) this.#buildSide.add(batch);
+      const { onDisk, reservedBytes } = this.#loadLargeGroups(bucket);
       this.#close();
-      for (const batch of streamed.read(bucket)) yield this.#lookUp(batch);
+      for (const batch of streamed.read(bucket)) {
+        if (onDisk.size === 0) yield this.#lookUp(batch);
+        else yield* this.#lookUpWithDisk(batch, onDisk);
+      }
+      this.#io.memory.release(reservedBytes);
     }
+    this.#large?.remove();
+  }
+
+  /** Adds those large groups of a bucket to the table for which there is memory. */
+  #loadLargeGroups(bucket: number): { onDisk: ReadonlySet<LargeGroup>; reservedBytes: number } {
+    const onDisk = new Set<LargeGroup>();
+    let reservedBytes = 0;
+    for (const group of this.#large?.groups ?? []) {
+      if (group.bucket !== bucket) continue;
+      if (this.#io.memory.reserve(group.bytes)) {
+        reservedBytes += group.bytes;
+        for (const batch of this.#large!.read(group)) this.#buildSide.add(batch);
+      } else onDisk.add(group);
+    }
+    return { onDisk, reservedBytes };
+  }
+
+  *#lookUpWithDisk(batch: BatchView, onDisk: ReadonlySet<LargeGroup>): Generator<BatchView> {
+    const large = this.#large as LargeGroups;
+    const [keys, values] = [Array.from(keysOf(batch)), Array.from(valuesOf(batch))];
+    const slice = (from: number, until: number) => new PairsBatch(keys.slice(from, until), values.slice(from, until));
+    let start = 0;
+    for (const [row, index] of large.indicesOf(batch).entries()) {
+      const group = large.groups[index];
+      if (group === undefined || !onDisk.has(group)) continue;
+      if (start < row) yield this.#lookUp(slice(start, row));
+      start = row + 1;
+      // The table has the values that came before the key was found to be frequent.
+      const single = this.#lookUp(slice(row, start));
+      if (this.#from[0] !== this.#until[0]) yield single;
+      for (const matches of large.read(group)) {
+        this.#valuesFromDisk = valuesOf(matches);
+        [this.#from[0], this.#until[0]] = [0, matches.rowCount];
+        yield single;
+      }
+      this.#valuesFromDisk = undefined;
+    }
+    if (start < keys.length) yield this.#lookUp(slice(start, keys.length));
+  }
+
+  /** Spills the groups that are large now or were large earlier. Returns 1 for each of their group ids. */
+  #spillLargeGroups(): Uint8Array {
+    const { keys, values, bytes } = this.#buildSide;
+    const isLarge = new Uint8Array(keys.size);
+    const allKeys = () => Array.from(isLarge, (_, groupId) => keys.keyAt(groupId));
+    const known = this.#large?.indicesOf(new PairsBatch(allKeys(), []));
+    for (let groupId = 0; groupId < keys.size; groupId++) {
+      const groupBytes = Math.ceil((bytes * values.countOf(groupId)) / values.rows);
+      if (groupBytes < LARGE_GROUP_BYTES && (known?.[groupId] ?? -1) < 0) continue;
+      this.#large ??= new LargeGroups(this.#io, this.#classes);
+      this.#large.add(keys.keyAt(groupId), values.at(groupId), groupBytes);
+      isLarge[groupId] = 1;
+    }
+    return isLarge;
   }
 
   /** Spills individual pairs in input order, because the values of one key may not fit in a block. */
@@ -131,9 +200,11 @@ export class JoinTable {
     const { keys, values } = this.#buildSide;
     this.#spilled ??= new SpilledPairs(this.#io, this.#classes);
     if (this.#hasValues) {
-      const [groupIds, flat] = [values.slots(), values.values];
-      const keyAt = (row: number) => keys.keyAt(groupIds[row]!);
-      this.#spilled.add({ count: groupIds.length, keyAt, valueAt: (row) => flat[row] });
+      const [groupIds, flat, isLarge] = [values.slots(), values.values, this.#spillLargeGroups()];
+      const rows = new Int32Array(groupIds.length);
+      let count = 0;
+      for (let row = 0; row < rows.length; row++) if (isLarge[groupIds[row]!] === 0) rows[count++] = row;
+      this.#spilled.add({ count, keyAt: (at) => keys.keyAt(groupIds[rows[at]!]!), valueAt: (at) => flat[rows[at]!] });
     } else
       this.#spilled.add({
         count: keys.size,
@@ -151,6 +222,7 @@ class PairBuffer {
   readonly #spilled: SpilledPairs;
   #keys: unknown[] = [];
   #values: unknown[] = [];
+  #encodedBytes = 0;
 
   constructor(io: TaskIo, classes: ClassRegistry, site: number) {
     this.#watch = new MemoryWatch(io.memory, site);
@@ -164,8 +236,11 @@ class PairBuffer {
       this.#values.push(values[index]);
     }
     const count = this.#keys.length;
-    if (count < this.#watch.next) return;
-    const sizeOf = (index: number) => estimateSize(this.#keys[index]) + estimateSize(this.#values[index]);
+    this.#encodedBytes += batch.byteLength;
+    this.#watch.addBytes(batch.byteLength);
+    if (count === 0 || count < this.#watch.next) return;
+    const sizeOf = (index: number) =>
+      Math.max(estimateSize(this.#keys[index]) + estimateSize(this.#values[index]), this.#encodedBytes / count);
     if (this.#watch.mustSpill(count, count, sizeOf)) this.#write();
   }
 
@@ -179,6 +254,7 @@ class PairBuffer {
     this.#spilled.add({ count: keys.length, keyAt: (index) => keys[index], valueAt: (index) => values[index] });
     this.#keys = [];
     this.#values = [];
+    this.#encodedBytes = 0;
     this.#watch.reset();
   }
 }

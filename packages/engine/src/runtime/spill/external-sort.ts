@@ -4,7 +4,6 @@
  */
 
 import { readBatches } from "../../columnar/block-reader.js";
-import { BlockWriter } from "../../columnar/block-writer.js";
 import { PairsBatch } from "../../columnar/pairs-batch.js";
 import type { BatchView, ClassRegistry } from "../../columnar/types.js";
 import { PairBatches } from "../../kernels/sort/sort-batches.js";
@@ -13,9 +12,10 @@ import { isGreater } from "../../lib/ordering.js";
 import type { SpillFile, TaskIo } from "../task-io.js";
 import { MemoryWatch } from "./memory-watch.js";
 import { type IsAfter, mergeRuns } from "./merge-runs.js";
+import { pairBlocks } from "./pair-blocks.js";
 
 type Order = (a: unknown, b: unknown) => number;
-/** The number of rows per run that are in memory during the merge. */
+/** The maximum number of rows per run that are in memory during the merge. */
 const RUN_BATCH_ROWS = 2048;
 /**
  * Sorting needs memory for the input batches and for the output batches, which reuse the space in which the keys were
@@ -51,6 +51,7 @@ export function* sortPairs(
     buffered.push(batch);
     rows += batch.rowCount;
     bytes += batch.byteLength;
+    watch.addBytes(batch.byteLength);
     if (rows >= watch.next && watch.mustSpill(rows, rows, () => SORT_MEMORY_FACTOR * (bytes / rows))) {
       runs.push(writeRun(io, sortInMemory(classes, buffered, reader, order).blocks()));
       [buffered, rows, bytes] = [[], 0, 0];
@@ -117,14 +118,10 @@ function writeRun(io: TaskIo, blocks: Iterable<Uint8Array>): SpillFile {
   return file;
 }
 
-function* blocksOf(batch: BatchView, classes: ClassRegistry): Generator<Uint8Array> {
+function blocksOf(batch: BatchView, classes: ClassRegistry): Iterable<Uint8Array> {
   const [keys, values] = [batch.column(0), batch.column(1)];
-  for (let from = 0; from < batch.rowCount; from += RUN_BATCH_ROWS) {
-    const writer = new BlockWriter(classes);
-    const until = Math.min(batch.rowCount, from + RUN_BATCH_ROWS);
-    for (let index = from; index < until; index++) writer.pushPair(keys[index], values[index]);
-    yield writer.finish();
-  }
+  const pairs = { count: batch.rowCount, keyAt: (at: number) => keys[at], valueAt: (at: number) => values[at] };
+  return pairBlocks(pairs, classes, RUN_BATCH_ROWS);
 }
 
 function* readRun(file: SpillFile, classes: ClassRegistry): Generator<BatchView> {

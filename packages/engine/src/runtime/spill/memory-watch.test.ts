@@ -73,3 +73,18 @@ it("accounts for data that replaces garbage, and releases no more than it reserv
   watch.reset();
   expect(memory.held).toBe(0);
 });
+
+it("checks a table of large rows before it has grown far beyond its memory", () => {
+  const watch = new MemoryWatch(new SmallMemory(20 * MIB), 0);
+  let rows = 1;
+  while (rows < watch.next || !watch.mustSpill(rows, rows, of(MIB))) rows++;
+  expect(rows).toBeLessThan(20);
+});
+
+it("checks early when a batch is larger than the rows before it", () => {
+  const watch = new MemoryWatch(new SmallMemory(100 * MIB), 0);
+  watch.mustSpill(100_000, 100_000, of(60));
+  expect(watch.next).toBeGreaterThan(101_000);
+  watch.addBytes(4 * MIB);
+  expect(watch.next).toBeLessThanOrEqual(100_000);
+});

@@ -3,8 +3,12 @@
 import type { TaskMemory } from "../task-io.js";
 import type { TableSpills } from "./spill-history.js";
 
-/** The number of rows before the first size check. Fewer rows are not worth checking. */
-const FIRST_CHECK_ROWS = 4096;
+/** The number of rows before the first size check, which measures how large they are. */
+const FIRST_CHECK_ROWS = 4;
+/** A table is checked again when it may have grown by this much, or by `GROWTH_FRACTION` if that is more. */
+const CHECK_BYTES = 1 << 20;
+/** The same in rows, because later rows can be larger than those that have been measured. */
+const CHECK_ROWS = 256;
 /** A smaller table is not spilled even if it exceeds the budget, because the spill would cost more than it frees. */
 const SPILL_MIN_BYTES = 4 * 1024 * 1024;
 /** The fraction by which a large table may grow between checks, and so roughly by which it may exceed its memory. */
@@ -25,6 +29,9 @@ export class MemoryWatch {
   readonly #spills: TableSpills | undefined;
   #reserved = 0;
   #isSpilling = false;
+  /** The estimated size at the last check, and the encoded size of the batches that have been added since. */
+  #bytes = 0;
+  #uncheckedBytes = 0;
   /** The number of rows added before the current contents. */
   #rowsBefore = 0;
 
@@ -34,6 +41,21 @@ export class MemoryWatch {
     this.#site = site;
     this.#spills = spills;
     this.#scheduleCheck(FIRST_CHECK_ROWS);
+  }
+
+  /** The estimated size of the table at the last check. */
+  get bytes(): number {
+    return this.#bytes;
+  }
+
+  /** Counts the encoded size of a batch that was added, and makes a check due if its rows are larger than expected. */
+  addBytes(bytes: number): void {
+    this.#uncheckedBytes += bytes;
+    if (this.#uncheckedBytes >= this.#checkBytes()) this.next = 0;
+  }
+
+  #checkBytes(): number {
+    return Math.max(CHECK_BYTES, this.#bytes * GROWTH_FRACTION);
   }
 
   /**
@@ -65,6 +87,7 @@ export class MemoryWatch {
       count++;
     }
     const bytes = Math.ceil(HEAP_OVERHEAD_FACTOR * entries * (ENTRY_BYTES + (count === 0 ? 0 : sampled / count)));
+    [this.#bytes, this.#uncheckedBytes] = [bytes, 0];
     this.#memory.reportTableSize?.(rows, bytes, this.#site);
     if (bytes > this.#reserved) {
       // If the reservation is denied, a small table stays in memory unaccounted for.
@@ -86,7 +109,9 @@ export class MemoryWatch {
 
   /** Schedules the next check for when the table has grown beyond `rows`. Also used by callers that cannot spill. */
   wait(rows: number): void {
-    this.#scheduleCheck(rows + Math.max(FIRST_CHECK_ROWS, Math.floor(rows * GROWTH_FRACTION)));
+    const byRows = Math.max(CHECK_ROWS, rows * GROWTH_FRACTION);
+    const byBytes = (rows * this.#checkBytes()) / Math.max(1, this.#bytes);
+    this.#scheduleCheck(rows + Math.max(1, Math.floor(Math.min(byRows, byBytes))));
   }
 
   /**
@@ -104,7 +129,7 @@ export class MemoryWatch {
   /** Releases the reservation after the tracked data has been dropped. */
   reset(): void {
     this.#memory.release(this.#reserved);
-    this.#reserved = 0;
+    [this.#reserved, this.#bytes, this.#uncheckedBytes] = [0, 0, 0];
     if (this.#isSpilling) this.#memory.spilled?.();
     this.#isSpilling = false;
     this.#memory.reportTableSize?.(0, 0, this.#site);

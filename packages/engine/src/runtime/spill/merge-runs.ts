@@ -7,8 +7,9 @@ import { keysOf, valuesOf } from "../../kernels/hash/pair-columns.js";
 /** Whether a key comes after another one. */
 export type IsAfter = (a: unknown, b: unknown) => boolean;
 
-/** Pairs per output batch. They are heap values, so small batches let the young generation collect them. */
+/** The limits of an output batch. Its pairs are heap values, so small batches let the young generation collect them. */
 const MERGED_ROWS = 1024;
+const MERGED_BYTES = 1 << 20;
 
 /** The read position in a run. */
 class RunCursor {
@@ -18,6 +19,8 @@ class RunCursor {
   #values: ArrayLike<unknown> = [];
   #at = -1;
   key: unknown;
+  /** The mean encoded size of a pair in the current batch. */
+  pairBytes = 0;
 
   constructor(batches: Iterator<BatchView>, run: number) {
     this.#batches = batches;
@@ -35,6 +38,7 @@ class RunCursor {
       if (batch.done === true) return false;
       this.#keys = keysOf(batch.value);
       this.#values = valuesOf(batch.value);
+      this.pairBytes = batch.value.byteLength / batch.value.rowCount;
     }
     this.key = this.#keys[this.#at];
     return true;
@@ -50,8 +54,9 @@ export function* mergeRuns(runs: readonly Iterator<BatchView>[], isAfter: IsAfte
 function takeLeast(heap: RunCursor[], isAfter: IsAfter): BatchView {
   const keys: unknown[] = [];
   const values: unknown[] = [];
-  while (keys.length < MERGED_ROWS) {
+  for (let bytes = 0; keys.length < MERGED_ROWS && bytes < MERGED_BYTES; ) {
     const least = heap[0]!;
+    bytes += least.pairBytes;
     keys.push(least.key);
     values.push(least.value);
     if (!least.advance()) {

@@ -10,8 +10,9 @@ import { VolleyError } from "../../lib/errors.js";
 import { estimateSize } from "../../lib/size-estimate.js";
 import type { SpillFile, TaskIo } from "../task-io.js";
 import { MemoryWatch } from "./memory-watch.js";
+import { SPILL_BLOCK_BYTES } from "./pair-blocks.js";
 
-/** Rows per spilled block, which is also the number of spilled rows in memory during a read. */
+/** The maximum rows per spilled block, which is also the number of spilled rows in memory during a read. */
 const BLOCK_ROWS = 2048;
 
 export class RowBuffer {
@@ -65,8 +66,9 @@ export class RowBuffer {
     this.#file ??= this.#io.createSpill();
     const rows = this.#rows;
     let written = 0;
-    for (; this.#maySpill && written < rows.length; written += BLOCK_ROWS) {
-      const block = this.#tryEncode(rows.slice(written, written + BLOCK_ROWS));
+    const blockRows = Math.min(BLOCK_ROWS, Math.ceil((SPILL_BLOCK_BYTES * rows.length) / this.#watch.bytes));
+    for (; this.#maySpill && written < rows.length; written += blockRows) {
+      const block = this.#tryEncode(rows.slice(written, written + blockRows));
       if (block === undefined) break;
       this.#file.write(block);
     }

@@ -12,16 +12,12 @@ import { hashKey } from "../../lib/hash.js";
 import { pushKeyColumns } from "../shuffle/key-columns.js";
 import { sortByPartition } from "../shuffle/sort-by-partition.js";
 import type { SpillFile, TaskIo } from "../task-io.js";
+import { type IndexedPairs, pairBlocks, SPILL_BLOCK_BYTES } from "./pair-blocks.js";
 
 /** With b buckets and memory for m bytes, b * m bytes are aggregated in one pass. */
 const BUCKET_BITS = 6;
-/** The target size of a batch whose keys are already a column. */
-const BATCH_BYTES = 1 << 20;
 
-export interface Pairs {
-  readonly count: number;
-  readonly keyAt: (index: number) => unknown;
-  readonly valueAt: (index: number) => unknown;
+export interface Pairs extends IndexedPairs {
   /** The table that holds these keys, if any. Pair i corresponds to slot i. */
   readonly table?: KeyIndex | undefined;
 }
@@ -59,15 +55,27 @@ export class SpilledPairs {
     this.#io.checkCancelled();
   }
 
-  #write(bucket: number, pairs: Pairs, indices: Uint32Array): void {
-    const writer = new BlockWriter(this.#classes);
-    const { table, keyAt, valueAt } = pairs;
+  #write(bucket: number, { table, keyAt, valueAt }: Pairs, indices: Uint32Array): void {
     if (table !== undefined && haveColumns(table)) {
       const valuesAt = (slots: Uint32Array) => Array.from(slots, valueAt);
-      pushKeyColumns(table, indices, BATCH_BYTES, valuesAt, (column, values) => writer.pushKeyed(column, values));
-    } else for (const index of indices) writer.pushPair(keyAt(index), valueAt(index));
+      pushKeyColumns(table, indices, SPILL_BLOCK_BYTES, valuesAt, (column, values) => {
+        const writer = new BlockWriter(this.#classes);
+        writer.pushKeyed(column, values);
+        this.#append(bucket, writer.finish());
+      });
+      return;
+    }
+    const own: IndexedPairs = {
+      count: indices.length,
+      keyAt: (at) => keyAt(indices[at]!),
+      valueAt: (at) => valueAt(indices[at]!),
+    };
+    for (const block of pairBlocks(own, this.#classes)) this.#append(bucket, block);
+  }
+
+  #append(bucket: number, block: Uint8Array): void {
     this.#file ??= this.#io.createSpill();
-    this.#file.write(writer.finish());
+    this.#file.write(block);
     const chunks = this.#chunks[bucket];
     if (chunks === undefined) {
       this.#chunks[bucket] = [this.#chunkCount++];
@@ -89,6 +97,6 @@ export class SpilledPairs {
 }
 
 /** Uses different bits than the partitioner, because all keys here have the same `hash % numPartitions`. */
-function bucketOf(hash: number): number {
+export function bucketOf(hash: number): number {
   return Math.imul(hash, 0x9e3779b1) >>> (32 - BUCKET_BITS);
 }
