@@ -3,7 +3,18 @@
 import { scaleLinear } from "d3-scale";
 
 /** The rows that the chart shows, by the start of their names. The row in which Volley does worst is always added. */
-const SHOWN = [/^W3 /, /^W4 /, /^W6b /, /^W7 /, /^W9 /, /^W14 /, /^W8 .*typed arrays: iteration$/, /^W15 /];
+const SHOWN = [
+  /^W17 /,
+  /^W18 .*Parquet$/,
+  /^W3 /,
+  /^W4 /,
+  /^W6b /,
+  /^W7 /,
+  /^W9 /,
+  /^W14 /,
+  /^W8 .*typed arrays: iteration$/,
+  /^W15 /,
+];
 const ROWS_MAX = 8;
 const WIDTH = 880;
 const LABEL_WIDTH = 450;

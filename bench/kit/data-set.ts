@@ -7,11 +7,12 @@ import { createWriteStream, existsSync, mkdirSync, renameSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { finished } from "node:stream/promises";
 import { fileURLToPath } from "node:url";
+import { SHOP_FILES, type ShopFile, saveShopFile } from "./shop-events.ts";
 
 const DATA = join(dirname(fileURLToPath(import.meta.url)), "../.data");
 const CHUNK_LINES = 2000;
 
-export type DataSet = "words" | "lines" | "orders" | "sales";
+export type DataSet = "words" | "lines" | "orders" | "sales" | ShopFile;
 
 /**
  * Returns a generator (mulberry32) of numbers in [0, 1). A 48-bit linear congruential generator would need bigint and
@@ -88,7 +89,7 @@ function* orders(scale: number): Generator<string> {
   }
 }
 
-const GENERATORS: Readonly<Record<Exclude<DataSet, "sales">, (scale: number) => Generator<string>>> = {
+const GENERATORS: Readonly<Record<Exclude<DataSet, "sales" | ShopFile>, (scale: number) => Generator<string>>> = {
   words,
   lines,
   orders,
@@ -111,7 +112,12 @@ async function saveSales(path: string, scale: number): Promise<void> {
   await sales.saveAsParquetFile(path).finally(() => vc.stop());
 }
 
+function isShopFile(dataSet: DataSet): dataSet is ShopFile {
+  return SHOP_FILES.some((file) => file === dataSet);
+}
+
 export function dataPath(dataSet: DataSet, scale: number): string {
+  if (isShopFile(dataSet)) return join(DATA, dataSet.replace(".", `-${scale}.`));
   return join(DATA, `${dataSet}-${scale}.${dataSet === "sales" ? "parquet" : "txt"}`);
 }
 
@@ -120,6 +126,7 @@ export async function generateData(dataSet: DataSet, scale: number): Promise<voi
   if (existsSync(path)) return;
   mkdirSync(DATA, { recursive: true });
   if (dataSet === "sales") return saveSales(path, scale);
+  if (isShopFile(dataSet)) return saveShopFile(dataSet, path, scale);
   const out = createWriteStream(`${path}.part`);
   let chunk: string[] = [];
   const write = async () => {

@@ -1,6 +1,7 @@
 // The workloads of bench/workloads/ for Spark's RDDs, under the same names and with the same answers.
 // Arguments: name, runs, scale, then the paths of its files. Prints the times of each run in ms by part, then the answer, as one line of JSON.
 import org.apache.spark.{SparkConf, SparkContext}
+import org.apache.spark.sql.{DataFrame, SparkSession, functions => F}
 import scala.collection.mutable
 
 class Bench(val sc: SparkContext, val scale: Double, val files: Seq[String]) {
@@ -259,6 +260,46 @@ object Workloads {
     rounded(sales.select("quantity", "price").rdd.map(row => row.getAs[Number](0).doubleValue * row.getDouble(1)).sum())
   }
 
+  val eventColumns = "id int, time timestamp, userId int, sessionId string, country string, device string, url string, " +
+    "sku string, quantity int, price double, coupon string"
+
+  def withOutput(job: String => String): String = {
+    val directory = java.nio.file.Files.createTempDirectory("spark-bench-").toFile
+    try job(s"$directory/output") finally org.apache.commons.io.FileUtils.deleteDirectory(directory)
+  }
+
+  def countAndSum(saved: DataFrame, score: String): String = {
+    val row = saved.selectExpr("count(*)", s"sum($score)").head()
+    s"${row.getLong(0)} ${rounded(row.getDouble(1))}"
+  }
+
+  def etl(b: Bench): String = withOutput { output =>
+    val spark = SparkSession.builder().getOrCreate()
+    b.time("map, join, save Parquet") {
+      val users = spark.read.schema("id int, email string, plan string").json(b.files(1)).withColumnRenamed("id", "userId")
+      spark.read.schema(eventColumns).json(b.files(0))
+        .selectExpr("id", "time", "userId", "country", "device", "substring_index(url, '?', 1) as page", "sku", "quantity * price as revenue")
+        .join(users, "userId")
+        .write.parquet(output)
+    }
+    countAndSum(spark.read.parquet(output), "revenue * (length(page) + length(email))")
+  }
+
+  def firstProgram(b: Bench): String = {
+    val spark = SparkSession.builder().getOrCreate()
+    Seq("Parquet", "JSON", "CSV").zip(b.files).map { case (format, file) =>
+      withOutput { output =>
+        b.time(format) {
+          spark.read.schema(eventColumns).option("header", "true").format(format.toLowerCase).load(file)
+            .where("quantity > 0 and device <> 'tablet'")
+            .groupBy("country", "sku").agg(F.expr("sum(quantity * price)").as("revenue"))
+            .write.option("header", "true").csv(output)
+        }
+        countAndSum(spark.read.schema("country string, sku string, revenue double").option("header", "true").csv(output), "revenue * length(sku)")
+      }
+    }.mkString(" ")
+  }
+
   val workloads: Map[String, Bench => String] = Map(
     "whole-process" -> wholeProcess _,
     "empty-job" -> emptyJob _,
@@ -275,6 +316,8 @@ object Workloads {
     "logistic-regression-blocks" -> regression(false) _,
     "wide-shuffle" -> wideShuffle _,
     "parquet-columns" -> parquetColumns _,
+    "etl" -> etl _,
+    "first-program" -> firstProgram _,
     "page-rank" -> pageRank _,
     "k-means" -> kMeans _,
     "csv-scan" -> csvScan _,

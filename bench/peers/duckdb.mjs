@@ -4,7 +4,9 @@
  * as one line of JSON. DuckDB is a column store and runs no user code, so this shows the cost of processing the data
  * without closures.
  */
+import { mkdtempSync, rmSync } from "node:fs";
 import { createRequire } from "node:module";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { NODE_PEERS } from "./setup.mjs";
 
@@ -13,8 +15,9 @@ const [name, runs, scaleText, ...files] = process.argv.slice(2);
 const scale = Number(scaleText);
 const sized = (size) => Math.max(1, Math.round((size * scale) / 1000)) * 1000;
 const rounded = (value) => value.toPrecision(9);
-/** A path as an SQL literal. */
-const file = () => `'${files[0].replaceAll("'", "''")}'`;
+const literal = (path) => `'${path.replaceAll("'", "''")}'`;
+/** The path of an input as an SQL literal. */
+const file = (index = 0) => literal(files[index]);
 
 const db = await (await DuckDBInstance.create(":memory:", { threads: "2" })).connect();
 
@@ -38,7 +41,41 @@ async function ends(sql, key) {
   return { count, first: await at(0), last: await at(Number(count) - 1) };
 }
 
+const EVENT_COLUMNS = `{id: 'INTEGER', time: 'TIMESTAMPTZ', userId: 'INTEGER', sessionId: 'VARCHAR', country: 'VARCHAR',
+  device: 'VARCHAR', url: 'VARCHAR', sku: 'VARCHAR', quantity: 'INTEGER', price: 'DOUBLE', coupon: 'VARCHAR'}`;
+
+/** Calls `job` with the path of a temporary file, as an SQL literal. */
+function withOutput(name, job) {
+  const directory = mkdtempSync(join(tmpdir(), "duckdb-bench-"));
+  return job(literal(join(directory, name))).finally(() => rmSync(directory, { recursive: true }));
+}
+
 const WORKLOADS = {
+  etl: (time) =>
+    withOutput("enriched.parquet", async (output) => {
+      const enriched = `SELECT e.id, time, userId, country, device, split_part(url, '?', 1) AS page, sku,
+        quantity * price AS revenue, email, plan
+        FROM read_json(${file(0)}, columns = ${EVENT_COLUMNS}) e JOIN read_json(${file(1)}) u ON e.userId = u.id`;
+      await time("map, join, save Parquet", () => db.run(`COPY (${enriched}) TO ${output}`));
+      return row(`SELECT count(*), sum(revenue * (length(page) + length(email))) FROM ${output}`);
+    }),
+  "first-program": async (time) => {
+    const sources = {
+      Parquet: `read_parquet(${file(0)})`,
+      JSON: `read_json(${file(1)}, columns = ${EVENT_COLUMNS})`,
+      CSV: `read_csv(${file(2)}, columns = ${EVENT_COLUMNS}, header = true)`,
+    };
+    const answers = [];
+    for (const [format, events] of Object.entries(sources)) {
+      const totals = `SELECT country, sku, sum(quantity * price) AS revenue FROM ${events}
+        WHERE quantity > 0 AND device <> 'tablet' GROUP BY ALL`;
+      await withOutput("totals.csv", async (output) => {
+        await time(format, () => db.run(`COPY (${totals}) TO ${output}`));
+        answers.push(await row(`SELECT count(*), sum(revenue * length(sku)) FROM ${output}`));
+      });
+    }
+    return answers.join(" ");
+  },
   closures: async () =>
     rounded(
       Number(

@@ -4,6 +4,7 @@ import { collect } from "./collect.ts";
 import { csvScan } from "./csv-scan.ts";
 import { distinct } from "./distinct.ts";
 import { emptyJob } from "./empty-job.ts";
+import { etl, firstProgram } from "./everyday.ts";
 import { groupByKey } from "./group-by-key.ts";
 import { join } from "./join.ts";
 import { kMeans } from "./k-means.ts";
@@ -46,4 +47,6 @@ export const WORKLOADS: readonly Workload[] = [
   smallMemory,
   wideShuffle,
   parquetColumns,
+  etl,
+  firstProgram,
 ];
