@@ -8,13 +8,12 @@ import { estimateSize } from "../../lib/size-estimate.js";
 
 /** The estimated memory of the values of a batch, which a reader decodes at once. */
 const VALUE_BYTES_MAX = 4 << 20;
-const SAMPLES = 8;
 
 /**
  * Calls `push` with the keys of `slots`, in order, in batches of about `batchBytes`. `valuesAt` returns the values for
  * a batch's slots. The keys must have a columnar representation.
  */
-export function pushKeyColumns<Values>(
+export function pushKeyColumns<Values extends ArrayLike<unknown> & { slice(from: number, until: number): Values }>(
   keys: KeyIndex,
   slots: Uint32Array,
   batchBytes: number,
@@ -22,15 +21,19 @@ export function pushKeyColumns<Values>(
   push: (column: ColumnPlan, values: Values | undefined) => void,
 ): void {
   let from = 0;
-  for (const column of keyPlans(keys, slots, rowsPerBatch(slots, valuesAt), batchBytes)) {
-    const until = from + column.count;
-    push(column, valuesAt?.(slots.subarray(from, until)));
-    from = until;
+  for (const column of keyPlans(keys, slots, BATCH_ROWS, batchBytes)) {
+    const own = slots.subarray(from, from + column.count);
+    from += column.count;
+    const values = valuesAt?.(own);
+    const rowsMax = Math.ceil((VALUE_BYTES_MAX * own.length) / estimateSize(values));
+    if (own.length <= rowsMax) {
+      push(column, values);
+      continue;
+    }
+    let at = 0;
+    for (const part of keyPlans(keys, own, rowsMax, batchBytes)) {
+      push(part, values?.slice(at, at + part.count));
+      at += part.count;
+    }
   }
-}
-
-function rowsPerBatch(slots: Uint32Array, valuesAt: ((slots: Uint32Array) => unknown) | undefined): number {
-  if (valuesAt === undefined || slots.length <= SAMPLES) return BATCH_ROWS;
-  const sample = new Uint32Array(SAMPLES).map((_, at) => slots[Math.floor((at * slots.length) / SAMPLES)]!);
-  return Math.min(BATCH_ROWS, Math.ceil((VALUE_BYTES_MAX * SAMPLES) / estimateSize(valuesAt(sample))));
 }

@@ -1,7 +1,7 @@
 /**
  * The format of small segments. An Arrow stream per segment costs about 470 bytes and as much time as a thousand rows,
- * which dominates a wide shuffle. So a map task encodes its first rows together, sorts the columns by partition, and
- * gives each segment its slice of them (column-slices.ts). A reducer joins consecutive slices into one batch.
+ * which dominates a wide shuffle. So a map task encodes runs of rows together, sorts the columns by partition, and
+ * gives each segment its slice of each run (column-slices.ts). A reducer joins consecutive slices into one batch.
  *
  * The schemas are stored once, in an extra segment after that of the last partition. A slice names its schema by a
  * hash, so a slot reads that segment only when it meets a new schema.
@@ -34,20 +34,32 @@ const HEADER_BYTES = 20;
 /** Beyond these averages per partition, an Arrow stream amortizes its overhead. */
 const SEGMENT_BYTES_MAX = 16 << 10;
 const SEGMENT_ROWS_MAX = 1 << 10;
-/** Packed rows cannot be spilled, so their total is limited too. */
-const PACKED_BYTES_MAX = 4 << 20;
+/** A run is sorted in memory, so its size is limited too. A segment's slices are one chunk, and have the same limit. */
+const RUN_BYTES_MAX = 4 << 20;
 /** Small enough that the limits above are noticed in time. */
 const ENCODED_BATCH_BYTES = 256 << 10;
 const JOINED_BATCH_BYTES = 1 << 20;
 const SCHEMAS_MAX = 256;
 const hashToType = new Map<number, ColumnType>();
 
-/** The packed start of every segment. Segment `numPartitions` holds the schemas. */
+/** One run, with its slices of every segment. Segment `numPartitions` holds the schemas. */
 export interface PackedSegments {
   readonly bytes: Uint8Array;
   /** Byte offsets into `bytes`, one more than there are segments. */
   readonly offsets: Uint32Array;
   readonly rows: Uint32Array;
+}
+
+/** Whether the segments are still small enough for another run to be packed. */
+export function isWorthPacking(
+  packed: { readonly rowCount: number; readonly byteLength: number; readonly segmentBytesMax: number },
+  numPartitions: number,
+): boolean {
+  return (
+    packed.rowCount < numPartitions * SEGMENT_ROWS_MAX &&
+    packed.byteLength < numPartitions * SEGMENT_BYTES_MAX &&
+    packed.segmentBytesMax < RUN_BYTES_MAX
+  );
 }
 
 /** Encodes the rows of all partitions in one block, and remembers the partition of each row. */
@@ -65,7 +77,7 @@ export class SegmentPacker {
     this.#classes = classes;
     this.#numPartitions = numPartitions;
     this.#rowsMax = Math.min(BATCH_ROWS_MAX, numPartitions * SEGMENT_ROWS_MAX);
-    this.#bytesMax = Math.min(PACKED_BYTES_MAX, numPartitions * SEGMENT_BYTES_MAX);
+    this.#bytesMax = Math.min(RUN_BYTES_MAX, numPartitions * SEGMENT_BYTES_MAX);
     const onBatch = () => io.checkCancelled();
     this.#writer = new BlockWriter(classes, { batchBytes: ENCODED_BATCH_BYTES, separateKeys, onBatch });
   }

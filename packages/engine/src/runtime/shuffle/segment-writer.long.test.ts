@@ -196,6 +196,21 @@ describe("a map output with many partitions", () => {
     expect(read([tight!, roomy!], 3)).toEqual([...own, ...own]);
   });
 
+  test("packs many runs, and gives the same bytes if they are spilled", () => {
+    const rows = Array.from({ length: 100_000 }, (_, at) => [(at * 7) % 3_000, at, `${at}`.padEnd(150)] as const);
+    const short = io(0);
+    const [roomy, tight] = [io(Number.POSITIVE_INFINITY), short].map((task) => written(task, 3_000, rows));
+    expect(short.files).toHaveLength(1);
+    expect(bytesOf(tight!).equals(bytesOf(roomy!))).toBe(true);
+    expect(tight!.checksums).toEqual(roomy!.checksums);
+    // An Arrow stream per segment would take more than 400 bytes each.
+    expect(tight!.bytes.byteLength).toBeLessThan(100_000 * 158 + 3_000 * 200);
+    for (const partition of [0, 1_234, 2_999]) {
+      const own = rows.filter(([to]) => to === partition).map(([, key, value]) => [key, value]);
+      expect(read([tight!], partition)).toEqual(own);
+    }
+  });
+
   test("returns rows of any type", () => {
     const leaves: fc.Arbitrary<unknown>[] = [
       ...[fc.integer(), fc.double(), fc.boolean(), fc.string({ unit: "binary" }), fc.date(), fc.bigInt(-9n, 9n)],

@@ -6,7 +6,8 @@
  * the segments are written to the map output in order. Batch and chunk boundaries do not depend on the available
  * memory, so neither do the bytes or the checksums.
  *
- * With many partitions, the first rows are encoded together and precede each segment's blocks (packed-segments.ts).
+ * With many partitions, rows are encoded together while the segments are small, and precede each segment's blocks
+ * (packed-segments.ts).
  */
 
 import { BlockWriter } from "../../columnar/block-writer.js";
@@ -19,7 +20,8 @@ import type { MapOutput, MapOutputSink, SegmentChunks, SpillFile, TaskIo } from 
 import { BufferedPairs, type ValuePath } from "./buffered-pairs.js";
 import { KeyDigest } from "./key-digest.js";
 import { KeySampler } from "./key-sampler.js";
-import { type PackedSegments, SegmentPacker } from "./packed-segments.js";
+import { PackedRuns } from "./packed-runs.js";
+import { isWorthPacking, SegmentPacker } from "./packed-segments.js";
 
 /** The encoded size at which a segment starts a new chunk. A reader holds one chunk in memory at a time. */
 export const CHUNK_BYTES = 8 << 20;
@@ -75,9 +77,9 @@ export class SegmentWriter {
   #reserved = 0;
   #spill: SpillFile | undefined;
   #spilledBatches = 0;
-  /** Takes all rows until it is full, and is then replaced by its result. */
+  /** Takes all rows until it is full. Its run is then added to `#packed`. */
   #packer: SegmentPacker | undefined;
-  #packed: PackedSegments | undefined;
+  #packed: PackedRuns | undefined;
   #hasRows = false;
 
   /** `separateKeys`: see BlockWriterOptions. */
@@ -146,13 +148,18 @@ export class SegmentWriter {
    * if the rows must be written partition by partition.
    */
   packedWriter(partitions: Uint32Array): BlockWriter | undefined {
-    const writer = this.#packer?.writerOfAll(partitions);
+    const writer = this.#packer?.writerOfAll(partitions) ?? this.#nextPacker()?.writerOfAll(partitions);
     if (writer === undefined) this.#endPacking();
     return writer;
   }
 
   #writerOf(partition: number): BlockWriter {
-    return this.#writers[partition] ?? this.#packer?.writerOf(partition) ?? this.#start(partition);
+    return (
+      this.#writers[partition] ??
+      this.#packer?.writerOf(partition) ??
+      this.#nextPacker()?.writerOf(partition) ??
+      this.#start(partition)
+    );
   }
 
   #sampleFirst(row: unknown): void {
@@ -162,9 +169,22 @@ export class SegmentWriter {
 
   #endPacking(): void {
     if (this.#packer === undefined) return;
-    this.#packed = this.#packer.finish();
+    const run = this.#packer.finish();
     this.#packer = undefined;
-    if (this.#packed !== undefined) this.#reserveOrSpill(this.#packed.bytes.length);
+    if (run === undefined) return;
+    this.#packed ??= new PackedRuns(this.#writers.length);
+    this.#packed.add(run);
+    this.#reserveOrSpill(run.bytes.length);
+  }
+
+  /** Ends the current run, and starts another one unless packing has ended or no longer pays. */
+  #nextPacker(): SegmentPacker | undefined {
+    if (this.#packer === undefined) return undefined;
+    this.#endPacking();
+    const numPartitions = this.#writers.length;
+    if (this.#packed !== undefined && isWorthPacking(this.#packed, numPartitions))
+      this.#packer = new SegmentPacker(this.#io, this.#classes, numPartitions, this.#separateKeys);
+    return this.#packer;
   }
 
   #start(partition: number): BlockWriter {
@@ -199,14 +219,12 @@ export class SegmentWriter {
   #spillAll(): void {
     this.#spill ??= this.#io.createSpill();
     const spill = this.#spill;
-    for (const partition of this.#started) {
-      for (const writer of this.#chunksOf(partition)) {
-        writer.spill((body) => {
-          spill.write(body);
-          return this.#spilledBatches++;
-        });
-      }
-    }
+    const write = (body: Uint8Array) => {
+      spill.write(body);
+      return this.#spilledBatches++;
+    };
+    this.#packed?.spill(write);
+    for (const partition of this.#started) for (const writer of this.#chunksOf(partition)) writer.spill(write);
     this.#encodedBytes = 0;
     this.#io.memory.release(this.#reserved);
     this.#reserved = 0;
@@ -215,10 +233,9 @@ export class SegmentWriter {
   /** Returns the segments that are not empty, in ascending order. */
   #partitions(): Uint32Array {
     if (this.#packed === undefined) return Uint32Array.from(this.#started).sort();
-    const { offsets } = this.#packed;
+    const { lengths } = this.#packed;
     const partitions: number[] = [];
-    for (let at = 0; at + 1 < offsets.length; at++)
-      if (offsets[at]! < offsets[at + 1]! || this.#started.has(at)) partitions.push(at);
+    for (let at = 0; at < lengths.length; at++) if (lengths[at]! > 0 || this.#started.has(at)) partitions.push(at);
     return Uint32Array.from(partitions);
   }
 
@@ -258,7 +275,7 @@ export class SegmentWriter {
   }
 
   #toMemory(): MapOutput {
-    let length = this.#packed?.bytes.length ?? 0;
+    let length = this.#packed?.byteLength ?? 0;
     const lengths = new Map<BlockWriter, number>();
     for (const partition of this.#started) {
       for (const writer of this.#chunksOf(partition)) {
@@ -280,13 +297,13 @@ export class SegmentWriter {
     });
   }
 
+  readonly #readSpilled = (batchIndex: number): Uint8Array => {
+    for (const body of (this.#spill as SpillFile).read([batchIndex])) return body;
+    throw new Error("assertion failed: a spilled batch is in the spill file");
+  };
+
   #toFile(): MapOutput {
     const sink = (this.#io.createMapOutput as () => MapOutputSink).call(this.#io);
-    const spill = this.#spill;
-    const read = (batchIndex: number): Uint8Array => {
-      for (const body of (spill as SpillFile).read([batchIndex])) return body;
-      throw new Error("assertion failed: a spilled batch is in the spill file");
-    };
     return this.#buildOutput(sink, (packed, writer) => {
       this.#io.checkCancelled();
       const byteLength = packed.length + (writer?.close() ?? 0);
@@ -295,7 +312,7 @@ export class SegmentWriter {
         checksum = this.#io.crc32(packed);
         sink.write(packed);
       }
-      for (const piece of writer?.pieces(read) ?? []) {
+      for (const piece of writer?.pieces(this.#readSpilled) ?? []) {
         checksum = this.#io.crc32(piece, checksum);
         sink.write(piece);
       }
@@ -323,8 +340,7 @@ export class SegmentWriter {
       const first = chunkChecksums.length;
       let end = offsets[segment]!;
       const partition = partitions === undefined ? segment : partitions[segment]!;
-      const packed =
-        this.#packed?.bytes.subarray(this.#packed.offsets[partition], this.#packed.offsets[partition + 1]) ?? NO_BYTES;
+      const packed = this.#packed?.segment(partition, this.#readSpilled) ?? NO_BYTES;
       const blocks = this.#chunksOf(partition);
       rows[segment] = this.#packed?.rows[partition] ?? 0;
       for (let chunk = 0; chunk < blocks.length || (chunk === 0 && packed.length > 0); chunk++) {

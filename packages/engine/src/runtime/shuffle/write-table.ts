@@ -47,7 +47,7 @@ export function writeTable(
   }
 }
 
-function statesAt(states: AggregateStates, slots: Uint32Array): ArrayLike<unknown> {
+function statesAt(states: AggregateStates, slots: Uint32Array): unknown[] | Float64Array {
   if (states instanceof Float64Array) return numbersAt(states, slots);
   const own = new Array<unknown>(slots.length);
   for (let i = 0; i < slots.length; i++) own[i] = states[slots[i]!];

@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { MemoryWatch } from "./memory-watch.js";
 import { SpillHistory } from "./spill-history.js";
 
-const ROWS = 100_000;
+const ROWS = 120_000;
 const ROW_BYTES = 1000;
 
 /** Adds rows one at a time to an operator's table with `bytes` of memory. Returns the rows after which it spilled. */
