@@ -110,6 +110,7 @@ const COMMON = {
   hookTimeout: 120_000,
   // A flaky test is a defect, so failures are not retried.
   retry: 0,
+  setupFiles: process.env.VOLLEY_COVERAGE_DIR === undefined ? [] : ["test/coverage/take-coverage.ts"],
 };
 
 /**

@@ -47,6 +47,7 @@ export const COMMANDS = {
     network: command("jobs on a faulty network", "run-source test/network/run.ts"),
     programs: command("the differential fuzzer", "run test/programs/run.ts"),
     corpus: command("third-party functions passed to operators", "run-source test/corpus/run.ts"),
+    coverage: command("the library functions that no test runs, also in tasks", "run test/coverage/run.ts"),
     backends: command("a real Kubernetes, Spark and Slurm", "run test/cluster/backends/run.ts"),
     "consensus-sim": command("the Raft and Paxos simulator", "run-source test/consensus/sim/run.ts"),
     "consensus-histories": command("linearizability of real replicas", "run test/consensus/histories/run.ts"),

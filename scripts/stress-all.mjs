@@ -22,6 +22,7 @@ const QUICK = {
   corpus: "--count=100",
   "consensus-sim": "--seeds=200",
   "consensus-histories": "--runs=1 --seconds=5",
+  coverage: "--source=packages/mapreduce/src test/mapreduce/jobs",
   sql: "SQL_SEEDS=1-40",
   "streaming-kills": "STREAMING_KILLS=6",
   "streaming-endurance": "STREAMING_BATCHES=500",
@@ -43,7 +44,7 @@ else {
 
 function runSuite(name) {
   const words = (values.quick ? QUICK : FULL)[name]?.split(" ") ?? [];
-  const options = words.filter((word) => word.startsWith("--"));
+  const options = words.filter((word) => !/^[A-Z_]+=/.test(word));
   const variables = words.filter((word) => !options.includes(word)).map((word) => word.split("="));
   console.log(`== npm run stress ${name} ${words.join(" ")}`);
   const startedAt = performance.now();

@@ -46,11 +46,12 @@ export function executorNodeFlags(execArgv: readonly string[] = process.execArgv
 /**
  * Returns the driver's environment, so that user code sees it, with NODE_OPTIONS filtered by the allowlist. Coverage is
  * disabled because deserialized functions are named after the user's files, so their counts would be attributed to the
- * wrong lines. NODE_V8_COVERAGE is set to undefined because Node adds it back if the key is absent.
+ * wrong lines. NODE_V8_COVERAGE is set to undefined because Node adds it back if the key is absent. Volley's own
+ * coverage, which looks only at the bundles, turns it on with the internal variable VOLLEY_COVERAGE_DIR.
  */
 export function executorEnvironment(env: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
   const { NODE_OPTIONS: options, ...others } = env;
-  const rest: NodeJS.ProcessEnv = { ...others, NODE_V8_COVERAGE: undefined };
+  const rest: NodeJS.ProcessEnv = { ...others, NODE_V8_COVERAGE: env["VOLLEY_COVERAGE_DIR"] };
   const kept = options === undefined ? "" : allowed(options.split(/\s+/)).join(" ");
   return kept === "" ? rest : { ...rest, NODE_OPTIONS: kept };
 }
