@@ -122,3 +122,44 @@ it.each([1, 2])("fileSink rejects a checkpoint that was restored to %i batches e
   const rows = await context().textFile(`${output}/batch-*`).map(Number).collect();
   expect(sorted(rows)).toEqual(Array.from({ length: batches + 4 }, (_, row) => row));
 });
+
+it.each([
+  ["inner", ["ada-ada"]],
+  ["leftOuter", ["ada-ada", "null-none", "undefined-none"]],
+] as const)("rows without a key match nothing in a join of type %s", async (joinType, expected) => {
+  type Event = { user: string | null | undefined; time: number };
+  const [views, orders] = [memorySource<Event>(), memorySource<Event>()];
+  const timed = (source: typeof views) => readStream(context(), source).withWatermark(({ time }) => time, 0);
+  const key = ({ user }: Event) => user;
+  const sink = memorySink<string>();
+  for (const source of [views, orders]) source.addData(["ada", null, undefined].map((user) => ({ user, time: 1 })));
+  await using query = await timed(views)
+    .join(timed(orders), { leftKey: key, rightKey: key, before: 10, after: 10, joinType })
+    .map(([view, order]) => `${view.user}-${order === undefined ? "none" : order.user}`)
+    .writeStream({ sink });
+  await query.processAllAvailable();
+  views.addData([{ user: "late view", time: 100 }]);
+  await feed(query, orders, [{ user: "late order", time: 100 }]);
+  expect(sorted(allRows(sink))).toEqual(expected);
+});
+
+it("warns once if event times look like seconds", async () => {
+  const [source, warnings] = [memorySource<number>(), warningsOf(context())];
+  const aboutSeconds = () => warnings.filter((text) => text.includes("looks like seconds"));
+  await using query = await readStream(context(), source).withWatermark(Number, 0).writeStream({ sink: memorySink() });
+  await feed(query, source, [5], [1_700_000_000_000]);
+  expect(aboutSeconds()).toEqual([]);
+  await feed(query, source, [1_700_000_000], [1_700_000_001]);
+  expect(aboutSeconds()).toEqual([expect.stringContaining("withWatermark at safeguards.test.ts")]);
+});
+
+it("a failed query sets the exit code until the program has received the failure", async () => {
+  const source = memorySource<number>();
+  const sink = foreachBatch(() => Promise.reject(new Error("the sink is broken")));
+  const query = await readStream(context(), source).writeStream({ sink });
+  source.addData([1]);
+  await expect.poll(() => query.isActive, { timeout: 60_000 }).toBe(false);
+  expect(process.exitCode).toBe(1);
+  await expect(query.awaitTermination()).rejects.toThrow("the sink is broken");
+  expect(process.exitCode).toBeUndefined();
+});

@@ -245,7 +245,8 @@ export class DataStream<T> {
 
   /**
    * Emits `[left, right]` for rows with equal keys whose event times are close, as soon as both have arrived. Both
-   * streams need `withWatermark`, and the query must be in append mode. The result has no event time.
+   * streams need `withWatermark`, and the query must be in append mode. The result has no event time. A row whose key
+   * is null or undefined matches nothing.
    *
    * @example ads.join(clicks, { leftKey: (ad) => ad.id, rightKey: (click) => click.adId, before: 0, after: "1 hour" })
    * @see Spark's stream-stream joins

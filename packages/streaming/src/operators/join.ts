@@ -35,10 +35,16 @@ export function intervalJoin(leftKey: RowFunction, rightKey: RowFunction, settin
     outputModes: ["append"],
     shuffle([left, right], tools) {
       const keyed = (rows: unknown, key: RowFunction) => keyTimedRows(dropLateRows(rows as RDD<unknown>, tools), key);
-      return keyed(left, leftKey).cogroup(keyed(right, rightKey), tools.partitioner) as RDD<[unknown, unknown]>;
+      // Rows without a key match nothing, so only those that an outer join emits are shuffled.
+      const lefts = settings.joinType === "inner" ? keyed(left, leftKey).filter(hasKey) : keyed(left, leftKey);
+      return lefts.cogroup(keyed(right, rightKey).filter(hasKey), tools.partitioner) as RDD<[unknown, unknown]>;
     },
     updater: (batch) => joinUpdater.bind(undefined, settings, batch),
   };
+}
+
+function hasKey([key]: [unknown, unknown]): boolean {
+  return key !== null && key !== undefined;
 }
 
 function joinUpdater({ beforeMs, afterMs, joinType }: JoinSettings, batch: BatchInfo): StateUpdater {
@@ -111,7 +117,8 @@ function joinUpdater({ beforeMs, afterMs, joinType }: JoinSettings, batch: Batch
       const matched: Entry[] = [];
       for (const [key, [leftRows, rightRows]] of inputs as [unknown, [Timed[], Timed[]]][]) {
         const [left, right] = [toEntries(hash, key, LEFT, leftRows), toEntries(hash, key, RIGHT, rightRows)];
-        yield* matches(left, candidates(state, RIGHT, left));
+        // The state of an earlier version can hold right rows without a key.
+        if (hasKey([key, left])) yield* matches(left, candidates(state, RIGHT, left));
         yield* matches(candidates(state, LEFT, right), right, matched);
         yield* matches(left, right);
         for (const entry of [...left, ...right]) {

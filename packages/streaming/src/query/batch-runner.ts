@@ -23,6 +23,9 @@ import {
 import { partitionNames, sourcesOf } from "./watermarks.js";
 import type { QuerySettings } from "./write-options.js";
 
+/** The years 2001 to 2286 in seconds, which as milliseconds are a few months of 1970. */
+const UNIX_SECONDS = { from: 1e9, until: 1e10 } as const;
+
 export interface BatchRunnerParts {
   readonly context: VolleyContext;
   readonly stream: StreamPlan;
@@ -56,6 +59,7 @@ export class BatchRunner {
   readonly #stores: readonly StateStore[];
   readonly #typeChecks: TypeCheck[] = [];
   readonly #cached: RDD<unknown>[] = [];
+  #hasWarnedOfSeconds = false;
 
   constructor(parts: BatchRunnerParts) {
     this.#parts = parts;
@@ -80,6 +84,7 @@ export class BatchRunner {
     const rows = rdds.get(last) as RDD<unknown>;
     const output = last.kind === "stateful" ? rows : await this.#materialize(rows.map(identity));
 
+    this.#warnOfSeconds(meters);
     const numRowsDroppedByWatermark = meters.sum("lateRows");
     const hasLateRows = numRowsDroppedByWatermark > 0 && running.lateRows.length > 0;
     return {
@@ -124,6 +129,19 @@ export class BatchRunner {
       }
       case "stateful":
         return this.#updateState(node, parents, running);
+    }
+  }
+
+  #warnOfSeconds(meters: Meters): void {
+    const { stream, warn } = this.#parts;
+    for (const [index, { site }] of stream.watermarks.entries()) {
+      const time = meters.max(`eventTime ${index}`);
+      if (this.#hasWarnedOfSeconds || time < UNIX_SECONDS.from || time >= UNIX_SECONDS.until) continue;
+      this.#hasWarnedOfSeconds = true;
+      warn(
+        `got the event time ${time} from ${site}, which is in 1970 and looks like seconds. Windows and joins would ` +
+          "then cover a thousand times their duration. Event times are milliseconds, so multiply seconds by 1000",
+      );
     }
   }
 

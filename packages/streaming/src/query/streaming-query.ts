@@ -8,6 +8,7 @@ import { describePart, findAmbiguous } from "../checkpoint/match-parts.js";
 import { invalidArgument, requireOneOf } from "../core/arguments.js";
 import type { QueryEvent } from "../core/query-machine.js";
 import { ATTACH, type AttachableSink, CHECK } from "../sinks/sink.js";
+import { markHandled, markUnhandled } from "./exit-code.js";
 import type { StreamingQueryProgress } from "./progress.js";
 import { QueryExecution } from "./query-execution.js";
 import type { StreamPlan } from "./stream-plan.js";
@@ -190,13 +191,13 @@ class RunningQuery implements StreamingQuery {
         this.#execution.whenCaughtUp(done);
       });
     }
-    if (this.#failure !== undefined) throw this.#failure.error;
+    this.#throwFailure();
   }
 
   async awaitTermination(): Promise<void> {
     this.#awaitingTermination++;
     await this.#ended;
-    if (this.#failure !== undefined) throw this.#failure.error;
+    this.#throwFailure();
   }
 
   async stop(options: { readonly drain?: boolean | undefined } = {}): Promise<void> {
@@ -246,6 +247,12 @@ class RunningQuery implements StreamingQuery {
     for (const done of this.#waiting) done();
   }
 
+  #throwFailure(): void {
+    if (this.#failure === undefined) return;
+    markHandled(this);
+    throw this.#failure.error;
+  }
+
   #onContextStopped(): void {
     const error = new VolleyError("CONTEXT_STOPPED", "the context was stopped while a streaming query was running");
     if (!this.#stopping.signal.aborted) this.#failure ??= { error };
@@ -255,6 +262,7 @@ class RunningQuery implements StreamingQuery {
   #fail(error: unknown): void {
     this.#failure = { error };
     const isAwaited = this.#awaitingTermination + this.#waiting.size > 0;
+    if (!isAwaited) markUnhandled(this);
     this.#log(isAwaited ? "info" : "error", `failed: ${error instanceof Error ? error.message : error}`);
   }
 
