@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { Script } from "node:vm";
+import { compileFunction } from "node:vm";
 import type { Failure, UserPlace } from "@volley/engine/lib/errors.js";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { failureReport } from "./failure-report.js";
@@ -10,13 +10,13 @@ import { REPORT_LINES_MAX } from "./print-failure.js";
 let directory: string;
 let file: string;
 /** A report quotes only scripts that the process has loaded. */
-const loaded: Script[] = [];
+const loaded: unknown[] = [];
 beforeAll(() => {
   directory = mkdtempSync(join(tmpdir(), "report-"));
   file = join(directory, "words.ts");
   const source = "const rdd = words\n  .map((word) => word.length)\n  .map((n) => n.toFixed(200))\n  .collect();\n";
   writeFileSync(file, source);
-  loaded.push(new Script(source, { filename: file }));
+  loaded.push(compileFunction(source, [], { filename: file }));
 });
 afterAll(() => rmSync(directory, { recursive: true }));
 
