@@ -81,3 +81,10 @@ it.each([
   writeFileSync(path, encode("three\n"));
   await expect(lines.count()).rejects.toMatchObject({ code: "FILE_UNREADABLE", details: { attempt: 0 } });
 });
+
+it("creates no directory named ~ or s3:", async () => {
+  await expect(vc.range(0, 3).saveAsTextFile("~/results")).rejects.toThrow("use homedir() from node:os");
+  for (const options of [{ eventLogDir: "s3://logs/volley" }, { localDir: "~/tmp" }, { reportFile: "gs://a/b.html" }])
+    await expect(VolleyContext.create(options)).rejects.toMatchObject({ code: "INVALID_OPTION" });
+  expect(readdirSync(".").filter((name) => /^(~|s3:|gs:)$/.test(name))).toEqual([]);
+});

@@ -7,9 +7,10 @@
  */
 
 import { rmdirSync, rmSync } from "node:fs";
-import { availableParallelism, constants, totalmem } from "node:os";
+import { availableParallelism, constants } from "node:os";
 import type { Failure } from "@volley/engine/lib/errors.js";
 import type { ExecutorConfig, FromExecutor } from "@volley/engine/wire/executor-config.js";
+import { machineBytes } from "@volley/storage/machine-memory.js";
 import { rssLimit, slotHeap } from "./core/slot-heap.js";
 import type { Executor } from "./executor.js";
 import { ProgramStore } from "./pool/program-store.js";
@@ -101,12 +102,6 @@ async function start(config: ExecutorConfig): Promise<void> {
   });
   if (!process.connected) return executor.stop();
   await executor.start();
-}
-
-/** Returns the memory of the machine or container. */
-function machineBytes(): number {
-  const constrained = process.constrainedMemory() ?? 0;
-  return constrained > 0 ? Math.min(constrained, totalmem()) : totalmem();
 }
 
 async function stopAfterPendingWork(timeoutMs: number): Promise<void> {

@@ -14,7 +14,7 @@ import { applicationDirectoryName, createApplicationDirectory } from "./applicat
 import { openOutput } from "./commit/open-output.js";
 import type { Output } from "./commit/output.js";
 import { recoverInput } from "./commit/recover-input.js";
-import { absolutePath } from "./listing/input-paths.js";
+import { absolutePath, startsWithTilde, TILDE_HINT } from "./listing/input-paths.js";
 import { describeFiles, findFiles, listFiles } from "./listing/list-files.js";
 import { S3Listing } from "./listing/s3-listing.js";
 import { localFileStore } from "./local-file-store.js";
@@ -72,7 +72,7 @@ export class DriverFileSystem implements FileSystem {
   }
 
   directory(location: string | URL): StorageDirectory {
-    const path = absolutePath(pathText(location));
+    const path = absolutePath(withoutTilde(pathText(location)));
     const store = this.#stores.storeOf(path);
     const { rename, lock } = store;
     const handle = this.#signed("directory", { path });
@@ -93,7 +93,7 @@ export class DriverFileSystem implements FileSystem {
   /** `checkCancelled` is called while the save waits for another save to the same target. */
   openOutput(path: string, mode: SaveMode = "errorIfExists", checkCancelled: () => void): Output {
     if (isS3Url(path)) this.#grants?.allowS3();
-    return openOutput(path, mode, { s3: this.#stores.s3, checkCancelled });
+    return openOutput(withoutTilde(path), mode, { s3: this.#stores.s3, checkCancelled });
   }
 
   #signed<T extends { readonly path: string; readonly version?: string | undefined }>(kind: PathKind, target: T): T {
@@ -119,6 +119,12 @@ export class DriverFileSystem implements FileSystem {
     createApplicationDirectory(path);
     return this.directory(path);
   }
+}
+
+/** A directory named `~` would hide the output, and invite the command `rm -r ~`. */
+function withoutTilde(path: string): string {
+  if (startsWithTilde(path)) throwInvalid(`cannot use the path ${path}, because ${TILDE_HINT}`);
+  return path;
 }
 
 function pathText(path: string | URL): string {

@@ -8,6 +8,7 @@ import { VolleyError } from "@volley/engine/lib/errors.js";
 import { OPTIMIZATION_NAMES } from "@volley/engine/lib/optimizations.js";
 import { S3OptionsSchema } from "@volley/engine/wire/s3-settings.js";
 import { CertificatesSchema } from "@volley/engine/wire/tls.js";
+import { startsWithTilde, TILDE_HINT } from "@volley/storage/listing/input-paths.js";
 import { z } from "zod";
 import type { VolleyOptions } from "./volley-options.js";
 
@@ -42,6 +43,10 @@ const milliseconds = (min: number) =>
     .min(min)
     .max(24 * 3600 * 1000);
 const nonEmpty = z.string().min(1);
+/** Node would take a URL or `~` for the name of a directory, and create it in the working directory. */
+const localPath = nonEmpty
+  .refine((path) => !/^(?:file:|[a-z][a-z\d+.-]+:\/\/)/i.test(path), "must be a local path, not a URL")
+  .refine((path) => !startsWithTilde(path), TILDE_HINT);
 const variableName = z.string().regex(/^[^=\0]+$/);
 
 export const OPTIONS = {
@@ -49,7 +54,7 @@ export const OPTIONS = {
     z.string(),
     "local[*]",
     "VOLLEY_MASTER",
-    "Where tasks run: `local` (one slot), `local[n]`, `local[*]` (one slot per core), `local-cluster[executors,coresEach,memoryMiBEach]`, `external`, `k8s`, `k8s://https://host:port`, `spark://host:port`, `yarn` or `volley://host:port[,host2:port2]`.",
+    "Where tasks run: `local` (one slot), `local[n]`, `local[*]` (one slot per core, or fewer if the machine or container has little memory), `local-cluster[executors,coresEach,memoryMiBEach]`, `external`, `k8s`, `k8s://https://host:port`, `spark://host:port`, `yarn` or `volley://host:port[,host2:port2]`.",
   ),
   appName: row(z.string().min(1).max(256), "volley", "VOLLEY_APP_NAME", "The application's display name."),
   defaultParallelism: row(
@@ -135,7 +140,7 @@ export const OPTIONS = {
     "The maximum size of one action's results on the driver, in MiB. An action that exceeds it rejects with RESULT_TOO_LARGE.",
   ),
   localDir: row(
-    z.string().min(1).optional(),
+    localPath.optional(),
     undefined,
     "VOLLEY_LOCAL_DIR",
     "Where the application creates its temporary directory for spills and on-disk blocks. Defaults to the system's temporary directory.",
@@ -273,7 +278,7 @@ export const OPTIONS = {
     "The secret shared with executors on other machines. With `external`, it must have at least 32 characters. By default each application generates its own and passes it to its executors over a private channel.",
   ),
   secretFile: row(
-    nonEmpty.optional(),
+    localPath.optional(),
     undefined,
     "VOLLEY_SECRET_FILE",
     "A file that contains the secret, as created by `volley secret`. `external` and `volley://` need it (or `secret`). Other users must not be able to read it.",
@@ -285,7 +290,7 @@ export const OPTIONS = {
     "How to reach `s3://` URLs. Omitted fields come from the AWS SDK's usual sources on the driver, such as the `AWS_*` variables and profiles. With an `endpoint`, `forcePathStyle` defaults to true.",
   ),
   uiSecretFile: row(
-    nonEmpty.optional(),
+    localPath.optional(),
     undefined,
     "VOLLEY_UI_SECRET_FILE",
     "A file, as created by `volley secret`, with a bearer token that grants read-only access to the web UI's server, including the Prometheus endpoint `/metrics`.",
@@ -303,13 +308,13 @@ export const OPTIONS = {
     "The number of event log files to keep per application: the first one and the newest ones.",
   ),
   eventLogDir: row(
-    z.string().min(1).optional(),
+    localPath.optional(),
     undefined,
     "VOLLEY_EVENT_LOG_DIR",
     "The directory to write the application's event log to, as a JSON Lines file.",
   ),
   reportFile: row(
-    z.string().min(1),
+    localPath,
     undefined,
     "VOLLEY_REPORT_FILE",
     "An HTML file to write when the application ends. It contains all pages of the web UI and opens without a server. An existing file is replaced.",
@@ -321,7 +326,7 @@ export const OPTIONS = {
     "Sample tasks with V8's CPU profiler, and show a flame graph for each stage in the web UI. Without `uiPort`, `eventLogDir`, `reportFile` or `profileFile`, the report is written to `volley-report.html`.",
   ),
   profileFile: row(
-    z.string().min(1),
+    localPath,
     undefined,
     "VOLLEY_PROFILE_FILE",
     "A `.cpuprofile` file to write the merged profile of all tasks to when the application ends. It turns `profile` on. An existing file is replaced.",

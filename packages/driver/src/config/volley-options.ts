@@ -2,7 +2,7 @@
 
 /** The options of `VolleyContext.create`. docs/guide/CONFIG.md also lists their environment variables. */
 export interface VolleyOptions {
-  /** Where tasks run: `local` (one slot), `local[n]`, `local[*]` (one slot per core), `local-cluster[executors,coresEach,memoryMiBEach]`, `external`, `k8s`, `k8s://https://host:port`, `spark://host:port`, `yarn` or `volley://host:port[,host2:port2]`. Default: `"local[*]"`. */
+  /** Where tasks run: `local` (one slot), `local[n]`, `local[*]` (one slot per core, or fewer if the machine or container has little memory), `local-cluster[executors,coresEach,memoryMiBEach]`, `external`, `k8s`, `k8s://https://host:port`, `spark://host:port`, `yarn` or `volley://host:port[,host2:port2]`. Default: `"local[*]"`. */
   readonly master?: string | undefined;
   /** The application's display name. Default: `"volley"`. */
   readonly appName?: string | undefined;

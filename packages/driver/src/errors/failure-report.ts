@@ -3,7 +3,7 @@
  * states what failed, starting with the user's own error message, at which line of user code, and on which record.
  */
 
-import { isOwnFile, locationOfFrame } from "@volley/engine/lib/call-site.js";
+import { isOwnFile, locationOfFrame, locationTextOf } from "@volley/engine/lib/call-site.js";
 import { type ErrorDetails, type Failure, type UserPlace, VolleyError } from "@volley/engine/lib/errors.js";
 import { stacksAreMapped } from "../capture/inspector/source-position.js";
 import { codeFrame } from "./code-frame.js";
@@ -157,12 +157,10 @@ function mapStack(stack: string, mapLocation: (place: UserPlace) => UserPlace): 
   return lines.join("\n");
 }
 
-const FRAME_LOCATION = /(?:file:\/\/)?[^()\s]*:\d+:\d+(?=\)?$)/;
-
 function mapFrame(line: string, mapLocation: (place: UserPlace) => UserPlace): readonly string[] {
   const place = locationOfFrame(line);
   if (place === undefined) return [line];
   if (isOwnFile(place.file) || place.file.startsWith("volley:")) return [];
   const { file, line: at, column } = mapLocation(place);
-  return [line.replace(FRAME_LOCATION, `${file}:${at}:${column}`)];
+  return [line.replace(locationTextOf(line), () => `${file}:${at}:${column}`)];
 }

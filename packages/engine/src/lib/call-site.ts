@@ -39,12 +39,21 @@ function stripScheme(file: string): string {
 
 /** Parses one line of a V8 stack trace. Returns undefined if the line has no source location. */
 export function locationOfFrame(line: string): SourceLocation | undefined {
-  const found = /\(?((?:file:\/\/)?[^()\s][^()]*):(\d+):(\d+)\)?$/.exec(line.trim().replace(/^at (?:async )?/, ""));
-  if (found === null) return undefined;
+  const found = /^(.+):(\d+):(\d+)$/.exec(locationTextOf(line));
+  return found === null
+    ? undefined
+    : { file: stripScheme(found[1]!), line: Number(found[2]), column: Number(found[3]) };
+}
+
+/** Returns the part of `at name (location)` or `at location` that is the location. A path may contain parentheses. */
+export function locationTextOf(frame: string): string {
+  const text = frame.trim().replace(/^at (?:async )?/, "");
+  if (!text.endsWith(")")) return text;
+  // A function's name may contain them too, so the start of an absolute path or a URL is the better sign.
+  const start = / \((?=eval at |\/|[a-z]+:|\\\\)/i.exec(text)?.index ?? text.lastIndexOf(" (");
+  const location = text.slice(start + 2, -1);
   // Frames of evaluated code look like `at f (eval at g (file.js:1:2), <anonymous>:3:4)`.
-  const text = found[1]!.replace(/^, /, "");
-  const file = stripScheme(text.includes(" (") ? text.slice(text.lastIndexOf(" (") + 2) : text);
-  return { file, line: Number(found[2]), column: Number(found[3]) };
+  return location.startsWith("eval at ") ? location.slice(location.lastIndexOf("), ") + 3) : location;
 }
 
 /** True for a file of Volley itself (not its tests). */

@@ -46,11 +46,24 @@ export function openOutput(path: string, mode: SaveMode, { s3, checkCancelled }:
   const inTable = (output: Output, directory: string) => withSharedLocks(output, tableAncestors(directory), options);
   if (mode === "errorIfExists" || mode === "ignore") return inTable(new OutputJob({ ...options, target }), target);
   const realTarget = followLinks(target);
-  if ([absolutePath("."), homedir()].some((directory) => join(directory, "/").startsWith(join(realTarget, "/"))))
+  if (
+    [absolutePath("."), ...homeDirectories()].some((directory) =>
+      join(directory, "/").startsWith(join(realTarget, "/")),
+    )
+  )
     throwInvalid(
       `cannot ${mode} ${target}, which contains the working or home directory; save to a directory of its own`,
     );
   return inTable(new ReplaceJob({ ...options, target: realTarget, mode }), realTarget);
+}
+
+function homeDirectories(): string[] {
+  try {
+    return [homedir()];
+  } catch {
+    // A container may run as a user without a home, which leaves none to protect.
+    return [];
+  }
 }
 
 /** Returns "table" and "table/year=1" for "table/year=1/day=3", and nothing unless the path is a partition directory. */

@@ -5,6 +5,12 @@ import { VolleyError } from "@volley/engine/lib/errors.js";
 import { isS3Url, withoutSecrets } from "@volley/engine/lib/locations.js";
 import { normalizeS3Url } from "../s3/s3-url.js";
 
+export const TILDE_HINT = "only shells expand ~ to your home directory: use homedir() from node:os";
+
+export function startsWithTilde(path: string): boolean {
+  return /^~(?:[/\\]|$)/.test(path);
+}
+
 /** Converts a `file:` URL to a file system path or pattern. Paths and S3 URLs are returned unchanged. */
 export function plainPath(path: string): string {
   if (isS3Url(path)) return path;

@@ -6,7 +6,7 @@ import { VolleyError } from "@volley/engine/lib/errors.js";
 import type { ListingStore } from "../file-store.js";
 import { expandBraces, isGlob, namePattern } from "./glob.js";
 import { isHidden } from "./glob-walk.js";
-import { joinPath } from "./input-paths.js";
+import { joinPath, TILDE_HINT } from "./input-paths.js";
 
 const SUGGESTIONS_MAX = 3;
 /** Directories with more entries than this are not searched for similar names. */
@@ -22,9 +22,7 @@ export async function fileNotFound(path: string, written: string, store: Listing
     similar.length === 0 ? "" : `; did you mean ${similar.map((name) => joinPath(directory, name)).join(", ")}?`;
   const nearest = directory === dirname(path) ? "" : `; the nearest directory that exists is ${directory}`;
   const hiddenHint = await hiddenFilesHint(directory, missing, store);
-  const home = written.startsWith("~")
-    ? "; only shells expand ~ to your home directory: use homedir() from node:os"
-    : "";
+  const home = written.startsWith("~") ? `; ${TILDE_HINT}` : "";
   return new VolleyError("FILE_NOT_FOUND", what + from + nearest + hint + hiddenHint + home, { details: { path } });
 }
 

@@ -1,10 +1,10 @@
 /** Determines why an executor process exited, from its exit status and its crash report on memory use. */
 
 import { closeSync, constants, openSync, readFileSync } from "node:fs";
-import { totalmem } from "node:os";
 import { join } from "node:path";
 import type { ExecutorExit } from "@volley/driver/runtime/executors/cluster-manager.js";
 import { CRASH_REPORT_FILE, type CrashReport, CrashReportSchema } from "@volley/engine/wire/crash-report.js";
+import { machineBytes } from "@volley/storage/machine-memory.js";
 
 /** The signals with which V8 and Node end a process that is out of memory: an abort or a trap instruction. */
 const FATAL_SIGNALS: ReadonlySet<NodeJS.Signals> = new Set(["SIGABRT", "SIGTRAP", "SIGILL"]);
@@ -30,12 +30,6 @@ export function executorDeath(
     ? "signal SIGKILL: most likely killed by the kernel because the machine ran out of memory"
     : `signal ${signal}`;
   return { detail, isOutOfMemory, crashReport };
-}
-
-/** Returns the total memory of the machine or container. */
-function machineBytes(): number {
-  const constrained = process.constrainedMemory?.() ?? 0;
-  return constrained > 0 ? Math.min(constrained, totalmem()) : totalmem();
 }
 
 function readCrashReport(localDir: string): CrashReport | undefined {

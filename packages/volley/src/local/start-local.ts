@@ -3,7 +3,7 @@
  * `local-cluster[...]`.
  */
 
-import { tmpdir, totalmem } from "node:os";
+import { tmpdir } from "node:os";
 import type { LocalMaster } from "@volley/driver/config/master.js";
 import type { ResolvedOptions } from "@volley/driver/config/options.js";
 import { guardProcess } from "@volley/driver/context/process-guard.js";
@@ -14,6 +14,7 @@ import { initialExecutors } from "@volley/driver/runtime/core-limits.js";
 import type { DriverConfig } from "@volley/driver/runtime/driver.js";
 import type { SchedulerCore } from "@volley/driver/runtime/scheduler-core.js";
 import { isLoopback } from "@volley/engine/wire/loopback.js";
+import { machineBytes } from "@volley/storage/machine-memory.js";
 import { executorEntry } from "./entries.js";
 import { LocalSource } from "./local-source.js";
 import { newApplicationId, type StartedDriver, startDriver } from "./start-driver.js";
@@ -90,7 +91,6 @@ export async function startLocal(start: StartLocalOptions): Promise<LocalDriver>
 
 /** Returns half of the machine's or container's memory, within the limits above. */
 function defaultMemoryMiB(): number {
-  const constrained = process.constrainedMemory?.() ?? 0;
-  const total = constrained > 0 ? Math.min(constrained, totalmem()) : totalmem();
+  const total = machineBytes();
   return Math.max(MEMORY_MIB_MIN, Math.min(MEMORY_MIB_MAX, Math.floor(total / 2 / (1 << 20))));
 }
