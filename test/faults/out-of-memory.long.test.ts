@@ -123,7 +123,7 @@ it("a hash table that fills the heap is reported with its operator and row count
   const combined = big.aggregateByKey(
     { all: [] as unknown[] },
     (zero, value) => {
-      zero.all.push(value < 5 ? value : new Array(100_000).fill(value));
+      zero.all.push(value < 5 ? value : new Array(2_000_000).fill(value));
       return zero;
     },
     (a) => a,
