@@ -3,7 +3,7 @@
 import type { InputFile } from "volley/extend";
 import type { Analyzer } from "../analysis/analyzer.js";
 import type { Expression } from "../logical/nodes.js";
-import { partitionLiteral } from "../task/file-scan.js";
+import { partitionLiteral } from "../task/scan-query.js";
 import { scalarType, type TableColumn } from "../types/sql-type.js";
 
 /** The types that DuckDB tries, in this order, with the form that a value must have. */

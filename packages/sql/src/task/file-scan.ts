@@ -1,26 +1,22 @@
 /** Writes the query that reads a task's splits of the user's files, in place or from copies in its scratch directory. */
 
-import { truncateSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { VolleyError } from "volley";
-import { type FileRange, type InputFile, localPathOf, readFileRange, separatorHint } from "volley/extend";
-import { fileList, NO_HIVE_PARTITIONING, quoteName, quoteString, selectList } from "../base/sql-text.js";
+import { type FileRange, type InputFile, localPathOf, readFileRange } from "volley/extend";
+import { quoteName, quoteString } from "../base/sql-text.js";
 import type { RangeOperand, RangeTest } from "../logical/nodes.js";
 import { allOf } from "../logical/range-tests.js";
-import { fieldType, type SqlType, scalarType, structType, type TableColumn } from "../types/sql-type.js";
-import { requireSchemaOrder } from "./csv-header.js";
-import { CsvScanner, headerRecord, NO_QUOTING, type Quoting } from "./csv-scanner.js";
-import { type DeltaLayout, type FileView, viewOfDeltaFile } from "./delta-file.js";
+import { structType, type TableColumn } from "../types/sql-type.js";
+import type { Quoting } from "./csv-scanner.js";
+import type { DeltaLayout, FileView } from "./delta-file.js";
 import { type KernelConnection, newScratchDirectory } from "./kernel.js";
 import { rejectLegacyDates } from "./legacy-calendar.js";
 import { rejectLegacyLists } from "./legacy-lists.js";
-import { stageColumns, stageFooter } from "./parquet-file.js";
-import { readChunks } from "./pieces.js";
-import { type RowGroupRun, selectRowGroups } from "./row-groups.js";
-import { leavesOf, type StatisticsFilter, statisticsFilter } from "./statistics.js";
+import type { RowGroupRun } from "./row-groups.js";
+import { partitionLiteral, partitionValue, scanQuery } from "./scan-query.js";
+import { stageParquet } from "./stage-parquet.js";
+import { stageText } from "./stage-text.js";
+import { type StatisticsFilter, statisticsFilter } from "./statistics.js";
 import { type Conversions, conversionsOf } from "./stored-types.js";
-import { firstLine, readExactRange, readHead, readLinesInRange } from "./text-file.js";
-import { requireKnownFields } from "./unknown-fields.js";
 
 export type FileLayout =
   | {
@@ -95,7 +91,7 @@ export interface ScanContext {
 }
 
 /** A part that is being staged. */
-interface Staging extends ScanContext {
+export interface Staging extends ScanContext {
   readonly spec: FileScanSpec;
   readonly file: StagedFile;
   readonly isInPlace: boolean;
@@ -106,7 +102,7 @@ interface Staging extends ScanContext {
   readonly rowLimit: number | undefined;
 }
 
-interface Reader {
+export interface Reader {
   /** Further arguments of the table function, each after a comma. */
   readonly options: string;
   /** The row groups to read, unless all rows are. */
@@ -120,17 +116,11 @@ interface Reader {
   readonly conversions?: Conversions | undefined;
 }
 
-interface Scan {
+export interface Scan {
   readonly reader: Reader;
   readonly files: StagedFile[];
 }
 
-const HEADER_BYTES = 2 ** 20;
-/** Up to this size, copying a whole Parquet file is cheaper than finding its column chunks. */
-const SMALL_FILE_BYTES = 2 ** 16;
-/** A scan with a limit copies this much text first, and then ever more until it has enough rows. */
-const FIRST_PREFIX_BYTES = 2 ** 20;
-const PREFIX_GROWTH = 8;
 /** DuckDB would take these characters as a pattern. */
 const GLOB_CHARACTERS = /[*?[]/;
 
@@ -267,279 +257,7 @@ function canShareScan({ stored, selected }: FileScanSpec, scan: Scan, reader: Re
   return selected.every(({ column }) => partitionLiteral(first, column.name) === partitionLiteral(file, column.name));
 }
 
-/** `extra` are files without rows that add their columns to those of the others. */
-function scanQuery({ layout, selected }: FileScanSpec, { reader, files }: Scan, extra: readonly string[] = []): string {
-  const sources = files.map(({ part }) => part.file);
-  const select = selectList(selected.map((item) => `${columnValue(item, sources, reader)} AS ${item.alias}`));
-  const paths = fileList([...files.map(({ localPath }) => localPath), ...extra]);
-  const options = `${NO_HIVE_PARTITIONING}${reader.options}${extra.length > 0 ? ", union_by_name = true" : ""}`;
-  const query = `SELECT ${select} FROM read_${layout.format}(${paths}, ${options})`;
-  const kept = reader.view?.condition;
-  const inRun = ({ firstRow, endRow }: RowGroupRun) =>
-    `${query} WHERE file_row_number >= ${firstRow} AND file_row_number < ${endRow}${kept ? ` AND ${kept}` : ""}`;
-  return reader.runs?.map(inRun).join(" UNION ALL ") ?? (kept ? `${query} WHERE ${kept}` : query);
-}
-
 async function writeEmptyFile(columns: readonly TableColumn[], path: string, connection: KernelConnection) {
   const items = columns.map(({ name, type }) => `CAST(NULL AS ${type.sql}) AS ${quoteName(name)}`);
   await connection.run(`COPY (SELECT ${items.join(", ")} WHERE FALSE) TO ${quoteString(path)} (FORMAT parquet)`);
-}
-
-async function stageParquet(staging: Staging): Promise<Reader> {
-  const { spec, connection, isInPlace, joinKeys } = staging;
-  const { localPath: path, part } = staging.file;
-  const { file, run } = part;
-  const read = (start: number, length: number) => readFileRange(file, start, length);
-  const isCopiedWhole = !isInPlace && (file.size <= SMALL_FILE_BYTES || file.isSequential === true);
-  if (isCopiedWhole) writeChunks(path, readExactRange({ file, start: 0, length: file.size }));
-  const footerStart = isInPlace || isCopiedWhole ? undefined : await stageFooter(file, path, read);
-
-  const delta = spec.layout.format === "parquet" ? spec.layout.delta : undefined;
-  const view = delta && (await viewOfDeltaFile(delta, file, path, connection));
-  const stored = storedColumns(spec.selected, view);
-  // The footer counts deleted rows too.
-  const rowLimit = view?.condition === undefined ? staging.rowLimit : undefined;
-  const asSplit = { options: "", view, runs: run && [run] };
-  const columnOf = (alias: string) => stored.find((item) => item.alias === alias)?.column;
-  const select = async () => {
-    const filter = await staging.filter();
-    if (filter === undefined && rowLimit === undefined) return asSplit;
-    return { ...asSplit, ...(await selectRowGroups(path, { within: run, filter, columnOf, rowLimit }, connection)) };
-  };
-  if (isInPlace) {
-    // DuckDB skips row groups itself, unless a cast, a rebuilt struct or a null check is between the scan and the filter.
-    const isHidden = ({ column, path }: RangeOperand) => path.length > 0 || columnOf(column)?.notNull === true;
-    const needsHelp =
-      joinKeys.some(({ operand }) => operand.isCast || isHidden(operand)) ||
-      (spec.range !== undefined && leavesOf(spec.range).some(({ operand }) => isHidden(operand)));
-    return needsHelp && file.size > SMALL_FILE_BYTES ? select() : asSplit;
-  }
-  if (footerStart === undefined) return rowLimit === undefined ? asSplit : select();
-  const query = async (sql: string) => (await connection.run(sql)).getRows();
-  const reader = await select();
-  // Without stored columns, DuckDB needs only the numbers of rows in the footer.
-  if (reader.runs?.length === 0 || stored.length === 0) return reader;
-  // DuckDB reads all of a struct that it has to cast to the table's type.
-  const narrowed = stored.filter(({ fields }) => fields !== undefined);
-  const inFile =
-    narrowed.length === 0
-      ? []
-      : await connection.columnsOf(`FROM read_parquet(${fileList([path])}, ${NO_HIVE_PARTITIONING})`);
-  const castsStructs = narrowed.some(
-    ({ column }) => fieldType(structType(inFile), [column.name])?.sql !== column.type.sql,
-  );
-  const fields = stored.flatMap(({ column, fields = [[]] }) =>
-    (castsStructs ? [[]] : fields).map((field) => [column.name, ...field]),
-  );
-  await stageColumns(path, footerStart, { fields, runs: reader.runs }, { read, query });
-  return { ...reader, castsStructs };
-}
-
-/** Returns the selected columns that a file stores, under the names that it has for them. */
-function storedColumns(selected: readonly SelectedColumn[], view: FileView | undefined): SelectedColumn[] {
-  return selected.flatMap((item) => {
-    if (!item.isStored || view === undefined) return item.isStored ? [item] : [];
-    const { stored, isPlain } = view.columns.get(item.column.name)!;
-    if (stored === undefined) return [];
-    // Without the alias, filters do not use the statistics of a column whose values are converted.
-    return isPlain
-      ? { ...item, column: { ...item.column, name: stored.name } }
-      : { alias: "", column: stored, isStored: true };
-  });
-}
-
-async function stageText(staging: Staging): Promise<Reader> {
-  const { spec, file, connection, rowLimit } = staging;
-  if (rowLimit === undefined) return stageLines(staging, Number.POSITIVE_INFINITY);
-  // Lines are counted by DuckDB, because some are not rows.
-  for (let bytes = FIRST_PREFIX_BYTES; ; bytes *= PREFIX_GROWTH) {
-    const reader = await stageLines(staging, bytes);
-    const query = scanQuery({ ...spec, selected: [] }, { reader, files: [file] });
-    const [row] = await (await connection.run(`SELECT count(*) FROM (${query} LIMIT ${rowLimit})`)).getRows();
-    const rows = Number(row![0]);
-    if (rows >= rowLimit || reader.isComplete) return { ...reader, rows };
-  }
-}
-
-/** Stages the whole part, or its records within about `maxBytes`. */
-async function stageLines(staging: Staging, maxBytes: number): Promise<Reader & { isComplete: boolean }> {
-  const { spec, connection, isInPlace } = staging;
-  const { layout, stored } = spec;
-  const { localPath: path, part } = staging.file;
-  const scanner = new CsvScanner(layout.format === "csv" ? layout.quoting : NO_QUOTING);
-  const isParallel = isInPlace && staging.triesParallelCsv;
-  let isComplete = true;
-  if (!isInPlace) {
-    const needsRecords = layout.format === "csv" || Number.isFinite(maxBytes);
-    const chunks = layout.format === "csv" ? readExactRange(part) : readLinesInRange(part);
-    writeChunks(path, chunks, (chunk) => {
-      isComplete = !needsRecords || scanner.push(chunk).lastRecordEnd < maxBytes;
-      return isComplete;
-    });
-    if (!isComplete) truncateSync(path, scanner.lastRecordEnd);
-  } else if (layout.format === "csv") {
-    for (const chunk of readChunks(path, HEADER_BYTES)) if (scanner.push(chunk).records > 0 && isParallel) break;
-  }
-  if (layout.format !== "csv") {
-    // A scan without columns only counts rows.
-    const isChecked = layout.format === "json" && layout.isInferred && spec.selected.length > 0;
-    if (isChecked) requireKnownFields(path, part.file, structType(stored));
-    const options = `, format = 'newline_delimited', records = true, ${columnsArgument(stored)}`;
-    return { options, isComplete };
-  }
-  const options = [
-    layout.options,
-    // DuckDB would take the first line break as the line end, even one inside quotes.
-    ...(scanner.lineEnd === undefined ? [] : [`new_line = '${scanner.lineEnd === "\n" ? "\\n" : "\\r\\n"}'`]),
-    // The parallel reader guesses where records begin, and can fail on quoted line breaks. But only that reader reports
-    // an unclosed quote: the sequential one silently drops the rest of the file.
-    `parallel = ${isParallel || (isComplete && scanner.isInsideQuotes)}`,
-  ].join(", ");
-  const hasHeader = layout.header && part.start === 0;
-  if (hasHeader) await requireWellFormedHeader(layout.quoting, { options, lineEnd: scanner.lineEnd }, staging);
-  if (hasHeader && layout.headerLine === undefined)
-    await checkHeader(layout, stored, part, { path, options }, connection);
-  const columns = columnsArgument(await csvColumns(layout, staging));
-  return { options: `, ${options}, header = ${hasHeader}, ${columns}`, isComplete };
-}
-
-/** The header that each scan has last accepted, with its options. Most files of a table have the same one. */
-const specToHeader = new WeakMap<FileScanSpec, string>();
-
-/** DuckDB returns no rows and no error for a file whose header is malformed, so it has to find a row after that header. */
-async function requireWellFormedHeader(
-  quoting: Quoting,
-  { options, lineEnd }: { options: string; lineEnd: string | undefined },
-  { spec, file, scratchPath, connection }: Staging,
-): Promise<void> {
-  const [head = new Uint8Array()] = readChunks(file.localPath, HEADER_BYTES);
-  const header = headerRecord(head, quoting, lineEnd !== undefined);
-  const isSuspect = header.includes("\r") || (quoting.quote !== "" && header.includes(quoting.quote));
-  if (!isSuspect || specToHeader.get(spec) === options + header) return;
-  const path = scratchPath("probe");
-  writeFileSync(path, [header, spec.stored.map(() => "0").join(quoting.sep), ""].join(lineEnd ?? "\n"));
-  const asText = columnsArgument(spec.stored.map(({ name }) => ({ name, type: scalarType("VARCHAR") })));
-  const result = await connection.run(
-    `FROM read_csv(${fileList([path])}, ${options}, header = true, hive_partitioning = false, ${asText})`,
-  );
-  if ((await result.getRows()).length !== 1) {
-    const advice = `Check the options sep, quote and escape${separatorHint(header, quoting.sep)}`;
-    const shown = header.split("\n")[0]!.slice(0, 200);
-    throw new VolleyError(
-      "FILE_DAMAGED",
-      `${file.part.file.path} has a malformed header in line 1: ${shown}. ${advice}`,
-    );
-  }
-  specToHeader.set(spec, options + header);
-}
-
-/** Compares the header of a staged file with a schema that goes by position. */
-async function checkHeader(
-  layout: FileLayout & { format: "csv" },
-  stored: readonly TableColumn[],
-  { file }: SplitPart,
-  { path, options }: { path: string; options: string },
-  connection: KernelConnection,
-): Promise<void> {
-  const names = stored.map(({ name }) => name);
-  const [head = new Uint8Array()] = readChunks(path, HEADER_BYTES);
-  if (firstLine(head) === names.join(layout.quoting.sep)) return;
-  const asText = columnsArgument(names.map((name) => ({ name, type: scalarType("VARCHAR") })));
-  // Malformed rows are left to the scan, which reports them.
-  const lenient = "header = false, hive_partitioning = false, strict_mode = false, ignore_errors = true";
-  const result = await connection.run(`FROM read_csv(${fileList([path])}, ${options}, ${lenient}, ${asText}) LIMIT 1`);
-  const [header] = await result.getRows();
-  if (header !== undefined)
-    requireSchemaOrder(
-      names,
-      header.map((name) => String(name ?? "")),
-      file.path,
-    );
-}
-
-/** Returns the columns of a CSV file in the order of its header. */
-async function csvColumns(
-  layout: FileLayout & { format: "csv" },
-  {
-    spec: { stored },
-    file: {
-      localPath,
-      part: { file, start },
-    },
-    scratchPath,
-    connection,
-  }: Staging,
-): Promise<readonly TableColumn[]> {
-  if (layout.headerLine === undefined) return stored;
-  const [head = new Uint8Array()] = start === 0 ? readChunks(localPath, HEADER_BYTES) : readHead(HEADER_BYTES, file);
-  const line = firstLine(head);
-  if (line === layout.headerLine || line === "") return stored;
-  const path = scratchPath("header");
-  writeFileSync(path, `${line}\n`);
-  const result = await connection.run(
-    `FROM read_csv(${fileList([path])}, ${layout.options}, header = true, hive_partitioning = false)`,
-  );
-  const columns = result.columnNames().map((name) => stored.find((c) => c.name.toLowerCase() === name.toLowerCase()));
-  if (columns.length === stored.length && columns.every((column) => column !== undefined)) return columns;
-  throw new VolleyError(
-    "FILE_DAMAGED",
-    `${file.path} has the header ${line}, but the first file has ${layout.headerLine}`,
-  );
-}
-
-function columnsArgument(columns: readonly TableColumn[]): string {
-  const entries = columns.map(({ name, type }) => `${quoteString(name)}: ${quoteString(type.sql)}`);
-  return `auto_detect = false, columns = {${entries.join(", ")}}`;
-}
-
-function columnValue(
-  { column, isStored, fields = [[]] }: SelectedColumn,
-  files: readonly InputFile[],
-  { view, conversions }: Reader,
-): string {
-  const { name, type, notNull } = column;
-  const value = fieldValues(
-    isStored
-      ? (view?.columns.get(name)?.sql ?? conversions?.get(name) ?? quoteName(name))
-      : partitionValue(files, column),
-    type,
-    fields,
-  );
-  if (notNull !== true) return value;
-  return `coalesce(${value}, error(${quoteString(`column "${name}" is declared "not null", but has a null value`)}))`;
-}
-
-/** Returns a value of `type` that reads only the given fields of `sql`. An empty path stands for all of them. */
-function fieldValues(sql: string, type: SqlType, paths: readonly (readonly string[])[]): string {
-  if (paths.length === 0) return `CAST(NULL AS ${type.sql})`;
-  if (type.id !== "STRUCT" || paths.some((path) => path.length === 0)) return `CAST(${sql} AS ${type.sql})`;
-  // The cast matches the fields of a file to those of the table.
-  const struct = `CAST(${sql} AS ${type.sql})`;
-  const items = type.children.map(({ name, type }) => {
-    const inner = paths.filter(([first]) => first!.toLowerCase() === name.toLowerCase()).map((path) => path.slice(1));
-    return `${quoteName(name)} := ${fieldValues(`struct_extract(${struct}, ${quoteString(name)})`, type, inner)}`;
-  });
-  return `struct_pack(${items.join(", ")})`;
-}
-
-/** Returns the value of a `key=value` directory for the file whose position among `files` is `file_index`. */
-function partitionValue(files: readonly InputFile[], { name, type }: TableColumn): string {
-  const literals = files.map((file) => partitionLiteral(file, name));
-  if (literals.every((literal) => literal === literals[0])) return `CAST(${literals[0]} AS ${type.sql})`;
-  return `list_extract(CAST([${literals.join(", ")}] AS ${type.sql}[]), CAST(file_index AS BIGINT) + 1)`;
-}
-
-/** Returns the value of a file's `key=value` directory as a string constant. */
-export function partitionLiteral(file: SplitPart["file"], key: string): string {
-  const value = file.partitionValues?.findLast(([name]) => name.toLowerCase() === key.toLowerCase())?.[1];
-  return value === undefined || value === null ? "NULL" : quoteString(value);
-}
-
-/** Stops after a chunk for which `continues` returns false. */
-function writeChunks(path: string, chunks: Iterable<Uint8Array>, continues?: (chunk: Uint8Array) => boolean): void {
-  writeFileSync(path, "");
-  for (const chunk of chunks) {
-    writeFileSync(path, chunk, { flag: "a" });
-    if (continues?.(chunk) === false) return;
-  }
 }

@@ -64,3 +64,16 @@ export async function measurePieces(batches: AsyncIterable<Batch<Piece>>): Promi
   }
   return [size];
 }
+
+/** Stops after a chunk for which `continues` returns false. */
+export function writeChunks(
+  path: string,
+  chunks: Iterable<Uint8Array>,
+  continues?: (chunk: Uint8Array) => boolean,
+): void {
+  writeFileSync(path, "");
+  for (const chunk of chunks) {
+    writeFileSync(path, chunk, { flag: "a" });
+    if (continues?.(chunk) === false) return;
+  }
+}

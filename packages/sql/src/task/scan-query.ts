@@ -1,0 +1,65 @@
+import type { InputFile } from "volley/extend";
+import { fileList, NO_HIVE_PARTITIONING, quoteName, quoteString, selectList } from "../base/sql-text.js";
+import type { SqlType, TableColumn } from "../types/sql-type.js";
+import type { FileScanSpec, Reader, Scan, SelectedColumn, SplitPart } from "./file-scan.js";
+import type { RowGroupRun } from "./row-groups.js";
+
+/** `extra` are files without rows that add their columns to those of the others. */
+export function scanQuery(
+  { layout, selected }: FileScanSpec,
+  { reader, files }: Scan,
+  extra: readonly string[] = [],
+): string {
+  const sources = files.map(({ part }) => part.file);
+  const select = selectList(selected.map((item) => `${columnValue(item, sources, reader)} AS ${item.alias}`));
+  const paths = fileList([...files.map(({ localPath }) => localPath), ...extra]);
+  const options = `${NO_HIVE_PARTITIONING}${reader.options}${extra.length > 0 ? ", union_by_name = true" : ""}`;
+  const query = `SELECT ${select} FROM read_${layout.format}(${paths}, ${options})`;
+  const kept = reader.view?.condition;
+  const inRun = ({ firstRow, endRow }: RowGroupRun) =>
+    `${query} WHERE file_row_number >= ${firstRow} AND file_row_number < ${endRow}${kept ? ` AND ${kept}` : ""}`;
+  return reader.runs?.map(inRun).join(" UNION ALL ") ?? (kept ? `${query} WHERE ${kept}` : query);
+}
+
+function columnValue(
+  { column, isStored, fields = [[]] }: SelectedColumn,
+  files: readonly InputFile[],
+  { view, conversions }: Reader,
+): string {
+  const { name, type, notNull } = column;
+  const value = fieldValues(
+    isStored
+      ? (view?.columns.get(name)?.sql ?? conversions?.get(name) ?? quoteName(name))
+      : partitionValue(files, column),
+    type,
+    fields,
+  );
+  if (notNull !== true) return value;
+  return `coalesce(${value}, error(${quoteString(`column "${name}" is declared "not null", but has a null value`)}))`;
+}
+
+/** Returns a value of `type` that reads only the given fields of `sql`. An empty path stands for all of them. */
+function fieldValues(sql: string, type: SqlType, paths: readonly (readonly string[])[]): string {
+  if (paths.length === 0) return `CAST(NULL AS ${type.sql})`;
+  if (type.id !== "STRUCT" || paths.some((path) => path.length === 0)) return `CAST(${sql} AS ${type.sql})`;
+  // The cast matches the fields of a file to those of the table.
+  const struct = `CAST(${sql} AS ${type.sql})`;
+  const items = type.children.map(({ name, type }) => {
+    const inner = paths.filter(([first]) => first!.toLowerCase() === name.toLowerCase()).map((path) => path.slice(1));
+    return `${quoteName(name)} := ${fieldValues(`struct_extract(${struct}, ${quoteString(name)})`, type, inner)}`;
+  });
+  return `struct_pack(${items.join(", ")})`;
+}
+
+/** Returns the value of a `key=value` directory for the file whose position among `files` is `file_index`. */
+export function partitionValue(files: readonly InputFile[], { name, type }: TableColumn): string {
+  const literals = files.map((file) => partitionLiteral(file, name));
+  if (literals.every((literal) => literal === literals[0])) return `CAST(${literals[0]} AS ${type.sql})`;
+  return `list_extract(CAST([${literals.join(", ")}] AS ${type.sql}[]), CAST(file_index AS BIGINT) + 1)`;
+}
+
+/** Returns the value of a file's `key=value` directory as a string constant. */
+export function partitionLiteral(file: SplitPart["file"], key: string): string {
+  const value = file.partitionValues?.findLast(([name]) => name.toLowerCase() === key.toLowerCase())?.[1];
+  return value === undefined || value === null ? "NULL" : quoteString(value);
+}
