@@ -161,7 +161,6 @@ it("samples and splits equal rows independently, and in the same way however the
   expect(await counts(rows(sessions.always).repartition(3).sample(0.75, 7))).toEqual(kept);
   expect(await counts(rows(sessions.auto).sample(0.75, 8))).not.toEqual(kept);
   expect(Math.abs((await rows(sessions.always).sample(0.25).count()) - 2000)).toBeLessThan(300);
-  expect((await errorOf(rows(sessions.auto).sample(0.5).randomSplit([1, 1])[0].count())).message).toContain("cache()");
 });
 
 it("quotes identifiers in templates", async () => {
@@ -188,12 +187,21 @@ it("pivots a FLOAT column by a number that it cannot hold exactly", async () => 
   expect(await floats.groupBy("k").pivot("f", [0.1]).count().collect()).toEqual([{ k: 1, "0.1": 1 }]);
 });
 
-it("warns when randomSplit depends on which duplicate is kept, unless the rows are cached", async () => {
-  const warnings: string[] = [];
-  vc.addListener({ onEvent: (event) => event.kind === "log" && warnings.push(event.message) });
-  const unique = () => sessions.auto.createDataFrame(STAFF, SCHEMA).dropDuplicates("city");
-  await unique().cache().randomSplit([1, 1], 1)[0].count();
-  expect(warnings).toEqual([]);
-  await unique().randomSplit([1, 1], 1)[0].count();
-  await expect.poll(() => warnings).toEqual([expect.stringContaining("Call cache() before randomSplit")]);
+it.each(["auto", "always"] as const)("computes random rows once for a split, or for two uses (%s)", async (mode) => {
+  const session = sessions[mode];
+  const keyed = session.range(0, 200).withColumn("key", () => expr<string>`uuid()`);
+  const [first, second] = keyed.randomSplit([1, 1]);
+  const ids = [...(await first.collect()), ...(await second.collect())].map(({ id }) => id);
+  expect([ids.length, new Set(ids).size]).toEqual([200, 200]);
+  expect(await keyed.join(keyed.select("key"), "key").count()).toBe(200);
+  expect(await session.sql`from ${keyed} a join ${keyed} b using (key)`.count()).toBe(200);
+});
+
+it("expands an array in IN, and rejects parameters that would match or sort nothing", async () => {
+  const { auto } = sessions;
+  expect(await auto.sql`from range(5) t(i) where i in (${[1, 3]}) and i not in (${[]})`.count()).toBe(2);
+  expect(await auto.sql`from range(5) t(i) where ${null} is null or i = ${null}`.count()).toBe(5);
+  expect((await errorOf(auto.sql`from range(5) t(i) where i = ${null}`.count())).message).toContain("isNull");
+  expect((await errorOf(auto.sql`from range(5) t(i) order by ${"i"}`.count())).message).toContain("identifier()");
+  expect(() => auto.range(1).where((c) => c.id.ne(null))).toThrow("isNotNull");
 });

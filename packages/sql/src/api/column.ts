@@ -191,12 +191,12 @@ export class Column<out T = unknown> {
 
   /** `=`. A comparison with NULL is NULL; see `eqNullSafe` and `isNull`. */
   eq<A, O extends Comparable<A>>(this: Column<A>, other: O): Result<boolean, A, O> {
-    return infix(this, "=", other);
+    return infix(this, "=", requireNotNull(other, "eq", "isNull"));
   }
 
   /** `<>` */
   ne<A, O extends Comparable<A>>(this: Column<A>, other: O): Result<boolean, A, O> {
-    return infix(this, "<>", other);
+    return infix(this, "<>", requireNotNull(other, "ne", "isNotNull"));
   }
 
   /** `<` */
@@ -379,6 +379,14 @@ export function compose<T>(
 export function declaredByAny(operands: readonly unknown[]): Declared {
   return (input) =>
     operands.map((operand) => (operand instanceof Column ? operand.declared(input) : undefined)).find(Boolean);
+}
+
+function requireNotNull(operand: unknown, method: string, instead: string): unknown {
+  if (operand !== null) return operand;
+  throw new VolleyError(
+    "INVALID_ARGUMENT",
+    `${method}(null) is never true in SQL. Use ${instead}(), or eqNullSafe for a value that may be null`,
+  );
 }
 
 function infix<T>(left: unknown, operator: string, right: unknown): Column<T> {

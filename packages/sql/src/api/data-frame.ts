@@ -21,7 +21,7 @@ import { count } from "./functions.js";
 import { type DropnaOptions, dropMissing, type FillValue, fillMissing, isFillValue } from "./missing-values.js";
 import { filter, project } from "./projections.js";
 import type { ColumnName, Joined, JoinType, Nullable, Row, Simplify, WithBigints } from "./row-types.js";
-import { randomRows, requireRepeatable, rowsWithDraw } from "./sampling.js";
+import { randomRows, rowsWithDraw } from "./sampling.js";
 import type { SessionState } from "./session-state.js";
 import { describeColumns, findPivot, type PivotValue, pivot } from "./summaries.js";
 import * as sql from "./transformations.js";
@@ -206,8 +206,8 @@ export class DataFrame<T = Row> {
   }
 
   /**
-   * Splits the rows at random, in proportion to the weights. Every row is in exactly one part, in every action, provided
-   * that this DataFrame has the same rows each time; cache it if it does not. Each part shuffles the rows.
+   * Splits the rows at random, in proportion to the weights. Every row is in exactly one part, in every action, because
+   * the first action computes this DataFrame once and caches it for all parts. Each part shuffles the rows.
    *
    * @example const [train, test] = orders.randomSplit([0.8, 0.2], 42)
    * @see Spark's `Dataset.randomSplit`
@@ -223,9 +223,10 @@ export class DataFrame<T = Row> {
       throw invalidArgument("randomSplit", "weights that are not negative and not all zero", weights);
     requireInteger(seed, "randomSplit", "the seed", Number.MIN_SAFE_INTEGER);
     const bound = (index: number) => sumTo(index) / sumTo(weights.length);
+    // Computing the input again for each part could give other rows, or lists in another order.
+    const stored = this.#derive<T>("randomSplit", (input) => input).cache();
     return weights.map((_, index) =>
-      this.#derive("randomSplit", (input, builder) => {
-        requireRepeatable(input, builder);
+      stored.#derive("randomSplit", (input, builder) => {
         return rowsWithDraw(input, { seed, from: bound(index), to: bound(index + 1) }, builder);
       }),
     );
@@ -604,12 +605,18 @@ export class DataFrame<T = Row> {
   }
 
   /** `names` are those of the result's columns, or null if they are not known. By default they are unchanged. */
-  #derive<U>(method: string, build: Build, names: sql.Names | null = this.node.names): DataFrame<U> {
+  #derive<U>(
+    method: string,
+    build: Build,
+    names: sql.Names | null = this.node.names,
+    others: readonly QueryNode[] = [],
+  ): DataFrame<U> {
     const { session, node } = this;
     return new DataFrame(session, {
       site: new CallSite(method),
       names: names ?? undefined,
       origin: node,
+      inputs: () => [node, ...others],
       build: async (builder) => build(await builder.resolve(node), builder),
     });
   }
@@ -660,6 +667,7 @@ export class DataFrame<T = Row> {
       method,
       async (left, builder) => build(left, await builder.resolve(node), builder),
       namesOf(this.node.names, node.names) ?? null,
+      [node],
     );
   }
 

@@ -42,6 +42,10 @@ export interface CsvOptions extends TextOptions {
   readonly escape?: string | undefined;
   /** The text of a null value. The default is the empty field. */
   readonly nullValue?: string | undefined;
+  /** The `strptime` format of dates, such as "%m/%d/%Y". The default is ISO 8601. Not for a zod schema. */
+  readonly dateFormat?: string | undefined;
+  /** The `strptime` format of timestamps, such as "%m/%d/%Y %H:%M". The default is ISO 8601. Not for a zod schema. */
+  readonly timestampFormat?: string | undefined;
 }
 
 /** The options that go with a zod schema. They mean the same as in `csvFile`, `jsonFile` and `parquetFile`. */
@@ -148,6 +152,8 @@ export class DataFrameReader {
       "quote",
       "escape",
       "nullValue",
+      "dateFormat",
+      "timestampFormat",
       "encoding",
     ]);
     const { header = true, sep = ",", quote = '"', nullValue = "" } = options;
@@ -165,7 +171,18 @@ export class DataFrameReader {
     if (!isText(nullValue, 0, 1000) || nullValue.includes(sep)) {
       throw invalidArgument(method, "a string without the separator as nullValue", nullValue);
     }
-    return this.#read(csvFormat(dialect), paths, options);
+    const { dateFormat, timestampFormat } = options;
+    for (const [name, format] of Object.entries({ dateFormat, timestampFormat })) {
+      if (format === undefined) continue;
+      if (!isText(format, 1, 1000) || !format.includes("%"))
+        throw invalidArgument(method, `a strptime format such as "%m/%d/%Y" as ${name}`, format);
+      if (isZodSchema(options.schema))
+        throw new VolleyError(
+          "INVALID_ARGUMENT",
+          `${method}: ${name} cannot be combined with a zod schema. Parse the text with a transform`,
+        );
+    }
+    return this.#read(csvFormat({ ...dialect, dateFormat, timestampFormat }), paths, options);
   }
 
   /**

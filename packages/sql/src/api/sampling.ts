@@ -1,14 +1,11 @@
 /** The SQL of `sample` and `randomSplit`. */
 
-import { VolleyError } from "volley";
-import { postEvent } from "volley/extend";
-import { GENERATED_PREFIX, quoteName, withoutQuotedParts } from "../base/sql-text.js";
+import { GENERATED_PREFIX, quoteName } from "../base/sql-text.js";
 import type { QueryBuilder, Resolved } from "../execution/query-builder.js";
 import { isFloat } from "../types/sql-type.js";
 
 const DRAW = `${GENERATED_PREFIX}draw`;
 const POPULATION = `${GENERATED_PREFIX}population`;
-const RANDOM_ROWS = /\b(random|uuid\w*|gen_random_uuid)\s*\(|\b(using\s+sample|tablesample)\b/i;
 
 /** Keeps each row with a probability. DuckDB would move a plain filter on `random()` below a DISTINCT or an EXCEPT. */
 export function randomRows(input: Resolved, fraction: number): Resolved {
@@ -40,22 +37,4 @@ export async function rowsWithDraw(
   const copy = `row_number() OVER (PARTITION BY ${keys} ORDER BY ${[...floats, `hash(${keys})`].join(", ")})`;
   const draw = `(hash(hash(${keys}, ${copy}, CAST(${seed} AS BIGINT), (SELECT count(*) FROM ${POPULATION}))) >> 11) / ${2 ** 53}`;
   return { ...input, sql: `WITH ${POPULATION} AS (${input.sql}) ${withDrawIn(draw, POPULATION, from, to)}` };
-}
-
-/** Each part of a split evaluates the input again, so the parts of random rows would overlap. */
-export function requireRepeatable(input: Resolved, builder: QueryBuilder): void {
-  // A query that is only planned does not fill its caches.
-  if (builder.action.isDryRun) return;
-  const code = withoutQuotedParts(input.sql);
-  if (/\bdistinct\s+on\b/i.test(code) || (/\blimit\b/i.test(code) && !/\border\s+by\b/i.test(code))) {
-    const message =
-      `${builder.action.site}: dropDuplicates and a limit without an order may keep other rows in each action, so the ` +
-      "parts of randomSplit may overlap or miss rows. Call cache() before randomSplit";
-    postEvent(builder.action.context, { kind: "log", level: "warn", message });
-  }
-  if (!RANDOM_ROWS.test(code)) return;
-  throw new VolleyError(
-    "SQL_ANALYSIS",
-    "randomSplit needs the same rows in every action, but these depend on random(), uuid() or a sample without a seed. Call cache() first",
-  );
 }

@@ -2,7 +2,7 @@ import { RDD, type RowSchema, VolleyContext, VolleyError } from "volley";
 import { CallSite, checkOptions, isRecord, requireInteger } from "volley/extend";
 import { Analyzer } from "../analysis/analyzer.js";
 import type { QueryNode } from "../execution/query-builder.js";
-import { resolveText } from "../execution/sql-text-query.js";
+import { resolveText, viewsIn } from "../execution/sql-text-query.js";
 import { rowsTable } from "../sources/pieces-table.js";
 import type { SessionSettings, Table } from "../sources/table.js";
 import {
@@ -125,6 +125,7 @@ export class SqlSession {
     return new DataFrame(state, {
       site: new CallSite("sql"),
       origin: describeText(text, subqueries),
+      inputs: (builder) => viewsIn(text, new Map([...state.views, ...views, ...subqueries]), builder),
       build(builder) {
         const names = {
           views: new Map([...state.views, ...views, ...subqueries]),
@@ -144,6 +145,7 @@ export class SqlSession {
       site: new CallSite("table"),
       names: current?.names,
       origin: `table(${JSON.stringify(name)})`,
+      inputs: () => [current ?? views.get(name.toLowerCase()) ?? []].flat(),
       async build(builder) {
         const view = current ?? views.get(name.toLowerCase());
         if (view !== undefined) return builder.resolve(view);

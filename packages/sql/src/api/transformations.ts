@@ -145,6 +145,7 @@ export async function repartition(
   const table: Table = {
     columns,
     estimatedRows: builder.largestTableRows(),
+    mayVary: true,
     whole: "it calls repartition",
     scan: async () => ({
       source: { kind: "repartition", plan: await builder.logicalPlan(input.sql, columns.length), count, keys },

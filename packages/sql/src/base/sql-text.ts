@@ -13,6 +13,9 @@ export const UUID_SALT = `${GENERATED_PREFIX}uuid_salt`;
 export const FALSE_PARAMETER = `${GENERATED_PREFIX}false`;
 export const NO_HIVE_PARTITIONING = `hive_partitioning = $${FALSE_PARAMETER}`;
 
+/** Parquet's bounds leave out NaN. Without this option, DuckDB concludes from them that a column has none. */
+export const MAY_HAVE_NAN = "can_have_nan = true";
+
 export function quoteName(name: string): string {
   return `"${name.replaceAll('"', '""')}"`;
 }

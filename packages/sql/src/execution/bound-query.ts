@@ -93,7 +93,7 @@ export class BoundQuery {
     const output = { kind: "files", format, partitionBy: table.partitionBy } as const;
     const options = { name: site.operator, mode, signal };
     // Several threads do not keep the order of the rows that they write to partition directories.
-    const isOrdered = table.partitionBy.length > 0 && /\border\s+by\b/i.test(this.#sql);
+    const isOrdered = table.partitionBy.length > 0 && /\border\s+by\b/i.test(this.#builder.withShared(this.#sql));
     await this.#run(
       output,
       await savedColumns(this.columns, format, table, action),

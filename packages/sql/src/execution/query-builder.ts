@@ -16,6 +16,7 @@ import { containsVariant, encode } from "../types/exchange-encoding.js";
 import { sqlTypeOf } from "../types/from-value-type.js";
 import { bindParameters, type Parameters, type QueryParameter } from "../types/parameters.js";
 import { describeType, type Field, type SqlType, type TableColumn } from "../types/sql-type.js";
+import { mayVary, reusedNodes } from "./shared-frames.js";
 import type { CompiledQuery } from "./stage-runner.js";
 import type { FunctionDefinition } from "./user-function.js";
 
@@ -49,6 +50,8 @@ export interface QueryNode {
   names?: readonly string[] | undefined;
   /** The SQL text or the path that defines it, or else the DataFrame that it transforms. Only for display. */
   readonly origin?: string | QueryNode | undefined;
+  /** Returns the DataFrames that `build` reads, once for each use. */
+  inputs?(builder: QueryBuilder): readonly QueryNode[] | Promise<readonly QueryNode[]>;
   build(builder: QueryBuilder): Promise<Resolved>;
   /** Set while the DataFrame is cached. The function returns undefined if the query has to be computed instead. */
   cached?: ((builder: QueryBuilder) => Promise<Table | undefined>) | undefined;
@@ -72,6 +75,9 @@ export class QueryBuilder {
   /** The columns of the queries that have been bound, by their text. */
   readonly #described = new Map<string, Field[]>();
   #readsCache = false;
+  #reused: ReadonlySet<QueryNode> | undefined;
+  /** The queries that are computed once for all of their uses, by name. Each may read the earlier ones. */
+  readonly #shared = new Map<string, string>();
   readonly #scans = new Map<string, TableScan>();
 
   constructor(action: Action) {
@@ -85,9 +91,11 @@ export class QueryBuilder {
     try {
       if (this.#inProgress.has(node)) throw new VolleyError("SQL_ANALYSIS", "a view refers to itself");
       this.#inProgress.add(node);
+      this.#reused ??= await reusedNodes(node, this);
       this.#readsCache ||= useCache && node.cached !== undefined;
       const table = useCache ? await node.cached?.(this) : undefined;
-      const resolved = table === undefined ? await node.build(this) : await this.table(table);
+      let resolved = table === undefined ? await node.build(this) : await this.table(table);
+      if (this.#reused.has(node)) resolved = await this.#share(resolved);
       this.#resolved.set(node, resolved);
       node.names = resolved.names;
       return resolved;
@@ -96,6 +104,27 @@ export class QueryBuilder {
     } finally {
       this.#inProgress.delete(node);
     }
+  }
+
+  /** A query that always has the same rows is repeated instead, so that each use can skip columns and row groups. */
+  async #share(query: Resolved): Promise<Resolved> {
+    await this.describe(query.sql);
+    const readsVarying = [...this.#tables].some(
+      ([id, table]) => table.mayVary && query.sql.includes(tableQuery(id, table)),
+    );
+    if (!readsVarying && !(await mayVary(query.sql, this.action.analyzer))) return query;
+    const name = `${GENERATED_PREFIX}shared_${this.#shared.size}_`;
+    this.#shared.set(name, query.sql);
+    return { ...query, sql: `SELECT * FROM ${name}` };
+  }
+
+  /** Adds the definitions of the shared queries that a query reads. */
+  withShared(sql: string): string {
+    const definitions: string[] = [];
+    for (const [name, query] of [...this.#shared].reverse())
+      if ([sql, ...definitions].some((text) => text.includes(name)))
+        definitions.unshift(`${name} AS MATERIALIZED (${query})`);
+    return definitions.length === 0 ? sql : `WITH ${definitions.join(", ")} SELECT * FROM (${sql})`;
   }
 
   /** Returns the SQL that refers to a value. The value is bound, and never becomes part of the text. */
@@ -132,7 +161,8 @@ export class QueryBuilder {
   }
 
   /** Returns the columns of a table that stores the result of a query. `columns` is the result of `describe`. */
-  tableColumns(sql: string, columns: readonly Field[]): Promise<readonly TableColumn[]> {
+  tableColumns(query: string, columns: readonly Field[]): Promise<readonly TableColumn[]> {
+    const sql = this.withShared(query);
     return withCollations(this.action.analyzer, { sql, parameters: this.#parametersOf(sql), columns });
   }
 
@@ -147,7 +177,7 @@ export class QueryBuilder {
     if (known !== undefined) return known;
     try {
       let columns = await this.#describe(sql);
-      if (await this.#bindInstants(sql)) {
+      if (await this.#bindInstants(this.withShared(sql))) {
         this.#described.clear();
         columns = await this.#describe(sql);
       }
@@ -177,14 +207,15 @@ export class QueryBuilder {
   }
 
   /** Returns the types of a query's columns as `DESCRIBE` writes them. */
-  async typeNames(sql: string): Promise<string[]> {
+  async typeNames(query: string): Promise<string[]> {
+    const sql = this.withShared(query);
     const rows = await this.action.analyzer.query(`DESCRIBE ${sql}`, this.#parametersOf(sql));
     return rows.map((row) => String(row[1]));
   }
 
   /** Returns the logical plan of a query that `describe` has accepted, and prepares its scans. */
   async logicalPlan(sql: string, width: number): Promise<LogicalPlan> {
-    const plan = await this.#optimize(sql, width);
+    const plan = await this.#optimize(this.withShared(sql), width);
     for (const [node, request] of scanRequests(plan)) {
       const table = this.#tables.get(node.table)!;
       const { source, ...scan } = await table.scan(request);
@@ -210,7 +241,8 @@ export class QueryBuilder {
   }
 
   /** Returns the plan that runs a query unchanged in one task. There must be no `reasonToDistribute`. */
-  async compileWhole(sql: string, width: number, slots: number): Promise<CompiledQuery> {
+  async compileWhole(body: string, width: number, slots: number): Promise<CompiledQuery> {
+    const sql = this.withShared(body);
     const tables = [...this.#tables].filter(([id, table]) => sql.includes(tableQuery(id, table)));
     const needsRequests = tables.some(([, { whole }]) => (whole as WholeTable).needsRequests);
     const requests = needsRequests ? [...scanRequests(await this.#optimize(sql, width))] : undefined;
@@ -242,7 +274,8 @@ export class QueryBuilder {
     return text.replace(GENERATED_NAME, (name) => this.#labels.get(name.replace(/call$/, "")) ?? name);
   }
 
-  async #describe(sql: string): Promise<Field[]> {
+  async #describe(query: string): Promise<Field[]> {
+    const sql = this.withShared(query);
     const { analyzer } = this.action;
     try {
       checkQuery(await analyzer.parse(sql), { generated: true });

@@ -7,6 +7,7 @@ import { PARQUET } from "../sources/parquet-format.js";
 import type { Action } from "../sources/table.js";
 import { csvFormat } from "../sources/text-formats.js";
 import type { FileFormat } from "../task/outputs.js";
+import { declaredText } from "../types/declared-text.js";
 import type { Field } from "../types/sql-type.js";
 
 const WRITTEN_CSV = { header: true, sep: ",", quote: '"', escape: '"', nullValue: "" };
@@ -24,11 +25,12 @@ export async function savedColumns(
   const keyCount = new Set(partitionBy.map(indexOf)).size;
   if (keyCount < partitionBy.length || keyCount === columns.length)
     throw new VolleyError("SQL_ANALYSIS", "partitionBy must name each column once, and leave a column for the files");
+  const asText = (index: number) => declaredText(`fragment.c${index}`, columns[index]!.type, columns[index]!.declared);
   const unchanged = (index: number) => {
     const { name, type } = columns[index]!;
     const spelling = file === undefined ? name : (partitionBy.find((key) => isSameName(key, name)) ?? name);
-    const saved = format === "parquet" ? withoutHugeIntegers(type.sql) : type.sql;
-    return `CAST(fragment.c${index} AS ${saved}) AS ${quoteName(spelling)}`;
+    const saved = format === "parquet" ? `CAST(fragment.c${index} AS ${withoutHugeIntegers(type.sql)})` : asText(index);
+    return `${saved} AS ${quoteName(spelling)}`;
   };
   if (file === undefined || format === "json") return columns.map((_, index) => unchanged(index));
 
@@ -44,7 +46,7 @@ export async function savedColumns(
     );
   const adopted = stored.map((column) => {
     const index = indexOf(column.name);
-    const value = index < 0 ? "NULL" : `fragment.c${index}`;
+    const value = index < 0 ? "NULL" : format === "csv" ? asText(index) : `fragment.c${index}`;
     const cast = format === "csv" ? value : exactCast(value, columns[index] ?? column, column, problem);
     return `${cast} AS ${quoteName(column.name)}`;
   });

@@ -5,6 +5,7 @@ import { isValidDate, type ValueType } from "volley/extend";
 import { checkQuery } from "../analysis/check-query.js";
 import { quoteName, withTables } from "../base/sql-text.js";
 import {
+  type ExpressionTree,
   findAll,
   isExpression,
   isTable,
@@ -22,6 +23,12 @@ export interface TextQuery {
   /** The views and functions that the text can use, by name in lower case. */
   readonly views: ReadonlyMap<string, QueryNode>;
   readonly functions: ReadonlyMap<string, FunctionDefinition>;
+}
+
+/** Returns the view of each table reference in the text. Text that does not parse fails later, in `resolveText`. */
+export async function viewsIn(text: string, views: TextQuery["views"], builder: QueryBuilder): Promise<QueryNode[]> {
+  const tree = await builder.action.analyzer.parse(text).catch(() => undefined);
+  return findAll(tree, isTable).flatMap(({ table_name = "" }) => views.get(table_name.toLowerCase()) ?? []);
 }
 
 /** Views become common table expressions around the query, so that DuckDB applies its own scoping rules to them. */
@@ -71,6 +78,32 @@ function declareAliases(tree: QueryTree, declared: Map<string, ValueType>): void
   }
 }
 
+/** Rejects the uses of parameters that would match no row or sort nothing. */
+function checkParameters(tree: QueryTree, parameterIn: (node: ExpressionTree | undefined) => unknown): void {
+  const testsForNull = ({ type, children }: ExpressionTree) =>
+    type === "OPERATOR_IS_NULL" && parameterIn(children?.[0]) === null;
+  rewrite(tree, (node) => {
+    if (
+      "null_order" in node &&
+      "expression" in node &&
+      typeof parameterIn(node.expression as ExpressionTree) === "string"
+    )
+      throw new VolleyError(
+        "SQL_ANALYSIS",
+        "a parameter in ORDER BY is a value. To sort by the column of that name, use identifier() in a template",
+      );
+    if (!isExpression(node)) return undefined;
+    // `$city IS NULL OR city = $city` is an optional filter.
+    if (node.type === "CONJUNCTION_OR" && node.children!.some(testsForNull)) return node;
+    if (/^COMPARE_(NOT)?EQUAL$/.test(node.type) && [node.left, node.right].some((side) => parameterIn(side) === null))
+      throw new VolleyError(
+        "SQL_ANALYSIS",
+        "a comparison with a null parameter is never true. Use IS NULL or IS NOT NULL (isNull or isNotNull on a column), or IS NOT DISTINCT FROM",
+      );
+    return undefined;
+  });
+}
+
 function bindNames(tree: QueryTree, { parameters, functions }: TextQuery, builder: QueryBuilder): QueryTree {
   const identifiers = new Map<string, string>();
   // The uses of a Date may need different types, but an expression must be the same as its copy in GROUP BY.
@@ -78,10 +111,15 @@ function bindNames(tree: QueryTree, { parameters, functions }: TextQuery, builde
     (node) => node.group_expressions,
   );
   const grouped = new Set(findAll(groups, isExpression).map(({ identifier }) => identifier));
-  const identifierOf = (name: string) => {
-    const key = Object.hasOwn(parameters, name)
+  const keyOf = (name: string) =>
+    Object.hasOwn(parameters, name)
       ? name
       : Object.keys(parameters).find((k) => k.toLowerCase() === name.toLowerCase());
+  const parameterIn = (node: ExpressionTree | undefined) =>
+    node?.identifier === undefined ? undefined : parameters[keyOf(node.identifier) ?? ""];
+  checkParameters(tree, parameterIn);
+  const identifierOf = (name: string) => {
+    const key = keyOf(name);
     if (key === undefined) throw new VolleyError("SQL_ANALYSIS", `the parameter $${name} has no value`);
     const identifier = identifiers.get(key) ?? builder.parameter(parameters[key], key).slice(1);
     if (!isValidDate(parameters[key]) || builder.action.settings.timeZone === "UTC" || grouped.has(name))
@@ -90,6 +128,13 @@ function bindNames(tree: QueryTree, { parameters, functions }: TextQuery, builde
   };
   const replace = (node: object): object | undefined => {
     if (!isExpression(node)) return undefined;
+    const [operand, list, another] = node.children ?? [];
+    const items = parameterIn(list);
+    if (/^COMPARE_(NOT_)?IN$/.test(node.type) && another === undefined && Array.isArray(items)) {
+      const bind = (value: unknown) => ({ ...list, identifier: builder.parameter(value, list!.identifier).slice(1) });
+      if (items.length === 0) return { ...bind(node.type === "COMPARE_NOT_IN"), alias: node.alias };
+      return { ...node, children: [rewrite(operand, replace), ...items.map(bind)] };
+    }
     if (node.identifier !== undefined) return { ...node, identifier: identifierOf(node.identifier) };
     const definition = node.class === "FUNCTION" ? functions.get(node.function_name?.toLowerCase() ?? "") : undefined;
     if (definition === undefined) return undefined;

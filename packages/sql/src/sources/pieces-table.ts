@@ -90,5 +90,14 @@ export async function rowsTable(
   const rows = isArray ? data.length : partitions * ROWS_PER_PARTITION;
   const bytes = rows * columns.length * ASSUMED_BYTES_PER_VALUE;
   const distributedFor = isArray ? (partitions > 1 ? "it reads a large array" : undefined) : "it reads an RDD";
-  return piecesTable({ label: "rows", rdd, partitions: Math.max(1, partitions), columns, rows, bytes, distributedFor });
+  const table = piecesTable({
+    label: "rows",
+    rdd,
+    partitions: Math.max(1, partitions),
+    columns,
+    rows,
+    bytes,
+    distributedFor,
+  });
+  return { ...table, mayVary: !isArray || schema?.kind === "zod" };
 }

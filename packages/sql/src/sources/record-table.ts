@@ -52,6 +52,7 @@ export async function recordTable(source: RecordSource, action: Action): Promise
     columns,
     estimatedRows: totalBytes(files) / (columns.length * ASSUMED_BYTES_PER_VALUE[format.name]),
     scan: (request) => scanRecords(source, files, request, action),
+    mayVary: !onlyStatesTypes(source.schema, { extended: true }),
     whole: "it checks rows with a zod schema",
   };
 }

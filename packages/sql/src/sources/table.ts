@@ -38,6 +38,8 @@ export type GivenSchema =
 export interface Table {
   readonly columns: readonly TableColumn[];
   readonly estimatedRows: number;
+  /** Whether two scans may return different rows. */
+  readonly mayVary?: boolean;
   scan(request: ScanRequest): Promise<TableScan>;
   /** How one task reads all of the table, or else the reason for which a query of it is distributed. */
   readonly whole: WholeTable | string;

@@ -11,10 +11,11 @@ import {
   separatorHint,
   splitFiles,
 } from "volley/extend";
-import { fileList, quoteString } from "../base/sql-text.js";
+import { fileList, quoteName, quoteString } from "../base/sql-text.js";
 import { requireSchemaOrder } from "../task/csv-header.js";
 import { CsvScanner, NO_QUOTING, type Quoting } from "../task/csv-scanner.js";
 import { firstLine, readHead } from "../task/text-file.js";
+import { scalarType } from "../types/sql-type.js";
 import type { FileFormat } from "./file-format.js";
 import { type Inspector, inspect } from "./inspector.js";
 import type { Action } from "./table.js";
@@ -22,7 +23,11 @@ import type { Action } from "./table.js";
 export interface CsvDialect extends Quoting {
   readonly header: boolean;
   readonly nullValue: string;
+  readonly dateFormat?: string | undefined;
+  readonly timestampFormat?: string | undefined;
 }
+
+const ISO_DATE = String.raw`^\s*(\d{4}-\d\d?-\d\d?|-?infinity)`;
 
 /** The numbers of rows and files from which DuckDB infers types. */
 const SAMPLE_ROWS = 20_480;
@@ -61,8 +66,21 @@ export const JSON_LINES: FileFormat = {
 };
 
 export function csvFormat(dialect: CsvDialect): FileFormat {
-  const { header, sep, quote } = dialect;
-  const settings = { delim: sep, quote, escape: dialect.escape, nullstr: dialect.nullValue, comment: "" };
+  const { header, sep, quote, nullValue, dateFormat, timestampFormat } = dialect;
+  const formats: Record<string, string | undefined> = {
+    DATE: dateFormat,
+    TIMESTAMP: timestampFormat,
+    TIMESTAMP_TZ: timestampFormat,
+  };
+  const settings = {
+    delim: sep,
+    quote,
+    escape: dialect.escape,
+    nullstr: nullValue,
+    comment: "",
+    ...(dateFormat && { dateformat: dateFormat }),
+    ...(timestampFormat && { timestampformat: timestampFormat }),
+  };
   const options = ["skip = 0", ...Object.entries(settings).map(([name, value]) => `${name} = ${quoteString(value)}`)];
 
   async function infer(files: readonly InputFile[], inspector: Inspector, action: Action) {
@@ -80,17 +98,23 @@ export function csvFormat(dialect: CsvDialect): FileFormat {
         `${files[0]!.path} has text after a closing quote in its first line${hint}`,
       );
     const readOptions = `${options.join(", ")}, header = ${header}`;
-    const columns = await inspector.columnsOf(
-      `read_csv(${fileList(paths)}, ${readOptions}, hive_partitioning = false)`,
+    const table = (extra: string) => `read_csv(${fileList(paths)}, ${readOptions}, hive_partitioning = false${extra})`;
+    const sniffed = await inspector.columnsOf(table(dateFormat === undefined ? ", dateformat = '%Y-%m-%d'" : ""));
+    // DuckDB guesses the order of the day and the month, so a column without a given format must be in ISO 8601.
+    const guessed = sniffed.filter(({ type }) => /^(DATE|TIMESTAMP)/.test(type.id) && formats[type.id] === undefined);
+    const tests = guessed.map(({ name }) => `bool_and(regexp_matches(${quoteName(name)}, ${quoteString(ISO_DATE)}))`);
+    const [isIso = []] =
+      guessed.length === 0
+        ? []
+        : await inspector.query(
+            `SELECT ${tests.join(", ")} FROM ${table(", all_varchar = true, ignore_errors = true")}`,
+          );
+    const columns = sniffed.map((column) =>
+      isIso[guessed.indexOf(column)] === false ? { ...column, type: scalarType("VARCHAR") } : column,
     );
-    const [formats = []] = await inspector.query(
-      `SELECT DateFormat, TimestampFormat FROM sniff_csv(${quoteString(paths[0]!)}, ${readOptions})`,
-    );
-    const formatOptions = ["dateformat", "timestampformat"].flatMap((name, index) => {
-      const format = formats[index];
-      return typeof format === "string" && format !== "" ? [`${name} = ${quoteString(format)}`] : [];
-    });
-    const layout = { options: [...options, ...formatOptions].join(", "), ...(header ? { headerLine } : {}) };
+    // Without a format, a later value with a time would be cut to its date.
+    const strictDates = dateFormat === undefined ? ["dateformat = '%Y-%m-%d'"] : [];
+    const layout = { options: [...options, ...strictDates].join(", "), ...(header ? { headerLine } : {}) };
     return { columns, layout };
   }
 
@@ -109,7 +133,11 @@ export function csvFormat(dialect: CsvDialect): FileFormat {
           ? await inspect(action.settings.timeZone, (inspector) => infer(files, inspector, action))
           : { columns: declared, layout: { options: options.join(", ") } };
       const bytesPerRow = columns.length * ASSUMED_BYTES_PER_VALUE.csv;
-      return { layout: { format: "csv", quoting: dialect, header, ...layout }, columns, bytesPerRow };
+      return {
+        layout: { format: "csv", quoting: dialect, header, nullValue, formats, ...layout },
+        columns,
+        bytesPerRow,
+      };
     },
 
     async namesOverDirectories(file, action) {

@@ -2,7 +2,7 @@
 
 import { VolleyError } from "volley";
 import type { ValueType } from "volley/extend";
-import { fileList, NO_HIVE_PARTITIONING, quoteName } from "../base/sql-text.js";
+import { fileList, MAY_HAVE_NAN, NO_HIVE_PARTITIONING, quoteName } from "../base/sql-text.js";
 import { isFloat, isInteger, type SqlType, type TableColumn } from "../types/sql-type.js";
 import { type SplitPart, type StagedFile, stageParts } from "./file-scan.js";
 import { KernelConnection } from "./kernel.js";
@@ -20,7 +20,7 @@ export async function checkTypes(
       const staged: StagedFile[] = [];
       const spec = { layout: { format: "parquet" }, stored: columns, selected } as const;
       await stageParts(spec, [part], { connection, staged, joinKeys: [], triesParallelCsv: false });
-      const table = `read_parquet(${fileList([staged[0]!.localPath])}, ${NO_HIVE_PARTITIONING})`;
+      const table = `read_parquet(${fileList([staged[0]!.localPath])}, ${NO_HIVE_PARTITIONING}, ${MAY_HAVE_NAN})`;
       const stored = await connection.columnsOf(`FROM ${table}`);
       const tests = columns.map(({ name, declared }) => {
         const type = stored.find((column) => column.name === name)?.type;

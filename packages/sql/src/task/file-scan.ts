@@ -32,6 +32,9 @@ export type FileLayout =
       /** The dialect, as arguments of `read_csv`. */
       readonly options: string;
       readonly quoting: Quoting;
+      readonly nullValue: string;
+      /** The `strptime` formats of dates and timestamps that are not in ISO 8601, by the id of their type. */
+      readonly formats: Readonly<Record<string, string | undefined>>;
       readonly header: boolean;
       /** The header from which the columns were inferred. A file with another header is read by name. */
       readonly headerLine?: string;
@@ -88,6 +91,8 @@ export interface ScanContext {
   readonly joinKeys: readonly { readonly operand: RangeOperand; test(): Promise<RangeTest> }[];
   /** Whether DuckDB may read CSV with its parallel reader, which can fail on a valid file. */
   readonly triesParallelCsv: boolean;
+  /** Whether CSV has a quoted null in a column that is not text, which needs a slower conversion. */
+  readonly hasQuotedNulls?: boolean;
 }
 
 /** A part that is being staged. */

@@ -26,6 +26,8 @@ export interface Kernel {
   slots: number;
   /** The open connections. One task can have several, for example if it turns `rdd()` into a DataFrame again. */
   connections: number;
+  /** The version that each local file had when its footer could first be cached, by path. */
+  readonly pathToVersion: Map<string, string>;
 }
 
 export function runningTask(): TaskContext {
@@ -55,7 +57,7 @@ async function startKernel(task: TaskContext): Promise<Kernel> {
     // Files are local, and reading ahead would fetch row groups that a limit or a filter skips.
     read_ahead_depth: "0",
   });
-  return { instance, slots: 1, connections: 0 };
+  return { instance, slots: 1, connections: 0, pathToVersion: new Map() };
 }
 
 /** Reserves the memory of up to `wanted` slots, as far as other tasks leave it, and returns for how many. */
@@ -119,6 +121,7 @@ export class KernelConnection {
       disabled_optimizers: "late_materialization",
       // For a file with structs, it reads several times the bytes that a selective query needs.
       disable_parquet_prefetching: "true",
+      parquet_metadata_cache: "false",
     });
     return connection;
   }

@@ -12,6 +12,7 @@ import { findDamagedFile } from "./damaged-files.js";
 import {
   type FileScanSpec,
   requireUnchanged,
+  type ScanContext,
   type Split,
   type SplitPart,
   type StagedFile,
@@ -21,6 +22,7 @@ import { KernelConnection, newScratchDirectory } from "./kernel.js";
 import { type Output, runQuery } from "./outputs.js";
 import { assembleFiles, type Piece } from "./pieces.js";
 import { startProfile } from "./profile.js";
+import { isQuotedNullError } from "./stage-text.js";
 import { bindFunctions, type UserFunction } from "./user-functions.js";
 
 /** One parent RDD of a fragment, whose rows are Parquet pieces or file splits. */
@@ -72,6 +74,8 @@ interface Received {
 
 type Rows = Iterable<unknown> | AsyncIterable<unknown>;
 
+/** Bounds the memory in which a slot remembers the versions of files. */
+const MAX_CACHED_FOOTERS = 100_000;
 const GOLDEN_RATIO = 0.6180339887498949;
 
 /** `parameters` are the batches of each parent, followed by the partition. */
@@ -90,16 +94,26 @@ export async function runFragment(
     functionError ??= error;
   });
   const hasCsv = spec.inputs.some(({ reader }) => reader.kind === "files" && reader.layout.format === "csv");
-  for (let triesParallelCsv = spec.whole !== undefined && hasCsv; ; triesParallelCsv = false) {
+  let triesParallelCsv = spec.whole !== undefined && hasCsv;
+  let hasQuotedNulls = false;
+  for (;;) {
     const scans: StagedFile[][] = [];
     try {
-      const tables = await tablesOf(spec, received, { connection, scans, triesParallelCsv });
+      const tables = await tablesOf(spec, received, { connection, scans, triesParallelCsv, hasQuotedNulls });
       return await run(spec, withTables(tables, spec.sql), received, { connection, scans, reports });
     } catch (error) {
       if (functionError !== undefined) throw functionError;
       requireUnchanged(scans.flat());
+      if (
+        !hasQuotedNulls &&
+        spec.inputs.some(({ reader }) => reader.kind === "files" && isQuotedNullError(error, reader))
+      ) {
+        hasQuotedNulls = true;
+        continue;
+      }
       const damaged = await findDamagedFile(error, scans.flat(), connection);
       if (damaged === undefined || !triesParallelCsv) throw damaged ?? taskError(error, spec);
+      triesParallelCsv = false;
     }
   }
 }
@@ -128,7 +142,7 @@ async function receive(spec: FragmentSpec, parameters: readonly unknown[]): Prom
 async function tablesOf(
   { inputs }: FragmentSpec,
   received: Received,
-  { scans, ...context }: { connection: KernelConnection; scans: StagedFile[][]; triesParallelCsv: boolean },
+  { scans, ...context }: Omit<ScanContext, "staged" | "joinKeys"> & { scans: StagedFile[][] },
 ): Promise<{ name: string; sql: string }[]> {
   const tables = new Map<InputSpec, { name: string; sql: string }>();
   let variables = 0;
@@ -189,8 +203,13 @@ async function run(
   const files = scans.flat();
   const copies = files.filter(({ localPath, part }) => localPath !== part.file.path);
   // Copies and exchanges are read once, so caching their footers would only take memory.
-  if (copies.length < files.length) await connection.configure({ parquet_metadata_cache: "true" });
-  if (spec.whole !== undefined && !/file_row_number|file_index/.test(sql))
+  if (copies.length < files.length && canCacheFooters(files, connection))
+    await connection.configure({ parquet_metadata_cache: "true" });
+  // Late materialization also fails with an internal error on a filter on a field of a struct.
+  const hasNested = spec.inputs.some(
+    ({ reader }) => reader.kind === "files" && reader.selected.some(({ column }) => column.type.children.length > 0),
+  );
+  if (spec.whole !== undefined && !hasNested && !/file_row_number|file_index/.test(sql))
     await connection.configure({ disabled_optimizers: "" });
   const finishProfile = await startProfile(connection, scans);
   return runQuery(connection, sql, spec.output, partition, async (rows) => {
@@ -206,6 +225,17 @@ async function run(
     const inPlace = copies.length === files.length ? 0 : Math.max(0, bytesScanned - copied);
     addTaskMetrics({ rowsRead: rowsScanned, bytesRead: inPlace, spilledBytes });
     reports.add({ partition, rows, rowsScanned, bytesScanned, spilledBytes });
+  });
+}
+
+/** DuckDB compares modification times in whole seconds, so it could keep the old footer of a rewritten file. */
+function canCacheFooters(files: readonly StagedFile[], { kernel: { pathToVersion } }: KernelConnection): boolean {
+  return files.every(({ localPath, part }) => {
+    if (localPath !== part.file.path) return true;
+    const { ino, size, mtimeMs, ctimeMs } = statSync(localPath);
+    const version = `${ino} ${size} ${mtimeMs} ${ctimeMs}`;
+    if (!pathToVersion.has(localPath) && pathToVersion.size < MAX_CACHED_FOOTERS) pathToVersion.set(localPath, version);
+    return pathToVersion.get(localPath) === version;
   });
 }
 

@@ -1,5 +1,5 @@
 import type { InputFile } from "volley/extend";
-import { fileList, NO_HIVE_PARTITIONING, quoteName, quoteString, selectList } from "../base/sql-text.js";
+import { fileList, MAY_HAVE_NAN, NO_HIVE_PARTITIONING, quoteName, quoteString, selectList } from "../base/sql-text.js";
 import type { SqlType, TableColumn } from "../types/sql-type.js";
 import type { FileScanSpec, Reader, Scan, SelectedColumn, SplitPart } from "./file-scan.js";
 import type { RowGroupRun } from "./row-groups.js";
@@ -13,7 +13,8 @@ export function scanQuery(
   const sources = files.map(({ part }) => part.file);
   const select = selectList(selected.map((item) => `${columnValue(item, sources, reader)} AS ${item.alias}`));
   const paths = fileList([...files.map(({ localPath }) => localPath), ...extra]);
-  const options = `${NO_HIVE_PARTITIONING}${reader.options}${extra.length > 0 ? ", union_by_name = true" : ""}`;
+  const nan = layout.format === "parquet" ? `, ${MAY_HAVE_NAN}` : "";
+  const options = `${NO_HIVE_PARTITIONING}${nan}${reader.options}${extra.length > 0 ? ", union_by_name = true" : ""}`;
   const query = `SELECT ${select} FROM read_${layout.format}(${paths}, ${options})`;
   const kept = reader.view?.condition;
   const inRun = ({ firstRow, endRow }: RowGroupRun) =>

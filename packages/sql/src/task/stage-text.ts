@@ -3,7 +3,8 @@
 import { truncateSync, writeFileSync } from "node:fs";
 import { VolleyError } from "volley";
 import { separatorHint } from "volley/extend";
-import { fileList, quoteString } from "../base/sql-text.js";
+import { parseError } from "../base/duckdb.js";
+import { fileList, quoteName, quoteString } from "../base/sql-text.js";
 import { scalarType, structType, type TableColumn } from "../types/sql-type.js";
 import { requireSchemaOrder } from "./csv-header.js";
 import { CsvScanner, headerRecord, NO_QUOTING, type Quoting } from "./csv-scanner.js";
@@ -70,8 +71,29 @@ async function stageLines(staging: Staging, maxBytes: number): Promise<Reader & 
   if (hasHeader) await requireWellFormedHeader(layout.quoting, { options, lineEnd: scanner.lineEnd }, staging);
   if (hasHeader && layout.headerLine === undefined)
     await checkHeader(layout, stored, part, { path, options }, connection);
-  const columns = columnsArgument(await csvColumns(layout, staging));
-  return { options: `, ${options}, header = ${hasHeader}, ${columns}`, isComplete };
+  // A quoted field of a text column is never null. DuckDB has only one such setting for the columns of all types.
+  const inFile = await csvColumns(layout, staging);
+  const cast = staging.hasQuotedNulls ? inFile.filter(({ type }) => type.sql !== "VARCHAR") : [];
+  const conversions = new Map(
+    cast.map(({ name, type }) => {
+      const [text, format] = [`nullif(${quoteName(name)}, ${quoteString(layout.nullValue)})`, layout.formats[type.id]];
+      return [name, format === undefined ? text : `strptime(${text}, ${quoteString(format)})`];
+    }),
+  );
+  const columns = columnsArgument(
+    inFile.map((column) => (cast.includes(column) ? { ...column, type: scalarType("VARCHAR") } : column)),
+  );
+  return {
+    options: `, ${options}, header = ${hasHeader}, allow_quoted_nulls = false, ${columns}`,
+    conversions,
+    isComplete,
+  };
+}
+
+/** Whether DuckDB could not convert a quoted null, which pandas writes for a missing number if it quotes all fields. */
+export function isQuotedNullError(error: unknown, { layout }: FileScanSpec): boolean {
+  const { text } = parseError(error);
+  return layout.format === "csv" && text.startsWith("CSV Error") && text.includes(` string "${layout.nullValue}"`);
 }
 
 /** The header that each scan has last accepted, with its options. Most files of a table have the same one. */

@@ -2,7 +2,7 @@
 
 import { childPath, warnOnce } from "volley/extend";
 import { fileList, NO_HIVE_PARTITIONING, quoteName, quoteString } from "../base/sql-text.js";
-import { type Field, fieldType, isFloat, isInteger, type SqlType, structType } from "../types/sql-type.js";
+import { childType, type Field, fieldType, type SqlType, structType } from "../types/sql-type.js";
 import type { KernelConnection } from "./kernel.js";
 
 /** SQL for the columns that a file does not store with the table's type, by name. */
@@ -69,10 +69,31 @@ function convert({ name, type }: Field, stored: SqlType | undefined): string {
   const value = quoteName(name);
   const fail = (problem: string) => `error(${quoteString(`${problem}. ${MERGE_ADVICE}`)})`;
   if (stored === undefined) return fail(`column "${name}" of the first file is missing`);
-  const isNumber = (one: SqlType) => isInteger(one) || isFloat(one) || one.id === "DECIMAL";
-  const isTime = (one: SqlType) => /^(DATE|TIMESTAMP(_S|_MS|_NS)?)$/.test(one.id);
-  const mayRound = (isNumber(stored) && (isNumber(type) || type.id === "BOOLEAN")) || (isTime(stored) && isTime(type));
-  if (!mayRound || type.id === "DOUBLE") return value;
+  const test = isRounded(value, stored, type);
+  if (test === undefined) return value;
   const problem = `column "${name}" has a ${stored.sql} value that the first file's type, ${type.sql}, would round`;
-  return `CASE WHEN CAST(CAST(${value} AS ${type.sql}) AS ${stored.sql}) <> ${value} THEN ${fail(problem)} ELSE ${value} END`;
+  return `CASE WHEN ${test} THEN ${fail(problem)} ELSE ${value} END`;
+}
+
+/** Returns the condition that a cast changes a value at any depth, or undefined if it cannot. */
+function isRounded(value: string, stored: SqlType, type: SqlType, depth = 0): string | undefined {
+  if (stored.sql === type.sql) return undefined;
+  const anyOf = (tests: (string | undefined)[]) => tests.filter(Boolean).join(" OR ") || undefined;
+  const inList = (list: string, index: number) => {
+    const test = isRounded(`x${depth}`, childType(stored, index), childType(type, index), depth + 1);
+    return test && `list_contains(list_transform(${list}, lambda x${depth}: ${test}), TRUE)`;
+  };
+  if (stored.id === "LIST" && type.id === "LIST") return inList(value, 0);
+  if (stored.id === "MAP" && type.id === "MAP")
+    return anyOf([inList(`map_keys(${value})`, 0), inList(`map_values(${value})`, 1)]);
+  if (stored.id === "STRUCT" && type.id === "STRUCT") {
+    return anyOf(
+      stored.children.map((child) => {
+        const target = fieldType(type, [child.name]);
+        return target && isRounded(`struct_extract(${value}, ${quoteString(child.name)})`, child.type, target, depth);
+      }),
+    );
+  }
+  if (["DOUBLE", "VARCHAR", "VARIANT"].includes(type.id) || stored.id === "SQLNULL") return undefined;
+  return `TRY_CAST(CAST(${value} AS ${type.sql}) AS ${stored.sql}) IS DISTINCT FROM ${value}`;
 }

@@ -1,0 +1,30 @@
+/** Finds the DataFrames that a query has to compute once, so that all of their uses see the same rows. */
+
+import type { Analyzer } from "../analysis/analyzer.js";
+import { GENERATED_PREFIX } from "../base/sql-text.js";
+import { TABLE_FUNCTION } from "../logical/builder.js";
+import { findAll, isExpression } from "../logical/syntax-tree.js";
+import type { QueryBuilder, QueryNode } from "./query-builder.js";
+
+/** Returns the DataFrames that a query uses more than once. */
+export async function reusedNodes(root: QueryNode, builder: QueryBuilder): Promise<Set<QueryNode>> {
+  const [seen, reused] = [new Set([root]), new Set<QueryNode>()];
+  for (const node of seen)
+    for (const input of (await node.inputs?.(builder)) ?? []) (seen.has(input) ? reused : seen).add(input);
+  return reused;
+}
+
+/** Whether the rows of a query may depend on chance, on a user's function, or on the order of its input. */
+export async function mayVary(sql: string, analyzer: Analyzer): Promise<boolean> {
+  const { volatile, aggregates } = analyzer.functions;
+  const varies = (node: object): node is object => {
+    if (!isExpression(node)) {
+      const { sample, limit, offset, distinct_on_targets: keys } = node as Record<string, unknown>;
+      return Boolean(sample ?? limit ?? offset) || (Array.isArray(keys) && keys.length > 0);
+    }
+    const name = node.function_name?.toLowerCase() ?? "";
+    const isUserFunction = name.startsWith(GENERATED_PREFIX) && name !== TABLE_FUNCTION;
+    return node.class === "WINDOW" || isUserFunction || volatile.has(name) || aggregates.has(name);
+  };
+  return findAll(await analyzer.parse(sql), varies).length > 0;
+}
