@@ -81,7 +81,7 @@ describe("CSV", () => {
     ]);
     const reordered = session.read.csv([file("ab.csv", "a,b\n1,2\n"), file("ba.csv", "b,a\n3,4\n")]);
     expect(await reordered.select("a").collect()).toEqual([{ a: 1 }, { a: 4 }]);
-    expect(await session.read.csv(file("dates.csv", "day\n31/01/2020\n")).first()).toEqual({
+    expect(await session.read.csv(file("dates.csv", "day\n31/01/2020\n"), { dateFormat: "%d/%m/%Y" }).first()).toEqual({
       day: new Date("2020-01-31"),
     });
   });
