@@ -15,7 +15,13 @@ export const RECORDED_ROWS = 12;
 
 export const nameOf = ({ stage, data, params }: Case) => `${stage} on ${data} with ${JSON.stringify(params)}`;
 
-function cases(stage: string, data: Case["data"], common: object, variants: object[] = [{}], tolerance = 1e-9): Case[] {
+export function cases(
+  stage: string,
+  data: Case["data"],
+  common: object,
+  variants: object[] = [{}],
+  tolerance = 1e-9,
+): Case[] {
   return variants.map((variant) => ({ stage, data, params: { ...common, ...variant }, tolerance }));
 }
 
@@ -61,7 +67,6 @@ export const EXACT_CASES: Case[] = [
     { maxDepth: 0 },
   ]),
   ...cases("decisionTreeRegressor", "table", { labelCol: "amount", minInstancesPerNode: 8 }, [{}, { maxBins: 1000 }]),
-  ...cases("gbtClassifier", "table", { maxIter: 7, maxDepth: 2, minInstancesPerNode: 8 }),
   ...cases("gbtRegressor", "table", { labelCol: "amount", maxIter: 12, maxDepth: 2, stepSize: 0.3 }),
   ...cases("nGram", "records", from("words"), [{}, { n: 3 }]),
   ...cases("stopWordsRemover", "records", from("words"), [{}, { stopWords: ["volley", "spark"], caseSensitive: true }]),

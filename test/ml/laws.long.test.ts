@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import { loadModel, modelFromJSON } from "volley/ml";
-import { type Case, EXACT_CASES, QUALITY_CASES } from "./cases.ts";
+import { type Case, cases, EXACT_CASES, QUALITY_CASES } from "./cases.ts";
 import { DATA } from "./data.ts";
 import { create, differences, errorWith, type Row, toSparse, useContext } from "./kit.ts";
 
@@ -14,7 +14,10 @@ const directory = mkdtempSync(join(tmpdir(), "volley-ml-"));
 afterAll(() => rmSync(directory, { recursive: true }));
 
 const firstOfEachStage = (cases: Case[]) => [...new Map(cases.toReversed().map((it) => [it.stage, it])).values()];
-const DETERMINISTIC = firstOfEachStage(EXACT_CASES);
+const DETERMINISTIC = firstOfEachStage([
+  ...EXACT_CASES,
+  ...cases("gbtClassifier", "table", { maxIter: 7, maxDepth: 2, minInstancesPerNode: 8 }),
+]);
 /** ALS has no function, and has its own tests. */
 const RANDOMIZED = QUALITY_CASES.map(([stage]) => stage).filter(({ stage }) => stage !== "als");
 

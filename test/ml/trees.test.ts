@@ -120,3 +120,13 @@ it.each<[string, Row]>([
   const outputs = ({ prediction, probability = [] }: Row) => [prediction, probability];
   expect(differences(wide.map(model.toFunction()).map(outputs), rows.map(expected).map(outputs), 1e-9)).toEqual([]);
 });
+
+it("boosts two classes from the base rate, with Newton steps", async () => {
+  // One row in 10 is positive, and all of those are among the half whose feature is 1.
+  const rows = Array.from({ length: 100 }, (_, i) => ({ features: [i % 2], label: Number(i % 10 === 1) }));
+  const predict = (await gbtClassifier({ maxIter: 1, stepSize: 0.5 }).fit(rddOf(rows))).toFunction();
+  for (const [feature, rate] of [0, 0.2].entries()) {
+    const logOdds = Math.log(0.1 / 0.9) + (0.5 * (rate - 0.1)) / (0.1 * 0.9);
+    expect(predict({ features: [feature] }).probability[1]).toBeCloseTo(1 / (1 + Math.exp(-logOdds)), 9);
+  }
+});

@@ -41,7 +41,7 @@ export interface GbtParams<
 > extends TreeParams<Features, Label, Prediction, "variance", Weight> {
   /** The largest number of iterations. Each adds a tree, or with more than two classes one for each. Default: 20. */
   readonly maxIter?: number | undefined;
-  /** The weight of a tree. As in Spark, the first has the weight 1, unless there are more than two classes. Default: 0.1. */
+  /** The weight of a tree. In regression, the first has the weight 1, as in Spark. Default: 0.1. */
   readonly stepSize?: number | undefined;
   /** The share of the rows that each tree is fitted to, drawn without replacement. Default: 1. */
   readonly subsamplingRate?: number | undefined;
@@ -85,8 +85,8 @@ type Data = z.output<z.ZodObject<typeof DATA>>;
 const MIN_REFERENCE_LOSS = 0.01;
 
 /**
- * Gradient-boosted trees for classification. Features may be NaN, for missing values. Two classes are boosted as in
- * Spark, and more with Newton steps on the softmax loss. The loss is twice the mean log loss.
+ * Gradient-boosted trees for classification. Features may be NaN, for missing values. Training starts from the
+ * share of each class, and takes Newton steps. The loss is twice the mean log loss.
  *
  * @example const model = await gbtClassifier({ labelCol: "churned", maxIter: 50, maxDepth: 3 }).fit(rows)
  * @see Spark's GBTClassifier
@@ -154,7 +154,9 @@ async function boost(
     indicator === undefined ? undefined : await prepareValidation(run, side(1), treeColumns(columns), dataset, binning);
 
   const loss = maxClasses === undefined ? "squared" : isMulticlass ? "softmax" : "logistic";
-  const intercepts = isMulticlass ? dataset.classCounts.map((ofClass) => Math.log(ofClass / dataset.weight)) : [0];
+  const intercepts = isMulticlass
+    ? dataset.classCounts.map((ofClass) => Math.log(ofClass / dataset.weight))
+    : [loss === "squared" ? 0 : baseMargin(dataset)];
   let ensemble: Boosting = { loss, intercepts, trees: [], weights: [], zeroBins: binned.zeroBins };
   const grown: GrownTree[] = [];
   const validationLosses: number[] = [];
@@ -169,7 +171,7 @@ async function boost(
         ...settings,
         treeIds: intercepts.map((_, k) => grown.length + k),
         numClasses: 0,
-        isWeighted: isMulticlass || settings.weightCol !== undefined,
+        isWeighted: loss !== "squared" || settings.weightCol !== undefined,
         center: iteration === 1 && loss === "squared" ? regressionCenter(dataset.label) : 0,
         featuresPerNode: dataset.size,
         sampling: { seed: settings.seed, rate: settings.subsamplingRate, withReplacement: false },
@@ -177,7 +179,7 @@ async function boost(
       },
     );
     grown.push(...added);
-    const weights = added.map(() => (iteration === 1 && !isMulticlass ? 1 : settings.stepSize));
+    const weights = added.map(() => (iteration === 1 && loss === "squared" ? 1 : settings.stepSize));
     ensemble = { ...ensemble, trees: grown.map(({ tree }) => tree), weights: [...ensemble.weights, ...weights] };
 
     const validationLoss = await validation?.meanLoss(ensemble);
@@ -197,6 +199,12 @@ async function boost(
   const kept = grown.slice(0, best.iteration * intercepts.length);
   const treeWeights = ensemble.weights.slice(0, kept.length);
   return { ...settings, ...toEnsemble(kept, dataset, binning, () => 1), treeWeights, intercepts, validationLosses };
+}
+
+/** Returns half the log odds of class 1. It stays finite if all rows have the same class. */
+function baseMargin({ classCounts: [zeros = 0, ones = 0], weight }: Dataset): number {
+  const floor = weight * Number.EPSILON;
+  return Math.log(Math.max(ones, floor) / Math.max(zeros, floor)) / 2;
 }
 
 function isOnSide({ indicator, wanted }: { indicator: string; wanted: number }, row: unknown): boolean {

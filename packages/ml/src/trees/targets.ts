@@ -1,15 +1,15 @@
 /** The values that trees are fitted to: labels, or in boosting the steps that reduce the loss. */
 
 import { addInto } from "../data/vector.js";
-import { softmax, softplus } from "../math/functions.js";
+import { sigmoid, softmax, softplus } from "../math/functions.js";
 import type { Aggregator, Consumer } from "../tasks/kernel.js";
 import type { BinnedBlock } from "./binning.js";
 import { leafOfRow, type Tree } from "./tree.js";
 
 /** An ensemble whose predictions, the margins, are weighted sums of trees. The trees add to each margin in turn. */
 export interface Boosting {
-  readonly loss: keyof typeof SPARK_LOSSES | "softmax";
-  /** The margins before the first tree: one for each class with "softmax", and otherwise a single 0. */
+  readonly loss: keyof typeof LOSSES | "softmax";
+  /** The margins before the first tree: one for each class with "softmax", and otherwise a single one. */
   readonly intercepts: readonly number[];
   /** The trees that the `margins` of the blocks do not include yet. Their thresholds are bins. */
   readonly trees: readonly Tree[];
@@ -23,18 +23,10 @@ export interface Targets {
   readonly weights: Float64Array;
 }
 
-/** Trees are fitted to the negative gradients of these losses. The logistic one treats the classes as -1 and 1. */
-const SPARK_LOSSES = {
-  squared: {
-    first: (label: number) => label,
-    value: (label: number, margin: number) => (label - margin) ** 2,
-    descent: (label: number, margin: number) => 2 * (label - margin),
-  },
-  logistic: {
-    first: (label: number) => 2 * label - 1,
-    value: (label: number, margin: number) => 2 * softplus(-2 * (2 * label - 1) * margin),
-    descent: (label: number, margin: number) => (8 * label - 4) / (1 + Math.exp((4 * label - 2) * margin)),
-  },
+/** The margin of the logistic loss is half the log odds. */
+const LOSSES = {
+  squared: (label: number, margin: number) => (label - margin) ** 2,
+  logistic: (label: number, margin: number) => 2 * softplus(-2 * (2 * label - 1) * margin),
 };
 
 /** The Newton step of a row whose class is thought unlikely is huge. Its curvature is raised to limit the step to this. */
@@ -47,10 +39,10 @@ export function targetsOf(block: BinnedBlock, boosting: Boosting | undefined): T
   if (boosting === undefined) return [{ targets: labels, weights }];
   const margins = marginsOf(block, boosting);
   if (boosting.loss === "softmax") return newtonSteps(block, margins, boosting.intercepts.length);
-  const { first, descent } = SPARK_LOSSES[boosting.loss];
+  if (boosting.loss === "logistic") return [binaryNewtonSteps(block, margins)];
   const isFirst = boosting.trees.length === 0 && block.margins.length === 0;
   for (let row = 0; row < margins.length; row++)
-    margins[row] = isFirst ? first(labels[row]!) : descent(labels[row]!, margins[row]!);
+    margins[row] = isFirst ? labels[row]! : 2 * (labels[row]! - margins[row]!);
   return [{ targets: margins, weights }];
 }
 
@@ -77,6 +69,19 @@ function newtonSteps({ rowCount, labels, weights }: BinnedBlock, margins: Float6
     }
   }
   return steps;
+}
+
+/** Like `newtonSteps`, for two classes. The targets replace the margins. */
+function binaryNewtonSteps({ rowCount, labels, weights }: BinnedBlock, margins: Float64Array): Targets {
+  const curvatures = new Float64Array(rowCount);
+  for (let row = 0; row < rowCount; row++) {
+    const probability = sigmoid(2 * margins[row]!);
+    const descent = labels[row]! - probability;
+    const curvature = Math.max(probability * (1 - probability), Math.abs(descent) / MAX_NEWTON_STEP, MIN_CURVATURE);
+    margins[row] = descent / curvature / 2;
+    curvatures[row] = weights[row]! * curvature;
+  }
+  return { targets: margins, weights: curvatures };
 }
 
 function marginsOf(block: BinnedBlock, { intercepts, trees, weights, zeroBins }: Boosting): Float64Array {
@@ -108,7 +113,7 @@ export const boostingLoss: Aggregator<Boosting, BinnedBlock, Float64Array> = {
     const margins = marginsOf(block, boosting);
     const lossOf = (label: number, row: number) => {
       if (loss === "logistic" && label > 1) return -2 * Math.log(MIN_PROBABILITY);
-      if (loss !== "softmax") return SPARK_LOSSES[loss].value(label, margins[row]!);
+      if (loss !== "softmax") return LOSSES[loss](label, margins[row]!);
       const probabilities = softmax(intercepts.map((_, k) => margins[row * intercepts.length + k]!));
       return -2 * Math.log(Math.max(probabilities[label] ?? 0, MIN_PROBABILITY));
     };
