@@ -91,6 +91,7 @@ export {
   type RandomProjectionParams,
   type SimilarPair,
 } from "./similarity/lsh.js";
+export { type NearestNeighborsParams, nearestNeighborsJoin } from "./similarity/nearest-neighbors-join.js";
 export { correlation } from "./statistics/correlation.js";
 export { summarize } from "./statistics/summarize.js";
 export type { Summary } from "./tasks/moments.js";

@@ -14,7 +14,7 @@ export interface SparseVector {
 export type Vector = Float64Array | readonly number[] | SparseVector;
 
 /** What a vector column may hold. 64-bit integers, as read from Parquet, are converted to the nearest numbers. */
-export type VectorLike = Vector | readonly (number | bigint)[] | BigInt64Array | BigUint64Array;
+export type VectorLike = Vector | Float32Array | readonly (number | bigint)[] | BigInt64Array | BigUint64Array;
 
 export function isSparse(vector: Vector): vector is SparseVector {
   return "indices" in vector;
