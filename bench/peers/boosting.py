@@ -1,10 +1,13 @@
-"""The scikit-learn side of bench/boosting.ts. It writes the rows to a file, and prints the held-out AUC."""
+"""The peers of bench/boosting.ts. Writes the rows to a file, and prints the held-out AUC and CPU time of each peer."""
 
+import json
 import sys
+import time
 from importlib.util import find_spec
 from pathlib import Path
 
 import pandas as pd
+from lightgbm import LGBMClassifier
 from sklearn.ensemble import HistGradientBoostingClassifier
 from sklearn.metrics import roc_auc_score
 
@@ -20,6 +23,14 @@ is_late = flights.dep_delay > 60
 held_out = flights.index % 5 == 0
 pd.concat([pd.Series(held_out * 1), is_late * 1, features], axis=1).to_csv(path, header=False, index=False, na_rep="NaN")
 
-model = HistGradientBoostingClassifier(max_iter=trees, categorical_features=[0, 1, 2], early_stopping=False, random_state=0)
-model.fit(features[~held_out], is_late[~held_out])
-print(roc_auc_score(is_late[held_out], model.predict_proba(features[held_out])[:, 1]))
+
+def measure(model, **options):
+    start = time.process_time()
+    model.fit(features[~held_out], is_late[~held_out], **options)
+    seconds = time.process_time() - start
+    return {"auc": roc_auc_score(is_late[held_out], model.predict_proba(features[held_out])[:, 1]), "seconds": seconds}
+
+
+histogram = HistGradientBoostingClassifier(max_iter=trees, categorical_features=[0, 1, 2], early_stopping=False, random_state=0)
+light = LGBMClassifier(n_estimators=trees, n_jobs=1, verbose=-1)
+print(json.dumps({"scikit-learn": measure(histogram), "LightGBM": measure(light, categorical_feature=[0, 1, 2])}))

@@ -109,7 +109,7 @@ export type {
   TreeEnsembleRegressor,
   TreeParams,
 } from "./trees/ensemble.js";
-export { type GbtFields, type GbtParams, gbtClassifier, gbtRegressor } from "./trees/gradient-boosting.js";
+export { type GbtFields, type GbtParams, gbtClassifier, gbtRegressor } from "./boosting/gradient-boosting.js";
 export { type RandomForestParams, randomForestClassifier, randomForestRegressor } from "./trees/random-forest.js";
 export {
   type CrossValidatorModel,

@@ -1,34 +1,15 @@
 /** Runs nearest-center.wat on dense blocks. Each thread has one instance, whose memory holds the centers and a block. */
 
 import type { Block } from "../data/block.js";
+import { instantiate, memoryOf, type WasmExports } from "../math/wasm.js";
 import { MODULE_BASE64 } from "./nearest-center-module.js";
 
-interface Kernel {
-  readonly memory: { readonly buffer: ArrayBuffer; grow(pages: number): void };
+interface Kernel extends WasmExports {
   assign(...addresses: number[]): void;
 }
 
-/** TypeScript declares the WebAssembly global only for browsers. */
-declare const WebAssembly: {
-  Module: new (bytes: Uint8Array) => object;
-  Instance: new (module: object) => { readonly exports: Kernel };
-};
-
-const PAGE_BYTES = 1 << 16;
-/** The memory never shrinks, and no budget accounts for it. */
-const MEMORY_BYTES_MAX = 32 << 20;
-
 let kernel: Kernel | null | undefined;
 let loadedCenters: WeakRef<object> | undefined;
-
-function instantiate(): Kernel | null {
-  try {
-    return new WebAssembly.Instance(new WebAssembly.Module(Buffer.from(MODULE_BASE64, "base64"))).exports;
-  } catch {
-    // The processor lacks SIMD, or the address space is limited. The caller's loop gives the same results.
-    return null;
-  }
-}
 
 /**
  * Returns the nearest center of each row and the squared distance to it, which are valid until the next call. Returns
@@ -43,11 +24,9 @@ export function nearestBySimd(
   const costsAt = rowsAt + values.byteLength;
   const nearestAt = costsAt + 8 * rowCount;
   const end = nearestAt + 4 * rowCount;
-  if (kernel === undefined) kernel = instantiate();
-  if (kernel === null || values.length === 0 || end > MEMORY_BYTES_MAX) return undefined;
-  const { memory } = kernel;
-  if (end > memory.buffer.byteLength) memory.grow(Math.ceil((end - memory.buffer.byteLength) / PAGE_BYTES));
-  const { buffer } = memory;
+  if (kernel === undefined) kernel = instantiate<Kernel>(MODULE_BASE64);
+  const buffer = values.length === 0 ? undefined : memoryOf(kernel, end);
+  if (kernel === null || buffer === undefined) return undefined;
   if (loadedCenters?.deref() !== centers) {
     // The lanes that pad the last group are infinitely far away.
     const coordinates = new Float64Array(buffer, 0, coordinateCount).fill(Number.POSITIVE_INFINITY);

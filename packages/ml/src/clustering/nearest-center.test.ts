@@ -1,21 +1,10 @@
-import { readFileSync } from "node:fs";
 import fc from "fast-check";
 import { expect, it } from "vitest";
-import loadWabt from "wabt";
 import { BlockBuilder } from "../data/block.js";
 import { squaredDistance } from "../math/functions.js";
+import { createRandom } from "../math/random.js";
+import { forEachNearest } from "./nearest-center.js";
 import { nearestBySimd } from "./nearest-center-simd.js";
-
-it("the module is built from its source text", async () => {
-  const text = readFileSync(new URL("nearest-center.wat", import.meta.url), "utf8");
-  const module = (await loadWabt()).parseWat("nearest-center.wat", text, { simd: true });
-  module.validate();
-  const base64 = Buffer.from(module.toBinary({}).buffer).toString("base64");
-  const comment = "/** Generated from nearest-center.wat by `npm test -- nearest-center -u`. */";
-  await expect(`${comment}\nexport const MODULE_BASE64 =\n  "${base64}";\n`).toMatchFileSnapshot(
-    "nearest-center-module.ts",
-  );
-});
 
 it("finds exactly the centers and distances of a plain loop", () => {
   const coordinate = fc.oneof(fc.integer({ min: -1, max: 1 }), fc.double({ min: -1e6, max: 1e6, noNaN: true }));
@@ -36,4 +25,18 @@ it("finds exactly the centers and distances of a plain loop", () => {
     }),
     { seed: 6, numRuns: 200 },
   );
+});
+
+it.each([0, 1e9])("finds exactly the nearest of many long centers, with the offset %d", (offset) => {
+  const random = createRandom(offset);
+  // Few distinct values make ties, and the tiny ones make differences that float32 cannot represent.
+  const point = () => Array.from({ length: 33 }, () => offset + Math.round(random()) + 1e-7 * Math.round(random()));
+  const [rows, centers] = [Array.from({ length: 270 }, point), Array.from({ length: 261 }, point)];
+  const builder = new BlockBuilder();
+  for (const row of rows) builder.add(row, 0, 1);
+  const found: number[][] = [];
+  const typed = centers.map((center) => Float64Array.from(center));
+  forEachNearest(builder.build(0, 0), typed, (_, center, cost) => found.push([center, cost]));
+  const distances = rows.map((row) => centers.map((center) => squaredDistance(row, center)));
+  expect(found).toEqual(distances.map((all) => [all.indexOf(Math.min(...all)), Math.min(...all)]));
 });

@@ -3,14 +3,19 @@
 import { addRow, type Block, isDense } from "../data/block.js";
 import { addInto } from "../data/vector.js";
 import { innerProduct } from "../math/functions.js";
+import { forEachCandidate, meanOf, packTile, rowsPerTile, squaredDistanceAt, type Tile } from "../math/tile-product.js";
 import type { Aggregator } from "../tasks/kernel.js";
 import { nearestBySimd } from "./nearest-center-simd.js";
 
 type Visitor = (row: number, center: number, cost: number) => void;
 
+/** With at least this many centers and features, ruling out centers in float32 is faster than measuring all of them. */
+const MIN_TILED_SIZE = 32;
+
 /** Calls `visit` with the nearest center of each row, and the squared distance to it. */
 export function forEachNearest(block: Block, centers: readonly Float64Array[], visit: Visitor): void {
-  const found = isDense(block) ? nearestBySimd(block, centers) : undefined;
+  const findNearest = Math.min(centers.length, block.size) >= MIN_TILED_SIZE ? nearestByTiles : nearestBySimd;
+  const found = isDense(block) ? findNearest(block, centers) : undefined;
   if (found !== undefined) {
     for (let row = 0; row < block.rowCount; row++) visit(row, found.nearest[row]!, found.costs[row]!);
     return;
@@ -25,6 +30,35 @@ export function forEachNearest(block: Block, centers: readonly Float64Array[], v
       if (distances[center]! < distances[nearest]!) nearest = center;
     visit(row, nearest, distances[nearest]!);
   }
+}
+
+const tiledCenters = new WeakMap<object, { readonly origin: Float64Array; readonly tiles: readonly Tile[] }>();
+
+function nearestByTiles({ values, rowCount, size }: Block, centers: readonly Float64Array[]) {
+  const step = rowsPerTile(size);
+  if (!tiledCenters.has(centers)) {
+    const all = new Float64Array(centers.length * size);
+    for (const [index, center] of centers.entries()) all.set(center, index * size);
+    const origin = meanOf(all, size);
+    const tiles = Array.from({ length: Math.ceil(centers.length / step) }, (_, index) =>
+      packTile(all.subarray(index * step * size, (index + 1) * step * size), origin),
+    );
+    tiledCenters.set(centers, { origin, tiles });
+  }
+  const { origin, tiles } = tiledCenters.get(centers)!;
+  const [nearest, costs] = [new Int32Array(rowCount), new Float64Array(rowCount).fill(Infinity)];
+  for (let first = 0; first < rowCount; first += step) {
+    const rows = packTile(values.subarray(first * size, (first + step) * size), origin);
+    for (const [index, tile] of tiles.entries()) {
+      forEachCandidate(rows, tile, costs.subarray(first), true, (i, j) => {
+        const cost = squaredDistanceAt(values, (first + i) * size, centers[index * step + j]!, 0, size);
+        if (cost >= costs[first + i]!) return;
+        costs[first + i] = cost;
+        nearest[first + i] = index * step + j;
+      });
+    }
+  }
+  return { nearest, costs };
 }
 
 /** The centers, padded with zeros to a multiple of four. */

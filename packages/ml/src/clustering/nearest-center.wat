@@ -1,7 +1,7 @@
 ;; Finds the nearest center of each dense row with 128-bit SIMD. Each lane holds one center, so every sum adds its terms
 ;; in the same order as a plain loop does, and the results are identical.
 ;;
-;; After a change, regenerate nearest-center-module.ts: npm test -- nearest-center -u
+;; After a change, regenerate nearest-center-module.ts: npm test -- math/wasm -u
 (module
   (memory (export "memory") 1)
 

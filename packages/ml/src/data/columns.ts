@@ -2,7 +2,7 @@
 
 import { VolleyError } from "volley";
 import { showValue } from "volley/extend";
-import { type SparseVector, sizeOf, type Vector } from "./vector.js";
+import { isSparse, scaleToUnitLength, type SparseVector, sizeOf, type Vector } from "./vector.js";
 
 export type Row = Record<string, unknown>;
 
@@ -144,6 +144,14 @@ export function readVector(row: unknown, column: string, size?: number, allowsMi
   }
   if (size !== undefined && sizeOf(vector) !== size) throw wrongSize(column, size, sizeOf(vector), row);
   return vector;
+}
+
+/** Returns the vector of length 1 in the same direction, for the cosine distance. */
+export function directionOf(vector: Vector, column: string, row: unknown): Vector {
+  const values = Float64Array.from(isSparse(vector) ? vector.values : vector);
+  if (!scaleToUnitLength(values))
+    throw columnError(column, "has a zero vector, which has no cosine distance", row, "drop such rows with filter");
+  return isSparse(vector) ? { ...vector, values } : values;
 }
 
 function isList(value: unknown): value is number[] {

@@ -80,6 +80,19 @@ export function multiplyElements(vector: Vector, factors: readonly number[]): Ve
   return { size: vector.size, indices, values };
 }
 
+/** Divides a vector by its length, in place. Returns false for a zero vector. */
+export function scaleToUnitLength(values: Float64Array): boolean {
+  // Dividing by the largest element first keeps the squares from overflowing.
+  let largest = 0;
+  for (let i = 0; i < values.length; i++) largest = Math.max(largest, Math.abs(values[i]!));
+  if (largest === 0) return false;
+  let squares = 0;
+  for (let i = 0; i < values.length; i++) squares += (values[i]! /= largest) * values[i]!;
+  const length = Math.sqrt(squares);
+  for (let i = 0; i < values.length; i++) values[i]! /= length;
+  return true;
+}
+
 /** Returns a sparse vector that counts how often each index occurs, or has 1 for each if `binary` is set. */
 export function countIndices(size: number, occurrences: readonly number[], binary: boolean): SparseVector {
   const counts = new Map<number, number>();

@@ -1,12 +1,13 @@
-/** An exact join of vectors. Both sides are cut into tiles, and every pair of tiles is compared on its own. */
+/** An exact join of vectors. Both sides are cut into tiles, and each task compares some of the queries with all items. */
 
-import { RDD, VolleyError } from "volley";
-import { estimateSize } from "volley/extend";
+import { RDD, TaskContext, VolleyError } from "volley";
+import { type Batch, mapBatchesAsync, replicate } from "volley/extend";
 import { z } from "zod";
-import { columnError, readVector, wrongSize } from "../data/columns.js";
-import { toArray, type VectorLike } from "../data/vector.js";
+import type { VectorLike } from "../data/vector.js";
+import { forEachCandidate, meanOf, packTile, squaredDistanceAt, type Tile } from "../math/tile-product.js";
 import { column, parseParams } from "../model/schemas.js";
-import { applyKernel, type Consumer, withArgs } from "../tasks/kernel.js";
+import { applyKernel, withArgs } from "../tasks/kernel.js";
+import { bytesOf, packRowTiles, type RowTile, requireSameSize, rowsOf, TileStore } from "./row-tiles.js";
 
 /** The parameters of `nearestNeighborsJoin`. Give `k`, `maxDistance` or both. */
 export interface NearestNeighborsParams<Input extends string> {
@@ -29,30 +30,28 @@ const PARAMS = {
 };
 type Settings = z.output<z.ZodObject<typeof PARAMS>>;
 
-/** A tile ends at either limit, which bounds the memory of a comparison and of its results. */
-const TILE_ROWS = 256;
-const TILE_BYTES = 4 << 20;
+/** The queries that a task holds, and the items that it keeps in memory, each take at most this part of its share. */
+const MEMORY_SHARE = 0.25;
+/** The estimated size of a `Neighbor`. */
+const NEIGHBOR_BYTES = 80;
 
-interface Tile {
-  readonly partition: number;
-  /** The position of the first row in its partition. */
-  readonly start: number;
-  readonly rows: readonly unknown[];
-  readonly size: number;
-  /** One vector after another. For the cosine, they have the length 1. */
-  readonly values: Float64Array;
+/** A tile of queries during the search. */
+interface Queries {
+  readonly tile: RowTile;
+  readonly packed: Tile;
+  /** For each query, the squared distance beyond which items are of no interest. */
+  readonly limits: Float64Array;
+  /** The nearest items of each query so far. With `k`, they are in ascending order of distance. */
+  readonly neighbors: Neighbor[][];
+  rows?: unknown[];
 }
 
 interface Neighbor {
-  readonly row: unknown;
-  readonly distance: number;
-  readonly partition: number;
-  readonly position: number;
-}
-
-interface Matches {
-  readonly query: unknown;
-  readonly neighbors: readonly Neighbor[];
+  readonly queries: Queries;
+  readonly query: number;
+  readonly itemTile: number;
+  readonly item: number;
+  readonly squared: number;
 }
 
 /**
@@ -77,89 +76,104 @@ export function nearestNeighborsJoin<
     throw new VolleyError("INVALID_ARGUMENT", `${NAME} takes two RDDs`);
   if (settings.k === undefined && settings.maxDistance === undefined)
     throw new VolleyError("INVALID_OPTION", `${NAME} needs k, maxDistance or both`);
-  // The product reads each partition many times. After a shuffle, that does not compute the embeddings again.
-  const tilesOf = (rows: RDD<unknown>) =>
-    applyKernel(NAME, rows, packTiles, settings).repartition(rows.context.defaultParallelism);
+  // Every task reads all items. After a shuffle, that does not compute the embeddings again.
+  const taskCount = queries.context.defaultParallelism;
+  const tilesOf = (rows: RDD<unknown>) => applyKernel(NAME, rows, packRowTiles, settings).repartition(taskCount);
   const left = tilesOf(queries as RDD<unknown>);
   const right = (items as unknown) === queries ? left : tilesOf(items as RDD<unknown>);
-  const matches = left.cartesian(right).flatMap(withArgs(compareTiles, settings));
-  const nearest = settings.k === undefined ? matches : matches.reduceByKey(withArgs(mergeMatches, settings.k));
-  return nearest.flatMap(toPairs) as never;
+  return mapBatchesAsync([left, replicate(right, taskCount)], withArgs(joinTiles, settings), { name: NAME }) as never;
 }
 
-function packTiles(
-  { inputCol, metric }: Settings,
-  emit: (tile: Tile) => void,
-  partition: number,
-): Consumer<unknown, Tile> {
-  let rows: unknown[] = [];
-  let vectors: number[][] = [];
-  let size: number | undefined;
-  let [start, bytes] = [0, 0];
-  const flush = () => {
-    if (size === undefined || rows.length === 0) return;
-    const values = new Float64Array(rows.length * size);
-    for (const [index, vector] of vectors.entries()) values.set(vector, index * size);
-    emit({ partition, start, rows, size, values });
-    [start, bytes, rows, vectors] = [start + rows.length, 0, [], []];
-  };
-  return {
-    add(row) {
-      const vector = toArray(readVector(row, inputCol, size));
-      size = vector.length;
-      const length = metric === "cosine" ? vector.reduce((total, value) => Math.hypot(total, value), 0) : 1;
-      if (length === 0)
-        throw columnError(
-          inputCol,
-          "has a zero vector, which has no cosine distance",
-          row,
-          "drop such rows with filter",
-        );
-      rows.push(row);
-      vectors.push(vector.map((value) => value / length));
-      bytes += estimateSize(row) + size * Float64Array.BYTES_PER_ELEMENT;
-      if (rows.length === TILE_ROWS || bytes >= TILE_BYTES) flush();
-    },
-    end: flush,
-  };
-}
-
-function compareTiles(settings: Settings, [queries, items]: readonly [Tile, Tile]): [string, Matches][] {
-  const { inputCol, metric, k, maxDistance = Infinity } = settings;
-  const { size, partition } = items;
-  if (queries.size !== size) throw wrongSize(inputCol, queries.size, size, items.rows[0]);
-  return queries.rows.flatMap((query, index): [string, Matches][] => {
-    const found: Neighbor[] = [];
-    for (const [item, row] of items.rows.entries()) {
-      // Unlike a dot product, differences give equal vectors the distance 0 exactly.
-      const squared = squaredDistance(queries.values, index * size, items.values, item * size, size);
-      const distance = metric === "cosine" ? Math.min(2, squared / 2) : Math.sqrt(squared);
-      if (distance <= maxDistance) found.push({ row, distance, partition, position: items.start + item });
+/** Takes as many queries at a time as fit in memory, and passes over the items for each such group. */
+async function* joinTiles(
+  settings: Settings,
+  queryBatches: AsyncIterable<Batch<RowTile>>,
+  itemBatches: AsyncIterable<Batch<RowTile>>,
+): AsyncGenerator<object> {
+  const { memory } = TaskContext.get()!;
+  const maxBytes = Math.floor(MEMORY_SHARE * memory.slotShare);
+  let items: TileStore | undefined;
+  const group: RowTile[] = [];
+  let groupBytes = 0;
+  for await (const batch of queryBatches) {
+    items ??= await TileStore.of(itemBatches, maxBytes);
+    for (const tile of batch.rows()) {
+      // Deserialized rows are larger than their bytes, and the vectors get a copy in float32.
+      const bytes = 2 * bytesOf(tile) + tile.count * Math.min(settings.k ?? 0, items.rowCount) * NEIGHBOR_BYTES;
+      group.push(tile);
+      const isReserved = groupBytes + bytes <= maxBytes && memory.reserve(bytes);
+      if (isReserved) groupBytes += bytes;
+      else {
+        yield* search(group.splice(0), items, settings);
+        memory.release(groupBytes);
+        groupBytes = 0;
+      }
     }
-    const neighbors = k === undefined ? found : nearestOf(found, k);
-    return found.length === 0 ? [] : [[`${queries.partition} ${queries.start + index}`, { query, neighbors }]];
+  }
+  if (group.length > 0) yield* search(group, items!, settings);
+}
+
+function* search(tiles: readonly RowTile[], items: TileStore, settings: Settings): Generator<object> {
+  const { inputCol, metric, k, maxDistance = Infinity } = settings;
+  const { signal } = TaskContext.get()!;
+  const first = tiles[0]!;
+  for (const tile of tiles) requireSameSize(first, tile, inputCol);
+  const origin = meanOf(first.values, first.size);
+  // The margin covers rounding. Each pair is checked against `maxDistance` itself.
+  const limit = (metric === "cosine" ? 2 * maxDistance : maxDistance ** 2) * (1 + 1e-9);
+  const group = tiles.map(
+    (tile): Queries => ({
+      tile,
+      packed: packTile(tile.values, origin),
+      limits: new Float64Array(tile.count).fill(limit),
+      neighbors: Array.from({ length: tile.count }, () => []),
+    }),
+  );
+  for (let itemTile = 0; itemTile < items.tileCount; itemTile++) {
+    const tile = items.get(itemTile);
+    requireSameSize(first, tile, inputCol);
+    const packed = packTile(tile.values, origin);
+    let rows: unknown[] | undefined;
+    for (const queries of group) {
+      signal.throwIfAborted();
+      compare(queries, tile, packed, itemTile, settings);
+      if (k !== undefined) continue;
+      for (const ofQuery of queries.neighbors)
+        while (ofQuery.length > 0) yield toPair(ofQuery.pop()!, (rows ??= rowsOf(tile)), settings);
+    }
+  }
+  // The rows of the items that were found are read in a second pass, so that only one tile of them is held at a time.
+  const found = group.flatMap(({ neighbors }) => neighbors.flat()).sort((a, b) => a.itemTile - b.itemTile);
+  let rows: unknown[] = [];
+  for (const [index, neighbor] of found.entries()) {
+    if (neighbor.itemTile !== found[index - 1]?.itemTile) rows = rowsOf(items.get(neighbor.itemTile));
+    yield toPair(neighbor, rows, settings);
+  }
+}
+
+/** Adds the items of a tile to the neighbors of the queries. Items arrive in order, so the earlier one wins a tie. */
+function compare(queries: Queries, { values, size }: RowTile, packed: Tile, itemTile: number, settings: Settings): void {
+  const { k, maxDistance = Infinity } = settings;
+  const { limits } = queries;
+  forEachCandidate(queries.packed, packed, limits, k === 1, (query, item) => {
+    const squared = squaredDistanceAt(queries.tile.values, query * size, values, item * size, size);
+    if (squared > limits[query]! || distanceOf(squared, settings) > maxDistance) return;
+    const neighbors = queries.neighbors[query]!;
+    let position = neighbors.length;
+    if (k !== undefined) while (position > 0 && neighbors[position - 1]!.squared > squared) position--;
+    neighbors.splice(position, 0, { queries, query, itemTile, item, squared });
+    if (k === undefined || neighbors.length < k) return;
+    neighbors.length = k;
+    limits[query] = neighbors[k - 1]!.squared;
   });
 }
 
-function squaredDistance(a: Float64Array, aStart: number, b: Float64Array, bStart: number, size: number): number {
-  let sum = 0;
-  for (let at = 0; at < size; at++) {
-    const difference = a[aStart + at]! - b[bStart + at]!;
-    sum += difference * difference;
-  }
-  return sum;
+/** The cosine distance of unit vectors is half of their squared distance, which is exactly 0 if they are equal. */
+function distanceOf(squared: number, { metric }: Settings): number {
+  return metric === "cosine" ? Math.min(2, squared / 2) : Math.sqrt(squared);
 }
 
-function nearestOf(neighbors: Neighbor[], k: number): Neighbor[] {
-  return neighbors
-    .sort((a, b) => a.distance - b.distance || a.partition - b.partition || a.position - b.position)
-    .slice(0, k);
-}
-
-function mergeMatches(k: number, a: Matches, b: Matches): Matches {
-  return { query: a.query, neighbors: nearestOf([...a.neighbors, ...b.neighbors], k) };
-}
-
-function toPairs([, { query, neighbors }]: readonly [string, Matches]): object[] {
-  return neighbors.map(({ row, distance }) => ({ datasetA: query, datasetB: row, distCol: distance }));
+function toPair({ queries, query, item, squared }: Neighbor, itemRows: readonly unknown[], settings: Settings): object {
+  queries.rows ??= rowsOf(queries.tile);
+  return { datasetA: queries.rows[query], datasetB: itemRows[item], distCol: distanceOf(squared, settings) };
 }

@@ -2,7 +2,7 @@
 
 import type { RDD } from "volley";
 import { type Block, BlockBuilder, selectFeatures } from "../data/block.js";
-import { columnError, readIndex, readTarget, readVector, readWeight, wrongSize } from "../data/columns.js";
+import { columnError, directionOf, readIndex, readTarget, readVector, readWeight, wrongSize } from "../data/columns.js";
 import { lowerBound, sizeOf, type Vector } from "../data/vector.js";
 import {
   addBlock,
@@ -26,6 +26,8 @@ export interface DatasetColumns {
   readonly maxClasses?: number | undefined;
   /** Whether features may be NaN. */
   readonly allowsMissing?: boolean | undefined;
+  /** Whether vectors are scaled to the length 1. A zero vector is then an error. */
+  readonly isNormalized?: boolean | undefined;
   /** Task code that throws if the learner cannot use a row's features. */
   readonly checkFeatures?: ((features: Vector, row: unknown) => void) | undefined;
 }
@@ -173,7 +175,7 @@ function packRows(columns: DatasetColumns, emit: (block: Block) => void, partiti
       columns.checkFeatures?.(vector, row);
       const label = readLabel(row, columns);
       const weight = readWeight(row, columns.weightCol);
-      if (weight > 0) builder.add(vector, label, weight);
+      if (weight > 0) builder.add(columns.isNormalized ? directionOf(vector, columns.featuresCol, row) : vector, label, weight);
       if (builder.isFull) flush();
     },
     end: flush,

@@ -15,8 +15,6 @@ import type { FitRun } from "../tasks/run.js";
  */
 export interface BinnedBlock extends BlockLayout {
   readonly bins: Uint8Array | Uint16Array;
-  /** In boosting, the sums of some of the trees, row after row. Empty while there are none. */
-  readonly margins: Float64Array;
 }
 
 export interface Binning {
@@ -83,7 +81,7 @@ function binValues({ thresholds, binCounts }: Binning, emit: (block: BinnedBlock
         // Validation rows can have categories that the training rows lack.
         bins[position] = Number.isNaN(value) || bin >= binCounts[feature]! ? MISSING_BIN : bin;
       });
-      emit({ ...layout, bins, margins: new Float64Array(0) });
+      emit({ ...layout, bins });
     },
   };
 }

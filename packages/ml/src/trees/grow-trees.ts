@@ -15,7 +15,6 @@ import {
   type TreeRequest,
 } from "./histograms.js";
 import { findBestSplit, type SplitRules } from "./split-search.js";
-import type { Boosting } from "./targets.js";
 
 export interface Growth extends SplitRules {
   /** The numbers of the trees in their ensemble. */
@@ -28,7 +27,6 @@ export interface Growth extends SplitRules {
   /** How many features each node draws as candidates. */
   readonly featuresPerNode: number;
   readonly sampling: Sampling;
-  readonly boosting?: Boosting;
   /** Receives the mean impurity of the leaves after each level. */
   readonly onLevel?: (level: number, impurity: number) => Promise<void>;
 }
@@ -92,7 +90,7 @@ function* groupByMemory(
 
 /** Runs one job for the histograms of some nodes, splits them, and returns the children that may split again. */
 async function splitNodes(run: FitRun, data: BinnedDataset, growth: Growth, group: Candidate[]): Promise<OpenNode[]> {
-  const { numClasses, isWeighted, center, sampling, boosting } = growth;
+  const { numClasses, isWeighted, center, sampling } = growth;
   const { blocks, zeroBins } = data;
   const layouts = group.map(({ layout }) => layout);
   const starts = new Int32Array(group.length);
@@ -106,7 +104,6 @@ async function splitNodes(run: FitRun, data: BinnedDataset, growth: Growth, grou
     center,
     zeroBins,
     sampling,
-    boosting,
   };
   const sums = await aggregate(run, blocks, histogramSums, request);
 

@@ -9,7 +9,6 @@ import { addInto, lowerBound } from "../data/vector.js";
 import { createRandom, poissonSampler } from "../math/random.js";
 import type { Aggregator } from "../tasks/kernel.js";
 import type { BinnedBlock } from "./binning.js";
-import { type Boosting, type Targets, targetsOf } from "./targets.js";
 import { leafOfRow, type Tree } from "./tree.js";
 
 /** The layout of a node's histogram, which starts with the totals. Nodes with the same features share one. */
@@ -49,7 +48,6 @@ export interface HistogramRequest {
   readonly center: number;
   readonly zeroBins: Int32Array;
   readonly sampling: Sampling;
-  readonly boosting: Boosting | undefined;
 }
 
 export function statisticsWidth(numClasses: number): number {
@@ -70,8 +68,7 @@ export function layOutHistogram(features: Int32Array, binCounts: Int32Array, wid
 export const histogramSums: Aggregator<HistogramRequest, BinnedBlock, Float64Array> = {
   zero: ({ starts, layouts }) => new Float64Array(starts.at(-1)! + layouts.at(-1)!.length),
   add(sums, block, request) {
-    const targets = targetsOf(block, request.boosting);
-    for (const tree of request.trees) addRowsOfTree(sums, block, targets[tree.id % targets.length]!, tree, request);
+    for (const tree of request.trees) addRowsOfTree(sums, block, tree, request);
   },
   merge: addInto,
 };
@@ -79,10 +76,10 @@ export const histogramSums: Aggregator<HistogramRequest, BinnedBlock, Float64Arr
 function addRowsOfTree(
   sums: Float64Array,
   block: BinnedBlock,
-  { targets, weights }: Targets,
   { id, tree, histogramOfNode }: TreeRequest,
   { layouts, starts, numClasses, isWeighted, center, zeroBins, sampling }: HistogramRequest,
 ): void {
+  const { labels: targets, weights } = block;
   const width = statisticsWidth(numClasses) + Number(isWeighted);
   const drawCopies = rowSampler(sampling, id, block);
   const findBins = isDense(block) ? findDenseBins : findSparseBins;
@@ -140,7 +137,7 @@ function findSparseBins(
 }
 
 /** How often each row is in a tree's sample is drawn again in each pass. The same keys yield the same sample. */
-function rowSampler({ seed, rate, withReplacement }: Sampling, treeId: number, block: BinnedBlock): () => number {
+export function rowSampler({ seed, rate, withReplacement }: Sampling, treeId: number, block: BinnedBlock): () => number {
   if (rate === 1 && !withReplacement) return () => 1;
   const random = createRandom(seed, "rows", treeId, block.partition, block.firstRow);
   return withReplacement ? poissonSampler(random, rate) : () => Number(random() < rate);

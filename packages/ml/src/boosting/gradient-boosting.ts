@@ -8,14 +8,13 @@ import { createStage } from "../model/model.js";
 import { column, numbers, parseParams } from "../model/schemas.js";
 import type { Learner } from "../model/types.js";
 import { cacheDataset, type Dataset, type DatasetColumns, restrictBlocks } from "../tasks/dataset.js";
-import { withArgs } from "../tasks/kernel.js";
+import { applyKernel, type Consumer, increment, withArgs } from "../tasks/kernel.js";
 import type { FitRun } from "../tasks/run.js";
-import { type Binning, binBlocks } from "./binning.js";
+import { type BinnedBlock, type Binning, binBlocks } from "../trees/binning.js";
 import {
   ENSEMBLE_DATA,
   hasWellFormedTrees,
   REGRESSION_TREE_PARAMS,
-  regressionCenter,
   subsamplingRate,
   type TreeEnsembleClassifier,
   type TreeEnsembleRegressor,
@@ -23,13 +22,13 @@ import {
   toEnsemble,
   treeClassifierStep,
   treeRegressorStep,
-} from "./ensemble.js";
-import { growTrees } from "./grow-trees.js";
-import type { GrownTree } from "./growing-tree.js";
-import { MarginCache } from "./margin-cache.js";
-import type { Boosting } from "./targets.js";
-import { predictWithTree } from "./tree.js";
-import { prepareRows, treeColumns } from "./tree-input.js";
+} from "../trees/ensemble.js";
+import type { GrownTree } from "../trees/growing-tree.js";
+import { LEAF, predictWithTree, type Tree } from "../trees/tree.js";
+import { prepareRows, treeColumns } from "../trees/tree-input.js";
+import { LOSSES } from "./losses.js";
+import { type BoostedTree, histogramOffsets, type InputBlock } from "./plan.js";
+import { train } from "./train.js";
 
 /** The parameters of gradient-boosted trees. Even for classification, each tree is a regression tree. */
 export interface GbtParams<
@@ -39,10 +38,18 @@ export interface GbtParams<
   Weight extends string = never,
   Validation extends string = never,
 > extends TreeParams<Features, Label, Prediction, "variance", Weight> {
-  /** The largest number of iterations. Each adds a tree, or with more than two classes one for each. Default: 20. */
+  /** The largest number of iterations. Each adds a tree, or with more than two classes one for each. Default: 100. */
   readonly maxIter?: number | undefined;
-  /** The weight of a tree. In regression, the first has the weight 1, as in Spark. Default: 0.1. */
+  /** The weight of each tree, also known as the learning rate. Default: 0.1. */
   readonly stepSize?: number | undefined;
+  /** The largest number of leaves of a tree. The best splits come first. Default: 31, or no limit if `maxDepth` is given. */
+  readonly maxLeaves?: number | undefined;
+  /** The largest number of splits on a path from the root, at most 30. Default: 30. */
+  readonly maxDepth?: number | undefined;
+  /** Each feature is cut into this many ranges. With no more distinct values, every split is tried. Default: 255. */
+  readonly maxBins?: number | undefined;
+  /** The smallest number of rows in each child of a split. Default: 20, or a twentieth of the rows if that is less. */
+  readonly minInstancesPerNode?: number | undefined;
   /** The share of the rows that each tree is fitted to, drawn without replacement. Default: 1. */
   readonly subsamplingRate?: number | undefined;
   /** A boolean column. Its true rows are not trained on, and decide when training stops. By default, it never stops early. */
@@ -63,7 +70,11 @@ export interface GbtFields {
 
 const PARAMS = {
   ...REGRESSION_TREE_PARAMS,
-  maxIter: z.int().min(1).default(20),
+  maxLeaves: z.int().min(2).optional(),
+  maxDepth: REGRESSION_TREE_PARAMS.maxDepth.unwrap().optional(),
+  maxBins: REGRESSION_TREE_PARAMS.maxBins.unwrap().default(255),
+  minInstancesPerNode: REGRESSION_TREE_PARAMS.minInstancesPerNode.unwrap().optional(),
+  maxIter: z.int().min(1).default(100),
   stepSize: z.number().gt(0).max(1).default(0.1),
   subsamplingRate,
   validationIndicatorCol: column.optional(),
@@ -81,15 +92,17 @@ const DATA = {
 type Settings = z.output<z.ZodObject<typeof PARAMS>>;
 type Data = z.output<z.ZodObject<typeof DATA>>;
 
-/** As in Spark, `validationTol` is a share of at least this loss. */
-const MIN_REFERENCE_LOSS = 0.01;
+/** The defaults of LightGBM and scikit-learn. */
+const DEFAULT_LEAVES = 31;
+const DEFAULT_ROWS_PER_LEAF = 20;
+const MAX_DEPTH = 30;
 
 /**
  * Gradient-boosted trees for classification. Features may be NaN, for missing values. Training starts from the
  * share of each class, and takes Newton steps. The loss is twice the mean log loss.
  *
  * @example const model = await gbtClassifier({ labelCol: "churned", maxIter: 50, maxDepth: 3 }).fit(rows)
- * @see Spark's GBTClassifier
+ * @see scikit-learn's HistGradientBoostingClassifier, and LightGBM
  */
 export function gbtClassifier<
   Features extends string = "features",
@@ -111,10 +124,10 @@ export function gbtClassifier<
 }
 
 /**
- * Gradient-boosted trees for regression. An iteration adds a tree, and the loss is the mean squared error.
+ * Gradient-boosted trees for regression. Training starts from the mean label, and the loss is the mean squared error.
  *
  * @example const model = await gbtRegressor({ labelCol: "price", maxIter: 50 }).fit(rows)
- * @see Spark's GBTRegressor
+ * @see scikit-learn's HistGradientBoostingRegressor, and LightGBM
  */
 export function gbtRegressor<
   Features extends string = "features",
@@ -141,70 +154,70 @@ async function boost(
   settings: Settings,
   maxClasses: number | undefined,
 ): Promise<Data> {
-  const { validationIndicatorCol: indicator, validationTol, patience } = settings;
+  const { validationIndicatorCol: indicator, maxDepth } = settings;
   const columns = { ...settings, maxClasses };
   const side = (wanted: number) =>
     indicator === undefined ? rows : rows.filter(withArgs(isOnSide, { indicator, wanted }));
   if (indicator !== undefined) await requireBothSides(run, indicator, [side(0), side(1)]);
   const { dataset, binned } = await prepareRows(run, side(0), columns);
-  const training = new MarginCache(run, binned.blocks);
-  const { blocks: _, ...binning } = binned;
-  const isMulticlass = dataset.classCounts.length > 2;
-  const validation =
-    indicator === undefined ? undefined : await prepareValidation(run, side(1), treeColumns(columns), dataset, binning);
-
-  const loss = maxClasses === undefined ? "squared" : isMulticlass ? "softmax" : "logistic";
-  const intercepts = isMulticlass
-    ? dataset.classCounts.map((ofClass) => Math.log(ofClass / dataset.weight))
-    : [loss === "squared" ? 0 : baseMargin(dataset)];
-  let ensemble: Boosting = { loss, intercepts, trees: [], weights: [], zeroBins: binned.zeroBins };
-  const grown: GrownTree[] = [];
-  const validationLosses: number[] = [];
-  let best = { iteration: 0, loss: Infinity };
-  for (let iteration = 1; iteration <= settings.maxIter && iteration - best.iteration <= patience; iteration++) {
-    await training.update(ensemble);
-    await validation?.update(ensemble);
-    const added = await growTrees(
-      run,
-      { ...binning, blocks: training.blocks },
-      {
-        ...settings,
-        treeIds: intercepts.map((_, k) => grown.length + k),
-        numClasses: 0,
-        isWeighted: loss !== "squared" || settings.weightCol !== undefined,
-        center: iteration === 1 && loss === "squared" ? regressionCenter(dataset.label) : 0,
-        featuresPerNode: dataset.size,
-        sampling: { seed: settings.seed, rate: settings.subsamplingRate, withReplacement: false },
-        boosting: training.pending(ensemble),
-      },
-    );
-    grown.push(...added);
-    const weights = added.map(() => (iteration === 1 && loss === "squared" ? 1 : settings.stepSize));
-    ensemble = { ...ensemble, trees: grown.map(({ tree }) => tree), weights: [...ensemble.weights, ...weights] };
-
-    const validationLoss = await validation?.meanLoss(ensemble);
-    if (validationLoss !== undefined) validationLosses.push(validationLoss);
-    if (
-      validationLoss === undefined ||
-      best.loss - validationLoss > validationTol * Math.max(validationLoss, MIN_REFERENCE_LOSS)
-    )
-      best = { iteration, loss: validationLoss ?? Infinity };
-    if (!run.isObserved) continue;
-    await run.report({
-      iteration,
-      loss: await training.meanLoss(ensemble),
-      ...(validationLoss === undefined ? {} : { validationLoss }),
-    });
+  const { blocks, ...binning } = binned;
+  let input = applyKernel(run.name, blocks, markBlocks, false);
+  if (indicator !== undefined) {
+    const validation = await prepareValidation(run, side(1), treeColumns(columns), dataset, binning);
+    input = input.union(applyKernel(run.name, validation, markBlocks, true));
   }
-  const kept = grown.slice(0, best.iteration * intercepts.length);
-  const treeWeights = ensemble.weights.slice(0, kept.length);
-  return { ...settings, ...toEnsemble(kept, dataset, binning, () => 1), treeWeights, intercepts, validationLosses };
+  const loss = maxClasses === undefined ? "squared" : dataset.classCounts.length > 2 ? "softmax" : "logistic";
+  const intercepts = LOSSES[loss].intercepts(dataset);
+  // With the usual minimum, a small table would get no splits at all.
+  const rowsPerLeaf = Math.max(1, Math.min(DEFAULT_ROWS_PER_LEAF, Math.floor(dataset.count / DEFAULT_ROWS_PER_LEAF)));
+  const { trees, validationLosses } = await train(run, input, {
+    ...settings,
+    loss,
+    intercepts,
+    maxLeaves: settings.maxLeaves ?? (maxDepth === undefined ? DEFAULT_LEAVES : 2 ** maxDepth),
+    maxDepth: maxDepth ?? MAX_DEPTH,
+    minInstancesPerNode: settings.minInstancesPerNode ?? rowsPerLeaf,
+    hasValidation: indicator !== undefined,
+    isObserved: run.isObserved,
+    offsets: histogramOffsets(binning.binCounts),
+    zeroBins: binning.zeroBins,
+    isCategorical: binning.thresholds.map((ofFeature) => ofFeature === null),
+  });
+  // As in Spark, the margin of a model for two classes is half the log odds.
+  const scale = loss === "logistic" ? 0.5 : 1;
+  const grown = trees.map((tree) => flatten(tree, scale));
+  return {
+    ...settings,
+    ...toEnsemble(grown, dataset, binning, () => 1),
+    treeWeights: trees.map(() => settings.stepSize),
+    intercepts: intercepts.map((intercept) => scale * intercept),
+    validationLosses,
+  };
 }
 
-/** Returns half the log odds of class 1. It stays finite if all rows have the same class. */
-function baseMargin({ classCounts: [zeros = 0, ones = 0], weight }: Dataset): number {
-  const floor = weight * Number.EPSILON;
-  return Math.log(Math.max(ones, floor) / Math.max(zeros, floor)) / 2;
+function markBlocks(isValidation: boolean, emit: (block: InputBlock) => void): Consumer<BinnedBlock> {
+  return { add: (block) => emit({ ...block, isValidation }) };
+}
+
+function flatten({ splits, values }: BoostedTree, scale: number): GrownTree {
+  const tree: Tree = {
+    feature: values.map(() => LEAF),
+    threshold: values.map(() => 0),
+    left: values.map(() => 0),
+    missing: values.map(() => 0),
+    categories: values.map(() => null),
+    value: values.map((value) => [scale * value]),
+  };
+  const importances = new Map<number, number>();
+  for (const [index, { node, rule, gain }] of splits.entries()) {
+    tree.feature[node] = rule.feature;
+    tree.threshold[node] = rule.bin;
+    tree.left[node] = 2 * index + 1;
+    tree.missing[node] = rule.missing;
+    tree.categories[node] = rule.categories;
+    increment(importances, rule.feature, gain);
+  }
+  return { tree, importances };
 }
 
 function isOnSide({ indicator, wanted }: { indicator: string; wanted: number }, row: unknown): boolean {
@@ -224,12 +237,12 @@ async function prepareValidation(
   columns: DatasetColumns,
   training: Dataset,
   binning: Binning,
-): Promise<MarginCache> {
+): Promise<RDD<BinnedBlock>> {
   const { blocks, size } = await cacheDataset(run, rows, columns);
   if (size !== training.fullSize) throw wrongSize(columns.featuresCol, training.fullSize, size);
   const binned = await binBlocks(run, restrictBlocks(run, blocks, training.featureIds), binning);
   await run.unpersist(blocks);
-  return new MarginCache(run, binned.blocks);
+  return binned.blocks;
 }
 
 function marginsOf({ trees, treeWeights, intercepts }: Data, features: Vector): number[] {

@@ -1,0 +1,118 @@
+/** The form in which `nearestNeighborsJoin` shuffles and stores rows: a few hundred at a time, next to their vectors. */
+
+import { mkdtempSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { TaskContext } from "volley";
+import { type Batch, deserialize, estimateSize, serialize, showValue } from "volley/extend";
+import { columnError, directionOf, readVector } from "../data/columns.js";
+import { isSparse, sizeOf, toArray, type Vector } from "../data/vector.js";
+import { rowsPerTile } from "../math/tile-product.js";
+import type { Consumer } from "../tasks/kernel.js";
+
+export interface RowTile {
+  /** The partition of the input, and the position of the first row in it. */
+  readonly partition: number;
+  readonly start: number;
+  readonly count: number;
+  readonly size: number;
+  /** One vector after another. For the cosine, they have the length 1. */
+  readonly values: Float64Array;
+  /** The rows stay serialized, because a task needs only those that it has matched. */
+  readonly rows: Uint8Array;
+}
+
+/** A tile ends early if its rows are larger than this. */
+const MAX_ROW_BYTES = 2 << 20;
+/** With a large `k`, a tile has fewer rows, so that its queries have about this many neighbors between them. */
+const MAX_NEIGHBORS = 1 << 16;
+const MIN_ROWS = 16;
+/** The square of a larger difference could overflow. */
+const MAX_ELEMENT = 1e150;
+
+export function packRowTiles(
+  { inputCol, metric, k = 1 }: { inputCol: string; metric: "cosine" | "euclidean"; k?: number | undefined },
+  emit: (tile: RowTile) => void,
+  partition: number,
+): Consumer<unknown> {
+  const rows: unknown[] = [];
+  const vectors: Vector[] = [];
+  const maxRows = Math.max(MAX_NEIGHBORS / k, MIN_ROWS);
+  let size: number | undefined;
+  let [start, bytes] = [0, 0];
+  const flush = () => {
+    const count = rows.length;
+    if (size === undefined || count === 0) return;
+    const values = new Float64Array(count * size);
+    for (const [index, vector] of vectors.splice(0).entries())
+      values.set(isSparse(vector) ? toArray(vector) : vector, index * size);
+    for (let at = 0; at < values.length; at++)
+      if (Math.abs(values[at]!) > MAX_ELEMENT)
+        throw columnError(inputCol, `has ${values[at]}, whose square overflows`, rows[Math.floor(at / size)], "rescale it");
+    emit({ partition, start, count, size, values, rows: serialize(rows.splice(0)) });
+    [start, bytes] = [start + count, 0];
+  };
+  return {
+    add(row) {
+      const vector = readVector(row, inputCol, size);
+      size = sizeOf(vector);
+      if (size === 0) throw columnError(inputCol, "has an empty vector", row, "drop such rows with filter");
+      vectors.push(metric === "cosine" ? directionOf(vector, inputCol, row) : vector);
+      bytes += estimateSize(row);
+      if (rows.push(row) >= Math.min(rowsPerTile(size), maxRows) || bytes >= MAX_ROW_BYTES) flush();
+    },
+    end: flush,
+  };
+}
+
+export function rowsOf(tile: RowTile): unknown[] {
+  return deserialize(tile.rows) as unknown[];
+}
+
+export function bytesOf({ values, rows }: RowTile): number {
+  return values.byteLength + rows.byteLength;
+}
+
+/** The error shows a row of each tile, because either may be the wrong one. */
+export function requireSameSize(a: RowTile, b: RowTile, column: string): void {
+  if (a.size === b.size) return;
+  const shown = [a, b].map((tile) => `\n  row with the size ${tile.size}: ${showValue(rowsOf(tile)[0])}`);
+  throw columnError(column, `must contain vectors of one size, but has sizes ${a.size} and ${b.size}${shown.join("")}`);
+}
+
+/** Tiles that a task reads many times, in the order of the input. Those that do not fit in memory are in scratch files. */
+export class TileStore {
+  rowCount = 0;
+  readonly #entries: { partition: number; start: number; tileOrPath: RowTile | string }[] = [];
+
+  static async of(batches: AsyncIterable<Batch<RowTile>>, maxBytes: number): Promise<TileStore> {
+    const task = TaskContext.get()!;
+    const store = new TileStore();
+    let heldBytes = 0;
+    let directory: string | undefined;
+    for await (const batch of batches) {
+      task.signal.throwIfAborted();
+      for (const tile of batch.rows()) {
+        let tileOrPath: RowTile | string = tile;
+        if (heldBytes + bytesOf(tile) <= maxBytes && task.memory.reserve(bytesOf(tile))) heldBytes += bytesOf(tile);
+        else {
+          directory ??= mkdtempSync(join(task.scratchDirectory(), "tiles-"));
+          tileOrPath = join(directory, String(store.tileCount));
+          writeFileSync(tileOrPath, serialize(tile));
+        }
+        store.#entries.push({ partition: tile.partition, start: tile.start, tileOrPath });
+        store.rowCount += tile.count;
+      }
+    }
+    store.#entries.sort((a, b) => a.partition - b.partition || a.start - b.start);
+    return store;
+  }
+
+  get tileCount(): number {
+    return this.#entries.length;
+  }
+
+  get(index: number): RowTile {
+    const { tileOrPath } = this.#entries[index]!;
+    return typeof tileOrPath === "string" ? (deserialize(readFileSync(tileOrPath)) as RowTile) : tileOrPath;
+  }
+}
