@@ -104,6 +104,7 @@ export {
   completeType,
   containsKind,
   converterTo,
+  csvCharacters,
   decimalColumnType,
   decimalText,
   deferTermination,

@@ -1,7 +1,7 @@
 /** Validates the options of the formats. The core has already rejected unknown options. */
 
 import { Accumulator, type BadRecordsOption, VolleyError } from "volley";
-import { canonicalEncoding, isZodSchema, showValue, type ZodSchema } from "volley/extend";
+import { canonicalEncoding, csvCharacters, isZodSchema, showValue, type ZodSchema } from "volley/extend";
 
 /** The options that the user passed to `method`. */
 export class GivenOptions {
@@ -51,16 +51,7 @@ export class GivenOptions {
   }
 
   csvCharacters(): { sep: string; quote: string; escape: string; nullValue: string } {
-    const isQuote = (value: unknown) => value === "" || isDelimiter(value);
-    const quote = this.#get("quote", '"', isQuote, 'one ASCII character, or "" for no quoting');
-    const isSep = (value: unknown) => isDelimiter(value) && value !== quote;
-    const sep = this.#get("sep", ",", isSep, "one ASCII character other than the quote or a line break");
-    const isNullValue = (value: unknown) =>
-      typeof value === "string" && !Array.from(value).some((character) => `${sep}${quote}\r\n`.includes(character));
-    const nullValue = this.#get("nullValue", "", isNullValue, "a string without separators, quotes and line breaks");
-    const isEscape = (value: unknown) => value === "" || (isDelimiter(value) && value !== sep);
-    const escapeCharacter = this.#get("escape", quote, isEscape, "one ASCII character other than the separator");
-    return { sep, quote, escape: escapeCharacter, nullValue };
+    return csvCharacters(this.#values, this.method);
   }
 
   invalid(problem: string): VolleyError {
@@ -72,8 +63,4 @@ export class GivenOptions {
     if (isValid(value)) return value as T;
     throw this.invalid(`${name} must be ${expected}, not ${showValue(value)}`);
   }
-}
-
-function isDelimiter(value: unknown): boolean {
-  return typeof value === "string" && /^(?![\r\n])\p{ASCII}$/u.test(value);
 }

@@ -53,6 +53,7 @@ export {
 } from "@volley/engine/schema/values.js";
 export { checkedPayload, withChecksum } from "@volley/storage/checksum.js";
 export { requirePeer } from "@volley/storage/require-peer.js";
+export { csvCharacters } from "./csv-characters.js";
 export { CsvQuotes } from "./csv-quotes.js";
 export { localPathOf, readFile, readFileRange, readObject, writeObject } from "./files.js";
 export { legacyCalendarError, legacyCalendarLimit } from "./legacy-calendar.js";

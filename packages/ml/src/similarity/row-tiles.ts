@@ -2,7 +2,7 @@
 
 import { mkdtempSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { TaskContext } from "volley";
+import { TaskContext, VolleyError } from "volley";
 import { type Batch, deserialize, estimateSize, serialize, showValue } from "volley/extend";
 import { columnError, directionOf, readVector } from "../data/columns.js";
 import { isSparse, sizeOf, toArray, type Vector } from "../data/vector.js";
@@ -17,8 +17,8 @@ export interface RowTile {
   readonly size: number;
   /** One vector after another. For the cosine, they have the length 1. */
   readonly values: Float64Array;
-  /** The rows stay serialized, because a task needs only those that it has matched. */
-  readonly rows: Uint8Array;
+  /** The rows stay serialized if possible, because a task needs only those that it has matched. */
+  readonly rows: Uint8Array | unknown[];
 }
 
 /** A tile ends early if its rows are larger than this. */
@@ -48,7 +48,7 @@ export function packRowTiles(
     for (let at = 0; at < values.length; at++)
       if (Math.abs(values[at]!) > MAX_ELEMENT)
         throw columnError(inputCol, `has ${values[at]}, whose square overflows`, rows[Math.floor(at / size)], "rescale it");
-    emit({ partition, start, count, size, values, rows: serialize(rows.splice(0)) });
+    emit({ partition, start, count, size, values, rows: trySerialize(rows.splice(0)) });
     [start, bytes] = [start + count, 0];
   };
   return {
@@ -64,12 +64,22 @@ export function packRowTiles(
   };
 }
 
-export function rowsOf(tile: RowTile): unknown[] {
-  return deserialize(tile.rows) as unknown[];
+function trySerialize(rows: unknown[]): Uint8Array | unknown[] {
+  try {
+    return serialize(rows);
+  } catch (error) {
+    // Only the shuffle knows the user's classes. It also reports the values that it cannot send.
+    if (VolleyError.is(error, "ROW_NOT_TRANSFERABLE")) return rows;
+    throw error;
+  }
+}
+
+export function rowsOf({ rows }: RowTile): unknown[] {
+  return Array.isArray(rows) ? rows : (deserialize(rows) as unknown[]);
 }
 
 export function bytesOf({ values, rows }: RowTile): number {
-  return values.byteLength + rows.byteLength;
+  return values.byteLength + (Array.isArray(rows) ? estimateSize(rows) : rows.byteLength);
 }
 
 /** The error shows a row of each tile, because either may be the wrong one. */

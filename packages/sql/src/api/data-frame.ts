@@ -617,6 +617,7 @@ export class DataFrame<T = Row> {
       names: names ?? undefined,
       origin: node,
       inputs: () => [node, ...others],
+      plansInputsApart: method === "repartition",
       build: async (builder) => build(await builder.resolve(node), builder),
     });
   }

@@ -53,7 +53,8 @@ export function lit<T>(value: T): Column<Widen<T>> {
 }
 
 /**
- * Returns any expression of DuckDB's SQL. Interpolated columns and identifiers are inserted, and other values become parameters. The
+ * Returns any expression of DuckDB's SQL. Interpolated columns and identifiers are inserted, and other values
+ * become parameters. As in `session.sql`, an array in `IN (...)` is a list, and a comparison with null is an error. The
  * type argument is not checked.
  *
  * @example expr<string>`strftime(${c.day}, ${"%Y-%m"})`
@@ -63,8 +64,14 @@ export function expr<T = unknown>(strings: TemplateStringsArray, ...operands: un
   const parts = strings.map((part, index) => part ?? strings.raw[index]);
   requireUnquotedValues(parts, "expr");
   requireInertNames(parts, operands, "expr");
+  const columns = operands.map((operand, index) => {
+    if (operand instanceof Identifier) return new Column(() => operand.sql);
+    if (operand === null || typeof operand === "string") return new Column((builder) => builder.checkedParameter(operand));
+    if (!Array.isArray(operand) || !/\bin\s*\(\s*$/i.test(parts[index]!) || !/^\s*\)/.test(parts[index + 1]!)) return operand;
+    const items = operand.map(renderOperand);
+    return new Column((builder) => items.map((item) => item(builder)).join(", ") || "SELECT NULL WHERE FALSE");
+  });
   // The line break ends a trailing comment.
-  const columns = operands.map((operand) => (operand instanceof Identifier ? new Column(() => operand.sql) : operand));
   const inner = compose(columns, (...sql) => `${parts.map((part, index) => part + (sql[index] ?? "")).join("")}\n`);
   const render = renderOperand(inner);
   return new Column((builder) => `(${render(builder)})`, { call: render });

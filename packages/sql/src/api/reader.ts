@@ -3,6 +3,7 @@ import {
   CallSite,
   canonicalEncoding,
   checkOptions,
+  csvCharacters,
   DELTA_LOG_OPTIONS,
   type DeltaLogOptions,
   isZodSchema,
@@ -20,6 +21,8 @@ import { givenSchema, invalidArgument, namesInSchema } from "./arguments.js";
 import { DataFrame } from "./data-frame.js";
 import type { Row, RowOf, Schema } from "./row-types.js";
 import type { SessionState } from "./session-state.js";
+
+const MAX_DUCKDB_SEP_BYTES = 4;
 
 /** A file, a directory or a glob pattern, or several of them. Each may be local, `s3://`, or one `http(s)://` file. */
 export type Paths = string | URL | readonly (string | URL)[];
@@ -156,25 +159,16 @@ export class DataFrameReader {
       "timestampFormat",
       "encoding",
     ]);
-    const { header = true, sep = ",", quote = '"', nullValue = "" } = options;
-    const dialect = { header, sep, quote, escape: options.escape ?? quote, nullValue };
-    const isText = (value: unknown, min: number, max: number) =>
-      typeof value === "string" &&
-      !/[\0\r\n]/.test(value) &&
-      Buffer.byteLength(value) >= min &&
-      Buffer.byteLength(value) <= max;
+    const { header = true } = options;
     if (typeof header !== "boolean") throw invalidArgument(method, "a boolean as header", header);
-    if (!isText(sep, 1, 4) || sep === quote)
-      throw invalidArgument(method, "1 to 4 bytes other than the quote as sep", sep);
-    if (!isText(quote, 0, 1)) throw invalidArgument(method, "one ASCII character as quote", quote);
-    if (!isText(dialect.escape, 0, 1)) throw invalidArgument(method, "one ASCII character as escape", dialect.escape);
-    if (!isText(nullValue, 0, 1000) || nullValue.includes(sep)) {
-      throw invalidArgument(method, "a string without the separator as nullValue", nullValue);
-    }
+    const characters = csvCharacters(options, method, isZodSchema(options.schema) ? 1 : MAX_DUCKDB_SEP_BYTES);
+    // The characters become part of SQL text.
+    if (Object.values(characters).some((text) => text.includes("\0")))
+      throw invalidArgument(method, "options without the character NUL", characters);
     const { dateFormat, timestampFormat } = options;
     for (const [name, format] of Object.entries({ dateFormat, timestampFormat })) {
       if (format === undefined) continue;
-      if (!isText(format, 1, 1000) || !format.includes("%"))
+      if (typeof format !== "string" || !format.includes("%") || format.includes("\0"))
         throw invalidArgument(method, `a strptime format such as "%m/%d/%Y" as ${name}`, format);
       if (isZodSchema(options.schema))
         throw new VolleyError(
@@ -182,7 +176,7 @@ export class DataFrameReader {
           `${method}: ${name} cannot be combined with a zod schema. Parse the text with a transform`,
         );
     }
-    return this.#read(csvFormat({ ...dialect, dateFormat, timestampFormat }), paths, options);
+    return this.#read(csvFormat({ ...characters, header, dateFormat, timestampFormat }), paths, options);
   }
 
   /**

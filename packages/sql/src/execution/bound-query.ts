@@ -1,13 +1,14 @@
 /** The steps that all actions share: resolve a DataFrame, run its stages, and create the RDD of its result. */
 
 import { type RDD, type SaveMode, VolleyError } from "volley";
-import { findExistingTable, postEvent, saveFiles } from "volley/extend";
+import { findExistingTable, mapBatchesAsync, postEvent, saveFiles, shuffleBlocks } from "volley/extend";
 import { namesOf } from "../logical/nodes.js";
 import { describePlan, explainPlan } from "../planner/explain.js";
 import { type Relation, taskCount } from "../planner/physical.js";
-import type { Action } from "../sources/table.js";
+import { measuredTable } from "../sources/pieces-table.js";
+import type { Action, Table } from "../sources/table.js";
 import { type FileFormat, type Output, type OutputPiece, savePieces } from "../task/outputs.js";
-import type { Piece } from "../task/pieces.js";
+import { keepInPartition, type Piece } from "../task/pieces.js";
 import { keepByteOrderMarks } from "../types/byte-order-mark.js";
 import { encode } from "../types/exchange-encoding.js";
 import { type Field, type TableColumn, transferType } from "../types/sql-type.js";
@@ -34,7 +35,9 @@ export class BoundQuery {
   }
 
   static async of(node: QueryNode, action: Action, useCache = true): Promise<BoundQuery> {
-    const builder = new QueryBuilder(action);
+    const builder: QueryBuilder = new QueryBuilder(action, async ({ sql }) =>
+      new BoundQuery(builder, sql, await builder.describe(sql)).#store(),
+    );
     const query = await builder.resolve(node, useCache);
     return new BoundQuery(builder, query.sql, await builder.columnsOf(query));
   }
@@ -78,6 +81,18 @@ export class BoundQuery {
       rdd,
       partitions,
     }));
+  }
+
+  /** Computes the rows once. Unlike a cache, a shuffle is released when the last RDD that reads it is. */
+  async #store(): Promise<Table> {
+    const { action } = this.#builder;
+    const columns = await this.tableColumns();
+    const { rdd: pieces, partitions } = await this.pieces();
+    const name = action.site.operator;
+    const { rdd } = action.site.attribute(() =>
+      shuffleBlocks(mapBatchesAsync(pieces, keepInPartition, { name }), partitions, { name }),
+    );
+    return measuredTable({ label: "shared", distributedFor: "it calls repartition", rdd, partitions, columns }, action);
   }
 
   async save(

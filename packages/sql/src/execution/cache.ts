@@ -1,10 +1,9 @@
 /** The cached rows of a DataFrame: a persisted RDD of Parquet pieces, whose lineage recomputes lost partitions. */
 
 import { type RDD, type StorageLevel, VolleyError } from "volley";
-import { mapBatchesAsync } from "volley/extend";
-import { piecesTable } from "../sources/pieces-table.js";
+import { measuredTable } from "../sources/pieces-table.js";
 import type { Action, Table } from "../sources/table.js";
-import { measurePieces, type Piece } from "../task/pieces.js";
+import type { Piece } from "../task/pieces.js";
 import { BoundQuery } from "./bound-query.js";
 import type { QueryNode } from "./query-builder.js";
 
@@ -46,19 +45,8 @@ export class Cache {
     const { rdd, partitions } = await query.pieces();
     rdd.persist(this.level);
     try {
-      const sizes = await action.site.attribute(() =>
-        mapBatchesAsync(rdd, measurePieces, { name: "cache" }).collect({ signal: action.signal }),
-      );
-      const total = (key: "rows" | "bytes") => sizes.reduce((sum, size) => sum + size[key], 0);
-      const table = piecesTable({
-        label: "cache",
-        distributedFor: "it reads a cache",
-        rdd,
-        partitions,
-        columns,
-        rows: total("rows"),
-        bytes: total("bytes"),
-      });
+      const options = { label: "cache", distributedFor: "it reads a cache", rdd, partitions, columns };
+      const table = await measuredTable(options, action);
       this.#filled = { table, rdd };
       return table;
     } catch (error) {

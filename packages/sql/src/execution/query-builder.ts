@@ -2,6 +2,7 @@
 
 import { VolleyError } from "volley";
 import { type CallSite, containsKind, separatorHint, TypeInference, type ValueType, withCallSite } from "volley/extend";
+import { checkParameters } from "../analysis/check-parameters.js";
 import { checkQuery } from "../analysis/check-query.js";
 import { restoreTypes, withCollations } from "../analysis/collations.js";
 import { instantParameters, withInstants } from "../analysis/instant-parameters.js";
@@ -16,7 +17,7 @@ import { containsVariant, encode } from "../types/exchange-encoding.js";
 import { sqlTypeOf } from "../types/from-value-type.js";
 import { bindParameters, type Parameters, type QueryParameter } from "../types/parameters.js";
 import { describeType, type Field, type SqlType, type TableColumn } from "../types/sql-type.js";
-import { mayVary, reusedNodes } from "./shared-frames.js";
+import { mayVary, type Reuse, reusedNodes } from "./shared-frames.js";
 import type { CompiledQuery } from "./stage-runner.js";
 import type { FunctionDefinition } from "./user-function.js";
 
@@ -52,6 +53,8 @@ export interface QueryNode {
   readonly origin?: string | QueryNode | undefined;
   /** Returns the DataFrames that `build` reads, once for each use. */
   inputs?(builder: QueryBuilder): readonly QueryNode[] | Promise<readonly QueryNode[]>;
+  /** Whether the inputs get a plan of their own, which cannot read the common tables of the query around it. */
+  readonly plansInputsApart?: boolean;
   build(builder: QueryBuilder): Promise<Resolved>;
   /** Set while the DataFrame is cached. The function returns undefined if the query has to be computed instead. */
   cached?: ((builder: QueryBuilder) => Promise<Table | undefined>) | undefined;
@@ -65,6 +68,7 @@ export class QueryBuilder {
   readonly #resolved = new Map<QueryNode, Resolved>();
   readonly #inProgress = new Set<QueryNode>();
   readonly #parameters = new Map<string, QueryParameter>();
+  readonly #checked = new Map<string, unknown>();
   readonly #definitions = new Set<FunctionDefinition>();
   readonly #tables = new Map<number, Table>();
   /** The user's names for generated ones. */
@@ -75,13 +79,17 @@ export class QueryBuilder {
   /** The columns of the queries that have been bound, by their text. */
   readonly #described = new Map<string, Field[]>();
   #readsCache = false;
-  #reused: ReadonlySet<QueryNode> | undefined;
+  #reused: Reuse | undefined;
   /** The queries that are computed once for all of their uses, by name. Each may read the earlier ones. */
   readonly #shared = new Map<string, string>();
   readonly #scans = new Map<string, TableScan>();
 
-  constructor(action: Action) {
+  readonly #store: (query: Resolved) => Promise<Table>;
+
+  /** `store` runs a query of this builder, and returns a table of its result. */
+  constructor(action: Action, store: (query: Resolved) => Promise<Table>) {
     this.action = action;
+    this.#store = store;
   }
 
   /** Returns the query of a DataFrame. Calls must not overlap. `useCache` is false to compute the rows to cache. */
@@ -95,7 +103,7 @@ export class QueryBuilder {
       this.#readsCache ||= useCache && node.cached !== undefined;
       const table = useCache ? await node.cached?.(this) : undefined;
       let resolved = table === undefined ? await node.build(this) : await this.table(table);
-      if (this.#reused.has(node)) resolved = await this.#share(resolved);
+      if (this.#reused.nodes.has(node)) resolved = await this.#share(resolved, this.#reused.plannedApart.has(node));
       this.#resolved.set(node, resolved);
       node.names = resolved.names;
       return resolved;
@@ -107,12 +115,14 @@ export class QueryBuilder {
   }
 
   /** A query that always has the same rows is repeated instead, so that each use can skip columns and row groups. */
-  async #share(query: Resolved): Promise<Resolved> {
+  async #share(query: Resolved, isPlannedApart: boolean): Promise<Resolved> {
     await this.describe(query.sql);
     const readsVarying = [...this.#tables].some(
       ([id, table]) => table.mayVary && query.sql.includes(tableQuery(id, table)),
     );
     if (!readsVarying && !(await mayVary(query.sql, this.action.analyzer))) return query;
+    if (isPlannedApart && !this.action.isDryRun)
+      return { ...query, sql: (await this.table(await this.#store(query))).sql };
     const name = `${GENERATED_PREFIX}shared_${this.#shared.size}_`;
     this.#shared.set(name, query.sql);
     return { ...query, sql: `SELECT * FROM ${name}` };
@@ -140,6 +150,13 @@ export class QueryBuilder {
     this.#labels.set(name, label);
     if (this.action.settings.timeZone !== "UTC" && containsKind(inferred, "date")) this.#dates.set(name, type);
     return `$${name}`;
+  }
+
+  /** Like `parameter`, for a value in the user's own SQL. Binding fails if it is used in a way that has no effect. */
+  checkedParameter(value: unknown): string {
+    const sql = this.parameter(value);
+    this.#checked.set(sql.slice(1), value);
+    return sql;
   }
 
   /** Returns the name by which the query calls a user-defined function. */
@@ -278,7 +295,9 @@ export class QueryBuilder {
     const sql = this.withShared(query);
     const { analyzer } = this.action;
     try {
-      checkQuery(await analyzer.parse(sql), { generated: true });
+      const tree = await analyzer.parse(sql);
+      checkQuery(tree, { generated: true });
+      if (this.#checked.size > 0) checkParameters(tree, (node) => this.#checked.get(node?.identifier ?? ""));
       await this.#declareFunctions();
       const { values, types } = this.#parametersOf(sql);
       return await analyzer.withConnection(async (connection) => {

@@ -6,12 +6,23 @@ import { TABLE_FUNCTION } from "../logical/builder.js";
 import { findAll, isExpression } from "../logical/syntax-tree.js";
 import type { QueryBuilder, QueryNode } from "./query-builder.js";
 
-/** Returns the DataFrames that a query uses more than once. */
-export async function reusedNodes(root: QueryNode, builder: QueryBuilder): Promise<Set<QueryNode>> {
-  const [seen, reused] = [new Set([root]), new Set<QueryNode>()];
-  for (const node of seen)
-    for (const input of (await node.inputs?.(builder)) ?? []) (seen.has(input) ? reused : seen).add(input);
-  return reused;
+export interface Reuse {
+  /** The DataFrames that a query uses more than once. */
+  readonly nodes: ReadonlySet<QueryNode>;
+  /** The DataFrames below one whose inputs are planned apart. */
+  readonly plannedApart: ReadonlySet<QueryNode>;
+}
+
+export async function reusedNodes(root: QueryNode, builder: QueryBuilder): Promise<Reuse> {
+  const [seen, nodes] = [new Set([root]), new Set<QueryNode>()];
+  const nodeToInputs = new Map<QueryNode, readonly QueryNode[]>();
+  for (const node of seen) {
+    nodeToInputs.set(node, (await node.inputs?.(builder)) ?? []);
+    for (const input of nodeToInputs.get(node)!) (seen.has(input) ? nodes : seen).add(input);
+  }
+  const plannedApart = new Set([...seen].flatMap((node) => (node.plansInputsApart ? nodeToInputs.get(node)! : [])));
+  for (const node of plannedApart) for (const input of nodeToInputs.get(node)!) plannedApart.add(input);
+  return { nodes, plannedApart };
 }
 
 /** Whether the rows of a query may depend on chance, on a user's function, or on the order of its input. */

@@ -6,12 +6,12 @@ import { type CallSite, isRecord, mapBatchesAsync, TypeInference } from "volley/
 import { requireDistinct, resolveSchema } from "../analysis/schema.js";
 import type { ColumnBinding } from "../logical/nodes.js";
 import { ingestRows } from "../task/ingest-rows.js";
-import type { Piece } from "../task/pieces.js";
+import { measurePieces, type Piece } from "../task/pieces.js";
 import { sqlTypeOf } from "../types/from-value-type.js";
 import type { TableColumn } from "../types/sql-type.js";
 import { type Action, bytesOfColumns, type GivenSchema, piecesInput, type Table, type TableScan } from "./table.js";
 
-export interface PiecesTableOptions {
+interface PiecesTableOptions {
   readonly label: string;
   readonly rdd: RDD<Piece>;
   readonly partitions: number;
@@ -26,7 +26,7 @@ const ROWS_PER_PARTITION = 100_000;
 const SAMPLE_ROWS = 1000;
 const ASSUMED_BYTES_PER_VALUE = 12;
 
-export function piecesTable({
+function piecesTable({
   label,
   rdd,
   partitions,
@@ -51,6 +51,18 @@ export function piecesTable({
     scan: ({ bindings }) => scan(bindings),
     whole: distributedFor ?? { needsRequests: false, scan },
   };
+}
+
+/** Runs a job that computes the pieces and finds their size. */
+export async function measuredTable(
+  options: Omit<PiecesTableOptions, "rows" | "bytes">,
+  { site, signal }: Action,
+): Promise<Table> {
+  const sizes = await site.attribute(() =>
+    mapBatchesAsync(options.rdd, measurePieces, { name: options.label }).collect({ signal }),
+  );
+  const total = (key: "rows" | "bytes") => sizes.reduce((sum, size) => sum + size[key], 0);
+  return piecesTable({ ...options, rows: total("rows"), bytes: total("bytes") });
 }
 
 /** Returns the table of `createDataFrame`. Without a schema, the types of an RDD come from its first rows. */

@@ -15,7 +15,8 @@ import { fileList, quoteName, quoteString } from "../base/sql-text.js";
 import { requireSchemaOrder } from "../task/csv-header.js";
 import { CsvScanner, NO_QUOTING, type Quoting } from "../task/csv-scanner.js";
 import { firstLine, readHead } from "../task/text-file.js";
-import { scalarType } from "../types/sql-type.js";
+import { anyScalar, isDateOrTimestamp, withText } from "../types/changed-values.js";
+import { type Field, type SqlType, structType } from "../types/sql-type.js";
 import type { FileFormat } from "./file-format.js";
 import { type Inspector, inspect } from "./inspector.js";
 import type { Action } from "./table.js";
@@ -51,7 +52,12 @@ export const JSON_LINES: FileFormat = {
           inspector,
           action,
         );
-        return inspector.columnsOf(`read_json(${fileList(paths)}, ${options}, hive_partitioning = false)`);
+        const table = (extra = "") => `read_json(${fileList(paths)}, ${options}, hive_partitioning = false${extra})`;
+        const sniffed = await inspector.columnsOf(table());
+        const asText = withText(structType(sniffed), () => true).children;
+        const types = asText.map(({ name, type }) => `${quoteString(name)}: ${quoteString(type.sql)}`);
+        const sample = table(`, columns = {${types.join(", ")}}, ignore_errors = true`);
+        return keepIsoDates(sniffed, isDateOrTimestamp, sample, inspector);
       }));
     return {
       layout: { format: "json", isInferred: declared === undefined },
@@ -100,18 +106,9 @@ export function csvFormat(dialect: CsvDialect): FileFormat {
     const readOptions = `${options.join(", ")}, header = ${header}`;
     const table = (extra: string) => `read_csv(${fileList(paths)}, ${readOptions}, hive_partitioning = false${extra})`;
     const sniffed = await inspector.columnsOf(table(dateFormat === undefined ? ", dateformat = '%Y-%m-%d'" : ""));
-    // DuckDB guesses the order of the day and the month, so a column without a given format must be in ISO 8601.
-    const guessed = sniffed.filter(({ type }) => /^(DATE|TIMESTAMP)/.test(type.id) && formats[type.id] === undefined);
-    const tests = guessed.map(({ name }) => `bool_and(regexp_matches(${quoteName(name)}, ${quoteString(ISO_DATE)}))`);
-    const [isIso = []] =
-      guessed.length === 0
-        ? []
-        : await inspector.query(
-            `SELECT ${tests.join(", ")} FROM ${table(", all_varchar = true, ignore_errors = true")}`,
-          );
-    const columns = sniffed.map((column) =>
-      isIso[guessed.indexOf(column)] === false ? { ...column, type: scalarType("VARCHAR") } : column,
-    );
+    const isGuessed = (type: SqlType) => isDateOrTimestamp(type) && formats[type.id] === undefined;
+    const sample = table(", all_varchar = true, ignore_errors = true");
+    const columns = await keepIsoDates(sniffed, isGuessed, sample, inspector);
     // Without a format, a later value with a time would be cut to its date.
     const strictDates = dateFormat === undefined ? ["dateformat = '%Y-%m-%d'"] : [];
     const layout = { options: [...options, ...strictDates].join(", "), ...(header ? { headerLine } : {}) };
@@ -157,6 +154,31 @@ export function csvFormat(dialect: CsvDialect): FileFormat {
       return isDryRun ? ranges : site.attribute(() => alignCsvRanges(context, ranges, quoting, planner));
     },
   };
+}
+
+/**
+ * DuckDB guesses the order of the day and the month, so an inferred date that is not in ISO 8601 becomes text. `sample`
+ * is a table with text in place of the dates.
+ */
+async function keepIsoDates(
+  columns: readonly Field[],
+  isGuessed: (type: SqlType) => boolean,
+  sample: string,
+  inspector: Inspector,
+): Promise<readonly Field[]> {
+  const row = structType(columns);
+  const paths: string[] = [];
+  withText(row, (type, path) => isGuessed(type) && paths.push(path) > 0);
+  if (paths.length === 0) return columns;
+  const isOther = (text: string) => `NOT regexp_matches(${text}, ${quoteString(ISO_DATE)})`;
+  const tests = paths.map((wanted) => {
+    const index = Number(wanted.split("/")[1]);
+    const { name, type } = columns[index]!;
+    const asText = withText(type, (_, path) => path === wanted, `/${index}`);
+    return `bool_or(${anyScalar(quoteName(name), asText, type, isOther)})`;
+  });
+  const [hasOthers = []] = await inspector.query(`SELECT ${tests.join(", ")} FROM ${sample}`);
+  return withText(row, (_, path) => hasOthers[paths.indexOf(path)] === true).children;
 }
 
 /** Copies the start of the first `count` files that have rows. A file with only a header would make every column text. */

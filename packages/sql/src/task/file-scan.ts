@@ -80,6 +80,8 @@ export interface StagedFile {
   readonly part: SplitPart;
   /** Reads the selected columns of this file alone. It is set once the file has been staged. */
   query?: string;
+  /** Like `query`, but DuckDB's reader parses all values, so that its error has the number of the line. */
+  typedQuery?: string;
 }
 
 /** What a scan needs of the task that runs it. */
@@ -119,6 +121,8 @@ export interface Reader {
   /** Set if the stored columns or rows differ from those of the table. */
   readonly view?: FileView | undefined;
   readonly conversions?: Conversions | undefined;
+  /** For a text file, the `options` with which no conversions are needed. */
+  readonly typedOptions?: string;
 }
 
 export interface Scan {
@@ -178,13 +182,17 @@ export async function stageParts(
   for (const path of extra) await writeEmptyFile(spec.stored, path, connection);
   const setQueries = () => {
     for (const { reader, files } of scans)
-      for (const file of files) file.query = scanQuery(spec, { reader, files: [file] }, extra);
+      for (const file of files) {
+        file.query = scanQuery(spec, { reader, files: [file] }, extra);
+        if (reader.typedOptions !== undefined)
+          file.typedQuery = scanQuery(spec, { reader: { options: reader.typedOptions }, files: [file] });
+      }
   };
   // The queries tell which file is damaged, if one of the steps below fails.
   setQueries();
   if (layout.format === "parquet") {
-    if (spec.hasSeveralFiles && !layout.mergesSchemas && layout.delta === undefined) {
-      scans = await splitByTypes(spec, scans, connection);
+    if (spec.hasSeveralFiles && layout.delta === undefined) {
+      scans = await splitByTypes(spec, scans, connection, layout.mergesSchemas === true);
       setQueries();
     }
     const files = scans.flatMap((scan) => scan.files);
@@ -196,13 +204,13 @@ export async function stageParts(
 }
 
 /** Cuts scans of Parquet wherever the types of the selected columns change from one file to the next. */
-async function splitByTypes(spec: FileScanSpec, scans: Scan[], connection: KernelConnection): Promise<Scan[]> {
+async function splitByTypes(spec: FileScanSpec, scans: Scan[], connection: KernelConnection, isMerged: boolean): Promise<Scan[]> {
   const { stored, selected } = spec;
   const columns = selected.flatMap(({ column, isStored }) => (isStored ? [column] : []));
   if (columns.length === 0) return scans;
   const paths = new Set(scans.flatMap(({ files }) => files.map(({ localPath }) => localPath)));
   const table = structType([...stored, ...selected.map(({ column }) => column)]);
-  const pathToConversions = await conversionsOf([...paths], table, columns, connection);
+  const pathToConversions = await conversionsOf([...paths], table, columns, connection, isMerged);
   return scans.flatMap(({ reader, files }) => {
     const parts: Scan[] = [];
     for (const file of files) {

@@ -77,3 +77,11 @@ export function writeChunks(
     if (continues?.(chunk) === false) return;
   }
 }
+
+/** Pairs each piece with its own partition, for a shuffle that only stores them. */
+export async function* keepInPartition(
+  batches: AsyncIterable<Batch<Piece>>,
+  partition: number,
+): AsyncGenerator<readonly [number, Piece]> {
+  for await (const batch of batches) for (const piece of batch.rows()) yield [partition, piece];
+}

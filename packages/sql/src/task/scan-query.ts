@@ -4,12 +4,13 @@ import type { SqlType, TableColumn } from "../types/sql-type.js";
 import type { FileScanSpec, Reader, Scan, SelectedColumn, SplitPart } from "./file-scan.js";
 import type { RowGroupRun } from "./row-groups.js";
 
-/** `extra` are files without rows that add their columns to those of the others. */
+/** `schemaFiles` are files without rows that add their columns to those of the others, unless those have conversions. */
 export function scanQuery(
   { layout, selected }: FileScanSpec,
   { reader, files }: Scan,
-  extra: readonly string[] = [],
+  schemaFiles: readonly string[] = [],
 ): string {
+  const extra = reader.conversions === undefined ? schemaFiles : [];
   const sources = files.map(({ part }) => part.file);
   const select = selectList(selected.map((item) => `${columnValue(item, sources, reader)} AS ${item.alias}`));
   const paths = fileList([...files.map(({ localPath }) => localPath), ...extra]);

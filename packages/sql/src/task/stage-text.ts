@@ -4,7 +4,7 @@ import { truncateSync, writeFileSync } from "node:fs";
 import { VolleyError } from "volley";
 import { separatorHint } from "volley/extend";
 import { parseError } from "../base/duckdb.js";
-import { fileList, quoteName, quoteString } from "../base/sql-text.js";
+import { fileList, quoteString } from "../base/sql-text.js";
 import { scalarType, structType, type TableColumn } from "../types/sql-type.js";
 import { requireSchemaOrder } from "./csv-header.js";
 import { CsvScanner, headerRecord, NO_QUOTING, type Quoting } from "./csv-scanner.js";
@@ -12,6 +12,7 @@ import type { FileLayout, FileScanSpec, Reader, SplitPart, Staging } from "./fil
 import type { KernelConnection } from "./kernel.js";
 import { readChunks, writeChunks } from "./pieces.js";
 import { scanQuery } from "./scan-query.js";
+import { isMisreadError, textConversions } from "./text-conversions.js";
 import { firstLine, readExactRange, readHead, readLinesInRange } from "./text-file.js";
 import { requireKnownFields } from "./unknown-fields.js";
 
@@ -56,8 +57,10 @@ async function stageLines(staging: Staging, maxBytes: number): Promise<Reader & 
     // A scan without columns only counts rows.
     const isChecked = layout.format === "json" && layout.isInferred && spec.selected.length > 0;
     if (isChecked) requireKnownFields(path, part.file, structType(stored));
-    const options = `, format = 'newline_delimited', records = true, ${columnsArgument(stored)}`;
-    return { options, isComplete };
+    const { columns, conversions } = textConversions(stored, { formats: {} });
+    const options = ", format = 'newline_delimited', records = true, ";
+    const typedOptions = options + columnsArgument(stored);
+    return { options: options + columnsArgument(columns), typedOptions, conversions, isComplete };
   }
   const options = [
     layout.options,
@@ -73,18 +76,11 @@ async function stageLines(staging: Staging, maxBytes: number): Promise<Reader & 
     await checkHeader(layout, stored, part, { path, options }, connection);
   // A quoted field of a text column is never null. DuckDB has only one such setting for the columns of all types.
   const inFile = await csvColumns(layout, staging);
-  const cast = staging.hasQuotedNulls ? inFile.filter(({ type }) => type.sql !== "VARCHAR") : [];
-  const conversions = new Map(
-    cast.map(({ name, type }) => {
-      const [text, format] = [`nullif(${quoteName(name)}, ${quoteString(layout.nullValue)})`, layout.formats[type.id]];
-      return [name, format === undefined ? text : `strptime(${text}, ${quoteString(format)})`];
-    }),
-  );
-  const columns = columnsArgument(
-    inFile.map((column) => (cast.includes(column) ? { ...column, type: scalarType("VARCHAR") } : column)),
-  );
+  const quotedNull = staging.hasQuotedNulls ? layout.nullValue : undefined;
+  const { columns, conversions } = textConversions(inFile, { formats: layout.formats, quotedNull });
   return {
-    options: `, ${options}, header = ${hasHeader}, allow_quoted_nulls = false, ${columns}`,
+    options: `, ${options}, header = ${hasHeader}, allow_quoted_nulls = false, ${columnsArgument(columns)}`,
+    typedOptions: `, ${options}, header = ${hasHeader}, ${columnsArgument(inFile)}`,
     conversions,
     isComplete,
   };
@@ -93,7 +89,9 @@ async function stageLines(staging: Staging, maxBytes: number): Promise<Reader & 
 /** Whether DuckDB could not convert a quoted null, which pandas writes for a missing number if it quotes all fields. */
 export function isQuotedNullError(error: unknown, { layout }: FileScanSpec): boolean {
   const { text } = parseError(error);
-  return layout.format === "csv" && text.startsWith("CSV Error") && text.includes(` string "${layout.nullValue}"`);
+  if (layout.format !== "csv") return false;
+  if (isMisreadError(text)) return text.includes(` value "${layout.nullValue}"`);
+  return text.startsWith("CSV Error") && text.includes(` string "${layout.nullValue}"`);
 }
 
 /** The header that each scan has last accepted, with its options. Most files of a table have the same one. */

@@ -2,24 +2,33 @@
 
 import { childPath, warnOnce } from "volley/extend";
 import { fileList, NO_HIVE_PARTITIONING, quoteName, quoteString } from "../base/sql-text.js";
-import { childType, type Field, fieldType, type SqlType, structType } from "../types/sql-type.js";
+import { anyScalar, isRounded } from "../types/changed-values.js";
+import { type Field, fieldType, isFloat, isInteger, type SqlType, structType } from "../types/sql-type.js";
 import type { KernelConnection } from "./kernel.js";
 
 /** SQL for the columns that a file does not store with the table's type, by name. */
 export type Conversions = ReadonlyMap<string, string>;
 
-export const MERGE_ADVICE = "Read the files with mergeSchema: true";
+const MERGE_ADVICE = "Read the files with mergeSchema: true";
+const SEPARATE_ADVICE = "Read the files separately, and cast the column";
+
+/** Whether an error comes from one of the conversions. */
+export function isConversionError(text: string): boolean {
+  return text.includes(MERGE_ADVICE) || text.includes(SEPARATE_ADVICE);
+}
 
 /**
  * Returns the conversions of each file, by its path. Files with the same types get the same object, and only those may
  * share a scan: DuckDB casts all files of a scan to the types of the first one, which need not be the table's.
- * Warns if a file has fields that the table lacks.
+ * Warns if a file has fields that the table lacks. If the schemas are merged, DuckDB does the conversions, except for the
+ * files whose values it might round.
  */
 export async function conversionsOf(
   paths: readonly string[],
   table: SqlType,
   columns: readonly Field[],
   connection: KernelConnection,
+  isMerged: boolean,
 ): Promise<Map<string, Conversions>> {
   const element =
     "[name, type, type_length, repetition_type, converted_type, logical_type], num_children, scale, precision";
@@ -36,9 +45,11 @@ export async function conversionsOf(
     const row = structType(await connection.columnsOf(`FROM ${file}`));
     warnOfIgnoredFields(row, table);
     const types = columns.map(({ name }) => fieldType(row, [name]));
+    const mayRound = (column: Field, stored?: SqlType) => stored && anyScalar("", stored, column.type, isRoundedToDouble);
+    if (isMerged && !columns.some((column, index) => mayRound(column, types[index]))) continue;
     const key = JSON.stringify(types.map((type) => type?.sql));
     const entries = columns.flatMap((column, index) =>
-      types[index]?.sql === column.type.sql ? [] : [[column.name, convert(column, types[index])] as const],
+      types[index]?.sql === column.type.sql ? [] : [[column.name, convert(column, types[index], isMerged)] as const],
     );
     if (!typesToConversions.has(key)) typesToConversions.set(key, new Map(entries));
     for (const path of alike) pathToConversions.set(path, typesToConversions.get(key)!);
@@ -65,35 +76,19 @@ function missingFields(stored: SqlType, type: SqlType, path = ""): string[] {
 }
 
 /** Returns an expression that fails if the column is missing, or if the cast to the table's type rounds a value. */
-function convert({ name, type }: Field, stored: SqlType | undefined): string {
+function convert({ name, type }: Field, stored: SqlType | undefined, isMerged: boolean): string {
   const value = quoteName(name);
-  const fail = (problem: string) => `error(${quoteString(`${problem}. ${MERGE_ADVICE}`)})`;
-  if (stored === undefined) return fail(`column "${name}" of the first file is missing`);
-  const test = isRounded(value, stored, type);
+  const fail = (problem: string, advice: string) => `error(${quoteString(`${problem}. ${advice}`)})`;
+  if (stored === undefined) return isMerged ? "NULL" : fail(`column "${name}" of the first file is missing`, MERGE_ADVICE);
+  const toDouble = anyScalar(value, stored, type, isRoundedToDouble);
+  const test = isMerged ? toDouble : anyScalar(value, stored, type, isRounded);
   if (test === undefined) return value;
-  const problem = `column "${name}" has a ${stored.sql} value that the first file's type, ${type.sql}, would round`;
-  return `CASE WHEN ${test} THEN ${fail(problem)} ELSE ${value} END`;
+  const target = isMerged ? "the merged type" : "the first file's type";
+  const problem = `column "${name}" has a ${stored.sql} value that ${target}, ${type.sql}, would round`;
+  // The merged type of an integer and a DOUBLE is DOUBLE, so merging does not help.
+  return `CASE WHEN ${test} THEN ${fail(problem, test === toDouble ? SEPARATE_ADVICE : MERGE_ADVICE)} ELSE ${value} END`;
 }
 
-/** Returns the condition that a cast changes a value at any depth, or undefined if it cannot. */
-function isRounded(value: string, stored: SqlType, type: SqlType, depth = 0): string | undefined {
-  if (stored.sql === type.sql) return undefined;
-  const anyOf = (tests: (string | undefined)[]) => tests.filter(Boolean).join(" OR ") || undefined;
-  const inList = (list: string, index: number) => {
-    const test = isRounded(`x${depth}`, childType(stored, index), childType(type, index), depth + 1);
-    return test && `list_contains(list_transform(${list}, lambda x${depth}: ${test}), TRUE)`;
-  };
-  if (stored.id === "LIST" && type.id === "LIST") return inList(value, 0);
-  if (stored.id === "MAP" && type.id === "MAP")
-    return anyOf([inList(`map_keys(${value})`, 0), inList(`map_values(${value})`, 1)]);
-  if (stored.id === "STRUCT" && type.id === "STRUCT") {
-    return anyOf(
-      stored.children.map((child) => {
-        const target = fieldType(type, [child.name]);
-        return target && isRounded(`struct_extract(${value}, ${quoteString(child.name)})`, child.type, target, depth);
-      }),
-    );
-  }
-  if (["DOUBLE", "VARCHAR", "VARIANT"].includes(type.id) || stored.id === "SQLNULL") return undefined;
-  return `TRY_CAST(CAST(${value} AS ${type.sql}) AS ${stored.sql}) IS DISTINCT FROM ${value}`;
+function isRoundedToDouble(value: string, stored: SqlType, type: SqlType): string | undefined {
+  return isFloat(type) && isInteger(stored) ? isRounded(value, stored, type) : undefined;
 }
