@@ -1,5 +1,6 @@
 /**
- * Computes sentence embeddings of WordNet's definitions of foods with a local model, and saves them as Parquet.
+ * Computes sentence embeddings of WordNet's definitions of foods with a local model, saves them as Parquet, and
+ * removes the definitions that mean almost the same as an earlier one.
  *
  * Run `npm install --no-save @huggingface/transformers@3` first. The model is downloaded on first use. The arguments are
  * a directory for the output and the memoized results, and the number of definitions. A second run computes only the
@@ -8,6 +9,7 @@
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { VolleyContext } from "volley";
+import { nearestNeighborsJoin } from "volley/ml";
 import { z } from "zod";
 import { CATEGORIES, isEntry, wordnetFile } from "./data/wordnet.ts";
 
@@ -53,4 +55,14 @@ const embedded = vc.parallelize(foods).mapChunksAsync(
 const schema = z.object({ word: z.string(), text: z.string(), embedding: z.array(z.number()) });
 await embedded.saveAsParquetFile(join(directory, "parquet"), { schema, mode: "overwrite" });
 console.log(`saved ${foods.length} embeddings in ${join(directory, "parquet")}`);
+
+// The join finds every pair of similar definitions. Of each pair, the one that sorts later is a duplicate.
+const saved = vc.parquetFile(join(directory, "parquet"), { schema }).map((food) => ({ ...food, key: `${food.word}: ${food.text}` }));
+const duplicates = nearestNeighborsJoin(saved, saved, { inputCol: "embedding", maxDistance: 0.1 })
+  .filter(({ datasetA, datasetB }) => datasetA.key > datasetB.key)
+  .map(({ datasetA, datasetB }) => [datasetA.key, datasetB.key] as [string, string])
+  .cache();
+for (const [duplicate, original] of await duplicates.take(3)) console.log(`${duplicate}\n  repeats ${original}`);
+const distinct = saved.keyBy((food) => food.key).subtractByKey(duplicates);
+console.log(`${await distinct.count()} definitions remain after semantic deduplication`);
 await vc.stop();

@@ -73,6 +73,7 @@ export const COMMANDS = {
     delta: command("Delta tables that Spark writes", "run-source test/delta/record.ts"),
     hadoop: command("Hadoop's files and counters", "run-source test/mapreduce/hadoop/record.ts"),
     ml: command("the answers of spark.ml and scikit-learn", "run-source test/ml/oracle/record.ts"),
+    boosting: command("the answers of scikit-learn and LightGBM", "run test/ml/oracle/record-boosting.ts"),
     streaming: command("the batches of Structured Streaming", "run-source test/streaming/spark/record.ts"),
   },
 };

@@ -24,14 +24,18 @@ it("the embeddings example saves unit vectors that reflect meaning", { timeout: 
   const tools = installOnce("transformers-3", script, "@huggingface/transformers@3");
   const TRANSFORMERS_MODULE = join(tools, "node_modules/@huggingface/transformers/dist/transformers.node.mjs");
   const directory = temporaryDirectory();
-  await run("embeddings", [directory, "40"], { TRANSFORMERS_MODULE });
+  const output = await run("embeddings", [directory, "40"], { TRANSFORMERS_MODULE });
 
   const vc = await VolleyContext.create({ master: "local[1]" });
-  const saved = vc.parquetFile<{ word: string; embedding: number[] }>(join(directory, "parquet"));
+  const saved = vc.parquetFile<{ word: string; text: string; embedding: number[] }>(join(directory, "parquet"));
   const rows = await saved.collect().finally(() => vc.stop());
   expect(rows.map(({ embedding }) => embedding.length)).toEqual(new Array(40).fill(384));
   const vectorOf = (word: string) => rows.find((row) => row.word === word)!.embedding;
   const similarity = (a: string, b: string) => vectorOf(a).reduce((sum, x, i) => sum + x * vectorOf(b)[i]!, 0);
   expect(similarity("diet", "diet")).toBeCloseTo(1, 3);
   expect(similarity("low-fat_diet", "low-sodium_diet")).toBeGreaterThan(similarity("low-fat_diet", "tuck"));
+  const keys = rows.map(({ word, text }) => `${word}: ${text}`);
+  const cosine = (i: number, j: number) => rows[i]!.embedding.reduce((sum, x, at) => sum + x * rows[j]!.embedding[at]!, 0);
+  const distinct = keys.filter((key, i) => !keys.some((other, j) => other < key && cosine(i, j) >= 0.9));
+  expect(output).toContain(`${distinct.length} definitions remain`);
 });

@@ -67,7 +67,6 @@ export const EXACT_CASES: Case[] = [
     { maxDepth: 0 },
   ]),
   ...cases("decisionTreeRegressor", "table", { labelCol: "amount", minInstancesPerNode: 8 }, [{}, { maxBins: 1000 }]),
-  ...cases("gbtRegressor", "table", { labelCol: "amount", maxIter: 12, maxDepth: 2, stepSize: 0.3 }),
   ...cases("nGram", "records", from("words"), [{}, { n: 3 }]),
   ...cases("stopWordsRemover", "records", from("words"), [{}, { stopWords: ["volley", "spark"], caseSensitive: true }]),
   ...cases("normalizer", "table", from("features"), [{}, { p: 1 }, { p: 3.5 }]),
@@ -93,10 +92,6 @@ export const QUALITY_CASES: [stage: Case, evaluator: Case][] = [
   ],
   [
     cases("randomForestRegressor", "table", { labelCol: "amount", numTrees: 40, subsamplingRate: 0.8 })[0]!,
-    cases("regressionEvaluator", "table", { labelCol: "amount" })[0]!,
-  ],
-  [
-    cases("gbtRegressor", "table", { labelCol: "amount", maxIter: 10, maxDepth: 3, subsamplingRate: 0.7 })[0]!,
     cases("regressionEvaluator", "table", { labelCol: "amount" })[0]!,
   ],
   [cases("kMeans", "blobs", { k: 6 })[0]!, cases("clusteringEvaluator", "blobs", {})[0]!],

@@ -2,10 +2,10 @@
 
 import { expect, it } from "vitest";
 import { VolleyContext } from "volley";
-import { als, decisionTreeClassifier, fpGrowth, kMeans, logisticRegression } from "volley/ml";
+import { als, decisionTreeClassifier, fpGrowth, gbtClassifier, kMeans, logisticRegression } from "volley/ml";
 import { pidsOf, sharedCluster } from "../kit/local-cluster.ts";
 import { DATA } from "./data.ts";
-import { create, type Row } from "./kit.ts";
+import { create, differences, type Row } from "./kit.ts";
 
 const cluster = sharedCluster();
 const killAt = (vc: VolleyContext, when: number) => ({
@@ -80,4 +80,35 @@ it("finds frequent itemsets whose prefix tree is larger than the executor's memo
   } finally {
     await vc.stop();
   }
+}, 300_000);
+
+it("boosts the same trees on all executors as in one task, also if one is killed", async () => {
+  const stage = gbtClassifier({
+    maxIter: 2,
+    maxLeaves: 6,
+    subsamplingRate: 0.7,
+    categoricalFeatures: [0],
+    validationIndicatorCol: "isHeldOut",
+  });
+  const fit = async (master: string, killedAt: number) => {
+    const vc = await VolleyContext.create({ master, progress: false });
+    try {
+      // With 4 classes, a million rows take more than 100 MiB.
+      const rows = vc.range(0, 1_000_000, 1, 4).map((i) => ({
+        features: [i % 7, i % 11 === 0 ? Number.NaN : Math.sin(i)],
+        label: Math.floor(2 + Math.sin(i) + 0.5 * Math.cos(i % 7) + 0.4 * Math.sin(i * i)),
+        isHeldOut: i % 5 === 0,
+      }));
+      let jobs = 0;
+      vc.addListener({ onJobStart: () => void jobs++ });
+      const model = await stage.fit(rows, killAt(vc, killedAt));
+      expect(vc.getPersistentRDDs().size).toBe(0);
+      return { jobs, model: model.toJSON() };
+    } finally {
+      await vc.stop();
+    }
+  };
+  const [inOneTask, onAll] = [await fit("local-cluster[1,1,1024]", 0), await fit("local-cluster[2,1,128]", 1)];
+  expect(onAll.jobs).toBeGreaterThan(inOneTask.jobs + 16);
+  expect(differences(onAll.model, inOneTask.model, 1e-9)).toEqual([]);
 }, 300_000);

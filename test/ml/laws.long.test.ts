@@ -17,9 +17,13 @@ const firstOfEachStage = (cases: Case[]) => [...new Map(cases.toReversed().map((
 const DETERMINISTIC = firstOfEachStage([
   ...EXACT_CASES,
   ...cases("gbtClassifier", "table", { maxIter: 7, maxDepth: 2, minInstancesPerNode: 8 }),
+  ...cases("gbtRegressor", "table", { labelCol: "amount", maxIter: 12, maxDepth: 2, stepSize: 0.3 }),
 ]);
 /** ALS has no function, and has its own tests. */
-const RANDOMIZED = QUALITY_CASES.map(([stage]) => stage).filter(({ stage }) => stage !== "als");
+const RANDOMIZED = [
+  ...QUALITY_CASES.map(([stage]) => stage).filter(({ stage }) => stage !== "als"),
+  ...cases("gbtRegressor", "table", { labelCol: "amount", maxIter: 10, maxDepth: 3, subsamplingRate: 0.7 }),
+];
 
 function withVectors(row: Row, convert: (vector: number[]) => unknown): Row {
   const isVector = (value: unknown): value is number[] => Array.isArray(value) && typeof value[0] === "number";

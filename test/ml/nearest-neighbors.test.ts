@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { nearestNeighborsJoin } from "volley/ml";
-import { useContext } from "./kit.ts";
+import { kMeans, modelFromJSON, nearestNeighborsJoin } from "volley/ml";
+import { differences, errorWith, useContext } from "./kit.ts";
 
 const context = useContext();
 const rows = Array.from({ length: 600 }, (_, id) => ({
@@ -42,4 +42,36 @@ it.each([
 it.each([[[0, 0]], [[1, Number.NaN]], [[1, 2, 3]]])("names the row with the vector %j", async (v) => {
   const [queries, items] = [context().parallelize([{ v: [1, 2] }]), context().parallelize([{ id: "wrong", v }])];
   await expect(nearestNeighborsJoin(queries, items, { inputCol: "v", k: 1 }).count()).rejects.toThrow("wrong");
+});
+
+it("keeps the earlier of equally distant items, and tells apart what float32 cannot", async () => {
+  const items = Array.from({ length: 900 }, (_, id) => ({ id, v: [1e9 + (id === 700 ? 1e-6 : 2e-6), id % 2] }));
+  const queries = context().parallelize([{ v: [1e9, 0] }]);
+  const params = { inputCol: "v", metric: "euclidean", k: 3 } as const;
+  const found = await nearestNeighborsJoin(queries, context().parallelize(items, 3), params).collect();
+  expect(found.map(({ datasetB }) => datasetB.id).sort()).toEqual([0, 2, 700]);
+});
+
+it("computes the rows of a join with itself once, and finds equal vectors at the distance 0", async () => {
+  const random = context()
+    .range(0, 300, 1, 2)
+    .map((id) => ({ id, v: [Math.random(), Math.random(), Math.random()] }));
+  const found = await nearestNeighborsJoin(random, random, { inputCol: "v", maxDistance: 0 }).collect();
+  expect(found.map(({ datasetA, datasetB }) => datasetA.id - datasetB.id)).toEqual(new Array(300).fill(0));
+});
+
+it("k-means with the cosine distance clusters directions, whatever their lengths", async () => {
+  const angles = [-0.1, 0.1, 1.3, 1.7];
+  const points = [1e-3, 1, 1e3].flatMap((length) =>
+    angles.map((angle) => ({ features: [length * Math.cos(angle), length * Math.sin(angle)] })),
+  );
+  const stage = kMeans({ distanceMeasure: "cosine", initialCenters: [[9, 1], [0, 0.1]] });
+  const model = await stage.fit(context().parallelize(points, 2));
+  expect(differences(model.clusterCenters, [[1, 0], [Math.cos(1.5), Math.sin(1.5)]], 1e-12)).toEqual([]);
+  expect(model.summary.trainingCost).toBeCloseTo(6 * (2 - Math.cos(0.1) - Math.cos(0.2)), 12);
+  const predict = modelFromJSON(JSON.stringify(model)).toFunction();
+  expect(points.map((point) => predict(point).prediction)).toEqual(points.map((_, i) => Number(i % 4 > 1)));
+  const zero = { id: "wrong", features: [0, 0] };
+  expect(() => predict(zero)).toThrow("zero vector");
+  await expect(stage.fit(context().parallelize([zero]))).rejects.toEqual(errorWith("INVALID_DATA", "zero vector", "wrong"));
 });

@@ -5,7 +5,6 @@ import {
   decisionTreeClassifier,
   decisionTreeRegressor,
   gbtClassifier,
-  gbtRegressor,
   modelFromJSON,
   quantileDiscretizer,
 } from "volley/ml";
@@ -56,18 +55,12 @@ it("has scikit-learn's trees for weighted rows and for missing values", async ()
   expect(differences(answer("scikit-learn trees"), actual, 1e-9)).toEqual([]);
 });
 
-it("has Spark's categorical splits and early stopping", async () => {
+it("has Spark's categorical splits", async () => {
   const rows = DATA.messy.map((row) => ({ ...row, features: [row.features[0]!, row.features[2]!] }));
   const common = { labelCol: "amount", maxDepth: 3, categoricalFeatures: [0] } as const;
   const tree = await decisionTreeRegressor(common).fit(rddOf(rows));
-  const stopping = { maxIter: 40, validationIndicatorCol: "isHeldOut", validationTol: 0.003, patience: 1 } as const;
-  const boosted = await gbtRegressor({ ...common, ...stopping }).fit(rddOf(rows));
-  const actual = {
-    tree: rows.slice(0, 40).map((row) => tree.toFunction()(row).prediction),
-    boosted: rows.slice(0, 40).map((row) => boosted.toFunction()(row).prediction),
-    numTrees: boosted.numTrees,
-  };
-  expect(differences(actual, answer("categories and validation"), 1e-9)).toEqual([]);
+  const actual = rows.slice(0, 40).map((row) => tree.toFunction()(row).prediction);
+  expect(differences(actual, answer("categories"), 1e-9)).toEqual([]);
 });
 
 it.each([
@@ -105,8 +98,8 @@ it("ends at the lowest validation loss, and sends unknown categories where missi
 });
 
 it.each<[string, Row]>([
-  ["gbtClassifier", { labelCol: "kind", maxIter: 3, maxDepth: 2 }],
-  ["gbtRegressor", { labelCol: "amount", maxIter: 3, maxDepth: 2 }],
+  ["gbtClassifier", { labelCol: "kind", maxIter: 3, maxDepth: 2, minInstancesPerNode: 1 }],
+  ["gbtRegressor", { labelCol: "amount", maxIter: 3, maxDepth: 2, minInstancesPerNode: 1 }],
 ])("%s treats weights as repeated rows, also in wide sparse vectors", async (stage, params) => {
   const rows = DATA.messy.slice(0, 300).map((row, index) => ({ ...row, copies: index % 3 }));
   const repeated = rows.flatMap((row) => new Array<typeof row>(row.copies).fill(row));

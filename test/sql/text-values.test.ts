@@ -1,11 +1,11 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { SqlSession } from "volley/sql";
+import { expr, SqlSession } from "volley/sql";
 import { z } from "zod";
-import { startFixture } from "./fixture.ts";
+import { errorOf, startFixture } from "./fixture.ts";
 
-const { vc, directory } = await startFixture();
+const { vc, duckDb, directory } = await startFixture();
 const session = await SqlSession.create(vc);
 
 it("keeps a quoted empty field as text only in a text column, with either reader", async () => {
@@ -47,4 +47,50 @@ it("writes JSON that the same zod schema reads", async () => {
   };
   await session.createDataFrame([row], schema).write.json(join(directory, "json"));
   expect(await vc.jsonFile(join(directory, "json"), { schema }).collect()).toEqual([row]);
+});
+
+it("infers only ISO dates in JSON, at any depth", async () => {
+  const path = join(directory, "dates.json");
+  writeFileSync(path, '{"a":"01-02-03","b":{"iso":"2026-02-01","other":["01-02-03"]},"n":1}\n');
+  const b = { iso: new Date("2026-02-01"), other: ["01-02-03"] };
+  expect(await session.read.json(path).first()).toEqual({ a: "01-02-03", b, n: 1 });
+});
+
+it.each([
+  ["csv", "bigint", "x\n1\n1.5\n", "1.5"],
+  ["csv", "date", "x\n2026-02-01 10:00:00\n", "10:00:00"],
+  ["csv", "timestamp", "x\n01-02-03 10:00:00\n", "01-02-03"],
+  ["csv", undefined, `x\n${"1\n".repeat(30_000)}19.99\n`, "19.99"],
+  ["json", "struct(prices integer[])", '{"x":{"prices":[1,19.99]}}\n', "19.99"],
+  ["json", "date", '{"x":"2026-02-01T10:00:00Z"}\n', "10:00:00"],
+] as const)("does not round or cut a value of %s to the type %s", async (format, type, text, value) => {
+  const path = join(directory, `misread-${type?.slice(0, 4)}.${format}`);
+  writeFileSync(path, text);
+  const error = await errorOf(session.read[format as "json"](path, (type && { schema: { x: type } }) as never).collect());
+  expect([error.code, error.message]).toEqual(["FILE_DAMAGED", expect.stringContaining(value)]);
+});
+
+it.each([false, true])("does not round a later file's integer to a DOUBLE, with mergeSchema: %s", async (mergeSchema) => {
+  const paths = [0, 1, 2].map((index) => join(directory, `wide-${mergeSchema}-${index}.parquet`));
+  for (const [index, value] of ["0.5::DOUBLE", "7::BIGINT", "9007199254740993"].entries())
+    await duckDb.run(`COPY (SELECT ${value} AS x) TO '${paths[index]}'`);
+  expect(await session.read.parquet(paths.slice(0, 2), { mergeSchema }).collect()).toEqual([{ x: 0.5 }, { x: 7 }]);
+  await expect(session.read.parquet(paths, { mergeSchema }).collect()).rejects.toThrow("DOUBLE, would round");
+});
+
+it("treats the values in expr like those in SQL text", async () => {
+  const numbers = session.range(0, 4);
+  expect(await numbers.where((c) => expr<boolean>`${c.id} in (${[1, 3, 9]})`).count()).toBe(2);
+  expect(await numbers.where((c) => expr<boolean>`${c.id}::varchar not in (${[]})`).count()).toBe(4);
+  expect(await numbers.where((c) => expr<boolean>`${null} is null or ${c.id} = ${null}`).count()).toBe(4);
+  await expect(numbers.where((c) => expr<boolean>`${c.id} = ${null}`).count()).rejects.toThrow("isNull");
+  await expect(numbers.agg((c) => ({ all: expr`list(${c.id} order by ${"id"})` })).collect()).rejects.toThrow("identifier()");
+});
+
+it("has one set of rows for a DataFrame that is also used below a repartition", async () => {
+  const ids = session.range(0, 50).select(() => ({ id: expr<string>`uuid()::varchar` }));
+  expect(await ids.join(ids.repartition(3), "id").count()).toBe(50);
+  const some = ids.limit(20);
+  expect(await some.repartition(2).join(some.repartition(3, "id"), "id").join(ids, "id").count()).toBe(20);
+  expect(await ids.join(ids.repartition(3), "id").explain()).toContain("Join");
 });

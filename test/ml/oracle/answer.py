@@ -31,8 +31,6 @@ FIELDS = {
     "naiveBayes": ["pi", "theta", "sigma"],
     "decisionTreeClassifier": ["depth", "numNodes", "featureImportances"],
     "decisionTreeRegressor": ["depth", "numNodes", "featureImportances"],
-    "gbtClassifier": ["featureImportances"],
-    "gbtRegressor": ["featureImportances"],
 }
 VECTOR_COLUMNS = {"features", "counts", "flags", "rawPrediction", "probability"}
 
@@ -164,17 +162,14 @@ def scikit_learn_trees():
     }
 
 
-def spark_categories_and_validation():
-    """A tree that splits categories into subsets, and boosting that stops early."""
+def spark_categories():
+    """A tree that splits categories into subsets."""
     rows = [{**row, "features": [row["features"][0], row["features"][2]]} for row in questions["data"]["messy"]]
     frame = to_frame(rows)
     frame = feature.VectorIndexer(inputCol="features", outputCol="indexed", maxCategories=12).fit(frame).transform(frame)
     common = {"featuresCol": "indexed", "labelCol": "amount", "maxDepth": 3}
     tree = regression.DecisionTreeRegressor(**common).fit(frame)
-    boosted = regression.GBTRegressor(**common, maxIter=40, validationIndicatorCol="isHeldOut", validationTol=0.003).fit(frame)
-    head = frame.where(frame.position < 40)
-    predictions = {name: [row.prediction for row in model.transform(head).collect()] for name, model in [("tree", tree), ("boosted", boosted)]}
-    return {**predictions, "numTrees": boosted.getNumTrees}
+    return [row.prediction for row in tree.transform(frame.where(frame.position < 40)).collect()]
 
 
 def scikit_learn_report():
@@ -209,7 +204,7 @@ answers = {
     "scikit-learn": scikit_learn(),
     "scikit-learn trees": scikit_learn_trees(),
     "scikit-learn report": scikit_learn_report(),
-    "categories and validation": spark_categories_and_validation(),
+    "categories": spark_categories(),
     "statistics": statistics(),
     "crossValidator": cross_validation(),
     **{case["name"]: create(case).evaluate(frames[case["data"]]) for case in questions["evaluators"]},
