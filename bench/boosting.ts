@@ -19,7 +19,11 @@ import { installMlPeers } from "../test/kit/install.ts";
 import { usageOfTree } from "./kit/process-tree.ts";
 
 const { values } = parseArgs({
-  options: { master: { type: "string", default: "local[2]" }, trees: { type: "string", default: "100" }, params: { type: "string", default: "[{}]" } },
+  options: {
+    master: { type: "string", default: "local[2]" },
+    trees: { type: "string", default: "100" },
+    params: { type: "string", default: "[{}]" },
+  },
 });
 const directory = mkdtempSync(join(tmpdir(), "volley-boosting-"));
 const path = join(directory, "flights.csv");

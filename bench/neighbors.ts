@@ -52,6 +52,8 @@ const wrong = pairs.filter(
   ([query, item, distance]) => Math.abs(distance - faiss.distances[query]!.at(faiss.ids[query]!.indexOf(item))!) > 1e-5,
 );
 console.log(`faiss: ${faiss.seconds.toFixed(1)} CPU seconds`);
-console.log(`Volley: ${seconds.toFixed(1)} CPU seconds, ${(seconds / faiss.seconds).toFixed(1)} times faiss (target: 12)`);
+console.log(
+  `Volley: ${seconds.toFixed(1)} CPU seconds, ${(seconds / faiss.seconds).toFixed(1)} times faiss (target: 12)`,
+);
 console.log(`${pairs.length} pairs, of which faiss lacks ${others.length}; ${wrong.length} distances differ`);
 if (wrong.length > 0 || pairs.length !== count * Math.min(k, count)) process.exitCode = 1;

@@ -57,7 +57,9 @@ await embedded.saveAsParquetFile(join(directory, "parquet"), { schema, mode: "ov
 console.log(`saved ${foods.length} embeddings in ${join(directory, "parquet")}`);
 
 // The join finds every pair of similar definitions. Of each pair, the one that sorts later is a duplicate.
-const saved = vc.parquetFile(join(directory, "parquet"), { schema }).map((food) => ({ ...food, key: `${food.word}: ${food.text}` }));
+const saved = vc
+  .parquetFile(join(directory, "parquet"), { schema })
+  .map((food) => ({ ...food, key: `${food.word}: ${food.text}` }));
 const duplicates = nearestNeighborsJoin(saved, saved, { inputCol: "embedding", maxDistance: 0.1 })
   .filter(({ datasetA, datasetB }) => datasetA.key > datasetB.key)
   .map(({ datasetA, datasetB }) => [datasetA.key, datasetB.key] as [string, string])

@@ -35,7 +35,8 @@ it("the embeddings example saves unit vectors that reflect meaning", { timeout: 
   expect(similarity("diet", "diet")).toBeCloseTo(1, 3);
   expect(similarity("low-fat_diet", "low-sodium_diet")).toBeGreaterThan(similarity("low-fat_diet", "tuck"));
   const keys = rows.map(({ word, text }) => `${word}: ${text}`);
-  const cosine = (i: number, j: number) => rows[i]!.embedding.reduce((sum, x, at) => sum + x * rows[j]!.embedding[at]!, 0);
+  const cosine = (i: number, j: number) =>
+    rows[i]!.embedding.reduce((sum, x, at) => sum + x * rows[j]!.embedding[at]!, 0);
   const distinct = keys.filter((key, i) => !keys.some((other, j) => other < key && cosine(i, j) >= 0.9));
   expect(output).toContain(`${distinct.length} definitions remain`);
 });

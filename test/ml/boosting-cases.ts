@@ -2,12 +2,14 @@
 
 import { DATA } from "./data.ts";
 
+const STEPS = [0.1, 2, 0.001, 0.1, 0.1, 1];
+
 /** With few distinct values, every library tries all splits, however it chooses its bins. */
 export const BOOSTING_ROWS = DATA.table
   .filter(({ weight }) => weight > 0)
   .map((row, index) => ({
     ...row,
-    features: row.features.map((x, j) => (j === 1 && index % 7 === 0 ? Number.NaN : Math.round(10 * x) / 10)),
+    features: row.features.map((x, j) => (j === 1 && index % 7 === 0 ? Number.NaN : Math.round(x / STEPS[j]!))),
   }));
 
 const COMMON = { maxIter: 8, stepSize: 0.3, minInstancesPerNode: 20 };

@@ -11,7 +11,9 @@ const answers = JSON.parse(readFileSync(new URL("oracle/boosting.json", import.m
 it.each(BOOSTING_CASES)("predicts the same as %s", async (name, { peer: _, ...params }) => {
   const stage = params.labelCol === "amount" ? "gbtRegressor" : "gbtClassifier";
   const predict = (await create({ stage, params }).fit(rddOf(BOOSTING_ROWS))).toFunction();
-  const actual = BOOSTING_ROWS.slice(0, answers[name].length).map((row) => predict(row).probability ?? predict(row).prediction);
+  const actual = BOOSTING_ROWS.slice(0, answers[name].length).map(
+    (row) => predict(row).probability ?? predict(row).prediction,
+  );
   // Both libraries keep gradients in float32.
   expect(differences(actual, answers[name], 1e-5)).toEqual([]);
 });
@@ -40,7 +42,9 @@ it("limits the leaves to 31, unless maxDepth is given", async () => {
     const predict = (await gbtRegressor({ maxIter: 1, ...params }).fit(rddOf(rows))).toFunction();
     return new Set(rows.map((row) => predict(row).prediction)).size;
   };
-  expect([await leavesWith({}), await leavesWith({ maxDepth: 6 }), await leavesWith({ maxLeaves: 5 })]).toEqual([31, 64, 5]);
+  expect([await leavesWith({}), await leavesWith({ maxDepth: 6 }), await leavesWith({ maxLeaves: 5 })]).toEqual([
+    31, 64, 5,
+  ]);
 });
 
 it("learns from a small table, and from one with a single class", async () => {

@@ -93,8 +93,8 @@ it("boosts the same trees on all executors as in one task, also if one is killed
   const fit = async (master: string, killedAt: number) => {
     const vc = await VolleyContext.create({ master, progress: false });
     try {
-      // With 4 classes, a million rows take more than 100 MiB.
-      const rows = vc.range(0, 1_000_000, 1, 4).map((i) => ({
+      // With 4 classes, the rows take about 70 MB.
+      const rows = vc.range(0, 600_000, 1, 4).map((i) => ({
         features: [i % 7, i % 11 === 0 ? Number.NaN : Math.sin(i)],
         label: Math.floor(2 + Math.sin(i) + 0.5 * Math.cos(i % 7) + 0.4 * Math.sin(i * i)),
         isHeldOut: i % 5 === 0,

@@ -25,10 +25,17 @@ print(json.dumps({
 it("finds the neighbors that faiss and numpy find", { timeout: INSTALL_TIMEOUT_MS }, async () => {
   const output = execFileSync(installMlPeers(), ["-c", SEARCH], { encoding: "utf8", maxBuffer: 1 << 28 });
   const peers = JSON.parse(output) as Record<"vectors" | "euclidean" | "cosine", number[][]>;
-  const side = (vectors: number[][]) => context().parallelize(vectors.map((v, id) => ({ id, v: Float32Array.from(v) })), 3);
+  const side = (vectors: number[][]) =>
+    context().parallelize(
+      vectors.map((v, id) => ({ id, v: Float32Array.from(v) })),
+      3,
+    );
   const [queries, items] = [side(peers.vectors.slice(0, 300)), side(peers.vectors.slice(300))];
   const sorted = (pairs: number[][]) => pairs.sort((a, b) => a[0]! - b[0]! || a[1]! - b[1]!);
-  for (const params of [{ metric: "euclidean", k: 5 }, { metric: "cosine", maxDistance: 0.75 }] as const) {
+  for (const params of [
+    { metric: "euclidean", k: 5 },
+    { metric: "cosine", maxDistance: 0.75 },
+  ] as const) {
     const found = await nearestNeighborsJoin(queries, items, { inputCol: "v", ...params }).collect();
     const pairs = found.map(({ datasetA, datasetB, distCol }) => [datasetA.id, datasetB.id, distCol]);
     expect(pairs.length).toBeGreaterThan(1000);

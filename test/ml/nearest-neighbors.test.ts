@@ -65,13 +65,30 @@ it("k-means with the cosine distance clusters directions, whatever their lengths
   const points = [1e-3, 1, 1e3].flatMap((length) =>
     angles.map((angle) => ({ features: [length * Math.cos(angle), length * Math.sin(angle)] })),
   );
-  const stage = kMeans({ distanceMeasure: "cosine", initialCenters: [[9, 1], [0, 0.1]] });
+  const stage = kMeans({
+    distanceMeasure: "cosine",
+    initialCenters: [
+      [9, 1],
+      [0, 0.1],
+    ],
+  });
   const model = await stage.fit(context().parallelize(points, 2));
-  expect(differences(model.clusterCenters, [[1, 0], [Math.cos(1.5), Math.sin(1.5)]], 1e-12)).toEqual([]);
+  expect(
+    differences(
+      model.clusterCenters,
+      [
+        [1, 0],
+        [Math.cos(1.5), Math.sin(1.5)],
+      ],
+      1e-12,
+    ),
+  ).toEqual([]);
   expect(model.summary.trainingCost).toBeCloseTo(6 * (2 - Math.cos(0.1) - Math.cos(0.2)), 12);
   const predict = modelFromJSON(JSON.stringify(model)).toFunction();
   expect(points.map((point) => predict(point).prediction)).toEqual(points.map((_, i) => Number(i % 4 > 1)));
   const zero = { id: "wrong", features: [0, 0] };
   expect(() => predict(zero)).toThrow("zero vector");
-  await expect(stage.fit(context().parallelize([zero]))).rejects.toEqual(errorWith("INVALID_DATA", "zero vector", "wrong"));
+  await expect(stage.fit(context().parallelize([zero]))).rejects.toEqual(
+    errorWith("INVALID_DATA", "zero vector", "wrong"),
+  );
 });

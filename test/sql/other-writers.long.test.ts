@@ -63,7 +63,10 @@ function randomScan(seed: number): string {
 }
 
 /** The sign of NaN depends on the order of the operations. */
-const normal = (rows: Rows) => comparable(rows, false).map((line) => line.replaceAll("-nan", "nan")).sort();
+const normal = (rows: Rows) =>
+  comparable(rows, false)
+    .map((line) => line.replaceAll("-nan", "nan"))
+    .sort();
 
 describe.each([
   ["pyarrow", 0],
@@ -84,7 +87,8 @@ describe.each([
     for (const options of [{}, SMALL_SPLITS]) {
       const session = await SqlSession.create(vc, options);
       session.read.parquet(path).createOrReplaceTempView("t");
-      for (const [name, test] of Object.entries(VIEWS)) session.sql(`FROM t WHERE ${test}`).createOrReplaceTempView(name);
+      for (const [name, test] of Object.entries(VIEWS))
+        session.sql(`FROM t WHERE ${test}`).createOrReplaceTempView(name);
       sessions.push(session);
     }
   }, INSTALL_TIMEOUT_MS);

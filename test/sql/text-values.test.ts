@@ -66,17 +66,22 @@ it.each([
 ] as const)("does not round or cut a value of %s to the type %s", async (format, type, text, value) => {
   const path = join(directory, `misread-${type?.slice(0, 4)}.${format}`);
   writeFileSync(path, text);
-  const error = await errorOf(session.read[format as "json"](path, (type && { schema: { x: type } }) as never).collect());
+  const error = await errorOf(
+    session.read[format as "json"](path, (type && { schema: { x: type } }) as never).collect(),
+  );
   expect([error.code, error.message]).toEqual(["FILE_DAMAGED", expect.stringContaining(value)]);
 });
 
-it.each([false, true])("does not round a later file's integer to a DOUBLE, with mergeSchema: %s", async (mergeSchema) => {
-  const paths = [0, 1, 2].map((index) => join(directory, `wide-${mergeSchema}-${index}.parquet`));
-  for (const [index, value] of ["0.5::DOUBLE", "7::BIGINT", "9007199254740993"].entries())
-    await duckDb.run(`COPY (SELECT ${value} AS x) TO '${paths[index]}'`);
-  expect(await session.read.parquet(paths.slice(0, 2), { mergeSchema }).collect()).toEqual([{ x: 0.5 }, { x: 7 }]);
-  await expect(session.read.parquet(paths, { mergeSchema }).collect()).rejects.toThrow("DOUBLE, would round");
-});
+it.each([false, true])(
+  "does not round a later file's integer to a DOUBLE, with mergeSchema: %s",
+  async (mergeSchema) => {
+    const paths = [0, 1, 2].map((index) => join(directory, `wide-${mergeSchema}-${index}.parquet`));
+    for (const [index, value] of ["0.5::DOUBLE", "7::BIGINT", "9007199254740993"].entries())
+      await duckDb.run(`COPY (SELECT ${value} AS x) TO '${paths[index]}'`);
+    expect(await session.read.parquet(paths.slice(0, 2), { mergeSchema }).collect()).toEqual([{ x: 0.5 }, { x: 7 }]);
+    await expect(session.read.parquet(paths, { mergeSchema }).collect()).rejects.toThrow("DOUBLE, would round");
+  },
+);
 
 it("treats the values in expr like those in SQL text", async () => {
   const numbers = session.range(0, 4);
@@ -84,7 +89,9 @@ it("treats the values in expr like those in SQL text", async () => {
   expect(await numbers.where((c) => expr<boolean>`${c.id}::varchar not in (${[]})`).count()).toBe(4);
   expect(await numbers.where((c) => expr<boolean>`${null} is null or ${c.id} = ${null}`).count()).toBe(4);
   await expect(numbers.where((c) => expr<boolean>`${c.id} = ${null}`).count()).rejects.toThrow("isNull");
-  await expect(numbers.agg((c) => ({ all: expr`list(${c.id} order by ${"id"})` })).collect()).rejects.toThrow("identifier()");
+  await expect(numbers.agg((c) => ({ all: expr`list(${c.id} order by ${"id"})` })).collect()).rejects.toThrow(
+    "identifier()",
+  );
 });
 
 it("has one set of rows for a DataFrame that is also used below a repartition", async () => {

@@ -27,7 +27,7 @@ const CSV: [body: string, Readers][] = [
   ["1, x \n", "both"],
   ['1,a"b\n', "both"],
   ["1.0,x\n1e3,y\n", "both"],
-  ['1, "y"\n', "zod"],
+  ['1, "y"\n', "names"],
   ["1\n", "neither"],
   ["1,x,y\n", "neither"],
   ["1.5,x\n", "neither"],
@@ -70,5 +70,7 @@ it.each([...CSV.map((row) => ["csv", ...row] as const), ...JSON_LINES.map((row) 
 it("checks the options of CSV in the same way", () => {
   for (const options of [{ sep: '"' }, { quote: "ab" }, { escape: "," }, { nullValue: "a,b" }, { nullValue: '"' }])
     for (const schema of Object.values(SCHEMAS))
-      expect(() => session.read.csv("a.csv", { ...options, schema } as never)).toThrow(`${Object.keys(options)} must be`);
+      expect(() => session.read.csv("a.csv", { ...options, schema } as never)).toThrow(
+        `${Object.keys(options)} must be`,
+      );
 });

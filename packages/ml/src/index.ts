@@ -1,6 +1,7 @@
 /** Machine learning on RDDs of row objects, with the formulas of Spark's spark.ml. See docs/libraries/ml.md. */
 
 export { type NaiveBayesModel, type NaiveBayesParams, naiveBayes } from "./bayes/naive-bayes.js";
+export { type GbtFields, type GbtParams, gbtClassifier, gbtRegressor } from "./boosting/gradient-boosting.js";
 export { type KMeansModel, type KMeansParams, type KMeansSummary, kMeans } from "./clustering/k-means.js";
 export type { Id, Numeric } from "./data/columns.js";
 export { type SparseVector, toArray, type Vector, type VectorLike } from "./data/vector.js";
@@ -109,7 +110,6 @@ export type {
   TreeEnsembleRegressor,
   TreeParams,
 } from "./trees/ensemble.js";
-export { type GbtFields, type GbtParams, gbtClassifier, gbtRegressor } from "./boosting/gradient-boosting.js";
 export { type RandomForestParams, randomForestClassifier, randomForestRegressor } from "./trees/random-forest.js";
 export {
   type CrossValidatorModel,

@@ -78,11 +78,16 @@ function* readRows(
   }
 }
 
+function quoteProblem(scanner: CsvScanner): string {
+  const isPadded = scanner.text(scanner.malformedField).startsWith(" ");
+  return isPadded ? 'there is a space before its opening quote. To read quotes as text, pass quote: ""' : TEXT_AFTER_QUOTE;
+}
+
 function syntaxProblem(scanner: CsvScanner, names: readonly string[]): Rejection | undefined {
   const { malformedField: field, fieldCount } = scanner;
   if (field >= 0)
     return new Rejection(
-      `${describeValueAt(names[field] ?? `_c${field}`, scanner.text(field))}: ${TEXT_AFTER_QUOTE}${scanner.escapeHint(scanner.text(field))}`,
+      `${describeValueAt(names[field] ?? `_c${field}`, scanner.text(field))}: ${quoteProblem(scanner)}${scanner.escapeHint(scanner.text(field))}`,
     );
   if (fieldCount === names.length) return undefined;
   const text = JSON.stringify(scanner.recordText().slice(0, 100));
@@ -134,7 +139,7 @@ function scanHeader(scanner: CsvScanner, { header: hasNames, sep }: CsvReadSetti
       const name = JSON.stringify(scanner.text(scanner.malformedField));
       throw invalidRecord(
         scanner.position,
-        `the header has the name ${name}: ${TEXT_AFTER_QUOTE}${separatorHint(scanner.recordText(), sep)}`,
+        `the header has the name ${name}: ${quoteProblem(scanner)}${separatorHint(scanner.recordText(), sep)}`,
       );
     }
     const names = Array.from({ length: scanner.fieldCount }, (_, at) => (hasNames && scanner.text(at)) || `_c${at}`);

@@ -20,14 +20,14 @@ const UNQUOTED = 0;
 const QUOTED = 1;
 const QUOTED_WITH_ESCAPES = 2;
 
-const [MINUS, POINT, ZERO] = [45, 46, 48];
+const [SPACE, MINUS, POINT, ZERO] = [32, 45, 46, 48];
 /** Integers and powers of ten with this many digits are exact doubles, so their quotient is correctly rounded. */
 const EXACT_DIGITS_MAX = 15;
 const POWERS_OF_TEN = Array.from({ length: EXACT_DIGITS_MAX + 1 }, (_, exponent) => Number(`1e${exponent}`));
 
 export class CsvScanner {
   fieldCount = 0;
-  /** The index of the first field that has text after its closing quote, or -1. */
+  /** The index of the first field that has a space before its opening quote or text after its closing quote, or -1. */
   malformedField = -1;
   readonly #window: TextWindow;
   readonly #syntax: CsvSyntax;
@@ -145,7 +145,9 @@ export class CsvScanner {
         fields[3 * field] = start;
         fields[3 * field + 1] = at;
         fields[3 * field + 2] = UNQUOTED;
-        if (afterQuote > start && this.malformedField < 0) this.malformedField = field;
+        // Readers disagree on whether a quote after a space opens the field.
+        const isPadded = at > start + 1 && bytes[start] === SPACE && bytes[start + 1] === this.#quote;
+        if ((afterQuote > start || isPadded) && this.malformedField < 0) this.malformedField = field;
       }
       if (byte !== sep) break;
     }

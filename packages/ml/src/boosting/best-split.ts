@@ -108,7 +108,8 @@ class SplitSearch {
       weight += histogram[at + WEIGHT]!;
       count += histogram[at + COUNT]!;
       if (count > maxCount) break;
-      if (count < minInstancesPerNode || curvature <= minCurvature || allCurvature - curvature <= minCurvature) continue;
+      if (count < minInstancesPerNode || curvature <= minCurvature || allCurvature - curvature <= minCurvature)
+        continue;
       const after =
         scoreOf(descent, curvature, maxStep) + scoreOf(allDescent - descent, allCurvature - curvature, maxStep);
       const gain = after - before;

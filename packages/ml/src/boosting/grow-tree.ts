@@ -4,7 +4,15 @@
  */
 
 import { type BestSplit, findBestSplit, newtonStep, type TreeScale } from "./best-split.js";
-import { type BoostedTree, type BoostingPlan, COUNT, CURVATURE, histogramBytes, type NodeSplit, WIDTH } from "./plan.js";
+import {
+  type BoostedTree,
+  type BoostingPlan,
+  COUNT,
+  CURVATURE,
+  histogramBytes,
+  type NodeSplit,
+  WIDTH,
+} from "./plan.js";
 
 /** The training rows of one tree. */
 export interface HistogramSource {

@@ -1,6 +1,15 @@
 import { z } from "zod";
 import { directionOf, readVector, wrongSize } from "../data/columns.js";
-import { argMax, dot, isSparse, scaleToUnitLength, sizeOf, toArray, type Vector, type VectorLike } from "../data/vector.js";
+import {
+  argMax,
+  dot,
+  isSparse,
+  scaleToUnitLength,
+  sizeOf,
+  toArray,
+  type Vector,
+  type VectorLike,
+} from "../data/vector.js";
 import { squaredDistance } from "../math/functions.js";
 import { defineModel } from "../model/kinds.js";
 import { createStage } from "../model/model.js";
@@ -105,7 +114,9 @@ function parseCenters(centers: readonly unknown[], isCosine: boolean): Float64Ar
     const size = sizeOf(read(centers[0]));
     return centers
       .map((center) => read(center, size))
-      .map((center) => Float64Array.from(toArray(isCosine ? directionOf(center, "initialCenters", undefined) : center)));
+      .map((center) =>
+        Float64Array.from(toArray(isCosine ? directionOf(center, "initialCenters", undefined) : center)),
+      );
   } catch (error) {
     throw invalidOption("kMeans", (error as Error).message);
   }

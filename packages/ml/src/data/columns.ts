@@ -2,7 +2,7 @@
 
 import { VolleyError } from "volley";
 import { showValue } from "volley/extend";
-import { isSparse, scaleToUnitLength, type SparseVector, sizeOf, type Vector } from "./vector.js";
+import { isSparse, type SparseVector, scaleToUnitLength, sizeOf, type Vector } from "./vector.js";
 
 export type Row = Record<string, unknown>;
 

@@ -152,7 +152,13 @@ function* search(tiles: readonly RowTile[], items: TileStore, settings: Settings
 }
 
 /** Adds the items of a tile to the neighbors of the queries. Items arrive in order, so the earlier one wins a tie. */
-function compare(queries: Queries, { values, size }: RowTile, packed: Tile, itemTile: number, settings: Settings): void {
+function compare(
+  queries: Queries,
+  { values, size }: RowTile,
+  packed: Tile,
+  itemTile: number,
+  settings: Settings,
+): void {
   const { k, maxDistance = Infinity } = settings;
   const { limits } = queries;
   forEachCandidate(queries.packed, packed, limits, k === 1, (query, item) => {

@@ -47,7 +47,12 @@ export function packRowTiles(
       values.set(isSparse(vector) ? toArray(vector) : vector, index * size);
     for (let at = 0; at < values.length; at++)
       if (Math.abs(values[at]!) > MAX_ELEMENT)
-        throw columnError(inputCol, `has ${values[at]}, whose square overflows`, rows[Math.floor(at / size)], "rescale it");
+        throw columnError(
+          inputCol,
+          `has ${values[at]}, whose square overflows`,
+          rows[Math.floor(at / size)],
+          "rescale it",
+        );
     emit({ partition, start, count, size, values, rows: trySerialize(rows.splice(0)) });
     [start, bytes] = [start + count, 0];
   };

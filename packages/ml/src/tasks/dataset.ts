@@ -175,7 +175,8 @@ function packRows(columns: DatasetColumns, emit: (block: Block) => void, partiti
       columns.checkFeatures?.(vector, row);
       const label = readLabel(row, columns);
       const weight = readWeight(row, columns.weightCol);
-      if (weight > 0) builder.add(columns.isNormalized ? directionOf(vector, columns.featuresCol, row) : vector, label, weight);
+      if (weight > 0)
+        builder.add(columns.isNormalized ? directionOf(vector, columns.featuresCol, row) : vector, label, weight);
       if (builder.isFull) flush();
     },
     end: flush,

@@ -137,7 +137,11 @@ function findSparseBins(
 }
 
 /** How often each row is in a tree's sample is drawn again in each pass. The same keys yield the same sample. */
-export function rowSampler({ seed, rate, withReplacement }: Sampling, treeId: number, block: BinnedBlock): () => number {
+export function rowSampler(
+  { seed, rate, withReplacement }: Sampling,
+  treeId: number,
+  block: BinnedBlock,
+): () => number {
   if (rate === 1 && !withReplacement) return () => 1;
   const random = createRandom(seed, "rows", treeId, block.partition, block.firstRow);
   return withReplacement ? poissonSampler(random, rate) : () => Number(random() < rate);

@@ -66,8 +66,10 @@ export function expr<T = unknown>(strings: TemplateStringsArray, ...operands: un
   requireInertNames(parts, operands, "expr");
   const columns = operands.map((operand, index) => {
     if (operand instanceof Identifier) return new Column(() => operand.sql);
-    if (operand === null || typeof operand === "string") return new Column((builder) => builder.checkedParameter(operand));
-    if (!Array.isArray(operand) || !/\bin\s*\(\s*$/i.test(parts[index]!) || !/^\s*\)/.test(parts[index + 1]!)) return operand;
+    if (operand === null || typeof operand === "string")
+      return new Column((builder) => builder.checkedParameter(operand));
+    if (!Array.isArray(operand) || !/\bin\s*\(\s*$/i.test(parts[index]!) || !/^\s*\)/.test(parts[index + 1]!))
+      return operand;
     const items = operand.map(renderOperand);
     return new Column((builder) => items.map((item) => item(builder)).join(", ") || "SELECT NULL WHERE FALSE");
   });

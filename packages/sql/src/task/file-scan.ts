@@ -204,7 +204,12 @@ export async function stageParts(
 }
 
 /** Cuts scans of Parquet wherever the types of the selected columns change from one file to the next. */
-async function splitByTypes(spec: FileScanSpec, scans: Scan[], connection: KernelConnection, isMerged: boolean): Promise<Scan[]> {
+async function splitByTypes(
+  spec: FileScanSpec,
+  scans: Scan[],
+  connection: KernelConnection,
+  isMerged: boolean,
+): Promise<Scan[]> {
   const { stored, selected } = spec;
   const columns = selected.flatMap(({ column, isStored }) => (isStored ? [column] : []));
   if (columns.length === 0) return scans;

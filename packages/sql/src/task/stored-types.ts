@@ -45,7 +45,8 @@ export async function conversionsOf(
     const row = structType(await connection.columnsOf(`FROM ${file}`));
     warnOfIgnoredFields(row, table);
     const types = columns.map(({ name }) => fieldType(row, [name]));
-    const mayRound = (column: Field, stored?: SqlType) => stored && anyScalar("", stored, column.type, isRoundedToDouble);
+    const mayRound = (column: Field, stored?: SqlType) =>
+      stored && anyScalar("", stored, column.type, isRoundedToDouble);
     if (isMerged && !columns.some((column, index) => mayRound(column, types[index]))) continue;
     const key = JSON.stringify(types.map((type) => type?.sql));
     const entries = columns.flatMap((column, index) =>
@@ -79,7 +80,8 @@ function missingFields(stored: SqlType, type: SqlType, path = ""): string[] {
 function convert({ name, type }: Field, stored: SqlType | undefined, isMerged: boolean): string {
   const value = quoteName(name);
   const fail = (problem: string, advice: string) => `error(${quoteString(`${problem}. ${advice}`)})`;
-  if (stored === undefined) return isMerged ? "NULL" : fail(`column "${name}" of the first file is missing`, MERGE_ADVICE);
+  if (stored === undefined)
+    return isMerged ? "NULL" : fail(`column "${name}" of the first file is missing`, MERGE_ADVICE);
   const toDouble = anyScalar(value, stored, type, isRoundedToDouble);
   const test = isMerged ? toDouble : anyScalar(value, stored, type, isRounded);
   if (test === undefined) return value;

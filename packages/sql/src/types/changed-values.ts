@@ -1,13 +1,28 @@
 /** Writes the SQL conditions under which a cast would silently change a value, at any depth. */
 
 import { quoteString } from "../base/sql-text.js";
-import { childType, fieldType, isInteger, listType, mapType, type SqlType, scalarType, structType } from "./sql-type.js";
+import {
+  childType,
+  fieldType,
+  isInteger,
+  listType,
+  mapType,
+  type SqlType,
+  scalarType,
+  structType,
+} from "./sql-type.js";
 
 /** Returns the condition for one scalar, or undefined if the cast cannot change it. */
 type ScalarTest = (value: string, stored: SqlType, type: SqlType) => string | undefined;
 
 /** Returns the condition that `test` holds for any scalar in a value that is cast from `stored` to `type`. */
-export function anyScalar(value: string, stored: SqlType, type: SqlType, test: ScalarTest, depth = 0): string | undefined {
+export function anyScalar(
+  value: string,
+  stored: SqlType,
+  type: SqlType,
+  test: ScalarTest,
+  depth = 0,
+): string | undefined {
   if (stored.sql === type.sql) return undefined;
   const anyOf = (tests: (string | undefined)[]) => tests.filter(Boolean).join(" OR ") || undefined;
   const inList = (list: string, index: number) => {
@@ -21,7 +36,9 @@ export function anyScalar(value: string, stored: SqlType, type: SqlType, test: S
   return anyOf(
     stored.children.map((child) => {
       const target = fieldType(type, [child.name]);
-      return target && anyScalar(`struct_extract(${value}, ${quoteString(child.name)})`, child.type, target, test, depth);
+      return (
+        target && anyScalar(`struct_extract(${value}, ${quoteString(child.name)})`, child.type, target, test, depth)
+      );
     }),
   );
 }
