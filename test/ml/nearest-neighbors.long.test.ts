@@ -46,7 +46,7 @@ it("finds the neighbors that faiss and numpy find", { timeout: INSTALL_TIMEOUT_M
 it("joins sides that are larger than the executor's memory", { timeout: 300_000 }, async () => {
   const vc = await VolleyContext.create({ master: "local-cluster[1,1,128]", progress: false });
   try {
-    // The texts of each side are 160 MB.
+    // The strings of each side are 160 MB.
     const side = (shift: number) =>
       vc.range(0, 4000, 1, 2).map((id) => ({ id, v: [id + shift, 1], text: String(id).padEnd(40_000, "x") }));
     const pairs = nearestNeighborsJoin(side(0.25), side(0), { inputCol: "v", metric: "euclidean", k: 1 });
