@@ -10,7 +10,7 @@ const LAYERS: Readonly<Record<string, readonly string[]>> = {
   engine: "lib schema wire columnar kernels closure lineage runtime analysis compiler operators plan rdd".split(" "),
   driver: "config core observe capture errors net ui runtime job cluster context".split(" "),
   executor: "core shared io blocks net shuffle calls slot pool".split(" "),
-  ml: "data math tasks model features linear bayes trees clustering similarity patterns recommendation statistics evaluation workflow".split(
+  ml: "data math tasks model features linear bayes trees boosting clustering similarity patterns recommendation statistics evaluation workflow".split(
     " ",
   ),
   sql: "base types logical planner task analysis sources execution api".split(" "),
