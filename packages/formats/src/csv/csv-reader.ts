@@ -80,7 +80,9 @@ function* readRows(
 
 function quoteProblem(scanner: CsvScanner): string {
   const isPadded = scanner.text(scanner.malformedField).startsWith(" ");
-  return isPadded ? 'there is a space before its opening quote. To read quotes as text, pass quote: ""' : TEXT_AFTER_QUOTE;
+  return isPadded
+    ? 'there is a space before its opening quote. To read quotes as text, pass quote: ""'
+    : TEXT_AFTER_QUOTE;
 }
 
 function syntaxProblem(scanner: CsvScanner, names: readonly string[]): Rejection | undefined {
