@@ -1,6 +1,6 @@
 /** Directories as tables that DuckDB also reads and writes: appends, backfills, and copies that keep their types. */
 
-import { mkdirSync, readdirSync, rmSync } from "node:fs";
+import { mkdirSync, readdirSync, rmSync, symlinkSync } from "node:fs";
 import { DuckDBInstance } from "@duckdb/node-api";
 import { afterAll, describe, expect, it } from "vitest";
 import type { RDD, SaveMode } from "volley";
@@ -185,6 +185,35 @@ describe.each(savers("parquet"))("a table (%s)", (_, save) => {
     await expect(save([{ id: 1 }], newPath(), "overwritePartitions")).rejects.toThrow("needs partitionBy");
   });
 
+  it("checks partition values against those of the table", async () => {
+    const table = await copy(
+      "select 1 id, date '2026-01-05' as day, 7 as hour",
+      ", partition_by (day, hour)",
+      newPath(),
+    );
+    const row = { id: 2, day: new Date("2026-01-05"), hour: 7 };
+    const misfits = [
+      { day: new Date("2026-01-05T05:00Z") },
+      { day: "Monday" },
+      { day: 5 },
+      { hour: 7.5 },
+      { hour: true },
+    ];
+    for (const misfit of misfits)
+      await expect(save([{ ...row, ...misfit }], table, "append")).rejects.toThrow(`"${Object.keys(misfit)[0]}"`);
+    await save([row], table, "overwritePartitions");
+    expect(await contents(table)).toEqual(["INTEGER 2 | DATE 2026-01-05 | BIGINT 7"]);
+  });
+
+  it("gives a save to a partition directory its columns and the remaining keys", async () => {
+    const table = await copy("select 1 id, 'a' shop, 7 as hour", ", partition_by (shop, hour)", newPath());
+    await expect(save([{ id: "x", hour: 8 }], `${table}/shop=b`, "overwrite")).rejects.toThrow('"id"');
+    await expect(save([{ id: 2 }], `${table}/shop=b`, "append")).rejects.toThrow('"hour"');
+    await save([{ id: 2, hour: 8 }], `${table}/shop=b`, "errorIfExists");
+    await save([{ other: true }], `${table}/shop=b`, "ignore");
+    expect(await contents(table)).toEqual(["INTEGER 1 | BIGINT 7 | VARCHAR a", "INTEGER 2 | BIGINT 8 | VARCHAR b"]);
+  });
+
   it("stores an empty partition value as Spark does", async () => {
     const table = newPath();
     await save([{ shop: "", id: 1 }], table, "append", ["shop"]);
@@ -199,6 +228,59 @@ it.each(savers("csv"))("an append to CSV files follows their header (%s)", async
   rmSync(`${table}/old.csv`);
   expect(await vc.textFile(table).collect()).toEqual(["a,b", "3,4"]);
   await expect(vc.parallelize([{ a: 1 }]).saveAsJsonFile(table, { mode: "append" })).rejects.toThrow("has csv files");
+});
+
+describe("a rewrite of the job's own input", () => {
+  const newTable = () =>
+    copy("select unnest([1, 2]) id, unnest(['mon', 'tue']) as day", ", partition_by day", newPath());
+  const overwrite = { mode: "overwrite" } as const;
+  /** Each reads the table, and returns the function that saves the rows over it. */
+  const routes: Record<string, (table: string) => Promise<() => Promise<unknown>>> = {
+    async "a checkpoint"(table) {
+      vc.setCheckpointDir(newPath());
+      const rows = vc.parquetFile(table).repartition(2);
+      rows.checkpoint();
+      await rows.count();
+      return () => rows.saveAsParquetFile(table, overwrite);
+    },
+    async "a pattern and a symbolic link"(table) {
+      symlinkSync(table, `${table}-link`);
+      const rows = vc.parquetFile(`${table}-link/*/*.parquet`);
+      await rows.count();
+      return () => rows.saveAsParquetFile(table, overwrite);
+    },
+    async "a cached DataFrame"(table) {
+      const rows = session.read.parquet(table).cache();
+      await rows.count();
+      return () => rows.groupBy("id").count().write.parquet(table, overwrite);
+    },
+    async "a DataFrame of an RDD"(table) {
+      const rows = session.createDataFrame(vc.parquetFile(table));
+      await rows.count();
+      return () => rows.write.parquet(table, overwrite);
+    },
+  };
+
+  it.each(Object.keys(routes))("fails if DuckDB has appended rows since, through %s", async (route) => {
+    const table = await newTable();
+    const rewrite = await routes[route]!(table);
+    await copy("select 3 id, 'mon' as day", ", partition_by day, append", table);
+    expect((await failureOf(rewrite())).code).toBe("TABLE_CONFLICT");
+    expect(await vc.parquetFile(table).count()).toBe(3);
+    await session.read.parquet(table).write.parquet(table, overwrite);
+    expect(await contents(table)).toHaveLength(3);
+  });
+
+  it("warns of a partition that SQL has emptied, but not of one that it has skipped", async () => {
+    const table = await newTable();
+    session.read.parquet(table).createOrReplaceTempView("days");
+    const rewrite = (condition: string) =>
+      session.sql(`from days where ${condition}`).write.parquet(table, { mode: "overwritePartitions" });
+    warnings.length = 0;
+    await rewrite("day = 'mon'");
+    await rewrite("id = 2");
+    await expect.poll(() => warnings).toEqual([expect.stringContaining("kept the old rows of day=mon in")]);
+  });
 });
 
 it("days without rows leave no file that other engines reject", async () => {

@@ -2,6 +2,7 @@
 import { expect, it } from "vitest";
 import { type SaveMode, TaskContext, type VolleyContext } from "volley";
 import { fileSystem, saveFiles } from "volley/extend";
+import { warningsOf } from "../kit/warnings.ts";
 
 export interface Targets {
   context(): VolleyContext;
@@ -106,11 +107,86 @@ export function testSaveModes({ context, newTarget, filesOf }: Targets): void {
     await expect(lines("a").saveAsTextFile(target, { mode: "overwritePartitions" })).rejects.toThrow("no partition");
     await save("append", target, { day: "1", n: 8 });
     expect(await table()).toEqual([3, 5, 6, 7, 8]);
-    await directory.remove(`day=1/${(await directory.list("day=1"))[0]}`);
-    await expect(table()).rejects.toMatchObject({
-      code: "INPUT_INCOMPLETE",
-      message: expect.stringContaining("is missing"),
-    });
+    await directory.write("day=1/of-another-engine.json", Buffer.from('{"n":9}'));
+    await directory.write("day=3/of-another-engine.json", Buffer.from('{"n":9}'));
+    expect(await table()).toEqual([3, 5, 6, 7, 8, 9, 9]);
+  });
+
+  it("does not delete rows that were appended after a rewrite listed its input", async () => {
+    const target = newTarget();
+    await lines("a").saveAsTextFile(target);
+    const stale = context().textFile(target).cache();
+    await stale.count();
+    await lines("b").saveAsTextFile(target, { mode: "append" });
+    await expect(stale.saveAsTextFile(target, { mode: "overwrite" })).rejects.toMatchObject({ code: "TABLE_CONFLICT" });
+    expect(await read(target)).toEqual(["a", "b"]);
+
+    // The earlier saves of the same rows are not the changes of another writer.
+    const fresh = context().textFile(target).cache();
+    await fresh.coalesce(1).saveAsTextFile(target, { mode: "overwrite" });
+    await fresh.map((line) => line + line).saveAsTextFile(target, { mode: "overwrite" });
+    await fresh.saveAsTextFile(target, { mode: "overwrite" });
+    await lines("c").saveAsTextFile(target, { mode: "append" });
+    await expect(fresh.saveAsTextFile(target, { mode: "overwrite" })).rejects.toThrow("was added");
+    expect(await read(target)).toEqual(["a", "b", "c"]);
+  });
+
+  it("checks only the partitions that it replaces, and warns of those that it has read and keeps", async () => {
+    const [target, warnings] = [newTarget(), warningsOf(context())];
+    const append = (...days: string[]) =>
+      context()
+        .parallelize(
+          days.map((day) => ({ day, n: 1 })),
+          1,
+        )
+        .saveAsJsonFile(target, { mode: "append", partitionBy: ["day"] });
+    await append("mon", "tue");
+    const rows = context().jsonFile<{ day: string }>(target).cache();
+    await rows.count();
+    await append("tue");
+    const rewrite = (day: string) =>
+      rows.filter((row) => row.day === day).saveAsJsonFile(target, { mode: "overwritePartitions" });
+    await expect(rewrite("tue")).rejects.toMatchObject({ code: "TABLE_CONFLICT" });
+    await rewrite("mon");
+    await rewrite("wed");
+    await expect
+      .poll(() => warnings)
+      .toEqual([
+        expect.stringContaining("kept the old rows of day=tue in"),
+        expect.stringMatching(/replaced no partition.*day=mon, day=tue/),
+      ]);
+    expect(await context().jsonFile(target).count()).toBe(3);
+  });
+
+  it.each([
+    ["a Delta Lake table", "_delta_log/00000000000000000000.json"],
+    ["an Iceberg table", "metadata/v1.metadata.json"],
+  ])("does not overwrite a directory above or inside %s", async (format, log) => {
+    const lake = newTarget();
+    const names = [`shop/orders/${log}`, "shop/orders/data/a/0.parquet"];
+    for (const name of names) await fileSystem(context()).directory(lake).write(name, Buffer.from("{}"));
+    for (const path of [lake, `${lake}/shop`, `${lake}/shop/orders/data/a`, `${lake}/shop/orders/${log.split("/")[0]}`])
+      await expect(lines("a").saveAsTextFile(path, { mode: "overwrite" })).rejects.toThrow(`shop/orders is ${format}`);
+    expect(await filesOf(lake)).toEqual(names.sort());
+  });
+
+  it("checks a save to a partition directory against the table", async () => {
+    const target = newTarget();
+    const save = (day: string, total: unknown, mode?: SaveMode) =>
+      context().parallelize([{ total }], 1).saveAsParquetFile(`${target}/day=${day}`, { mode });
+    await save("2026-01-01", "the only partition may change its columns");
+    await save("2026-01-01", 1, "overwrite");
+    for (const mode of ["errorIfExists", "append", "overwrite"] as const)
+      await expect(save("2026-01-02", "n/a", mode)).rejects.toThrow('"total"');
+    await expect(save("2026-01-02T05", 2)).rejects.toThrow('key "day" are dates');
+    await Promise.all([2, 3].map((day) => save(`2026-01-0${day}`, day)));
+    await Promise.all([1, 2, 3].map((day) => save(`2026-01-0${day}`, 2 * day, "overwrite")));
+    expect(
+      await context()
+        .parquetFile<{ total: number }>(target)
+        .map((row) => row.total)
+        .sum(),
+    ).toBe(12);
   });
 
   it("appends to partition directories, with the files of accepted attempts only", async () => {

@@ -1,18 +1,26 @@
-/** Finds the files and the partitioning that an append must agree with. */
+/** Finds the files and the partitioning that a save into a table must agree with. */
 
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { throwInvalid } from "@volley/engine/rdd/arguments.js";
 import type { FileFormat } from "@volley/engine/rdd/file-formats.js";
 import type { ContextOfRdds, SaveMode } from "@volley/engine/rdd/rdd-context.js";
 import type { InputFile } from "@volley/engine/runtime/stored-files.js";
+import { errorCode } from "@volley/storage/file-store.js";
+import { partitionValuesOf } from "@volley/storage/listing/partition-directories.js";
+import { tableRoot } from "@volley/storage/listing/table-logs.js";
 import { fileSystem } from "./file-system.js";
+import { checkPartitionValue, inferPartitionKey, type PartitionKey } from "./task/partition-keys.js";
 
-/** What a save keeps of its target. */
-export interface ExistingTable {
-  /** The files that are not empty, the most recently written first. There are none if the save keeps nothing. */
+/** What a save keeps of its target and, if the target is a `key=value` directory, of the table around it. */
+export interface ExistingTable<Columns> {
+  /** The files that are not empty, the most recently written first. */
   readonly files: readonly InputFile[];
-  /** The keys of the table's `key=value` directories or, if it has no files, those that the save was given. */
-  readonly partitionBy: readonly string[];
+  /** Whether none of them is in the target itself. */
+  readonly isTargetEmpty: boolean;
+  /** The keys of the table's directories below the target or, if it has no files, those that the save was given. */
+  readonly keys: readonly PartitionKey[];
+  /** The result of `describe`. */
+  readonly columns: Columns;
 }
 
 interface SaveRequest {
@@ -26,25 +34,49 @@ interface SaveRequest {
 
 const FORMAT_EXTENSION = /\.(csv|json|parquet|arrow)(\.[a-z0-9]+)?$/;
 
+/** Another save may replace the file whose columns are being read. */
+const ATTEMPTS_MAX = 4;
+
 /**
- * Lists the target of a save whose mode is "append" or "overwritePartitions".
+ * Lists the table that a save adds to, and passes its files to `describe`, which reads their columns.
  *
  * @throws INVALID_ARGUMENT if the table has another format or partitioning, or if "overwritePartitions" has no partitions
- * @example await findExistingTable(vc, "sales", { method: "save", format: "csv", mode: "append", partitionBy: [] })
+ * @throws INVALID_DATA if the path has a partition value that does not fit the table
+ * @example await findExistingTable(vc, "sales", { method: "save", format: "csv", mode: "append", partitionBy: [] }, readHeader)
  */
-export async function findExistingTable(
+export async function findExistingTable<Columns>(
   context: ContextOfRdds,
   path: string | URL,
-  { method, format, mode, partitionBy }: SaveRequest,
-): Promise<ExistingTable> {
-  const listed = mode === "append" || mode === "overwritePartitions" ? await listTable(context, path) : [];
-  const files = listed.filter(({ size }) => size > 0).sort((a, b) => (b.modifiedMs ?? 0) - (a.modifiedMs ?? 0));
+  request: SaveRequest,
+  describe: (files: readonly InputFile[]) => Promise<Columns>,
+): Promise<ExistingTable<Columns>> {
+  for (let attempt = 1; ; attempt++) {
+    try {
+      const table = await findLayout(context, fileSystem(context).directory(path).path, request);
+      return { ...table, columns: await describe(table.files) };
+    } catch (error) {
+      const hasChanged = VolleyError.is(error, "FILE_UNREADABLE") || VolleyError.is(error, "FILE_NOT_FOUND");
+      if (!hasChanged || attempt === ATTEMPTS_MAX) throw error;
+    }
+  }
+}
+
+async function findLayout(context: ContextOfRdds, path: string, { method, format, mode, partitionBy }: SaveRequest) {
+  const outer = partitionValuesOf(`${path.slice(tableRoot(path).length)}/`);
+  const listed = (await keptFiles(context, path, mode)).filter(({ size }) => size > 0);
+  for (const [index, [name, value]] of outer.entries())
+    checkPartitionValue(keyOf(name, index, listed), value ?? "", true);
+  const files = listed
+    .map((file) => ({ ...file, partitionValues: (file.partitionValues ?? []).slice(outer.length) }))
+    .sort((a, b) => (b.modifiedMs ?? 0) - (a.modifiedMs ?? 0));
   const formats = new Set(files.map((file) => FORMAT_EXTENSION.exec(file.path)?.[1]));
   if (formats.size > 0 && !formats.has(format) && !formats.has(undefined))
-    throwInvalid(`${method}: cannot add ${format} files to ${path}, which has ${[...formats].join(" and ")} files`);
+    throwInvalid(
+      `${method}: cannot add ${format} files to ${tableRoot(path)}, which has ${[...formats].join(" and ")} files`,
+    );
   // Some writers leave a file without rows at the root of a partitioned table.
-  const example = files.find(({ partitionValues = [] }) => partitionValues.length > 0) ?? files[0];
-  const keys = example === undefined ? partitionBy : (example.partitionValues ?? []).map(([key]) => key);
+  const example = files.find(({ partitionValues }) => partitionValues.length > 0) ?? files[0];
+  const keys = example === undefined ? partitionBy : example.partitionValues.map(([key]) => key);
   const describe = (names: readonly string[]) => JSON.stringify(names).toLowerCase();
   if (partitionBy.length > 0 && describe(partitionBy) !== describe(keys))
     throwInvalid(
@@ -54,24 +86,52 @@ export async function findExistingTable(
     );
   if (mode === "overwritePartitions" && keys.length === 0)
     throwInvalid(`${method}: the mode "overwritePartitions" needs partitionBy, or a table that is partitioned`);
-  return { files, partitionBy: keys };
+  const isTargetEmpty = !files.some((file) => isIn(path, file));
+  return { files, isTargetEmpty, keys: keys.map((name, index) => keyOf(name, index, files)) };
 }
 
-async function listTable(context: ContextOfRdds, path: string | URL): Promise<InputFile[]> {
-  const storage = fileSystem(context);
-  const directory = storage.directory(path).path;
-  const list = (pattern: string) => storage.listFiles(pattern, { subdirectories: "onlyPartitions" });
+function keyOf(name: string, index: number, files: readonly InputFile[]): PartitionKey {
+  const values = files.map(({ partitionValues = [] }) => partitionValues[index]);
+  return inferPartitionKey(
+    name,
+    values.map((pair) => (pair?.[0] === name ? pair[1] : undefined)),
+  );
+}
+
+/** Returns the files that stay, with their partition values from the root of the table. */
+async function keptFiles(context: ContextOfRdds, target: string, mode: SaveMode | undefined): Promise<InputFile[]> {
+  const keepsTarget = mode === "append" || mode === "overwritePartitions";
+  const root = tableRoot(target);
+  if (root === target) return keepsTarget ? listTable(context, target, target) : [];
+  const outer = partitionValuesOf(`${target.slice(root.length)}/`);
+  const hasOuterKeys = ({ partitionValues = [] }: InputFile) =>
+    outer.every(([key], index) => partitionValues[index]?.[0] === key);
+  // The root may be any directory, such as the working directory, so only the partitions are listed.
+  const pattern = `${target.slice(0, target.indexOf("=", root.length))}=*`;
+  const files = await listTable(context, root, pattern).catch(async (error: unknown) => {
+    // A policy may grant access to only one partition of a table.
+    const isDenied = VolleyError.is(error, "UNAUTHORIZED") || errorCode((error as Error).cause) === "EACCES";
+    if (!isDenied) throw error;
+    const own = await listTable(context, target, target);
+    return own.map((file) => ({ ...file, partitionValues: [...outer, ...(file.partitionValues ?? [])] }));
+  });
+  // The save itself rejects or ignores a target that exists.
+  if (!keepsTarget && mode !== "overwrite" && files.some((file) => isIn(target, file))) return [];
+  return files.filter((file) => hasOuterKeys(file) && (keepsTarget || !isIn(target, file)));
+}
+
+async function listTable(context: ContextOfRdds, directory: string, pattern: string): Promise<InputFile[]> {
   try {
-    const files = await list(directory).catch((error: unknown) => {
-      // A pattern also lists a table that does not match its manifest, or that this save has just claimed in S3.
-      if (VolleyError.is(error, "INPUT_INCOMPLETE")) return list(`${directory}/*`);
-      throw error;
-    });
+    const files = await fileSystem(context).listFiles(pattern, { subdirectories: "onlyPartitions", isUnchecked: true });
     // A path that does not exist may have been taken for a pattern or a list.
-    return files.filter((file) => file.path.startsWith(directory) && /[\\/]/.test(file.path[directory.length] ?? ""));
+    return files.filter((file) => isIn(directory, file));
   } catch (error) {
     // The save itself rejects a table that has a log.
     if (VolleyError.is(error, "FILE_NOT_FOUND") || VolleyError.is(error, "FILE_UNSUPPORTED")) return [];
     throw error;
   }
+}
+
+function isIn(directory: string, { path }: InputFile): boolean {
+  return path.startsWith(directory) && /[\\/]/.test(path[directory.length] ?? "");
 }

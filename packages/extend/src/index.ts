@@ -55,6 +55,8 @@ export { type RddLike, withRdd } from "./with-rdd.js";
 /** @internal */
 export { withoutSecrets } from "@volley/engine/lib/locations.js";
 /** @internal */
+export type { InputListing } from "@volley/engine/lineage/input-listings.js";
+/** @internal */
 export { requireActionOptions, requireAnyFunction, requireInteger, requireRdd } from "@volley/engine/rdd/arguments.js";
 /** @internal */
 export type {
@@ -81,6 +83,8 @@ export { claimDirectory, type DirectoryClaim, lastEntry } from "@volley/storage/
 /** @internal */
 export { type ExistingTable, findExistingTable } from "./existing-table.js";
 /** @internal */
+export { declareListings, listingsOfRdd } from "./input-listings.js";
+/** @internal */
 export { withLinePositions } from "./line-positions.js";
 /** @internal */
 export { checkAsyncOptions, mapValuesAsync } from "./map-values-async.js";
@@ -99,6 +103,7 @@ export {
   CsvQuotes,
   canonicalEncoding,
   checkedPayload,
+  checkPartitionValue,
   childPath,
   combineTypes,
   completeType,
@@ -155,3 +160,5 @@ export {
 } from "./task/api.js";
 /** @internal */
 export type { ByteRange } from "./task/merged-ranges.js";
+/** @internal */
+export type { PartitionKey } from "./task/partition-keys.js";

@@ -5,6 +5,7 @@ import {
   alignCsvRanges,
   createSource,
   type DeltaLogOptions,
+  declareListings,
   declareRowType,
   type FileRange,
   fileSystem,
@@ -44,6 +45,7 @@ export function readRecords(
   let listed: readonly InputFile[] = [];
   const plan = async (planner: Planner) => {
     listed = "files" in input ? input.files : await fileSystem(context).listFiles(input);
+    if (!("files" in input)) declareListings(rows, [{ paths: input, subdirectories: "partitions", files: listed }]);
     if (settings.transcodedFrom !== undefined)
       listed = listed.map((file) => ({ ...file, encoding: settings.transcodedFrom }));
     const minPartitions = minPartitionsFor(listed.reduce((sum, { size }) => sum + size, 0));
@@ -51,7 +53,7 @@ export function readRecords(
     const packedMin = "files" in input ? minPartitions : Math.max(minPartitions, context.defaultParallelism);
     return planPartitions(context, planner, listed, { minPartitions, packedMin }, settings);
   };
-  const rows = createSource(context, plan, readPartition.bind(undefined, settings), {
+  const rows: RDD<unknown> = createSource(context, plan, readPartition.bind(undefined, settings), {
     name: given.method,
     prunesFields: true,
   });

@@ -8,7 +8,9 @@ import {
   type Destination,
   type Field,
   findExistingTable,
+  type InputFile,
   mapBatchesAsync,
+  type PartitionKey,
   type Planner,
   requireStorable,
   rowTypeOf,
@@ -97,16 +99,19 @@ function layoutFinder(
   const { format } = settings;
   const findRowType = rowTypeFinder(rdd, settings, method);
   return async (planner: Planner): Promise<SaveLayout> => {
-    const table = await findExistingTable(context, path, { method, format, mode, partitionBy: settings.partitionBy });
-    const { files, partitionBy } = table;
+    const request = { method, format, mode, partitionBy: settings.partitionBy };
+    const table = await findExistingTable(context, path, request, (found) =>
+      findTableColumns(context, planner, found, settings),
+    );
+    const { files, isTargetEmpty, columns: reference } = table;
+    const partitionBy = table.keys.map(({ name }) => name);
     // JSON has no columns. Its first rows are needed only to detect a missing partition key.
     if (format === "json" && partitionBy.length === 0)
-      return { columns: [], keys: [], writesEmptyFiles: files.length === 0 };
+      return { columns: [], keys: [], writesEmptyFiles: isTargetEmpty };
     const { type, isComplete } = await findRowType(planner);
     const fields = isComplete
       ? storedColumns(type, { ...settings, partitionBy }, given)
       : type.fields.filter(({ name }) => !partitionBy.includes(name));
-    const reference = await findTableColumns(context, planner, files, settings);
     // Some writers store the partition keys in the files too.
     const repeated = type.fields.filter(
       ({ name }) => partitionBy.includes(name) && reference?.columns.some((one) => one.name === name),
@@ -115,11 +120,20 @@ function layoutFinder(
       reference === undefined ? fields : adoptColumns(method, [...fields, ...repeated], reference, settings);
     return {
       columns,
-      keys: partitionBy.map((name) => ({ name, dateStyle: dateStyleOf(name, typeOfPart(type, { name }), files) })),
+      keys: table.keys.map((key) => savedKey(key, typeOfPart(type, key), files, settings)),
       // Other engines cannot read a Parquet file without columns.
-      writesEmptyFiles: files.length === 0 && (columns.length > 0 || !isTyped(format)),
+      writesEmptyFiles: isTargetEmpty && (columns.length > 0 || !isTyped(format)),
     };
   };
+}
+
+/** `field` is the type that the rows give the key. */
+function savedKey(key: PartitionKey, field: ValueType, files: readonly InputFile[], { schema }: SaveSettings) {
+  const dateStyle = dateStyleOf(key.name, field, files);
+  // A schema can state that a key whose values have been whole numbers so far may have fractions.
+  const allowsFractions = key.type === "integer" && schema !== undefined && field.kind === "number";
+  const isNewDate = files.length === 0 && dateStyle === "day";
+  return { name: key.name, dateStyle, type: allowsFractions ? undefined : isNewDate ? ("date" as const) : key.type };
 }
 
 /**

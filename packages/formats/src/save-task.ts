@@ -3,12 +3,14 @@
 import type { FileFormat } from "volley";
 import {
   type Batch,
+  checkPartitionValue,
   completeType,
   containsKind,
   describeIssue,
   discardAccumulatorUpdates,
   type Field,
   fieldOf,
+  type PartitionKey,
   partitionDirectory,
   type StructType,
   type TaskOutput,
@@ -33,7 +35,7 @@ export interface SaveSettings extends Omit<WriteSettings, "columns"> {
 export interface SaveLayout {
   /** The stored columns, without the partition keys. */
   readonly columns: readonly Field[];
-  readonly keys: readonly { readonly name: string; readonly dateStyle: DateStyle }[];
+  readonly keys: readonly (PartitionKey & { readonly dateStyle: DateStyle })[];
   /** Whether a partition without rows gets a file, from which readers learn the columns. */
   readonly writesEmptyFiles: boolean;
 }
@@ -112,11 +114,13 @@ function validated(schema: ZodSchema | undefined, row: unknown): unknown {
 function directoryOf(row: unknown, keys: SaveLayout["keys"]): string {
   const record = requireRecord(row, "");
   return partitionDirectory(
-    keys.map(({ name, dateStyle }) => {
+    keys.map((key) => {
+      const { name, dateStyle } = key;
       const value = fieldOf(record, name);
       const text = value === null || value === undefined ? null : formatPartitionValue(value, dateStyle);
       if (text === undefined)
         throw rowMismatch(name, value, "partitionBy needs a scalar, such as a string or a number");
+      if (text !== null) checkPartitionValue(key, text, typeof value === "string");
       return [name, text];
     }),
   );

@@ -33,7 +33,8 @@ export async function requireUnderRoots(locations: readonly string[], roots: rea
   });
 }
 
-function isUnder(location: string, root: string): boolean {
+/** Both are absolute paths or normalized URLs. */
+export function isUnder(location: string, root: string): boolean {
   if (location === root) return true;
   if (isRemote(location) || isRemote(root))
     // Some servers and proxies resolve dot segments in an object's key.
@@ -42,7 +43,7 @@ function isUnder(location: string, root: string): boolean {
   return path.split(sep)[0] !== ".." && !isAbsolute(path);
 }
 
-async function resolveLinks(location: string): Promise<string> {
+export async function resolveLinks(location: string): Promise<string> {
   // If the path cannot be resolved, it cannot be opened either, and that attempt reports the reason.
   return isRemote(location) ? location : realpath(location).catch(() => location);
 }

@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { ListOptions } from "@volley/engine/compiler/prepare-tools.js";
 import { isRemote, isS3Url } from "@volley/engine/lib/locations.js";
+import type { InputListing } from "@volley/engine/lineage/input-listings.js";
 import { throwInvalid } from "@volley/engine/rdd/arguments.js";
 import type { FileSystem, ListFilesOptions, StorageDirectory } from "@volley/engine/rdd/file-system.js";
 import type { SaveMode } from "@volley/engine/rdd/rdd-context.js";
@@ -47,9 +48,9 @@ export class DriverFileSystem implements FileSystem {
   }
 
   async listFiles(paths: string | URL | readonly (string | URL)[], options: ListFilesOptions = {}) {
-    const { subdirectories = "partitions", raw } = options;
+    const { subdirectories = "partitions", raw, isUnchecked } = options;
     const files = await this.#list((s3) =>
-      findFiles([paths].flat().map(pathText), { subdirectories, raw }, localFileStore, s3),
+      findFiles([paths].flat().map(pathText), { subdirectories, raw, isUnchecked }, localFileStore, s3),
     );
     return files.map((file) => this.#signed("input", file));
   }
@@ -58,6 +59,12 @@ export class DriverFileSystem implements FileSystem {
     const allowed = await requireUnderRoots(paths, roots);
     const files = await describeFiles(allowed, localFileStore, new S3Listing(this.#stores.s3));
     return files.map((file) => this.#signed("input", file));
+  }
+
+  /** Lists one of the paths of a listing again, as it is now. */
+  listAgain(path: string, { subdirectories }: InputListing): Promise<InputFile[]> {
+    const options = { subdirectories, raw: true, isUnchecked: true };
+    return findFiles([path], options, localFileStore, new S3Listing(this.#stores.s3));
   }
 
   /** Lists files for the core's own sources, and returns their splits grouped by partition. */

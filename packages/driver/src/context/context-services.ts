@@ -450,7 +450,11 @@ export class ContextServices implements RddServices {
       });
       const { cluster } = this.driver.config;
       const withdraw = cluster?.files.allowOutput(output.directory);
-      await saveOutput(request, (job) => this.runJob(job), output, cluster !== undefined).finally(withdraw);
+      await saveOutput(request, (job) => this.runJob(job), output, {
+        isOnCluster: cluster !== undefined,
+        listAgain: (path, listing) => this.fileSystem.listAgain(path, listing),
+        warn: (message) => this.#post({ kind: "log", level: "warn", message }),
+      }).finally(withdraw);
     } catch (error) {
       throw withCallSite(error, request.site);
     }

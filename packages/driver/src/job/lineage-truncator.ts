@@ -9,6 +9,7 @@
  */
 
 import { parentsFirst } from "@volley/engine/compiler/lineage-traversal.js";
+import { listingsOf, setListings } from "@volley/engine/lineage/input-listings.js";
 import type { RddNode } from "@volley/engine/lineage/node.js";
 import type { PlannedStage } from "@volley/engine/plan/planned-job.js";
 import type { RddSettings } from "@volley/engine/rdd/rdd-context.js";
@@ -65,6 +66,7 @@ export class LineageTruncator {
     // The number of partitions is derived from the parents, and is remembered once it has been asked for.
     this.#host.knownPartitions(node);
     if (jobs.stages.get(node) !== undefined) this.#host.releaseShuffle(node.id);
+    setListings(node, listingsOf(node));
     // The one exception to lineage being immutable. The context gives each node an array of its own.
     (node.inputs as RddNode[]).splice(0, node.inputs.length, checkpoint);
     settings.isLineageTruncated = true;

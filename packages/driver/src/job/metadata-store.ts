@@ -10,6 +10,7 @@ import type { PrepareTools } from "@volley/engine/compiler/prepare-tools.js";
 import { assert } from "@volley/engine/lib/assert.js";
 import { withCallSite } from "@volley/engine/lib/call-site-errors.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
+import { setListings } from "@volley/engine/lineage/input-listings.js";
 import type { RddNode } from "@volley/engine/lineage/node.js";
 import type { StorageLevel } from "@volley/engine/lineage/storage-level.js";
 import { knownPartitions } from "@volley/engine/plan/known-partitions.js";
@@ -106,7 +107,12 @@ export class MetadataStore implements PlanMetadata {
     assert(prepare !== undefined, `${node.kind} has a prepare step`);
     const run: PrepareTools["run"] = (parent, sink, partitions, purpose = `preparing ${node.site}`) =>
       tools.run(parent, sink, partitions, purpose);
-    const own = prepare(node, { ...tools, run }).finally(() => this.#inProgress.delete(node));
+    const listFiles: PrepareTools["listFiles"] = async (paths, options) => {
+      const splits = await tools.listFiles(paths, options);
+      setListings(node, [{ paths, subdirectories: options.combineSmall ? "skip" : "reject", files: splits.flat() }]);
+      return splits;
+    };
+    const own = prepare(node, { ...tools, run, listFiles }).finally(() => this.#inProgress.delete(node));
     this.#inProgress.set(node, own);
     return await own;
   }

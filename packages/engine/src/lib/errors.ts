@@ -123,6 +123,11 @@ export const ERRORS = {
   },
   OUTPUT_EXISTS: { blame: "user", retry: false, doc: "The output directory already exists." },
   OUTPUT_FAILED: { blame: "environment", retry: true, doc: "Output could not be written." },
+  TABLE_CONFLICT: {
+    blame: "environment",
+    retry: false,
+    doc: "Another writer changed a table after a job had read it, and the job's save would undo that change.",
+  },
   PROCESS_FAILED: {
     blame: "environment",
     retry: true,

@@ -12,6 +12,12 @@ export interface ListFilesOptions {
   readonly subdirectories?: "partitions" | "onlyPartitions" | "all" | "skip" | undefined;
   /** Ignores extensions such as `.gz`, so that no file has a `codec`. */
   readonly raw?: boolean | undefined;
+  /**
+   * Also lists directories whose save is not complete, or that differ from their manifest.
+   *
+   * @internal
+   */
+  readonly isUnchecked?: boolean | undefined;
 }
 
 /** Lists and reads input files, and stores small objects. */

@@ -60,6 +60,7 @@ export { legacyCalendarError, legacyCalendarLimit } from "./legacy-calendar.js";
 export { mergeRanges } from "./merged-ranges.js";
 export { addTaskMetrics, deferTermination } from "./native-code.js";
 export { partitionDirectory } from "./partition-directory.js";
+export { checkPartitionValue } from "./partition-keys.js";
 export { discardAccumulatorUpdates } from "./preview.js";
 export { userFunctionError } from "./user-function-error.js";
 export { deserialize, partitionOfKey, serialize } from "./values.js";

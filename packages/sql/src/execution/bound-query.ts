@@ -1,7 +1,14 @@
 /** The steps that all actions share: resolve a DataFrame, run its stages, and create the RDD of its result. */
 
 import { type RDD, type SaveMode, VolleyError } from "volley";
-import { findExistingTable, mapBatchesAsync, postEvent, saveFiles, shuffleBlocks } from "volley/extend";
+import {
+  declareListings,
+  findExistingTable,
+  mapBatchesAsync,
+  postEvent,
+  saveFiles,
+  shuffleBlocks,
+} from "volley/extend";
 import { namesOf } from "../logical/nodes.js";
 import { describePlan, explainPlan } from "../planner/explain.js";
 import { type Relation, taskCount } from "../planner/physical.js";
@@ -15,7 +22,7 @@ import { type Field, type TableColumn, transferType } from "../types/sql-type.js
 import { columnLabeler } from "./column-labels.js";
 import { chooseDistribution, type Distribution, describeDistribution } from "./distribution.js";
 import { QueryBuilder, type QueryNode } from "./query-builder.js";
-import { savedColumns } from "./saved-columns.js";
+import { describeStored, savedColumns, savedKeys } from "./saved-columns.js";
 import { StageRunner } from "./stage-runner.js";
 
 const NEEDS_PARTITIONS = "its result is read partition by partition";
@@ -104,16 +111,19 @@ export class BoundQuery {
     const { action } = this.#builder;
     const { context, site, signal } = action;
     const request = { method: site.operator, format, mode, partitionBy };
-    const table = await site.attribute(() => findExistingTable(context, directory, request));
-    const output = { kind: "files", format, partitionBy: table.partitionBy } as const;
+    const table = await site.attribute(() =>
+      findExistingTable(context, directory, request, (files) => describeStored(files, format, action)),
+    );
+    const output = { kind: "files", format, partitionBy: table.keys.map(({ name }) => name) } as const;
     const options = { name: site.operator, mode, signal };
     // Several threads do not keep the order of the rows that they write to partition directories.
-    const isOrdered = table.partitionBy.length > 0 && /\border\s+by\b/i.test(this.#builder.withShared(this.#sql));
+    const isOrdered = table.keys.length > 0 && /\border\s+by\b/i.test(this.#builder.withShared(this.#sql));
     await this.#run(
       output,
-      await savedColumns(this.columns, format, table, action),
+      savedColumns(this.columns, format, table, action),
       isOrdered ? "it writes sorted rows to partition directories" : undefined,
-      (rdd: RDD<OutputPiece>) => saveFiles(rdd, directory, savePieces.bind(undefined, format), options),
+      (rdd: RDD<OutputPiece>) =>
+        saveFiles(rdd, directory, savePieces.bind(undefined, format, savedKeys(this.columns, table)), options),
     );
   }
 
@@ -163,6 +173,7 @@ export class BoundQuery {
         ? this.columns.map((column, index) => `${select(`fragment.c${index}`, column)} AS c${index}`)
         : select;
     const rdd = runner.toRdd<T>(result.fragments, items, output);
+    declareListings(rdd, this.#builder.listings());
     try {
       const value = await this.#builder.action.site.attribute(() => use(rdd, taskCount(result)));
       if (runner.metricsOf() !== undefined) post(result);

@@ -1,7 +1,15 @@
 /** Turns the definition of a DataFrame into one SQL query, and collects its parameters, functions and tables. */
 
 import { VolleyError } from "volley";
-import { type CallSite, containsKind, separatorHint, TypeInference, type ValueType, withCallSite } from "volley/extend";
+import {
+  type CallSite,
+  containsKind,
+  type InputListing,
+  separatorHint,
+  TypeInference,
+  type ValueType,
+  withCallSite,
+} from "volley/extend";
 import { checkParameters } from "../analysis/check-parameters.js";
 import { checkQuery } from "../analysis/check-query.js";
 import { restoreTypes, withCollations } from "../analysis/collations.js";
@@ -181,6 +189,11 @@ export class QueryBuilder {
   tableColumns(query: string, columns: readonly Field[]): Promise<readonly TableColumn[]> {
     const sql = this.withShared(query);
     return withCollations(this.action.analyzer, { sql, parameters: this.#parametersOf(sql), columns });
+  }
+
+  /** Returns the listings of the files that the tables read. */
+  listings(): InputListing[] {
+    return [...this.#tables.values()].flatMap((table) => table.listings?.() ?? []);
   }
 
   /** Returns the estimated number of rows of the largest table so far. */

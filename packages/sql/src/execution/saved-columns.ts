@@ -1,24 +1,46 @@
 /** Decides the columns of saved files. An append takes those of the existing table, in its order and with its types. */
 
 import { VolleyError } from "volley";
-import type { ExistingTable } from "volley/extend";
+import type { ExistingTable, InputFile } from "volley/extend";
 import { quoteName, quoteString } from "../base/sql-text.js";
 import { PARQUET } from "../sources/parquet-format.js";
 import type { Action } from "../sources/table.js";
 import { csvFormat } from "../sources/text-formats.js";
-import type { FileFormat } from "../task/outputs.js";
+import type { FileFormat, SavedKey } from "../task/outputs.js";
 import { declaredText } from "../types/declared-text.js";
-import type { Field } from "../types/sql-type.js";
+import { type Field, scalarType } from "../types/sql-type.js";
 
 const WRITTEN_CSV = { header: true, sep: ",", quote: '"', escape: '"', nullValue: "" };
 
+/** The type of each kind of partition key, and the types that are converted to it. */
+const KEY_TYPES = {
+  date: { id: "DATE", respelled: /^TIMESTAMP/ },
+  timestamp: { id: "TIMESTAMP", respelled: /^DATE$/ },
+  integer: { id: "BIGINT", respelled: /^(FLOAT|DOUBLE|DECIMAL)$/ },
+} as const;
+
+/** Returns the columns of the first of a table's files. JSON has none. */
+export async function describeStored([file]: readonly InputFile[], format: FileFormat, action: Action) {
+  if (file === undefined || format === "json") return undefined;
+  return (await (format === "csv" ? csvFormat(WRITTEN_CSV) : PARQUET).describe([file], undefined, action)).columns;
+}
+
+/** Returns the partition keys of the table. `savedColumns` must have accepted the columns. */
+export function savedKeys(columns: readonly Field[], { keys }: ExistingTable<unknown>): SavedKey[] {
+  return keys.map((key) => {
+    const column = columns.find(({ name }) => isSameName(name, key.name))!;
+    return { ...key, isText: familyOf(column.type.id) === "text" };
+  });
+}
+
 /** Returns the select list of the files, in which `fragment.c0` and so on are the query's `columns`. */
-export async function savedColumns(
+export function savedColumns(
   columns: readonly Field[],
   format: FileFormat,
-  { files: [file], partitionBy }: ExistingTable,
+  { files: [file], keys, columns: described }: ExistingTable<readonly Field[] | undefined>,
   action: Action,
-): Promise<string[]> {
+): string[] {
+  const partitionBy = keys.map(({ name }) => name);
   const indexOf = (name: string) => columns.findIndex((column) => isSameName(column.name, name));
   const unknown = partitionBy.find((name) => indexOf(name) < 0);
   if (unknown !== undefined) throw new VolleyError("SQL_ANALYSIS", `partitionBy: there is no column "${unknown}"`);
@@ -26,19 +48,23 @@ export async function savedColumns(
   if (keyCount < partitionBy.length || keyCount === columns.length)
     throw new VolleyError("SQL_ANALYSIS", "partitionBy must name each column once, and leave a column for the files");
   const asText = (index: number) => declaredText(`fragment.c${index}`, columns[index]!.type, columns[index]!.declared);
+  const problem = `${action.site.operator}: the rows do not fit the table that has the file ${file?.path}`;
   const unchanged = (index: number) => {
     const { name, type } = columns[index]!;
-    const spelling = file === undefined ? name : (partitionBy.find((key) => isSameName(key, name)) ?? name);
+    const key = file === undefined ? undefined : keys.find((each) => isSameName(each.name, name));
     const saved = format === "parquet" ? `CAST(fragment.c${index} AS ${withoutHugeIntegers(type.sql)})` : asText(index);
-    return `${saved} AS ${quoteName(spelling)}`;
+    // Another type of the same family would give the same value a second directory.
+    const keyType = key?.type && KEY_TYPES[key.type];
+    const value = keyType?.respelled.test(type.id)
+      ? exactCast(`fragment.c${index}`, columns[index]!, { name, type: scalarType(keyType.id) }, problem)
+      : saved;
+    return `${value} AS ${quoteName(key?.name ?? name)}`;
   };
-  if (file === undefined || format === "json") return columns.map((_, index) => unchanged(index));
+  if (described === undefined) return columns.map((_, index) => unchanged(index));
 
-  const described = await (format === "csv" ? csvFormat(WRITTEN_CSV) : PARQUET).describe([file], undefined, action);
-  const stored = described.columns.filter(({ name }) => !partitionBy.some((key) => isSameName(key, name)));
+  const stored = described.filter(({ name }) => !partitionBy.some((key) => isSameName(key, name)));
   const names = [...stored.map(({ name }) => name), ...partitionBy];
   const extra = columns.find((column) => !names.some((name) => isSameName(name, column.name)));
-  const problem = `${action.site.operator}: the rows do not fit the table that has the file ${file.path}`;
   if (extra !== undefined)
     throw new VolleyError(
       "INVALID_DATA",

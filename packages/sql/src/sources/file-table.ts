@@ -2,7 +2,7 @@
 
 import { isAbsolute } from "node:path";
 import { VolleyError } from "volley";
-import { fileSystem, type InputFile, packRanges, withoutSecrets } from "volley/extend";
+import { fileSystem, type InputFile, type InputListing, packRanges, withoutSecrets } from "volley/extend";
 import { resolveSchema } from "../analysis/schema.js";
 import type { ColumnBinding } from "../logical/nodes.js";
 import { allOf } from "../logical/range-tests.js";
@@ -20,6 +20,8 @@ const FILES_PER_SPLIT = 200;
 const FIXED_VALUE_BYTES = 8;
 /** A footer does not tell the size of the values that a dictionary encodes. */
 const MIN_VARIABLE_VALUE_BYTES = 16;
+
+const WHOLE_TABLE: ScanRequest = { bindings: [], conditions: [], fields: new Map(), rowLimit: undefined };
 
 /** The information about one listing of the files. It is kept until a file changes. */
 export interface Listing {
@@ -46,26 +48,36 @@ export class FileSource {
 
   /** Every action lists the files again, so it sees the files that exist when it starts. */
   async table(action: Action): Promise<Table> {
-    const files = await listFiles(this.#format, this.#paths, action);
+    const { files, input } = await listFiles(this.#format, this.#paths, action);
     const fingerprint = JSON.stringify(files);
     const isCurrent = this.#listing?.fingerprint === fingerprint && files.every(({ version }) => version !== undefined);
     const listing = isCurrent
       ? (this.#listing as Listing)
       : { fingerprint, files, ...(await this.#describe(files, action)) };
     this.#listing = listing;
-    return this.tableOf(listing, action);
+    return { ...this.tableOf(listing, action, input.scanned), listings: () => [input] };
   }
 
-  /** Returns the table of files that the caller has listed and described. */
-  tableOf(listing: Listing, action: Action): Table {
+  /** Returns the table of files that the caller has listed and described. Its scans add their files to `scanned`. */
+  tableOf(listing: Listing, action: Action, scanned = new Set<string>()): Table {
+    const filesOf = async (request: ScanRequest) => {
+      const files = await filesFor(listing, request, action);
+      for (const { path } of files) scanned.add(path);
+      return files;
+    };
+    const filesOfAll = async (requests: readonly ScanRequest[] = [WHOLE_TABLE]) => {
+      const needed = new Set((await Promise.all(requests.map(filesOf))).flat());
+      return listing.files.filter((file) => needed.has(file));
+    };
     return {
       columns: listing.columns,
       estimatedRows: totalBytes(listing.files) / listing.description.bytesPerRow,
-      scan: (request) => this.#scan(listing, request, action),
+      scan: async (request) => this.#scan(listing, await filesOf(request), request, action),
       whole: reasonToDistribute(listing) ?? {
         needsRequests:
           listing.partitionColumns.length > 0 || isInferredJson(listing) || listing.description.mayBeLegacy === true,
-        scan: (bindings, requests) => this.#scanWhole(listing, bindings, requests, action),
+        scan: async (bindings, requests) =>
+          this.#scanWhole(listing, await filesOfAll(requests), bindings, requests, action),
       },
     };
   }
@@ -88,9 +100,8 @@ export class FileSource {
     return { description, partitionColumns, columns: [...new Set([...first, ...partitionColumns])] };
   }
 
-  async #scan(listing: Listing, request: ScanRequest, action: Action): Promise<TableScan> {
+  async #scan(listing: Listing, files: readonly InputFile[], request: ScanRequest, action: Action): Promise<TableScan> {
     const { conditions, rowLimit } = request;
-    const files = await filesFor(listing, request, action);
     const isReusable = files.length === listing.files.length && rowLimit === undefined;
     const splits =
       (isReusable && listing.splits) || (await splitInput(this.#format, files, listing.description, rowLimit, action));
@@ -104,15 +115,13 @@ export class FileSource {
   }
 
   /** DuckDB itself skips the columns and the row groups that the query does not need. */
-  async #scanWhole(
+  #scanWhole(
     listing: Listing,
+    files: readonly InputFile[],
     bindings: readonly ColumnBinding[],
     requests: readonly ScanRequest[] | undefined,
     action: Action,
-  ): Promise<TableScan> {
-    const needed =
-      requests && new Set((await Promise.all(requests.map((item) => filesFor(listing, item, action)))).flat());
-    const files = listing.files.filter((file) => needed?.has(file) ?? true);
+  ): TableScan {
     const onlyCounts = isInferredJson(listing) && requests?.every((request) => request.bindings.length === 0);
     const layout = onlyCounts ? ({ format: "json", isInferred: false } as const) : listing.description.layout;
     const used =
@@ -216,7 +225,16 @@ function plainBytes({ name, type }: TableColumn, { bytesPerValue }: FileDescript
 export async function listFiles(format: FileFormat, paths: readonly (string | URL)[], { context }: Action) {
   const isParquet = format.name === "parquet";
   const listed = await fileSystem(context).listFiles(paths, { subdirectories: "all", raw: isParquet });
-  return isParquet ? listed : listed.flatMap((file) => (file.size > 0 ? [{ ...file, encoding: format.encoding }] : []));
+  const files = isParquet
+    ? listed
+    : listed.flatMap((file) => (file.size > 0 ? [{ ...file, encoding: format.encoding }] : []));
+  const input = {
+    paths: paths.map(String),
+    subdirectories: "all",
+    files,
+    scanned: new Set<string>(),
+  } satisfies InputListing;
+  return { files, input };
 }
 
 /** Returns the size of the splits of these files. */

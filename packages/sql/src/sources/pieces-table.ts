@@ -2,7 +2,7 @@
 
 import type { RDD } from "volley";
 import { VolleyError } from "volley";
-import { type CallSite, isRecord, mapBatchesAsync, TypeInference } from "volley/extend";
+import { type CallSite, isRecord, listingsOfRdd, mapBatchesAsync, TypeInference } from "volley/extend";
 import { requireDistinct, resolveSchema } from "../analysis/schema.js";
 import type { ColumnBinding } from "../logical/nodes.js";
 import { ingestRows } from "../task/ingest-rows.js";
@@ -39,6 +39,7 @@ function piecesTable({ label, rdd, partitions, columns, rows, bytes, distributed
   });
   return {
     columns,
+    listings: () => listingsOfRdd(rdd),
     estimatedRows: rows,
     scan: ({ bindings }) => scan(bindings),
     whole: distributedFor ?? { needsRequests: false, scan },

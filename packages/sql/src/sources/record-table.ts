@@ -47,11 +47,12 @@ const sourceToValidFiles = new WeakMap<RecordSource, string | undefined>();
 
 export async function recordTable(source: RecordSource, action: Action): Promise<Table> {
   const { format, paths, columns } = source;
-  const files = await listFiles(format, paths, action);
+  const { files, input } = await listFiles(format, paths, action);
   return {
     columns,
     estimatedRows: totalBytes(files) / (columns.length * ASSUMED_BYTES_PER_VALUE[format.name]),
-    scan: (request) => scanRecords(source, files, request, action),
+    scan: (request) => scanRecords(source, files, input.scanned, request, action),
+    listings: () => [input],
     mayVary: !onlyStatesTypes(source.schema, { extended: true }),
     whole: "it checks rows with a zod schema",
   };
@@ -60,6 +61,7 @@ export async function recordTable(source: RecordSource, action: Action): Promise
 async function scanRecords(
   source: RecordSource,
   listed: readonly InputFile[],
+  scanned: Set<string>,
   request: ScanRequest,
   action: Action,
 ): Promise<TableScan> {
@@ -69,6 +71,7 @@ async function scanRecords(
   const selected = bindings.map(({ name, index }) => ({ alias: name, column: source.columns[index]! }));
   const filtered = selected.filter(({ alias }) => conditions.some(({ columns }) => columns.includes(alias)));
   const files = await filesThatCanMatch(source, listed, filtered, conditions, action);
+  for (const { path } of files) scanned.add(path);
 
   const direct = await scanIfValid(source, listed, files, request, action);
   if (direct !== undefined) return direct;

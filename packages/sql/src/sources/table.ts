@@ -1,7 +1,7 @@
 /** The contract between a query and the tables that it reads. */
 
 import type { RDD, VolleyContext } from "volley";
-import type { CallSite } from "volley/extend";
+import type { CallSite, InputListing } from "volley/extend";
 import type { Analyzer } from "../analysis/analyzer.js";
 import { selectList } from "../base/sql-text.js";
 import type { ColumnBinding } from "../logical/nodes.js";
@@ -43,6 +43,8 @@ export interface Table {
   scan(request: ScanRequest): Promise<TableScan>;
   /** How one task reads all of the table, or else the reason for which a query of it is distributed. */
   readonly whole: WholeTable | string;
+  /** Returns the listings of the files that the rows come from, once the scans have been planned. */
+  readonly listings?: () => readonly InputListing[];
 }
 
 export interface WholeTable {

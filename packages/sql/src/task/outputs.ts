@@ -2,7 +2,14 @@
 
 import { join, relative, sep } from "node:path";
 import type { DuckDBDataChunk } from "@duckdb/node-api";
-import { type Batch, type OutputWriter, partitionDirectory, type TaskOutput } from "volley/extend";
+import {
+  type Batch,
+  checkPartitionValue,
+  type OutputWriter,
+  type PartitionKey,
+  partitionDirectory,
+  type TaskOutput,
+} from "volley/extend";
 import { quoteName, quoteString } from "../base/sql-text.js";
 import type { Field } from "../types/sql-type.js";
 import { type ToJs, toJs } from "../types/to-js.js";
@@ -27,6 +34,11 @@ export type Output =
 
 export interface OutputPiece extends Piece {
   readonly directory: string;
+}
+
+export interface SavedKey extends PartitionKey {
+  /** Whether the query's column has a text type. */
+  readonly isText: boolean;
 }
 
 interface WrittenFile {
@@ -156,6 +168,7 @@ function rowsOf(
 /** Copies the files of a task into the output of a save. */
 export async function savePieces(
   format: FileFormat,
+  keys: readonly SavedKey[],
   batches: AsyncIterable<Batch<OutputPiece>>,
   output: TaskOutput,
 ): Promise<void> {
@@ -164,10 +177,19 @@ export async function savePieces(
     for (const { first, directory, bytes, rows } of batch.rows()) {
       if (first) {
         file?.close();
+        checkDirectory(directory, keys);
         file = output.create({ directory: withoutEmptyValues(directory), extension: `.${format}` });
       }
       file?.write(bytes, rows);
     }
+  }
+}
+
+function checkDirectory(directory: string, keys: readonly SavedKey[]): void {
+  const names = directory.split("/");
+  for (const [index, key] of keys.entries()) {
+    const value = names[index]?.split("=")[1] ?? "";
+    if (value !== "__HIVE_DEFAULT_PARTITION__") checkPartitionValue(key, decodeURIComponent(value), key.isText);
   }
 }
 

@@ -66,9 +66,9 @@ export function withSharedLocks(output: Output, ancestors: readonly string[], to
   return {
     directory: output.directory,
     begin: () => output.begin(),
-    async commit(files) {
+    async commit(files, check) {
       for (const ancestor of ancestors) await outputStep(ancestor, () => lock(ancestor));
-      const result = await output.commit(files);
+      const result = await output.commit(files, check);
       return unlock().then(
         () => result,
         (leftover: unknown) => ({ leftover }),

@@ -1,9 +1,12 @@
 /**
- * The manifest in Volley's `_SUCCESS` file, which lists the files of a saved directory. It is written last, so its
- * presence means that the save completed, and readers validate the directory against it. Spark's `_SUCCESS` file is empty.
+ * The manifest in Volley's `_SUCCESS` file, which lists the files of one unpartitioned save, and against which readers
+ * validate the directory. Other saves leave `_SUCCESS` empty, as Spark does, because other writers may add to a table.
+ * The file is written last, so its presence means that the save completed.
  */
 
+import { basename } from "node:path";
 import { VolleyError } from "@volley/engine/lib/errors.js";
+import { isPartitionDirectory, partitionOf } from "../listing/partition-directories.js";
 
 export const SUCCESS_NAME = "_SUCCESS";
 export const TEMPORARY_NAME = "_temporary";
@@ -24,6 +27,16 @@ export interface Manifest {
   readonly files: readonly ManifestFile[];
   readonly rows: number;
   readonly bytes: number;
+}
+
+/** Whether the directory is a partition of a table, or its files are all in partition directories. */
+export function isPartitioned(directory: string, files: readonly ManifestFile[]): boolean {
+  return isPartitionDirectory(basename(directory)) || files.every(({ name }) => partitionOf(name) !== undefined);
+}
+
+/** Returns the contents of `_SUCCESS` for a directory that has only these files. */
+export function successContents(directory: string, files: readonly ManifestFile[]): Uint8Array {
+  return files.length > 0 && isPartitioned(directory, files) ? new Uint8Array(0) : encodeManifest(files);
 }
 
 export function encodeManifest(files: readonly ManifestFile[]): Uint8Array {

@@ -12,7 +12,7 @@ import { assert } from "@volley/engine/lib/assert.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { rejectLoggedTarget, tableRoot } from "../listing/table-logs.js";
 import { claimTarget, releaseTarget } from "./claim-target.js";
-import { encodeManifest, SUCCESS_NAME, TEMPORARY_NAME } from "./manifest.js";
+import { SUCCESS_NAME, successContents, TEMPORARY_NAME } from "./manifest.js";
 import type { Output, PartFile } from "./output.js";
 import { isPartName, jobDirectory } from "./output-names.js";
 import type { OwnerName } from "./owner.js";
@@ -99,7 +99,7 @@ export class OutputJob implements Output {
     await this.#rejectForeignFiles(files);
     await store.syncDirectory(target);
     const draft = join(this.directory, SUCCESS_NAME);
-    await store.createExclusive(draft, encodeManifest(files));
+    await store.createExclusive(draft, successContents(target, files));
     await store.syncFile(draft);
     await store.rename(draft, join(target, SUCCESS_NAME));
     await store.syncDirectory(target);

@@ -13,6 +13,12 @@ export interface PartFile {
   readonly rows: number;
 }
 
+/**
+ * An overwrite calls this once no other save can commit to its target, and fails if it rejects. `isReplaced` tells whether
+ * the overwrite would remove a file, given its path in the target.
+ */
+export type CheckReplaced = (isReplaced: (name: string) => boolean) => Promise<void>;
+
 /** One save to one target, like Hadoop's OutputCommitter. It is begun, and then either committed or aborted. */
 export interface Output {
   /** The absolute path or URL that tasks write to. It is known before `begin`. */
@@ -23,7 +29,7 @@ export interface Output {
    * Publishes the files. If it rejects, the caller must call `abort`. If only the removal of temporary files fails, the
    * output is complete and the error is returned as `leftover`.
    */
-  commit(files: readonly PartFile[]): Promise<{ readonly leftover: unknown }>;
+  commit(files: readonly PartFile[], check?: CheckReplaced): Promise<{ readonly leftover: unknown }>;
   /** Removes everything that the save has created. */
   abort(): Promise<void>;
 }

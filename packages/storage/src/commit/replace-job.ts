@@ -4,23 +4,22 @@
  * hard links to the existing files that stay.
  */
 
-import { basename, dirname, join } from "node:path";
+import { dirname, join, resolve } from "node:path";
 import { appendDirectoryName } from "@volley/engine/runtime/output-name.js";
 import { mapBounded } from "../bounded-concurrency.js";
 import { errorCode } from "../file-store.js";
-import { isPartitionDirectory } from "../listing/partition-directories.js";
-import { rejectLoggedTarget } from "../listing/table-logs.js";
+import { rejectLoggedTarget, rejectTablesBelow } from "../listing/table-logs.js";
 import { deadOwner, outputExists, removeDirectories } from "./claim-target.js";
 import { acquireLock, EXCLUSIVE_LOCK } from "./commit-lock.js";
 import { createDirectories } from "./create-directories.js";
-import { encodeManifest, MANIFEST_BYTES_MAX, SUCCESS_NAME, TEMPORARY_NAME } from "./manifest.js";
-import { newJobTag, type Output, type PartFile } from "./output.js";
+import { SUCCESS_NAME, TEMPORARY_NAME } from "./manifest.js";
+import { type CheckReplaced, newJobTag, type Output, type PartFile } from "./output.js";
 import type { OutputJobOptions } from "./output-job.js";
 import { hiddenSibling, isOutputName } from "./output-names.js";
 import { moveParts, OPERATIONS_MAX, outputStep } from "./part-files.js";
 import { removeTree } from "./remove-tree.js";
 import { discardStaging, NEW_NAME, OLD_NAME, recoverTarget } from "./staging.js";
-import { type KeepingMode, keepsFiles, planTableChange, type TableChange } from "./table-change.js";
+import { type KeepingMode, keepsFiles, planTableChange, removesFiles } from "./table-change.js";
 
 interface ReplaceJobOptions extends OutputJobOptions {
   readonly mode: "overwrite" | KeepingMode;
@@ -41,11 +40,12 @@ export class ReplaceJob implements Output {
   }
 
   begin(): Promise<void> {
-    const { target, store } = this.#options;
+    const { target, store, mode } = this.#options;
     return outputStep(target, async () => {
       try {
         await recoverTarget(target, this.#options);
-        await rejectLoggedTarget(target, store);
+        await rejectLoggedTarget(target, store, removesFiles(mode));
+        if (removesFiles(mode)) rejectTablesBelow(target, await this.#listDeep());
         await this.#existingNames();
         await createDirectories(dirname(target), store, this.#createdParents);
         await store.mkdir(this.#staging);
@@ -57,9 +57,9 @@ export class ReplaceJob implements Output {
     });
   }
 
-  async commit(files: readonly PartFile[]): Promise<{ readonly leftover: unknown }> {
+  async commit(files: readonly PartFile[], check?: CheckReplaced): Promise<{ readonly leftover: unknown }> {
     const { target, store } = this.#options;
-    await outputStep(target, () => this.#publish(files));
+    await outputStep(target, () => this.#publish(files, check));
     try {
       await store.syncDirectory(dirname(target));
       await store.removeDirectory(join(this.#staging, EXCLUSIVE_LOCK));
@@ -78,20 +78,17 @@ export class ReplaceJob implements Output {
     });
   }
 
-  async #publish(files: readonly PartFile[]): Promise<void> {
+  async #publish(files: readonly PartFile[], check: CheckReplaced | undefined): Promise<void> {
     const { target, store, mode } = this.#options;
     const next = join(this.#staging, NEW_NAME);
     await store.mkdir(next);
     await moveParts(files, this.directory, next, store);
     await acquireLock(target, EXCLUSIVE_LOCK, this.#options);
     const names = await this.#existingNames();
-    const { replaced, manifests } = await this.#planChange(files, names);
-    const skipped = new Set([...replaced].map((directory) => join(target, directory)));
-    for (const [directory, manifest] of manifests) {
-      await store.createExclusive(join(next, directory, SUCCESS_NAME), manifest);
-      await store.syncFile(join(next, directory, SUCCESS_NAME));
-      skipped.add(join(target, directory, SUCCESS_NAME));
-    }
+    const { removed, success } = await planTableChange(mode, files, { target, list: () => this.#listDeep(), check });
+    await store.createExclusive(join(next, SUCCESS_NAME), success);
+    await store.syncFile(join(next, SUCCESS_NAME));
+    const skipped = new Set([SUCCESS_NAME, ...removed].map((name) => resolve(target, name)));
     await this.#linkEntries(target, keepsFiles(mode) ? names : [], next, skipped);
     if ((await store.stat(target))?.kind === "directory") await store.copyPermissions(target, next);
     await store.syncDirectory(this.#staging);
@@ -100,19 +97,27 @@ export class ReplaceJob implements Output {
     await store.renameInSequence([...moveAway, [next, target]]);
   }
 
-  async #planChange(files: readonly PartFile[], entries: readonly string[]): Promise<TableChange> {
-    const { target, store, mode } = this.#options;
-    if (!keepsFiles(mode)) return { replaced: new Set(), manifests: new Map([["", encodeManifest(files)]]) };
-    const names = [...entries];
-    for (let at = 0; at < names.length; at++) {
-      const name = names[at]!;
-      if (!isPartitionDirectory(basename(name)) || (await store.stat(join(target, name)))?.kind !== "directory")
-        continue;
-      names[at] = `${name}/`;
-      for (const child of await store.list(join(target, name))) names.push(`${name}/${child}`);
+  /** Lists the target at any depth. Symbolic links are not followed, because a save removes only the links. */
+  async #listDeep(): Promise<string[]> {
+    const { target, store } = this.#options;
+    const names: string[] = [];
+    if ((await store.stat(target))?.kind !== "directory") return names;
+    const directories = [""];
+    for (const directory of directories) {
+      try {
+        const real = await store.realPath(join(target, directory));
+        await mapBounded(await store.list(real), OPERATIONS_MAX, async (name) => {
+          const path = join(real, name);
+          const isDirectory = (await store.stat(path))?.kind === "directory";
+          names.push(`${directory}${name}${isDirectory ? "/" : ""}`);
+          if (isDirectory && (await store.realPath(path)) === path) directories.push(`${directory}${name}/`);
+        });
+      } catch (error) {
+        // A running save may remove its own temporary directories at any time.
+        if (errorCode(error) !== "ENOENT") throw error;
+      }
     }
-    const read = (name: string) => store.read(join(target, name), MANIFEST_BYTES_MAX);
-    return planTableChange(mode, files, { target, names, read });
+    return names;
   }
 
   /** Lists the target, without what a crashed save left in it. Rejects if a running save is creating the target. */

@@ -15,10 +15,8 @@ export interface CommitJournal {
   readonly directory: string;
   readonly isOverwrite: boolean;
   readonly uploads: readonly PendingUpload[];
-  /** The objects that the commit deletes. An overwrite without this list deletes all that it has not written. */
+  /** The objects that the commit deletes. */
   readonly removed?: readonly string[];
-  /** The `_SUCCESS` files of partition directories that the commit changes. */
-  readonly innerManifests?: readonly { readonly path: string; readonly before: string; readonly after: string }[];
   /** The contents of `_SUCCESS` after and before the commit. */
   readonly manifest: string;
   readonly previousManifest: string | undefined;
@@ -41,8 +39,7 @@ export async function resolveCommit(store: S3Store, target: string): Promise<voi
   if (bytes === undefined) return;
   const journal = JSON.parse(Buffer.from(bytes).toString()) as CommitJournal;
   // Anyone who can write to the target can plant a journal, and even a reader of the target resolves it.
-  const { uploads, removed = [], innerManifests = [] } = journal;
-  await requireUnderRoots([...removed, ...[...uploads, ...innerManifests].map(({ path }) => path)], [target]);
+  await requireUnderRoots([...(journal.removed ?? []), ...journal.uploads.map(({ path }) => path)], [target]);
   // With `_SUCCESS`, the commit has either not started or ended.
   if ((await store.head(`${target}/${SUCCESS_NAME}`)) === undefined)
     await (journal.isOverwrite ? finish : undo)(store, target, journal);
@@ -50,16 +47,9 @@ export async function resolveCommit(store: S3Store, target: string): Promise<voi
 }
 
 async function finish(store: S3Store, target: string, journal: CommitJournal) {
-  const { directory, isOverwrite, uploads, removed, manifest } = journal;
+  const { directory, uploads, removed = [], manifest } = journal;
   await mapBounded(uploads, S3_REQUESTS_MAX, (upload) => completeUpload(store, directory, upload));
-  await writeInnerManifests(store, journal, "after");
-  if (removed !== undefined) await store.removeObjects(removed);
-  else if (isOverwrite) {
-    const written = new Set(uploads.map(({ path }) => path));
-    const names = (await store.entries(target, { isDeep: true })).map(({ name }) => name);
-    const paths = names.filter((name) => !name.startsWith(`${SAVE_STATE}/`)).map((name) => `${target}/${name}`);
-    await store.removeObjects([target, ...paths.filter((path) => !written.has(path))]);
-  }
+  await store.removeObjects(removed);
   await store.write(`${target}/${SUCCESS_NAME}`, Buffer.from(manifest));
 }
 
@@ -68,10 +58,5 @@ async function undo(store: S3Store, target: string, journal: CommitJournal): Pro
   // Abort first, because a request of the interrupted commit may still be on its way.
   await mapBounded(uploads, S3_REQUESTS_MAX, (upload) => abortUpload(store, upload));
   await store.removeObjects(uploads.map(({ path }) => path));
-  await writeInnerManifests(store, journal, "before");
   if (previousManifest !== undefined) await store.write(`${target}/${SUCCESS_NAME}`, Buffer.from(previousManifest));
-}
-
-async function writeInnerManifests(store: S3Store, { innerManifests = [] }: CommitJournal, state: "before" | "after") {
-  await mapBounded(innerManifests, S3_REQUESTS_MAX, (each) => store.write(each.path, Buffer.from(each[state])));
 }

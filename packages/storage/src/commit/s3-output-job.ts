@@ -9,16 +9,16 @@ import type { SaveMode } from "@volley/engine/rdd/rdd-context.js";
 import { appendDirectoryName } from "@volley/engine/runtime/output-name.js";
 import { mapBounded } from "../bounded-concurrency.js";
 import { S3Listing } from "../listing/s3-listing.js";
-import { rejectLoggedTarget, tableRoot } from "../listing/table-logs.js";
+import { rejectLoggedTarget, rejectTablesBelow, tableRoot } from "../listing/table-logs.js";
 import { S3_REQUESTS_MAX, type S3Store } from "../s3/s3-store.js";
 import { parseS3Url } from "../s3/s3-url.js";
 import { abortUpload, JOB_OPEN, listOpenUploads, type PendingUpload, readUpload, SAVE_STATE } from "../s3/uploads.js";
 import { outputExists } from "./claim-target.js";
-import { encodeManifest, SUCCESS_NAME, TEMPORARY_NAME } from "./manifest.js";
-import { newJobTag, type Output, type PartFile } from "./output.js";
+import { SUCCESS_NAME, TEMPORARY_NAME } from "./manifest.js";
+import { type CheckReplaced, newJobTag, type Output, type PartFile } from "./output.js";
 import { claimPath, S3Claim } from "./s3-claim.js";
-import { type CommitJournal, commitUploads, resolveCommit } from "./s3-commit.js";
-import { isIn, keepsFiles, planTableChange } from "./table-change.js";
+import { commitUploads, resolveCommit } from "./s3-commit.js";
+import { keepsFiles, planTableChange, removesFiles } from "./table-change.js";
 
 const CLAIM_RETRY_MS = 250;
 
@@ -48,8 +48,9 @@ export class S3OutputJob implements Output {
     const names = await store.entries(target, { limit: 1 });
     if (mode !== "overwrite" && names.length === 0 && (await isObject(store, target)))
       throw outputExists(target, "it is not a directory");
-    if ((!mustBeNew && names.length > 0) || tableRoot(target) !== target)
-      await rejectLoggedTarget(target, new S3Listing(store));
+    if ((!mustBeNew && names.length > 0) || tableRoot(target) !== target || removesFiles(mode))
+      await rejectLoggedTarget(target, new S3Listing(store), removesFiles(mode));
+    if (removesFiles(mode) && names.length > 0) rejectTablesBelow(target, await this.#listDeep());
     if (mustBeNew && (await isObject(store, `${target}/${SUCCESS_NAME}`))) throw outputExists(target);
     while (!(await this.#claim.tryAcquire())) {
       if (mustBeNew) throw outputExists(target, "another job is writing it");
@@ -67,16 +68,20 @@ export class S3OutputJob implements Output {
     }
   }
 
-  async commit(files: readonly PartFile[]): Promise<{ readonly leftover: unknown }> {
+  async commit(files: readonly PartFile[], check?: CheckReplaced): Promise<{ readonly leftover: unknown }> {
     const { store, target, mode } = this.#options;
     const uploads = await mapBounded(files, S3_REQUESTS_MAX, (file) => this.#uploadOf(file));
     const previous = await store.read(`${target}/${SUCCESS_NAME}`);
-    const change = await this.#planChange(files);
+    const change = await planTableChange(mode, files, { target, list: () => this.#listDeep(), check });
+    // Only objects that have been listed are deleted, because a save to a partition directory may commit in the meantime.
+    const written = new Set(files.map(({ name }) => name));
+    const removed = change.removed.filter((name) => !written.has(name)).map((name) => `${target}/${name}`);
     await this.#claim.confirm();
     await commitUploads(store, target, {
-      ...change,
+      manifest: Buffer.from(change.success).toString(),
+      removed: mode === "overwrite" ? [target, ...removed] : removed,
       directory: this.directory,
-      isOverwrite: mode === "overwrite" || mode === "overwritePartitions",
+      isOverwrite: removesFiles(mode),
       uploads,
       previousManifest: previous && Buffer.from(previous).toString(),
     });
@@ -95,28 +100,11 @@ export class S3OutputJob implements Output {
     });
   }
 
-  async #planChange(
-    files: readonly PartFile[],
-  ): Promise<Pick<CommitJournal, "manifest" | "removed" | "innerManifests">> {
-    const { store, target, mode } = this.#options;
-    const textOf = (bytes: Uint8Array | undefined) => Buffer.from(bytes ?? []).toString();
-    if (!keepsFiles(mode)) return { manifest: textOf(encodeManifest(files)) };
-    const entries = await store.entries(target, { isDeep: true });
-    const names = entries
+  async #listDeep(): Promise<string[]> {
+    const entries = await this.#options.store.entries(this.#options.target, { isDeep: true });
+    return entries
       .map(({ name }) => name)
-      .filter((name) => name !== "" && !name.startsWith(`${TEMPORARY_NAME}/`));
-    const read = (name: string) => store.read(`${target}/${name}`);
-    const { replaced, manifests } = await planTableChange(mode, files, { target, names, read });
-    const inner = [...manifests].filter(([directory]) => directory !== "");
-    return {
-      manifest: textOf(manifests.get("")),
-      removed: names.filter((name) => isIn(replaced, name)).map((name) => `${target}/${name}`),
-      innerManifests: await mapBounded(inner, S3_REQUESTS_MAX, async ([directory, bytes]) => ({
-        path: `${target}/${directory}/${SUCCESS_NAME}`,
-        before: textOf(await read(`${directory}/${SUCCESS_NAME}`)),
-        after: textOf(bytes),
-      })),
-    };
+      .filter((name) => name !== SUCCESS_NAME && !name.startsWith(`${SAVE_STATE}/`));
   }
 
   async #hasContents(): Promise<boolean> {

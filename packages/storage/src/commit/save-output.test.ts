@@ -22,7 +22,7 @@ const saveOutput = async (save: SaveRequest, runJob: RunJob, isOnCluster = false
     save,
     runJob,
     fileSystem.openOutput(save.path, save.mode, () => {}),
-    isOnCluster,
+    { isOnCluster, listAgain: (path, listing) => fileSystem.listAgain(path, listing), warn() {} },
   );
 
 let root = "";

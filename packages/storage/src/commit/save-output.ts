@@ -3,24 +3,34 @@
 import { assert } from "@volley/engine/lib/assert.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { isRemote } from "@volley/engine/lib/locations.js";
+import { listingsOf } from "@volley/engine/lineage/input-listings.js";
 import { throwInvalid } from "@volley/engine/rdd/arguments.js";
 import type { JobRequest, SaveRequest } from "@volley/engine/rdd/rdd-context.js";
 import { acceptedOutputName, committedName } from "@volley/engine/runtime/output-name.js";
 import type { Output, PartFile } from "./output.js";
 import { isModulePath } from "./output-names.js";
+import { type ListAgain, Rewrite } from "./rewrite.js";
+import { removesFiles } from "./table-change.js";
 
 /** Runs a job and returns one array of rows per partition. */
 export type RunJob = (request: JobRequest) => Promise<readonly (readonly unknown[])[]>;
 
+interface SaveTools {
+  /** Whether other hosts write the files. */
+  readonly isOnCluster: boolean;
+  readonly listAgain: ListAgain;
+  readonly warn: (message: string) => void;
+}
+
 /**
- * Resolves when the output is complete and durable. Rejects with OUTPUT_EXISTS (before any task runs), OUTPUT_FAILED or
- * the job's error, and then leaves nothing behind. `isOnCluster` means that other hosts write the files.
+ * Resolves when the output is complete and durable. Rejects with OUTPUT_EXISTS (before any task runs), OUTPUT_FAILED,
+ * TABLE_CONFLICT or the job's error, and then leaves nothing behind.
  */
 export async function saveOutput(
   { node, path, mode, sink, filesOf, site, options }: SaveRequest,
   runJob: RunJob,
   output: Output,
-  isOnCluster = false,
+  { isOnCluster, listAgain, warn }: SaveTools,
 ): Promise<void> {
   if (mode === "overwritePartitions" && filesOf === undefined)
     throwInvalid(`${site.operator} writes no partition directories, so its mode cannot be "overwritePartitions"`);
@@ -32,7 +42,11 @@ export async function saveOutput(
     await begun;
     const files = results.flatMap(filesOf ?? ((rows) => rows)).map((row) => partFile(row, output.directory));
     if (isOnCluster && !isRemote(output.directory)) rejectModules(files);
-    const { leftover } = await output.commit(files);
+    const rewrite = new Rewrite(path, removesFiles(mode) ? listingsOf(root) : [], listAgain);
+    const { leftover } = await output.commit(files, (isReplaced) => rewrite.check(isReplaced));
+    rewrite.committed(files);
+    const warning = mode === "overwritePartitions" ? rewrite.partitionsWarning(files) : undefined;
+    if (warning !== undefined) warn(warning);
     if (leftover !== undefined)
       process.emitWarning(`${path} is saved, but its ${output.directory} cannot be removed: ${messageOf(leftover)}`);
   } catch (error) {

@@ -1,74 +1,61 @@
-/**
- * Plans a commit that keeps files of its target: an append, or an overwrite of some partitions. A partition directory
- * that was the target of a save has its own manifest, which must stay true as well.
- */
+/** Plans a commit to a target that may exist: which of its files are removed, and what `_SUCCESS` holds afterwards. */
 
 import { VolleyError } from "@volley/engine/lib/errors.js";
+import type { SaveMode } from "@volley/engine/rdd/rdd-context.js";
 import { parseIsoDate } from "@volley/engine/schema/iso-date.js";
 import { parentOf, partitionOf, partitionValuesOf, selfAndAncestors } from "../listing/partition-directories.js";
-import { decodeManifest, encodeManifest, type ManifestFile, SUCCESS_NAME } from "./manifest.js";
+import { rejectTablesBelow } from "../listing/table-logs.js";
+import { type ManifestFile, successContents } from "./manifest.js";
+import type { CheckReplaced } from "./output.js";
 
 export type KeepingMode = "append" | "overwritePartitions";
 
-export interface ExistingFiles {
+interface ExistingFiles {
   readonly target: string;
-  /** The paths in the target and its partition directories, relative to it. That of a directory may end in a slash. */
-  readonly names: readonly string[];
-  read(name: string): Promise<Uint8Array | undefined>;
+  /** Returns the paths at any depth in the target, relative to it. That of a directory may end in a slash. */
+  list(): Promise<readonly string[]>;
+  readonly check: CheckReplaced | undefined;
 }
 
-export interface TableChange {
-  /** The directories whose contents are removed. */
-  readonly replaced: ReadonlySet<string>;
-  /** The new contents of `_SUCCESS` files by their directory, which is "" for the target itself. */
-  readonly manifests: ReadonlyMap<string, Uint8Array>;
+interface TableChange {
+  /** The listed paths that are removed. */
+  readonly removed: readonly string[];
+  /** The new contents of `_SUCCESS`. */
+  readonly success: Uint8Array;
 }
 
 export function keepsFiles(mode: string): mode is KeepingMode {
   return mode === "append" || mode === "overwritePartitions";
 }
 
-/** Rejects with OUTPUT_FAILED if it is not certain which partitions the files replace. */
-export async function planTableChange(
-  mode: KeepingMode,
-  added: readonly ManifestFile[],
-  { target, names, read }: ExistingFiles,
-): Promise<TableChange> {
-  const occupied = new Set(names.map(parentOf));
-  const replaced = mode === "append" ? new Set<string>() : replacedPartitions(added, occupied, target);
-  const kept = new Set(names.filter((name) => !isIn(replaced, name)));
-  const remaining = new Set([...kept].map(parentOf));
-  const manifests = new Map<string, Uint8Array>();
-  for (const directory of new Set(["", ...added.flatMap(({ name }) => selfAndAncestors(parentOf(name)))])) {
-    const prefix = directory === "" ? "" : `${directory}/`;
-    const hasManifest = kept.has(prefix + SUCCESS_NAME);
-    if (directory !== "" && !hasManifest) continue;
-    const bytes = hasManifest ? await read(prefix + SUCCESS_NAME) : undefined;
-    const isNew = directory === "" && names.every((name) => name === SUCCESS_NAME);
-    const previous = isNew ? [] : bytes && decodeManifest(bytes, `${target}/${prefix}${SUCCESS_NAME}`)?.files;
-    if (previous === undefined) {
-      // If no manifest describes the existing files, `_SUCCESS` is empty, as in Spark, and readers validate nothing.
-      if (directory === "") manifests.set("", new Uint8Array(0));
-      continue;
-    }
-    const listed = previous.filter(
-      ({ name }) => partitionOf(name) === undefined || remaining.has(parentOf(prefix + name)),
-    );
-    const described = new Set(listed.map(({ name }) => parentOf(name)));
-    // A partition that another program has added stays outside the manifest.
-    const isDescribed = ({ name }: ManifestFile) =>
-      partitionOf(name) === undefined || described.has(parentOf(name)) || !remaining.has(parentOf(prefix + name));
-    const within = added.flatMap((file) =>
-      file.name.startsWith(prefix) ? [{ ...file, name: file.name.slice(prefix.length) }] : [],
-    );
-    manifests.set(directory, encodeManifest([...listed, ...within.filter(isDescribed)]));
-  }
-  return { replaced, manifests };
+export function removesFiles(mode: SaveMode | undefined): boolean {
+  return mode === "overwrite" || mode === "overwritePartitions";
 }
 
-/** Whether a path is inside one of the directories. */
-export function isIn(directories: ReadonlySet<string>, name: string): boolean {
-  return directories.size > 0 && selfAndAncestors(parentOf(name)).some((directory) => directories.has(directory));
+/**
+ * The caller must own the target. Rejects with OUTPUT_EXISTS if an overwrite is above a table that has a log, with
+ * OUTPUT_FAILED if it is not certain which partitions the files replace, and with the error of `check`.
+ */
+export async function planTableChange(
+  mode: SaveMode,
+  added: readonly ManifestFile[],
+  { target, list, check }: ExistingFiles,
+): Promise<TableChange> {
+  const success = keepsFiles(mode) ? new Uint8Array(0) : successContents(target, added);
+  if (!removesFiles(mode)) return { removed: [], success };
+  const names = await list();
+  rejectTablesBelow(target, names);
+  const partitions =
+    mode === "overwrite"
+      ? undefined
+      : new Set([
+          ...replacedPartitions(added, new Set(names.map(parentOf)), target),
+          ...added.map(({ name }) => parentOf(name)),
+        ]);
+  const isReplaced = (name: string) =>
+    partitions === undefined || selfAndAncestors(parentOf(name)).some((directory) => partitions.has(directory));
+  await check?.(isReplaced);
+  return { removed: names.filter(isReplaced), success };
 }
 
 /** Partitions are compared by their values, because writers escape different characters. */

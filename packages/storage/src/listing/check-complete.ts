@@ -3,14 +3,19 @@
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { isS3Url } from "@volley/engine/lib/locations.js";
 import type { InputFile } from "@volley/engine/runtime/stored-files.js";
-import { LOOKUPS_MAX, mapBounded } from "../bounded-concurrency.js";
-import { decodeManifest, MANIFEST_BYTES_MAX, type Manifest, SUCCESS_NAME, TEMPORARY_NAME } from "../commit/manifest.js";
+import {
+  decodeManifest,
+  isPartitioned,
+  MANIFEST_BYTES_MAX,
+  type Manifest,
+  SUCCESS_NAME,
+  TEMPORARY_NAME,
+} from "../commit/manifest.js";
 import { isOwnerAlive, parseOwnerName } from "../commit/owner.js";
 import { claimPath } from "../commit/s3-claim.js";
 import { journalPath } from "../commit/s3-commit.js";
 import { errorCode, type ListingStore } from "../file-store.js";
 import { joinPath } from "./input-paths.js";
-import { partitionOf, selfAndAncestors } from "./partition-directories.js";
 
 const NAMED_MAX = 3;
 
@@ -23,7 +28,8 @@ export async function checkComplete(
 ): Promise<void> {
   if (names.includes(SUCCESS_NAME)) {
     const manifest = await readManifest(joinPath(directory, SUCCESS_NAME), store);
-    if (manifest !== undefined) await compare(directory, names, manifest, files, store);
+    // A table may have started without rows, or with a version of Volley that listed its partitions.
+    if (manifest !== undefined && !isPartitioned(directory, manifest.files)) compare(directory, manifest, files);
   } else if (names.includes(TEMPORARY_NAME)) {
     await (isS3Url(directory) ? rejectUnfinishedInS3(directory, files, store) : rejectUnfinished(directory, store));
   }
@@ -40,39 +46,17 @@ async function readManifest(path: string, store: ListingStore): Promise<Manifest
   }
 }
 
-async function compare(
-  directory: string,
-  names: readonly string[],
-  manifest: Manifest,
-  files: readonly InputFile[],
-  store: ListingStore,
-): Promise<void> {
+function compare(directory: string, manifest: Manifest, files: readonly InputFile[]): void {
   const nameToBytes = new Map(manifest.files.map((file) => [file.name, file.bytes]));
-  const differences: [name: string, problem: string][] = [];
+  const problems: string[] = [];
   for (const { path, size } of files) {
     const name = path.slice(joinPath(directory, "/").length);
     const bytes = nameToBytes.get(name);
-    if (bytes === undefined) differences.push([name, "is not part of the saved output"]);
-    else if (bytes !== size) differences.push([name, `has ${size} bytes instead of ${bytes}`]);
+    if (bytes === undefined) problems.push(`${name} is not part of the saved output`);
+    else if (bytes !== size) problems.push(`${name} has ${size} bytes instead of ${bytes}`);
     nameToBytes.delete(name);
   }
-  for (const name of nameToBytes.keys()) differences.push([name, "is missing"]);
-  if (differences.length === 0) return;
-
-  const saved = new Set(manifest.files.map(({ name }) => partitionOf(name)));
-  const entries = new Set(names);
-  // Whole partitions may be added and deleted. One that has been saved again is checked against its own `_SUCCESS`.
-  const mayDiffer = async (partition: string | undefined) => {
-    if (partition === undefined || saved.has(undefined)) return false;
-    if (!saved.has(partition) || !entries.has(partition.split("/")[0]!)) return true;
-    for (const each of selfAndAncestors(partition))
-      if (await store.occupied(joinPath(directory, `${each}/${SUCCESS_NAME}`))) return true;
-    return !(await store.occupied(joinPath(directory, partition)));
-  };
-  const partitions = [...new Set(differences.map(([name]) => partitionOf(name)))];
-  const allowed = await mapBounded(partitions, LOOKUPS_MAX, mayDiffer);
-  const faulty = new Set(partitions.filter((_, index) => !allowed[index]));
-  const problems = differences.filter(([name]) => faulty.has(partitionOf(name))).map((each) => each.join(" "));
+  for (const name of nameToBytes.keys()) problems.push(`${name} is missing`);
   if (problems.length === 0) return;
   const more = problems.length > NAMED_MAX ? `; and ${problems.length - NAMED_MAX} more` : "";
   throw new VolleyError(

@@ -55,6 +55,7 @@ interface FindOptions {
   /** What to do with the subdirectories of a directory. "reject" fails, and `ListFilesOptions` describes the others. */
   readonly subdirectories: "reject" | "skip" | "partitions" | "onlyPartitions" | "all";
   readonly raw?: boolean | undefined;
+  readonly isUnchecked?: boolean | undefined;
 }
 
 /** Returns the files that the paths name. Rejects like `listFiles`. */
@@ -204,7 +205,7 @@ async function filesAt({ path, stat }: FoundPath, options: FindOptions, store: L
   const filesOfEntry = (name: string) =>
     filesInEntry(joinPath(path, name), batches?.has(name) === true, options, store);
   const files = (await mapBounded(entries, LOOKUPS_MAX, filesOfEntry)).flat();
-  await checkComplete(path, names, files, store);
+  if (options.isUnchecked !== true) await checkComplete(path, names, files, store);
   return files;
 }
 

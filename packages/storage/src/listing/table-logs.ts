@@ -10,6 +10,8 @@ import { joinPath } from "./input-paths.js";
 import { isPartitionDirectory } from "./partition-directories.js";
 
 const DELTA = "a Delta Lake table";
+const ICEBERG = "an Iceberg table";
+const ICEBERG_SUFFIX = ".metadata.json";
 const LOG_TO_TABLE: Readonly<Record<string, string>> = {
   _delta_log: DELTA,
   ".hoodie": "a Hudi table",
@@ -56,14 +58,46 @@ export async function rejectLoggedRoot(root: string, store: ListingStore): Promi
   await rejectLoggedInput(root, await findLogs(root, store), store);
 }
 
-/** Rejects with OUTPUT_EXISTS if the target of a save has a log, or is a partition of a table that has one. */
-export async function rejectLoggedTarget(path: string, store: ListingStore): Promise<void> {
-  const root = tableRoot(path);
-  const table = await describeTable(root, await findLogs(root, store), store);
-  if (table === undefined) return;
-  const subject = root === path ? "it" : root;
-  const message = `cannot save to ${path}: ${subject} is ${table}, whose log Volley does not write. Save to another directory`;
-  throw new VolleyError("OUTPUT_EXISTS", message, { details: { path } });
+/**
+ * Rejects with OUTPUT_EXISTS if the target of a save has a log, or is a partition of a table that has one. A save that
+ * removes files is rejected anywhere inside such a table.
+ */
+export async function rejectLoggedTarget(path: string, store: ListingStore, removesFiles = false): Promise<void> {
+  const directories = [path];
+  for (let last = path; removesFiles || isPartitionDirectory(basename(last)); last = dirname(last)) {
+    if (dirname(last) === last || /^s3:\/\/[^/]*$/.test(last)) break;
+    directories.push(dirname(last));
+  }
+  const describe = async (directory: string) => describeTable(directory, await findLogs(directory, store), store);
+  const tables = await Promise.all(directories.map((directory) => describe(directory).catch(unlessDenied)));
+  const index = tables.findIndex((table) => table !== undefined);
+  if (index >= 0) throw loggedTarget(path, directories[index]!, tables[index]!);
+}
+
+/** Throws OUTPUT_EXISTS if one of the paths in the target of an overwrite, which are relative to it, is part of a log. */
+export function rejectTablesBelow(target: string, names: readonly string[]): void {
+  for (const name of names) {
+    const segments = name.split("/");
+    const isIceberg = segments.at(-2) === "metadata" && name.endsWith(ICEBERG_SUFFIX);
+    const at = isIceberg
+      ? segments.length - 2
+      : segments.slice(0, -1).findIndex((one) => Object.hasOwn(LOG_TO_TABLE, one));
+    if (at < 0) continue;
+    const table = segments.slice(0, at).reduce((path, segment) => joinPath(path, segment), target);
+    throw loggedTarget(target, table, isIceberg ? ICEBERG : LOG_TO_TABLE[segments[at]!]!);
+  }
+}
+
+function loggedTarget(path: string, table: string, kind: string): VolleyError {
+  const subject = table === path ? "it" : table;
+  const message = `cannot save to ${path}: ${subject} is ${kind}, whose log this save would bypass. Save to another directory`;
+  return new VolleyError("OUTPUT_EXISTS", message, { details: { path } });
+}
+
+/** A policy may grant access to only one partition of a table. */
+function unlessDenied(error: unknown): undefined {
+  if (VolleyError.is(error, "UNAUTHORIZED") || errorCode(error) === "EACCES") return undefined;
+  throw error;
 }
 
 /** Returns the directory above the `key=value` directories at the end of a path. */
@@ -73,15 +107,7 @@ export function tableRoot(directory: string): string {
 
 /** Another save may replace the directory at any moment, so this looks up names instead of listing it. */
 async function findLogs(path: string, store: ListingStore): Promise<string[]> {
-  const found = await Promise.all(
-    LOG_NAMES.map((name) =>
-      store.occupied(joinPath(path, name)).catch((error: unknown) => {
-        // A policy may grant access to only one partition of a table.
-        if (VolleyError.is(error, "UNAUTHORIZED") || errorCode(error) === "EACCES") return false;
-        throw error;
-      }),
-    ),
-  );
+  const found = await Promise.all(LOG_NAMES.map((name) => store.occupied(joinPath(path, name)).catch(unlessDenied)));
   return LOG_NAMES.filter((_, index) => found[index]);
 }
 
@@ -90,5 +116,5 @@ async function describeTable(path: string, names: readonly string[], store: List
   if (log !== undefined) return LOG_TO_TABLE[log];
   const metadata = joinPath(path, "metadata");
   if (!names.includes("metadata") || (await store.stat(metadata))?.kind !== "directory") return undefined;
-  return (await store.list(metadata)).some((name) => name.endsWith(".metadata.json")) ? "an Iceberg table" : undefined;
+  return (await store.list(metadata)).some((name) => name.endsWith(ICEBERG_SUFFIX)) ? ICEBERG : undefined;
 }

@@ -1,0 +1,45 @@
+/** Remembers which files an RDD's sources have listed, so that a save which replaces them can detect a concurrent change. */
+
+import type { RddNode } from "./node.js";
+
+/** The result of listing the input of one source. */
+export interface InputListing {
+  /** As the user wrote them. */
+  readonly paths: readonly string[];
+  /** How the subdirectories were treated, as in `ListFilesOptions`. "reject" is the rule of `textFile`. */
+  readonly subdirectories: "reject" | "skip" | "partitions" | "onlyPartitions" | "all";
+  /** A file may occur more than once. */
+  readonly files: readonly { readonly path: string; readonly version?: string | undefined }[];
+  /** The paths of the files that are read, if the source may skip some. */
+  readonly scanned?: Set<string> | undefined;
+}
+
+const nodeToListings = new WeakMap<RddNode, readonly InputListing[]>();
+/** The id of the first node that had the listing, which tells the newer of two listings. */
+const listingToNodeId = new WeakMap<InputListing, number>();
+
+/** Records that the rows of a node come from these files, in addition to those of its inputs. */
+export function setListings(node: RddNode, listings: readonly InputListing[]): void {
+  nodeToListings.set(node, listings);
+  for (const listing of listings) if (!listingToNodeId.has(listing)) listingToNodeId.set(listing, node.id);
+}
+
+/**
+ * Returns the listings of a node and its ancestors. Only the newest listing of the same paths counts, because the job has
+ * seen their later state, and because the listings of an iterative job would otherwise accumulate.
+ */
+export function listingsOf(root: RddNode): InputListing[] {
+  const keyToListings = new Map<string, InputListing[]>();
+  const nodes = new Set([root]);
+  for (const node of nodes) {
+    for (const input of node.inputs) nodes.add(input);
+    for (const listing of nodeToListings.get(node) ?? []) {
+      const key = JSON.stringify([listing.paths, listing.subdirectories]);
+      const known = keyToListings.get(key);
+      const age = known === undefined ? -1 : listingToNodeId.get(known[0]!)! - listingToNodeId.get(listing)!;
+      if (age < 0) keyToListings.set(key, [listing]);
+      else if (age === 0 && !known!.includes(listing)) known!.push(listing);
+    }
+  }
+  return [...keyToListings.values()].flat();
+}

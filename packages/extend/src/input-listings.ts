@@ -1,0 +1,22 @@
+import { type InputListing, listingsOf, setListings } from "@volley/engine/lineage/input-listings.js";
+import type { RDD } from "@volley/engine/rdd/rdd.js";
+import { baseOf } from "@volley/engine/rdd/rdd-base.js";
+
+/**
+ * Records the listings from which an RDD is computed. A save of its rows then fails with TABLE_CONFLICT instead of
+ * replacing files that have changed since.
+ *
+ * @example declareListings(rows, [{ paths: ["sales"], subdirectories: "partitions", files }])
+ */
+export function declareListings(rdd: RDD<unknown>, listings: readonly InputListing[]): void {
+  setListings(baseOf(rdd).node, listings);
+}
+
+/**
+ * Returns the listings of the sources of an RDD that have been planned.
+ *
+ * @example declareListings(result, listingsOfRdd(input))
+ */
+export function listingsOfRdd(rdd: RDD<unknown>): InputListing[] {
+  return listingsOf(baseOf(rdd).node);
+}

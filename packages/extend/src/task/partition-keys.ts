@@ -1,0 +1,49 @@
+/** The types of a table's partition keys. A directory name has no type, so they follow from the existing values. */
+
+import { VolleyError } from "@volley/engine/lib/errors.js";
+import { warnOnce } from "@volley/engine/lib/task-warnings.js";
+import { parseIsoDate } from "@volley/engine/schema/iso-date.js";
+
+/** A key of the `key=value` directories of a table. */
+export interface PartitionKey {
+  /** The name, as the table spells it. */
+  readonly name: string;
+  /** Undefined if the key can have any value. */
+  readonly type: "date" | "timestamp" | "integer" | undefined;
+}
+
+/** In the order in which they are tried. */
+const TYPES = {
+  date: {
+    fits: (text: string) => !/[T ]/.test(text) && parseIsoDate(text) !== undefined,
+    expected: "dates, such as 2026-01-05. A Date must be at midnight UTC",
+  },
+  timestamp: { fits: (text: string) => parseIsoDate(text) !== undefined, expected: "timestamps" },
+  integer: { fits: (text: string) => /^-?\d+$/.test(text), expected: "integers" },
+} as const;
+
+/** Returns the key with the type that all of its values have. */
+export function inferPartitionKey(name: string, values: readonly (string | null | undefined)[]): PartitionKey {
+  // Other writers spell null as an empty value or as NULL.
+  const texts = [...new Set(values)].filter((text): text is string => Boolean(text) && text !== "NULL");
+  const types = texts.length === 0 ? [] : (Object.keys(TYPES) as (keyof typeof TYPES)[]);
+  return { name, type: types.find((type) => texts.every(TYPES[type].fits)) };
+}
+
+/**
+ * Throws INVALID_DATA unless the text of a partition value fits the key's type. `isText` means that the value was a
+ * string. A string among integers causes only a warning, because the key may be a code that has had only digits so far.
+ *
+ * @example checkPartitionValue({ name: "day", type: "date" }, "2026-01-05", true)
+ */
+export function checkPartitionValue({ name, type }: PartitionKey, text: string, isText: boolean): void {
+  if (type === undefined || text === "" || TYPES[type].fits(text)) return;
+  if (type !== "integer" || !isText)
+    throw new VolleyError(
+      "INVALID_DATA",
+      `cannot save the partition value ${JSON.stringify(text)}: the values of the table's key "${name}" are ${TYPES[type].expected}`,
+    );
+  warnOnce(
+    `the partition key "${name}" has had only integers, and now gets other text. Readers that infer its type will return strings`,
+  );
+}
