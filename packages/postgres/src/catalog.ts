@@ -5,10 +5,14 @@ import { type Connection, quoteName } from "./connection.js";
 
 export interface Column {
   readonly name: string;
-  /** The SQL type, such as `numeric(10,2)[]`. For a domain, it is the base type. */
+  /** The SQL type, such as `numeric(10,2)[]`. Domains, also in arrays, are replaced with their base types. */
   readonly type: string;
   readonly hasDefault: boolean;
   readonly isGenerated: boolean;
+  /** Whether it is GENERATED ALWAYS AS IDENTITY, so that an UPDATE cannot set it. */
+  readonly isAlwaysIdentity: boolean;
+  /** The quoted name of the sequence whose next value is the default, if there is one. */
+  readonly sequence: string | null;
 }
 
 export interface Table {
@@ -25,10 +29,22 @@ const TABLE_QUERY = `
 
 const COLUMNS_QUERY = `
   SELECT attname AS name,
-    CASE typtype WHEN 'd' THEN format_type(typbasetype, typtypmod) ELSE format_type(atttypid, atttypmod) END AS type,
+    (WITH RECURSIVE base (id, modifier, suffix, depth) AS (
+      SELECT atttypid, atttypmod, ''::text, 0
+      UNION ALL
+      SELECT coalesce(item.oid, whole.typbasetype), CASE WHEN item.oid IS NULL THEN whole.typtypmod ELSE modifier END,
+        CASE WHEN item.oid IS NULL THEN suffix ELSE '[]' END, depth + 1
+      FROM base JOIN pg_type whole ON whole.oid = id
+        LEFT JOIN pg_type item ON item.oid = whole.typelem AND item.typarray = whole.oid
+      WHERE whole.typtype = 'd' OR (item.oid IS NOT NULL AND suffix = '')
+    ) SELECT format_type(id, modifier) || suffix FROM base ORDER BY depth DESC LIMIT 1) AS type,
     atthasdef OR attidentity <> '' OR typdefault IS NOT NULL AS "hasDefault",
-    attgenerated <> '' AS "isGenerated"
-  FROM pg_attribute JOIN pg_type t ON t.oid = atttypid
+    attgenerated <> '' AS "isGenerated",
+    attidentity = 'a' AS "isAlwaysIdentity",
+    CASE WHEN attidentity <> '' THEN pg_get_serial_sequence(attrelid::regclass::text, attname)
+      ELSE replace(substring(pg_get_expr(adbin, adrelid) FROM '^nextval[(]''(.*)''::regclass[)]$'), '''''', '''')
+    END AS sequence
+  FROM pg_attribute JOIN pg_type t ON t.oid = atttypid LEFT JOIN pg_attrdef ON adrelid = attrelid AND adnum = attnum
   WHERE attrelid = $1 AND attnum > 0 AND NOT attisdropped ORDER BY attnum`;
 
 /** `name` is `table` or `schema.table`. A table whose own name has a dot is found too. */

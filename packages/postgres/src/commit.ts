@@ -6,8 +6,9 @@ import type { Table } from "./catalog.js";
 import { Connection, quoteName } from "./connection.js";
 import { invalid, type SaveToPostgresOptions } from "./options.js";
 import type { SavePlan, StagedRows } from "./save-task.js";
+import { advanceSequences } from "./sequences.js";
 import { TAG_COLUMN } from "./staging-table.js";
-import { onConflictClause, rejectDuplicateKeys } from "./upsert.js";
+import { lockForUpsert, rejectDuplicateKeys, upsertRows } from "./upsert.js";
 
 /**
  * Runs first in the transaction that inserts the rows, so what it writes is committed together with them. If it returns
@@ -43,7 +44,10 @@ export async function commitRows(
 ): Promise<void> {
   await connection.begin("BEGIN ISOLATION LEVEL READ COMMITTED");
   if ((await beforeInsert?.(connection, plan.target)) === false) return void (await connection.query("ROLLBACK"));
-  if (mode === "upsert") await rejectDuplicateKeys(connection, plan, staged);
+  if (mode === "upsert") {
+    await rejectDuplicateKeys(connection, plan, staged);
+    await lockForUpsert(connection, plan, staged);
+  }
   // Unlike TRUNCATE, DELETE leaves the rows to running readers. The lock blocks only other writers.
   if (mode === "overwrite")
     await connection.query(
@@ -65,28 +69,20 @@ export async function commitRows(
 }
 
 /** All groups omit the same columns. */
-async function insertRows(
-  connection: Connection,
-  { purpose, target, staging, key }: SavePlan,
-  groups: readonly StagedRows[],
-) {
+async function insertRows(connection: Connection, plan: SavePlan, groups: readonly StagedRows[]) {
+  const { purpose, target, staging, key } = plan;
   const columns = target.columns.filter(({ name, isGenerated }) => !isGenerated && !groups[0]?.omitted.includes(name));
   const names = columns.map(({ name }) => quoteName(name)).join(", ");
   const rows = `FROM ${staging.schema}.${staging.name} WHERE ${TAG_COLUMN} = ANY($1)`;
-  const tags = [groups.map(({ tag }) => tag)];
+  const tags = groups.map(({ tag }) => tag);
   // An unlogged table is emptied if the server crashes. INSERT's own count would also reflect triggers.
-  const [{ count }] = await connection.query<[{ count: string }]>(`SELECT count(*)::text AS count ${rows}`, tags);
+  const [{ count }] = await connection.query<[{ count: string }]>(`SELECT count(*)::text AS count ${rows}`, [tags]);
   if (Number(count) !== groups.reduce((sum, group) => sum + group.count, 0))
     throw new VolleyError("POSTGRES_UNAVAILABLE", `cannot ${purpose}: the staging table has lost rows`);
   const into = names === "" ? target.name : `${target.name} (${names}) OVERRIDING SYSTEM VALUE`;
-  const onConflict =
-    key.length === 0
-      ? ""
-      : onConflictClause(
-          key,
-          columns.map(({ name }) => name),
-        );
-  await connection.query(`INSERT INTO ${into} SELECT ${names} ${rows} ${onConflict}`, tags);
+  if (key.length > 0) await upsertRows(connection, plan, columns, tags);
+  else await connection.query(`INSERT INTO ${into} SELECT ${names} ${rows}`, [tags]);
+  await advanceSequences(connection, columns, rows, tags);
 }
 
 /** Asks for the outcome of a transaction whose connection was lost during COMMIT. */

@@ -1,16 +1,8 @@
 /** Converts values to PostgreSQL's text format. The functions throw TypeError for a value that does not fit. */
 
 import { types } from "node:util";
-import {
-  bytesOf,
-  formatScalar,
-  isUnicode,
-  isValidDate,
-  kindOf,
-  requireStorable,
-  toJsonValue,
-  type ValueType,
-} from "volley/extend";
+import { bytesOf, formatScalar, isUnicode, kindOf, requireStorable, toJsonValue, type ValueType } from "volley/extend";
+import { exactFormatter, formatDate } from "./exact-values.js";
 
 const COPY_ESCAPES: Readonly<Record<string, string>> = { "\\": "\\\\", "\t": "\\t", "\n": "\\n", "\r": "\\r" };
 
@@ -45,7 +37,10 @@ export function queryParameter(value: unknown): unknown {
 
 function formatterOf(type: string): (value: unknown) => string {
   if (isJson(type)) return formatJson;
-  if (!type.endsWith("[]")) return formatText;
+  if (!type.endsWith("[]")) {
+    const exact = exactFormatter(type);
+    return exact === undefined ? formatText : (value) => exact(value, formatText(value));
+  }
   const formatElement = formatterOf(type.slice(0, -"[]".length));
   const formatItem = (item: unknown): string => {
     if (item === null || item === undefined) return "NULL";
@@ -54,8 +49,13 @@ function formatterOf(type: string): (value: unknown) => string {
     return `"${formatElement(item).replace(/["\\]/g, "\\$&")}"`;
   };
   const formatArray = (items: Iterable<unknown>): string => `{${Array.from(items, formatItem).join(",")}}`;
-  return (value) =>
-    kindOf(value) === "list" || types.isUint8Array(value) ? formatArray(value as Iterable<unknown>) : formatText(value);
+  const isChecked = exactFormatter(type.slice(0, -"[]".length)) !== undefined;
+  return (value) => {
+    if (kindOf(value) === "list" || types.isUint8Array(value)) return formatArray(value as Iterable<unknown>);
+    if (isChecked)
+      throw new TypeError(`its column has the type ${type}, whose items cannot be checked in a text. Pass an array`);
+    return formatText(value);
+  };
 }
 
 function formatText(value: unknown): string {
@@ -66,13 +66,6 @@ function formatText(value: unknown): string {
   const text = formatScalar(value);
   if (text !== undefined) return text;
   throw new TypeError("an array needs an array or JSON column, and an object needs a JSON column");
-}
-
-function formatDate(date: unknown): string {
-  if (!isValidDate(date)) throw new TypeError("the Date is invalid");
-  const year = date.getUTCFullYear();
-  const afterYear = date.toISOString().replace(/^[+-]?\d+/, "");
-  return `${String(year > 0 ? year : 1 - year).padStart(4, "0")}${afterYear}${year > 0 ? "" : " BC"}`;
 }
 
 /** Writes what `saveAsJsonFile` writes, so that a schema converts the value back. */

@@ -10,7 +10,8 @@ import { invalidRow, invalidValue } from "./invalid-value.js";
 import type { PostgresRow } from "./options.js";
 import type { StagingTable } from "./staging-table.js";
 
-const CHUNK_CHARACTERS = 256 << 10;
+/** The size of one COPY statement. It makes the round trip cheap, and bounds the memory of a task. */
+const CHUNK_CHARACTERS = 2 << 20;
 
 export interface SavePlan {
   readonly purpose: string;
@@ -40,24 +41,23 @@ export async function stageRows(
   const { schema, name } = plan.staging;
   const encoder = new CopyEncoder(plan, rowSchema);
   const connection = await Connection.openForTask(url, plan.purpose, `BEGIN; SET LOCAL application_name = ${name}`);
-  // An error from computing the rows must reach the core unchanged, and only the others are the database's.
-  const rowErrors: unknown[] = [];
-  async function* chunks(): AsyncGenerator<string> {
-    try {
-      for await (const batch of batches) yield* encoder.encode(batch.rows());
-    } catch (error) {
-      rowErrors.push(error);
+  // A statement starts only when its rows are ready. The time of the user's functions would count toward statement_timeout.
+  const copy = async (chunk: string) => {
+    const statement = loadPeer("pg-copy-streams").from(`COPY ${schema}.${name} FROM STDIN`);
+    await pipeline([chunk], connection.client.query(statement)).catch((error: unknown) => {
+      throw connection.convertError(error);
+    });
+  };
+  let chunk = "";
+  for await (const batch of batches) {
+    for (const row of batch.rows()) {
+      chunk += encoder.encode(row);
+      if (chunk.length < CHUNK_CHARACTERS) continue;
+      await copy(chunk);
+      chunk = "";
     }
   }
-  try {
-    await pipeline(
-      chunks,
-      connection.client.query(loadPeer("pg-copy-streams").from(`COPY ${schema}.${name} FROM STDIN`)),
-    );
-  } catch (error) {
-    throw connection.convertError(error);
-  }
-  if (rowErrors.length > 0) throw rowErrors[0];
+  if (chunk !== "") await copy(chunk);
   await connection.query("COMMIT");
   return [...encoder.groups.values()];
 }
@@ -80,15 +80,9 @@ class CopyEncoder {
       .map((column) => ({ ...column, format: copyFormatter(column.type) }));
   }
 
-  *encode(rows: Iterable<unknown>): Generator<string> {
-    let chunk = "";
-    for (const row of rows) {
-      chunk += this.#line(this.#checked(row));
-      if (chunk.length < CHUNK_CHARACTERS) continue;
-      yield chunk;
-      chunk = "";
-    }
-    if (chunk !== "") yield chunk;
+  /** Returns the line of a row. */
+  encode(row: unknown): string {
+    return this.#line(this.#checked(row));
   }
 
   #checked(given: unknown): PostgresRow {

@@ -1,8 +1,9 @@
 /** The checks and the SQL that make the insertion of staged rows an upsert. */
 
 import { VolleyError } from "volley";
-import { missingColumn, type Table } from "./catalog.js";
+import { type Column, missingColumn, type Table } from "./catalog.js";
 import { type Connection, quoteName } from "./connection.js";
+import { invalidRow } from "./invalid-value.js";
 import { invalid } from "./options.js";
 import type { SavePlan, StagedRows } from "./save-task.js";
 import { TAG_COLUMN } from "./staging-table.js";
@@ -49,14 +50,91 @@ export async function rejectDuplicateKeys(
   );
 }
 
-/** Returns the end of an INSERT of these columns. The order makes concurrent upserts lock rows without a deadlock. */
-export function onConflictClause(key: readonly string[], columns: readonly string[]): string {
-  const updated = columns.filter((name) => !key.includes(name)).map(quoteName);
-  const assignments = updated.map((name) => `${name} = excluded.${name}`).join(", ");
-  const action = updated.length === 0 ? "NOTHING" : `UPDATE SET ${assignments}`;
-  return `ORDER BY ${nameList(key)} ON CONFLICT (${nameList(key)}) DO ${action}`;
+/**
+ * Waits for other upserts to the table, and then locks the existing rows in the order of their keys. An upsert takes
+ * several statements, and two that ran at once could each wait for a row that the other has inserted.
+ */
+export async function lockForUpsert(
+  connection: Connection,
+  { target, staging, key }: SavePlan,
+  staged: readonly StagedRows[],
+): Promise<void> {
+  await connection.query(
+    "SELECT pg_advisory_xact_lock(hashtextextended(coalesce(pg_partition_root($1::regclass), $1::regclass)::oid::text, 0))::text",
+    [target.name],
+  );
+  // Without statistics, the planner would take the staged rows for a few, however many they are.
+  await connection.query(`ANALYZE ${staging.schema}.${staging.name} (${TAG_COLUMN}, ${nameList(key)})`);
+  await connection.query(
+    `SELECT count(*) FROM (SELECT FROM ${target.name} AS stored JOIN ${staging.schema}.${staging.name} AS given
+    ON ${matchOf(key)} ORDER BY ${nameList(key, "stored.")} FOR NO KEY UPDATE OF stored) AS locked`,
+    [staged.map(({ tag }) => tag)],
+  );
 }
 
-function nameList(names: readonly string[]): string {
-  return names.map(quoteName).join(", ");
+/**
+ * Updates the rows that differ, and then inserts the missing keys. INSERT ... ON CONFLICT alone would evaluate the defaults
+ * and fire the triggers of every row. `columns` are those that the rows with these tags have.
+ */
+export async function upsertRows(
+  connection: Connection,
+  plan: SavePlan,
+  columns: readonly Column[],
+  tags: readonly string[],
+): Promise<void> {
+  const { target, staging, key } = plan;
+  const [stored, given] = [`${target.name} AS stored`, `${staging.schema}.${staging.name} AS given`];
+  const others = columns.filter(({ name }) => !key.includes(name));
+  for (const { name, isAlwaysIdentity } of others)
+    if (isAlwaysIdentity) await rejectNewIdentity(connection, plan, name, tags);
+  const updated = others.filter(({ isAlwaysIdentity }) => !isAlwaysIdentity).map(({ name }) => name);
+  const assignments = (from: string) =>
+    updated.map((name) => `${quoteName(name)} = ${from}${quoteName(name)}`).join(", ");
+  // Text also compares the types without an equality operator, such as json, and tells 1.0 from 1.00.
+  const textOf = (from: string) => `ROW(${nameList(updated, from)})::text COLLATE "C"`;
+  const differs = (from: string) => `${textOf("stored.")} <> ${textOf(from)}`;
+  const update = `UPDATE ${stored} SET ${assignments("given.")} FROM ${given} WHERE ${matchOf(key)} AND ${differs("given.")} RETURNING 1`;
+  const names = nameList(columns.map(({ name }) => name));
+  // Both parts see one snapshot, so a key that another session inserts meanwhile is left to ON CONFLICT. The condition on
+  // `changed` makes the update run first, because it may free a unique value that a new row needs.
+  await connection.query(
+    `WITH changed AS (${updated.length === 0 ? "SELECT" : update})
+    INSERT INTO ${stored} (${names}) OVERRIDING SYSTEM VALUE SELECT ${names} FROM ${given}
+    WHERE ${TAG_COLUMN} = ANY($1) AND (SELECT count(*) FROM changed) >= 0 AND NOT EXISTS (SELECT FROM ${stored} WHERE ${sameKey(key)})
+    ORDER BY ${nameList(key)} ON CONFLICT (${nameList(key)})
+    DO ${updated.length === 0 ? "NOTHING" : `UPDATE SET ${assignments("excluded.")} WHERE ${differs("excluded.")}`}`,
+    [tags],
+  );
+}
+
+async function rejectNewIdentity(
+  connection: Connection,
+  { purpose, target, staging, key }: SavePlan,
+  name: string,
+  tags: readonly string[],
+): Promise<void> {
+  const column = quoteName(name);
+  const [row] = await connection.query<{ value: string }[]>(
+    `SELECT ROW(${nameList(key, "given.")})::text AS value FROM ${target.name} AS stored JOIN ${staging.schema}.${staging.name} AS given
+    ON ${matchOf(key)} AND stored.${column} IS DISTINCT FROM given.${column} LIMIT 1`,
+    [tags],
+  );
+  if (row === undefined) return;
+  throw invalidRow(
+    purpose,
+    `the row with the key ${row.value.slice(0, 200)} would change the column ${column}, which is GENERATED ALWAYS AS IDENTITY. Leave out that field`,
+  );
+}
+
+/** Joins the rows of the table with the staged rows whose tags are the first parameter. */
+function matchOf(key: readonly string[]): string {
+  return `given.${TAG_COLUMN} = ANY($1) AND ${sameKey(key)}`;
+}
+
+function sameKey(key: readonly string[]): string {
+  return key.map((name) => `stored.${quoteName(name)} = given.${quoteName(name)}`).join(" AND ");
+}
+
+function nameList(names: readonly string[], prefix = ""): string {
+  return names.map((name) => prefix + quoteName(name)).join(", ");
 }

@@ -1,0 +1,109 @@
+/**
+ * PostgreSQL rounds or truncates some values to fit their column, and ignores the offset in the text of a timestamp without
+ * a time zone. These formatters apply the rules of the Parquet writer instead: a value is stored exactly, or is rejected.
+ */
+
+import { isValidDate, tickOf, ticksOfTime, unscaledDecimal } from "volley/extend";
+
+/** Takes a value and its text, and returns the text to store. Throws TypeError if the column would change the value. */
+export type ExactFormatter = (value: unknown, text: string) => string;
+
+const MICROSECOND_DIGITS = 6;
+const NAME_BYTES_MAX = 63;
+const DECIMAL = /^[+-]?(?=\.?\d)(\d*)\.?(\d*)(?:e[+-]?\d+)?$/i;
+const TIME_OF_DAY = /^\d\d?:\d\d(:\d\d(\.\d+)?)?( ?[AP]M)?/i;
+/** The limit of `toExponential`. */
+const DIGITS_MAX = 101;
+
+/** Returns undefined for a type whose input PostgreSQL rejects itself if it does not fit. */
+export function exactFormatter(type: string): ExactFormatter | undefined {
+  const [size, scale = 0] = /\(([\d,-]+)\)/.exec(type)?.[1]?.split(",").map(Number) ?? [];
+  const digits = size ?? MICROSECOND_DIGITS;
+  const checking =
+    (fits: (text: string, value: unknown) => boolean, hint = ""): ExactFormatter =>
+    (value, text) => {
+      if (fits(text, value)) return text;
+      throw inexact(type, hint);
+    };
+  const hasFewDigits = (text: string) => (/:\d\d\.(\d*[1-9])/.exec(text)?.[1]?.length ?? 0) <= digits;
+  switch (type.replace(/\(.*\)/, "")) {
+    case "date":
+      return timeFormatter(type, tickOf("date"), " (a Date must be at midnight UTC)");
+    case "timestamp":
+    case "timestamp without time zone":
+    case "timestamp with time zone":
+      return timeFormatter(type, 10n ** BigInt(9 - digits), "");
+    case "time without time zone":
+      return checking((text) => text.replace(TIME_OF_DAY, "") === "" && hasFewDigits(text));
+    case "time with time zone":
+      return checking((text) => TIME_OF_DAY.test(text) && hasFewDigits(text));
+    case "interval":
+      return checking(hasFewDigits);
+    case "numeric":
+      if (size === undefined) return undefined;
+      return checking(
+        (text) => text === "NaN" || unscaledDecimal(text.trim(), size, scale) !== undefined,
+        " (round it first, for example with toFixed)",
+      );
+    case "real":
+      return checking((text, value) => keepsDigits(text, value, Math.fround(Number(text))), " (see Math.fround)");
+    case "double precision":
+      return checking((text, value) => keepsDigits(text, value, Number(text)));
+    case "character":
+    case "character varying":
+      // PostgreSQL would drop spaces at the end of a text that is too long.
+      return size === undefined ? undefined : checking((text) => text.length <= size || [...text].length <= size);
+    case "name":
+      return checking((text) => Buffer.byteLength(text) <= NAME_BYTES_MAX);
+    default:
+      return undefined;
+  }
+}
+
+function inexact(type: string, hint: string): TypeError {
+  return new TypeError(`its column has the type ${type}, which cannot hold that exactly${hint}`);
+}
+
+/** Whether a float has all digits of the text. A `real` is read as its shortest text, so 0.1 must fit. */
+function keepsDigits(text: string, value: unknown, stored: number): boolean {
+  if (stored === value || String(stored) === text) return true;
+  const [, whole, fraction] = DECIMAL.exec(text.trim()) ?? [];
+  const digits = `${whole ?? ""}${fraction ?? ""}`.replace(/^0+|0+$/g, "");
+  if (digits === "") return true;
+  return digits.length <= DIGITS_MAX && stored.toExponential(digits.length - 1).replace(/^-|\.|e.*/g, "") === digits;
+}
+
+/** Text with an offset is converted to UTC, which is how a column without a time zone is read. */
+function timeFormatter(type: string, tick: bigint, hint: string): ExactFormatter {
+  const tickMs = Math.max(1, Number(tick / 1_000_000n));
+  return (value, text) => {
+    if (isValidDate(value)) {
+      if (value.getTime() % tickMs === 0) return text;
+      throw inexact(type, hint);
+    }
+    if (/^-?infinity$/i.test(text)) return text;
+    const iso = typeof value === "string" ? withIsoYear(value) : "";
+    const nanoseconds = ticksOfTime(iso, 1n);
+    if (nanoseconds === undefined)
+      throw new TypeError(`its column has the type ${type}, which needs a Date or text in ISO 8601`);
+    if (nanoseconds % tick !== 0n) throw inexact(type, hint);
+    const rest = ((nanoseconds % 1_000_000n) + 1_000_000n) % 1_000_000n;
+    const microseconds = String(rest / 1000n).padStart(3, "0");
+    return formatDate(new Date(Number((nanoseconds - rest) / 1_000_000n))).replace("Z", `${microseconds}Z`);
+  };
+}
+
+/** PostgreSQL's own text has years of more than four digits without a sign, and years BC. */
+function withIsoYear(text: string): string {
+  const [, year, rest, era] = /^(\d{4,6})(-.*?)( BC)?$/.exec(text) ?? [];
+  if (year === undefined) return text;
+  const number = era === undefined ? Number(year) : 1 - Number(year);
+  return `${number < 0 ? "-" : "+"}${String(Math.abs(number)).padStart(6, "0")}${rest}`;
+}
+
+export function formatDate(date: unknown): string {
+  if (!isValidDate(date)) throw new TypeError("the Date is invalid");
+  const year = date.getUTCFullYear();
+  const afterYear = date.toISOString().replace(/^[+-]?\d+/, "");
+  return `${String(year > 0 ? year : 1 - year).padStart(4, "0")}${afterYear}${year > 0 ? "" : " BC"}`;
+}
