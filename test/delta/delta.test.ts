@@ -78,6 +78,19 @@ describe("deltaTable", () => {
     expect(await vc.deltaTable(table, { version: 5 }).count()).toBe(count);
   });
 
+  it("reads a v2 checkpoint, whose sidecars must be in the table", async () => {
+    const table = copyOf("v2-checkpoint");
+    for (const version of [0, 1]) rmSync(commit(table, version));
+    expect(await vc.deltaTable(table).collect()).toEqual([{ id: 1 }]);
+    const [checkpoint] = globSync("_delta_log/*.checkpoint.*.json", { cwd: table, absolute: true });
+    const [path] = globSync("*.parquet", { cwd: table });
+    writeFileSync(commit(table, 2), JSON.stringify({ remove: { path } }));
+    expect(await vc.deltaTable(table).count()).toBe(0);
+    const outside = `"sidecar":{"path":"${root}/v2-checkpoint/_delta_log/_sidecars/`;
+    writeFileSync(checkpoint!, readFileSync(checkpoint!, "utf8").replace('"sidecar":{"path":"', outside));
+    expect((await failureOf(vc.deltaTable(table).count())).code).toBe("PATH_NOT_ALLOWED");
+  });
+
   it("runs the example", async () => {
     const table = newPath();
     await writeAirportsTable(vc, table);
@@ -99,11 +112,12 @@ describe("errors", () => {
   };
 
   it("name a reader feature that is not supported", async () => {
-    expect(await errorOf(join(root, "type-widening"))).toMatch(/^FILE_UNSUPPORTED.*typeWidening/);
-    const table = copyOf("v2-checkpoint");
-    expect(await errorOf(table)).toMatch(/^FILE_UNSUPPORTED.*v2Checkpoint/);
-    rmSync(commit(table, 0));
-    expect(await errorOf(table)).toMatch(/^FILE_UNSUPPORTED.*v2Checkpoint/);
+    const table = copyOf("type-widening");
+    writeFileSync(
+      commit(table, 2),
+      JSON.stringify({ protocol: { minReaderVersion: 3, readerFeatures: ["catalogManaged"] } }),
+    );
+    expect(await errorOf(table)).toMatch(/^FILE_UNSUPPORTED.*feature catalogManaged/);
   });
 
   it("explain which versions exist", async () => {

@@ -1,5 +1,6 @@
 /** `session.read.delta` on the tables that Spark wrote, as one query and distributed. */
 
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { SqlSession } from "volley/sql";
@@ -57,10 +58,27 @@ describe.each([
     expect(await session.sql("from history where day = 5").explain()).toMatch(/Delta version 6.*files: 1 of \d/);
   });
 
+  it("finds the extreme values of every type with Spark's statistics, and skips the file beyond them", async () => {
+    const table = join(directory, "types");
+    const [row] = await session.read.delta(table).limit(1).collect();
+    const found = Object.keys(row!).map((name) => `"${name}"`);
+    const extremes = await query("types", `select ${found.map((name) => `max(${name})::varchar as ${name}`)} from t`);
+    const counts = Object.entries(JSON.parse(extremes[0]!)).map(
+      ([name, max]) => `(select count(*) from t where "${name}" >= '${max}')`,
+    );
+    expect(await query("types", `select least(${counts}) as n`)).toEqual(plainRows([{ n: 1 }]));
+    const beyond =
+      "l > 9007199254740993 or s > 'o' or day < '1969-12-31' or m > 0 or \"at\" > '2024-03-01' or id is null";
+    expect(await session.sql(`from t where ${beyond}`).explain()).toContain("files: 0 of 1");
+  });
+
   it("rejects the table in read.parquet, and features that are not supported", async () => {
     await expect(session.read.parquet(join(root, "history")).count()).rejects.toThrow("session.read.delta(path)");
-    const { code, message } = await failureOf(session.read.delta(join(root, "type-widening")).count());
-    expect([code, message]).toEqual(["FILE_UNSUPPORTED", expect.stringContaining("typeWidening")]);
+    const table = join(directory, "type-widening");
+    const protocol = { minReaderVersion: 3, readerFeatures: ["catalogManaged"] };
+    writeFileSync(join(table, "_delta_log", `${"2".padStart(20, "0")}.json`), JSON.stringify({ protocol }));
+    const { code, message } = await failureOf(session.read.delta(table).count());
+    expect([code, message]).toEqual(["FILE_UNSUPPORTED", expect.stringContaining("feature catalogManaged")]);
   });
 });
 

@@ -40,3 +40,7 @@ path = os.path.join(sys.argv[1], "with-features")
 write_deltalake(path, rows(range(4)), configuration={"delta.enableDeletionVectors": "true"})
 DeltaTable(path).delete("id = 0")
 record(path)
+
+path = os.path.join(sys.argv[1], "many-files")
+write_deltalake(path, pa.table({"part": range(300), "id": range(300)}), partition_by=["part"])
+DeltaTable(path).create_checkpoint()

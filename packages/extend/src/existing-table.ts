@@ -108,13 +108,13 @@ async function keptFiles(context: ContextOfRdds, target: string, mode: SaveMode 
     outer.every(([key], index) => partitionValues[index]?.[0] === key);
   // The root may be any directory, such as the working directory, so only the partitions are listed.
   const pattern = `${target.slice(0, target.indexOf("=", root.length))}=*`;
-  const files = await listTable(context, root, pattern).catch(async (error: unknown) => {
+  const all = await listTable(context, root, pattern).catch((error: unknown) => {
     // A policy may grant access to only one partition of a table.
-    const isDenied = VolleyError.is(error, "UNAUTHORIZED") || errorCode((error as Error).cause) === "EACCES";
-    if (!isDenied) throw error;
-    const own = await listTable(context, target, target);
-    return own.map((file) => ({ ...file, partitionValues: [...outer, ...(file.partitionValues ?? [])] }));
+    if (VolleyError.is(error, "UNAUTHORIZED") || errorCode((error as Error).cause) === "EACCES") return [];
+    throw error;
   });
+  const withOuter = (file: InputFile) => ({ ...file, partitionValues: [...outer, ...(file.partitionValues ?? [])] });
+  const files = all.length > 0 ? all : (await listTable(context, target, target)).map(withOuter);
   // The save itself rejects or ignores a target that exists.
   if (!keepsTarget && mode !== "overwrite" && files.some((file) => isIn(target, file))) return [];
   return files.filter((file) => hasOuterKeys(file) && (keepsTarget || !isIn(target, file)));

@@ -67,7 +67,7 @@ export type {
   DeltaType,
 } from "@volley/engine/rdd/delta-snapshot.js";
 /** @internal */
-export { DELTA_LOG_OPTIONS, FORMAT_OPTIONS } from "@volley/engine/rdd/file-formats.js";
+export { checkDeltaLogOptions, type DeltaSnapshotOptions, FORMAT_OPTIONS } from "@volley/engine/rdd/file-formats.js";
 /** @internal */
 export type { ZodSchema } from "@volley/engine/schema/from-zod.js";
 /** @internal */
@@ -138,6 +138,7 @@ export {
   onlyStatesTypes,
   parseJson,
   reorderedKeys,
+  requireColumnMapping,
   requireStorable,
   requireText,
   separatorHint,

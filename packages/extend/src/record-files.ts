@@ -1,6 +1,6 @@
 import { CallSite, optionsToCallSite } from "@volley/engine/lib/call-site.js";
 import type { DeltaSnapshot } from "@volley/engine/rdd/delta-snapshot.js";
-import type { DeltaLogOptions, FileFormat, ReadCsvOptions } from "@volley/engine/rdd/file-formats.js";
+import type { DeltaSnapshotOptions, FileFormat, ReadCsvOptions } from "@volley/engine/rdd/file-formats.js";
 import type { RDD } from "@volley/engine/rdd/rdd.js";
 import type { ContextOfRdds } from "@volley/engine/rdd/rdd-context.js";
 import type { InputFile } from "@volley/engine/runtime/stored-files.js";
@@ -25,7 +25,7 @@ export function readRecordFiles<T>(
 }
 
 /** The options of `readDeltaSnapshot`. */
-export interface SnapshotOptions extends DeltaLogOptions {
+export interface SnapshotOptions extends DeltaSnapshotOptions {
   /** Cancels the job that reads the log. */
   readonly signal?: AbortSignal | undefined;
   /** The user's call, which the job and its errors show. */

@@ -55,9 +55,13 @@ export class DriverFileSystem implements FileSystem {
     return files.map((file) => this.#signed("input", file));
   }
 
-  async describeFiles(paths: readonly string[], roots: readonly string[]): Promise<InputFile[]> {
+  async describeFiles(
+    paths: readonly string[],
+    roots: readonly string[],
+    sizes: readonly (number | undefined)[] = [],
+  ): Promise<InputFile[]> {
     const allowed = await requireUnderRoots(paths, roots);
-    const files = await describeFiles(allowed, localFileStore, new S3Listing(this.#stores.s3));
+    const files = await describeFiles(allowed, sizes, localFileStore, new S3Listing(this.#stores.s3));
     return files.map((file) => this.#signed("input", file));
   }
 

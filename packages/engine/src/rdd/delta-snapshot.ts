@@ -16,6 +16,8 @@ export interface DeltaField {
   readonly name: string;
   /** The name in data files and in the log. It differs from `name` only with column mapping. */
   readonly physicalName: string;
+  /** The physical name in the schema of a table that does not map columns. No file should use it. */
+  readonly unusedPhysicalName?: string | undefined;
   /** The Parquet field id, if the table maps columns by id. It then identifies the field instead of `physicalName`. */
   readonly id?: number | undefined;
   /** The type of the values. */
@@ -52,6 +54,8 @@ export interface DeltaSnapshot {
   readonly partitionColumns: readonly string[];
   /** The data files, sorted by path. */
   readonly files: readonly DeltaFile[];
+  /** The JSON text of the statistics of the files that have any, by path. It is empty unless they were requested. */
+  readonly statistics: ReadonlyMap<string, string>;
   /**
    * Yields the deleted rows of a file as ascending ranges of row indexes, each without its end. Call it in a task. It
    * throws FILE_DAMAGED if the bitmap fails its checksum or does not match the log.

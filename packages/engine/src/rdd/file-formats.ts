@@ -4,8 +4,10 @@
  */
 
 import type * as Arrow from "apache-arrow";
-import type { OptionRules } from "../lib/check-options.js";
+import { checkOptions, type OptionRules } from "../lib/check-options.js";
 import type { InputFile } from "../runtime/stored-files.js";
+import { ticksOfTime } from "../schema/stored-times.js";
+import { throwInvalid } from "./arguments.js";
 import type { DeltaSnapshot } from "./delta-snapshot.js";
 import type { ContextOfRdds, SaveOptions } from "./rdd-context.js";
 
@@ -79,6 +81,11 @@ export interface DeltaLogOptions {
   /** The number of the commit as of which the table is read. The default is the latest. */
   readonly version?: number | undefined;
   /**
+   * Reads the last version that was committed at or before this time, instead of `version`. Text is in ISO 8601, and is UTC
+   * if it has no offset.
+   */
+  readonly timestamp?: Date | string | undefined;
+  /**
    * The other directories in which the table may have files, such as the source of a shallow clone. By default, reading
    * fails with PATH_NOT_ALLOWED if the log names a file outside the table's own directory.
    */
@@ -89,8 +96,22 @@ const isLocation = (value: unknown) => value instanceof URL || (typeof value ===
 
 export const DELTA_LOG_OPTIONS = {
   version: [(value) => Number.isSafeInteger(value) && (value as number) >= 0, "an integer of at least 0"],
+  timestamp: [(value) => ticksOfTime(value, 1n) !== undefined, "a Date or text in ISO 8601"],
   allowedRoots: [(value) => Array.isArray(value) && value.every(isLocation), "an array of paths or URLs"],
 } satisfies OptionRules;
+
+/** Throws INVALID_ARGUMENT unless the options are valid. */
+export function checkDeltaLogOptions(options: DeltaLogOptions, method: string): void {
+  checkOptions(options, method, DELTA_LOG_OPTIONS);
+  if (options.version !== undefined && options.timestamp !== undefined)
+    throwInvalid(`${method} takes either version or timestamp, not both`);
+}
+
+/** What a reader needs of a table's log. */
+export interface DeltaSnapshotOptions extends DeltaLogOptions {
+  /** Whether to read the statistics of the data files. */
+  readonly withStatistics?: boolean | undefined;
+}
 
 /** The options of `deltaTable`. */
 export interface ReadDeltaOptions<T> extends ReadColumnsOptions<T>, DeltaLogOptions {}
@@ -156,7 +177,7 @@ export interface Formats {
   readDeltaSnapshot(
     context: ContextOfRdds,
     path: string,
-    log: DeltaLogOptions,
+    log: DeltaSnapshotOptions,
     collect: (actions: never) => Promise<unknown[]>,
   ): Promise<DeltaSnapshot>;
   saveRecords(rdd: object, format: FileFormat, path: string, options: SaveOptions): Promise<void>;

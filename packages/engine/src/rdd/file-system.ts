@@ -36,10 +36,16 @@ export interface FileSystem {
    * files that the driver has listed.
    *
    * @param roots the directories in which the files may be. They must come from the user's program, and never from data.
+   * @param sizes the sizes in bytes of the files, where they are known. An object in S3 is then not looked up, and has no
+   *   `version`.
    * @throws PATH_NOT_ALLOWED if a file is outside the roots, or is a symbolic link to such a file
    * @throws FILE_NOT_FOUND if a file does not exist
    */
-  describeFiles(paths: readonly string[], roots: readonly string[]): Promise<InputFile[]>;
+  describeFiles(
+    paths: readonly string[],
+    roots: readonly string[],
+    sizes?: readonly (number | undefined)[],
+  ): Promise<InputFile[]>;
   /**
    * Reads stored bytes, without decompression, into a buffer of their own. The result is shorter than `length` only if
    * the file ends first.

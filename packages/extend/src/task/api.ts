@@ -55,6 +55,7 @@ export { checkedPayload, withChecksum } from "@volley/storage/checksum.js";
 export { requirePeer } from "@volley/storage/require-peer.js";
 export { csvCharacters } from "./csv-characters.js";
 export { CsvQuotes } from "./csv-quotes.js";
+export { requireColumnMapping } from "./delta-mapping.js";
 export { localPathOf, readFile, readFileRange, readObject, writeObject } from "./files.js";
 export { legacyCalendarError, legacyCalendarLimit } from "./legacy-calendar.js";
 export { mergeRanges } from "./merged-ranges.js";

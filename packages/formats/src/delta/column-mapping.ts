@@ -1,10 +1,11 @@
 /**
- * Presents a Parquet file with the schema of its table. Columns and nested fields may have been renamed, dropped or added
- * since the file was written. See "Column Mapping" in Delta's PROTOCOL.md.
+ * Presents a Parquet file with the schema of its table. Columns and nested fields may have been renamed, dropped, added
+ * or widened since the file was written. See "Column Mapping" in Delta's PROTOCOL.md.
  */
 
-import { type FileMetaData, parquetSchema, type SchemaElement, type SchemaTree } from "hyparquet";
+import { type FileMetaData, parquetSchema, type SchemaTree } from "hyparquet";
 import type { DeltaField, DeltaType } from "volley/extend";
+import type { TableElement } from "../parquet/parquet-types.js";
 
 /** A struct whose stored fields have all been dropped keeps one under this name, which tells whether it is null. */
 const PLACEHOLDER = "\0";
@@ -17,7 +18,7 @@ export function mapMetadata(metadata: FileMetaData, columns: readonly DeltaField
     root.children.every(({ element }) => element.field_id === undefined)
   )
     throw new Error("the table maps columns by id, but the file has no field ids");
-  const schema: SchemaElement[] = [];
+  const schema: TableElement[] = [];
   const paths = new Map<string, string[]>();
 
   // `typeOf` returns the type of this node, or of the node below it that holds the elements, keys or values.
@@ -28,7 +29,12 @@ export function mapMetadata(metadata: FileMetaData, columns: readonly DeltaField
         ? mapFields(node, type.fields)
         : node.children.map((child) => ({ child, name: child.element.name, typeOf: innerTypes(node, type) ?? typeOf }));
     const name = path.at(-1) ?? node.element.name;
-    schema.push({ ...node.element, name, ...(children.length > 0 && { num_children: children.length }) });
+    schema.push({
+      ...node.element,
+      ...readingAs(type),
+      name,
+      ...(children.length > 0 && { num_children: children.length }),
+    });
     paths.set(JSON.stringify(node.path), path);
     for (const each of children) visit(each.child, [...path, each.name], each.typeOf);
   };
@@ -42,6 +48,16 @@ export function mapMetadata(metadata: FileMetaData, columns: readonly DeltaField
     }),
   }));
   return { ...metadata, schema, row_groups };
+}
+
+/** Returns what the decoder must know of the table's type. */
+function readingAs(type: DeltaType | undefined): Partial<TableElement> {
+  if (type?.kind === "decimal") return { widensTo: type };
+  if (type?.kind !== "primitive") return {};
+  // Older versions of Spark store a variant as a plain struct.
+  if (type.name === "variant") return { logical_type: { type: "VARIANT" } };
+  if (type.name === "timestamp_ntz") return { widensTo: { kind: "date" } };
+  return type.name === "long" ? { widensTo: { kind: "bigint" } } : {};
 }
 
 function mapFields({ children }: SchemaTree, fields: readonly DeltaField[]) {

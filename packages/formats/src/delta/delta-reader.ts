@@ -1,5 +1,6 @@
 /** Reads the data files of a Delta table in tasks. */
 
+import { parquetSchema } from "hyparquet";
 import type { BadRecordsOption } from "volley";
 import {
   converterTo,
@@ -7,6 +8,7 @@ import {
   type DeltaFile,
   type DeltaType,
   type FileRange,
+  requireColumnMapping,
   tickOf,
   ticksOfTime,
   timeReader,
@@ -48,7 +50,14 @@ export function* readDeltaPartition(
       return constantColumn(file, field, partitionValues.get(field.name) ?? null);
     };
     yield* readParquet(range, context, {
-      mapMetadata: (metadata) => mapMetadata(metadata, columns),
+      mapMetadata(metadata) {
+        requireColumnMapping(
+          file.path,
+          columns,
+          parquetSchema(metadata).children.map(({ element }) => element.name),
+        );
+        return mapMetadata(metadata, columns);
+      },
       mapColumns: (stored) => columns.map((field) => columnOf(field, stored)),
       isDeleted: file.deletionVector && deletionTest(file),
     });

@@ -24,6 +24,10 @@ export interface FileAction {
   readonly path: string;
   readonly partitionValues?: StringMap | null | undefined;
   readonly deletionVector?: VectorDescriptor | null | undefined;
+  /** In bytes. */
+  readonly size?: number | bigint | null | undefined;
+  /** JSON text. See "Per-file Statistics". */
+  readonly stats?: string | null | undefined;
 }
 
 export interface Metadata {
@@ -38,26 +42,28 @@ export interface Action {
   readonly remove?: FileAction;
   readonly metaData?: Metadata;
   readonly protocol?: Protocol;
+  /** A file with `add` actions of a checkpoint. The path is a URI, which is usually relative to `_sidecars`. */
+  readonly sidecar?: { readonly path: string };
 }
 
-/**
- * The parts of a checkpoint that are read, which leaves out the statistics that make up most of it. Its `remove` actions
- * only tell VACUUM what to delete.
- */
-const CHECKPOINT_COLUMNS = Object.entries({
-  add: ["path", "partitionValues", "deletionVector"],
-  metaData: ["schemaString", "partitionColumns", "configuration"],
-  protocol: ["minReaderVersion", "readerFeatures"],
-}).map(([action, names]) =>
-  field(action, { kind: "struct", fields: names.map((name) => field(name, { kind: "primitive", name: "any" })) }),
-);
+/** The parts of a checkpoint that are read. Its `remove` actions only tell VACUUM what to delete. */
+function checkpointColumns(withStatistics: boolean): DeltaField[] {
+  return Object.entries({
+    add: ["path", "partitionValues", "deletionVector", "size", ...(withStatistics ? ["stats"] : [])],
+    metaData: ["schemaString", "partitionColumns", "configuration"],
+    protocol: ["minReaderVersion", "readerFeatures", "minWriterVersion", "writerFeatures"],
+    sidecar: ["path"],
+  }).map(([action, names]) =>
+    field(action, { kind: "struct", fields: names.map((name) => field(name, { kind: "primitive", name: "any" })) }),
+  );
+}
 
 function field(name: string, type: DeltaType): DeltaField {
   return { name, physicalName: name, type };
 }
 
-/** Yields the actions that matter to a reader, in order. */
-export function* readActions(files: readonly InputFile[]): Generator<Action> {
+/** Yields the actions that matter to a reader, in order. Statistics make up most of a log. */
+export function* readActions(withStatistics: boolean, files: readonly InputFile[]): Generator<Action> {
   const badRecords = new BadRecords({
     add({ path, reason }) {
       throw damagedFile(path, reason);
@@ -70,16 +76,19 @@ export function* readActions(files: readonly InputFile[]): Generator<Action> {
     const range = { file, start: 0, length: file.size };
     const rows = file.path.endsWith(".json")
       ? jsonReader.read(range, context, { encoding: undefined })
-      : readParquet(range, context, { mapMetadata: (stored) => mapMetadata(stored, CHECKPOINT_COLUMNS) });
-    for (const { add, remove, metaData, protocol } of rows as Iterable<Action>) {
-      if (add) yield { add: withoutStatistics(add) };
-      if (remove) yield { remove: withoutStatistics(remove) };
+      : readParquet(range, context, {
+          mapMetadata: (stored) => mapMetadata(stored, checkpointColumns(withStatistics)),
+        });
+    for (const { add, remove, metaData, protocol, sidecar } of rows as Iterable<Action>) {
+      if (add) yield { add: { ...identityOf(add), size: add.size, stats: withStatistics ? add.stats : undefined } };
+      if (remove) yield { remove: identityOf(remove) };
       if (metaData) yield { metaData };
       if (protocol) yield { protocol };
+      if (sidecar) yield { sidecar: { path: sidecar.path } };
     }
   }
 }
 
-function withoutStatistics({ path, partitionValues, deletionVector }: FileAction): FileAction {
+function identityOf({ path, partitionValues, deletionVector }: FileAction): FileAction {
   return { path, partitionValues, deletionVector };
 }

@@ -1,11 +1,11 @@
 /** Chooses the files of `_delta_log` that make up a version: a checkpoint and the commits after it. */
 
 import { VolleyError } from "volley";
-import { unsupportedFeatures } from "./protocol.js";
 
-const COMMIT = /^\d{20}\.json$/;
+export const COMMIT = /^\d{20}\.json$/;
 /** A large checkpoint has several parts, whose names have the index and the number of parts. */
 const CHECKPOINT = /^(\d{20})\.checkpoint(?:\.\d{10}\.(\d{10}))?\.parquet$/;
+/** The actions of its files may be in sidecars. */
 const V2_CHECKPOINT = /^\d{20}\.checkpoint\.[\da-f-]{36}\.(?:json|parquet)$/;
 
 export interface LogSegment {
@@ -36,7 +36,6 @@ export function findLogSegment(table: string, listed: readonly string[], wanted:
   for (; at >= 0 && !checkpoints.has(at) && commits.has(at); at--) later.push(commits.get(at)!);
   if (at < 0 || checkpoints.has(at)) return { version, names: [...(checkpoints.get(at) ?? []), ...later.reverse()] };
 
-  if (listed.some((name) => V2_CHECKPOINT.test(name))) throw unsupportedFeatures(table, ["v2Checkpoint"]);
   const readable = [...checkpoints.keys()].filter((other) => other > version).sort((a, b) => a - b)[0];
   throw notFound(
     `version ${version} of the Delta table ${table} cannot be read, because commit ${at} is missing from its log` +
@@ -51,6 +50,7 @@ function completeCheckpoints(listed: readonly string[]): Map<number, string[]> {
   const partsByName = new Map<string, string[]>();
   const complete = new Map<number, string[]>();
   for (const name of listed) {
+    if (V2_CHECKPOINT.test(name)) complete.set(Number.parseInt(name, 10), [name]);
     const [, version, count = "1"] = CHECKPOINT.exec(name) ?? [];
     if (version === undefined) continue;
     const parts = partsByName.get(`${version}.${count}`) ?? [];

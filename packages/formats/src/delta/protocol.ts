@@ -1,15 +1,26 @@
 /** Decides whether a table can be read. See "Protocol Evolution" and "Table Features" in Delta's PROTOCOL.md. */
 
-import type { VolleyError } from "volley";
 import { unsupportedFile } from "../read/random-access.js";
 
 export interface Protocol {
   readonly minReaderVersion: number;
   readonly readerFeatures?: readonly string[] | null;
+  readonly minWriterVersion?: number | null;
+  readonly writerFeatures?: readonly string[] | null;
 }
 
 const READER_VERSION_MAX = 3;
-const READER_FEATURES = ["columnMapping", "deletionVectors", "timestampNtz"];
+const READER_FEATURES = [
+  "columnMapping",
+  "deletionVectors",
+  "timestampNtz",
+  "typeWidening",
+  "v2Checkpoint",
+  "vacuumProtocolCheck",
+  "variantType",
+];
+/** The names that tables got before these features were final. */
+const PREVIEW_FEATURES = ["typeWidening-preview", "variantType-preview"];
 
 /** Throws FILE_UNSUPPORTED if the table needs a reader version or a feature that is not implemented. */
 export function requireReadable(table: string, { minReaderVersion, readerFeatures }: Protocol): void {
@@ -18,14 +29,20 @@ export function requireReadable(table: string, { minReaderVersion, readerFeature
       table,
       `it needs version ${minReaderVersion} of the Delta reader protocol, and Volley has version 3`,
     );
-  const unknown = (readerFeatures ?? []).filter((feature) => !READER_FEATURES.includes(feature));
-  if (unknown.length > 0) throw unsupportedFeatures(table, unknown);
-}
-
-export function unsupportedFeatures(table: string, features: readonly string[]): VolleyError {
-  return unsupportedFile(
+  const unknown = (readerFeatures ?? []).filter((name) => ![...READER_FEATURES, ...PREVIEW_FEATURES].includes(name));
+  if (unknown.length === 0) return;
+  throw unsupportedFile(
     table,
-    `it needs the Delta reader feature ${features.join(" and ")}, and Volley has only ${READER_FEATURES.join(", ")}. ` +
+    `it needs the Delta reader feature ${unknown.join(" and ")}, and Volley has only ${READER_FEATURES.join(", ")}. ` +
       "Remove the feature with ALTER TABLE ... DROP FEATURE, or copy the table with the engine that wrote it",
   );
+}
+
+/**
+ * Whether writers honor the property `delta.columnMapping.mode`. Some versions of Delta list the feature only for writers
+ * when they upgrade a protocol.
+ */
+export function mapsColumns({ minReaderVersion, minWriterVersion, readerFeatures, writerFeatures }: Protocol): boolean {
+  if (minReaderVersion === 2 || minWriterVersion === 5 || minWriterVersion === 6) return true;
+  return [...(readerFeatures ?? []), ...(writerFeatures ?? [])].includes("columnMapping");
 }

@@ -6,8 +6,8 @@ import {
   createSource,
   type DeletionVector,
   type DeltaField,
-  type DeltaLogOptions,
   type DeltaSnapshot,
+  type DeltaSnapshotOptions,
   entriesOf,
   type FileSystem,
   fileSystem,
@@ -15,10 +15,11 @@ import {
   packRanges,
 } from "volley/extend";
 import { damagedFile, decoding, unsupportedFile } from "../read/random-access.js";
+import { versionAt } from "./commit-times.js";
 import { decodeZ85, deletedRows, relativeVectorPath } from "./deletion-vectors.js";
 import { type Action, type FileAction, readActions, type VectorDescriptor } from "./log-actions.js";
 import { findLogSegment } from "./log-segment.js";
-import { requireReadable } from "./protocol.js";
+import { mapsColumns, requireReadable } from "./protocol.js";
 import { parseColumns } from "./table-schema.js";
 
 /** A task reads about this many bytes of the log, counting each file as at least `OPEN_COST_BYTES`. */
@@ -29,19 +30,27 @@ const OPEN_COST_BYTES = 256 << 10;
 export async function readDeltaSnapshot(
   context: VolleyContext,
   location: string,
-  { version: wanted, allowedRoots = [] }: DeltaLogOptions,
+  { version: given, timestamp, allowedRoots = [], withStatistics = false }: DeltaSnapshotOptions,
   collect: (actions: RDD<Action>) => Promise<Action[]>,
 ): Promise<DeltaSnapshot> {
   const files = fileSystem(context);
   const directory = files.directory(location);
   const { path } = directory;
-  const { version, names } = findLogSegment(path, await directory.list("_delta_log"), wanted);
-  const describe = (paths: string[]) =>
-    describeFiles(files, paths, [path, ...allowedRoots.map(String)], `version ${version} of the Delta table ${path}`);
-  const log = [...(await describe(names.map((name) => `${path}/_delta_log/${name}`))).values()];
-  const ranges = log.map((file) => ({ file, start: 0, length: file.size }));
-  const splits = packRanges(ranges, PARTITION_BYTES, OPEN_COST_BYTES).map((packed) => packed.map(({ file }) => file));
-  const actions = await collect(createSource(context, splits, readActions, { name: "readDeltaLog" }));
+  const listed = await directory.list("_delta_log");
+  const wanted = timestamp === undefined || listed.length === 0 ? given : await versionAt(files, path, timestamp);
+  const { version, names } = findLogSegment(path, listed, wanted);
+  const roots = [path, ...allowedRoots.map(String)];
+  const describe = (paths: string[], sizes?: ReadonlyMap<string, number>) =>
+    describeFiles(files, paths, roots, sizes, `version ${version} of the Delta table ${path}`);
+  const read = async (paths: string[]) => {
+    if (paths.length === 0) return [];
+    const ranges = Array.from((await describe(paths)).values(), (file) => ({ file, start: 0, length: file.size }));
+    const splits = packRanges(ranges, PARTITION_BYTES, OPEN_COST_BYTES).map((packed) => packed.map(({ file }) => file));
+    return collect(
+      createSource(context, splits, readActions.bind(undefined, withStatistics), { name: "readDeltaLog" }),
+    );
+  };
+  const actions = await read(names.map((name) => `${path}/_delta_log/${name}`));
 
   const protocol = actions.findLast((action) => action.protocol)?.protocol;
   if (protocol !== undefined) requireReadable(path, protocol);
@@ -49,14 +58,20 @@ export async function readDeltaSnapshot(
   if (protocol === undefined || metadata === undefined)
     throw damagedFile(path, "its log lacks the protocol or the schema");
 
+  const sidecars = decoding(path, () =>
+    actions.flatMap(({ sidecar }) => (sidecar ? resolveUri(path, sidecar.path, `${path}/_delta_log/_sidecars`) : [])),
+  );
+  // Only a checkpoint has sidecars, and it comes before the commits.
+  const fileActions = (await read(sidecars)).concat(actions);
+
   const { columns, partitionColumns, current } = decoding(path, () => {
-    // Writers ignore the property unless the protocol has the feature.
-    const mapsColumns = protocol.minReaderVersion === 2 || protocol.readerFeatures?.includes("columnMapping") === true;
-    const mode = mapsColumns ? mapOf(metadata.configuration).get("delta.columnMapping.mode") : undefined;
+    const mode = mapsColumns(protocol) ? mapOf(metadata.configuration).get("delta.columnMapping.mode") : undefined;
     const columns = parseColumns(metadata.schemaString, mode?.toLowerCase() ?? "none");
     const partitionColumns = metadata.partitionColumns.map((name) => findColumn(columns, name));
-    const current = currentFiles(path, actions).map(([file, { partitionValues, deletionVector }]) => ({
+    const current = currentFiles(path, fileActions).map(([file, { partitionValues, deletionVector, size, stats }]) => ({
       file,
+      size: Number(size),
+      stats,
       partitionValues: partitionTexts(path, partitionColumns, mapOf(partitionValues)),
       vector: deletionVector ? locateVector(path, deletionVector) : undefined,
     }));
@@ -66,7 +81,10 @@ export async function readDeltaSnapshot(
   const paths = current.flatMap(({ file, vector }) =>
     typeof vector?.source === "string" ? [file, vector.source] : file,
   );
-  const stored = await describe(paths);
+  const sizes = new Map(
+    current.flatMap(({ file, size }) => (Number.isSafeInteger(size) && size > 0 ? [[file, size]] : [])),
+  );
+  const stored = await describe(paths, sizes);
   return {
     path,
     version,
@@ -80,6 +98,7 @@ export async function readDeltaSnapshot(
         source: typeof vector.source === "string" ? stored.get(vector.source)! : vector.source,
       },
     })),
+    statistics: new Map(current.flatMap(({ file, stats }) => (stats ? [[stored.get(file)!.path, stats]] : []))),
     deletedRows,
   };
 }
@@ -101,11 +120,11 @@ function currentFiles(table: string, actions: readonly Action[]): [string, FileA
 }
 
 /** A shallow clone refers to the files of another table by absolute URIs. */
-function resolveUri(table: string, uri: string): string {
+function resolveUri(table: string, uri: string, base = table): string {
   const isS3 = table.startsWith("s3://");
   const [, scheme, rest = uri] = /^([a-z][a-z\d+.-]*):(\/.*)$/is.exec(uri) ?? [];
   const path = decodeURIComponent(rest);
-  if (scheme === undefined && !path.startsWith("/")) return isS3 ? `${table}/${path}` : join(table, path);
+  if (scheme === undefined && !path.startsWith("/")) return isS3 ? `${base}/${path}` : join(base, path);
   if (/^s3[an]?$/i.test(scheme ?? "")) return `s3:${path}`;
   // A user who can write to a bucket must not be able to make the driver read its local files.
   if (!isS3 && /^(?:file)?$/i.test(scheme ?? "")) return join(path.replace(/^\/\/(?:localhost)?(?=\/)/, ""));
@@ -126,10 +145,12 @@ function locateVector(
 
 /** An empty string is null for every type. Older writers leave out the zone of a timestamp, which is taken as UTC. */
 function partitionTexts(table: string, columns: readonly DeltaField[], values: ReadonlyMap<string, string | null>) {
-  return columns.map(({ name, physicalName, type }) => {
+  return columns.map(({ name, physicalName, unusedPhysicalName, type }) => {
     const key = values.has(physicalName)
       ? physicalName
       : [...values.keys()].find((key) => isSameName(key, physicalName));
+    if (key === undefined && (values.has(name) || values.has(unusedPhysicalName ?? name)))
+      throw new Error(`the values of the partition column "${name}" do not follow the table's column mapping`);
     const text = values.get(key ?? physicalName) || null;
     const lacksZone = type.kind === "primitive" && type.name === "timestamp" && /^\S+ [\d:.]+$/.test(text ?? "");
     if (lacksZone) warnOfMissingZone(table, name);
@@ -153,11 +174,16 @@ async function describeFiles(
   files: FileSystem,
   paths: string[],
   roots: string[],
+  sizes: ReadonlyMap<string, number> | undefined,
   subject: string,
 ): Promise<Map<string, InputFile>> {
   const distinct = [...new Set(paths)];
   try {
-    const described = await files.describeFiles(distinct, roots);
+    const described = await files.describeFiles(
+      distinct,
+      roots,
+      distinct.map((path) => sizes?.get(path)),
+    );
     return new Map(described.map((file, index) => [distinct[index]!, file]));
   } catch (cause) {
     if (!VolleyError.is(cause) || !["FILE_NOT_FOUND", "PATH_NOT_ALLOWED"].includes(cause.code)) throw cause;

@@ -16,6 +16,20 @@ type TypeJson =
   | { type: "map"; keyType: TypeJson; valueType: TypeJson }
   | { type: "udt"; sqlType: TypeJson };
 
+interface TypeChange {
+  readonly fromType: string;
+  readonly toType: string;
+}
+
+/** See "Type Widening". An integer can also become a decimal, and a decimal can get more digits. */
+const WIDER_TYPES: Readonly<Record<string, readonly string[]>> = {
+  byte: ["short", "integer", "long", "double"],
+  short: ["integer", "long", "double"],
+  integer: ["long", "double"],
+  float: ["double"],
+  date: ["timestamp_ntz"],
+};
+
 /** The primitive types, with the types that the Parquet reader reports for them (see `ColumnInfo.type`). */
 const PRIMITIVE_TYPES: Readonly<Record<string, string>> = {
   string: "string",
@@ -30,6 +44,7 @@ const PRIMITIVE_TYPES: Readonly<Record<string, string>> = {
   date: "Date",
   timestamp: "Date",
   timestamp_ntz: "Date",
+  variant: "variant",
   void: "null",
 };
 
@@ -43,6 +58,7 @@ const STORED_TYPES: Readonly<Record<string, ValueType>> = {
   date: typeOfStored("date"),
   timestamp: typeOfStored("timestamp_us"),
   timestamp_ntz: typeOfStored("local_timestamp_us"),
+  variant: { kind: "unknown", opaque: "VARIANT" },
   void: UNKNOWN_TYPE,
 };
 
@@ -75,13 +91,26 @@ function parseType(json: TypeJson, mode: string): DeltaType {
         const id = mode === "id" ? metadata?.["delta.columnMapping.id"] : undefined;
         if (typeof physicalName !== "string" || (mode === "id" && typeof id !== "number"))
           throw new Error(`the column "${name}" has no physical name or id, although the table maps columns`);
-        return { name, physicalName, id: id as number | undefined, type: parseType(type, mode) };
+        for (const { fromType, toType } of (metadata?.["delta.typeChanges"] ?? []) as TypeChange[])
+          if (!isWidening(fromType, toType))
+            throw new Error(`unsupported change of the column "${name}" from ${fromType} to ${toType}`);
+        const unused =
+          mode === "none" ? (metadata?.["delta.columnMapping.physicalName"] as string | undefined) : undefined;
+        const field = { name, physicalName, id: id as number | undefined, type: parseType(type, mode) };
+        return unused === undefined ? field : { ...field, unusedPhysicalName: unused };
       });
       return { kind: "struct", fields };
     }
     default:
       throw new Error(`unsupported column type ${JSON.stringify(json)}`);
   }
+}
+
+function isWidening(fromType: string, toType: string): boolean {
+  const [from, to] = [parseType(fromType, "none"), parseType(toType, "none")];
+  if (to.kind !== "decimal") return WIDER_TYPES[fromType]?.includes(toType) === true;
+  if (from.kind !== "decimal") return ["byte", "short", "integer", "long"].includes(fromType);
+  return to.scale >= from.scale && to.precision - to.scale >= from.precision - from.scale;
 }
 
 /** Returns the type that the Parquet reader reports for the values of a column (see `ColumnInfo.type`). */

@@ -10,10 +10,12 @@ import {
   decimalText,
   isTemporal,
   tickOf,
+  ticksOfTime,
   timeReader,
   typeOfPart,
   typeOfStored,
   UNKNOWN_TYPE,
+  unscaledDecimal,
   type ValueType,
 } from "volley/extend";
 import { decodingError, unsupportedFile } from "../read/random-access.js";
@@ -31,6 +33,11 @@ export interface ValueDecoder {
   readonly convert?: ((value: never) => unknown) | undefined;
   /** A repeated field is never null, but hyparquet returns null for one that is empty. */
   readonly isRepeated?: boolean;
+}
+
+/** A field of a file whose table may have a wider type for it. The kind "date" stands for a timestamp. */
+export interface TableElement extends SchemaElement {
+  readonly widensTo?: ValueType;
 }
 
 /** What decoders need to know about their file. */
@@ -112,7 +119,7 @@ export function decoderOf(node: SchemaTree, file: DecodedFile, requested = UNKNO
 /** The decoder of one occurrence of a node. */
 function itemDecoder(node: SchemaTree, file: DecodedFile, requested: ValueType): ValueDecoder {
   const [repeated, sibling] = node.children;
-  if (repeated === undefined) return scalarDecoder(node, file, requested);
+  if (repeated === undefined) return widened(scalarDecoder(node, file, requested), node.element, requested);
   const annotation = annotationOf(node.element);
   if (annotation === "VARIANT") return variantDecoder(node, file);
   if (sibling !== undefined || !isRepeated(repeated)) return structDecoder(node, file, requested);
@@ -193,6 +200,32 @@ function scalarDecoder(node: SchemaTree, file: DecodedFile, requested: ValueType
   }
   // The copy does not retain the page.
   return { type, stored, convert: stored.kind === "bytes" ? (bytes: Uint8Array) => new Uint8Array(bytes) : undefined };
+}
+
+/** Converts the values of a file that was written before its table's column got a wider type. */
+function widened(
+  decoder: ValueDecoder,
+  { widensTo: to, type: physical }: TableElement,
+  requested: ValueType,
+): ValueDecoder {
+  const { type, stored } = decoder;
+  const isInteger = (type === "number" && physical === "INT32") || type === "bigint";
+  if (to?.kind === "bigint" && isInteger && type === "number") return { type: "bigint", stored: to, convert: BigInt };
+  if (to?.kind === "decimal" && (isInteger || (stored.kind === "decimal" && stored.scale < to.scale))) {
+    const convert = (value: unknown) => {
+      const unscaled = unscaledDecimal(decodeValue(decoder, value), to.precision, to.scale);
+      if (unscaled === undefined) throw new Error("a value does not fit the decimal type of its column");
+      return decimalText(unscaled, to.scale);
+    };
+    return { type: "decimal", stored: to, convert };
+  }
+  if (to?.kind !== "date" || stored.kind !== "date" || stored.stored !== "date" || requested.kind !== "string")
+    return decoder;
+  const read = timeReader(tickOf("timestamp_us"), requested);
+  return {
+    ...decoder,
+    convert: (days: unknown) => read(ticksOfTime(decodeValue(decoder, days), tickOf("timestamp_us"))!),
+  };
 }
 
 /** An INT96 has a Julian day in its upper bits, and the nanoseconds since midnight in the lower 64. */

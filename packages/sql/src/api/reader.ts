@@ -2,9 +2,9 @@ import { type BadRecordsOption, type ReadCsvOptions, type RowSchema, VolleyError
 import {
   CallSite,
   canonicalEncoding,
+  checkDeltaLogOptions,
   checkOptions,
   csvCharacters,
-  DELTA_LOG_OPTIONS,
   type DeltaLogOptions,
   isZodSchema,
   readRecordFiles,
@@ -181,14 +181,14 @@ export class DataFrameReader {
 
   /**
    * Reads a Delta Lake table, on disk or in S3. Every action reads the log, and sees the latest version unless `version`
-   * is the number of a commit. The type argument is not checked. Actions fail like those of `vc.deltaTable`.
+   * or `timestamp` selects an earlier one. The type argument is not checked. Actions fail like those of `vc.deltaTable`.
    *
    * @example session.read.delta<{ id: number; total: number }>("s3://shop/orders", { version: 12 })
    * @see docs/guide/delta-lake.md
    */
   delta<T = Row>(path: string | URL, options: DeltaLogOptions = {}): DataFrame<T> {
     const method = "read.delta";
-    checkOptions(options, method, DELTA_LOG_OPTIONS);
+    checkDeltaLogOptions(options, method);
     const location: unknown = path instanceof URL ? path.href : path;
     if (typeof location !== "string" || location === "") throw invalidArgument(method, "the path of one table", path);
     const log = { ...options };

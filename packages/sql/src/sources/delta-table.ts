@@ -8,7 +8,8 @@ import {
   readDeltaSnapshot,
 } from "volley/extend";
 import { deltaSqlType } from "../types/delta-types.js";
-import { FileSource } from "./file-table.js";
+import { skipByStatistics } from "./delta-statistics.js";
+import { FileSource, type Listing } from "./file-table.js";
 import { PARQUET } from "./parquet-format.js";
 import type { Action, Table } from "./table.js";
 
@@ -31,7 +32,9 @@ export async function deltaTable(path: string, options: DeltaLogOptions, action:
   const description = { layout: { format: "parquet", delta } as const, columns: stored, bytesPerRow, mayBeLegacy };
 
   const source = new FileSource(PARQUET, [`${snapshot.path} (Delta version ${snapshot.version})`]);
-  const table = source.tableOf({ fingerprint: "", files, description, columns, partitionColumns }, action);
+  const skip: Listing["skip"] =
+    snapshot.statistics.size === 0 ? undefined : (some, request) => skipByStatistics(snapshot, some, request, action);
+  const table = source.tableOf({ fingerprint: "", files, description, columns, partitionColumns, skip }, action);
   const vectors = files.filter(({ deletionVector }) => deletionVector !== undefined);
   return vectors.length > WHOLE_QUERY_VECTORS_MAX ? { ...table, whole: "it reads many deletion vectors" } : table;
 }
@@ -40,8 +43,9 @@ function snapshotOf(path: string, options: DeltaLogOptions, action: Action): Pro
   const { context, site, signal } = action;
   const snapshots = snapshotsOfActions.get(action) ?? new Map<string, Promise<DeltaSnapshot>>();
   snapshotsOfActions.set(action, snapshots);
-  const key = JSON.stringify([path, options.version, options.allowedRoots]);
-  if (!snapshots.has(key)) snapshots.set(key, readDeltaSnapshot(context, path, { ...options, signal, site }));
+  const key = JSON.stringify([path, options.version, options.timestamp, options.allowedRoots]);
+  if (!snapshots.has(key))
+    snapshots.set(key, readDeltaSnapshot(context, path, { ...options, withStatistics: true, signal, site }));
   return snapshots.get(key)!;
 }
 

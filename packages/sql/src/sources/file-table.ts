@@ -30,6 +30,8 @@ export interface Listing {
   readonly description: FileDescription;
   readonly columns: readonly TableColumn[];
   readonly partitionColumns: readonly TableColumn[];
+  /** Returns those of the files that a scan must read, if more is known of them than their directories. */
+  readonly skip?: ((files: readonly InputFile[], request: ScanRequest) => Promise<readonly InputFile[]>) | undefined;
   /** The splits of all files. Cutting CSV files takes a job. */
   splits?: readonly Split[];
 }
@@ -75,7 +77,10 @@ export class FileSource {
       scan: async (request) => this.#scan(listing, await filesOf(request), request, action),
       whole: reasonToDistribute(listing) ?? {
         needsRequests:
-          listing.partitionColumns.length > 0 || isInferredJson(listing) || listing.description.mayBeLegacy === true,
+          listing.partitionColumns.length > 0 ||
+          listing.skip !== undefined ||
+          isInferredJson(listing) ||
+          listing.description.mayBeLegacy === true,
         scan: async (bindings, requests) =>
           this.#scanWhole(listing, await filesOfAll(requests), bindings, requests, action),
       },
@@ -196,9 +201,11 @@ function selectColumns({ columns, partitionColumns }: Listing, bindings: readonl
   });
 }
 
-function filesFor(listing: Listing, { bindings, conditions }: ScanRequest, { analyzer }: Action) {
+async function filesFor(listing: Listing, request: ScanRequest, { analyzer }: Action) {
+  const { bindings, conditions } = request;
   const fromDirectories = selectColumns(listing, bindings).filter(({ isStored }) => !isStored);
-  return prunePartitions(listing.files, fromDirectories, conditions, analyzer);
+  const files = await prunePartitions(listing.files, fromDirectories, conditions, analyzer);
+  return listing.skip?.(files, request) ?? files;
 }
 
 function isInferredJson({ description: { layout } }: Listing): boolean {

@@ -1,7 +1,13 @@
 /** Writes the SQL that reads one data file of a Delta table with the table's columns, and without its deleted rows. */
 
 import { VolleyError } from "volley";
-import type { DeltaField, DeltaFile, DeltaSnapshot, DeltaType } from "volley/extend";
+import {
+  type DeltaField,
+  type DeltaFile,
+  type DeltaSnapshot,
+  type DeltaType,
+  requireColumnMapping,
+} from "volley/extend";
 import { fileList, NO_HIVE_PARTITIONING, quoteName, quoteString } from "../base/sql-text.js";
 import { deltaSqlType } from "../types/delta-types.js";
 import { childType, type Field, type SqlType } from "../types/sql-type.js";
@@ -41,6 +47,11 @@ export async function viewOfDeltaFile(
       "FILE_UNSUPPORTED",
       `SQL cannot read ${file.path}, which has a column named ${hidden.name}. Use vc.deltaTable`,
     );
+  requireColumnMapping(
+    file.path,
+    fields,
+    all.map(({ name }) => name),
+  );
   const names = fields.some(({ id }) => id !== undefined) ? await namesById(file, path, connection) : new Map();
   const columns = fields.map((field) => {
     const stored = findStored(field, all, names);
@@ -89,6 +100,9 @@ function tableValue(sql: string, stored: SqlType, type: DeltaType, names: NamesB
     if (fields.length === stored.children.length && fields.every(({ isSame }) => isSame)) return sql;
     return `CASE WHEN ${sql} IS NOT NULL THEN struct_pack(${fields.map(({ item }) => item).join(", ")}) END`;
   }
+  // Older versions of Spark store a variant as a plain struct of its two encoded parts.
+  if (type.kind === "primitive" && type.name === "variant" && stored.id === "STRUCT")
+    return `variant_bytes_to_variant(struct_extract(${sql}, 'metadata') || struct_extract(${sql}, 'value'))`;
   // Spark's INT96 has no mark of UTC, so a cast between the two kinds of timestamps would apply the session's zone.
   const wanted = deltaSqlType(type).id;
   const changesKind =

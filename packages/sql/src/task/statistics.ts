@@ -34,7 +34,10 @@ export function leavesOf(test: RangeTest): Exclude<RangeTest, { tests: unknown }
   return "tests" in test ? test.tests.flatMap(leavesOf) : [test];
 }
 
-export async function statisticsFilter(test: RangeTest, connection: KernelConnection): Promise<StatisticsFilter> {
+export async function statisticsFilter(
+  test: RangeTest,
+  connection: Pick<KernelConnection, "columnsOf">,
+): Promise<StatisticsFilter> {
   const values = [...new Set(leavesOf(test).flatMap((leaf) => (leaf.kind === "compare" ? leaf.value.sql : [])))];
   const columns = values.length === 0 ? [] : await connection.columnsOf(`SELECT ${values.join(", ")}`);
   const valueToType = new Map(values.map((sql, index) => [sql, columns[index]!.type]));

@@ -13,6 +13,7 @@ const PRIMITIVES: Readonly<Record<string, string>> = {
   binary: "BLOB",
   date: "DATE",
   timestamp_ntz: "TIMESTAMP",
+  variant: "VARIANT",
   // DuckDB also gives this type to a column that is always NULL.
   void: "INTEGER",
 };

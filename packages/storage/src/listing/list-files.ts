@@ -75,8 +75,15 @@ export async function findFiles(
 }
 
 /** Implements `FileSystem.describeFiles`, for absolute paths and normalized URLs. */
-export function describeFiles(paths: readonly string[], store: ListingStore, s3: ListingStore): Promise<InputFile[]> {
-  return mapBounded(paths, LOOKUPS_MAX, async (path) => {
+export function describeFiles(
+  paths: readonly string[],
+  sizes: readonly (number | undefined)[],
+  store: ListingStore,
+  s3: ListingStore,
+): Promise<InputFile[]> {
+  return mapBounded([...paths.entries()], LOOKUPS_MAX, async ([index, path]) => {
+    const size = sizes[index];
+    if (size !== undefined && isS3Url(path)) return { path, size };
     const itsStore = isS3Url(path) ? s3 : store;
     const found = await findPath(path, itsStore);
     if (found === undefined) throw new VolleyError("FILE_NOT_FOUND", `${path} does not exist`, { details: { path } });

@@ -50,6 +50,7 @@ import {
   throwInvalid,
 } from "@volley/engine/rdd/arguments.js";
 import {
+  checkDeltaLogOptions,
   DELTA_LOG_OPTIONS,
   type FileFormat,
   FORMAT_OPTIONS,
@@ -333,15 +334,14 @@ export class VolleyContext {
    * @example vc.deltaTable("warehouse/orders", { version: 4, columns: ["id", "day"] })
    * @throws FILE_NOT_FOUND from the action, if the table or the version does not exist, or its files have been vacuumed
    * @throws PATH_NOT_ALLOWED from the action, if the log names a file outside the table and `allowedRoots`
-   * @throws FILE_UNSUPPORTED from the action, if the table needs a reader feature other than column mapping, deletion
-   *   vectors and timestamps without a time zone
+   * @throws FILE_UNSUPPORTED from the action, if the table needs a reader feature that Volley does not have
    * @see Spark's `read.format("delta")`, and Delta Lake's PROTOCOL.md
    */
   deltaTable<T = Record<string, unknown>>(path: string | URL, options: ReadDeltaOptions<T> = {}): RDD<T> {
     const method = "deltaTable";
     checkOptions(options, method, [...FORMAT_OPTIONS.read.parquet, ...Object.keys(DELTA_LOG_OPTIONS), "minPartitions"]);
-    const log = { version: options.version, allowedRoots: options.allowedRoots };
-    checkOptions(log, method, DELTA_LOG_OPTIONS);
+    const log = { version: options.version, timestamp: options.timestamp, allowedRoots: options.allowedRoots };
+    checkDeltaLogOptions(log, method);
     const minPartitions = this.#minPartitionsFor(options.minPartitions, method);
     const location: unknown = path instanceof URL ? path.href : path;
     if (typeof location !== "string" || location === "") throwInvalid(`${method} takes the path of one table`);

@@ -1,0 +1,148 @@
+/** Skips the files of a Delta table by the statistics in its log. See "Per-file Statistics" in Delta's PROTOCOL.md. */
+
+import {
+  type DeltaField,
+  type DeltaSnapshot,
+  type DeltaType,
+  fieldOf,
+  type InputFile,
+  isRecord,
+  isUnicode,
+} from "volley/extend";
+import { quoteString } from "../base/sql-text.js";
+import type { FieldReference } from "../logical/nodes.js";
+import { allOf } from "../logical/range-tests.js";
+import type { ScanRequest } from "../logical/scan-requests.js";
+import { type Bounds, statisticsFilter } from "../task/statistics.js";
+import { deltaSqlType } from "../types/delta-types.js";
+import { describeType } from "../types/sql-type.js";
+import type { Action } from "./table.js";
+
+/** Bounds the text of one query. */
+const FILES_PER_QUERY = 5000;
+/** Some writers pass decimals through a double, which keeps this many digits. */
+const EXACT_DIGITS_MAX = 15;
+const STRING_OR_NUMBER = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
+
+/**
+ * The form of the bounds that can be trusted, by type. Floats have none, because writers disagree on NaN. Before 1980, the
+ * offset of a time zone may have had seconds, which some writers leave out.
+ */
+const BOUND_FORMS: Readonly<Record<string, RegExp>> = {
+  byte: /^-?\d+$/,
+  short: /^-?\d+$/,
+  integer: /^-?\d+$/,
+  long: /^-?\d+$/,
+  date: /^\d{4}-\d\d-\d\d$/,
+  timestamp: /^\d{4}-.*Z$|^(19[89]|2\d\d)\d-.*T.*[+-]\d\d:\d\d$/,
+  timestamp_ntz: /^\d{4}-\d\d-\d\d([T ][\d:.]+Z?)?$/,
+  string: /^[^\0]*$/,
+};
+
+/** Returns the text of a value in the statistics of a file, or undefined if it is unknown. */
+type Statistic = (statistics: unknown) => string | undefined;
+
+/** Returns the files that may have rows which pass the conditions of the scan. */
+export async function skipByStatistics(
+  snapshot: DeltaSnapshot,
+  files: readonly InputFile[],
+  { bindings, conditions }: ScanRequest,
+  { analyzer }: Action,
+): Promise<readonly InputFile[]> {
+  const test = allOf(conditions.map(({ range, volatile }) => (volatile ? undefined : range)));
+  if (test === undefined || files.length === 0) return files;
+  const columnsOf = (sql: string) =>
+    analyzer.withConnection(async (connection) => {
+      const result = await connection.run(`FROM (${sql}) LIMIT 0`);
+      return result.columnNames().map((name, index) => ({ name, type: describeType(result.columnType(index)) }));
+    });
+  const fieldToBounds = new Map<string, Bounds | undefined>();
+  const used: Statistic[] = [];
+  const findBounds = ({ column: alias, path }: FieldReference) => {
+    // A filter can also test a computed column.
+    const column = snapshot.columns[bindings.find(({ name }) => name === alias)?.index ?? -1];
+    if (column === undefined || snapshot.partitionColumns.includes(column.name)) return undefined;
+    return boundsOf(column, path, (statistic) => `s${used.push(statistic) - 1}`);
+  };
+  const condition = (await statisticsFilter(test, { columnsOf }))((field) => {
+    const key = JSON.stringify([field.column, field.path]);
+    if (!fieldToBounds.has(key)) fieldToBounds.set(key, findBounds(field));
+    return fieldToBounds.get(key);
+  });
+  if (used.length === 0) return files;
+
+  const kept: InputFile[] = [];
+  for (let start = 0; start < files.length; start += FILES_PER_QUERY) {
+    const rows = files.slice(start, start + FILES_PER_QUERY).map(({ path }, index) => {
+      const statistics = parseStatistics(snapshot.statistics.get(path));
+      const texts = used.map((statistic) => statistic(statistics));
+      return `(${start + index}, ${texts.map((text) => (text === undefined ? "NULL::VARCHAR" : quoteString(text))).join(", ")})`;
+    });
+    const passing = await analyzer.query(
+      `SELECT position FROM (VALUES ${rows.join(", ")}) AS files(position, ${used.map((_, index) => `s${index}`).join(", ")})
+       WHERE ${condition} ORDER BY position`,
+    );
+    for (const [position] of passing) kept.push(files[Number(position)]!);
+  }
+  return kept;
+}
+
+/** `select` returns the name of a VARCHAR column that has a statistic of each file. */
+function boundsOf(
+  column: DeltaField,
+  path: readonly string[],
+  select: (statistic: Statistic) => string,
+): Bounds | undefined {
+  const names = [column.physicalName];
+  let { type } = column;
+  for (const name of path) {
+    const field = type.kind === "struct" && type.fields.find((each) => each.name.toLowerCase() === name.toLowerCase());
+    if (!field) return undefined;
+    names.push(field.physicalName);
+    type = field.type;
+  }
+  const sqlType = deltaSqlType(type);
+  if (sqlType.children.length > 0 || sqlType.id === "VARIANT") return undefined;
+  const form = boundForm(type);
+  const bound = (kind: string, adjust = (text: string) => text) => {
+    const name = select((statistics) => {
+      const text = textAt(statistics, [kind, ...names]);
+      return text !== undefined && form?.test(text) === true ? adjust(text) : undefined;
+    });
+    return `TRY_CAST(${name} AS ${sqlType.sql})`;
+  };
+  const count = (...at: string[]) => `TRY_CAST(${select((statistics) => textAt(statistics, at))} AS BIGINT)`;
+  const nulls = count("nullCount", ...names);
+  // A string may be cut to a prefix, to which some writers add U+FFFD. Timestamps are cut to milliseconds.
+  const afterPrefix = (text: string) => `${text.replace(/\ufffd$/, "")}\u{10ffff}\u{10ffff}`;
+  const margin = (sign: string) => (sqlType.id.startsWith("TIMESTAMP") ? ` ${sign} INTERVAL 1 MILLISECOND` : "");
+  return {
+    type: sqlType,
+    min: `(${bound("minValues")}${margin("-")})`,
+    max: `(${bound("maxValues", sqlType.id === "VARCHAR" ? afterPrefix : undefined)}${margin("+")})`,
+    // Writers disagree on whether a null struct counts as a null field.
+    hasNulls: path.length > 0 ? "TRUE" : `${nulls} <> 0`,
+    hasValues: `${nulls} <> ${count("numRecords")}`,
+    hasNan: "TRUE",
+  };
+}
+
+function boundForm(type: DeltaType): RegExp | undefined {
+  if (type.kind === "decimal") return type.precision <= EXACT_DIGITS_MAX ? /^-?\d/ : undefined;
+  return type.kind === "primitive" ? BOUND_FORMS[type.name] : undefined;
+}
+
+/** Numbers become their text, which has all digits. */
+function parseStatistics(text = "null"): unknown {
+  try {
+    return JSON.parse(text.replace(STRING_OR_NUMBER, (token) => (token.startsWith('"') ? token : `"${token}"`)));
+  } catch {
+    // Statistics are optional, so a file whose statistics are not JSON is simply read.
+    return undefined;
+  }
+}
+
+function textAt(statistics: unknown, path: readonly string[]): string | undefined {
+  const value = path.reduce((parent, name) => (isRecord(parent) ? fieldOf(parent, name) : undefined), statistics);
+  return isUnicode(value) ? value : undefined;
+}
