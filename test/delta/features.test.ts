@@ -99,7 +99,9 @@ describe.each<[string, (table: string, options?: DeltaLogOptions) => Promise<unk
       { select: "null::struct(value blob, metadata blob) v" },
     ];
     const table = await writeTable(features("variantType"), [field("v", "variant")], commits);
-    expect(await read(table)).toEqual([{ v: { key: "text" } }, { v: { key: 7 } }, { v: null }]);
+    // SQL returns a variant as its text.
+    const values = api === "read.delta" ? ["{'key': text}", "{'key': 7}"] : [{ key: "text" }, { key: 7 }];
+    expect(await read(table)).toEqual([...values, null].map((v) => ({ v })));
   });
 
   it("finds a version by the time that its commit records, or else by that of its file", async () => {

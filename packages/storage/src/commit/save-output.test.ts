@@ -33,7 +33,7 @@ afterEach(() => rm(root, { recursive: true, force: true }));
 
 /** In these tests, the sink is simply the directory that the tasks write to. */
 const request = (path: string): SaveRequest => ({
-  node: {} as RddNode,
+  node: { inputs: [] } as unknown as RddNode,
   path,
   sink: (directory) => directory as unknown as Sink,
   site: new CallSite("saveAsTextFile"),
