@@ -60,7 +60,7 @@ describe.each([
 
   it("finds the extreme values of every type with Spark's statistics, and skips the file beyond them", async () => {
     const table = join(directory, "types");
-    const [row] = await session.read.delta(table).limit(1).collect();
+    const [row] = await session.read.delta(table).limit(1).collect({ bigints: true });
     const found = Object.keys(row!).map((name) => `"${name}"`);
     const extremes = await query("types", `select ${found.map((name) => `max(${name})::varchar as ${name}`)} from t`);
     const counts = Object.entries(JSON.parse(extremes[0]!)).map(
