@@ -25,9 +25,9 @@ const TYPES = {
 /** Returns the key with the type that all of its values have. */
 export function inferPartitionKey(name: string, values: readonly (string | null | undefined)[]): PartitionKey {
   // Other writers spell null as an empty value or as NULL.
-  const texts = [...new Set(values)].filter((text): text is string => Boolean(text) && text !== "NULL");
-  const types = texts.length === 0 ? [] : (Object.keys(TYPES) as (keyof typeof TYPES)[]);
-  return { name, type: types.find((type) => texts.every(TYPES[type].fits)) };
+  const strings = [...new Set(values)].filter((text): text is string => Boolean(text) && text !== "NULL");
+  const types = strings.length === 0 ? [] : (Object.keys(TYPES) as (keyof typeof TYPES)[]);
+  return { name, type: types.find((type) => strings.every(TYPES[type].fits)) };
 }
 
 /**

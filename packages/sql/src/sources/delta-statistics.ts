@@ -75,8 +75,8 @@ export async function skipByStatistics(
   for (let start = 0; start < files.length; start += FILES_PER_QUERY) {
     const rows = files.slice(start, start + FILES_PER_QUERY).map(({ path }, index) => {
       const statistics = parseStatistics(snapshot.statistics.get(path));
-      const texts = used.map((statistic) => statistic(statistics));
-      return `(${start + index}, ${texts.map((text) => (text === undefined ? "NULL::VARCHAR" : quoteString(text))).join(", ")})`;
+      const strings = used.map((statistic) => statistic(statistics));
+      return `(${start + index}, ${strings.map((text) => (text === undefined ? "NULL::VARCHAR" : quoteString(text))).join(", ")})`;
     });
     const passing = await analyzer.query(
       `SELECT position FROM (VALUES ${rows.join(", ")}) AS files(position, ${used.map((_, index) => `s${index}`).join(", ")})
