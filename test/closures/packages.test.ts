@@ -317,8 +317,8 @@ it.each([
   [
     "sets it up",
     `setWord("hi"); const f = (x) => greet(x);`,
-    ["hello 1"],
-    /^volley: warn: the program modifies the state of `held`, which cannot be serialized.*main\.mjs:5\)\n$/,
+    expect.stringMatching(/^`setWord\("hi"\);.* at .*main\.mjs:3 configures held only on the driver.*vc\.setup.*unconfiguredPackages/),
+    /^$/,
   ],
   [
     "has it make a class",

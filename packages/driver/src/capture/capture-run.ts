@@ -1,8 +1,9 @@
 /** State shared by all steps of one capture. */
 
+import { types } from "node:util";
 import { NODE } from "@volley/engine/closure/envelope-format.js";
 import type { NodeDescription } from "@volley/engine/closure/envelope-writer.js";
-import { isLibraryName } from "@volley/engine/closure/known-values.js";
+import { isLibraryName, SETUP_PREFIX } from "@volley/engine/closure/known-values.js";
 import type { CaptureOptions } from "@volley/engine/closure/types.js";
 import type { VolleyError } from "@volley/engine/lib/errors.js";
 import type { CaptureProblem } from "./capture-error.js";
@@ -14,6 +15,7 @@ import { scriptPath } from "./inspector/scripts.js";
 import type { ModuleRef } from "./modules/module-refs.js";
 import { directoryOf } from "./modules/module-refs.js";
 import { isClass } from "./packages/package-classes.js";
+import { isCopiedClass } from "./packages/package-state.js";
 import { type Addition, currentAdditions } from "./values/builtin-additions.js";
 
 /** Exports of Node modules that hold the startup state of the driver's process or thread, and are captured by value. */
@@ -39,6 +41,8 @@ export class CaptureRun {
    * partial-objects.ts.
    */
   readonly accessedMembers = new Map<Referent, Set<string> | undefined>();
+  /** The directories of the packages that executors load by name. */
+  readonly namedPackages = new Set<string>();
   #added: readonly Addition[] | undefined;
   #inspector: Inspector | undefined;
 
@@ -87,7 +91,7 @@ export class CaptureRun {
     }
     if (!isReferent(value))
       return this.graph.addSynthetic({ kind: NODE.module, strings, numbers: [-1, -1] }, from, step);
-    if (this.graph.has(value)) this.graph.reach(value, from, step);
+    if (this.graph.has(value) || isCopiedClass(value)) this.graph.reach(value, from, step);
     else this.describeAsModule(this.graph.add(value, from, step), ref);
     return value;
   }
@@ -102,12 +106,13 @@ export class CaptureRun {
   describeAsKnown(node: GraphNode, name: string): void {
     const { value } = node;
     const description = { kind: NODE.known, strings: [name] };
-    const hasId = isLibraryName(name) && isClass(value);
+    const hasId = (name.startsWith(SETUP_PREFIX) ? !types.isProxy(value) : isLibraryName(name)) && isClass(value);
     node.description = hasId ? () => ({ ...description, numbers: [this.options.classId(value)] }) : description;
   }
 
   moduleDescription({ specifier, file, path }: ModuleRef, classId = -1): NodeDescription {
     const directory = directoryOf(specifier, scriptPath(file));
+    if (directory !== undefined) this.namedPackages.add(directory);
     const packageId = directory === undefined ? -1 : (this.options.packageId?.(directory) ?? -1);
     return { kind: NODE.module, strings: [specifier, file, ...path], numbers: [classId, packageId] };
   }

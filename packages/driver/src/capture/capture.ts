@@ -31,7 +31,7 @@ import { isReferent } from "./graph.js";
 import { describeWholeModule } from "./modules/module-nodes.js";
 import { builtinRef } from "./modules/module-refs.js";
 import { memberNames } from "./modules/module-values.js";
-import { stateWarnings, withPackages } from "./packages/package-state.js";
+import { checkNamedPackages, withPackages } from "./packages/package-state.js";
 import { linkAliasedViews } from "./values/aliased-views.js";
 import { integrityLevel, kindOf, ownProperties, specialOf } from "./values/data-nodes.js";
 import { foreignPath, globalPath, globalRoot } from "./values/globals.js";
@@ -86,7 +86,7 @@ function captureOnce(roots: readonly unknown[], options: CaptureOptions, parts: 
       run.close();
     }
   };
-  return withCaptureMemo(() => withPackages(capture));
+  return withCaptureMemo(() => withPackages(capture, options));
 }
 
 class Capture {
@@ -125,6 +125,7 @@ class Capture {
       writer.node(this.#describe(node, writer));
       return writer.byteLength - before;
     });
+    checkNamedPackages(this.#run.namedPackages, order.flatMap(({ fn }) => fn?.text ?? []));
     return {
       bytes: writer.finish(roots),
       rootCount: roots.length,
@@ -132,7 +133,6 @@ class Capture {
       describeClosures: () => closureContents(roots, graph, nodeBytes),
       warnings: [
         ...captureWarnings(order, this.#run.options),
-        ...stateWarnings(this.#run.options),
         ...costWarnings(order, this.#run.options, performance.now() - beganAt()),
       ],
     };
@@ -167,13 +167,13 @@ class Capture {
       expandSymbol(this.#run, node, value);
       return;
     }
-    if (types.isProxy(value)) {
-      expandProxy(this.#run, node, value);
-      return;
-    }
     const name = this.#run.options.known(value);
     if (name !== undefined) {
       this.#run.describeAsKnown(node, name);
+      return;
+    }
+    if (types.isProxy(value)) {
+      expandProxy(this.#run, node, value);
       return;
     }
     const path = globalRoot(value) ?? prototypePath(value) ?? singletonPath(value);

@@ -86,6 +86,12 @@ export const OPTIONS = {
     undefined,
     "Environment variables for executors: an object of names and values, or the names of driver variables to pass on. On a cluster, other variables leave the driver only if a function reads them by name.",
   ),
+  unconfiguredPackages: row(
+    z.array(nonEmpty).readonly().optional(),
+    undefined,
+    undefined,
+    "The names of packages that executors may load fresh, although the program seems to configure them outside `vc.setup`.",
+  ),
   allowMixedNodeVersions: row(
     z.boolean(),
     false,

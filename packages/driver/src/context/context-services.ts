@@ -54,6 +54,7 @@ import { JobScope } from "../job/job-scope.js";
 import { LineageTruncator } from "../job/lineage-truncator.js";
 import { MetadataStore } from "../job/metadata-store.js";
 import { ResultDecoder } from "../job/result-decoder.js";
+import { Setups } from "../job/setups.js";
 import { type BroadcastStore, SharedVariables } from "../job/shared-variables.js";
 import { LARGE_CLOSURE_BYTES, largeClosureAdvice } from "../observe/advice/code-advice.js";
 import type { EventBody } from "../observe/events.js";
@@ -89,6 +90,7 @@ export class ContextServices implements RddServices {
   readonly jobs: JobRunner;
   readonly scope = new JobScope();
   readonly #computations = new Computations((event) => this.#post(event));
+  readonly #setups = new Setups();
   readonly addedCode = new AddedCode();
   readonly fileSystem: DriverFileSystem;
   readonly formats: LazyModules["formats"];
@@ -150,12 +152,14 @@ export class ContextServices implements RddServices {
       optimizations: this.optimizations,
       classes: this.#classes,
       capture: (roots, siteOf) => this.#addEnvelope(roots, siteOf),
+      setupIds: () => this.#setups.ids,
       labels: () => ({ ...this.scope.labels(), computationId: this.#computations.currentId }),
       exchangeOf: (shuffleId) => this.#cleaner.exchange(shuffleId),
       onAccumulators: (bytes) => this.shared.merge(bytes),
       onWarning: (message) => this.#warnForTask(message),
     });
     driver.onStopping = () => this.#warnIfNoActionRan();
+    driver.onStopped = () => this.#setups.dispose((error) => this.#warnForTask(`disposing of the result of vc.setup failed: ${error}`));
     driver.isPersisted = (rddId) => this.#persisted.has(rddId);
     this.#checkpoints = new Checkpoints({
       directory: () =>
@@ -181,6 +185,14 @@ export class ContextServices implements RddServices {
       void driver.releaseRdd(rddId);
       if (isSource) void driver.removeSource(rddId);
     });
+  }
+
+  /** Implements `VolleyContext.setup`. The function is captured before it runs, so that slots start from the same state. */
+  setup<T>(run: () => T, dispose: ((value: Awaited<T>) => unknown) | undefined, site: CallSite): Promise<Awaited<T>> {
+    const { bytes } = this.#capture([run, dispose, String(site)], () => site, undefined, undefined, true);
+    const broadcastId = this.shared.nextId();
+    this.driver.putBlock({ kind: "broadcast", broadcastId }, bytes);
+    return this.#setups.run(broadcastId, run, dispose);
   }
 
   #releaseShuffle(shuffleId: number): void {
@@ -233,13 +245,17 @@ export class ContextServices implements RddServices {
     siteOf: (root: number) => CallSite,
     storeAsBlock: (bytes: Uint8Array) => number | undefined = () => undefined,
     broadcasts: object[] = this.#pinnedBroadcasts,
+    isSetup = false,
   ): CapturedEnvelope {
     const captured = captureEnvelope(roots, {
       describe: (root) => {
         const site = siteOf(root);
         return { operator: site.operator, ...site.place };
       },
-      known: registeredNameOf,
+      known: (value) => registeredNameOf(value) ?? this.#setups.nameOf(value),
+      setups: this.#setups,
+      isSetup,
+      unconfiguredPackages: this.driver.config.unconfiguredPackages,
       handle: (value) => this.#handle(value, broadcasts),
       classId: (constructor) => this.#classes.idOfCaptured(constructor),
       packageId: (directory) => this.#classes.idOfPackage(directory),

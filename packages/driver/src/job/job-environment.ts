@@ -11,7 +11,7 @@ let latest: StageEnvironment | undefined;
  * Returns a snapshot of this process, as tasks should see it. Equal snapshots are shared, because every retained map
  * stage holds one.
  */
-export function currentEnvironment({ cluster, executorEnv, observers, profile }: DriverConfig): StageEnvironment {
+export function currentEnvironment({ cluster, executorEnv, observers, profile }: DriverConfig, setups: readonly number[] = []): StageEnvironment {
   const variables: Record<string, string> = {};
   // Test frameworks replace process.env with a plain object, whose values need not be strings.
   for (const [name, value] of Object.entries(process.env)) if (value !== undefined) variables[name] = String(value);
@@ -21,6 +21,7 @@ export function currentEnvironment({ cluster, executorEnv, observers, profile }:
     ...visible,
     variables: { ...visible.variables, ...executorVariables(executorEnv) },
     ...(observers?.recordsDetails === true && { recordsOutput: true }),
+    ...(setups.length > 0 && { setups }),
     ...(profile === true && { profile }),
   };
   if (latest === undefined || JSON.stringify(latest) !== JSON.stringify(snapshot)) latest = snapshot;

@@ -52,6 +52,7 @@ export interface JobRunnerDependencies {
   readonly optimizations: Optimizations;
   readonly classes: ClassTable;
   readonly capture: CaptureValues;
+  readonly setupIds: () => readonly number[];
   readonly labels: () => JobLabels;
   readonly exchangeOf: (shuffleId: number) => RddNode | undefined;
   readonly onAccumulators: (bytes: Uint8Array) => void;
@@ -185,7 +186,7 @@ export class JobRunner {
       return envelope;
     };
     return new JobCapture(node, sink, site, parentsToCapture, held, () =>
-      currentEnvironment(this.#dependencies.driver.config),
+      currentEnvironment(this.#dependencies.driver.config, this.#dependencies.setupIds()),
     );
   }
 

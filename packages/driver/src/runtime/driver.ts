@@ -71,6 +71,7 @@ export interface DriverConfig {
   /** The number of executors to request from the source at startup. */
   readonly initialExecutors: number;
   readonly executorEnv?: ResolvedOptions["executorEnv"];
+  readonly unconfiguredPackages?: readonly string[] | undefined;
   /** Whether tasks are sampled with the CPU profiler. */
   readonly profile?: boolean | undefined;
   readonly heartbeatIntervalMs: number;
@@ -111,6 +112,8 @@ export class Driver {
   #stopped: Promise<void> | undefined;
   /** Called just before shutdown begins, as the last chance to log anything. */
   onStopping: (() => void) | undefined;
+  /** Awaited after the executors have stopped. */
+  onStopped: (() => Promise<void>) | undefined;
   /** Whether an RDD is still persisted. */
   isPersisted: (rddId: number) => boolean = () => true;
   #jobIds = 0;
@@ -417,6 +420,7 @@ export class Driver {
       this.events.append({ kind: "log", level: "warn", message });
     }
     for (const job of this.#jobs.all()) this.#jobs.end(job, cancelledError(job.plan, reason));
+    await this.onStopped?.();
     await this.memos.close();
     this.#blocks.clear();
     this.#envelopes.clear();

@@ -8,6 +8,8 @@ import { assert } from "../lib/assert.js";
 
 const nameToValue = new Map<string, object>();
 const valueToName = new WeakMap<object, string>();
+/** Starts the name of a value that `vc.setup` has returned. Its id and path follow as JSON. */
+export const SETUP_PREFIX = "setup:";
 const LIBRARY_SEPARATOR = "#";
 let loadLibrary: ((library: string) => void) | undefined;
 

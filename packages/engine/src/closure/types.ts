@@ -31,6 +31,11 @@ export interface CaptureOptions {
    * envelope. Must not retain `bytes`, which may be the user's own memory.
    */
   readonly storeAsBlock?: (bytes: Uint8Array) => number | undefined;
+  /** The source code that `vc.setup` runs, and the packages that it uses. A capture with `isSetup` adds to both. */
+  readonly setups?: { readonly sources: string[]; readonly packages: Set<string> };
+  readonly isSetup?: boolean;
+  /** The option `unconfiguredPackages`. */
+  readonly unconfiguredPackages?: readonly string[] | undefined;
   /** Whether the `spreadRewrite` optimization is applied to the source of functions. */
   readonly rewritesSpread?: boolean;
   /** Returns the id of a class, used to encode its instances in rows. */

@@ -4,7 +4,7 @@ import { type Envelope, openEnvelope } from "../closure/deserialize.js";
 import type { DeserializeHost } from "../closure/types.js";
 import { NumberGathers } from "../columnar/encode/number-copy-loops.js";
 import { assert } from "../lib/assert.js";
-import { registeredValueOf } from "./known-classes.js";
+import { deserializeHostOf } from "./slot-setups.js";
 import type { OpenPipeline } from "./modules/inputs.js";
 import { type PreparedTask, runAttempt } from "./run-attempt.js";
 import { openShared } from "./shared-inputs.js";
@@ -89,17 +89,7 @@ function prepareTask(
   numberGathers: NumberGathers,
 ): PreparedTask {
   const handles = new TaskHandles(io);
-  const deserializeHost: DeserializeHost = {
-    known: registeredValueOf,
-    handle: (type, data) => handles.deserialize(type, data, deserializeHost),
-    requireFrom: (file, loader) => host.requireFrom(file, loader),
-    importFrom: (file, loader) => host.importFrom(file, loader),
-    resolveFrom: (file) => host.resolveFrom(file),
-    variableOf: (fn, name) => host.variableOf(fn, name),
-    compile: (source, file, line, column) => host.compile(source, file, line, column),
-    registerClass: (classId, constructor) => classes.register(classId, constructor),
-    registerPackage: (packageId) => classes.registerPackage(packageId),
-  };
+  const deserializeHost: DeserializeHost = deserializeHostOf(host, handles, (id, made) => classes.register(id, made));
   const classes = new TaskClasses((classId) => {
     openEnvelope(io.readBlock({ kind: "class", classId })).deserialize([0], deserializeHost);
   }, numberGathers);

@@ -11,6 +11,16 @@ const classToId = new WeakMap<Function, number>();
 const packages = new Map<number, boolean>();
 const classToPrivates = new WeakMap<Function, PrivateFields>();
 
+/** Records that rows may be instances of a package's classes. The classes are fetched when first needed. */
+export function registerPackage(packageId: number): void {
+  if (!packages.has(packageId)) packages.set(packageId, false);
+}
+
+/** Records the id of a class that outlives tasks. */
+export function registerSlotClass(classId: number, constructor: Function): void {
+  classToId.set(constructor, classId);
+}
+
 export class TaskClasses implements ClassRegistry {
   readonly numberGathers: NumberGathers;
   readonly #idToClass = new Map<number, Function>();
@@ -25,11 +35,6 @@ export class TaskClasses implements ClassRegistry {
   register(classId: number, constructor: Function): void {
     this.#idToClass.set(classId, constructor);
     classToId.set(constructor, classId);
-  }
-
-  /** Records that rows may be instances of a package's classes. The classes are fetched when first needed. */
-  registerPackage(packageId: number): void {
-    if (!packages.has(packageId)) packages.set(packageId, false);
   }
 
   idOf(constructor: Function): number | undefined {

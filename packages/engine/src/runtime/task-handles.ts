@@ -19,10 +19,10 @@ const BROADCASTS_MAX = 8;
 const broadcastValues = new Map<number, unknown>();
 
 export class TaskHandles {
-  readonly #io: TaskIo;
+  readonly #io: Pick<TaskIo, "readBlock">;
   readonly #accumulators = new Map<number, AccumulatorLike>();
 
-  constructor(io: TaskIo) {
+  constructor(io: Pick<TaskIo, "readBlock">) {
     this.#io = io;
   }
 

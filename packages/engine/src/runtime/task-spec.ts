@@ -48,6 +48,8 @@ export interface StageEnvironment {
   readonly workingDirectory?: string | undefined;
   /** On a cluster, the number of `addFile` and `addPackage` calls so far. */
   readonly additions?: number | undefined;
+  /** The blocks of the functions of `vc.setup`, in order. */
+  readonly setups?: readonly number[] | undefined;
   /** Whether to send what tasks print to the driver, for the web UI. Executors on a cluster always do. */
   readonly recordsOutput?: boolean | undefined;
   /** Whether to sample tasks with the CPU profiler. */

@@ -142,6 +142,7 @@ export const StageSpecSchema = z.strictObject({
       variables: z.record(z.string(), z.string()),
       workingDirectory: z.string().optional(),
       additions: count.optional(),
+      setups: z.array(count).readonly().optional(),
       recordsOutput: z.boolean().optional(),
       profile: z.boolean().optional(),
     })

@@ -11,6 +11,7 @@ import { assert } from "@volley/engine/lib/assert.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { useHiddenClasses } from "@volley/engine/lib/hidden-class.js";
 import { releaseSlotResources } from "@volley/engine/runtime/slot-resources.js";
+import { hasPendingSetups, runSetups } from "@volley/engine/runtime/slot-setups.js";
 import type { CodeHost, CreateStageRunner, StageRunner, TaskOutcome } from "@volley/engine/runtime/stage-runner.js";
 import type { MapOutput } from "@volley/engine/runtime/task-io.js";
 import type { StageSpec } from "@volley/engine/runtime/task-spec.js";
@@ -78,7 +79,7 @@ class Slot {
   readonly #envelopes = new Map<number, Uint8Array>();
   readonly #variables: ThreadVariables;
   readonly #remoteCode: RemoteCode | undefined;
-  readonly #intrinsicsChange = watchIntrinsics();
+  #intrinsicsChange = watchIntrinsics();
   readonly #now = performance.now.bind(performance);
   readonly #setImmediate = setImmediate;
   readonly #setTimeout = setTimeout;
@@ -247,7 +248,16 @@ class Slot {
       if (environment?.profile === true) this.#profiler ??= new TaskProfiler();
       this.#profiler?.beginTask();
       const run = () => this.#runnerOf(message.task.stageKey).run(message.task, io);
-      const outcome = needsBzip2Decoder(message.task) ? loadBzip2Decoder().then(run) : run();
+      const start = () => (needsBzip2Decoder(message.task) ? loadBzip2Decoder().then(run) : run());
+      const setups = environment?.setups;
+      const outcome =
+        setups !== undefined && hasPendingSetups(setups)
+          ? runSetups(setups, io, this.#codeHost).then(() => {
+              // A polyfill that a setup has installed is meant to stay.
+              this.#intrinsicsChange = watchIntrinsics();
+              return start();
+            })
+          : start();
       if (outcome instanceof Promise) outcome.then(succeed, fail);
       else succeed(outcome);
     } catch (error) {

@@ -500,6 +500,20 @@ export class VolleyContext {
   }
 
   /**
+   * Runs `run` once on the driver, and once in each slot before its next task. Use it to configure packages and to create
+   * clients. A function that captures an object or function of the result gets its slot's own value. `dispose` runs on
+   * the driver and in each slot when the context stops. Not in Spark.
+   *
+   * @example const { names } = await vc.setup(() => ({ names: new Intl.DisplayNames("en", { type: "region" }) }))
+   */
+  async setup<T>(run: () => T, dispose?: (value: Awaited<T>) => unknown): Promise<Awaited<T>> {
+    this.services.assertRunning();
+    requireAnyFunction(run, "setup");
+    if (dispose !== undefined) requireAnyFunction(dispose, "setup");
+    return await this.services.setup(run, dispose, new CallSite("setup"));
+  }
+
+  /**
    * Declares a value that is expensive to create, such as a model or a client. Each slot calls `create` when a function
    * first calls `get()`, and keeps the value across tasks and jobs. `dispose` runs when the context stops. If `create`
    * fails, so does the task, regardless of `retry` and `onError`, and the next task tries again. Not in Spark.

@@ -46,6 +46,7 @@ export async function startDriver(
     heartbeatIntervalMs: options.heartbeatIntervalMs,
     maxResultBytes: options.maxResultSizeMiB * (1 << 20),
     executorEnv: options.executorEnv,
+    unconfiguredPackages: options.unconfiguredPackages,
     profile: options.profile || profileFile !== undefined,
     seed: options.seed,
     s3: options.s3,

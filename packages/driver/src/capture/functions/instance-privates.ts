@@ -37,7 +37,7 @@ export class InstancePrivates {
         requestPackageByValue(this.#functions.urlOf(constructor));
         throw this.#run.captureError(node, {
           what: `an instance of the package's class ${constructor.name}, which has private fields`,
-          hint: "Create the instance inside the function, from serializable data.",
+          hint: "Create the instance inside the function, in vc.setup(() => ...), or in vc.resource if the driver must not create it.",
         });
       }
       graph.reach(constructor, node, { kind: "silent" });

@@ -55,6 +55,11 @@ export function recordPackageAccesses(source: string, path: string): void {
   sources.add(source);
 }
 
+/** Returns the directories of the packages that the user's files use. */
+export function accessedPackages(): Iterable<string> {
+  return rootToUses.keys();
+}
+
 export interface PackageChange {
   /** The packages whose state has changed since loading. For example, configuring moment-timezone changes moment. */
   readonly roots: ReadonlySet<string>;
@@ -62,22 +67,27 @@ export interface PackageChange {
    * Whether the change looks deliberate. Many functions incidentally count their calls or write to internal buffers.
    */
   readonly isDeliberate: boolean;
+  /** The member paths that the deliberate changes call or write to, such as `types.setTypeParser`, with their files. */
+  readonly accesses: readonly { readonly member: string; readonly file: string }[];
 }
 
 /** Finds the changes that the program makes through its use of a package. */
 export function packageChangesOf(root: string, inspector: Inspector): PackageChange {
   const changes = new Changes(inspector);
   let [isChanged, isDeliberate] = [false, false];
+  const accesses: { member: string; file: string }[] = [];
   for (const { specifier, path, touch } of rootToUses.get(root) ?? []) {
     const holders = holdersIn(specifier, path);
     if (touch !== undefined && changes.byAccess(holders, touch)) {
       isChanged = true;
+      if (touch.isStatement || touch.isWritten)
+        accesses.push({ member: touch.path.filter((name) => name !== "default" && name !== COMPUTED_MEMBER).join("."), file: path });
       isDeliberate ||= touch.isStatement || touch.isWritten;
     }
     for (const holder of escapingObjects(holders ?? [], touch))
       if (changes.byAnyOf(holder, sourcesWords())) [isChanged, isDeliberate] = [true, true];
   }
-  return { roots: isChanged ? changes.roots.add(root) : new Set(), isDeliberate };
+  return { roots: isChanged ? changes.roots.add(root) : new Set(), isDeliberate, accesses };
 }
 
 /**

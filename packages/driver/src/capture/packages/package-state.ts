@@ -7,13 +7,12 @@
 
 import { readFileSync } from "node:fs";
 import { isBuiltin } from "node:module";
-import { basename, dirname, isAbsolute } from "node:path";
+import { basename, dirname, extname, isAbsolute } from "node:path";
 import type { CaptureOptions } from "@volley/engine/closure/types.js";
 import { hasExternalState } from "@volley/engine/columnar/values/row-classes.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { memoizePerCapture } from "../capture-memo.js";
-import type { CaptureWarning } from "../capture-warnings.js";
-import type { Inspector } from "../inspector/inspector.js";
+import { type Inspector, withInspector } from "../inspector/inspector.js";
 import { scriptByUrl, scriptPath, userScriptCount } from "../inspector/scripts.js";
 import { importTable } from "../modules/import-table.js";
 import { importedNames } from "../modules/imported-names.js";
@@ -31,7 +30,7 @@ import {
 } from "../modules/module-refs.js";
 import { isNative } from "../values/unserializable.js";
 import { isAddedByLoading } from "./loaded-additions.js";
-import { packageChangesOf, recordPackageAccesses } from "./package-changes.js";
+import { accessedPackages, type PackageChange, packageChangesOf, recordPackageAccesses } from "./package-changes.js";
 import { innerClassRef } from "./package-classes.js";
 import { configuredPackages } from "./package-setup.js";
 
@@ -56,12 +55,10 @@ const scannedScripts = new Set<string>();
 const scannedFiles = new Set<string>();
 /** Packages whose use in the user's sources has been analyzed. */
 const analyzed = new Set<string>();
-/**
- * Packages that the program has deliberately changed. `left` holds those that the current capture must still serialize
- * by name.
- */
-const changed = new Set<string>();
-const changedButByName = new Set<string>();
+/** The calls and assignments with which the program has deliberately changed each package. */
+const rootToAccesses = new Map<string, PackageChange["accesses"]>();
+/** The options of the running capture. */
+let current: CaptureOptions | undefined;
 let scriptCountAtLastScan = -1;
 /** Whether the program may load more of its own ES modules. Looking for them adds about 20 ms to each capture. */
 let importsDynamically = false;
@@ -82,13 +79,18 @@ export function isSerializedByName(fn: Function, url: string, inspector: Inspect
 function isPackageByValue(root: string, inspector: Inspector): boolean {
   if (!analyzed.has(root)) {
     analyzed.add(root);
-    const { roots, isDeliberate } = packageChangesOf(root, inspector);
+    const { roots, isDeliberate, accesses } = packageChangesOf(root, inspector);
+    if (isDeliberate) rootToAccesses.set(root, accesses);
     for (const one of roots) {
       if (!states.has(one)) states.set(one, "tried");
-      if (isDeliberate) changed.add(one);
     }
   }
   return isByValue(root);
+}
+
+/** Packages that `vc.setup` uses are never copied. */
+function isAlwaysNamed(root: string): boolean {
+  return current?.isSetup === true || current?.setups?.packages.has(root) === true;
 }
 
 function isByValue(what: PackageOrClass): boolean {
@@ -96,7 +98,7 @@ function isByValue(what: PackageOrClass): boolean {
   if (typeof what === "string" && /\.zip[\\/]/.test(what) && nearestPackage(`${what}x`)?.["type"] === "module")
     return true;
   const state = states.get(what);
-  if (state === "never" && typeof what === "string" && changed.has(what)) changedButByName.add(what);
+  if (typeof what === "string" && isAlwaysNamed(what)) return false;
   if (state !== "tried" && state !== "works") return false;
   used.add(what);
   return true;
@@ -114,7 +116,7 @@ export function nameOfModule(specifier: string, fromUrl: string, inspector: Insp
 /** Restarts the capture with this file's package serialized by value. Does nothing if that has already been tried. */
 export function requestPackageByValue(url: string): void {
   const root = packageRoot(scriptPath(url));
-  if (states.get(root) === undefined) throw new RetryByValue(root);
+  if (states.get(root) === undefined && !isAlwaysNamed(root)) throw new RetryByValue(root);
 }
 
 /**
@@ -180,30 +182,82 @@ export function exportOf(fn: Function, url: string): ModuleRef | undefined {
 }
 
 /** Runs a capture, and retries it whenever a package turns out to need a different strategy. */
-export function withPackages<T>(capture: () => T): T {
+export function withPackages<T>(capture: () => T, options: CaptureOptions): T {
+  const outer = current;
+  current = options;
+  try {
+    return withRestarts(capture);
+  } finally {
+    current = outer;
+  }
+}
+
+function withRestarts<T>(capture: () => T): T {
   for (;;) {
     used.clear();
-    changedButByName.clear();
     try {
       const captured = capture();
       settle("works");
       return captured;
     } catch (error) {
       if (error instanceof RetryByValue) states.set(error.what, "tried");
-      else if (VolleyError.is(error)) return retryByName(capture, error);
+      else if (VolleyError.is(error) && !(error instanceof ConfigurationError)) return retryByName(capture, error);
       else throw error;
     }
   }
 }
 
-/** Warns about functions that will use a freshly loaded package on executors, although the program has changed it. */
-export function stateWarnings(options: CaptureOptions): CaptureWarning[] {
-  return [...changedButByName].map((root) => {
-    const { operator, ...place } = options.describe(0);
-    const variable = basename(root);
-    const message = `the program modifies the state of \`${variable}\`, which cannot be serialized: on executors, the function passed to ${operator} sees a freshly loaded copy. Configure it inside the function, or at the top level of a module that the function imports`;
-    return { variable, place, message };
-  });
+/**
+ * Throws if executors would load a fresh copy of a configured package, by name or as a dependency. `sources` are the
+ * functions that are sent, which may repeat the configuration.
+ */
+export function checkNamedPackages(named: ReadonlySet<string>, sources: readonly string[]): void {
+  const { setups, isSetup, unconfiguredPackages = [], describe } = current!;
+  if (isSetup === true) {
+    setups?.sources.push(...sources);
+    for (const root of named) setups?.packages.add(root);
+    return;
+  }
+  const roots = new Set([...named, ...(setups?.packages ?? [])]);
+  if (roots.size === 0) return;
+  const sent = [...sources, ...(setups?.sources ?? [])];
+  const accessed = new Set(accessedPackages());
+  for (const user of roots) {
+    for (const root of directoriesOfDependencies(user)) {
+      const name = nameOfPackage(root);
+      if (!accessed.has(root) || unconfiguredPackages.includes(name)) continue;
+      if (!analyzed.has(root)) withInspector((inspector) => isPackageByValue(root, inspector));
+      const access = rootToAccesses.get(root)?.find(({ member, file }) => !sent.some((text) => text.includes(member) || importsFile(text, file)));
+      if (access === undefined) continue;
+      const lines = readSource(access.file).split("\n");
+      const line = lines.findIndex((text) => text.includes(access.member) && !text.startsWith("import "));
+      const statement = (lines[line] ?? access.member).trim().slice(0, QUOTE_CHARS_MAX);
+      const loader = user === root ? "" : ` through ${nameOfPackage(user)}`;
+      throw new ConfigurationError(
+        "CLOSURE_CAPTURE",
+        `\`${statement}\` at ${access.file}:${line + 1} configures ${name} only on the driver, but the function passed to ${describe(0).operator} would use a fresh copy of it${loader}. Write \`await vc.setup(() => { ${statement} })\` instead. If the statement does not matter to executors, add "${name}" to the option unconfiguredPackages`,
+      );
+    }
+  }
+}
+
+const QUOTE_CHARS_MAX = 200;
+
+/** No other way of capturing avoids this error. */
+class ConfigurationError extends VolleyError {}
+
+/** Whether a function loads the file, as in `() => import("./clients.js")`. */
+function importsFile(source: string, file: string): boolean {
+  return /import|require/.test(source) && source.includes(`/${basename(file, extname(file))}`);
+}
+
+function nameOfPackage(root: string): string {
+  return String(nearestPackage(`${root}x`)?.["name"] ?? basename(root));
+}
+
+/** Whether a package's class is copied. It must then be copied everywhere in the closure. */
+export function isCopiedClass(value: unknown): boolean {
+  return typeof value === "function" && isByValue(value);
 }
 
 /** A package's state may be unserializable. In that case, falls back to serializing the package by name. */
@@ -211,7 +265,7 @@ function retryByName<T>(capture: () => T, originalError: VolleyError): T {
   const tried = settle("never");
   if (tried.length === 0) throw originalError;
   try {
-    return withPackages(capture);
+    return withRestarts(capture);
   } catch (error) {
     for (const what of tried) states.set(what, "tried"); // the packages did not cause the failure
     throw error;
@@ -271,8 +325,8 @@ function scanSource(source: string, path: string): void {
 function directoriesOfDependencies(root: string): ReadonlySet<string> {
   const found = new Set([root]);
   for (const directory of found) {
-    const { dependencies, peerDependencies } = nearestPackage(`${directory}x`) ?? {};
-    for (const name of Object.keys({ ...(dependencies as object), ...(peerDependencies as object) })) {
+    const { dependencies, peerDependencies, peerDependenciesMeta } = nearestPackage(`${directory}x`) ?? {};
+    for (const name of Object.keys({ ...(dependencies as object), ...(peerDependencies as object), ...(peerDependenciesMeta as object) })) {
       const below = packageDirectory(name, `${directory}x`);
       if (below !== undefined) found.add(below);
     }
