@@ -10,7 +10,7 @@ import { baseOf, derive } from "@volley/engine/rdd/rdd-base.js";
  */
 export function mapValuesAsync<K, V, U, E = never>(
   pairs: RDD<readonly [K, V]>,
-  f: (value: V) => U | PromiseLike<U>,
+  f: (value: V, attempt: { readonly signal: AbortSignal }) => U | PromiseLike<U>,
   options: AsyncOptions<V, E> = {},
 ): RDD<[K, U | E]> {
   const site = new CallSite("mapAsync");

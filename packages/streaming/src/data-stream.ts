@@ -140,7 +140,7 @@ export class DataStream<T> {
 
   /** Like `map`, for an asynchronous function, with the options of `RDD.mapAsync`. A rate limit holds across batches. */
   mapAsync<U, E = never>(
-    f: (row: T) => U | PromiseLike<U>,
+    f: (row: T, attempt: { readonly signal: AbortSignal }) => U | PromiseLike<U>,
     options: AsyncOptions<T, E> = {},
   ): DataStream<U | NoInfer<E>> {
     requireAnyFunction(f, "mapAsync");

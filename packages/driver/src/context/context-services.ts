@@ -41,6 +41,7 @@ import { Stores } from "@volley/storage/stores.js";
 import type * as Arrow from "apache-arrow";
 import { type CapturedEnvelope, captureEnvelope } from "../capture/capture.js";
 import type { CaptureWarning } from "../capture/capture-warnings.js";
+import { fingerprintOf } from "../capture/fingerprint.js";
 import { AddedCode } from "../job/added-code.js";
 import { Checkpoints } from "../job/checkpoints.js";
 import { ClassTable } from "../job/class-table.js";
@@ -476,8 +477,9 @@ export class ContextServices implements RddServices {
     }
   }
 
-  async openMemo(path: string | URL, source: string, site: CallSite): Promise<Memo> {
+  async openMemo(path: string | URL, f: unknown, site: CallSite): Promise<Memo> {
     this.assertRunning();
+    const source = fingerprintOf(f);
     const directory = this.fileSystem.directory(path);
     // Executors get no access to the lock, or to other files that the user keeps in the directory.
     const { handle } = this.fileSystem.directory(`${directory.path}/${RESULTS_DIRECTORY}`);

@@ -20,6 +20,7 @@ import type { JobRequest } from "@volley/engine/rdd/rdd-context.js";
 import { cancelledError } from "../errors/job-errors.js";
 import { groupThenReduceAdvice } from "../observe/advice/code-advice.js";
 import type { Driver } from "../runtime/driver.js";
+import { CallTally } from "../runtime/services/call-tally.js";
 import type { ClassTable } from "./class-table.js";
 import { type CaptureValues, JobCapture } from "./job-capture.js";
 import { JobDescriptions } from "./job-descriptions.js";
@@ -74,6 +75,7 @@ export class JobRunner {
   );
   /** The labels of each action in progress, mapped to a cancellation reason once it has been cancelled. */
   readonly #inProgress = new Map<JobLabels, string | undefined>();
+  readonly #captureToTally = new WeakMap<JobCapture, CallTally>();
   #stageIds = 0;
   #stageKeys = 0;
   /** Whether an action, or an introspection call that reads data, has been requested. */
@@ -237,6 +239,7 @@ export class JobRunner {
     if (request.sink.operator.kind === "take" && request.site.operator !== "isEmpty")
       this.repeatedCalls.onTake(request.node, request.site, (id) => this.#dependencies.driver.isShuffleComplete(id));
     const forgetCalls = this.repeatedCalls.onJob(request.node, partitions, request.site);
+    const callTally = this.#tallyOf(capture);
     try {
       this.#descriptions.postStages(job);
       await this.#dependencies.driver.runJob(job, {
@@ -247,6 +250,7 @@ export class JobRunner {
         onAccumulators: this.#dependencies.onAccumulators,
         onWarning: this.#dependencies.onWarning,
         isFinal: request.isFinal,
+        callTally,
       });
       if (request.action !== undefined) this.#rowsRead.check(request.action, job.stages.at(-1) as PlannedStage);
     } catch (error) {
@@ -254,7 +258,15 @@ export class JobRunner {
       throw error;
     } finally {
       done();
+      callTally.logFailures();
     }
+  }
+
+  #tallyOf(capture: JobCapture): CallTally {
+    const { events } = this.#dependencies.driver;
+    const tally = this.#captureToTally.get(capture) ?? new CallTally((message) => events.append({ kind: "log", level: "warn", message }));
+    this.#captureToTally.set(capture, tally);
+    return tally;
   }
 
   async #prepare(node: RddNode, capture: JobCapture, request: JobRequest, labels: JobLabels): Promise<void> {

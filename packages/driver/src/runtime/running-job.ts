@@ -3,8 +3,11 @@ import { assert } from "@volley/engine/lib/assert.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import type { PlannedJob, PlannedStage } from "@volley/engine/plan/planned-job.js";
 import type { JobShape, StageShape } from "../core/events.js";
+import type { CallTally } from "./services/call-tally.js";
 
 export interface RunJobOptions {
+  /** Shared by the jobs of one action. */
+  readonly callTally?: CallTally | undefined;
   readonly signal?: AbortSignal | undefined;
   /** The job's name in events. The default is the plan's description. */
   readonly name?: string | undefined;

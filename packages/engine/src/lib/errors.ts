@@ -25,6 +25,8 @@ export const ERRORS = {
     retry: true,
     doc: "A call of an asynchronous function took longer than `timeoutMs`.",
   },
+  CALL_BUDGET_EXCEEDED: { blame: "user", retry: false, doc: "An action needed more attempts than `maxCalls` allows." },
+  TOO_MANY_FAILED_CALLS: { blame: "environment", retry: false, doc: "`maxConsecutiveFailures` consecutive rows of one task ended in `onError`." },
   MEMO_IN_USE: {
     blame: "user",
     retry: false,

@@ -16,6 +16,8 @@ export interface RetryHost {
   sleep(milliseconds: number): Promise<void>;
   /** Returns a number from 0 to 1. */
   random(): number;
+  /** Returns the delay that an error asks for. The default is its `retryAfterMs`. */
+  retryAfterMs?(error: unknown): number | undefined;
 }
 
 /** Node runs a timer at once if its delay is longer than this. */
@@ -37,7 +39,7 @@ export async function withRetries<T>(attempt: () => Promise<T>, policy: RetryPol
       ceilingMs = Math.min(maxDelayMs, 2 * ceilingMs);
       const floorMs = Math.max(minDelayMs, ceilingMs / 2);
       const backoffMs = floorMs + host.random() * (ceilingMs - floorMs);
-      const askedMs = (error as { retryAfterMs?: unknown } | null | undefined)?.retryAfterMs;
+      const askedMs = host.retryAfterMs?.(error) ?? (error as { retryAfterMs?: unknown } | null | undefined)?.retryAfterMs;
       await host.sleep(
         Math.min(DELAY_MS_MAX, typeof askedMs === "number" && askedMs > backoffMs ? askedMs : backoffMs),
       );

@@ -1,9 +1,10 @@
 /** The options of the methods that call an asynchronous function for each row, and the lineage that they result in. */
 
+import { parseFunctionSource } from "../analysis/parse-function.js";
+import { isFunctionNode } from "../analysis/syntax.js";
 import type { CallSite } from "../lib/call-site.js";
 import { checkedAt } from "../lib/call-site-errors.js";
 import { checkOptions, type OptionRule, SIGNAL_RULE } from "../lib/check-options.js";
-import { hashString } from "../lib/hash.js";
 import { isHttpUrl } from "../lib/locations.js";
 import { DELAY_MS_MAX, type RetryPolicy } from "../lib/retry.js";
 import type { RddNode } from "../lineage/node.js";
@@ -24,6 +25,8 @@ import type { RddBase } from "./rdd-base.js";
 const CONCURRENCY_DEFAULT = 8;
 /** More pending calls would only hold more rows in memory, with no benefit. */
 const CONCURRENCY_MAX = 10_000;
+/** So many failures in a row point to a wrong key or an outage, not to bad rows. */
+const CONSECUTIVE_FAILURES_DEFAULT = 100;
 const RETRY_DEFAULTS = { attempts: 5, minDelayMs: 200, maxDelayMs: 30_000 };
 
 /** How a failed call is repeated. The delay doubles after each attempt, with jitter. */
@@ -45,13 +48,17 @@ export interface AsyncOptions<T = unknown, E = never> {
   readonly concurrency?: number | undefined;
   /** Repeats a failed call instead of its task. If the last attempt fails and there is no `onError`, the job fails. */
   readonly retry?: RetryOptions | undefined;
-  /** An attempt that takes longer fails with CALL_TIMED_OUT, and its result is ignored. There is no default. */
+  /** An attempt that takes longer fails with CALL_TIMED_OUT, and its signal is aborted. There is no default. */
   readonly timeoutMs?: number | undefined;
   /**
    * Allows `calls` attempts per `perMs` milliseconds across all executors, evenly spread. Operators that are given the
    * same object share the limit.
    */
   readonly rateLimit?: { readonly calls: number; readonly perMs: number } | undefined;
+  /** Fails the job when this many consecutive rows of one task end in `onError`. Defaults to 100; `Infinity` turns it off. */
+  readonly maxConsecutiveFailures?: number | undefined;
+  /** The most attempts that one action may make across all executors. The next one fails with CALL_BUDGET_EXCEEDED. */
+  readonly maxCalls?: number | undefined;
   /** Provides the result for a row whose last attempt has failed. */
   // biome-ignore lint/suspicious/noExplicitAny: as in Promise.catch, the caller knows what its function throws
   readonly onError?: ((error: any, row: T) => E | PromiseLike<E>) | undefined;
@@ -64,6 +71,7 @@ export interface AsyncOptions<T = unknown, E = never> {
 
 const FUNCTION: OptionRule = [(value) => typeof value === "function", "a function"];
 const COUNT: OptionRule = [(value) => Number.isSafeInteger(value) && (value as number) > 0, "a positive integer"];
+const COUNT_OR_INFINITY: OptionRule = [(value) => value === Infinity || COUNT[0](value), "a positive integer or Infinity"];
 const DELAY: OptionRule = [
   (value) => typeof value === "number" && value >= 0 && value <= DELAY_MS_MAX,
   `a number from 0 to ${DELAY_MS_MAX}`,
@@ -77,7 +85,7 @@ const DIRECTORY: OptionRule = [
 /** Throws INVALID_ARGUMENT unless `options` are valid options of `mapAsync`. */
 export function requireAsyncOptions(options: AsyncOptions<never, unknown>, method: string, isAction: boolean): void {
   const nested = { retry: undefined, rateLimit: undefined, memoize: undefined };
-  const rules = { concurrency: undefined, timeoutMs: DURATION, onError: FUNCTION, ...nested };
+  const rules = { concurrency: undefined, timeoutMs: DURATION, onError: FUNCTION, maxConsecutiveFailures: COUNT_OR_INFINITY, maxCalls: COUNT_OR_INFINITY, ...nested };
   checkOptions(options, method, isAction ? { ...rules, signal: SIGNAL_RULE } : rules);
   const { concurrency = CONCURRENCY_DEFAULT, retry, rateLimit, memoize } = options;
   requireInteger(concurrency, method, "concurrency", 1, CONCURRENCY_MAX);
@@ -116,10 +124,19 @@ function retryPolicyOf({
 
 const optionToLimitId = new WeakMap<object, number>();
 let limitIds = 0;
+let operatorIds = 0;
 
 function rateLimitOf(option: Omit<RateLimit, "limitId">): RateLimit {
   if (!optionToLimitId.has(option)) optionToLimitId.set(option, limitIds++);
   return { limitId: optionToLimitId.get(option)!, calls: option.calls, perMs: option.perMs };
+}
+
+/** Whether a function declares a second parameter. One with a default, such as `model = "small"`, keeps that value. */
+function takesSignal(f: Function, source: string): boolean {
+  const node = parseFunctionSource(source)?.node;
+  if (node === undefined || !isFunctionNode(node)) return f.length > 1;
+  const second = node.params[1];
+  return second !== undefined && (second.type !== "AssignmentPattern" || ((second["right"] as typeof second).type === "ObjectExpression" && source.includes("signal")));
 }
 
 /** Validates the arguments of an asynchronous method, and creates the node that makes its calls. */
@@ -127,25 +144,29 @@ export function callNode(
   { services, node }: RddBase,
   site: CallSite,
   { kind, chunkSize }: { readonly kind: CallKind; readonly chunkSize?: number },
-  f: (row: never) => unknown,
+  f: (row: never, attempt: never) => unknown,
   options: AsyncOptions<never, unknown>,
 ): RddNode {
   checkedAt(site, () => requireAsyncOptions(options, site.operator, kind === "foreach"));
   requireAnyFunction(f, site.operator);
-  rejectIndexParameter(f, site.operator);
+  const source = Function.prototype.toString.call(f);
+  if (!source.includes("signal")) rejectIndexParameter(f, site.operator);
+  const { maxConsecutiveFailures = CONSECUTIVE_FAILURES_DEFAULT, maxCalls = Infinity } = options;
   const { concurrency = CONCURRENCY_DEFAULT, retry, timeoutMs, rateLimit, onError, memoize } = options;
   const settings: CallSettings = {
-    ...{ kind, concurrency, chunkSize, timeoutMs },
+    ...{ kind, concurrency, chunkSize, timeoutMs, maxConsecutiveFailures },
+    site: String(site),
+    takesSignal: takesSignal(f, source),
+    budget: maxCalls === Infinity ? undefined : { operatorId: operatorIds++, maxCalls },
     retry: retry && retryPolicyOf(retry),
     rateLimit: rateLimit && rateLimitOf(rateLimit),
     onError: onError as CallSettings["onError"],
   };
   const make = services.nodeFactoryAt(site);
-  if (memoize === undefined) return mapAsync(make, node, { f, settings });
-  const source = (hashString(Function.prototype.toString.call(f)) >>> 0).toString(16).padStart(8, "0");
+  if (memoize === undefined) return mapAsync(make, node, { f: f as never, settings });
   return memoized(make, node, memoize.key, {
-    f,
+    f: f as never,
     settings,
-    open: services.openMemo.bind(services, memoize.path, source, site),
+    open: services.openMemo.bind(services, memoize.path, f, site),
   });
 }

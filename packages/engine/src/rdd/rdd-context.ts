@@ -190,8 +190,8 @@ export interface RddServices {
   readonly fileSystem: FileSystem;
   /** Returns `volley/formats`, which is loaded on first use. */
   formats(): Formats;
-  /** Takes over a directory of memoized results for the operator at `site`. `source` identifies its function. */
-  openMemo(path: string | URL, source: string, site: CallSite): Promise<Memo>;
+  /** Takes over a directory of memoized results for the operator at `site`. `f` is its function. */
+  openMemo(path: string | URL, f: unknown, site: CallSite): Promise<Memo>;
   postEvent(event: LibraryEvent): void;
   runComputation<T>(info: ComputationInfo, body: (isRecorded: boolean) => Promise<T>): Promise<T>;
   /** Directory for reliable checkpoints; undefined when unset. */

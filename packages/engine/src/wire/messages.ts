@@ -413,6 +413,8 @@ export const CallsRequestSchema = z.strictObject({
       /** Set if the task cannot use its full share: the time over which it expects to make `count` calls. */
       spreadMs: milliseconds.optional(),
     }),
+    z.strictObject({ op: z.literal("spend"), operatorId: count, maxCalls: z.number().positive() }),
+    z.strictObject({ op: z.literal("failures"), site: z.string().max(200), rows: count, error: z.string().max(1_000) }),
     /** `rows` is the size of the task's input, if known. */
     z.strictObject({
       op: z.literal("progress"),

@@ -4,6 +4,7 @@ import { setMaxListeners } from "node:events";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { DELAY_MS_MAX } from "@volley/engine/lib/retry.js";
 import type { CallSession, CountInput } from "@volley/engine/runtime/calls/call-host.js";
+import { retryAfterMsOf } from "@volley/engine/runtime/calls/http-errors.js";
 import type { TaskIo } from "@volley/engine/runtime/task-io.js";
 import type { AskDriver } from "./ask-driver.js";
 import { waitForPermit } from "./permits.js";
@@ -51,6 +52,12 @@ export class TaskCalls {
       close,
       random,
       deadline,
+      signal,
+      retryAfterMs: (error) => retryAfterMsOf(error, Date.now()),
+      spend: (operatorId, maxCalls) => this.#ask({ op: "spend", operatorId, maxCalls }).isGranted === true,
+      reportFailures: (site, rows, error) => {
+        if (!signal.aborted) this.#ask({ op: "failures", site: site.slice(0, 200), rows, error: error.slice(0, 1_000) });
+      },
       sleep: (milliseconds) => waits.sleep(milliseconds),
       withPermit: async (limit, call) => {
         let result: ReturnType<typeof call>;

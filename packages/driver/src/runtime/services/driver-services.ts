@@ -116,6 +116,15 @@ export class DriverServicesImpl implements DriverServices {
     const nowMs = performance.now();
     if (request.op === "clock") return { nowMs };
     if (request.op === "permits") return { nowMs, timesMs: this.#rateLimits.grant(request, task, nowMs) };
+    if (request.op === "spend" || request.op === "failures") {
+      const { jobId, stageId, partition } = description;
+      const { jobs } = this.#dependencies;
+      // A stage that jobs share may have been submitted by one that has ended.
+      const tally = (jobs.get(jobId) ?? jobs.all().find((job) => job.stage(stageId)))?.options.callTally;
+      if (request.op === "spend") return { isGranted: tally?.spend(request.operatorId, request.maxCalls) === true };
+      tally?.failed(request.site, `${stageId} ${partition}`, request.rows, request.error);
+      return {};
+    }
     if (request.op === "progress") {
       const { op: _, ...counts } = request;
       events.append({ kind: "taskProgress", taskId, stageId: description.stageId, ...counts });

@@ -58,7 +58,7 @@ export class Memos {
         );
       else if ((await listFiles(directory)).some((file) => file.source !== source))
         this.#warn(
-          `the source of the function passed to ${site} has changed since results were stored in ${path}. They are still used. If the function now returns other results, choose a new path for memoize`,
+          `the function passed to ${site}, or a function or value that it uses, has changed since results were stored in ${path}. They are still used. If the function now returns other results, choose a new path for memoize`,
         );
     }
     return memoId;

@@ -52,6 +52,12 @@ export interface CallSession extends RetryHost {
   withPermit<T>(limit: RateLimit, call: () => Promise<T>): Promise<T>;
   /** Calls `expire` after a delay, and returns a function that cancels it. */
   deadline(milliseconds: number, expire: () => void): () => void;
+  /** Aborted when the task is cancelled. */
+  readonly signal: AbortSignal;
+  /** Counts an attempt against the action's budget. Returns false if that is used up. */
+  spend(operatorId: number, maxCalls: number): boolean;
+  /** Tells the driver how many rows have ended in `onError` so far, and the first error. */
+  reportFailures(site: string, rows: number, error: string): void;
   /** Waits until no other task uses the range. */
   openMemo(memo: Memo, range: HashRange): Promise<MemoStore>;
   /** Adds rows to the task's progress. */

@@ -15,7 +15,7 @@ import { RowFailure } from "../row-failure.js";
 import type { TaskIo } from "../task-io.js";
 import type { HashRange, Memo, MemoStore } from "./call-host.js";
 import { chunksOf } from "./call-rows.js";
-import { Caller, type CallSettings, outputOf } from "./caller.js";
+import { Caller, type CallSettings, type Outcome, outputOf } from "./caller.js";
 
 const HASHES = 2 ** 31;
 /** The memory for a window's rows, and again for its results. */
@@ -33,6 +33,8 @@ interface Entry {
   readonly hash: number;
   key: unknown;
   readonly row: unknown;
+  /** Counts distinct keys, so that one bad key with many rows is not a series of failures. */
+  readonly position: number;
   /** Another key with the same hash. */
   readonly next: Entry | undefined;
   state: "missing" | "stored" | "called" | "failed";
@@ -69,12 +71,13 @@ export async function* callMemoized(
   let store: MemoStore | undefined;
   try {
     store = await caller.session.openMemo(memo, hashRangeOf(io.partition, numPartitions));
+    let keys = 0;
     let last: Entry | undefined;
     for (const window of windowsOf(rows, settings, store)) {
       io.checkCancelled();
       // The rows of a frequent key span several windows.
       const hashToEntry = new Map<number, Entry>(last === undefined ? [] : [[last.hash, last]]);
-      const entries = window.map((row) => entryFor(row, hashToEntry));
+      const entries = window.map((row) => entryFor(row, hashToEntry, () => keys++));
       const range = { from: entries[0]!.hash, until: entries.at(-1)!.hash + 1 };
       last = hashToEntry.get(range.until - 1);
       store.find(range, hashToEntry, (hash, [key, value, reducedBy]) => {
@@ -115,11 +118,11 @@ function* windowsOf(rows: Iterable<KeyedRow>, settings: CallSettings, store: Mem
   if (window.length > 0) yield window;
 }
 
-function entryFor([hash, [, key, row]]: KeyedRow, hashToEntry: Map<number, Entry>): Entry {
+function entryFor([hash, [, key, row]]: KeyedRow, hashToEntry: Map<number, Entry>, nextPosition: () => number): Entry {
   const next = hashToEntry.get(hash);
   let entry = findEntry(next, key);
   if (entry === undefined) {
-    entry = { hash, key, row, next, state: "missing", value: undefined };
+    entry = { hash, key, row, position: nextPosition(), next, state: "missing", value: undefined };
     hashToEntry.set(hash, entry);
   }
   return entry;
@@ -140,7 +143,9 @@ async function callMissing(entries: readonly Entry[], caller: Caller, settings: 
     // A key may be a part of its row, which the function may modify.
     for (const entry of chunk)
       if (typeof entry.key === "object") entry.key = decodeValue(encodeValue(entry.key, NO_CLASSES), NO_CLASSES);
-    const outcome = await caller.call(chunk.map(({ row }) => row));
+    await caller.call(chunk, settle);
+  };
+  const settle = (chunk: readonly Entry[], outcome: Outcome): void => {
     for (const [index, entry] of chunk.entries()) {
       entry.state = outcome.values === undefined ? "failed" : "called";
       entry.value = outcome.values === undefined ? outcome.error : outcome.values[index];
@@ -154,7 +159,7 @@ async function callMissing(entries: readonly Entry[], caller: Caller, settings: 
       }
     }
   };
-  for await (const _ of caller.inOrder(chunksOf(missing, settings.chunkSize ?? 1), call, true));
+  for await (const _ of caller.inOrder(chunksOf(missing, settings.chunkSize ?? 1), call));
   // The further rows of a key are counted once its outcome is known.
   const further = entries.filter((entry) => !missing.delete(entry) && entry.state !== "stored");
   caller.count("rowsFailed", further.filter(({ state }) => state === "failed").length);

@@ -16,13 +16,15 @@ export async function* callRows(
   const { kind, chunkSize } = settings;
   const counted = Symbol.asyncIterator in rows ? undefined : new CountedInput(rows, io.memory);
   const caller = new Caller(f, settings, io, (hasTime) => counted?.count(hasTime));
+  let position = 0;
   const outputsOf = async (chunk: readonly unknown[]): Promise<unknown[]> => {
-    const outcome = await caller.call(chunk);
     const outputs: unknown[] = [];
-    for (const [index, row] of chunk.entries()) {
-      const value = outcome.values === undefined ? await caller.recover(outcome.error, row) : outcome.values[index];
-      if (kind !== "filter" || value) outputs.push(outputOf(kind, row, value));
-    }
+    await caller.call(chunk.map((row) => ({ row, position: position++ })), async (part, outcome) => {
+      for (const [index, { row }] of part.entries()) {
+        const value = outcome.values === undefined ? await caller.recover(outcome.error, row) : outcome.values[index];
+        if (kind !== "filter" || value) outputs.push(outputOf(kind, row, value));
+      }
+    });
     return outputs;
   };
   try {

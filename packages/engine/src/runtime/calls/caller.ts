@@ -4,11 +4,14 @@ import { assert } from "../../lib/assert.js";
 import { VolleyError } from "../../lib/errors.js";
 import { type RetryPolicy, withRetries } from "../../lib/retry.js";
 import { showValue } from "../../lib/show-value.js";
+import { describeThrown } from "../../lineage/describe-thrown.js";
 import { isCreationError } from "../resource.js";
 import { RowFailure } from "../row-failure.js";
 import type { TaskIo } from "../task-io.js";
 import { isTaskError } from "../user-failure.js";
 import type { CallSession, CountInput, RateLimit } from "./call-host.js";
+import { FailureSeries } from "./failure-series.js";
+import { statusOf } from "./http-errors.js";
 import { mapInOrder } from "./map-in-order.js";
 
 /** `mapValues` passes the value of a pair to the user's functions, and keeps its key. */
@@ -17,6 +20,12 @@ export type CallKind = "map" | "mapValues" | "flatMap" | "filter" | "foreach";
 export interface CallSettings {
   readonly kind: CallKind;
   readonly concurrency: number;
+  /** The operator and its source line, for messages. */
+  readonly site: string;
+  /** Whether the function's second parameter receives `{ signal }`. */
+  readonly takesSignal: boolean;
+  readonly maxConsecutiveFailures: number;
+  readonly budget?: { readonly operatorId: number; readonly maxCalls: number } | undefined;
   /** Set if the function takes an array of rows. */
   readonly chunkSize?: number | undefined;
   readonly retry?: RetryPolicy | undefined;
@@ -30,14 +39,26 @@ export type Outcome =
   | { readonly values: ArrayLike<unknown> }
   | { readonly values?: undefined; readonly error: unknown };
 
-/** While a call backs off, this many times `concurrency` others can finish. Their results wait in memory. */
+/** A row and its position among the task's rows. */
+export interface PlacedRow {
+  readonly row: unknown;
+  readonly position: number;
+}
+
+/** These statuses concern the client or the moment, not the rows of a request. */
+const GENERAL_STATUSES: ReadonlySet<number | undefined> = new Set([401, 403, 408, 429]);
+
+/** While a call is slow or backs off, this many times `concurrency` others can finish. Their results wait in memory. */
 const OVERTAKING_FACTOR = 32;
 
 export class Caller {
-  readonly #f: (argument: unknown) => unknown;
+  readonly #f: (argument: unknown, attempt?: { signal: AbortSignal }) => unknown;
   readonly #settings: CallSettings;
   readonly #io: TaskIo;
   readonly #session: CallSession | undefined;
+  readonly #series = new FailureSeries();
+  #firstError: string | undefined;
+  #recovered = 0;
 
   constructor(f: (argument: unknown) => unknown, settings: CallSettings, io: TaskIo, countInput?: CountInput) {
     this.#f = f;
@@ -57,34 +78,67 @@ export class Caller {
 
   close(): void {
     this.#session?.close();
+    if (this.#firstError !== undefined && this.#recovered > 1)
+      this.#session?.reportFailures(this.#settings.site, this.#recovered, this.#firstError);
   }
 
   /** Applies `f`, which makes one call, to all items, and yields the results in order. */
-  inOrder<T, U>(items: Iterable<T> | AsyncIterable<T>, f: (item: T) => Promise<U>, mayOvertake = false) {
-    const { concurrency, retry, timeoutMs } = this.#settings;
-    const hasSlowCalls = mayOvertake || retry !== undefined || timeoutMs !== undefined;
-    const window = hasSlowCalls ? concurrency * OVERTAKING_FACTOR : concurrency;
+  inOrder<T, U>(items: Iterable<T> | AsyncIterable<T>, f: (item: T) => Promise<U>) {
+    const { concurrency } = this.#settings;
+    const window = concurrency * OVERTAKING_FACTOR;
     return mapInOrder(items, f, { concurrency, window }, this.#io, () => this.close());
   }
 
-  /** Calls the function for one row or one chunk. Rejects if the failure is not one for `onError`. */
-  async call(rows: readonly unknown[]): Promise<Outcome> {
+  /**
+   * Calls the function for one row or one chunk, and passes the outcome to `settle`: once, or for each part of a chunk
+   * that had to be halved, in order. Rejects if the failure is not one for `onError`.
+   */
+  async call<T extends PlacedRow>(chunk: readonly T[], settle: (part: readonly T[], outcome: Outcome) => unknown): Promise<void> {
     const { retry, onError } = this.#settings;
+    const rows = chunk.map(({ row }) => row);
+    let outcome: Outcome;
     try {
-      const values = await (retry === undefined ? this.#attempt(rows) : this.#attemptWithRetries(rows, retry));
+      outcome = { values: await (retry === undefined ? this.#attempt(rows) : this.#attemptWithRetries(rows, retry)) };
       this.count("rowsDone", rows.length);
-      return { values };
     } catch (error) {
       if (RowFailure.is(error)) throw error;
       if (onError === undefined || endsTask(error)) throw this.#failure(rows[0], error);
-      this.count("rowsFailed", rows.length);
-      return { error };
+      if (this.#isSplit(rows, error, rows.length > 1 && retry?.when !== undefined && !(await retry.when(error)))) {
+        const middle = rows.length >> 1;
+        await this.call(chunk.slice(0, middle), settle);
+        return this.call(chunk.slice(middle), settle);
+      }
+      this.#recordFailure(chunk, error);
+      outcome = { error };
+    }
+    await settle(chunk, outcome);
+  }
+
+  /** Whether a chunk is halved, because the error blames some of its rows. `isFinal` means that `retry.when` rejects it. */
+  #isSplit(rows: readonly unknown[], error: unknown, isFinal: boolean): boolean {
+    if (rows.length === 1 || this.#settings.onError === undefined) return false;
+    const status = statusOf(error) ?? 0;
+    return !GENERAL_STATUSES.has(status) && (isFinal || (status >= 400 && status < 500));
+  }
+
+  #recordFailure(chunk: readonly PlacedRow[], error: unknown): void {
+    const { site, maxConsecutiveFailures } = this.#settings;
+    this.count("rowsFailed", chunk.length);
+    if (this.#firstError === undefined) {
+      this.#firstError = describeThrown(error);
+      this.#session?.reportFailures(site, 1, this.#firstError);
+    }
+    for (const { row, position } of chunk) {
+      if (this.#series.add(position) < maxConsecutiveFailures) continue;
+      const message = `${maxConsecutiveFailures} consecutive rows failed, most recently with ${describeThrown(error)}. If that is expected, raise maxConsecutiveFailures`;
+      throw new RowFailure(row, new VolleyError("TOO_MANY_FAILED_CALLS", message, { cause: error }), true);
     }
   }
 
   /** Returns the result of `onError` for a row whose call has failed. */
   async recover(error: unknown, row: unknown): Promise<unknown> {
     const { onError, kind } = this.#settings;
+    this.#recovered++;
     try {
       return await this.#normalized(await onError!(error, argumentOf(kind, row)));
     } catch (thrown) {
@@ -101,7 +155,9 @@ export class Caller {
     const { when = () => true } = retry;
     const mayRetry = async (error: unknown): Promise<unknown> => {
       try {
-        return !endsTask(error) && (await when(error));
+        if (RowFailure.is(error) || endsTask(error)) return false;
+        // The halves of a rejected chunk are tried instead.
+        return !this.#isSplit(rows, error, false) && (await when(error));
       } catch (thrown) {
         // `onError` would hide this defect, and turn a temporary failure into a lost result.
         throw this.#failure(rows[0], thrown);
@@ -111,25 +167,36 @@ export class Caller {
   }
 
   #attempt(rows: readonly unknown[]): Promise<ArrayLike<unknown>> {
-    const { rateLimit } = this.#settings;
+    const { rateLimit, budget } = this.#settings;
+    if (budget !== undefined && !this.session.spend(budget.operatorId, budget.maxCalls)) {
+      const message = `the action has used all ${budget.maxCalls} attempts that maxCalls allows. Raise it, or run the action again if memoize has stored the results so far`;
+      throw new RowFailure(rows[0], new VolleyError("CALL_BUDGET_EXCEEDED", message), true);
+    }
     const call = () => this.#invokeWithTimeout(rows);
     return rateLimit === undefined ? call() : this.session.withPermit(rateLimit, call);
   }
 
   #invokeWithTimeout(rows: readonly unknown[]): Promise<ArrayLike<unknown>> {
-    const { timeoutMs } = this.#settings;
-    if (timeoutMs === undefined) return this.#invoke(rows);
-    return new Promise((resolve, reject) => {
-      const cancel = this.session.deadline(timeoutMs, () =>
-        reject(new VolleyError("CALL_TIMED_OUT", `the call timed out after ${timeoutMs} ms (timeoutMs)`)),
-      );
-      void this.#invoke(rows).then(resolve, reject).finally(cancel);
-    });
+    const { timeoutMs, takesSignal } = this.#settings;
+    const cancellation = takesSignal ? this.#session?.signal : undefined;
+    if (timeoutMs === undefined) return this.#invoke(rows, cancellation);
+    const controller = takesSignal ? new AbortController() : undefined;
+    const abort = () => controller?.abort(cancellation?.reason);
+    cancellation?.addEventListener("abort", abort);
+    return new Promise<ArrayLike<unknown>>((resolve, reject) => {
+      const cancel = this.session.deadline(timeoutMs, () => {
+        const error = new VolleyError("CALL_TIMED_OUT", `the call timed out after ${timeoutMs} ms (timeoutMs)`);
+        reject(error);
+        controller?.abort(error);
+      });
+      void this.#invoke(rows, controller?.signal).then(resolve, reject).finally(cancel);
+    }).finally(() => cancellation?.removeEventListener("abort", abort));
   }
 
-  async #invoke(rows: readonly unknown[]): Promise<ArrayLike<unknown>> {
+  async #invoke(rows: readonly unknown[], signal: AbortSignal | undefined): Promise<ArrayLike<unknown>> {
     const { kind, chunkSize } = this.#settings;
-    const f = this.#f;
+    const own = this.#f;
+    const f = (argument: unknown) => (signal === undefined ? own(argument) : own(argument, { signal }));
     if (chunkSize === undefined) {
       const value = await f(argumentOf(kind, rows[0]));
       return [kind === "map" ? value : await this.#normalized(value)];

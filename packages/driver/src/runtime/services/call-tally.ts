@@ -1,0 +1,39 @@
+/** Counts the attempts and the failed rows of one action's asynchronous operators. */
+
+/** Executors choose the names of operators, so their number needs a limit. */
+const OPERATORS_MAX = 10_000;
+
+export class CallTally {
+  readonly #warn: (message: string) => void;
+  readonly #idToAttempts = new Map<number, number>();
+  /** By operator and partition, so that a retried task replaces its count. */
+  readonly #siteToFailures = new Map<string, Map<string, number>>();
+
+  constructor(warn: (message: string) => void) {
+    this.#warn = warn;
+  }
+
+  /** Counts an attempt, and returns whether it is within the budget. */
+  spend(operatorId: number, maxCalls: number): boolean {
+    const attempts = (this.#idToAttempts.get(operatorId) ?? 0) + 1;
+    return this.#idToAttempts.size < OPERATORS_MAX && this.#idToAttempts.set(operatorId, attempts) && attempts <= maxCalls;
+  }
+
+  /** `rows` is the task's count so far, and `error` is its first error. */
+  failed(site: string, task: string, rows: number, error: string): void {
+    if (!this.#siteToFailures.has(site) && this.#siteToFailures.size < OPERATORS_MAX) {
+      this.#siteToFailures.set(site, new Map());
+      this.#warn(`a call of ${site} failed, and onError replaces its result: ${error.replace(/\p{Cc}/gu, " ")}`);
+    }
+    this.#siteToFailures.get(site)?.set(task, rows);
+  }
+
+  /** Logs the counts of a job that has ended. */
+  logFailures(): void {
+    for (const [site, tasks] of this.#siteToFailures) {
+      const rows = [...tasks.values()].reduce((a, b) => a + b, 0);
+      this.#warn(`${rows} ${rows === 1 ? "row" : "rows"} of ${site} ended in onError`);
+    }
+    this.#siteToFailures.clear();
+  }
+}

@@ -1,0 +1,19 @@
+/** Only the latest series can still grow, so older ones are forgotten. */
+const ENDS_MAX = 65_536;
+
+/** Measures runs of failed rows at consecutive positions. Calls may end in any order. */
+export class FailureSeries {
+  /** Maps the first position of each series to its last, and the last to its first. */
+  readonly #otherEnd = new Map<number, number>();
+
+  /** Returns the length of the series that the failed row belongs to. */
+  add(position: number): number {
+    const ends = this.#otherEnd;
+    const [first, last] = [ends.get(position - 1) ?? position, ends.get(position + 1) ?? position];
+    ends.delete(position - 1);
+    ends.delete(position + 1);
+    ends.set(first, last).set(last, first);
+    while (ends.size > ENDS_MAX) ends.delete(ends.keys().next().value!);
+    return last - first + 1;
+  }
+}
