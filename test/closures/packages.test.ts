@@ -317,7 +317,9 @@ it.each([
   [
     "sets it up",
     `setWord("hi"); const f = (x) => greet(x);`,
-    expect.stringMatching(/^`setWord\("hi"\);.* at .*main\.mjs:3 configures held only on the driver.*vc\.setup.*unconfiguredPackages/),
+    expect.stringMatching(
+      /^`setWord\("hi"\);.* at .*main\.mjs:3 configures held only on the driver.*vc\.setup.*unconfiguredPackages/,
+    ),
     /^$/,
   ],
   [

@@ -18,7 +18,7 @@ export { HashPartitioner, Partitioner, RangePartitioner } from "@volley/engine/l
 export { StatCounter } from "@volley/engine/lineage/stat-counter.js";
 export { StorageLevel } from "@volley/engine/lineage/storage-level.js";
 export type { PartitionRows } from "@volley/engine/rdd/async.js";
-export type { AsyncOptions, RetryOptions } from "@volley/engine/rdd/async-options.js";
+export type { AsyncOptions, RateLimitOptions, RetryOptions } from "@volley/engine/rdd/async-options.js";
 export type { BoundedDouble } from "@volley/engine/rdd/bounds.js";
 export type { ToArrowOptions } from "@volley/engine/rdd/collecting.js";
 export type { Partitioning } from "@volley/engine/rdd/default-partitioner.js";

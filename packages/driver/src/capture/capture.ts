@@ -125,7 +125,10 @@ class Capture {
       writer.node(this.#describe(node, writer));
       return writer.byteLength - before;
     });
-    checkNamedPackages(this.#run.namedPackages, order.flatMap(({ fn }) => fn?.text ?? []));
+    const packageWarnings = checkNamedPackages(
+      this.#run.namedPackages,
+      order.flatMap(({ fn }) => fn?.text ?? []),
+    );
     return {
       bytes: writer.finish(roots),
       rootCount: roots.length,
@@ -133,6 +136,7 @@ class Capture {
       describeClosures: () => closureContents(roots, graph, nodeBytes),
       warnings: [
         ...captureWarnings(order, this.#run.options),
+        ...packageWarnings,
         ...costWarnings(order, this.#run.options, performance.now() - beganAt()),
       ],
     };

@@ -20,7 +20,9 @@ const SECRET_LENGTH_MIN = 8;
 export function fingerprintOf(root: unknown): string {
   const hash = createHash("sha256");
   // Paths are left out, because they change with the working directory.
-  const variables = Object.values(process.env).map(String).filter((text) => !text.startsWith("/"));
+  const variables = Object.values(process.env)
+    .map(String)
+    .filter((text) => !text.startsWith("/"));
   const secrets = variables.filter(({ length }) => length >= SECRET_LENGTH_MIN).sort((a, b) => b.length - a.length);
   const [values, seen] = [[root], new Set<unknown>([process, process.env, globalThis])];
   withInspector((inspector) => {
@@ -56,7 +58,8 @@ export function fingerprintOf(root: unknown): string {
         if (isOwn(value)) addVariables(value, text);
       } else if (Array.isArray(value) || isPlainObject(object) || isOwn(object.constructor)) {
         values.push(object.constructor);
-        for (const key of Object.keys(object).slice(0, VALUES_MAX)) values.push(Object.getOwnPropertyDescriptor(object, key)?.value);
+        for (const key of Object.keys(object).slice(0, VALUES_MAX))
+          values.push(Object.getOwnPropertyDescriptor(object, key)?.value);
       }
     }
   });

@@ -16,6 +16,8 @@ export interface VolleyOptions {
   readonly executorMemoryMiB?: number | undefined;
   /** Environment variables for executors: an object of names and values, or the names of driver variables to pass on. On a cluster, other variables leave the driver only if a function reads them by name. */
   readonly executorEnv?: Record<string, string> | readonly (string)[] | undefined;
+  /** The names of packages that executors may load fresh, although the program seems to configure them outside `vc.setup`. */
+  readonly unconfiguredPackages?: readonly (string)[] | undefined;
   /** Accept executors whose major version of Node differs from the driver's. Operations such as `**` and `Intl` formatting can then give different results on different hosts, so equal keys may be treated as distinct. Default: `false`. */
   readonly allowMixedNodeVersions?: boolean | undefined;
   /** Adds executors while tasks are waiting, up to `maxExecutors` (default: `executors`), and removes those that have been idle for `idleTimeoutMs` (default: 60000), down to `minExecutors` (default: 0). It has no effect on `local`, `local[n]` and `external`. */

@@ -160,7 +160,8 @@ export class ContextServices implements RddServices {
       onWarning: (message) => this.#warnForTask(message),
     });
     driver.onStopping = () => this.#warnIfNoActionRan();
-    driver.onStopped = () => this.#setups.dispose((error) => this.#warnForTask(`disposing of the result of vc.setup failed: ${error}`));
+    driver.onStopped = () =>
+      this.#setups.dispose((error) => this.#warnForTask(`disposing of the result of vc.setup failed: ${error}`));
     driver.isPersisted = (rddId) => this.#persisted.has(rddId);
     this.#checkpoints = new Checkpoints({
       directory: () =>

@@ -11,7 +11,10 @@ let latest: StageEnvironment | undefined;
  * Returns a snapshot of this process, as tasks should see it. Equal snapshots are shared, because every retained map
  * stage holds one.
  */
-export function currentEnvironment({ cluster, executorEnv, observers, profile }: DriverConfig, setups: readonly number[] = []): StageEnvironment {
+export function currentEnvironment(
+  { cluster, executorEnv, observers, profile }: DriverConfig,
+  setups: readonly number[] = [],
+): StageEnvironment {
   const variables: Record<string, string> = {};
   // Test frameworks replace process.env with a plain object, whose values need not be strings.
   for (const [name, value] of Object.entries(process.env)) if (value !== undefined) variables[name] = String(value);

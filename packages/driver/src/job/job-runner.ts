@@ -264,7 +264,9 @@ export class JobRunner {
 
   #tallyOf(capture: JobCapture): CallTally {
     const { events } = this.#dependencies.driver;
-    const tally = this.#captureToTally.get(capture) ?? new CallTally((message) => events.append({ kind: "log", level: "warn", message }));
+    const tally =
+      this.#captureToTally.get(capture) ??
+      new CallTally((message) => events.append({ kind: "log", level: "warn", message }));
     this.#captureToTally.set(capture, tally);
     return tally;
   }

@@ -26,7 +26,11 @@ export const ERRORS = {
     doc: "A call of an asynchronous function took longer than `timeoutMs`.",
   },
   CALL_BUDGET_EXCEEDED: { blame: "user", retry: false, doc: "An action needed more attempts than `maxCalls` allows." },
-  TOO_MANY_FAILED_CALLS: { blame: "environment", retry: false, doc: "`maxConsecutiveFailures` consecutive rows of one task ended in `onError`." },
+  TOO_MANY_FAILED_CALLS: {
+    blame: "environment",
+    retry: false,
+    doc: "`maxConsecutiveFailures` consecutive rows of one task ended in `onError`.",
+  },
   MEMO_IN_USE: {
     blame: "user",
     retry: false,

@@ -39,7 +39,8 @@ export async function withRetries<T>(attempt: () => Promise<T>, policy: RetryPol
       ceilingMs = Math.min(maxDelayMs, 2 * ceilingMs);
       const floorMs = Math.max(minDelayMs, ceilingMs / 2);
       const backoffMs = floorMs + host.random() * (ceilingMs - floorMs);
-      const askedMs = host.retryAfterMs?.(error) ?? (error as { retryAfterMs?: unknown } | null | undefined)?.retryAfterMs;
+      const askedMs =
+        host.retryAfterMs?.(error) ?? (error as { retryAfterMs?: unknown } | null | undefined)?.retryAfterMs;
       await host.sleep(
         Math.min(DELAY_MS_MAX, typeof askedMs === "number" && askedMs > backoffMs ? askedMs : backoffMs),
       );

@@ -42,6 +42,13 @@ export interface RetryOptions {
   readonly when?: ((error: any) => unknown) | undefined;
 }
 
+/** A limit of `calls` per `perMs` milliseconds. With `weight`, it limits the sum of the rows' weights, such as tokens. */
+export interface RateLimitOptions<T = unknown> {
+  readonly calls: number;
+  readonly perMs: number;
+  readonly weight?: ((row: T) => number) | undefined;
+}
+
 /** Options for the methods that take asynchronous functions. `T` is the row, and `E` is the result of `onError`. */
 export interface AsyncOptions<T = unknown, E = never> {
   /** The maximum number of concurrent calls per task. Defaults to 8. */
@@ -52,9 +59,9 @@ export interface AsyncOptions<T = unknown, E = never> {
   readonly timeoutMs?: number | undefined;
   /**
    * Allows `calls` attempts per `perMs` milliseconds across all executors, evenly spread. Operators that are given the
-   * same object share the limit.
+   * same object share the limit. A list applies several limits, and `weight` counts a row as more than one call.
    */
-  readonly rateLimit?: { readonly calls: number; readonly perMs: number } | undefined;
+  readonly rateLimit?: RateLimitOptions<T> | readonly RateLimitOptions<T>[] | undefined;
   /** Fails the job when this many consecutive rows of one task end in `onError`. Defaults to 100; `Infinity` turns it off. */
   readonly maxConsecutiveFailures?: number | undefined;
   /** The most attempts that one action may make across all executors. The next one fails with CALL_BUDGET_EXCEEDED. */
@@ -71,7 +78,10 @@ export interface AsyncOptions<T = unknown, E = never> {
 
 const FUNCTION: OptionRule = [(value) => typeof value === "function", "a function"];
 const COUNT: OptionRule = [(value) => Number.isSafeInteger(value) && (value as number) > 0, "a positive integer"];
-const COUNT_OR_INFINITY: OptionRule = [(value) => value === Infinity || COUNT[0](value), "a positive integer or Infinity"];
+const COUNT_OR_INFINITY: OptionRule = [
+  (value) => value === Infinity || COUNT[0](value),
+  "a positive integer or Infinity",
+];
 const DELAY: OptionRule = [
   (value) => typeof value === "number" && value >= 0 && value <= DELAY_MS_MAX,
   `a number from 0 to ${DELAY_MS_MAX}`,
@@ -85,7 +95,14 @@ const DIRECTORY: OptionRule = [
 /** Throws INVALID_ARGUMENT unless `options` are valid options of `mapAsync`. */
 export function requireAsyncOptions(options: AsyncOptions<never, unknown>, method: string, isAction: boolean): void {
   const nested = { retry: undefined, rateLimit: undefined, memoize: undefined };
-  const rules = { concurrency: undefined, timeoutMs: DURATION, onError: FUNCTION, maxConsecutiveFailures: COUNT_OR_INFINITY, maxCalls: COUNT_OR_INFINITY, ...nested };
+  const rules = {
+    concurrency: undefined,
+    timeoutMs: DURATION,
+    onError: FUNCTION,
+    maxConsecutiveFailures: COUNT_OR_INFINITY,
+    maxCalls: COUNT_OR_INFINITY,
+    ...nested,
+  };
   checkOptions(options, method, isAction ? { ...rules, signal: SIGNAL_RULE } : rules);
   const { concurrency = CONCURRENCY_DEFAULT, retry, rateLimit, memoize } = options;
   requireInteger(concurrency, method, "concurrency", 1, CONCURRENCY_MAX);
@@ -94,11 +111,11 @@ export function requireAsyncOptions(options: AsyncOptions<never, unknown>, metho
     const { minDelayMs, maxDelayMs } = retryPolicyOf(retry);
     if (minDelayMs > maxDelayMs) throwInvalid(`${method}: retry: minDelayMs must not be greater than maxDelayMs`);
   }
-  if (rateLimit !== undefined)
+  for (const limit of rateLimit === undefined ? [] : [rateLimit].flat())
     checkOptions(
-      rateLimit,
+      limit,
       `${method}: rateLimit`,
-      { calls: COUNT, perMs: DURATION },
+      { calls: COUNT, perMs: DURATION, weight: FUNCTION },
       { required: ["calls", "perMs"] },
     );
   if (memoize !== undefined) {
@@ -128,7 +145,7 @@ let operatorIds = 0;
 
 function rateLimitOf(option: Omit<RateLimit, "limitId">): RateLimit {
   if (!optionToLimitId.has(option)) optionToLimitId.set(option, limitIds++);
-  return { limitId: optionToLimitId.get(option)!, calls: option.calls, perMs: option.perMs };
+  return { limitId: optionToLimitId.get(option)!, calls: option.calls, perMs: option.perMs, weight: option.weight };
 }
 
 /** Whether a function declares a second parameter. One with a default, such as `model = "small"`, keeps that value. */
@@ -136,7 +153,11 @@ function takesSignal(f: Function, source: string): boolean {
   const node = parseFunctionSource(source)?.node;
   if (node === undefined || !isFunctionNode(node)) return f.length > 1;
   const second = node.params[1];
-  return second !== undefined && (second.type !== "AssignmentPattern" || ((second["right"] as typeof second).type === "ObjectExpression" && source.includes("signal")));
+  return (
+    second !== undefined &&
+    (second.type !== "AssignmentPattern" ||
+      ((second["right"] as typeof second).type === "ObjectExpression" && source.includes("signal")))
+  );
 }
 
 /** Validates the arguments of an asynchronous method, and creates the node that makes its calls. */
@@ -153,13 +174,14 @@ export function callNode(
   if (!source.includes("signal")) rejectIndexParameter(f, site.operator);
   const { maxConsecutiveFailures = CONSECUTIVE_FAILURES_DEFAULT, maxCalls = Infinity } = options;
   const { concurrency = CONCURRENCY_DEFAULT, retry, timeoutMs, rateLimit, onError, memoize } = options;
+  const limits = [...new Set([rateLimit ?? []].flat())].map(rateLimitOf);
   const settings: CallSettings = {
     ...{ kind, concurrency, chunkSize, timeoutMs, maxConsecutiveFailures },
     site: String(site),
     takesSignal: takesSignal(f, source),
     budget: maxCalls === Infinity ? undefined : { operatorId: operatorIds++, maxCalls },
     retry: retry && retryPolicyOf(retry),
-    rateLimit: rateLimit && rateLimitOf(rateLimit),
+    rateLimit: limits.length === 0 ? undefined : limits,
     onError: onError as CallSettings["onError"],
   };
   const make = services.nodeFactoryAt(site);

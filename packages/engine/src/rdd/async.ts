@@ -55,7 +55,10 @@ export abstract class Async<T> extends RddBase {
    * @example urls.flatMapAsync(async (url) => (await (await fetch(url)).text()).split("\n"))
    */
   flatMapAsync<U extends Row, E extends Row = never>(
-    f: (row: T, attempt: { readonly signal: AbortSignal }) => Iterable<U> | AsyncIterable<U> | PromiseLike<Iterable<U> | AsyncIterable<U>>,
+    f: (
+      row: T,
+      attempt: { readonly signal: AbortSignal },
+    ) => Iterable<U> | AsyncIterable<U> | PromiseLike<Iterable<U> | AsyncIterable<U>>,
     options: AsyncOptions<T, Iterable<E>> = {},
   ): RDD<U | NoInfer<E>> {
     const site = new CallSite("flatMapAsync");
@@ -67,7 +70,10 @@ export abstract class Async<T> extends RddBase {
    *
    * @example urls.filterAsync(async (url) => (await fetch(url)).ok, { concurrency: 4 })
    */
-  filterAsync(f: (row: T, attempt: { readonly signal: AbortSignal }) => unknown, options: AsyncOptions<T, unknown> = {}): RDD<T> {
+  filterAsync(
+    f: (row: T, attempt: { readonly signal: AbortSignal }) => unknown,
+    options: AsyncOptions<T, unknown> = {},
+  ): RDD<T> {
     const site = new CallSite("filterAsync");
     return derive(this, site, () => callNode(this, site, { kind: "filter" }, f, options));
   }
@@ -82,7 +88,10 @@ export abstract class Async<T> extends RddBase {
    * @example await rows.foreachAsync((row) => store.put(row.id, row), { concurrency: 16 })
    * @see Spark's RDD.foreach
    */
-  async foreachAsync(f: (row: T, attempt: { readonly signal: AbortSignal }) => unknown, options: AsyncOptions<T, unknown> & ActionOptions = {}): Promise<void> {
+  async foreachAsync(
+    f: (row: T, attempt: { readonly signal: AbortSignal }) => unknown,
+    options: AsyncOptions<T, unknown> & ActionOptions = {},
+  ): Promise<void> {
     const site = new CallSite("foreachAsync");
     const node = callNode(this, site, { kind: "foreach" }, f, options);
     await this.services.runJob({ node, sink: count(), site, options: { signal: options.signal }, isFinal: true });

@@ -413,6 +413,22 @@ export const CallsRequestSchema = z.strictObject({
       /** Set if the task cannot use its full share: the time over which it expects to make `count` calls. */
       spreadMs: milliseconds.optional(),
     }),
+    /** Asks for the moment of one call that uses several limits, or has a weight. */
+    z.strictObject({
+      op: z.literal("book"),
+      uses: z
+        .array(
+          z.strictObject({
+            limitId: count,
+            calls: count.min(1),
+            perMs: z.number().positive(),
+            weight: z.number().min(0),
+          }),
+        )
+        .max(64),
+    }),
+    /** With a delay of 0, only asks when the current pause ends. */
+    z.strictObject({ op: z.literal("pause"), limitIds: z.array(count).max(64), delayMs: milliseconds }),
     z.strictObject({ op: z.literal("spend"), operatorId: count, maxCalls: z.number().positive() }),
     z.strictObject({ op: z.literal("failures"), site: z.string().max(200), rows: count, error: z.string().max(1_000) }),
     /** `rows` is the size of the task's input, if known. */

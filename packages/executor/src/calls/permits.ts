@@ -5,7 +5,7 @@
  */
 
 import { DELAY_MS_MAX } from "@volley/engine/lib/retry.js";
-import type { RateLimit } from "@volley/engine/runtime/calls/call-host.js";
+import type { LimitUse, RateLimit } from "@volley/engine/runtime/calls/call-host.js";
 import { PERMITS_MAX } from "@volley/engine/wire/limits.js";
 import type { AskDriver } from "./ask-driver.js";
 import { DriverClock } from "./driver-clock.js";
@@ -35,9 +35,42 @@ const clock = new DriverClock();
 
 /** Returns the time between two permits, and the time for which each is valid. */
 function timingOf({ calls, perMs }: RateLimit): { intervalMs: number; validMs: number } {
-  const marginMs = Math.max(MARGIN_MS_MIN, Math.min(MARGIN * perMs, MARGIN_MS_MAX));
+  const marginMs = marginOf(perMs);
   const intervalMs = (perMs + marginMs) / calls;
   return { intervalMs, validMs: Math.min(VALID_SHARE * marginMs, Math.max(BUNCH_MS_MAX, intervalMs / 2)) };
+}
+
+function marginOf(perMs: number): number {
+  return Math.max(MARGIN_MS_MIN, Math.min(MARGIN * perMs, MARGIN_MS_MAX));
+}
+
+/** Books a moment for one call, and starts the call then. A moment that is missed, or falls into a pause, is given up. */
+export async function startWhenBooked(
+  given: readonly LimitUse[],
+  ask: AskDriver,
+  sleep: (milliseconds: number) => Promise<void>,
+  start: () => void,
+): Promise<void> {
+  const uses = given.map((use) => ({ ...use, perMs: use.perMs + marginOf(use.perMs) }));
+  const validMs = VALID_SHARE * Math.min(...given.map(({ perMs }) => marginOf(perMs)));
+  for (;;) {
+    await sleep(0);
+    const atMs = clock.ask(ask, { op: "book", uses }).timesMs![0]!;
+    if (atMs > clock.now() + PREFETCH_MS) {
+      await sleep(atMs - PREFETCH_MS - clock.now());
+      if (atMs < pauseLimits(uses, 0, ask)) continue;
+    }
+    if (atMs > clock.now()) await sleep(atMs - clock.now());
+    if (clock.now() <= atMs + validMs) return start();
+  }
+}
+
+/** Pauses the limits for all slots, and returns the end of the pause. Other slots may still use the permits that they hold. */
+export function pauseLimits(limits: readonly { limitId: number }[], delayMs: number, ask: AskDriver): number {
+  const limitIds = limits.map(({ limitId }) => limitId);
+  const untilMs = clock.ask(ask, { op: "pause", limitIds, delayMs: Math.min(delayMs, DELAY_MS_MAX) }).timesMs![0]!;
+  for (const id of limitIds) idToPermits.get(id)?.dropBefore(untilMs);
+  return untilMs;
 }
 
 /** Queues a waiter for a permit. Returns a function that withdraws it. */
@@ -67,6 +100,10 @@ class Permits {
       clearTimeout(this.#timer);
       this.#timer = undefined;
     };
+  }
+
+  dropBefore(untilMs: number): void {
+    this.#times = this.#times.filter((atMs) => atMs >= untilMs);
   }
 
   #serve(): void {

@@ -7,7 +7,7 @@ import type { CallSession, CountInput } from "@volley/engine/runtime/calls/call-
 import { retryAfterMsOf } from "@volley/engine/runtime/calls/http-errors.js";
 import type { TaskIo } from "@volley/engine/runtime/task-io.js";
 import type { AskDriver } from "./ask-driver.js";
-import { waitForPermit } from "./permits.js";
+import { pauseLimits, startWhenBooked, waitForPermit } from "./permits.js";
 import { TaskMemoStore } from "./task-memo-store.js";
 
 const REPORT_INTERVAL_MS = 500;
@@ -38,6 +38,7 @@ export class TaskCalls {
     const leader = { countInput, rowsBefore: (metrics.rowsDone ?? 0) + (metrics.rowsFailed ?? 0) };
     this.#leader = leader;
     const waits = new Waits();
+    let booking: Promise<void> = Promise.resolve();
     const ticker = setInterval(() => this.#reportIfDue(), REPORT_INTERVAL_MS / 2).unref();
     const close = () => {
       clearInterval(ticker);
@@ -56,7 +57,8 @@ export class TaskCalls {
       retryAfterMs: (error) => retryAfterMsOf(error, Date.now()),
       spend: (operatorId, maxCalls) => this.#ask({ op: "spend", operatorId, maxCalls }).isGranted === true,
       reportFailures: (site, rows, error) => {
-        if (!signal.aborted) this.#ask({ op: "failures", site: site.slice(0, 200), rows, error: error.slice(0, 1_000) });
+        if (!signal.aborted)
+          this.#ask({ op: "failures", site: site.slice(0, 200), rows, error: error.slice(0, 1_000) });
       },
       sleep: (milliseconds) => waits.sleep(milliseconds),
       withPermit: async (limit, call) => {
@@ -70,6 +72,23 @@ export class TaskCalls {
         });
         return result!;
       },
+      withBooking: async (uses, call) => {
+        let result: ReturnType<typeof call>;
+        // One call books at a time, so that a cancelled task leaves little of the limit reserved.
+        booking = booking.then(() =>
+          startWhenBooked(
+            uses,
+            this.#ask,
+            (delayMs) => waits.sleep(delayMs),
+            () => {
+              result = call();
+            },
+          ),
+        );
+        await booking;
+        return result!;
+      },
+      pause: (limits, delayMs) => void pauseLimits(limits, delayMs, this.#ask),
       count: (outcome, rows) => {
         if (this.#leader === leader || outcome === "rowsFailed") metrics[outcome] = (metrics[outcome] ?? 0) + rows;
         // A function that computes without waiting keeps the ticker from running.

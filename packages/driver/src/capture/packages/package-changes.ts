@@ -81,7 +81,10 @@ export function packageChangesOf(root: string, inspector: Inspector): PackageCha
     if (touch !== undefined && changes.byAccess(holders, touch)) {
       isChanged = true;
       if (touch.isStatement || touch.isWritten)
-        accesses.push({ member: touch.path.filter((name) => name !== "default" && name !== COMPUTED_MEMBER).join("."), file: path });
+        accesses.push({
+          member: touch.path.filter((name) => name !== "default" && name !== COMPUTED_MEMBER).join("."),
+          file: path,
+        });
       isDeliberate ||= touch.isStatement || touch.isWritten;
     }
     for (const holder of escapingObjects(holders ?? [], touch))

@@ -12,6 +12,7 @@ import type { CaptureOptions } from "@volley/engine/closure/types.js";
 import { hasExternalState } from "@volley/engine/columnar/values/row-classes.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { memoizePerCapture } from "../capture-memo.js";
+import type { CaptureWarning } from "../capture-warnings.js";
 import { type Inspector, withInspector } from "../inspector/inspector.js";
 import { scriptByUrl, scriptPath, userScriptCount } from "../inspector/scripts.js";
 import { importTable } from "../modules/import-table.js";
@@ -81,6 +82,7 @@ function isPackageByValue(root: string, inspector: Inspector): boolean {
     analyzed.add(root);
     const { roots, isDeliberate, accesses } = packageChangesOf(root, inspector);
     if (isDeliberate) rootToAccesses.set(root, accesses);
+    for (const one of isDeliberate ? roots : []) if (!rootToAccesses.has(one)) rootToAccesses.set(one, []);
     for (const one of roots) {
       if (!states.has(one)) states.set(one, "tried");
     }
@@ -211,23 +213,32 @@ function withRestarts<T>(capture: () => T): T {
  * Throws if executors would load a fresh copy of a configured package, by name or as a dependency. `sources` are the
  * functions that are sent, which may repeat the configuration.
  */
-export function checkNamedPackages(named: ReadonlySet<string>, sources: readonly string[]): void {
+export function checkNamedPackages(named: ReadonlySet<string>, sources: readonly string[]): CaptureWarning[] {
   const { setups, isSetup, unconfiguredPackages = [], describe } = current!;
   if (isSetup === true) {
     setups?.sources.push(...sources);
     for (const root of named) setups?.packages.add(root);
-    return;
+    return [];
   }
   const roots = new Set([...named, ...(setups?.packages ?? [])]);
-  if (roots.size === 0) return;
+  if (roots.size === 0) return [];
+  const warnings: CaptureWarning[] = [];
   const sent = [...sources, ...(setups?.sources ?? [])];
   const accessed = new Set(accessedPackages());
   for (const user of roots) {
     for (const root of directoriesOfDependencies(user)) {
       const name = nameOfPackage(root);
-      if (!accessed.has(root) || unconfiguredPackages.includes(name)) continue;
-      if (!analyzed.has(root)) withInspector((inspector) => isPackageByValue(root, inspector));
-      const access = rootToAccesses.get(root)?.find(({ member, file }) => !sent.some((text) => text.includes(member) || importsFile(text, file)));
+      if (unconfiguredPackages.includes(name)) continue;
+      if (accessed.has(root) && !analyzed.has(root)) withInspector((inspector) => isPackageByValue(root, inspector));
+      // The package has changed through an alias or another package, so there is no statement to be sure of.
+      if (rootToAccesses.get(root)?.length === 0 && named.has(root) && !isAlwaysNamed(root)) {
+        const { operator, ...place } = describe(0);
+        const message = `the program seems to configure ${name}, but the function passed to ${operator} uses a fresh copy of it on executors. Configure it in vc.setup`;
+        warnings.push({ variable: name, place, message });
+      }
+      const access = rootToAccesses
+        .get(root)
+        ?.find(({ member, file }) => !sent.some((text) => repeats(text, member) || importsFile(text, file)));
       if (access === undefined) continue;
       const lines = readSource(access.file).split("\n");
       const line = lines.findIndex((text) => text.includes(access.member) && !text.startsWith("import "));
@@ -239,6 +250,13 @@ export function checkNamedPackages(named: ReadonlySet<string>, sources: readonly
       );
     }
   }
+  return warnings;
+}
+
+/** Whether a function calls or assigns to the member itself. */
+function repeats(source: string, member: string): boolean {
+  const name = member.replace(/[.$]/g, "\\$&");
+  return member !== "" && new RegExp(`(?<![\\w$])${name}\\)?\\s*(?:[([]|=(?![=>]))`).test(source);
 }
 
 const QUOTE_CHARS_MAX = 200;
@@ -326,7 +344,11 @@ function directoriesOfDependencies(root: string): ReadonlySet<string> {
   const found = new Set([root]);
   for (const directory of found) {
     const { dependencies, peerDependencies, peerDependenciesMeta } = nearestPackage(`${directory}x`) ?? {};
-    for (const name of Object.keys({ ...(dependencies as object), ...(peerDependencies as object), ...(peerDependenciesMeta as object) })) {
+    for (const name of Object.keys({
+      ...(dependencies as object),
+      ...(peerDependencies as object),
+      ...(peerDependenciesMeta as object),
+    })) {
       const below = packageDirectory(name, `${directory}x`);
       if (below !== undefined) found.add(below);
     }

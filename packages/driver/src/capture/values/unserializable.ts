@@ -14,7 +14,11 @@ const PLAIN_BUILTINS = new Set(["EventEmitter", "Stream", "AssertionError", "Con
 
 /** Returns the reason why an object cannot be serialized, or undefined if there is none. */
 export function unserializableReason(value: object): CaptureProblem | undefined {
-  if (types.isPromise(value)) return { what: "a promise", hint: "Await it first, and capture what it resolves to. If it is part of a client, create the client in vc.setup(() => ...), or in vc.resource if the driver must not create it." };
+  if (types.isPromise(value))
+    return {
+      what: "a promise",
+      hint: "Await it first, and capture what it resolves to. If it is part of a client, create the client in vc.setup(() => ...), or in vc.resource if the driver must not create it.",
+    };
   if (types.isGeneratorObject(value)) return { what: "a running generator", hint: COLLECT };
   if (types.isExternal(value)) return { what: "a native handle", hint: OPEN_ON_EXECUTOR };
   if (types.isKeyObject?.(value) || types.isCryptoKey?.(value)) {

@@ -16,7 +16,9 @@ export class CallTally {
   /** Counts an attempt, and returns whether it is within the budget. */
   spend(operatorId: number, maxCalls: number): boolean {
     const attempts = (this.#idToAttempts.get(operatorId) ?? 0) + 1;
-    return this.#idToAttempts.size < OPERATORS_MAX && this.#idToAttempts.set(operatorId, attempts) && attempts <= maxCalls;
+    return (
+      this.#idToAttempts.size < OPERATORS_MAX && this.#idToAttempts.set(operatorId, attempts) && attempts <= maxCalls
+    );
   }
 
   /** `rows` is the task's count so far, and `error` is its first error. */

@@ -116,6 +116,9 @@ export class DriverServicesImpl implements DriverServices {
     const nowMs = performance.now();
     if (request.op === "clock") return { nowMs };
     if (request.op === "permits") return { nowMs, timesMs: this.#rateLimits.grant(request, task, nowMs) };
+    if (request.op === "book") return { nowMs, timesMs: [this.#rateLimits.book(request.uses, nowMs)] };
+    if (request.op === "pause")
+      return { nowMs, timesMs: [this.#rateLimits.pause(request.limitIds, request.delayMs, nowMs)] };
     if (request.op === "spend" || request.op === "failures") {
       const { jobId, stageId, partition } = description;
       const { jobs } = this.#dependencies;

@@ -3,6 +3,7 @@
  * Tasks ask for the moments of a short period at once.
  */
 
+import type { LimitUse } from "@volley/engine/runtime/calls/call-host.js";
 import type { CallsRequest } from "@volley/engine/wire/messages.js";
 import { HttpError } from "../../net/http-error.js";
 
@@ -30,14 +31,75 @@ interface Limit {
   readonly saturated: Map<number, Requester>;
 }
 
+/** What single calls and pauses have reserved of a limit. */
+interface Bookings {
+  freeAtMs: number;
+  pausedUntilMs: number;
+  /** The calls that still count, oldest first, and the sum of their weights. */
+  readonly recent: { readonly untilMs: number; readonly weight: number }[];
+  weight: number;
+}
+
 type PermitsRequest = Extract<CallsRequest["request"], { op: "permits" }>;
 
 export class RateLimits {
   readonly #idToLimit = new Map<number, Limit>();
+  readonly #idToBookings = new Map<number, Bookings>();
   readonly #limitsMax: number;
 
   constructor(limitsMax = LIMITS_MAX) {
     this.#limitsMax = limitsMax;
+  }
+
+  /** Returns the earliest time at which a call fits into all of its limits, and reserves it. */
+  book(uses: readonly LimitUse[], nowMs: number): number {
+    let atMs = nowMs;
+    const all = this.#bookingsOf(
+      uses.map(({ limitId }) => limitId),
+      nowMs,
+    );
+    for (const [index, { limitId, calls, weight }] of uses.entries()) {
+      const [bookings, limit] = [all[index]!, this.#idToLimit.get(limitId)];
+      const { recent } = bookings;
+      atMs = Math.max(atMs, bookings.freeAtMs, limit ? limit.originMs + (limit.lastTaken + 1) * limit.intervalMs : 0);
+      while (
+        recent.length > 0 &&
+        (recent[0]!.untilMs <= atMs || bookings.weight + weight > calls || recent.length >= BOOKED_MAX)
+      ) {
+        const oldest = recent.shift()!;
+        bookings.weight -= oldest.weight;
+        atMs = Math.max(atMs, oldest.untilMs);
+      }
+    }
+    for (const [index, { calls, perMs, weight }] of uses.entries()) {
+      const bookings = all[index]!;
+      bookings.freeAtMs = atMs + (weight * perMs) / calls;
+      bookings.recent.push({ untilMs: atMs + perMs, weight });
+      bookings.weight += weight;
+    }
+    return atMs;
+  }
+
+  /** Allows no call for `delayMs`, and returns the time at which the last pause of these limits ends. */
+  pause(limitIds: readonly number[], delayMs: number, nowMs: number): number {
+    const all = this.#bookingsOf(limitIds, nowMs);
+    for (const bookings of delayMs > 0 ? all : []) {
+      bookings.pausedUntilMs = Math.max(bookings.pausedUntilMs, nowMs + delayMs);
+      bookings.freeAtMs = Math.max(bookings.freeAtMs, bookings.pausedUntilMs);
+    }
+    return Math.max(0, ...all.map(({ pausedUntilMs }) => pausedUntilMs));
+  }
+
+  #bookingsOf(limitIds: readonly number[], nowMs: number): Bookings[] {
+    for (const [id, { freeAtMs, recent }] of this.#idToBookings)
+      if (nowMs > Math.max(freeAtMs, recent.at(-1)?.untilMs ?? 0)) this.#idToBookings.delete(id);
+    if (this.#idToBookings.size >= this.#limitsMax)
+      throw new HttpError(422, "PROTOCOL", "too many rate limits are in use");
+    return limitIds.map((id) => {
+      const bookings = this.#idToBookings.get(id) ?? { freeAtMs: 0, pausedUntilMs: 0, recent: [], weight: 0 };
+      this.#idToBookings.set(id, bookings);
+      return bookings;
+    });
   }
 
   /** Returns the times at which the task may make a call. There is at least one. */
@@ -55,7 +117,9 @@ export class RateLimits {
     };
     this.#idToLimit.set(limitId, limit);
     const { originMs, taken, saturated } = limit;
-    const first = Math.ceil((nowMs - originMs) / limit.intervalMs);
+    const first = Math.ceil(
+      (Math.max(nowMs, this.#idToBookings.get(limitId)?.freeAtMs ?? 0) - originMs) / limit.intervalMs,
+    );
     for (const moment of taken) if (moment < first) taken.delete(moment);
     for (const [taskId, other] of saturated) if (taskId === task.taskId || !other.isRunning()) saturated.delete(taskId);
     const stride = Math.max(saturated.size + 1, Math.min(spreadMs ?? 0, PERIOD_MS) / limit.intervalMs / count);

@@ -80,7 +80,10 @@ export class ValueEncoder {
         const name = frame.names[frame.at++]!;
         this.sink.string(name);
         if (frame.kind === "extra") this.sink.byte(enumerability(frame.items, name));
-        this.#write(frame.items[name]);
+        const item = frame.items[name];
+        // The errors of SDKs hold the headers of the response, which have no encoding of their own.
+        const isHeaders = frame.kind === "extra" && frame.items instanceof Error && item instanceof Headers;
+        this.#write(isHeaders ? Object.fromEntries(item) : item);
       }
     }
   }

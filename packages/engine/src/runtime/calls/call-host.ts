@@ -8,6 +8,12 @@ export interface RateLimit {
   readonly limitId: number;
   readonly calls: number;
   readonly perMs: number;
+  readonly weight?: ((row: never) => number) | undefined;
+}
+
+/** The share of a limit that one call uses. */
+export interface LimitUse extends Omit<RateLimit, "weight"> {
+  readonly weight: number;
 }
 
 /** A directory of memoized results that the driver has opened. */
@@ -50,6 +56,10 @@ export interface MemoStore {
 export interface CallSession extends RetryHost {
   /** Starts `call` at a moment that the limit allows, and returns its result. `call` must not throw synchronously. */
   withPermit<T>(limit: RateLimit, call: () => Promise<T>): Promise<T>;
+  /** Like `withPermit`, for a call that has weights or several limits. */
+  withBooking<T>(uses: readonly LimitUse[], call: () => Promise<T>): Promise<T>;
+  /** Delays all calls that share one of the limits. */
+  pause(limits: readonly RateLimit[], delayMs: number): void;
   /** Calls `expire` after a delay, and returns a function that cancels it. */
   deadline(milliseconds: number, expire: () => void): () => void;
   /** Aborted when the task is cancelled. */

@@ -19,12 +19,15 @@ export async function* callRows(
   let position = 0;
   const outputsOf = async (chunk: readonly unknown[]): Promise<unknown[]> => {
     const outputs: unknown[] = [];
-    await caller.call(chunk.map((row) => ({ row, position: position++ })), async (part, outcome) => {
-      for (const [index, { row }] of part.entries()) {
-        const value = outcome.values === undefined ? await caller.recover(outcome.error, row) : outcome.values[index];
-        if (kind !== "filter" || value) outputs.push(outputOf(kind, row, value));
-      }
-    });
+    await caller.call(
+      chunk.map((row) => ({ row, position: position++ })),
+      async (part, outcome) => {
+        for (const [index, { row }] of part.entries()) {
+          const value = outcome.values === undefined ? await caller.recover(outcome.error, row) : outcome.values[index];
+          if (kind !== "filter" || value) outputs.push(outputOf(kind, row, value));
+        }
+      },
+    );
     return outputs;
   };
   try {

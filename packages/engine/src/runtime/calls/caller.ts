@@ -9,7 +9,7 @@ import { isCreationError } from "../resource.js";
 import { RowFailure } from "../row-failure.js";
 import type { TaskIo } from "../task-io.js";
 import { isTaskError } from "../user-failure.js";
-import type { CallSession, CountInput, RateLimit } from "./call-host.js";
+import type { CallSession, CountInput, LimitUse, RateLimit } from "./call-host.js";
 import { FailureSeries } from "./failure-series.js";
 import { statusOf } from "./http-errors.js";
 import { mapInOrder } from "./map-in-order.js";
@@ -30,7 +30,7 @@ export interface CallSettings {
   readonly chunkSize?: number | undefined;
   readonly retry?: RetryPolicy | undefined;
   readonly timeoutMs?: number | undefined;
-  readonly rateLimit?: RateLimit | undefined;
+  readonly rateLimit?: readonly RateLimit[] | undefined;
   readonly onError?: ((error: unknown, row: unknown) => unknown) | undefined;
 }
 
@@ -47,6 +47,9 @@ export interface PlacedRow {
 
 /** These statuses concern the client or the moment, not the rows of a request. */
 const GENERAL_STATUSES: ReadonlySet<number | undefined> = new Set([401, 403, 408, 429]);
+
+/** The pause after a status 429 that names no delay. */
+const PAUSE_MS = 200;
 
 /** While a call is slow or backs off, this many times `concurrency` others can finish. Their results wait in memory. */
 const OVERTAKING_FACTOR = 32;
@@ -93,7 +96,10 @@ export class Caller {
    * Calls the function for one row or one chunk, and passes the outcome to `settle`: once, or for each part of a chunk
    * that had to be halved, in order. Rejects if the failure is not one for `onError`.
    */
-  async call<T extends PlacedRow>(chunk: readonly T[], settle: (part: readonly T[], outcome: Outcome) => unknown): Promise<void> {
+  async call<T extends PlacedRow>(
+    chunk: readonly T[],
+    settle: (part: readonly T[], outcome: Outcome) => unknown,
+  ): Promise<void> {
     const { retry, onError } = this.#settings;
     const rows = chunk.map(({ row }) => row);
     let outcome: Outcome;
@@ -173,7 +179,42 @@ export class Caller {
       throw new RowFailure(rows[0], new VolleyError("CALL_BUDGET_EXCEEDED", message), true);
     }
     const call = () => this.#invokeWithTimeout(rows);
-    return rateLimit === undefined ? call() : this.session.withPermit(rateLimit, call);
+    if (rateLimit === undefined) return call();
+    const result =
+      rateLimit.length === 1 && rateLimit[0]!.weight === undefined
+        ? this.session.withPermit(rateLimit[0]!, call)
+        : this.session.withBooking(
+            rateLimit.map((limit) => this.#useOf(limit, rows)),
+            call,
+          );
+    return result.catch((error: unknown) => {
+      if (statusOf(error) === 429) this.session.pause(rateLimit, this.session.retryAfterMs?.(error) ?? PAUSE_MS);
+      throw error;
+    });
+  }
+
+  #useOf({ weight: weigh, ...limit }: RateLimit, rows: readonly unknown[]): LimitUse {
+    if (weigh === undefined) return { ...limit, weight: 1 };
+    let weight = 0;
+    for (const row of rows) {
+      try {
+        const own = weigh(argumentOf(this.#settings.kind, row) as never);
+        if (typeof own !== "number" || !(own >= 0))
+          throw new VolleyError(
+            "INVALID_ARGUMENT",
+            `rateLimit: weight must return a number from 0, not ${showValue(own)}`,
+          );
+        weight += own;
+        if (weight > limit.calls)
+          throw new VolleyError(
+            "INVALID_ARGUMENT",
+            `rateLimit: a call weighs at least ${weight}, which is more than its limit of ${limit.calls}. Use smaller rows or chunks`,
+          );
+      } catch (error) {
+        throw new RowFailure(row, error, true);
+      }
+    }
+    return { ...limit, weight };
   }
 
   #invokeWithTimeout(rows: readonly unknown[]): Promise<ArrayLike<unknown>> {
