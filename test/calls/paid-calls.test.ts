@@ -58,7 +58,9 @@ onEveryMaster("paid calls", (context) => {
   });
 
   it("gives each slot its own result of setup", async () => {
-    const { client } = await context().setup(async () => ({ client: { owner: `${process.pid} ${threadId}`, server: createServer() } }));
+    const { client } = await context().setup(async () => ({
+      client: { owner: `${process.pid} ${threadId}`, server: createServer() },
+    }));
     expect(client.owner).toBe(`${process.pid} ${threadId}`);
     expect(
       await context()

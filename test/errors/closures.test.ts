@@ -84,7 +84,7 @@ errorSuite("closures", FILE, (rejects) => {
   );
   rejects(
     "a server in a function",
-    { code: "CLOSURE_CAPTURE", says: /`config\.server`.*Server.*Open it where it is used/s, points: "place" },
+    { code: "CLOSURE_CAPTURE", says: /`config\.server`.*Server.*vc\.setup.*vc\.resource/s, points: "place" },
     (vc) => {
       const config = { server: createServer() };
       return vc

@@ -44,7 +44,11 @@ function revoked(target: object): object {
 /** Unserializable values: a factory, the path in the error message, and a pattern that the message must match. */
 const table: Record<string, { make: () => unknown; path: string; says: RegExp }> = {
   promise: { make: () => ({ db: { ready: Promise.resolve(1) } }), path: "cfg.db.ready", says: /a promise.*Await it/ },
-  socket: { make: () => ({ db: { socket: new Socket() } }), path: "cfg.db.socket", says: /a Socket.*mapPartitions/ },
+  socket: {
+    make: () => ({ db: { socket: new Socket() } }),
+    path: "cfg.db.socket",
+    says: /a Socket.*vc\.setup.*vc\.resource/,
+  },
   server: { make: () => [createServer()], path: "cfg[0]", says: /a Server/ },
   stream: { make: () => new Map([["in", Readable.from([1])]]), path: 'cfg.get("in")', says: /a Readable/ },
   hash: { make: () => createHash("md5").update("a"), path: "cfg", says: /a Hash.*inside the function/ },
@@ -113,7 +117,7 @@ describe("unserializable values", () => {
     expect(refused((x: number) => x + request.id).message).toMatch(
       /captures `request\.socket`.*only reads `request\.id`: assign it to a variable outside/,
     );
-    expect(refused(() => [request.id, request.socket.readable]).message).toMatch(/Open it where it is used/);
+    expect(refused(() => [request.id, request.socket.readable]).message).toMatch(/vc\.setup.*vc\.resource/);
   });
 
   it("rejects a class whose computed field name changes on each evaluation, without evaluating it", () => {

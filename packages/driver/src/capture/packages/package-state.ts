@@ -241,7 +241,7 @@ export function checkNamedPackages(named: ReadonlySet<string>, sources: readonly
         ?.find(({ member, file }) => !sent.some((text) => repeats(text, member) || importsFile(text, file)));
       if (access === undefined) continue;
       const lines = readSource(access.file).split("\n");
-      const line = lines.findIndex((text) => text.includes(access.member) && !text.startsWith("import "));
+      const line = lines.findIndex((text) => repeats(text, access.member));
       const statement = (lines[line] ?? access.member).trim().slice(0, QUOTE_CHARS_MAX);
       const loader = user === root ? "" : ` through ${nameOfPackage(user)}`;
       throw new ConfigurationError(
