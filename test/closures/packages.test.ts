@@ -318,7 +318,7 @@ it.each([
     "sets it up",
     `setWord("hi"); const f = (x) => greet(x);`,
     expect.stringMatching(
-      /^`setWord\("hi"\);.* at .*main\.mjs:3 configures held only on the driver.*vc\.setup.*unconfiguredPackages/,
+      /^`setWord\("hi"\)` at .*main\.mjs:3 configures held only on the driver.*vc\.setup.*unconfiguredPackages/,
     ),
     /^$/,
   ],

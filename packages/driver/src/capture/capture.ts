@@ -125,9 +125,9 @@ class Capture {
       writer.node(this.#describe(node, writer));
       return writer.byteLength - before;
     });
-    const packageWarnings = checkNamedPackages(
+    checkNamedPackages(
       this.#run.namedPackages,
-      order.flatMap(({ fn }) => fn?.text ?? []),
+      order.flatMap(({ fn }) => fn ?? []),
     );
     return {
       bytes: writer.finish(roots),
@@ -136,7 +136,6 @@ class Capture {
       describeClosures: () => closureContents(roots, graph, nodeBytes),
       warnings: [
         ...captureWarnings(order, this.#run.options),
-        ...packageWarnings,
         ...costWarnings(order, this.#run.options, performance.now() - beganAt()),
       ],
     };

@@ -5,63 +5,80 @@ import { types } from "node:util";
 import { analyzeFunction } from "@volley/engine/analysis/function-analysis.js";
 import { registeredName } from "@volley/engine/closure/known-values.js";
 import { isPlainObject } from "@volley/engine/lib/plain-object.js";
+import { EnvironmentValues } from "./environment-values.js";
 import { readVariable } from "./functions/bindings.js";
+import { boundParts } from "./functions/bound-functions.js";
 import { urlOf } from "./inspector/function-urls.js";
-import { withInspector } from "./inspector/inspector.js";
+import { type Inspector, withInspector } from "./inspector/inspector.js";
 import { isPackageFile } from "./modules/module-refs.js";
 import { readMember } from "./modules/module-values.js";
+import { isNative } from "./values/unserializable.js";
 
 /** Prompts and settings are near the function. What lies beyond this many values is data. */
 const VALUES_MAX = 10_000;
-/** A shorter value of an environment variable may be part of a string by chance. */
-const SECRET_LENGTH_MIN = 8;
+
+/** A value, and the name of the variable or property that holds it. */
+type Named = readonly [name: string, value: unknown];
 
 /** Returns eight hexadecimal digits. Environment variables and the objects of packages do not count. */
 export function fingerprintOf(root: unknown): string {
-  const hash = createHash("sha256");
-  // Paths are left out, because they change with the working directory.
-  const variables = Object.values(process.env)
-    .map(String)
-    .filter((text) => !text.startsWith("/"));
-  const secrets = variables.filter(({ length }) => length >= SECRET_LENGTH_MIN).sort((a, b) => b.length - a.length);
-  const [values, seen] = [[root], new Set<unknown>([process, process.env, globalThis])];
+  const [hash, environment] = [createHash("sha256"), new EnvironmentValues()];
+  const [values, seen] = [[["", root]] as Named[], new Set<unknown>([process, process.env, globalThis])];
   withInspector((inspector) => {
-    const isOwn = (fn: unknown): boolean => {
-      const url = typeof fn === "function" && registeredName(fn) === undefined ? urlOf({ inspector }, fn) : "node:";
-      return !url.startsWith("node:") && !isPackageFile(url);
-    };
-    const addVariables = (fn: Function, text: string): void => {
-      const { free, info } = analyzeFunction(text);
-      const scopes = inspector.functionSnapshot(fn).scopes.filter(({ description }) => description !== "Global");
-      for (const [name, uses] of free?.names ?? []) {
-        // Counters and caches change while the program runs.
-        if (info.assignedNames.includes(name) || info.mutatedNames.includes(name)) continue;
-        const value = readVariable(scopes.find(({ object }) => Object.hasOwn(object, name))?.object ?? {}, name);
-        const isRecord = typeof value === "object" && value !== null && !types.isProxy(value) && isPlainObject(value);
-        if (!isRecord || seen.has(value) || uses.some(({ member }) => member === undefined)) values.push(value);
-        else for (const { member } of uses) values.push(readMember(value, String(member)).value);
-      }
-    };
     for (let at = 0; at < Math.min(values.length, VALUES_MAX); at++) {
-      const value = values[at];
-      if (typeof value === "string" || typeof value === "number") {
-        const text = String(value);
-        const isVariable = text.length >= SECRET_LENGTH_MIN && variables.includes(text);
-        hash.update(`${isVariable ? "" : secrets.reduce((rest, secret) => rest.replaceAll(secret, ""), text)}\0`);
+      const [name, value] = values[at]!;
+      if (typeof value === "string" || typeof value === "number" || value === undefined) {
+        const text = environment.stableText(name, value);
+        if (text !== "") hash.update(`${text}\0`);
       }
       if (Object(value) !== value || seen.has(value) || types.isProxy(value)) continue;
       seen.add(value);
-      const object = value as object;
-      if (typeof value === "function") {
-        const text = Function.prototype.toString.call(value);
-        if (value === root || isOwn(value)) hash.update(text);
-        if (isOwn(value)) addVariables(value, text);
-      } else if (Array.isArray(value) || isPlainObject(object) || isOwn(object.constructor)) {
-        values.push(object.constructor);
-        for (const key of Object.keys(object).slice(0, VALUES_MAX))
-          values.push(Object.getOwnPropertyDescriptor(object, key)?.value);
+      if (typeof value !== "function") values.push(...membersOf(value as object, inspector));
+      else if (value.name.startsWith("bound "))
+        values.push(...boundParts(value, inspector).map((part): Named => ["", part]));
+      else if (value === root || isOwn(value, inspector)) {
+        hash.update(Function.prototype.toString.call(value));
+        if (isOwn(value, inspector)) values.push(...variablesOf(value, inspector));
       }
     }
   });
   return hash.digest("hex").slice(0, 8);
+}
+
+function isOwn(fn: unknown, inspector: Inspector): boolean {
+  if (typeof fn !== "function" || registeredName(fn) !== undefined || isNative(fn)) return false;
+  const url = urlOf({ inspector }, fn);
+  return !url.startsWith("node:") && !isPackageFile(url);
+}
+
+/** Returns the contents of plain data, or the fields and methods of an instance of one of the user's classes. */
+function membersOf(object: object, inspector: Inspector): Named[] {
+  const isInstance = !Array.isArray(object) && !isPlainObject(object);
+  if (isInstance && !isOwn(object.constructor, inspector)) return [];
+  const members = Object.keys(object)
+    .slice(0, VALUES_MAX)
+    .map((key): Named => [key, Object.getOwnPropertyDescriptor(object, key)?.value]);
+  if (!isInstance) return members;
+  const privates = inspector.privateFields(object).map(({ name, value }): Named => [name.slice(1), value]);
+  return [["", object.constructor], ...members, ...privates];
+}
+
+/** Returns what a function captures. Of a plain object whose members it names, only those count. */
+function variablesOf(fn: Function, inspector: Inspector): Named[] {
+  const { free, info } = analyzeFunction(Function.prototype.toString.call(fn));
+  const snapshot = inspector.functionSnapshot(fn);
+  const scopes = snapshot.scopes.filter(({ description }) => description !== "Global");
+  const found: Named[] = [];
+  if (info.kind === "arrow" && (free?.thisUses.length ?? 0) > 0)
+    found.push(["", inspector.evaluateInFrame(fn, "this", snapshot.location)?.[0]]);
+  for (const [name, uses] of free?.names ?? []) {
+    // Counters and caches change while the program runs.
+    if (info.assignedNames.includes(name) || info.mutatedNames.includes(name)) continue;
+    const value = readVariable(scopes.find(({ object }) => Object.hasOwn(object, name))?.object ?? {}, name);
+    if (value === process || value === process.env) continue;
+    const isRecord = typeof value === "object" && value !== null && !types.isProxy(value) && isPlainObject(value);
+    if (!isRecord || uses.some(({ member }) => member === undefined)) found.push([name, value]);
+    else for (const { member } of uses) found.push([String(member), readMember(value, String(member)).value]);
+  }
+  return found;
 }

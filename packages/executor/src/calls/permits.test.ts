@@ -15,6 +15,7 @@ it("holds the limit in every window although timers, replies and calls are late"
       for (; reply.timesMs.length < Math.min(request.count, 400); freeAtMs += request.intervalMs)
         reply.timesMs.push(freeAtMs);
     }
+    if (request.op === "pause") reply.timesMs.push(0);
     stall(0.3);
     return reply;
   };
@@ -37,4 +38,28 @@ it("holds the limit in every window although timers, replies and calls are late"
   }
   const spans = times.slice(limit.calls).map((atMs, index) => atMs - times[index]!);
   expect(Math.min(...spans)).toBeGreaterThanOrEqual(limit.perMs);
+});
+
+it("gives up the permits that it holds when another slot has paused the limit", () => {
+  let [nowMs, freeAtMs] = [1e9, 0];
+  const [pausedAtMs, pausedUntilMs] = [nowMs + 1_200, nowMs + 5_500];
+  const ask: AskDriver = (request) => {
+    const untilMs = nowMs >= pausedAtMs ? pausedUntilMs : 0;
+    if (request.op !== "permits") return { nowMs, timesMs: [untilMs] };
+    freeAtMs = Math.max(freeAtMs, nowMs, untilMs);
+    return { nowMs, timesMs: Array.from({ length: request.count }, () => (freeAtMs += request.intervalMs)) };
+  };
+  let timer: { run: () => void; atMs: number } | undefined;
+  vi.spyOn(performance, "now").mockImplementation(() => nowMs);
+  vi.stubGlobal("setTimeout", (run: () => void, delayMs: number) => (timer = { run, atMs: nowMs + delayMs }));
+  onTestFinished(() => void vi.restoreAllMocks().unstubAllGlobals());
+
+  const times: number[] = [];
+  const waiter = () => ({ ask, start: () => void times.push(nowMs), reject: expect.unreachable });
+  for (let call = 0; call < 8; call++) waitForPermit({ limitId: 1, calls: 1, perMs: 1_000 }, waiter());
+  while (times.length < 8) {
+    nowMs = timer!.atMs;
+    timer!.run();
+  }
+  expect(times.filter((atMs) => atMs < pausedUntilMs)).toEqual([times[0]]);
 });

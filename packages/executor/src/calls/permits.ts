@@ -12,6 +12,8 @@ import { DriverClock } from "./driver-clock.js";
 
 /** The next batch is requested this long before the current one ends. */
 const PREFETCH_MS = 40;
+/** A permit is used only if the driver has reported no pause within this time. */
+const PAUSE_CHECK_MS = 100;
 /** The period is stretched by this share, within the two bounds. Timers are not precise enough for a smaller margin. */
 const MARGIN = 0.05;
 const MARGIN_MS_MIN = 5;
@@ -65,7 +67,7 @@ export async function startWhenBooked(
   }
 }
 
-/** Pauses the limits for all slots, and returns the end of the pause. Other slots may still use the permits that they hold. */
+/** Pauses the limits for all slots, and returns the end of the pause. Other slots learn of it within PAUSE_CHECK_MS. */
 export function pauseLimits(limits: readonly { limitId: number }[], delayMs: number, ask: AskDriver): number {
   const limitIds = limits.map(({ limitId }) => limitId);
   const untilMs = clock.ask(ask, { op: "pause", limitIds, delayMs: Math.min(delayMs, DELAY_MS_MAX) }).timesMs![0]!;
@@ -90,6 +92,8 @@ class Permits {
   #granted = 0;
   #used = 0;
   #hasExpired = false;
+  /** The last time, on the driver's clock, at which the permits were known not to fall into a pause. */
+  #checkedAt = 0;
 
   add(waiter: Waiter, limit: RateLimit): () => void {
     this.#waiters.set(waiter, limit);
@@ -108,6 +112,7 @@ class Permits {
 
   #serve(): void {
     this.#timer = undefined;
+    this.#checkForPause();
     const dueUntil = clock.now();
     while (this.#waiters.size > 0 && (this.#times.at(-1) ?? Number.POSITIVE_INFINITY) <= dueUntil) {
       const [waiter, limit] = this.#waiters.entries().next().value!;
@@ -124,12 +129,33 @@ class Permits {
     const now = clock.now();
     const runsOut = this.#times.length === 0 || (this.#used > 1 && this.#times[0]! < now + PREFETCH_MS);
     // A request blocks the thread, so the calls that were just permitted start first.
-    if (runsOut) this.#timer = setTimeout(() => this.#request(), 0);
-    else
-      this.#timer = setTimeout(
-        () => this.#serve(),
-        Math.max(0, Math.min(DELAY_MS_MAX, Math.ceil(this.#times.at(-1)! - now))),
-      );
+    if (runsOut) {
+      this.#timer = setTimeout(() => this.#request(), 0);
+      return;
+    }
+    const nextAt = this.#times.at(-1)!;
+    // The check is made ahead of time, so that the permit does not expire meanwhile.
+    const needsCheck = nextAt > this.#checkedAt + PAUSE_CHECK_MS && nextAt > now + PREFETCH_MS;
+    const delayMs = Math.ceil(nextAt - now - (needsCheck ? PREFETCH_MS : 0));
+    this.#timer = setTimeout(() => this.#serve(), Math.max(0, Math.min(DELAY_MS_MAX, delayMs)));
+  }
+
+  /** Gives up the permits that fall into a pause, which a call in another slot may have started. */
+  #checkForPause(): void {
+    const [first, nextAt, now] = [this.#waiters.entries().next().value, this.#times.at(-1), clock.now()];
+    if (first === undefined || nextAt === undefined || nextAt > now + PREFETCH_MS) return;
+    if (Math.max(now, nextAt) <= this.#checkedAt + PAUSE_CHECK_MS) return;
+    try {
+      pauseLimits([first[1]], 0, first[0].ask);
+      this.#checkedAt = clock.now();
+    } catch (error) {
+      this.#rejectAll(error);
+    }
+  }
+
+  #rejectAll(error: unknown): void {
+    for (const waiter of this.#waiters.keys()) waiter.reject(error);
+    this.#waiters.clear();
   }
 
   /** Asks for twice as many permits if all were used, and otherwise for slightly more than were used. */
@@ -145,11 +171,12 @@ class Permits {
         spreadMs: this.#hasExpired ? performance.now() - this.#requestedAt : undefined,
       });
       const now = performance.now();
+      // The driver grants no permit in a pause, but earlier permits may be in one.
+      if (this.#times.length === 0) this.#checkedAt = clock.now();
       this.#times = [...this.#times, ...timesMs].sort((a, b) => b - a);
       [this.#requestedAt, this.#granted, this.#used, this.#hasExpired] = [now, timesMs.length, 0, false];
     } catch (error) {
-      for (const waiter of this.#waiters.keys()) waiter.reject(error);
-      this.#waiters.clear();
+      this.#rejectAll(error);
     }
     this.#serve();
   }

@@ -14,6 +14,7 @@ import { scriptPath } from "../inspector/scripts.js";
 import { captureModule } from "../modules/module-nodes.js";
 import { isInstance, isModuleValue } from "../modules/module-values.js";
 import { typeScriptLoader } from "../modules/typescript-loader.js";
+import { WRAPPERS_MAX } from "../modules/import-table.js";
 import { nameOfModule } from "../packages/package-state.js";
 import { type Addition, additionsIn, processMembers } from "../values/builtin-additions.js";
 import { isGlobalName } from "../values/globals.js";
@@ -131,9 +132,7 @@ export function findVariable(capture: FunctionCapture, name: string): ResolvedVa
     return {
       value: readVariable(snapshot.object, name),
       scope: { snapshot, height, scriptId },
-      isTop:
-        capture.script?.mayImport(name) === true &&
-        (snapshot.description === "Module" || height <= TOP_HEIGHT + (capture.script?.imports.wrappers ?? 0)),
+      isTop: isImported(capture, name, snapshot.description === "Module" ? undefined : height),
     };
   }
   if (isGlobalName(name)) return undefined;
@@ -147,6 +146,17 @@ export function findVariable(capture: FunctionCapture, name: string): ResolvedVa
     isTop: false,
     isGlobal: holder === globalThis,
   };
+}
+
+/** `height` is that of the variable's scope, unless it is the scope of an ES module. */
+function isImported({ script }: FunctionCapture, name: string, height: number | undefined): boolean {
+  // Reading the imports of a large bundle takes a second.
+  if (script === undefined || (height ?? 0) > TOP_HEIGHT + WRAPPERS_MAX) return false;
+  const { names, wrappers } = script.imports;
+  const specifier = names.get(name)?.specifier;
+  if (specifier === undefined) return false;
+  // The user's own ES modules are recognized by their values instead.
+  return height === undefined ? !specifier.startsWith(".") : height <= TOP_HEIGHT + wrappers;
 }
 
 /**
@@ -214,7 +224,7 @@ function valueToSerialize(
   const isKnown = isReferent(value) && typeof value !== "symbol" && run.options.known(value) !== undefined;
   const imported = found.isTop && !isKnown ? script?.imports.names.get(name) : undefined;
   if (imported !== undefined && script !== undefined) {
-    const specifier = nameOfModule(imported.specifier, script.url, run.inspector);
+    const specifier = nameOfModule(imported.specifier, script.url);
     const ref = specifier === undefined ? undefined : { specifier, file: script.url, path: imported.path };
     if (ref !== undefined && !imported.isModule) return run.addModuleReference(value, ref, node, step);
     if (typeof value === "object" && value !== null && !isInstance(value))

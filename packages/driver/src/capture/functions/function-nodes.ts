@@ -115,7 +115,7 @@ export class FunctionCapturer {
 
   /** Serializes Node's built-in functions and package exports by reference. */
   #expandReference(node: GraphNode, fn: Function, url: string): boolean {
-    if (!url.startsWith("node:") && !isSerializedByName(fn, url, this.#run.inspector)) return false;
+    if (!url.startsWith("node:") && !isSerializedByName(fn, url)) return false;
     const path = url.startsWith("node:") ? globalPath(fn, true) : undefined;
     if (path !== undefined) {
       node.description = { kind: NODE.global, strings: path };
@@ -144,7 +144,7 @@ export class FunctionCapturer {
     if (node?.description !== undefined && node.fn === undefined && node.onReached === undefined) return true;
     const url = this.urlOf(fn);
     return (
-      url.startsWith("node:") || (isSerializedByName(fn, url, this.#run.inspector) && exportOf(fn, url) !== undefined)
+      url.startsWith("node:") || (isSerializedByName(fn, url) && exportOf(fn, url) !== undefined)
     );
   }
 

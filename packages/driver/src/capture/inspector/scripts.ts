@@ -10,7 +10,6 @@ import { NamedFunctions } from "../functions/named-functions.js";
 import { ScriptVariables } from "../functions/script-variables.js";
 import type { ImportTable } from "../modules/import-table.js";
 import { importTable, outermostFunctions } from "../modules/import-table.js";
-import { importedNames } from "../modules/imported-names.js";
 import { type Inspector, type ParsedScript, parsedScripts } from "./inspector.js";
 import { countedScripts } from "./script-counts.js";
 
@@ -29,7 +28,6 @@ export class Script {
   readonly source: string;
   #lineStarts: number[] | undefined;
   #imports: ImportTable | undefined;
-  #importedNames: ReadonlyMap<string, unknown> | undefined;
   #variables: ScriptVariables | undefined;
   #namedFunctions: NamedFunctions | undefined;
   #outermostEnds: ReadonlySet<number> | undefined;
@@ -51,13 +49,7 @@ export class Script {
     return table;
   }
 
-  /** A cheap test of whether `imports` may contain a name. Computing `imports` takes a second for a large bundle. */
-  mayImport(name: string): boolean {
-    this.#importedNames ??= importedNames(this.source);
-    return this.#importedNames.has(name);
-  }
-
-  /** Costs as much as `imports`. */
+  /** Takes a second for a large bundle, as `imports` does. */
   get variables(): ScriptVariables {
     this.#variables ??= new ScriptVariables(this.source);
     return this.#variables;

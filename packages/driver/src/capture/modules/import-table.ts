@@ -21,11 +21,14 @@ export interface ImportTable {
   readonly wrappers: number;
 }
 
+/** Vitest puts the most wrappers around a file. */
+export const WRAPPERS_MAX = 2;
+
 /** Returns the top-level names bound by `import` or `require`. The table is empty if the source cannot be parsed. */
 export function importTable(source: string): ImportTable {
   const names = new Map<string, ImportedName>();
   addViteImports(source, names);
-  if (names.size > 0) return { names, wrappers: 2 };
+  if (names.size > 0) return { names, wrappers: WRAPPERS_MAX };
   if (!/\bimport\b|\brequire\b/.test(source)) return { names, wrappers: 0 };
   let statements = topStatements(source);
   const wrapped = statements.map(calledFunction).find((body) => body !== undefined);

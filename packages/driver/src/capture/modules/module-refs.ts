@@ -229,11 +229,16 @@ export function entryRef(value: object): ModuleRef | undefined {
  * cannot be inspected.
  */
 export function loadedExports(specifier: string, from: string): object | undefined {
-  const name = resolvePackage(specifier, from);
-  if (name === undefined) return undefined;
-  const file = isAbsolute(name) ? name : realpathSync(createRequire(from).resolve(name));
+  const file = loadedFile(specifier, from);
+  if (file === undefined) return undefined;
   const exported: unknown = ownRequire.cache[file]?.exports ?? (isEsm(file) ? namespaceOf(file) : undefined);
   return (typeof exported === "object" || typeof exported === "function") && exported !== null ? exported : undefined;
+}
+
+/** Returns the file of a package that a specifier resolves to. Of several builds, it is the one that is loaded. */
+export function loadedFile(specifier: string, from: string): string | undefined {
+  const name = resolvePackage(specifier, from);
+  return name === undefined || isAbsolute(name) ? name : realpathSync(createRequire(from).resolve(name));
 }
 
 /** Returns the exports of all loaded files of a package. */

@@ -1,164 +1,131 @@
+/** Finds what a program's files do with packages, under any alias. package-changes.ts decides what that changes. */
+
+import { parseSourceFile, type SourceFile } from "../modules/user-sources.js";
+import { type CallSite, isDropped, type ResultUse, type Site, SourceFacts } from "./source-facts.js";
+import { type Callable, type Cell, type Origin, ValueFlow } from "./value-flow.js";
+
 /**
- * Uses regular expressions to find which members of imported packages a source calls or writes. Whether a call
- * configures the package is decided later, from the package's own functions. There can be false positives, and a source
- * that lets a package object escape may call any member by name.
+ * When a statement runs: while its file loads, at another time on the driver, only in tasks, or in `either` a task or
+ * the driver, because arrays have some of the methods of RDDs.
  */
+export type Runs = "load" | "driver" | "either" | "task";
 
-import { importedNames } from "../modules/imported-names.js";
-
-/** Ends the path of a write to a deleted or computed member: `axios.defaults.headers.common["Accept"] = type`. */
-export const COMPUTED_MEMBER = "*";
-
-export interface PackageAccess {
-  readonly specifier: string;
-  /**
-   * The member path, such as `["default", "extend"]`. For a bare name it is the name itself, which may be an export.
-   */
-  readonly path: readonly string[];
-  /** `Settings.defaultZone = "utc"`, `Object.assign(Settings, ...)` */
-  readonly isWritten: boolean;
-  /** The call's result is unused, so it was made for its side effects. Calls that may return a decorator also count. */
-  readonly isStatement: boolean;
-  /** The call is passed another value from the same package: `yup.addMethod(yup.string, "phone", check)`. */
-  readonly takesPackageValue: boolean;
-  /** The member is read as a value, so it may be changed under another name: `const options = axios.defaults`. */
-  readonly escapes: boolean;
+export interface PackageAccess extends Origin {
+  /** `path` leads to the called function, to the object that is written, or to the value that is passed to a package. */
+  readonly kind: "call" | "write" | "argument" | "import" | "decorator";
+  /** The name of the called function, or of the assigned member. */
+  readonly name: string;
+  readonly result: Exclude<ResultUse, "returned">;
+  /** The call has the shape of `merge(target, source)`. For an argument, it also means that this is the target. */
+  readonly hasTarget: boolean;
+  /** The first argument of a call, if it is a string or a number. */
+  readonly literal?: string | number | undefined;
+  readonly runs: Runs;
+  readonly text: string;
+  readonly start: number;
+  readonly source: SourceFile;
 }
 
-export interface PackageAccesses {
-  readonly touches: readonly PackageAccess[];
-  /**
-   * The specifiers of packages that escape: `setup(Handlebars)`, `const p = pluralize`, `export { default } from
-   * "dayjs"`.
-   */
-  readonly escaping: ReadonlySet<string>;
-}
+/** The methods that send their function to executors. */
+const OPERATORS = /^(?:setup|resource|foreach\w*|(?:map|flatMap|filter)\w*Async|mapPartitions\w*|\w+ByKey)$/;
+const OPERATORS_OR_ARRAY_METHODS = /^(?:map|flatMap|filter|reduce|fold|aggregate|\w+Values|(?:key|group|sort)By)$/;
+/** The functions that ignore the result of their callback. */
+const IGNORES_RESULT = /^(?:forEach|each|map|then|before\w*)$/;
+/** The functions of `Object` and `Reflect` that write to their first argument. */
+const WRITERS = new Set(["assign", "defineProperty", "defineProperties", "set", "deleteProperty", "setPrototypeOf"]);
 
-/** Import statements name packages without using them. `export ... from` lets a package escape. */
-const IMPORTS = /\bimport\s*[\w$\s,*{}]+?\s*from\s*["'][^"'\n]+["']/g;
-const REEXPORTS = /\bexport\s*(?:\*|\{[^{}]*\})[\w$\s]*from\s*["']([^"'\n]+)["']/g;
-/**
- * Matches `import("x")`, `createRequire(file)("x")` and `require("x").set(1)`. Names bound by a plain `require` are
- * covered by `importedNames`.
- */
-const LOADS =
-  /(?:\bimport|\)|\b(?!require\b)[\w$]*[rR]equire[\w$]*|\brequire(?=[^)]*\)\s*\.))\s*\(\s*["']([^"'\n]+)["']\s*\)/g;
-/** Matches the text before a call whose result is unused: `; `, `; isReady && `, `beforeAll(() => `. */
-const STATEMENT =
-  /(?:(?:^|[;{})\n])\s*(?:[\w$.!]+\s*(?:&&|\|\|)\s*)?|\b(?:else|void)\s*|\b(?:before\w*|forEach)\)?\([\w$\s(),]*=>\s*)(?:await\s*)?(?:\(0,\s*)?$/;
-const WRITER = /\b(?:Object|Reflect)\.(?:assign|define\w+|set)\(\s*(?:\(0,\s*)?$/;
-/** Helpers such as lodash's write to their first argument, if they have more than one. */
-const MERGER = /\b(?:assign\w*|merge\w*|defaults\w*|extend)\)?\(\s*(?:\(0,\s*)?$/;
-const AFTER_DELETE = /\bdelete\s+$/;
-/** Some files are scanned before a compiler has removed their types. */
-const ANNOTATION = /\b(?:const|let|var)\s+[\w$]+\s*:\s*$/;
-/** A `new` expression uses an instance, not the package itself. */
-const AFTER_NEW = /\bnew\s+$/;
-/** The names that compilers generate for module objects: `luxon_1.Settings`, `_luxon.Settings`. */
-const MODULE = /^(?:__vite_ssr_import_\d+__|import_[\w$]+|_[\w$]+|[\w$]+_\d+)$/;
-/** With `const type = Type(() => Leg); type(Animal.prototype, "legs")`, any call may have returned the decorator. */
-const DECORATES = /(?<!\b(?:Object|Reflect)\.\w+)\(\s*[\w$]+\.prototype\s*,/;
-const LOOKBEHIND_CHARS = 60;
+/** The files of one program, or of one package. */
+export class SourceSet {
+  readonly #properties = new Map<string, Cell>();
+  readonly #fileToFacts = new Map<SourceFile, SourceFacts | undefined>();
+  readonly #isPackage: (specifier: string, from: string) => boolean;
 
-export function packageAccesses(source: string, isPackage: (specifier: string) => boolean): PackageAccesses {
-  const escaping = new Set<string>();
-  for (const pattern of [REEXPORTS, LOADS])
-    for (const [, specifier = ""] of source.matchAll(pattern)) if (isPackage(specifier)) escaping.add(specifier);
-  const names = new Map<string, readonly string[]>();
-  for (const [name, specifiers] of importedNames(source)) {
-    const packages = [...specifiers].filter(isPackage);
-    if (packages.length > 0 && !IMPORT_KEYWORDS.has(name)) names.set(name, packages);
+  constructor(isPackage: (specifier: string, from: string) => boolean) {
+    this.#isPackage = isPackage;
   }
-  if (names.size === 0) return { touches: [], escaping };
-  const touches: PackageAccess[] = [];
-  const isOwn = ownNames(names);
-  const decorates = DECORATES.test(source);
-  const used = source.replace(IMPORTS, (text) => " ".repeat(text.length));
-  for (const match of used.matchAll(useOf([...names.keys()]))) {
-    const [, name = "", members = "", next = ""] = match;
-    const before = used.slice(Math.max(0, match.index - LOOKBEHIND_CHARS), match.index);
-    if (AFTER_NEW.test(before) || ANNOTATION.test(before)) continue;
-    const after = used.slice(match.index + name.length + members.length);
-    const path: string[] = members.match(/[\w$]+/g) ?? [];
-    if (next.startsWith("[")) path.push(COMPUTED_MEMBER);
-    const isDeleted = AFTER_DELETE.test(before);
-    if (isDeleted) path.splice(after.startsWith("[") ? path.length : -1, 1, COMPUTED_MEMBER);
-    const isWritten = isDeleted || (path.length > 0 && next !== "" && next !== "(");
-    const isWriter = WRITER.test(before) || (MERGER.test(before) && /^\)?\s*,/.test(after));
-    const isWhole = path.length === 0 || (path.join() === "default" && MODULE.test(name));
-    const escapes = next === "" && isValue(before, after);
-    for (const specifier of names.get(name) ?? []) {
-      if (escapes && isWhole) escaping.add(specifier);
-      const isStatement = next === "(" && (decorates || STATEMENT.test(before));
-      const takesPackageValue = isStatement && isOwn(specifier, used.slice(match.index + match[0].length));
-      touches.push({
-        specifier,
-        takesPackageValue,
-        escapes: escapes && !isWhole,
-        path: path.length === 0 ? [name] : path,
-        isWritten: isWritten || isWriter,
-        isStatement,
-      });
+
+  /** Parses each file once. A file that cannot be parsed has no facts. */
+  factsOf(files: readonly SourceFile[]): SourceFacts[] {
+    for (const file of files) {
+      if (this.#fileToFacts.has(file)) continue;
+      const program = parseSourceFile(file);
+      const isPackage = (specifier: string) => this.#isPackage(specifier, file.path);
+      this.#fileToFacts.set(file, program && new SourceFacts(file, program, this.#properties, isPackage));
+    }
+    return files.flatMap((file) => this.#fileToFacts.get(file) ?? []);
+  }
+}
+
+export function packageAccesses(files: readonly SourceFacts[]): PackageAccess[] {
+  const calls = files.flatMap((facts) => facts.calls);
+  const flow = new ValueFlow([...calls, ...files.flatMap(({ callbacks }) => callbacks)]);
+  const { runsOf, ignored } = callGraph(files, calls, flow);
+  const accesses: PackageAccess[] = [];
+  for (const { file: source, passesPrototype, ...facts } of files) {
+    const add = ({ text, start, within }: Site, origins: readonly Origin[], own: Partial<PackageAccess>): void => {
+      const shared = { kind: "call", name: "", result: "dropped", hasTarget: false, text, start, source } as const;
+      for (const origin of origins)
+        if (origin.specifier !== "") accesses.push({ ...shared, ...origin, runs: runsOf(within), ...own });
+    };
+    for (const { specifier, isPackage, isForEffects, ...site } of facts.loads)
+      if (isPackage && isForEffects)
+        add(site, [{ specifier, file: source.path, path: [], isIndirect: false }], { kind: "import" });
+    for (const write of facts.writes) add(write, flow.origins(write.holder), { kind: "write", name: write.name });
+    for (const call of facts.calls) {
+      const { name, args, literal } = call;
+      const callees = flow.origins(call.callee);
+      const result = call.result !== "returned" ? call.result : ignored.has(call.within) ? "dropped" : "used";
+      const hasTarget = args.length > 1 && literal === undefined;
+      if (call.isDecorator) add(call, callees, { kind: "decorator", name });
+      else if (!call.isNew)
+        add(call, callees, { name, literal, hasTarget, result: result === "used" && passesPrototype ? "chained" : result });
+      if (callees.some(({ specifier, path }) => specifier === "" && WRITERS.has(path[1] ?? "")))
+        add(call, flow.origins(args[0] ?? []), { kind: "write" });
+      if (callees.some(({ specifier, isIndirect }) => specifier !== "" && !isIndirect))
+        for (const [index, terms] of args.entries())
+          add(call, flow.origins(terms), { kind: "argument", name, result, hasTarget: hasTarget && index === 0 });
+      else if (name === "forEach") add(call, flow.origins(args[0] ?? []), {});
     }
   }
-  return { touches, escaping };
+  return accesses;
 }
 
-const DECLARED = /\b(?:instanceof|typeof|function\b[^()]*\([^()]*|(?:var|let|const)\s[^;=()]*|catch\s*\()\s*$/;
-
-/**
- * Whether a bare name is read as a value, rather than being a key or a parameter or variable with the same name (`(_,
- * index) => index`).
- */
-function isValue(before: string, after: string): boolean {
-  if (DECLARED.test(before) || /^\s*=>/.test(after)) return false;
-  if (/[{,]\s*$/.test(before) && /^\s*:/.test(after)) return false;
-  return !/^[^()]{0,200}\)\s*=>/.test(after.slice(0, 220));
+/** Finds where each function runs, and the functions whose result is `ignored`. */
+function callGraph(files: readonly SourceFacts[], calls: readonly CallSite[], flow: ValueFlow) {
+  const [callerToCallees, ignored] = [new Map<Callable, Callable[]>(), new Set<Callable>()];
+  const sent = { task: [] as Callable[], either: [] as Callable[] };
+  const deferred = new Map<Callable, Callable[]>();
+  for (const { name, callee, args, result, within } of calls) {
+    const [callees, callbacks] = [flow.callables(callee), flow.callables(args.flat())];
+    // An RDD's `map` does nothing unless its result is used.
+    const isEither = OPERATORS_OR_ARRAY_METHODS.test(name) && result !== "dropped";
+    const isOperator = OPERATORS.test(name) && (name !== "setup" || callees.length === 0);
+    if (isOperator || isEither) sent[isOperator ? "task" : "either"].push(...callbacks);
+    else append(name === "forEach" ? callerToCallees : deferred, within, callbacks);
+    append(callerToCallees, within, callees);
+    if (!isDropped(result)) continue;
+    for (const one of [...callees, ...(IGNORES_RESULT.test(name) ? callbacks : [])]) ignored.add(one);
+  }
+  const called = (caller: Callable) => callerToCallees.get(caller) ?? [];
+  const used = (caller: Callable) => [...called(caller), ...(deferred.get(caller) ?? [])];
+  const tops = files.map(({ top }) => top);
+  const inTasks = reachable(sent.task, (caller) => [...used(caller), ...caller.inner]);
+  const inEither = reachable(sent.either, (caller) => [...used(caller), ...caller.inner]);
+  // A framework may call any function that is not known to be sent.
+  const others = [...reachable(tops, ({ inner }) => inner)].filter((one) => !inTasks.has(one) && !inEither.has(one));
+  const [atLoad, onDriver] = [reachable(tops, called), reachable(others, used)];
+  const runsOf = (one: Callable): Runs =>
+    atLoad.has(one) ? "load" : onDriver.has(one) ? "driver" : inTasks.has(one) ? "task" : "either";
+  return { runsOf, ignored };
 }
 
-/** Returns a test for whether a call's first argument, at the start of `text`, is a name from the same package. */
-function ownNames(names: ReadonlyMap<string, readonly string[]>): (specifier: string, text: string) => boolean {
-  return (specifier, text) =>
-    names.get(/^\s*(?:\(0,\s*)?([\w$]+)/.exec(text.slice(0, LOOKBEHIND_CHARS))?.[1] ?? "")?.includes(specifier) ===
-    true;
+function append<K, V>(map: Map<K, V[]>, key: K, values: readonly V[]): void {
+  if (!map.has(key)) map.set(key, []);
+  map.get(key)?.push(...values);
 }
 
-/** Keywords that appear in import clauses and are not names. */
-const IMPORT_KEYWORDS = new Set(["as", "default", "type", "const", "let", "var"]);
-
-/** Matches the end of an assignment's target from its first computed key on: `[names[0]].type`. */
-const COMPUTED = String.raw`(?:\[(?:[^[\]\n]|\[[^[\]\n]*\])+\][\w$.]*\s*)*`;
-
-function useOf(names: readonly string[]): RegExp {
-  const escaped = names.map((name) => name.replaceAll("$", "\\$"));
-  return new RegExp(
-    `(?<![\\w$"'/-]|(?<!\\.\\.)\\.)(${escaped.join("|")})(?![\\w$"'/-])((?:\\s*\\??\\.\\s*[\\w$]+)*)\\)?\\s*(\\(|${COMPUTED}[-+*/|&?]{0,2}=(?![=>]))?`,
-    "g",
-  );
-}
-
-const MEMBERS = /(?:\.\s*|["'`])([\w$]+)/g;
-/** In patterns: `const { addIrregularRule: add } = pluralize`. */
-const DESTRUCTURED = /(?<=[{,]\s*)([\w$]+)(?=\s*[,}:=])/g;
-const CALLED = /(?:^|[;{})\n])\s*(?:await\s+)?(?:\(0,\s*)?(?:[\w$]+\??\.)*([\w$]+)\)?\s*\(/g;
-/** Skips `this.name =` and `exports.name =`, which almost always write to the program's own objects. */
-const ASSIGNED = /(?<!\bthis|\bexports)\.([\w$]+)\s*=(?![=>])/g;
-
-/**
- * The member names that a source mentions, calls as a statement, or assigns to. Any of them may apply to a package
- * object that escaped.
- */
-export interface SourceWords {
-  readonly all: ReadonlySet<string>;
-  readonly called: ReadonlySet<string>;
-  readonly assigned: ReadonlySet<string>;
-}
-
-export function sourceWords(source: string): SourceWords {
-  const found = (pattern: RegExp): Set<string> => new Set([...source.matchAll(pattern)].map(([, word = ""]) => word));
-  return {
-    all: new Set([...found(MEMBERS), ...found(DESTRUCTURED)]),
-    called: found(CALLED),
-    assigned: found(ASSIGNED),
-  };
+export function reachable<T>(starts: Iterable<T>, next: (from: T) => Iterable<T>): Set<T> {
+  const found = new Set(starts);
+  for (const from of found) for (const to of next(from)) found.add(to);
+  return found;
 }

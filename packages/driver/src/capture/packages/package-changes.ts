@@ -1,7 +1,8 @@
 /**
- * Detects whether the program has changed a package's state, by calling an export that writes to outer variables or to
- * `this` (`pluralize.addIrregularRule`, `Handlebars.registerHelper`), or that passes such variables to a callback
- * (`dayjs.extend(plugin)`). It analyzes the functions themselves rather than using a list of known packages.
+ * Decides whether a statement changes a package. It does if it assigns into the package, calls it and drops the result,
+ * passes it to such a call, or imports it for its side effects. The called function is analyzed too: it may write to
+ * outer variables or to `this` (`pluralize.addIrregularRule`), or pass such variables to a callback (`dayjs.extend`).
+ * That finds the packages that hold the state, and the changes by calls whose result is used.
  */
 
 import {
@@ -17,121 +18,108 @@ import { nodesOf } from "@volley/engine/analysis/syntax.js";
 import { boundParts } from "../functions/bound-functions.js";
 import { isScratch } from "../functions/scratch-variables.js";
 import { urlOf } from "../inspector/function-urls.js";
-import type { Inspector, ScopeSnapshot } from "../inspector/inspector.js";
+import { type Inspector, type ScopeSnapshot, withInspector } from "../inspector/inspector.js";
 import { scriptPath } from "../inspector/scripts.js";
-import { isPackageFile, loadedExports, packageDirectory, packageRoot } from "../modules/module-refs.js";
+import { isPackageFile, loadedExports, packageRoot } from "../modules/module-refs.js";
 import { readMember } from "../modules/module-values.js";
 import { isGlobalName } from "../values/globals.js";
-import {
-  COMPUTED_MEMBER,
-  type PackageAccess,
-  packageAccesses,
-  type SourceWords,
-  sourceWords,
-} from "./package-accesses.js";
-
-/** One use of a package in a user's source file. */
-interface Use {
-  readonly specifier: string;
-  readonly path: string;
-  /** Undefined if the package object escapes, in which case any of its members may be called. */
-  readonly touch?: PackageAccess;
-}
-
-const rootToUses = new Map<string, Use[]>();
-const sources = new Set<string>();
-const words: SourceWords[] = [];
-
-export function recordPackageAccesses(source: string, path: string): void {
-  const { touches, escaping } = packageAccesses(source, (specifier) => packageDirectory(specifier, path) !== undefined);
-  const uses = touches.map((touch): Use => ({ specifier: touch.specifier, path, touch }));
-  for (const specifier of escaping) uses.push({ specifier, path });
-  for (const use of uses) {
-    const root = packageDirectory(use.specifier, path) ?? "";
-    const known = rootToUses.get(root);
-    if (known === undefined) rootToUses.set(root, [use]);
-    else known.push(use);
-  }
-  sources.add(source);
-}
-
-/** Returns the directories of the packages that the user's files use. */
-export function accessedPackages(): Iterable<string> {
-  return rootToUses.keys();
-}
+import type { PackageAccess } from "./package-accesses.js";
+import { hasAddon, withDependencies } from "./package-dependencies.js";
+import { isDropped } from "./source-facts.js";
 
 export interface PackageChange {
-  /** The packages whose state has changed since loading. For example, configuring moment-timezone changes moment. */
+  /** The packages whose state may have changed. For example, configuring moment-timezone changes moment. */
   readonly roots: ReadonlySet<string>;
-  /**
-   * Whether the change looks deliberate. Many functions incidentally count their calls or write to internal buffers.
-   */
+  /** Whether executors need the change. Many functions incidentally count their calls or write to internal buffers. */
   readonly isDeliberate: boolean;
-  /** The member paths that the deliberate changes call or write to, such as `types.setTypeParser`, with their files. */
-  readonly accesses: readonly { readonly member: string; readonly file: string }[];
+  /** Only the form of the statement suggests a change: the analysis of the function has found none. */
+  readonly isGuess: boolean;
+  /** False if the state is in native code, or under a symbol of the global object. */
+  readonly isCopyable: boolean;
 }
 
-/** Finds the changes that the program makes through its use of a package. */
-export function packageChangesOf(root: string, inspector: Inspector): PackageChange {
-  const changes = new Changes(inspector);
-  let [isChanged, isDeliberate] = [false, false];
-  const accesses: { member: string; file: string }[] = [];
-  for (const { specifier, path, touch } of rootToUses.get(root) ?? []) {
-    const holders = holdersIn(specifier, path);
-    if (touch !== undefined && changes.byAccess(holders, touch)) {
-      isChanged = true;
-      if (touch.isStatement || touch.isWritten)
-        accesses.push({
-          member: touch.path.filter((name) => name !== "default" && name !== COMPUTED_MEMBER).join("."),
-          file: path,
-        });
-      isDeliberate ||= touch.isStatement || touch.isWritten;
-    }
-    for (const holder of escapingObjects(holders ?? [], touch))
-      if (changes.byAnyOf(holder, sourcesWords())) [isChanged, isDeliberate] = [true, true];
-  }
-  return { roots: isChanged ? changes.roots.add(root) : new Set(), isDeliberate, accesses };
+/** Names that announce configuration, even if the call is awaited or its result is used. */
+const CONFIGURES = /^(?:set|init|config|use|register|enable|disable|extend|install|mixin|connect)(?:ure|ialize|[A-Z]\w*)?$/;
+/** The conventional names of functions that are called for another effect: loops, requests, logs and tests. */
+const ACTS =
+  /^(?:forEach\w*|each|forOwn|times|get|post|put|patch|delete|request|log|debug|info|warn|error|parse|assert\w*|expect|it|test|describe|(?:before|after)(?:All|Each)?)$/;
+/** The conventional names of functions that change their first argument, if they have several. */
+const CHANGES_TARGET = /^(?:(?:assign|merge|defaults|pull)\w*|extend|set|unset|remove|update)$/;
+
+const accessToChange = new WeakMap<PackageAccess, PackageChange | undefined>();
+
+/** `root` is the directory of the accessed package. */
+export function changeOf(access: PackageAccess, root: string): PackageChange | undefined {
+  if (!accessToChange.has(access)) accessToChange.set(access, findChange(access, root));
+  return accessToChange.get(access);
 }
 
-/**
- * Returns a module's exports object and the objects that it exports. A user file may have bound any of them to any
- * name.
- */
-function holdersIn(specifier: string, path: string): readonly object[] | undefined {
-  const exported = loadedExports(specifier, path);
-  if (exported === undefined) return undefined;
-  const members = Object.keys(exported).map((name) => readMember(exported, name).value);
-  return [...new Set([exported, ...members.filter(isHolder)])];
-}
-
-/** Returns the objects that the program may use under names of its own. */
-function escapingObjects(exported: readonly object[], touch: PackageAccess | undefined): readonly object[] {
-  if (touch === undefined) return exported;
-  const members = touch.escapes ? membersAt(exported, touch.path) : [];
+function findChange(access: PackageAccess, root: string): PackageChange | undefined {
+  const { kind, path, name, result, isIndirect, hasTarget } = access;
+  const certain = { isDeliberate: true, isGuess: false, isCopyable: true };
+  // `import "moment-timezone"` modifies moment, and inversify's decorators modify packages three levels down.
+  if (kind === "import" || kind === "decorator") return isIndirect ? undefined : { ...certain, roots: withDependencies(root) };
+  const members = membersAt(loadedExports(access.specifier, access.file), path);
+  if (kind === "call") return changeByCall(access, root, members);
   const objects = members.map(({ value }) => value).filter(isHolder);
-  const below = objects.flatMap((object) => Object.keys(object).map((name) => valueIn(object, name)));
-  return [...objects, ...below.filter(isHolder)];
-}
-
-/** Follows a member path from each of the objects, and returns the values that it finds with their holders. */
-function membersAt(exported: readonly object[], path: readonly string[]): { value: unknown; holder: object }[] {
-  let holders = exported;
-  for (const name of path.slice(0, -1)) {
-    const found = holders.map((holder) => memberOf(holder, name)?.value).filter(isHolder);
-    if (found.length > 0) holders = found;
-    else if (name !== "default") return [];
+  if (objects.length === 0 && (isIndirect || kind === "argument")) return undefined;
+  if (kind === "argument") {
+    const isChanged = CHANGES_TARGET.test(name) ? hasTarget : !ACTS.test(name);
+    // A call whose result is used may still change a whole package that it is given: `new MockAdapter(axios)`.
+    if (isIndirect || !isChanged || (!isDropped(result) && path.length > 0)) return undefined;
+    return { ...certain, isDeliberate: isDropped(result), roots: new Set([root]) };
   }
-  const last = path.at(-1) ?? "";
-  return holders.flatMap((holder) => {
-    const member = last === COMPUTED_MEMBER ? {} : memberOf(holder, last);
-    return member === undefined ? [] : [{ value: member.value, holder }];
+  return withInspector((inspector) => {
+    const changes = new Changes(inspector);
+    for (const object of objects) changes.recordWritten(object);
+    return { ...certain, roots: changes.roots.add(root) };
   });
 }
 
-function sourcesWords(): readonly SourceWords[] {
-  for (const source of sources) words.push(sourceWords(source));
-  sources.clear();
-  return words;
+function changeByCall(access: PackageAccess, root: string, members: readonly Member[]): PackageChange | undefined {
+  const { path, result, isIndirect, hasTarget } = access;
+  if (isIndirect && members.length === 0) return undefined;
+  const name = path.at(-1) ?? access.name;
+  const isAction = ACTS.test(name) || path.at(-2) === "assert" || (hasTarget && CHANGES_TARGET.test(name));
+  const isAnnounced = !isAction && CONFIGURES.test(name);
+  const isStatement = isDropped(result) && (isAnnounced || (result === "dropped" && !isAction));
+  const analyze = (depth: number) =>
+    withInspector((inspector) => {
+      const changes = new Changes(inspector);
+      const writes = ({ value, holder }: Member) =>
+        (MUTATORS.has(name) && isCollection(holder)) || changes.writes(value, depth, holder);
+      return members.some(writes) ? changes : undefined;
+    });
+  const changes = analyze(result === "used" ? 1 : DEPTH_MAX);
+  if (changes !== undefined) {
+    const isDeliberate = isStatement || isAnnounced || (isDropped(result) && analyze(1) !== undefined);
+    return { roots: changes.roots.add(root), isDeliberate, isGuess: false, isCopyable: !changes.isGlobal };
+  }
+  if (!isStatement) return undefined;
+  if (hasAddon(root)) return { roots: new Set([root]), isDeliberate: true, isGuess: false, isCopyable: false };
+  if (access.runs === "either" || (isIndirect && !isAnnounced)) return undefined;
+  return { roots: withDependencies(root), isDeliberate: true, isGuess: true, isCopyable: true };
+}
+
+interface Member {
+  readonly value: unknown;
+  readonly holder: object;
+}
+
+/** Follows a member path from a module's exports, and from its default export. */
+function membersAt(exported: object | undefined, path: readonly string[]): Member[] {
+  if (exported === undefined) return [];
+  // A module's exports are safe to read, even if they are getters.
+  const inner = "default" in exported ? readMember(exported, "default").value : undefined;
+  let members = [...new Set([exported, inner])].map((value) => ({ value, holder: exported }));
+  for (const name of path) {
+    const holders = members.map(({ value }) => value).filter(isHolder);
+    members = holders.flatMap((holder) => {
+      const found = holder === exported && name in holder ? readMember(holder, name) : memberOf(holder, name);
+      return found === undefined ? [] : { value: found.value, holder };
+    });
+  }
+  return members;
 }
 
 /** The maximum call depth to follow. For example, `enableMapSet()` only calls another function that writes. */
@@ -143,6 +131,8 @@ class Changes {
   readonly #inspector: Inspector;
   /** The package roots of the functions that write or are written to. */
   readonly roots = new Set<string>();
+  /** Whether a function writes to the global object under a computed key, which is usually a symbol. */
+  isGlobal = false;
   /** The depth to which each function has already been searched. */
   readonly #seen = new Map<Function, number>();
 
@@ -150,40 +140,8 @@ class Changes {
     this.#inspector = inspector;
   }
 
-  byAccess(
-    exported: readonly object[] | undefined,
-    { path, isWritten, isStatement, takesPackageValue }: PackageAccess,
-  ): boolean {
-    // A module that cannot be inspected may do anything.
-    if (exported === undefined) return isStatement;
-    const members = membersAt(exported, path);
-    if (isWritten) for (const { holder } of members) this.#recordWritten(holder);
-    if (isWritten) return members.length > 0;
-    if (MUTATORS.has(path.at(-1) ?? "") && members.some(({ holder }) => isCollection(holder))) return true;
-    if (takesPackageValue && members.some(({ value }) => writesToParameter(value))) return true;
-    return members.some(({ value, holder }) => this.#writes(value, isStatement ? DEPTH_MAX : 1, holder));
-  }
-
-  /** The object escapes, so this checks every member whose name appears in the user's sources. */
-  byAnyOf(holder: object, sources: readonly SourceWords[]): boolean {
-    for (
-      let at: object | null = holder;
-      at !== null && !isBasePrototype(at);
-      at = Object.getPrototypeOf(at) as object | null
-    ) {
-      for (const [name, { value, set }] of Object.entries(Object.getOwnPropertyDescriptors(at))) {
-        const isSetting =
-          set !== undefined || (typeof value !== "function" && !["name", "length", "prototype"].includes(name));
-        if (isSetting && sources.some(({ assigned }) => assigned.has(name))) return true;
-        if (typeof value !== "function" || !sources.some(({ all }) => all.has(name))) continue;
-        if (this.#writes(value, sources.some(({ called }) => called.has(name)) ? DEPTH_MAX : 1, holder)) return true;
-      }
-    }
-    return false;
-  }
-
   /** `self` is the receiver of the call. */
-  #writes(called: unknown, depth: number, self?: object): boolean {
+  writes(called: unknown, depth: number, self?: object): boolean {
     if (typeof called !== "function" || depth === 0) return false;
     const isBound = called.name.startsWith("bound ");
     const [target, bound] = isBound ? boundParts(called, this.#inspector) : [called, self];
@@ -197,17 +155,21 @@ class Changes {
     const text = Function.prototype.toString.call(fn);
     if (text.length > LENGTH_MAX || /^class\b|\{ \[native code\] \}$/.test(text)) return false;
     const analysis = analyzeFunction(text);
-    const isWriter = writesOutside(text, analysis);
+    if (writesToGlobalObject(analysis)) {
+      this.isGlobal = true;
+      return true;
+    }
+    const isWriter = writesOutside(analysis);
     const writes =
       isWriter || this.#callsOwnWriter(self, analysis, depth - 1) || this.#callsWriter(fn, text, analysis, depth - 1);
-    if (writes) this.#recordWritten(fn);
+    if (writes) this.recordWritten(fn);
     if (!isWriter) return writes;
     const { scopes } = this.#inspector.functionSnapshot(fn);
-    for (const name of analysis.info.mutatedNames) this.#recordWritten(variableIn(scopes, name));
+    for (const name of analysis.info.mutatedNames) this.recordWritten(variableIn(scopes, name));
     return true;
   }
 
-  #recordWritten(written: unknown): void {
+  recordWritten(written: unknown): void {
     const url = typeof written === "function" ? urlOf({ inspector: this.#inspector }, written) : "";
     if (isPackageFile(url)) this.roots.add(packageRoot(scriptPath(url)));
   }
@@ -224,7 +186,7 @@ class Changes {
 
   #writesBelow(value: unknown, path: readonly string[], depth: number): boolean {
     const holder = path.slice(0, -1).reduce(valueIn, value);
-    return isHolder(holder) && this.#writes(valueIn(holder, path.at(-1) ?? ""), depth, holder);
+    return isHolder(holder) && this.writes(valueIn(holder, path.at(-1) ?? ""), depth, holder);
   }
 
   #callsWriter(fn: Function, text: string, { free }: FunctionAnalysis, depth: number): boolean {
@@ -236,7 +198,7 @@ class Changes {
       const value = variableIn(scopes, name);
       return found.some((use) => {
         // A constructor only writes to the new instance.
-        if (use.called === true) return !/\bnew\s+$/.test(text.slice(0, use.start)) && this.#writes(value, depth);
+        if (use.called === true) return !/\bnew\s+$/.test(text.slice(0, use.start)) && this.writes(value, depth);
         return this.#writesBelow(value, callOf(use) ?? [], depth);
       });
     });
@@ -302,25 +264,44 @@ function isBasePrototype(value: object): boolean {
   return value === Object.prototype || value === Function.prototype;
 }
 
-function writesToParameter(fn: unknown): boolean {
-  if (typeof fn !== "function") return false;
-  const { free } = analyzeFunction(Function.prototype.toString.call(fn));
-  return [...(free?.parameterUses.values() ?? [])].some((uses) => uses.some(isMutation));
+/** Whether a function contains `globalThis[key] = value` or `Object.defineProperty(globalThis, key, ...)`. */
+function writesToGlobalObject({ parsed }: FunctionAnalysis): boolean {
+  return [...(parsed === undefined ? [] : nodesOf(parsed.node))].some((node) => {
+    const left = node.type === "AssignmentExpression" && node["operator"] === "=" ? (node["left"] as AnyNode) : undefined;
+    const isDefined = calledMember(node) === "defineProperty";
+    const [object, key] = (isDefined ? node["arguments"] : left?.["computed"] === true ? [left["object"], left["property"]] : []) as AnyNode[];
+    return (object?.["name"] === "globalThis" || object?.["name"] === "global") && key?.type !== "Literal";
+  });
 }
 
-const MEMBER_WRITTEN = String.raw`(?:\.[\w$]+|\[[^\]]+\])+\s*(?:[-+*/|&?]{0,2}=(?![=>])|\.(?:push|unshift|splice|set|add)\()`;
-/** Matches `self` in `var self = this`. */
-const ALIAS_OF_THIS = /(?<![\w$.])[\w$]+(?=\s*=\s*this\s*[;,)\n])/g;
+/** Returns the name of the method that a node calls. */
+function calledMember(node: AnyNode): string | undefined {
+  const callee = node.type === "CallExpression" ? (node["callee"] as AnyNode) : undefined;
+  return callee?.type === "MemberExpression" ? memberName(callee["property"] as AnyNode) : undefined;
+}
+
+const ADDERS: ReadonlySet<string | undefined> = new Set(["push", "unshift", "splice", "set", "add"]);
+
+/** Whether a function writes to a member of `this`, also under an alias (`var self = this`), or of itself. */
+function writesToReceiver(fn: AnyNode, isArrow: boolean): boolean {
+  const nodes = [...nodesOf(fn)];
+  const isThis = (node: unknown) => !isArrow && (node as AnyNode | null | undefined)?.type === "ThisExpression";
+  const aliases = nodes.filter(({ init, right }) => isThis(init ?? right)).map(({ id, left }) => id ?? left);
+  const names = new Set([fn["id"], ...aliases].map((node) => (node as AnyNode | null | undefined)?.["name"] ?? ""));
+  return nodes.some((node) => {
+    const added = ADDERS.has(calledMember(node)) ? (node["callee"] as AnyNode)["object"] : undefined;
+    let at = (node.type === "AssignmentExpression" ? node["left"] : added) as AnyNode | undefined;
+    if (at?.type !== "MemberExpression") return false;
+    while (at.type === "MemberExpression") at = at["object"] as AnyNode;
+    return isThis(at) || names.has(at["name"] as string);
+  });
+}
 
 /** Whether a function assigns to or mutates an outer variable, or passes one to a callback parameter. */
-function writesOutside(text: string, analysis: FunctionAnalysis): boolean {
+function writesOutside(analysis: FunctionAnalysis): boolean {
   const { free, parsed, info } = analysis;
   if (free === undefined || parsed === undefined) return false;
-  const receivers = info.kind === "arrow" ? [] : ["this", ...(text.match(ALIAS_OF_THIS) ?? [])];
-  const own = parsed.node.id?.name;
-  if (own !== undefined) receivers.push(own);
-  if (receivers.some((name) => new RegExp(`\\b${name.replaceAll("$", "\\$")}${MEMBER_WRITTEN}`).test(text)))
-    return true;
+  if (writesToReceiver(parsed.node, info.kind === "arrow")) return true;
   for (const [name, uses] of free.names) {
     if (isGlobalName(name)) continue;
     if (uses.some(isMutation)) return true;

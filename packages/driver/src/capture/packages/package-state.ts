@@ -5,19 +5,14 @@
  * first use.
  */
 
-import { readFileSync } from "node:fs";
 import { isBuiltin } from "node:module";
-import { basename, dirname, extname, isAbsolute } from "node:path";
+import type { FunctionAnalysis } from "@volley/engine/analysis/function-analysis.js";
 import type { CaptureOptions } from "@volley/engine/closure/types.js";
 import { hasExternalState } from "@volley/engine/columnar/values/row-classes.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
-import { memoizePerCapture } from "../capture-memo.js";
-import type { CaptureWarning } from "../capture-warnings.js";
-import { type Inspector, withInspector } from "../inspector/inspector.js";
-import { scriptByUrl, scriptPath, userScriptCount } from "../inspector/scripts.js";
-import { importTable } from "../modules/import-table.js";
-import { importedNames } from "../modules/imported-names.js";
-import { forEachLiveScript, requiredFiles } from "../modules/loaded-files.js";
+import type { Inspector } from "../inspector/inspector.js";
+import { scriptByUrl, scriptPath } from "../inspector/scripts.js";
+import { requiredFiles } from "../modules/loaded-files.js";
 import type { ModuleRef } from "../modules/module-refs.js";
 import {
   entryRef,
@@ -26,14 +21,14 @@ import {
   packageDirectory,
   packageRef,
   packageRoot,
-  recordEntryFile,
   requirableSpecifier,
 } from "../modules/module-refs.js";
 import { isNative } from "../values/unserializable.js";
+import { ConfigurationError, configurationError, FETCH_PACKAGE, lostConfigurations } from "./configuration-check.js";
 import { isAddedByLoading } from "./loaded-additions.js";
-import { accessedPackages, type PackageChange, packageChangesOf, recordPackageAccesses } from "./package-changes.js";
 import { innerClassRef } from "./package-classes.js";
-import { configuredPackages } from "./package-setup.js";
+import { programConfiguration } from "./package-configuration.js";
+import { nameOfPackage } from "./package-dependencies.js";
 
 /** A package, identified by its directory, or one of its classes. */
 type PackageOrClass = string | Function;
@@ -52,42 +47,30 @@ class RetryByValue extends Error {
 const states = new Map<PackageOrClass, "tried" | "works" | "never">();
 /** The packages and classes that the current capture serializes by value. */
 const used = new Set<PackageOrClass>();
-const scannedScripts = new Set<string>();
-const scannedFiles = new Set<string>();
-/** Packages whose use in the user's sources has been analyzed. */
-const analyzed = new Set<string>();
-/** The calls and assignments with which the program has deliberately changed each package. */
-const rootToAccesses = new Map<string, PackageChange["accesses"]>();
 /** The options of the running capture. */
 let current: CaptureOptions | undefined;
-let scriptCountAtLastScan = -1;
-/** Whether the program may load more of its own ES modules. Looking for them adds about 20 ms to each capture. */
-let importsDynamically = false;
-/** Matches `import(...)`, unless its argument is the name of a package. */
-const DYNAMIC_IMPORT = /\bimport\s*\(\s*(?!\s|["'](?!file:)[\w@])/;
-const ownDirectory = dirname(scriptPath(import.meta.url));
 
 /**
  * Whether a function is serialized by name: it belongs to a package, and neither it nor the package needs to be copied.
  */
-export function isSerializedByName(fn: Function, url: string, inspector: Inspector): boolean {
+export function isSerializedByName(fn: Function, url: string): boolean {
   if (!isPackageFile(url)) return false;
-  scanPackageConfiguration();
-  return !isPackageByValue(packageRoot(scriptPath(url)), inspector) && !isByValue(fn);
+  return !isPackageByValue(packageRoot(scriptPath(url))) && !isByValue(fn);
 }
 
-/** Whether a whole package is serialized by value. On first use, checks whether the program has changed its state. */
-function isPackageByValue(root: string, inspector: Inspector): boolean {
-  if (!analyzed.has(root)) {
-    analyzed.add(root);
-    const { roots, isDeliberate, accesses } = packageChangesOf(root, inspector);
-    if (isDeliberate) rootToAccesses.set(root, accesses);
-    for (const one of isDeliberate ? roots : []) if (!rootToAccesses.has(one)) rootToAccesses.set(one, []);
-    for (const one of roots) {
-      if (!states.has(one)) states.set(one, "tried");
-    }
+/** Whether a whole package is serialized by value. A guessed change leads to a copy only in `checkNamedPackages`. */
+function isPackageByValue(root: string): boolean {
+  const program = programConfiguration();
+  if (!states.has(root) && !isAlwaysNamed(root) && !isExcused(root)) {
+    const changes = program.of(root);
+    if (changes.some(({ isCopyable, isGuess, author }) => isCopyable && !isGuess && author === undefined))
+      states.set(root, "tried");
   }
   return isByValue(root);
+}
+
+function isExcused(root: string): boolean {
+  return current?.unconfiguredPackages?.includes(nameOfPackage(root)) === true;
 }
 
 /** Packages that `vc.setup` uses are never copied. */
@@ -107,12 +90,11 @@ function isByValue(what: PackageOrClass): boolean {
 }
 
 /** Returns the specifier to require for an import in a user file, or undefined if the module is serialized by value. */
-export function nameOfModule(specifier: string, fromUrl: string, inspector: Inspector): string | undefined {
+export function nameOfModule(specifier: string, fromUrl: string): string | undefined {
   const name = requirableSpecifier(specifier, fromUrl);
   if (name === undefined || isBuiltin(name)) return name;
-  scanPackageConfiguration();
   const root = packageDirectory(specifier, scriptPath(fromUrl));
-  return root !== undefined && isPackageByValue(root, inspector) ? undefined : name;
+  return root !== undefined && isPackageByValue(root) ? undefined : name;
 }
 
 /** Restarts the capture with this file's package serialized by value. Does nothing if that has already been tried. */
@@ -169,11 +151,11 @@ export function checkForAdditions(
 }
 
 /** Returns a reference to a package class that matches a freshly loaded one, except for additions made on first use. */
-export function namedClass(fn: Function, url: string, inspector: Inspector): ModuleRef | undefined {
+export function namedClass(fn: Function, url: string): ModuleRef | undefined {
   if (!isPackageFile(url)) return undefined;
-  scanPackageConfiguration();
+  programConfiguration(); // records the entry points of packages
   const ref = packageRef(fn, url) ?? entryRef(fn);
-  return ref === undefined || isPackageByValue(packageRoot(ref.file), inspector) ? undefined : ref;
+  return ref === undefined || isPackageByValue(packageRoot(ref.file)) ? undefined : ref;
 }
 
 /** Returns a reference to a package's function, unless its package or class is serialized by value. */
@@ -188,10 +170,19 @@ export function withPackages<T>(capture: () => T, options: CaptureOptions): T {
   const outer = current;
   current = options;
   try {
+    addImportsOfSetups();
     return withRestarts(capture);
   } finally {
     current = outer;
   }
+}
+
+/** Records the packages of a module such as the one in `vc.setup(() => import("./clients.js"))`. */
+function addImportsOfSetups(): void {
+  const { sources, packages } = current?.setups ?? { sources: [] };
+  if (!sources.some((source) => source.includes("import") || source.includes("require"))) return;
+  const isSent = (text: string) => sources.some((source) => source.includes(text));
+  for (const root of programConfiguration().loadedBy(isSent).packages) packages?.add(root);
 }
 
 function withRestarts<T>(capture: () => T): T {
@@ -210,67 +201,42 @@ function withRestarts<T>(capture: () => T): T {
 }
 
 /**
- * Throws if executors would load a fresh copy of a configured package, by name or as a dependency. `sources` are the
- * functions that are sent, which may repeat the configuration.
+ * Restarts the capture or throws if executors would miss the configuration of a package. `named` holds the packages that
+ * the closure refers to by name, and `functions` are those that it sends.
  */
-export function checkNamedPackages(named: ReadonlySet<string>, sources: readonly string[]): CaptureWarning[] {
-  const { setups, isSetup, unconfiguredPackages = [], describe } = current!;
+export function checkNamedPackages(named: ReadonlySet<string>, functions: readonly SentFunction[]): void {
+  const { setups, isSetup, describe } = current!;
+  const sources = functions.map(({ text }) => text);
   if (isSetup === true) {
     setups?.sources.push(...sources);
     for (const root of named) setups?.packages.add(root);
-    return [];
+    return;
   }
-  const roots = new Set([...named, ...(setups?.packages ?? [])]);
-  if (roots.size === 0) return [];
-  const warnings: CaptureWarning[] = [];
-  const sent = [...sources, ...(setups?.sources ?? [])];
-  const accessed = new Set(accessedPackages());
-  for (const user of roots) {
-    for (const root of directoriesOfDependencies(user)) {
-      const name = nameOfPackage(root);
-      if (unconfiguredPackages.includes(name)) continue;
-      if (accessed.has(root) && !analyzed.has(root)) withInspector((inspector) => isPackageByValue(root, inspector));
-      // The package has changed through an alias or another package, so there is no statement to be sure of.
-      if (rootToAccesses.get(root)?.length === 0 && named.has(root) && !isAlwaysNamed(root)) {
-        const { operator, ...place } = describe(0);
-        const message = `the program seems to configure ${name}, but the function passed to ${operator} uses a fresh copy of it on executors. Configure it in vc.setup`;
-        warnings.push({ variable: name, place, message });
-      }
-      const access = rootToAccesses
-        .get(root)
-        ?.find(({ member, file }) => !sent.some((text) => repeats(text, member) || importsFile(text, file)));
-      if (access === undefined) continue;
-      const lines = readSource(access.file).split("\n");
-      const line = lines.findIndex((text) => repeats(text, access.member));
-      const statement = (lines[line] ?? access.member).trim().slice(0, QUOTE_CHARS_MAX);
-      const loader = user === root ? "" : ` through ${nameOfPackage(user)}`;
-      throw new ConfigurationError(
-        "CLOSURE_CAPTURE",
-        `\`${statement}\` at ${access.file}:${line + 1} configures ${name} only on the driver, but the function passed to ${describe(0).operator} would use a fresh copy of it${loader}. Write \`await vc.setup(() => { ${statement} })\` instead. If the statement does not matter to executors, add "${name}" to the option unconfiguredPackages`,
-      );
-    }
+  const all = new Set([...named, ...(setups?.packages ?? [])]);
+  const copied = new Set([...used].filter((what) => typeof what === "string"));
+  const uses = (name: string) => functions.some(({ analysis }) => analysis.free?.names.has(name) === true);
+  const isAsync = ({ text }: SentFunction) => text.startsWith("async");
+  const hasPackages = all.size + copied.size > 0;
+  const mayFetch =
+    (sources.some((source) => source.includes("fetch")) || (hasPackages && (functions.some(isAsync) || describe(0).operator.endsWith("Async")))) &&
+    requiredFiles().some((file) => file.includes(FETCH_PACKAGE));
+  const loads = uses("require") || uses("__vite_ssr_dynamic_import__") || sources.some((source) => source.includes("import("));
+  if (!hasPackages && !mayFetch && !loads) return;
+  const program = programConfiguration();
+  const sent = { sources: [...sources, ...(setups?.sources ?? [])], named: all, copied, mayFetch };
+  for (const lost of lostConfigurations(program, sent)) {
+    const { target, loader, isCopyable, roots } = lost;
+    if (isExcused(target) || isExcused(lost.root)) continue;
+    if (!isCopyable || !named.has(target) || states.has(target) || isAlwaysNamed(target) || loader !== target)
+      throw configurationError(lost, program, describe(0).operator);
+    for (const root of roots) if (!states.has(root)) states.set(root, "tried");
+    throw new RetryByValue(target);
   }
-  return warnings;
 }
 
-/** Whether a function calls or assigns to the member itself. */
-function repeats(source: string, member: string): boolean {
-  const name = member.replace(/[.$]/g, "\\$&");
-  return member !== "" && new RegExp(`(?<![\\w$])${name}\\)?\\s*(?:[([]|=(?![=>]))`).test(source);
-}
-
-const QUOTE_CHARS_MAX = 200;
-
-/** No other way of capturing avoids this error. */
-class ConfigurationError extends VolleyError {}
-
-/** Whether a function loads the file, as in `() => import("./clients.js")`. */
-function importsFile(source: string, file: string): boolean {
-  return /import|require/.test(source) && source.includes(`/${basename(file, extname(file))}`);
-}
-
-function nameOfPackage(root: string): string {
-  return String(nearestPackage(`${root}x`)?.["name"] ?? basename(root));
+interface SentFunction {
+  readonly text: string;
+  readonly analysis: FunctionAnalysis;
 }
 
 /** Whether a package's class is copied. It must then be copied everywhere in the closure. */
@@ -278,7 +244,7 @@ export function isCopiedClass(value: unknown): boolean {
   return typeof value === "function" && isByValue(value);
 }
 
-/** A package's state may be unserializable. In that case, falls back to serializing the package by name. */
+/** A package's state may be unserializable. It is then named, which `checkNamedPackages` rejects if it is configured. */
 function retryByName<T>(capture: () => T, originalError: VolleyError): T {
   const tried = settle("never");
   if (tried.length === 0) throw originalError;
@@ -294,82 +260,4 @@ function settle(state: "works" | "never"): PackageOrClass[] {
   const tried = [...used].filter((what) => states.get(what) === "tried");
   for (const what of tried) states.set(what, state);
   return tried;
-}
-
-/**
- * Scans each of the user's files once for package configuration. Listing V8's scripts is slow, so it is repeated only if
- * a capture has found a new script, or if the program may have imported one since.
- */
-function scanPackageConfiguration(): void {
-  if (importsDynamically || scriptCountAtLastScan !== userScriptCount()) scanLiveScripts();
-  scriptCountAtLastScan = userScriptCount();
-  scanRequiredFiles();
-}
-
-const scanLiveScripts = memoizePerCapture(() =>
-  forEachLiveScript(({ scriptId, path, source }) => {
-    if (scannedScripts.has(scriptId) || !isUserFile(path)) return;
-    scannedScripts.add(scriptId);
-    scanSource(/\.[cm]?js$/.test(path) ? readSource(path) : source(), path);
-  }),
-);
-
-const scanRequiredFiles = memoizePerCapture(() => {
-  for (const path of requiredFiles())
-    if (!scannedFiles.has(path) && isUserFile(path)) scanSource(readSource(path), path);
-});
-
-function isUserFile(path: string): boolean {
-  return isAbsolute(path) && !isPackageFile(path) && !path.startsWith(ownDirectory);
-}
-
-function scanSource(source: string, path: string): void {
-  scannedFiles.add(path);
-  importsDynamically ||= DYNAMIC_IMPORT.test(source);
-  recordImports(source, path);
-  recordPackageAccesses(source, path);
-  analyzed.clear();
-  for (const specifier of configuredPackages(source, (name) => packageDirectory(name, path) !== undefined)) {
-    const root = packageDirectory(specifier, path);
-    for (const one of root === undefined ? [] : directoriesOfDependencies(root))
-      if (!states.has(one)) states.set(one, "tried");
-  }
-}
-
-/**
- * Includes transitive dependencies: `import "moment-timezone"` modifies moment, and inversify's decorators modify
- * packages three levels down.
- */
-function directoriesOfDependencies(root: string): ReadonlySet<string> {
-  const found = new Set([root]);
-  for (const directory of found) {
-    const { dependencies, peerDependencies, peerDependenciesMeta } = nearestPackage(`${directory}x`) ?? {};
-    for (const name of Object.keys({
-      ...(dependencies as object),
-      ...(peerDependencies as object),
-      ...(peerDependenciesMeta as object),
-    })) {
-      const below = packageDirectory(name, `${directory}x`);
-      if (below !== undefined) found.add(below);
-    }
-  }
-  return found;
-}
-
-/** Larger sources are bundles, which already contain their packages. */
-const PARSED_MAX = 1 << 20;
-
-function recordImports(source: string, path: string): void {
-  if (source.length > PARSED_MAX || importedNames(source).size === 0) return;
-  const isImported = /(?:^|;)\s*import\b(?!\s*\()|__vite_ssr_import_/m.test(source);
-  for (const { specifier } of importTable(source).names.values()) recordEntryFile(specifier, path, isImported);
-}
-
-function readSource(path: string): string {
-  try {
-    return readFileSync(path, "utf8");
-  } catch (error) {
-    if (error instanceof Error && "code" in error) return ""; // the script has no file
-    throw error;
-  }
 }

@@ -25,7 +25,7 @@ export function captureZodSchema(run: CaptureRun, node: GraphNode, value: object
   const internals = internalsOf(value);
   if (internals === undefined) return false;
   const { constr, def, bag, check } = internals;
-  const ref = namedClass(constr, urlOf(run, constr), run.inspector);
+  const ref = namedClass(constr, urlOf(run, constr));
   if (ref === undefined) return false;
   const schemaClass = run.graph.addSynthetic(run.moduleDescription(ref), node, { kind: "silent" });
   run.graph.reach(def, node, { kind: "silent" });

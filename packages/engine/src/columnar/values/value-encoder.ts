@@ -10,6 +10,7 @@ import { extraKeys, hasHiddenProperties, isIndex, keysBesideElements, type OwnKe
 import { isPlainObject } from "../../lib/plain-object.js";
 import type { ClassRegistry } from "../types.js";
 import { ByteSink } from "./byte-sink.js";
+import { copyTransferable, isClientError } from "./client-errors.js";
 import { hasHoles, isForeignBuiltin, isInt32, isLeaf, isNumbers, unbox, zigzag } from "./encoded-kinds.js";
 import { describeFunction, notTransferable, rowClassOf, subclassIdOf } from "./row-classes.js";
 import { ERROR_CLASSES, EXTRA_PROTOTYPE, TAG, VIEW_BUFFER, VIEW_CLASSES } from "./value-tags.js";
@@ -40,6 +41,8 @@ export class ValueEncoder {
   /** The back-reference numbers of all other objects. */
   readonly #numbers = new Map<object, number>();
   readonly #stack: Frame[] = [];
+  /** The errors whose properties this encoder only tries out. */
+  #outerErrors: readonly Error[] = [];
 
   constructor(classes: ClassRegistry, sink: ByteSink = new ByteSink()) {
     this.#classes = classes;
@@ -80,10 +83,7 @@ export class ValueEncoder {
         const name = frame.names[frame.at++]!;
         this.sink.string(name);
         if (frame.kind === "extra") this.sink.byte(enumerability(frame.items, name));
-        const item = frame.items[name];
-        // The errors of SDKs hold the headers of the response, which have no encoding of their own.
-        const isHeaders = frame.kind === "extra" && frame.items instanceof Error && item instanceof Headers;
-        this.#write(isHeaders ? Object.fromEntries(item) : item);
+        this.#write(frame.items[name]);
       }
     }
   }
@@ -356,9 +356,32 @@ export class ValueEncoder {
 
   #error(value: Error, prototype: object): void {
     const index = ERROR_CLASSES.findLastIndex((one) => value instanceof one);
-    this.#extra(value, prototype, ERROR_CLASSES[index]!.prototype);
+    const base = ERROR_CLASSES[index]!.prototype;
+    if (isClientError(value)) this.#clientError(value, prototype, base);
+    else this.#extra(value, prototype, base);
     this.sink.byte(TAG.ERROR);
     this.sink.byte(index);
+  }
+
+  /** An error whose class the driver does not know keeps its name instead. */
+  #clientError(value: Error, prototype: object, base: object): void {
+    const succeeds = (write: (trial: ValueEncoder) => void): boolean => {
+      const trial = new ValueEncoder(this.#classes);
+      // A property may refer back to this error, or to one that contains it.
+      trial.#outerErrors = [...this.#outerErrors, value];
+      for (const error of trial.#outerErrors) trial.#numberOf(error);
+      try {
+        write(trial);
+        return true;
+      } catch (error) {
+        if (VolleyError.is(error, "ROW_NOT_TRANSFERABLE")) return false;
+        throw error;
+      }
+    };
+    const hasClass = succeeds((trial) => trial.#extra(value, prototype, base, []));
+    const copy = hasClass ? {} : { name: value.name };
+    copyTransferable(value, copy, (member) => succeeds((trial) => trial.encode(member)));
+    this.#extra(copy, hasClass ? prototype : base, base);
   }
 
   #regExp(value: RegExp, prototype: object): void {

@@ -1,4 +1,8 @@
+import { estimateSize } from "../../lib/size-estimate.js";
 import type { TaskIo } from "../task-io.js";
+
+/** No further call overtakes a slow one while the results that wait for it take this much memory. */
+const WAITING_BYTES_MAX = 16 << 20;
 
 export interface OrderLimits {
   /** The maximum number of unsettled calls. */
@@ -10,6 +14,16 @@ export interface OrderLimits {
 interface Pending<U> {
   readonly result: Promise<U>;
   isSettled: boolean;
+  /** The size of the result, if it has to wait for an earlier one. */
+  bytes: number;
+}
+
+function sizeOf(result: unknown): number {
+  try {
+    return estimateSize(result);
+  } catch {
+    return 0; // a getter has thrown, which it does again, as the row's error, if the row is serialized
+  }
 }
 
 /**
@@ -26,11 +40,14 @@ export async function* mapInOrder<T, U>(
   // A ring would save the shifts, but the window is small and the calls are asynchronous.
   const pending: Pending<U>[] = [];
   let active = 0;
+  let waitingBytes = 0;
   let hasFailed = false;
   let wake: (() => void) | undefined;
   const start = (item: T): void => {
-    const call = { result: f(item), isSettled: false };
-    const settle = () => {
+    const call = { result: f(item), isSettled: false, bytes: 0 };
+    const settle = (value?: U) => {
+      if (pending[0] !== call) call.bytes = sizeOf(value);
+      waitingBytes += call.bytes;
       call.isSettled = true;
       active--;
       wake?.();
@@ -43,18 +60,24 @@ export async function* mapInOrder<T, U>(
     active++;
     pending.push(call);
   };
+  const next = async (): Promise<U> => {
+    const value = await pending[0]!.result;
+    waitingBytes -= pending.shift()!.bytes;
+    return value;
+  };
   try {
     for await (const item of items) {
       io.checkCancelled();
       if (hasFailed) break;
       start(item);
       while (pending.length > 0) {
-        if (hasFailed || pending.length >= window || pending[0]!.isSettled) yield await pending.shift()!.result;
+        const isFull = pending.length >= window || (waitingBytes > WAITING_BYTES_MAX && pending.length >= concurrency);
+        if (hasFailed || isFull || pending[0]!.isSettled) yield await next();
         else if (active < concurrency) break;
         else await new Promise<void>((resolve) => (wake = resolve));
       }
     }
-    while (pending.length > 0) yield await pending.shift()!.result;
+    while (pending.length > 0) yield await next();
   } finally {
     // No call may keep running after the partition has failed or been abandoned.
     if (pending.length > 0) interrupt();

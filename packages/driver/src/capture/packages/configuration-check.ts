@@ -1,0 +1,100 @@
+/** Finds configuration that a closure depends on, but that would not reach the executors. */
+
+import { basename } from "node:path";
+import { VolleyError } from "@volley/engine/lib/errors.js";
+import { packageDirectory } from "../modules/module-refs.js";
+import { readSourceFile } from "../modules/user-sources.js";
+import { type PackageAccess, packageAccesses, SourceSet } from "./package-accesses.js";
+import { type Configuration, isMainImport, type ProgramConfiguration, rootOf } from "./package-configuration.js";
+import { nameOfPackage, withDependencies } from "./package-dependencies.js";
+
+/** What a closure and the functions of `vc.setup` bring to executors. */
+export interface SentCode {
+  readonly sources: readonly string[];
+  /** The directories of the packages that are loaded by name, and of those that are copied. */
+  readonly named: ReadonlySet<string>;
+  readonly copied: ReadonlySet<string>;
+  /** Whether the code may use Node's `fetch`, itself or through a package. */
+  readonly mayFetch: boolean;
+}
+
+export interface LostConfiguration extends Configuration {
+  readonly target: string;
+  /** The package that makes executors load `target`, which may be `target` itself. */
+  readonly loader: string;
+}
+
+/** Node's `fetch` is built on this package, and shares its settings. */
+export const FETCH_PACKAGE = "undici";
+
+export function* lostConfigurations(program: ProgramConfiguration, sent: SentCode): Iterable<LostConfiguration> {
+  const isSent = (text: string) => sent.sources.some((source) => contains(source, text));
+  const loaded = program.loadedBy(isSent);
+  const targetToLoader = new Map<string, string>();
+  for (const loader of [...sent.named, ...loaded.packages])
+    for (const target of withDependencies(loader))
+      if (!targetToLoader.has(target) || target !== loader) targetToLoader.set(target, loader);
+  const fetching = sent.mayFetch ? [...program.imported].filter((root) => nameOfPackage(root) === FETCH_PACKAGE) : [];
+  const runsThere = (access: PackageAccess) =>
+    (access.runs === "load" && loaded.files.has(access.source.path)) || isSent(access.text);
+  const isRepeated = ({ access, root, author }: Configuration): boolean => {
+    if (author !== undefined) return targetToLoader.has(author);
+    if (isMainImport(access) && targetToLoader.has(root)) return true;
+    return program.accesses.some((other) => isSameStatement(access, other) && runsThere(other));
+  };
+  for (const target of new Set([...targetToLoader.keys(), ...sent.copied, ...fetching])) {
+    const loader = targetToLoader.get(target);
+    for (const one of program.of(target)) {
+      if (!one.isDeliberate || (one.root !== target && (one.isGuess || !program.isChosen(target)))) continue;
+      // A task that configures its copy of a package does not configure the one that another package loads.
+      const isSplit = sent.copied.has(target) && loader !== undefined && loader !== target;
+      const isLost = one.access.runs === "either" ? isSplit : (loader !== undefined || !one.isCopyable) && !isRepeated(one);
+      if (isLost) yield { ...one, target, loader: loader ?? target };
+    }
+  }
+}
+
+/** Whether a source contains an expression, other than as the end of a longer one. */
+function contains(source: string, text: string): boolean {
+  for (let at = source.indexOf(text); at >= 0; at = source.indexOf(text, at + 1))
+    if (!/[\w$.]/.test(source[at - 1] ?? "")) return true;
+  return false;
+}
+
+/** Compares statements regardless of the names of variables, which compilers change. */
+function isSameStatement(a: PackageAccess, b: PackageAccess): boolean {
+  if (a.kind !== b.kind || a.literal !== b.literal || a.path.join() !== b.path.join()) return false;
+  if (a.kind === "import") return a.specifier === b.specifier;
+  return (a.kind !== "write" || a.name === b.name) && rootOf(a) === rootOf(b);
+}
+
+const QUOTE_CHARS_MAX = 200;
+
+/** No other way of capturing avoids this error. */
+export class ConfigurationError extends VolleyError {}
+
+export function configurationError(lost: LostConfiguration, program: ProgramConfiguration, operator: string) {
+  const { text, start, source, kind, specifier } = asWritten(lost.access, program);
+  const [name, line] = [nameOfPackage(lost.target), source.source.slice(0, start).split("\n").length];
+  const whole = text.replace(/\s+/g, " ");
+  const quote = whole.length > QUOTE_CHARS_MAX ? `${whole.slice(0, QUOTE_CHARS_MAX)}...` : whole;
+  const through = lost.loader === lost.target ? "" : `, through ${nameOfPackage(lost.loader)},`;
+  const module = lost.author !== undefined ? nameOfPackage(lost.author) : kind === "import" ? specifier : undefined;
+  const statement = lost.access.result === "awaited" ? `async () => { await ${quote}; }` : `() => { ${quote}; }`;
+  const setup = kind === "decorator" ? `() => import("./${basename(source.path)}")` : statement;
+  return new ConfigurationError(
+    "CLOSURE_CAPTURE",
+    `\`${quote}\` at ${source.path}:${line} configures ${name} only on the driver, but the function passed to ${operator} would use${through} a fresh copy of it. Write \`await vc.setup(${module === undefined ? setup : `() => import("${module}")`})\` instead. If the statement does not matter to executors, add "${name}" to the option unconfiguredPackages`,
+  );
+}
+
+/** Finds a statement in the file on disk, because a loader may have compiled the text that runs. */
+function asWritten(access: PackageAccess, program: ProgramConfiguration): PackageAccess {
+  const file = readSourceFile(access.source.path);
+  if (file.source === access.source.source) return access;
+  const sources = new SourceSet((specifier, from) => packageDirectory(specifier, from) !== undefined);
+  // Vite replaces specifiers with paths.
+  const isSame = (other: PackageAccess) => isSameStatement(access, { ...other, specifier: access.specifier, file: access.file }) && rootOf(other) === rootOf(access);
+  const index = program.accesses.filter((other) => other.source === access.source && isSame(other)).indexOf(access);
+  return packageAccesses(sources.factsOf([file])).filter(isSame)[index] ?? access;
+}

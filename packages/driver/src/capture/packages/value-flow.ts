@@ -1,0 +1,118 @@
+/**
+ * Follows the exports of packages, and the program's functions, through variables, parameters, results and properties.
+ * The order of statements is ignored. All properties with the same name count as one variable, as in Feldthaus et al.,
+ * "Efficient Construction of Approximate Call Graphs for JavaScript IDE Services" (ICSE 2013).
+ */
+
+/** A module's export, or one of its members. */
+export interface Origin {
+  /** Empty for the global objects `Object` and `Reflect`. */
+  readonly specifier: string;
+  /** The file that imports the module. */
+  readonly file: string;
+  /** The member path, without `default`. */
+  readonly path: readonly string[];
+  /** The value came through a property or an array, so the expression may also denote an unrelated value. */
+  readonly isIndirect: boolean;
+}
+
+/** A function of the program, or the top level of a file. */
+export class Callable {
+  readonly parameters: Cell[] = [];
+  readonly result = new Cell();
+  /** The functions that are defined directly in this one. */
+  readonly inner: Callable[] = [];
+}
+
+export type Value = Origin | Callable;
+
+/** A variable, a property name, or an intermediate result. */
+export class Cell {
+  readonly sources: Term[] = [];
+  readonly value: Value | undefined;
+  /** Set if the cell holds the results of a call. */
+  readonly callee: readonly Term[] | undefined;
+
+  constructor(value?: Value, callee?: readonly Term[]) {
+    this.value = value;
+    this.callee = callee;
+  }
+}
+
+/** The members at `path` of the values in a cell. */
+export interface Term {
+  readonly cell: Cell;
+  readonly path: readonly string[];
+  readonly isIndirect?: boolean;
+}
+
+export function termsOf(cell: Cell): Term[] {
+  return [{ cell, path: [] }];
+}
+
+/** These keep the time linear in the size of the program. Common property names, such as `get`, reach them. */
+const ORIGINS_MAX = 64;
+const CALLABLES_MAX = 8;
+const DEPTH_MAX = 64;
+/** The number of nested calls through which a callback is followed. */
+const ROUNDS = 3;
+
+export interface Call {
+  readonly callee: readonly Term[];
+  readonly args: readonly (readonly Term[])[];
+}
+
+export class ValueFlow {
+  readonly #cellToValues = new Map<Cell, readonly Value[]>();
+  #parameterToArguments = new Map<Cell, Term[]>();
+
+  constructor(calls: readonly Call[]) {
+    for (let round = 0; round < ROUNDS; round++) {
+      const passed = new Map<Cell, Term[]>();
+      for (const { callee, args } of calls)
+        for (const { parameters } of args.length === 0 ? [] : this.callables(callee))
+          for (const [index, cell] of parameters.entries()) {
+            if (!passed.has(cell)) passed.set(cell, []);
+            passed.get(cell)?.push(...(args[index] ?? []));
+          }
+      this.#parameterToArguments = passed;
+      this.#cellToValues.clear();
+    }
+  }
+
+  origins(terms: readonly Term[]): Origin[] {
+    return this.#valuesOf(terms, 0).filter((value): value is Origin => !(value instanceof Callable));
+  }
+
+  callables(terms: readonly Term[], depth = 0): Callable[] {
+    return this.#valuesOf(terms, depth).filter((value) => value instanceof Callable);
+  }
+
+  #valuesOf(terms: readonly Term[], depth: number): Value[] {
+    const [callables, origins] = [new Set<Callable>(), new Map<string, Origin>()];
+    for (const { cell, path, isIndirect = false } of terms) {
+      for (const value of this.#valuesIn(cell, depth)) {
+        if (value instanceof Callable) {
+          if (path.length === 0 && callables.size < CALLABLES_MAX) callables.add(value);
+        } else if (origins.size < ORIGINS_MAX) {
+          const member = { ...value, path: [...value.path, ...path], isIndirect: isIndirect || value.isIndirect };
+          const key = `${member.specifier} ${member.path}`;
+          if (origins.get(key)?.isIndirect !== false) origins.set(key, member);
+        }
+      }
+    }
+    return [...callables, ...origins.values()];
+  }
+
+  #valuesIn(cell: Cell, depth: number): readonly Value[] {
+    if (cell.value !== undefined) return [cell.value];
+    const known = this.#cellToValues.get(cell);
+    if (known !== undefined || depth > DEPTH_MAX) return known ?? [];
+    this.#cellToValues.set(cell, []); // ends cycles
+    const results = this.callables(cell.callee ?? [], depth + 1).flatMap(({ result }) => termsOf(result));
+    const sources = [...cell.sources, ...results, ...(this.#parameterToArguments.get(cell) ?? [])];
+    const values = this.#valuesOf(sources, depth + 1);
+    this.#cellToValues.set(cell, values);
+    return values;
+  }
+}
