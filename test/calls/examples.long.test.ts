@@ -40,3 +40,7 @@ it("the embeddings example saves unit vectors that reflect meaning", { timeout: 
   const distinct = keys.filter((key, i) => !keys.some((other, j) => other < key && cosine(i, j) >= 0.9));
   expect(output).toContain(`${distinct.length} definitions remain`);
 });
+
+it("the setup example uses a connection and a locale in tasks", { timeout: 120_000 }, async () => {
+  expect(await run("client-setup")).toMatch(/^SFO: San Francisco\nORD: Chicago\nBoston: Zu groß.*\n$/);
+});
