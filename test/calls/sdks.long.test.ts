@@ -24,7 +24,7 @@ it("handles the failures of the real openai client, and returns the errors of SD
     }));
     const lengths = async (input, { signal }, by = client) =>
       (await by.embeddings.create({ model: "small", input, encoding_format: "float" }, { signal })).data.map((one) => one.embedding[0]);
-    const rows = (...texts) => vc.parallelize(texts, 1);
+    const rows = (...inputs) => vc.parallelize(inputs, 1);
     const code = (error) => error.code;
     const errorOf = (f) => rows("bad").mapAsync(f, { onError: (error) => error }).first();
     const retry = { minDelayMs: 1, when: (error) => error instanceof OpenAI.RateLimitError };

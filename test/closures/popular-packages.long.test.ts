@@ -81,6 +81,8 @@ it("copies or refuses configuration outside vc.setup", { timeout: 2 * INSTALL_TI
       const refusal = expect.stringContaining(`await vc.setup(() => { ${configure.slice(0, 20)}`);
       return [name, [expected, outside === "copied" ? expected : refusal]];
     });
-    expect.soft(await run("local[1]", programs, ({ configure = "" }) => configure)).toEqual(Object.fromEntries(outcomes));
+    expect
+      .soft(await run("local[1]", programs, ({ configure = "" }) => configure))
+      .toEqual(Object.fromEntries(outcomes));
   }
 });

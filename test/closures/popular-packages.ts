@@ -176,7 +176,11 @@ export const PROGRAMS: Readonly<Record<string, Program>> = {
     "markdown-it": [`import markdown from "markdown-it";`, `markdown().renderInline("*a*")`, "<em>a</em>"],
     cheerio: [`import { load } from "cheerio/slim";`, `load("<b>a</b>")("b").text()`, "a"],
     "js-yaml": [`import { load } from "js-yaml";`, `load("a: 1")`, { a: 1 }],
-    papaparse: [`import Papa from "papaparse"; Papa.parse("a", { step() {} });`, `Papa.parse("a,b").data`, [["a", "b"]]],
+    papaparse: [
+      `import Papa from "papaparse"; Papa.parse("a", { step() {} });`,
+      `Papa.parse("a,b").data`,
+      [["a", "b"]],
+    ],
     validator: [`import validator from "validator";`, `validator.isEmail("a@example.com")`, true],
     uuid: [`import { v4, validate } from "uuid";`, "validate(v4())", true],
     semver: [`import semver from "semver";`, `semver.major("2.1.0")`, 2],

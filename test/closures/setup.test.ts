@@ -20,7 +20,8 @@ const settings = (name: string) => ({
   [`node_modules/${name}-settings/index.js`]: `require("./word.js"); exports.owner = "us";`,
   [`node_modules/${name}-settings/word.js`]: `const lib = require("${name}"); lib.setWord("set");`,
 });
-const refused = (quote: string) => expect.stringMatching(new RegExp(`^\`${quote}.* at .*:\\d+ configures .*vc\\.setup`));
+const refused = (quote: string) =>
+  expect.stringMatching(new RegExp(`^\`${quote}.* at .*:\\d+ configures .*vc\\.setup`));
 
 /** The package, what the program does with it as `lib`, and what `lib.read()` then returns in a task. */
 const PROGRAMS: Record<string, [source: string, statements: string, expected: unknown]> = {

@@ -3,7 +3,7 @@
 import { type AnyNode, isFunctionNode, nodesOf } from "@volley/engine/analysis/syntax.js";
 import { parseSourceFile, type SourceFile, userSources } from "./modules/user-sources.js";
 
-/** A shorter value of an environment variable may be part of a string by chance. */
+/** A shorter value of an environment variable may coincide with a part of another string. */
 const EMBEDDED_LENGTH_MIN = 8;
 
 /** A variable or property that is initialized from the environment: `const port = Number(process.env.PORT ?? 80)`. */

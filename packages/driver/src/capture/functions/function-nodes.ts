@@ -143,9 +143,7 @@ export class FunctionCapturer {
     // A partially captured value may still be needed in full later.
     if (node?.description !== undefined && node.fn === undefined && node.onReached === undefined) return true;
     const url = this.urlOf(fn);
-    return (
-      url.startsWith("node:") || (isSerializedByName(fn, url) && exportOf(fn, url) !== undefined)
-    );
+    return url.startsWith("node:") || (isSerializedByName(fn, url) && exportOf(fn, url) !== undefined);
   }
 
   urlOf(fn: Function): string {

@@ -48,7 +48,8 @@ export function* lostConfigurations(program: ProgramConfiguration, sent: SentCod
       if (!one.isDeliberate || (one.root !== target && (one.isGuess || !program.isChosen(target)))) continue;
       // A task that configures its copy of a package does not configure the one that another package loads.
       const isSplit = sent.copied.has(target) && loader !== undefined && loader !== target;
-      const isLost = one.access.runs === "either" ? isSplit : (loader !== undefined || !one.isCopyable) && !isRepeated(one);
+      const isLost =
+        one.access.runs === "either" ? isSplit : (loader !== undefined || !one.isCopyable) && !isRepeated(one);
       if (isLost) yield { ...one, target, loader: loader ?? target };
     }
   }
@@ -94,7 +95,9 @@ function asWritten(access: PackageAccess, program: ProgramConfiguration): Packag
   if (file.source === access.source.source) return access;
   const sources = new SourceSet((specifier, from) => packageDirectory(specifier, from) !== undefined);
   // Vite replaces specifiers with paths.
-  const isSame = (other: PackageAccess) => isSameStatement(access, { ...other, specifier: access.specifier, file: access.file }) && rootOf(other) === rootOf(access);
+  const isSame = (other: PackageAccess) =>
+    isSameStatement(access, { ...other, specifier: access.specifier, file: access.file }) &&
+    rootOf(other) === rootOf(access);
   const index = program.accesses.filter((other) => other.source === access.source && isSame(other)).indexOf(access);
   return packageAccesses(sources.factsOf([file])).filter(isSame)[index] ?? access;
 }

@@ -78,7 +78,12 @@ export function packageAccesses(files: readonly SourceFacts[]): PackageAccess[] 
       const hasTarget = args.length > 1 && literal === undefined;
       if (call.isDecorator) add(call, callees, { kind: "decorator", name });
       else if (!call.isNew)
-        add(call, callees, { name, literal, hasTarget, result: result === "used" && passesPrototype ? "chained" : result });
+        add(call, callees, {
+          name,
+          literal,
+          hasTarget,
+          result: result === "used" && passesPrototype ? "chained" : result,
+        });
       if (callees.some(({ specifier, path }) => specifier === "" && WRITERS.has(path[1] ?? "")))
         add(call, flow.origins(args[0] ?? []), { kind: "write" });
       if (callees.some(({ specifier, isIndirect }) => specifier !== "" && !isIndirect))

@@ -39,7 +39,8 @@ export interface PackageChange {
 }
 
 /** Names that announce configuration, even if the call is awaited or its result is used. */
-const CONFIGURES = /^(?:set|init|config|use|register|enable|disable|extend|install|mixin|connect)(?:ure|ialize|[A-Z]\w*)?$/;
+const CONFIGURES =
+  /^(?:set|init|config|use|register|enable|disable|extend|install|mixin|connect)(?:ure|ialize|[A-Z]\w*)?$/;
 /** The conventional names of functions that are called for another effect: loops, requests, logs and tests. */
 const ACTS =
   /^(?:forEach\w*|each|forOwn|times|get|post|put|patch|delete|request|log|debug|info|warn|error|parse|assert\w*|expect|it|test|describe|(?:before|after)(?:All|Each)?)$/;
@@ -58,7 +59,8 @@ function findChange(access: PackageAccess, root: string): PackageChange | undefi
   const { kind, path, name, result, isIndirect, hasTarget } = access;
   const certain = { isDeliberate: true, isGuess: false, isCopyable: true };
   // `import "moment-timezone"` modifies moment, and inversify's decorators modify packages three levels down.
-  if (kind === "import" || kind === "decorator") return isIndirect ? undefined : { ...certain, roots: withDependencies(root) };
+  if (kind === "import" || kind === "decorator")
+    return isIndirect ? undefined : { ...certain, roots: withDependencies(root) };
   const members = membersAt(loadedExports(access.specifier, access.file), path);
   if (kind === "call") return changeByCall(access, root, members);
   const objects = members.map(({ value }) => value).filter(isHolder);
@@ -267,9 +269,12 @@ function isBasePrototype(value: object): boolean {
 /** Whether a function contains `globalThis[key] = value` or `Object.defineProperty(globalThis, key, ...)`. */
 function writesToGlobalObject({ parsed }: FunctionAnalysis): boolean {
   return [...(parsed === undefined ? [] : nodesOf(parsed.node))].some((node) => {
-    const left = node.type === "AssignmentExpression" && node["operator"] === "=" ? (node["left"] as AnyNode) : undefined;
+    const left =
+      node.type === "AssignmentExpression" && node["operator"] === "=" ? (node["left"] as AnyNode) : undefined;
     const isDefined = calledMember(node) === "defineProperty";
-    const [object, key] = (isDefined ? node["arguments"] : left?.["computed"] === true ? [left["object"], left["property"]] : []) as AnyNode[];
+    const [object, key] = (
+      isDefined ? node["arguments"] : left?.["computed"] === true ? [left["object"], left["property"]] : []
+    ) as AnyNode[];
     return (object?.["name"] === "globalThis" || object?.["name"] === "global") && key?.type !== "Literal";
   });
 }

@@ -218,9 +218,11 @@ export function checkNamedPackages(named: ReadonlySet<string>, functions: readon
   const isAsync = ({ text }: SentFunction) => text.startsWith("async");
   const hasPackages = all.size + copied.size > 0;
   const mayFetch =
-    (sources.some((source) => source.includes("fetch")) || (hasPackages && (functions.some(isAsync) || describe(0).operator.endsWith("Async")))) &&
+    (sources.some((source) => source.includes("fetch")) ||
+      (hasPackages && (functions.some(isAsync) || describe(0).operator.endsWith("Async")))) &&
     requiredFiles().some((file) => file.includes(FETCH_PACKAGE));
-  const loads = uses("require") || uses("__vite_ssr_dynamic_import__") || sources.some((source) => source.includes("import("));
+  const loads =
+    uses("require") || uses("__vite_ssr_dynamic_import__") || sources.some((source) => source.includes("import("));
   if (!hasPackages && !mayFetch && !loads) return;
   const program = programConfiguration();
   const sent = { sources: [...sources, ...(setups?.sources ?? [])], named: all, copied, mayFetch };

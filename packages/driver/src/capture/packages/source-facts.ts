@@ -282,7 +282,8 @@ export class SourceFacts {
     const { source, declaration, exported } = node;
     if (node["exportKind"] === "type") return;
     const module = isNode(source) ? this.#load(node, source, "import", false) : undefined;
-    if (node.type === "ExportAllDeclaration") this.#store(isNode(exported) ? nameOf(exported) : "default", module ?? []);
+    if (node.type === "ExportAllDeclaration")
+      this.#store(isNode(exported) ? nameOf(exported) : "default", module ?? []);
     for (const item of listIn(node, "specifiers")) {
       const local = item["local"] as AnyNode;
       this.#store(nameOf(item["exported"]), module ? this.#member(module, nameOf(local)) : this.#visit(local));

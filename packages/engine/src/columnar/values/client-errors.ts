@@ -15,12 +15,17 @@ export function isClientError(error: Error): boolean {
  * Copies the transferable properties of an error or a response to `copy`. Any other property is left out as a whole,
  * because the settings of a request include its credentials.
  */
-export function copyTransferable<T extends object>(from: object, copy: T, isTransferable: (value: unknown) => boolean): T {
+export function copyTransferable<T extends object>(
+  from: object,
+  copy: T,
+  isTransferable: (value: unknown) => boolean,
+): T {
   for (const key of Object.getOwnPropertyNames(from)) {
     let value: unknown = Reflect.get(from, key);
     if (!isTransferable(value)) {
       if (typeof value !== "object" || value === null) continue;
-      if (key === "headers" && Symbol.iterator in value) value = Object.fromEntries(value as Iterable<[string, unknown]>);
+      if (key === "headers" && Symbol.iterator in value)
+        value = Object.fromEntries(value as Iterable<[string, unknown]>);
       else if (from instanceof Error && key.endsWith("response")) value = copyTransferable(value, {}, isTransferable);
       else continue;
     }
