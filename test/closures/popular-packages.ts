@@ -70,7 +70,7 @@ export const PROGRAMS: Readonly<Record<string, Program>> = {
     configure: "axiosRetry(axios, { retries: 2 });",
     use: `axios.get(servers.http + "/status/503", { proxy: false }).catch((error) => error.config["axios-retry"]?.retryCount)`,
     expected: 2,
-    outside: "copied",
+    outside: "refused",
   },
   undici: {
     imports: `import { Agent, setGlobalDispatcher } from "undici";`,

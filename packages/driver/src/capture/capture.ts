@@ -128,6 +128,7 @@ class Capture {
     checkNamedPackages(
       this.#run.namedPackages,
       order.flatMap(({ fn }) => fn ?? []),
+      () => roots.map((_, index) => this.#run.options.describe(index).operator),
     );
     return {
       bytes: writer.finish(roots),

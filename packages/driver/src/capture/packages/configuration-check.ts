@@ -74,7 +74,7 @@ const QUOTE_CHARS_MAX = 200;
 /** No other way of capturing avoids this error. */
 export class ConfigurationError extends VolleyError {}
 
-export function configurationError(lost: LostConfiguration, program: ProgramConfiguration, operator: string) {
+export function configurationError(lost: LostConfiguration, program: ProgramConfiguration) {
   const { text, start, source, kind, specifier } = asWritten(lost.access, program);
   const [name, line] = [nameOfPackage(lost.target), source.source.slice(0, start).split("\n").length];
   const whole = text.replace(/\s+/g, " ");
@@ -85,7 +85,7 @@ export function configurationError(lost: LostConfiguration, program: ProgramConf
   const setup = kind === "decorator" ? `() => import("./${basename(source.path)}")` : statement;
   return new ConfigurationError(
     "CLOSURE_CAPTURE",
-    `\`${quote}\` at ${source.path}:${line} configures ${name} only on the driver, but the function passed to ${operator} would use${through} a fresh copy of it. Write \`await vc.setup(${module === undefined ? setup : `() => import("${module}")`})\` instead. If the statement does not matter to executors, add "${name}" to the option unconfiguredPackages`,
+    `\`${quote}\` at ${source.path}:${line} configures ${name} only on the driver, but executors would load${through} a fresh copy of it. Write \`await vc.setup(${module === undefined ? setup : `() => import("${module}")`})\` instead. If the statement does not matter to executors, add "${name}" to the option unconfiguredPackages`,
   );
 }
 

@@ -202,10 +202,14 @@ function withRestarts<T>(capture: () => T): T {
 
 /**
  * Restarts the capture or throws if executors would miss the configuration of a package. `named` holds the packages that
- * the closure refers to by name, and `functions` are those that it sends.
+ * the closure refers to by name, `functions` are those that it sends, and `operators` are the methods that run them.
  */
-export function checkNamedPackages(named: ReadonlySet<string>, functions: readonly SentFunction[]): void {
-  const { setups, isSetup, describe } = current!;
+export function checkNamedPackages(
+  named: ReadonlySet<string>,
+  functions: readonly SentFunction[],
+  operators: () => readonly string[],
+): void {
+  const { setups, isSetup } = current!;
   const sources = functions.map(({ text }) => text);
   if (isSetup === true) {
     setups?.sources.push(...sources);
@@ -219,7 +223,7 @@ export function checkNamedPackages(named: ReadonlySet<string>, functions: readon
   const hasPackages = all.size + copied.size > 0;
   const mayFetch =
     (sources.some((source) => source.includes("fetch")) ||
-      (hasPackages && (functions.some(isAsync) || describe(0).operator.endsWith("Async")))) &&
+      (hasPackages && (functions.some(isAsync) || operators().some((name) => name.endsWith("Async"))))) &&
     requiredFiles().some((file) => file.includes(FETCH_PACKAGE));
   const loads =
     uses("require") || uses("__vite_ssr_dynamic_import__") || sources.some((source) => source.includes("import("));
@@ -230,7 +234,7 @@ export function checkNamedPackages(named: ReadonlySet<string>, functions: readon
     const { target, loader, isCopyable, roots } = lost;
     if (isExcused(target) || isExcused(lost.root)) continue;
     if (!isCopyable || !named.has(target) || states.has(target) || isAlwaysNamed(target) || loader !== target)
-      throw configurationError(lost, program, describe(0).operator);
+      throw configurationError(lost, program);
     for (const root of roots) if (!states.has(root)) states.set(root, "tried");
     throw new RetryByValue(target);
   }
