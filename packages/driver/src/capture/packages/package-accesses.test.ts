@@ -47,6 +47,7 @@ it.each([
 
 it.each([
   `import p from "p"; const setup = (it) => it.add("a", f); setup(p);`,
+  `import p from "p"; const setup = __name((it) => it.add(), "setup"); setup(p);`,
   `import p from "p"; const { add } = p; add();`,
   `import p from "p"; const add = p.add.bind(p); add();`,
   `import p from "p"; const get = () => p; get().add();`,

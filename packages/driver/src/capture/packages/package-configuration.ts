@@ -26,6 +26,9 @@ const PARSED_MAX = 1 << 20;
 /** This much of a package's code is searched for configuration, starting at its entry point. */
 const PACKAGE_CHARS_MAX = 1 << 18;
 
+/** The statements of a test file register tests, hooks and mocks with the runner, which stays on the driver. */
+const TEST_RUNNER = "vitest";
+
 const isPackage = (specifier: string, from: string): boolean => packageDirectory(specifier, from) !== undefined;
 const userFiles = new SourceSet(isPackage);
 const recorded = new WeakSet<SourceFacts>();
@@ -99,7 +102,7 @@ export class ProgramConfiguration {
   #byUser(target: string): Configuration[] {
     return this.accesses.flatMap((access) => {
       const root = rootOf(access);
-      if (access.runs === "task" || isVolleyPackage(root)) return [];
+      if (access.runs === "task" || isVolleyPackage(root) || nameOfPackage(root) === TEST_RUNNER) return [];
       if (root !== target && (access.result === "used" || !withDependencies(root).has(target))) return [];
       const change = changeOf(access, root);
       return change?.roots.has(target) === true ? { ...change, access, root } : [];

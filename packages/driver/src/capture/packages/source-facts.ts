@@ -300,6 +300,8 @@ export class SourceFacts {
   #call(node: AnyNode, use: ResultUse): Term[] {
     let [target, list] = [calleeOf(node), listIn(node, "arguments")];
     const [method, first] = [target.type === "MemberExpression" ? keyOf(target) : "", list[0]];
+    // esbuild wraps functions to keep their names.
+    if (nameOf(target).startsWith("__name")) return this.#visit(first);
     const kind = loadKind(node);
     if (kind !== undefined) return this.#load(node, first!, kind, isDropped(use) && list.length === 1);
     if (method === "bind" || method === "call" || method === "apply") {
