@@ -62,7 +62,7 @@ function addViteImports(source: string, found: Map<string, ImportedName>): void 
 }
 
 /** Returns the top-level statements of a source, or none if it cannot be parsed. */
-export function topStatements(source: string): readonly AnyNode[] {
+function topStatements(source: string): readonly AnyNode[] {
   return (parseProgram(source)?.body ?? []) as unknown as AnyNode[];
 }
 

@@ -13,7 +13,7 @@ import type { SourceFile } from "../modules/user-sources.js";
 import { type Call, Callable, Cell, type Term, termsOf } from "./value-flow.js";
 
 /** Stands for a computed key in a member path. */
-export const COMPUTED_MEMBER = "*";
+const COMPUTED_MEMBER = "*";
 
 /**
  * What happens to the value of an expression. `awaited` is dropped after `await`, `chained` is the receiver of a dropped
