@@ -3,7 +3,7 @@
  * what can be serialized, so that `onError` can return them.
  */
 
-const CLIENT_KEYS = ["status", "statusCode", "request", "response", "$metadata"];
+const CLIENT_KEYS = ["status", "statusCode", "headers", "request", "response", "$metadata"];
 
 /** The `ai` package marks its errors with registered symbols. */
 export function isClientError(error: Error): boolean {
