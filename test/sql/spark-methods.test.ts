@@ -195,6 +195,8 @@ it.each(["auto", "always"] as const)("computes random rows once for a split, or 
   expect([ids.length, new Set(ids).size]).toEqual([200, 200]);
   expect(await keyed.join(keyed.select("key"), "key").count()).toBe(200);
   expect(await session.sql`from ${keyed} a join ${keyed} b using (key)`.count()).toBe(200);
+  const nested = session.sql`with c as (from ${keyed}), d as (from c) from d a join D b using (key)`;
+  expect(await nested.count()).toBe(200);
 });
 
 it("expands an array in IN, and rejects parameters that would match or sort nothing", async () => {

@@ -26,10 +26,22 @@ export interface TextQuery {
   readonly functions: ReadonlyMap<string, FunctionDefinition>;
 }
 
-/** Returns the view of each table reference in the text. Text that does not parse fails later, in `resolveText`. */
+/**
+ * Returns the views that the text reads. A view is repeated if it is read more than once, also through a common table
+ * expression, which DuckDB may inline. Text that does not parse fails later, in `resolveText`.
+ */
 export async function viewsIn(text: string, views: TextQuery["views"], builder: QueryBuilder): Promise<QueryNode[]> {
   const tree = await builder.action.analyzer.parse(text).catch(() => undefined);
-  return findAll(tree, isTable).flatMap(({ table_name = "" }) => views.get(table_name.toLowerCase()) ?? []);
+  const namesIn = (part: unknown) => findAll(part, isTable).map(({ table_name = "" }) => table_name.toLowerCase());
+  const commonTables = findAll(tree, (node): node is QueryTree => "cte_map" in node).flatMap(
+    (node) => node.cte_map.map,
+  );
+  const names = namesIn(tree);
+  const repeated = new Set(names.filter((name, index) => names.indexOf(name) < index));
+  for (const name of repeated)
+    for (const { key, value } of commonTables)
+      if (key.toLowerCase() === name) for (const inner of namesIn(value)) repeated.add(inner);
+  return [...names, ...repeated].flatMap((name) => views.get(name) ?? []);
 }
 
 /** Views become common table expressions around the query, so that DuckDB applies its own scoping rules to them. */
