@@ -197,6 +197,9 @@ it.each(["auto", "always"] as const)("computes random rows once for a split, or 
   expect(await session.sql`from ${keyed} a join ${keyed} b using (key)`.count()).toBe(200);
   const nested = session.sql`with c as (from ${keyed}), d as (from c) from d a join D b using (key)`;
   expect(await nested.count()).toBe(200);
+  expect(await keyed.except(first).count()).toBe(await second.count());
+  const [quarter, rest] = first.randomSplit([1, 1]);
+  expect(await keyed.except(quarter).except(rest).except(second).count()).toBe(0);
 });
 
 it("expands an array in IN, and rejects parameters that would match or sort nothing", async () => {

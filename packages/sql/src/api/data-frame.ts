@@ -225,6 +225,7 @@ export class DataFrame<T = Row> {
     const bound = (index: number) => sumTo(index) / sumTo(weights.length);
     // Computing the input again for each part could give other rows, or lists in another order.
     const stored = this.#derive<T>("randomSplit", (input) => input).cache();
+    stored.node.copyOf = this.node;
     return weights.map((_, index) =>
       stored.#derive("randomSplit", (input, builder) => {
         return rowsWithDraw(input, { seed, from: bound(index), to: bound(index + 1) }, builder);
