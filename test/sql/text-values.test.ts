@@ -1,7 +1,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { expr, SqlSession } from "volley/sql";
+import { expr, lit, SqlSession } from "volley/sql";
 import { z } from "zod";
 import { errorOf, startFixture } from "./fixture.ts";
 
@@ -58,6 +58,8 @@ it("infers only ISO dates in JSON, at any depth", async () => {
 
 it.each([
   ["csv", "bigint", "x\n1\n1.5\n", "1.5"],
+  ["csv", "decimal(10,2)", "x\n19.990\n1.5e1\n19.999\n", "19.999"],
+  ["json", "decimal(10,2)", '{"x":19.99}\n{"x":1.5e-3}\n', "0.0015"],
   ["csv", "date", "x\n2026-02-01 10:00:00\n", "10:00:00"],
   ["csv", "timestamp", "x\n01-02-03 10:00:00\n", "01-02-03"],
   ["csv", undefined, `x\n${"1\n".repeat(30_000)}19.99\n`, "19.99"],
@@ -89,6 +91,9 @@ it("treats the values in expr like those in SQL text", async () => {
   expect(await numbers.where((c) => expr<boolean>`${c.id}::varchar not in (${[]})`).count()).toBe(4);
   expect(await numbers.where((c) => expr<boolean>`${null} is null or ${c.id} = ${null}`).count()).toBe(4);
   await expect(numbers.where((c) => expr<boolean>`${c.id} = ${null}`).count()).rejects.toThrow("isNull");
+  await expect(numbers.where((c) => expr<boolean>`${c.id} not in (${[1, null]})`).count()).rejects.toThrow("isNull");
+  await expect(session.sql`from range(4) t(i) where i not in (${[1, null]})`.count()).rejects.toThrow("isNull");
+  expect(() => numbers.where((c) => c.id.eq(lit(null) as never))).toThrow("isNull");
   await expect(numbers.agg((c) => ({ all: expr`list(${c.id} order by ${"id"})` })).collect()).rejects.toThrow(
     "identifier()",
   );

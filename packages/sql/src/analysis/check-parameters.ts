@@ -18,7 +18,10 @@ export function checkParameters(tree: QueryTree, parameterIn: (node: ExpressionT
     if (!isExpression(node)) return undefined;
     // `$city IS NULL OR city = $city` is an optional filter.
     if (node.type === "CONJUNCTION_OR" && node.children!.some(testsForNull)) return node;
-    if (/^COMPARE_(NOT)?EQUAL$/.test(node.type) && [node.left, node.right].some((side) => parameterIn(side) === null))
+    const isIn = /^COMPARE_(NOT_)?IN$/.test(node.type);
+    const isEquality = /^COMPARE_(NOT)?EQUAL$/.test(node.type);
+    const values = isIn ? node.children!.flatMap(parameterIn) : [node.left, node.right].map(parameterIn);
+    if ((isIn || isEquality) && values.includes(null))
       throw new VolleyError(
         "SQL_ANALYSIS",
         "a comparison with a null parameter is never true. Use IS NULL or IS NOT NULL (isNull or isNotNull on a column), or IS NOT DISTINCT FROM",

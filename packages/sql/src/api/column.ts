@@ -381,8 +381,11 @@ export function declaredByAny(operands: readonly unknown[]): Declared {
     operands.map((operand) => (operand instanceof Column ? operand.declared(input) : undefined)).find(Boolean);
 }
 
+/** @internal The results of `lit(null)`. */
+export const nullLiterals = new WeakSet<Column>();
+
 function requireNotNull(operand: unknown, method: string, instead: string): unknown {
-  if (operand !== null) return operand;
+  if (operand !== null && !nullLiterals.has(operand as Column)) return operand;
   throw new VolleyError(
     "INVALID_ARGUMENT",
     `${method}(null) is never true in SQL. Use ${instead}(), or eqNullSafe for a value that may be null`,

@@ -13,6 +13,7 @@ import {
   type Missing,
   type NullIn,
   type Numeric,
+  nullLiterals,
   type Operand,
   type Result,
   renderOperand,
@@ -49,7 +50,9 @@ function ofValues<T>(
 
 /** Returns a constant. A whole number is an integer, any other number a DOUBLE, and a Date a TIMESTAMP. */
 export function lit<T>(value: T): Column<Widen<T>> {
-  return new Column(renderOperand(value));
+  const column = new Column<Widen<T>>(renderOperand(value));
+  if (value === null) nullLiterals.add(column);
+  return column;
 }
 
 /**
@@ -64,13 +67,13 @@ export function expr<T = unknown>(strings: TemplateStringsArray, ...operands: un
   const parts = strings.map((part, index) => part ?? strings.raw[index]);
   requireUnquotedValues(parts, "expr");
   requireInertNames(parts, operands, "expr");
+  const checked = (value: string | null) => new Column((builder) => builder.checkedParameter(value));
   const columns = operands.map((operand, index) => {
     if (operand instanceof Identifier) return new Column(() => operand.sql);
-    if (operand === null || typeof operand === "string")
-      return new Column((builder) => builder.checkedParameter(operand));
+    if (operand === null || typeof operand === "string") return checked(operand);
     if (!Array.isArray(operand) || !/\bin\s*\(\s*$/i.test(parts[index]!) || !/^\s*\)/.test(parts[index + 1]!))
       return operand;
-    const items = operand.map(renderOperand);
+    const items = operand.map((item) => renderOperand(item === null ? checked(item) : item));
     return new Column((builder) => items.map((item) => item(builder)).join(", ") || "SELECT NULL WHERE FALSE");
   });
   // The line break ends a trailing comment.

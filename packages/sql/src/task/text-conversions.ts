@@ -19,7 +19,8 @@ export function textConversions(
   stored: readonly TableColumn[],
   { formats, quotedNull }: TextSyntax,
 ): { columns: TableColumn[]; conversions: Conversions } {
-  const isChecked = (type: SqlType) => isInteger(type) || (isDateOrTimestamp(type) && formats[type.id] === undefined);
+  const isChecked = (type: SqlType) =>
+    isInteger(type) || type.id === "DECIMAL" || (isDateOrTimestamp(type) && formats[type.id] === undefined);
   const conversions = new Map<string, string>();
   const columns = stored.map(({ name, type }) => {
     const asText = withText(type, isChecked);

@@ -68,7 +68,7 @@ function hasShortYear(text: string): string {
   return `(substring(${text}, 5, 1) <> '-' OR contains(left(${text}, 4), '-')) AND regexp_matches(${text}, '^\\s*\\d\\d?\\D')`;
 }
 
-/** Whether a text is not a value of an integer, date or timestamp type. DuckDB's readers would round or cut it. */
+/** Whether a text is not a value of an integer, decimal, date or timestamp type. DuckDB's readers would round or cut it. */
 export function isMisread(text: string, _: SqlType, type: SqlType): string {
   const value = `TRY_CAST(${text} AS ${type.sql})`;
   const isInvalid = `${text} IS NOT NULL AND ${value} IS NULL`;
@@ -76,6 +76,13 @@ export function isMisread(text: string, _: SqlType, type: SqlType): string {
   if (isInteger(type)) {
     const mayHaveFraction = [".", "e-", "E-"].map((part) => `contains(${text}, '${part}')`).join(" OR ");
     return `(${isInvalid} OR (${mayHaveFraction}) AND TRY_CAST(${text} AS DOUBLE) % 1 <> 0)`;
+  }
+  if (type.id === "DECIMAL") {
+    const scale = /,\s*(\d+)\)/.exec(type.sql)?.[1] ?? 0;
+    const hasExponent = `contains(${text}, 'e') OR contains(${text}, 'E')`;
+    const differs = `TRY_CAST(${text} AS DOUBLE) <> CAST(CAST(${value} AS VARCHAR) AS DOUBLE)`;
+    const hasMoreDigits = `regexp_matches(${text}, '\\.\\d{${scale},}[1-9]')`;
+    return `(${isInvalid} OR CASE WHEN ${hasExponent} THEN ${differs} ELSE ${hasMoreDigits} END)`;
   }
   if (type.id !== "DATE") return `(${isInvalid} OR ${hasShortYear(text)})`;
   const hasTime = `TRY_CAST(${text} AS TIMESTAMP) <> ${value}`;
