@@ -42,6 +42,7 @@ const VERSION_TO_HASH: Readonly<Record<number, string>> = {
   29: "0d0e22c586427678",
   30: "073f9f836cf2396a",
   31: "c59eb91550abf087",
+  32: "b37783ffc7b04acc",
 };
 
 /**
