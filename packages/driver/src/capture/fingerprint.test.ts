@@ -22,6 +22,14 @@ class Classifier {
 it.each<[string, (prompt: string) => unknown]>([
   ["a captured string", (prompt) => (text: string) => prompt + text],
   ["the this of an arrow function", (prompt) => new Classifier(prompt).asker()],
+  [
+    "the values of a Map",
+    (prompt) =>
+      (
+        (prompts) => () =>
+          prompts.get("en")
+      )(new Map([["en", prompt]])),
+  ],
   ["a bound method", (prompt) => Classifier.prototype.ask.bind(new Classifier(prompt))],
   ["a bound argument", (prompt) => ((a: string, b: string) => a + b).bind(undefined, prompt)],
 ])("covers %s", (_, create) => {

@@ -53,6 +53,8 @@ function isOwn(fn: unknown, inspector: Inspector): boolean {
 
 /** Returns the contents of plain data, or the fields and methods of an instance of one of the user's classes. */
 function membersOf(object: object, inspector: Inspector): Named[] {
+  if (types.isMap(object) && object.constructor === Map && object.size <= VALUES_MAX)
+    return [...object].map(([key, value]): Named => [typeof key === "string" ? key : "", value]);
   const isInstance = !Array.isArray(object) && !isPlainObject(object);
   if (isInstance && !isOwn(object.constructor, inspector)) return [];
   const members = Object.keys(object)
