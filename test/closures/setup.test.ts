@@ -34,6 +34,24 @@ const PROGRAMS: Record<string, [source: string, statements: string, expected: un
   later: [HELD, `export const job = (rows) => rows.foreach(() => { lib.setWord("set"); });`, "fresh"],
   wrapped: [HELD, `export const prepare = (vc) => vc.setup(() => { lib.setWord("set"); });`, "set"],
   imported: [HELD, `export const prepare = (vc) => vc.setup(() => import("./clients.mjs"));`, "set"],
+  twice: [
+    HELD,
+    `const word = "set"; lib.setWord(word); export const prepare = (vc) => vc.setup(() => { lib.setWord(word); });`,
+    "set",
+  ],
+  files: [`${HELD} exports.ensureDirSync = () => {};`, `lib.ensureDirSync("out");`, "fresh"],
+  loops: [`${HELD} exports.forIn = exports.map = () => {};`, `lib.forIn({}, String); lib.map([], String);`, "fresh"],
+  plugin: [
+    `${HELD} module.exports = Object.assign((client) => { client.retries = 1; }, exports);`,
+    `import maker from "maker"; const client = maker.create(); lib(client);`,
+    "fresh",
+  ],
+  // These come last, because lost configuration of a package that vc.setup uses fails every later action.
+  member: [
+    HELD,
+    `const ids = { A: "a", B: "b" }; lib.setWord(ids.A); export const prepare = (vc) => vc.setup(() => { lib.setWord(ids.B); });`,
+    refused(`lib.setWord\\(ids.A\\)`),
+  ],
   partly: [
     HELD,
     `lib.setWord("a"); export const prepare = (vc) => vc.setup(() => { lib.setWord("b"); });`,
@@ -46,6 +64,7 @@ it("copies, refuses or repeats the configuration of packages", { timeout: 120_00
   const files: Record<string, string> = {
     ...settings("company"),
     ...settings("firm"),
+    "node_modules/maker/index.js": "exports.create = () => ({});",
     "clients.mjs": `import lib from "imported"; lib.setWord("set");`,
     "main.mjs": `
       import { VolleyContext } from ${JSON.stringify(PACKAGE_ENTRY)};

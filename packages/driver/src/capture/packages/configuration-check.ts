@@ -40,7 +40,9 @@ export function* lostConfigurations(program: ProgramConfiguration, sent: SentCod
   const isRepeated = ({ access, root, author }: Configuration): boolean => {
     if (author !== undefined) return targetToLoader.has(author);
     if (isMainImport(access) && targetToLoader.has(root)) return true;
-    return program.accesses.some((other) => isSameStatement(access, other) && runsThere(other));
+    return program.accesses.some(
+      (other) => isSameStatement(access, other) && hasSameSubject(access, other) && runsThere(other),
+    );
   };
   for (const target of new Set([...targetToLoader.keys(), ...sent.copied, ...fetching])) {
     const loader = targetToLoader.get(target);
@@ -67,6 +69,14 @@ function isSameStatement(a: PackageAccess, b: PackageAccess): boolean {
   if (a.kind !== b.kind || a.literal !== b.literal || a.path.join() !== b.path.join()) return false;
   if (a.kind === "import") return a.specifier === b.specifier;
   return (a.kind !== "write" || a.name === b.name) && rootOf(a) === rootOf(b);
+}
+
+/** Tells `setTypeParser(types.INT8, f)` from `setTypeParser(types.NUMERIC, f)`, and `cache(false)` from `cache()`. */
+function hasSameSubject({ subject: a }: PackageAccess, { subject: b }: PackageAccess): boolean {
+  if (a === undefined || b === undefined) return a === b;
+  // Compilers add a number to the name of a variable that shadows another.
+  const isRenamed = (name: string, original: string) => name.replace(/\$?\d+$/, "") === original;
+  return a === b || a === "" || b === "" || isRenamed(a, b) || isRenamed(b, a);
 }
 
 const QUOTE_CHARS_MAX = 200;

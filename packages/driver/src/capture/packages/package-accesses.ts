@@ -20,6 +20,10 @@ export interface PackageAccess extends Origin {
   readonly hasTarget: boolean;
   /** The first argument of a call, if it is a string or a number. */
   readonly literal?: string | number | undefined;
+  /** The name or the keys of a call's first argument. It is empty if they are unknown, and undefined without arguments. */
+  readonly subject?: string | undefined;
+  /** The call has the shape of `plugin(instance)`, where another package has made the instance. */
+  readonly isPlugin?: boolean;
   readonly runs: Runs;
   readonly text: string;
   readonly start: number;
@@ -72,15 +76,21 @@ export function packageAccesses(files: readonly SourceFacts[]): PackageAccess[] 
         add(site, [{ specifier, file: source.path, path: [], isIndirect: false }], { kind: "import" });
     for (const write of facts.writes) add(write, flow.origins(write.holder), { kind: "write", name: write.name });
     for (const call of facts.calls) {
-      const { name, args, literal } = call;
+      const { name, args, literal, subject } = call;
       const callees = flow.origins(call.callee);
       const result = call.result !== "returned" ? call.result : ignored.has(call.within) ? "dropped" : "used";
       const hasTarget = args.length > 1 && literal === undefined;
+      const isPlugin =
+        callees.length === 1 &&
+        callees[0]!.path.length === 0 &&
+        flow.makers(args[0] ?? []).some(({ specifier }) => specifier !== callees[0]!.specifier);
       if (call.isDecorator) add(call, callees, { kind: "decorator", name });
       else if (!call.isNew)
         add(call, callees, {
           name,
           literal,
+          subject,
+          isPlugin,
           hasTarget,
           result: result === "used" && passesPrototype ? "chained" : result,
         });

@@ -43,7 +43,7 @@ const CONFIGURES =
   /^(?:set|init|config|use|register|enable|disable|extend|install|mixin|connect)(?:ure|ialize|[A-Z]\w*)?$/;
 /** The conventional names of functions that are called for another effect: loops, requests, logs and tests. */
 const ACTS =
-  /^(?:forEach\w*|each|forOwn|times|get|post|put|patch|delete|request|log|debug|info|warn|error|parse|assert\w*|expect|it|test|describe|(?:before|after)(?:All|Each)?)$/;
+  /^(?:for(?:Each|In|Own)\w*|each|map|times|get|post|put|patch|delete|request|log|debug|info|warn|error|parse|assert\w*|expect|it|test|describe|(?:before|after)(?:All|Each)?)$/;
 /** The conventional names of functions that change their first argument, if they have several. */
 const CHANGES_TARGET = /^(?:(?:assign|merge|defaults|pull)\w*|extend|set|unset|remove|update)$/;
 
@@ -79,12 +79,13 @@ function findChange(access: PackageAccess, root: string): PackageChange | undefi
 }
 
 function changeByCall(access: PackageAccess, root: string, members: readonly Member[]): PackageChange | undefined {
-  const { path, result, isIndirect, hasTarget } = access;
+  const { path, result, isIndirect, hasTarget, isPlugin } = access;
   if (isIndirect && members.length === 0) return undefined;
   const name = path.at(-1) ?? access.name;
   const isAction = ACTS.test(name) || path.at(-2) === "assert" || (hasTarget && CHANGES_TARGET.test(name));
   const isAnnounced = !isAction && CONFIGURES.test(name);
-  const isStatement = isDropped(result) && (isAnnounced || (result === "dropped" && !isAction));
+  // `axiosRetry(client)` changes only the client, which is sent by value.
+  const isStatement = isDropped(result) && (isAnnounced || (result === "dropped" && !isAction && !isPlugin));
   const analyze = (depth: number) =>
     withInspector((inspector) => {
       const changes = new Changes(inspector);
@@ -99,7 +100,9 @@ function changeByCall(access: PackageAccess, root: string, members: readonly Mem
   }
   if (!isStatement) return undefined;
   if (hasAddon(root)) return { roots: new Set([root]), isDeliberate: true, isGuess: false, isCopyable: false };
-  if (access.runs === "either" || (isIndirect && !isAnnounced)) return undefined;
+  // `fs.ensureDirSync(out)` is treated like its awaited form.
+  const hasOtherEffect = isIndirect || name.endsWith("Sync");
+  if (access.runs === "either" || (hasOtherEffect && !isAnnounced)) return undefined;
   return { roots: withDependencies(root), isDeliberate: true, isGuess: true, isCopyable: true };
 }
 

@@ -34,6 +34,7 @@ export interface CallSite extends Site, Call {
   readonly isNew: boolean;
   /** The first argument, if it is a string or a number. */
   readonly literal: string | number | undefined;
+  readonly subject: string | undefined;
   /** The result is applied to a class or to one of its members. */
   isDecorator: boolean;
 }
@@ -317,7 +318,8 @@ export class SourceFacts {
     const args = list.map((item) => this.#visit(item));
     const [isNew, literal] = [node.type === "NewExpression", list[0] && literalKey(list[0])];
     const result = isNew ? "used" : use;
-    const call: CallSite = { ...this.#site(node), name, callee, args, result, isNew, literal, isDecorator: false };
+    const facts = { name, callee, args, result, isNew, literal, subject: subjectOf(list[0]) };
+    const call: CallSite = { ...this.#site(node), ...facts, isDecorator: false };
     this.#nodeToCall.set(node, call);
     this.calls.push(call);
     if (isDropped(use)) this.#findDecorator(node);
@@ -410,6 +412,14 @@ function keyOf(node: AnyNode): string {
 function nameOf(node: unknown): string {
   if (!isNode(node)) return "";
   return node.type === "MemberExpression" ? keyOf(node) : String(node["name"] ?? literalKey(node) ?? "");
+}
+
+/** Summarizes a first argument: the name of a variable or a member, the keys of an object, or undefined if there is none. */
+function subjectOf(node: AnyNode | undefined): string | undefined {
+  if (node === undefined) return undefined;
+  if (node.type === "ObjectExpression") return `{${listIn(node, "properties").map(keyOf).sort()}}`;
+  // Compilers turn a default import into a member.
+  return nameOf(node) === "default" ? "" : nameOf(node);
 }
 
 /** Recognizes `require("x")`, also under a longer name or as `createRequire(file)("x")`, and the imports of Vite. */

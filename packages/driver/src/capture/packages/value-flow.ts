@@ -84,6 +84,14 @@ export class ValueFlow {
     return this.#valuesOf(terms, 0).filter((value): value is Origin => !(value instanceof Callable));
   }
 
+  /** Returns the functions of packages that may have returned a value, such as `axios.create`. */
+  makers(terms: readonly Term[]): Origin[] {
+    const cellsOf = (all: readonly Term[]) => all.flatMap(({ cell, path }) => (path.length === 0 ? [cell] : []));
+    const cells = new Set(cellsOf(terms));
+    for (const { sources } of cells) if (cells.size < ORIGINS_MAX) for (const cell of cellsOf(sources)) cells.add(cell);
+    return [...cells].flatMap(({ callee }) => this.origins(callee ?? [])).filter(({ specifier }) => specifier !== "");
+  }
+
   callables(terms: readonly Term[], depth = 0): Callable[] {
     return this.#valuesOf(terms, depth).filter((value) => value instanceof Callable);
   }
