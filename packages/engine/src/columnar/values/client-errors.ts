@@ -5,9 +5,9 @@
 
 const CLIENT_KEYS = ["status", "statusCode", "headers", "request", "response", "$metadata"];
 
-/** The `ai` package marks its errors with registered symbols. */
+/** Some SDKs mark their errors with a registered symbol, such as `Symbol.for("vercel.ai.error")`. */
 export function isClientError(error: Error): boolean {
-  const isMark = (key: symbol) => Symbol.keyFor(key) !== undefined;
+  const isMark = (key: symbol) => /\berror\b/i.test(Symbol.keyFor(key) ?? "");
   return CLIENT_KEYS.some((key) => Object.hasOwn(error, key)) || Object.getOwnPropertySymbols(error).some(isMark);
 }
 
