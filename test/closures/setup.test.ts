@@ -52,6 +52,11 @@ const PROGRAMS: Record<string, [source: string, statements: string, expected: un
     `const ids = { A: "a", B: "b" }; lib.setWord(ids.A); export const prepare = (vc) => vc.setup(() => { lib.setWord(ids.B); });`,
     refused(`lib.setWord\\(ids.A\\)`),
   ],
+  value: [
+    HELD,
+    `lib.setWord({ size: 5 }); export const prepare = (vc) => vc.setup(() => { lib.setWord({ size: 50 }); });`,
+    refused(`lib.setWord\\({ size: 5 }\\)`),
+  ],
   partly: [
     HELD,
     `lib.setWord("a"); export const prepare = (vc) => vc.setup(() => { lib.setWord("b"); });`,

@@ -76,7 +76,7 @@ errorSuite("closures", FILE, (rejects) => {
   );
   rejects(
     "a promise in a function",
-    { code: "CLOSURE_CAPTURE", says: /`later`.*a promise.*Await it first/s, points: "place" },
+    { code: "CLOSURE_CAPTURE", says: /`later`.*a promise.*await it first/s, points: "place" },
     (vc) => {
       const later = Promise.resolve(1);
       return vc.range(0, 9).foreach(() => later);
@@ -119,7 +119,7 @@ errorSuite("closures", FILE, (rejects) => {
   );
   rejects(
     "a promise in a broadcast",
-    { code: "CLOSURE_CAPTURE", says: /`\.later` of the value passed to broadcast is a promise.*Await it first/s },
+    { code: "CLOSURE_CAPTURE", says: /`\.later` of the value passed to broadcast is a promise.*await it first/s },
     (vc) => vc.broadcast({ later: Promise.resolve(1) }),
   );
 

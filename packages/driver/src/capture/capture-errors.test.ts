@@ -43,7 +43,7 @@ function revoked(target: object): object {
 
 /** Unserializable values: a factory, the path in the error message, and a pattern that the message must match. */
 const table: Record<string, { make: () => unknown; path: string; says: RegExp }> = {
-  promise: { make: () => ({ db: { ready: Promise.resolve(1) } }), path: "cfg.db.ready", says: /a promise.*Await it/ },
+  promise: { make: () => ({ db: { ready: Promise.resolve(1) } }), path: "cfg.db.ready", says: /a promise.*await it/ },
   socket: {
     make: () => ({ db: { socket: new Socket() } }),
     path: "cfg.db.socket",

@@ -41,7 +41,11 @@ export function* lostConfigurations(program: ProgramConfiguration, sent: SentCod
     if (author !== undefined) return targetToLoader.has(author);
     if (isMainImport(access) && targetToLoader.has(root)) return true;
     return program.accesses.some(
-      (other) => isSameStatement(access, other) && hasSameSubject(access, other) && runsThere(other),
+      (other) =>
+        isSameStatement(access, other) &&
+        hasSameSubject(access, other) &&
+        hasSameConstants(access, other) &&
+        runsThere(other),
     );
   };
   for (const target of new Set([...targetToLoader.keys(), ...sent.copied, ...fetching])) {
@@ -77,6 +81,12 @@ function hasSameSubject({ subject: a }: PackageAccess, { subject: b }: PackageAc
   // Compilers add a number to the name of a variable that shadows another.
   const isRenamed = (name: string, original: string) => name.replace(/\$?\d+$/, "") === original;
   return a === b || a === "" || b === "" || isRenamed(a, b) || isRenamed(b, a);
+}
+
+/** Tells `Decimal.set({ precision: 5 })` from `Decimal.set({ precision: 50 })`. A variable may have any value. */
+function hasSameConstants(a: PackageAccess, b: PackageAccess): boolean {
+  const pathToValue = new Map(b.constants);
+  return (a.constants ?? []).every(([path, value]) => (pathToValue.get(path) ?? value) === value);
 }
 
 const QUOTE_CHARS_MAX = 200;

@@ -1,7 +1,7 @@
 /** Finds what a program's files do with packages, under any alias. package-changes.ts decides what that changes. */
 
 import { parseSourceFile, type SourceFile } from "../modules/user-sources.js";
-import { type CallSite, isDropped, type ResultUse, type Site, SourceFacts } from "./source-facts.js";
+import { type CallSite, type Constants, isDropped, type ResultUse, type Site, SourceFacts } from "./source-facts.js";
 import { type Callable, type Cell, type Origin, ValueFlow } from "./value-flow.js";
 
 /**
@@ -22,6 +22,7 @@ export interface PackageAccess extends Origin {
   readonly literal?: string | number | undefined;
   /** The name or the keys of a call's first argument. It is empty if they are unknown, and undefined without arguments. */
   readonly subject?: string | undefined;
+  readonly constants?: Constants;
   /** The call has the shape of `plugin(instance)`, where another package has made the instance. */
   readonly isPlugin?: boolean;
   readonly runs: Runs;
@@ -74,9 +75,10 @@ export function packageAccesses(files: readonly SourceFacts[]): PackageAccess[] 
     for (const { specifier, isPackage, isForEffects, ...site } of facts.loads)
       if (isPackage && isForEffects)
         add(site, [{ specifier, file: source.path, path: [], isIndirect: false }], { kind: "import" });
-    for (const write of facts.writes) add(write, flow.origins(write.holder), { kind: "write", name: write.name });
+    for (const write of facts.writes)
+      add(write, flow.origins(write.holder), { kind: "write", name: write.name, constants: write.constants });
     for (const call of facts.calls) {
-      const { name, args, literal, subject } = call;
+      const { name, args, literal, subject, constants } = call;
       const callees = flow.origins(call.callee);
       const result = call.result !== "returned" ? call.result : ignored.has(call.within) ? "dropped" : "used";
       const hasTarget = args.length > 1 && literal === undefined;
@@ -90,6 +92,7 @@ export function packageAccesses(files: readonly SourceFacts[]): PackageAccess[] 
           name,
           literal,
           subject,
+          constants,
           isPlugin,
           hasTarget,
           result: result === "used" && passesPrototype ? "chained" : result,

@@ -35,14 +35,19 @@ export interface CallSite extends Site, Call {
   /** The first argument, if it is a string or a number. */
   readonly literal: string | number | undefined;
   readonly subject: string | undefined;
+  readonly constants: Constants;
   /** The result is applied to a class or to one of its members. */
   isDecorator: boolean;
 }
+
+/** The literals among the arguments of a call or in an assigned value, by their position and keys, such as `1.precision`. */
+export type Constants = readonly (readonly [path: string, value: string])[];
 
 export interface WriteSite extends Site {
   /** The object whose property is assigned or deleted. */
   readonly holder: readonly Term[];
   readonly name: string;
+  readonly constants: Constants;
 }
 
 export interface LoadSite extends Site {
@@ -225,7 +230,8 @@ export class SourceFacts {
     if (target.type === "Identifier") this.#variable(target)[0]?.cell.sources.push(...values);
     else if (target.type === "MemberExpression") {
       const name = keyOf(target);
-      this.writes.push({ ...this.#site(statement), holder: this.#visit(target["object"]), name });
+      const constants = constantsOf(statement["right"], "");
+      this.writes.push({ ...this.#site(statement), holder: this.#visit(target["object"]), name, constants });
       this.#store(name, values);
     } else if (target.type === "AssignmentPattern")
       this.#assign(target["left"], [...values, ...this.#visit(target["right"])], statement);
@@ -318,7 +324,8 @@ export class SourceFacts {
     const args = list.map((item) => this.#visit(item));
     const [isNew, literal] = [node.type === "NewExpression", list[0] && literalKey(list[0])];
     const result = isNew ? "used" : use;
-    const facts = { name, callee, args, result, isNew, literal, subject: subjectOf(list[0]) };
+    const constants = list.flatMap((item, index) => constantsOf(item, String(index)));
+    const facts = { name, callee, args, result, isNew, literal, constants, subject: subjectOf(list[0]) };
     const call: CallSite = { ...this.#site(node), ...facts, isDecorator: false };
     this.#nodeToCall.set(node, call);
     this.calls.push(call);
@@ -420,6 +427,12 @@ function subjectOf(node: AnyNode | undefined): string | undefined {
   if (node.type === "ObjectExpression") return `{${listIn(node, "properties").map(keyOf).sort()}}`;
   // Compilers turn a default import into a member.
   return nameOf(node) === "default" ? "" : nameOf(node);
+}
+
+function constantsOf(node: unknown, path: string): Constants {
+  if (!isNode(node)) return [];
+  if (node.type === "Literal") return [[path, String(node["value"])]];
+  return listIn(node, "properties").flatMap((item) => constantsOf(item["value"], `${path}.${keyOf(item)}`));
 }
 
 /** Recognizes `require("x")`, also under a longer name or as `createRequire(file)("x")`, and the imports of Vite. */

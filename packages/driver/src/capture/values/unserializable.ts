@@ -17,7 +17,7 @@ export function unserializableReason(value: object): CaptureProblem | undefined 
   if (types.isPromise(value))
     return {
       what: "a promise",
-      hint: "Await it first, and capture what it resolves to. If it is part of a client, create the client in vc.setup(() => ...), or in vc.resource if the driver must not create it.",
+      hint: "If it is part of a client, create the client in vc.setup(() => ...), or in vc.resource if the driver must not create it. Otherwise, await it first and capture what it resolves to.",
     };
   if (types.isGeneratorObject(value)) return { what: "a running generator", hint: COLLECT };
   if (types.isExternal(value)) return { what: "a native handle", hint: OPEN_ON_EXECUTOR };
