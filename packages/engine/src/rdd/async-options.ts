@@ -44,8 +44,11 @@ export interface RetryOptions {
 
 /** A limit of `calls` per `perMs` milliseconds. With `weight`, it limits the sum of the rows' weights, such as tokens. */
 export interface RateLimitOptions<T = unknown> {
+  /** The most calls in one period, across all executors. With `weight`, the largest sum of their weights. */
   readonly calls: number;
+  /** The length of the period, in milliseconds. */
   readonly perMs: number;
+  /** Returns the weight of a row. The weights of a chunk's rows add up. By default, each call weighs 1. */
   readonly weight?: ((row: T) => number) | undefined;
 }
 
