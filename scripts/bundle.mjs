@@ -77,6 +77,7 @@ export async function bundle({ dist = DIST, libraries = LIBRARY_ENTRIES } = {}) 
     for (const name of Object.keys(libraries)) bundles.push(await bundleLibrary(out, name, libraries, taskCode));
     bundles.push(await bundleCommand(out, libraries));
     bundles.push(await bundleProgram(out, "typescript-hooks", "packages/cli/src/typescript-hooks.ts", [], "."));
+    bundles.push(await bundleProgram(out, "upload", "packages/driver/src/observe/upload-main.ts", [], "."));
     const coreModules = new Set(bundles.flatMap(({ imports }) => imports.filter((id) => CORE_MODULE.test(id))));
     bundles.push(await bundleMain(out, [...coreModules]));
     for (const [name, source] of Object.entries(PROGRAMS))

@@ -24,6 +24,7 @@ export const COMMANDS = {
     startup: command("imports and a small script", "node bench/startup.mjs"),
     "first-answer": command("the time from the tarball to a first answer", "run bench/first-answer.ts"),
     calls: command("resuming, rate limits and memoized results of mapAsync", "run bench/calls.ts"),
+    shipping: command("sending the AWS SDK to a cluster host", "run bench/shipping.ts"),
     cluster: command("external executors and encryption", "run bench/cluster.ts"),
     driver: command("the driver with 1,000 stand-in executors", "run bench/driver.ts"),
     consensus: command("commits per second and failover, next to etcd", "run bench/consensus.ts"),

@@ -23,7 +23,7 @@ const READERS: Readonly<Record<string, string>> = {
   "storage/src/claim-directory.ts": "the start time recorded with an epoch",
   // These do decide by the wall clock, because they compare times across processes or hosts.
   "cluster/src/kubernetes/cleanup.ts": "the age of an abandoned application's resources",
-  "storage/src/commit/s3-claim.ts": "the lease of another host on an S3 output",
+  "storage/src/commit/lease.ts": "the lease of another host on an output",
   "streaming/src/query/query-execution.ts": "processing time, which triggers and timeouts are defined by",
 };
 

@@ -39,6 +39,8 @@ export class World implements ProcessWorld {
   readonly oracle: Oracle;
   readonly #jobs: readonly JobWork[];
   readonly #processes = new Map<number, VirtualProcess>();
+  /** The executors that have been requested and have not started, oldest first. */
+  readonly #requests: { isWithdrawn: boolean }[] = [];
   readonly #byExecutorId = new Map<string, VirtualProcess>();
   /** Incarnations, which are unique here. */
   readonly #fenced = new Set<string>();
@@ -162,6 +164,9 @@ export class World implements ProcessWorld {
       }
       case "startExecutors":
         for (let index = 0; index < instruction.count; index++) this.#startAnother();
+        return;
+      case "withdrawExecutors":
+        for (const request of this.#requests.splice(-instruction.count)) request.isWithdrawn = true;
         return;
       case "removeOutput": {
         const process = this.#byExecutorId.get(instruction.executorId);
@@ -363,11 +368,15 @@ export class World implements ProcessWorld {
 
   #startAnother(): void {
     const delay = 1 + this.random.nextInt(10);
-    if (this.faults.occurs("startFailure", 0.5)) {
-      this.clock.after(delay, () =>
-        this.dispatch({ type: "executorStartFailed", detail: "no memory", now: this.clock.now }),
-      );
-    } else this.clock.after(delay, () => this.#startProcess(`e${this.#nextNode}`));
+    const fails = this.faults.occurs("startFailure", 0.5);
+    const request = { isWithdrawn: false };
+    this.#requests.push(request);
+    this.clock.after(delay, () => {
+      if (request.isWithdrawn) return;
+      this.#requests.splice(this.#requests.indexOf(request), 1);
+      if (fails) this.dispatch({ type: "executorStartFailed", detail: "no memory", now: this.clock.now });
+      else this.#startProcess(`e${this.#nextNode}`);
+    });
   }
 
   /** `isSeen` means that the driver notices immediately, because it is the parent process or has asked the machine. */

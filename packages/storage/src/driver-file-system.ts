@@ -15,6 +15,7 @@ import { applicationDirectoryName, createApplicationDirectory } from "./applicat
 import { openOutput } from "./commit/open-output.js";
 import type { Output } from "./commit/output.js";
 import { recoverInput } from "./commit/recover-input.js";
+import type { WaitTools } from "./commit/wait.js";
 import { absolutePath, startsWithTilde, TILDE_HINT } from "./listing/input-paths.js";
 import { describeFiles, findFiles, listFiles } from "./listing/list-files.js";
 import { S3Listing } from "./listing/s3-listing.js";
@@ -41,8 +42,10 @@ export interface FileGrants {
 export class DriverFileSystem implements FileSystem {
   readonly #stores: Stores;
   readonly #grants: FileGrants | undefined;
+  readonly #waits: Omit<WaitTools, "checkCancelled">;
 
-  constructor(stores: Stores, grants?: FileGrants) {
+  constructor(stores: Stores, grants?: FileGrants, waits: Omit<WaitTools, "checkCancelled"> = {}) {
+    this.#waits = waits;
     this.#grants = grants;
     this.#stores = stores;
   }
@@ -104,7 +107,7 @@ export class DriverFileSystem implements FileSystem {
   /** `checkCancelled` is called while the save waits for another save to the same target. */
   openOutput(path: string, mode: SaveMode = "errorIfExists", checkCancelled: () => void): Output {
     if (isS3Url(path)) this.#grants?.allowS3();
-    return openOutput(withoutTilde(path), mode, { s3: this.#stores.s3, checkCancelled });
+    return openOutput(withoutTilde(path), mode, { ...this.#waits, s3: this.#stores.s3, checkCancelled });
   }
 
   #signed<T extends { readonly path: string; readonly version?: string | undefined }>(kind: PathKind, target: T): T {
@@ -119,7 +122,10 @@ export class DriverFileSystem implements FileSystem {
         return await list(new S3Listing(this.#stores.s3));
       } catch (error) {
         // A reader may lack the permission to repair the directory. The listing's own error is then the one to report.
-        if (recoveries === RECOVERIES_MAX || !(await recoverInput(error, this.#stores.s3).catch(() => false)))
+        if (
+          recoveries === RECOVERIES_MAX ||
+          !(await recoverInput(error, this.#stores.s3, this.#waits.warn).catch(() => false))
+        )
           throw error;
       }
     }

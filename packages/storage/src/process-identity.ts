@@ -19,6 +19,11 @@ export function isProcessAlive(pid: number, start: string): boolean {
   return start === UNKNOWN_START || (knownStart(pid) ?? start) === start;
 }
 
+/** Whether `isProcessAlive` can tell this process from a later one with the same id. */
+export function isStartKnown(start: string): boolean {
+  return start !== UNKNOWN_START;
+}
+
 function processExists(pid: number): boolean {
   try {
     process.kill(pid, 0);

@@ -23,6 +23,7 @@ export function requirePeer<T>(name: string, feature: string, install: string = 
   try {
     return load(name, import.meta.url) as T;
   } catch (cause) {
+    if (VolleyError.is(cause) && cause.details.isOtherPlatform === true) throw cause;
     const [reason] = String((cause as Error | undefined)?.message).split("\n");
     throw new VolleyError(
       "PACKAGE_UNAVAILABLE",

@@ -5,8 +5,8 @@ import { useEffect, useRef, useState } from "preact/hooks";
 export const MODE = document.body.dataset["mode"] as "live" | "history" | "report";
 const embedded: Record<string, unknown> = JSON.parse(document.getElementById("responses")?.textContent ?? "{}");
 
-/** The query string selects the log on a history server. */
-export const urlOf = (path: string): string => `/${path}${location.search}`;
+/** URLs are relative, because a proxy may add a path. The query string selects the log on a history server. */
+export const urlOf = (path: string): string => `./${path}${location.search}`;
 
 async function load(path: string): Promise<unknown> {
   if (MODE === "report") return embedded[path];
@@ -47,7 +47,7 @@ export function useChanges(): { readonly version: number; readonly isConnected: 
   const [changes, setChanges] = useState({ version: 0, isConnected: true });
   useEffect(() => {
     if (MODE !== "live") return undefined;
-    const source = new EventSource("/changes");
+    const source = new EventSource("changes");
     source.onmessage = () => setChanges(({ version }) => ({ version: version + 1, isConnected: true }));
     source.onerror = () => setChanges(({ version }) => ({ version, isConnected: false }));
     return () => source.close();
@@ -59,6 +59,6 @@ export async function cancelJob(jobId: number): Promise<void> {
   const headers = { "content-type": "application/json" };
   // With the page's own "no-referrer" policy, a browser may send "Origin: null", which the server rejects.
   const request = { method: "POST", headers, body: "{}", referrerPolicy: "same-origin" } as const;
-  const response = await fetch(`/jobs/${jobId}/cancel`, request);
+  const response = await fetch(`jobs/${jobId}/cancel`, request);
   if (!response.ok) throw new Error(`The server answered with status ${response.status}.`);
 }

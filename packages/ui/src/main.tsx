@@ -85,7 +85,7 @@ function Application() {
           <span class="name">{start?.appName}</span>
           {start && <span class="muted">{`${start.master} · ${formatDuration(app.nowMs - start.timeMs)}`}</span>}
           <span class="links">
-            {MODE === "history" && <a href="/">All runs</a>}
+            {MODE === "history" && <a href="./">All runs</a>}
             {MODE !== "report" && <a href={urlOf("report")}>Download report</a>}
           </span>
         </div>

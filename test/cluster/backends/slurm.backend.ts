@@ -48,11 +48,13 @@ describe("Slurm", () => {
       `import { VolleyContext } from "volley";
       const vc = await VolleyContext.create();
       console.log("the sum is", await vc.range(0, Number(process.argv[2])).sum());
+      await vc.range(0, 1).foreach(() => console.log("printed by a task"));
       await vc.stop();`,
     );
     const script = join(DEPLOY, "slurm/volley.sbatch");
     await slurm("sbatch", "--wait", "--ntasks", "2", "--output", "job.out", script, "main.mjs", "100");
     expect(readFileSync(join(project, "job.out"), "utf8")).toContain("the sum is 4950");
+    expect(readFileSync(join(project, "job.out"), "utf8").match(/printed by a task/g)).toHaveLength(1);
     expect(readdirSync(project).filter((name) => name.startsWith(".volley"))).toEqual([]);
     await expect.poll(leftovers, POLLING).toEqual([]);
   });

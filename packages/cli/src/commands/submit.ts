@@ -15,6 +15,11 @@ interface Flags {
   readonly advertisePort?: number;
   readonly image?: string;
   readonly namespace?: string;
+  readonly serviceAccount?: string;
+  readonly podTemplate?: string;
+  readonly dynamicAllocation?: boolean;
+  readonly minExecutors?: number;
+  readonly maxExecutors?: number;
 }
 
 export function submitCommand(): Command {
@@ -25,12 +30,21 @@ export function submitCommand(): Command {
     .option("--executors <n>", "the number of executors (default: 2)", positiveInteger)
     .option("--executor-cores <n>", "the slots of each executor (default: 1)", positiveInteger)
     .option("--executor-memory <mib>", "the memory of each executor in MiB (default: 1024)", positiveInteger)
+    .option("--dynamic-allocation", "add and remove executors with the load")
+    .option("--min-executors <n>", "turns dynamic allocation on, with this minimum (default: 0)", Number)
+    .option(
+      "--max-executors <n>",
+      "turns dynamic allocation on, with this maximum (default: --executors)",
+      positiveInteger,
+    )
     .addOption(secretFileOption())
     .option("--port <port>", "the port that the driver listens on (default: a free one)", port)
     .addOption(advertiseHostOption("the driver"))
     .addOption(advertisePortOption())
     .option("--image <image>", "k8s: the executors' image (default: node with the driver's major version)")
     .option("--namespace <namespace>", "k8s: the executors' namespace (default: that of the current context)")
+    .option("--service-account <name>", "k8s: the executors' service account (default: none)")
+    .option("--pod-template <file>", "k8s: a YAML or JSON file with a template for the executors' pods")
     .argument("<script>", "the script, which calls VolleyContext.create()")
     .argument("[args...]", "the script's own arguments")
     .passThroughOptions()
@@ -39,6 +53,8 @@ export function submitCommand(): Command {
 
 async function submit(script: string, args: string[], flags: Flags): Promise<void> {
   parseMaster(flags.master);
+  const { minExecutors, maxExecutors } = flags;
+  const isDynamic = (flags.dynamicAllocation ?? minExecutors ?? maxExecutors) !== undefined;
   const variables = Object.entries({
     VOLLEY_MASTER: flags.master,
     VOLLEY_EXECUTORS: flags.executors,
@@ -51,6 +67,9 @@ async function submit(script: string, args: string[], flags: Flags): Promise<voi
     VOLLEY_DRIVER_ADVERTISED_PORT: flags.advertisePort,
     VOLLEY_KUBERNETES_IMAGE: flags.image,
     VOLLEY_KUBERNETES_NAMESPACE: flags.namespace,
+    VOLLEY_KUBERNETES_SERVICE_ACCOUNT: flags.serviceAccount,
+    VOLLEY_KUBERNETES_POD_TEMPLATE: flags.podTemplate && resolve(flags.podTemplate),
+    VOLLEY_DYNAMIC_ALLOCATION: isDynamic ? JSON.stringify({ minExecutors, maxExecutors }) : undefined,
   }).flatMap(([name, value]) => (value === undefined ? [] : [[name, String(value)]]));
   process.exitCode = await runScript(script, args, Object.fromEntries(variables));
 }

@@ -25,6 +25,8 @@ export function kubernetesOptions(given: KubernetesOptions | undefined, env: Nod
     ...given,
     image: given?.image ?? (env["VOLLEY_KUBERNETES_IMAGE"] || undefined),
     namespace: given?.namespace ?? (env["VOLLEY_KUBERNETES_NAMESPACE"] || undefined),
+    serviceAccount: given?.serviceAccount ?? (env["VOLLEY_KUBERNETES_SERVICE_ACCOUNT"] || undefined),
+    podTemplate: given?.podTemplate ?? (env["VOLLEY_KUBERNETES_POD_TEMPLATE"] || undefined),
   };
 }
 

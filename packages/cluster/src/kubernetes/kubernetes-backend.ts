@@ -30,12 +30,17 @@ const POLL_MS = 1_000;
 /** While all pods are running, they are listed on every fifth poll. */
 const QUIET_POLLS = 5;
 const QUOTA_RETRY_MS = 5_000;
+/** A node whose runtime or volumes are stuck never starts its pods, and Kubernetes does not move them. */
+const POD_START_TIMEOUT_MS = 300_000;
 const STOP_POLL_MS = 250;
 const STOP_TIMEOUT_MS = 15_000;
 
 interface Executor {
   readonly listener: ExecutorListener;
   phase: "requested" | "pending" | "running";
+  /** When the pod was created, and again when it was assigned to a node. */
+  pendingSince: number;
+  nodeName?: string | undefined;
 }
 
 export async function connectKubernetes(
@@ -53,6 +58,7 @@ class KubernetesBackend implements ClusterBackend {
   readonly #application: ClusterApplication;
   readonly #connection: Connection;
   readonly #settings: PodSettings;
+  readonly #startTimeoutMs: number;
   /** By pod name. */
   readonly #executors = new Map<string, Executor>();
   readonly #creations = new Set<Promise<void>>();
@@ -69,6 +75,7 @@ class KubernetesBackend implements ClusterBackend {
     this.#application = application;
     this.#connection = connection;
     this.#settings = { applicationId, cores, memoryMiB, decommissionMs, image, serviceAccount, template };
+    this.#startTimeoutMs = kubernetes.podStartTimeoutMs ?? POD_START_TIMEOUT_MS;
     this.managerHost = new URL(connection.server).hostname;
   }
 
@@ -96,7 +103,7 @@ class KubernetesBackend implements ClusterBackend {
 
   start(executor: ExecutorStartOptions, listener: ExecutorListener): void {
     const pod = podManifest(this.#settings, this.#application.bootOptions(executor), this.#secret!);
-    this.#executors.set(pod.metadata!.name!, { listener, phase: "requested" });
+    this.#executors.set(pod.metadata!.name!, { listener, phase: "requested", pendingSince: 0 });
     this.#create(pod);
   }
 
@@ -144,7 +151,7 @@ class KubernetesBackend implements ClusterBackend {
     const executor = this.#executors.get(name);
     // The executor may have been ended while its pod was being created.
     if (executor === undefined) await this.#deletePod(name);
-    else executor.phase = "pending";
+    else Object.assign(executor, { phase: "pending", pendingSince: performance.now() });
   }
 
   async #followPods(): Promise<void> {
@@ -173,6 +180,12 @@ class KubernetesBackend implements ClusterBackend {
     if (progress.phase === "running") return executor.listener.pending(`pod ${name} is running, but has not connected`);
     executor.listener.pending(progress.reason);
     if (progress.isStuck) this.#warn(progress.reason);
+    const nodeName = pod?.spec?.nodeName;
+    if (nodeName !== executor.nodeName) Object.assign(executor, { nodeName, pendingSince: performance.now() });
+    if (performance.now() - executor.pendingSince < this.#startTimeoutMs) return;
+    const detail = `${progress.reason}. It is replaced, because it has not started within ${this.#startTimeoutMs / 1000} s`;
+    this.#warn(detail);
+    this.#ended(name, { detail, isOutOfMemory: false });
   }
 
   #ended(name: string, exit: ExecutorExit): void {

@@ -25,6 +25,16 @@ it("defaults to the image of the driver's major version of Node", () => {
   expect(podFrom({}).spec?.containers[0]?.image).toBe(`node:${/^v(\d+)/.exec(process.version)![1]}`);
 });
 
+it("selects nodes of the driver's processor type, unless the template chooses", () => {
+  const key = "kubernetes.io/arch";
+  const own = process.arch === "x64" ? "amd64" : process.arch;
+  expect(podFrom({ spec: { nodeSelector: { disk: "ssd" } } }).spec?.nodeSelector).toEqual({ disk: "ssd", [key]: own });
+  expect(podFrom({ spec: { nodeSelector: { [key]: "s390x" } } }).spec?.nodeSelector).toEqual({ [key]: "s390x" });
+  const nodeSelectorTerms = [{ matchExpressions: [{ key, operator: "Exists" }] }];
+  const affinity = { nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms } } };
+  expect(podFrom({ spec: { affinity } }).spec?.nodeSelector).toEqual({});
+});
+
 it("takes the image and the namespace from variables, unless the options set them", () => {
   const env = { VOLLEY_KUBERNETES_IMAGE: "mirror/node", VOLLEY_KUBERNETES_NAMESPACE: "batch" };
   expect(kubernetesOptions(undefined, env)).toEqual({ image: "mirror/node", namespace: "batch" });

@@ -10,6 +10,9 @@ const SECRET_MOUNT = "/etc/volley";
 const SCRATCH_MOUNT = "/tmp";
 /** The user `node` of the official images. */
 const USER = 1000;
+const ARCHITECTURE_LABEL = "kubernetes.io/arch";
+/** The names that differ between Node and Kubernetes. */
+const ARCHITECTURES: Readonly<Record<string, string>> = { x64: "amd64", ia32: "386", ppc64: "ppc64le" };
 
 export interface PodSettings {
   readonly applicationId: string;
@@ -59,6 +62,7 @@ export function podManifest(settings: PodSettings, boot: BootOptions, owner: V1O
       enableServiceLinks: false,
       terminationGracePeriodSeconds: Math.ceil(settings.decommissionMs / 1000) + 5,
       ...spec,
+      nodeSelector: { ...architectureSelector(template), ...template.spec?.nodeSelector },
       ...(serviceAccountName !== undefined && { serviceAccountName }),
       securityContext: {
         runAsNonRoot: template.spec?.securityContext?.runAsUser !== 0,
@@ -74,6 +78,15 @@ export function podManifest(settings: PodSettings, boot: BootOptions, owner: V1O
       volumes: [...volumes, { name: "volley-secret", secret }, { name: "volley-scratch", emptyDir: {} }],
     },
   };
+}
+
+/** Executors load the native addons of the driver's installation, so they need its processor type. */
+function architectureSelector({ spec }: V1Pod): Record<string, string> {
+  const terms = spec?.affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms ?? [];
+  const isChosen = terms.some(({ matchExpressions }) =>
+    matchExpressions?.some(({ key }) => key === ARCHITECTURE_LABEL),
+  );
+  return isChosen ? {} : { [ARCHITECTURE_LABEL]: ARCHITECTURES[process.arch] ?? process.arch };
 }
 
 function executorContainer(settings: PodSettings, boot: BootOptions, given: Partial<V1Container> = {}): V1Container {

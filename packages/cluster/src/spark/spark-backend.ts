@@ -32,7 +32,7 @@ export async function connectSpark(
     exited: ({ executorId, status, output }) => exited(executorId, describeExit(status, output)),
     printed: (line) => application.log("debug", `spark-submit: ${line}`),
   };
-  const timeoutMs = Math.max(START_TIMEOUT_MS, options.noExecutorsTimeoutMs);
+  const timeoutMs = Math.max(START_TIMEOUT_MS, options.noExecutorsTimeoutMs ?? 0);
   const host = await SparkHost.start((socket) => submitCommand(application, master, socket), listener, timeoutMs);
   let isStopping = false;
   void host.ended.then((explanation) => isStopping || application.stop(explanation));

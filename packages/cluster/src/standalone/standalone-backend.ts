@@ -66,7 +66,9 @@ class StandaloneBackend implements ClusterBackend {
 
   async register(): Promise<void> {
     try {
-      await this.#loop.start(Math.min(CONNECT_TIMEOUT_MS, this.#application.options.noExecutorsTimeoutMs));
+      await this.#loop.start(
+        Math.min(CONNECT_TIMEOUT_MS, this.#application.options.noExecutorsTimeoutMs ?? CONNECT_TIMEOUT_MS),
+      );
     } catch (error) {
       if (!VolleyError.is(error, "MASTER_UNREACHABLE")) throw error;
       throw new VolleyError("NO_EXECUTORS", error.message, { cause: error });

@@ -5,6 +5,7 @@
 
 import { editDistance } from "@volley/engine/lib/edit-distance.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
+import { isS3Url } from "@volley/engine/lib/locations.js";
 import { OPTIMIZATION_NAMES } from "@volley/engine/lib/optimizations.js";
 import { S3OptionsSchema } from "@volley/engine/wire/s3-settings.js";
 import { CertificatesSchema } from "@volley/engine/wire/tls.js";
@@ -44,9 +45,13 @@ const milliseconds = (min: number) =>
     .max(24 * 3600 * 1000);
 const nonEmpty = z.string().min(1);
 /** Node would take a URL or `~` for the name of a directory, and create it in the working directory. */
-const localPath = nonEmpty
-  .refine((path) => !/^(?:file:|[a-z][a-z\d+.-]+:\/\/)/i.test(path), "must be a local path, not a URL")
-  .refine((path) => !startsWithTilde(path), TILDE_HINT);
+const pathOrUrl = nonEmpty.refine((path) => !startsWithTilde(path), TILDE_HINT);
+const isLocal = (path: string) => !/^(?:file:|[a-z][a-z\d+.-]+:\/\/)/i.test(path);
+const localPath = pathOrUrl.refine(isLocal, "must be a local path, not a URL");
+const outputPath = pathOrUrl.refine(
+  (path) => isLocal(path) || isS3Url(path),
+  "must be a local path, or the URL of an object store such as s3://bucket/key",
+);
 const variableName = z.string().regex(/^[^=\0]+$/);
 
 export const OPTIONS = {
@@ -110,8 +115,8 @@ export const OPTIONS = {
       })
       .optional(),
     undefined,
-    undefined,
-    "Adds executors while tasks are waiting, up to `maxExecutors` (default: `executors`), and removes those that have been idle for `idleTimeoutMs` (default: 60000), down to `minExecutors` (default: 0). It has no effect on `local`, `local[n]` and `external`.",
+    "VOLLEY_DYNAMIC_ALLOCATION",
+    "Adds executors while tasks are waiting, up to `maxExecutors` (default: `executors`), and removes those that have been idle for `idleTimeoutMs` (default: 60000), down to `minExecutors` (default: 0). Requests for executors that are no longer needed are withdrawn. It has no effect on `local`, `local[n]` and `external`. The variable holds the object as JSON.",
   ),
   kubernetes: row(
     z
@@ -120,17 +125,18 @@ export const OPTIONS = {
         namespace: nonEmpty.optional(),
         context: nonEmpty.optional(),
         serviceAccount: nonEmpty.optional(),
-        podTemplate: z.union([nonEmpty, z.record(z.string(), z.unknown())]).optional(),
+        podStartTimeoutMs: milliseconds(1000).optional(),
+        podTemplate: z.union([localPath, z.record(z.string(), z.unknown())]).optional(),
       })
       .optional(),
     undefined,
     undefined,
-    "Settings for the `k8s` master: the executors' `image` (default: `node:` with the driver's major version), their `namespace` and `serviceAccount`, the kubeconfig `context`, and a `podTemplate` (an object or the path of a file). `image` and `namespace` default to the variables `VOLLEY_KUBERNETES_IMAGE` and `VOLLEY_KUBERNETES_NAMESPACE`.",
+    "Settings for the `k8s` master: the executors' `image` (default: `node:` with the driver's major version), their `namespace` and `serviceAccount`, the kubeconfig `context`, and a `podTemplate` (an object or the path of a file). A pod that is still pending after `podStartTimeoutMs` (default: 300000) is replaced. The variables `VOLLEY_KUBERNETES_IMAGE`, `VOLLEY_KUBERNETES_NAMESPACE`, `VOLLEY_KUBERNETES_SERVICE_ACCOUNT` and `VOLLEY_KUBERNETES_POD_TEMPLATE` supply defaults.",
   ),
   spark: row(
     z
       .strictObject({
-        submit: nonEmpty.optional(),
+        submit: localPath.optional(),
         conf: z.record(nonEmpty, z.union([z.string(), z.number(), z.boolean()])).optional(),
         node: nonEmpty.optional(),
       })
@@ -188,10 +194,16 @@ export const OPTIONS = {
     "How long `stop()` waits for writes, requests and timers that tasks left pending, in milliseconds. It warns if it cuts any off, and does not wait when nothing is pending.",
   ),
   noExecutorsTimeoutMs: row(
-    milliseconds(1000),
-    60_000,
+    milliseconds(1000).optional(),
+    undefined,
     "VOLLEY_NO_EXECUTORS_TIMEOUT_MS",
-    "How long jobs wait without any executor before they fail with NO_EXECUTORS, in milliseconds.",
+    "How long jobs wait without any executor before they fail with NO_EXECUTORS, in milliseconds. Defaults to 60000, and to 600000 while the requests to Kubernetes, Spark or YARN are pending, because the cluster may have to add nodes.",
+  ),
+  lockTimeoutMs: row(
+    milliseconds(0),
+    1_800_000,
+    "VOLLEY_LOCK_TIMEOUT_MS",
+    "How long a save waits for another save to the same directory before it fails with OUTPUT_FAILED, in milliseconds.",
   ),
   speculation: row(
     z.boolean(),
@@ -257,13 +269,19 @@ export const OPTIONS = {
       .optional(),
     undefined,
     "VOLLEY_ALLOWED_HOSTS",
-    "More host names by which `metricsPort` may be reached. IP addresses and the names of Kubernetes services (`name`, `name.namespace.svc`) are always allowed. In the variable, separate the names with commas.",
+    "More host names by which the web UI and `metricsPort` may be reached, such as that of a proxy. `metricsPort` always allows IP addresses and the names of Kubernetes services (`name`, `name.namespace.svc`). In the variable, separate the names with commas.",
   ),
   uiPort: row(
     z.number().int().min(0).max(65535).optional(),
     undefined,
     "VOLLEY_UI_PORT",
     "The port of the web UI, which shows jobs, stages, executors and cached data. The UI is off unless this is set. 0 picks a free port, and if the port is in use, the following ones are tried. The URL is printed to stderr and available as `vc.uiWebUrl`.",
+  ),
+  uiHost: row(
+    nonEmpty.optional(),
+    undefined,
+    "VOLLEY_UI_HOST",
+    "The address that the web UI listens on, such as 0.0.0.0 behind a proxy on another host. An address that other machines can reach requires `allowedHosts`. Defaults to 127.0.0.1, or to the driver's address if `tls` is set.",
   ),
   tls: row(
     CertificatesSchema.optional(),
@@ -314,16 +332,16 @@ export const OPTIONS = {
     "The number of event log files to keep per application: the first one and the newest ones.",
   ),
   eventLogDir: row(
-    localPath.optional(),
+    outputPath.optional(),
     undefined,
     "VOLLEY_EVENT_LOG_DIR",
-    "The directory to write the application's event log to, as a JSON Lines file.",
+    "The directory to write the application's event log to, as JSON Lines. It can be in an object store, such as `s3://bucket/logs`.",
   ),
   reportFile: row(
-    localPath,
+    outputPath,
     undefined,
     "VOLLEY_REPORT_FILE",
-    "An HTML file to write when the application ends. It contains all pages of the web UI and opens without a server. An existing file is replaced.",
+    "An HTML file, on disk or in an object store, to write when the application ends. It contains all pages of the web UI and opens without a server. An existing file is replaced.",
   ),
   profile: row(
     z.boolean(),
@@ -332,10 +350,10 @@ export const OPTIONS = {
     "Sample tasks with V8's CPU profiler, and show a flame graph for each stage in the web UI. Without `uiPort`, `eventLogDir`, `reportFile` or `profileFile`, the report is written to `volley-report.html`.",
   ),
   profileFile: row(
-    localPath,
+    outputPath,
     undefined,
     "VOLLEY_PROFILE_FILE",
-    "A `.cpuprofile` file to write the merged profile of all tasks to when the application ends. It turns `profile` on. An existing file is replaced.",
+    "A `.cpuprofile` file, on disk or in an object store, to write the merged profile of all tasks to when the application ends. It turns `profile` on. An existing file is replaced.",
   ),
   progress: row(
     z.boolean().optional(),
@@ -428,14 +446,24 @@ function shorten(value: unknown): string {
   return text.length > 60 ? `${text.slice(0, 59)}…` : text;
 }
 
-/** Parses an environment variable as its option's type: a number, a boolean, a comma-separated list or a string. */
+/** Parses an environment variable as its option's type: a number, a boolean, a comma-separated list, JSON or a string. */
 function parseEnvValue(schema: z.ZodType, text: string): unknown {
   const base = schema instanceof z.ZodOptional ? schema.unwrap() : schema;
   if (base instanceof z.ZodNumber) return text.trim() === "" ? text : Number(text);
   if (base instanceof z.ZodReadonly) return text.split(",").map((item) => item.trim());
+  if (base instanceof z.ZodObject) return parseJsonOrText(text);
   if (base instanceof z.ZodBoolean || base instanceof z.ZodUnion)
     return text === "true" || text === "1" ? true : text === "false" || text === "0" ? false : text;
   return text;
+}
+
+function parseJsonOrText(text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch {
+    // The option's schema then rejects the text.
+    return text;
+  }
 }
 
 function unknownOption(name: string): VolleyError {

@@ -20,10 +20,10 @@ export interface VolleyOptions {
   readonly unconfiguredPackages?: readonly (string)[] | undefined;
   /** Accept executors whose major version of Node differs from the driver's. Operations such as `**` and `Intl` formatting can then give different results on different hosts, so equal keys may be treated as distinct. Default: `false`. */
   readonly allowMixedNodeVersions?: boolean | undefined;
-  /** Adds executors while tasks are waiting, up to `maxExecutors` (default: `executors`), and removes those that have been idle for `idleTimeoutMs` (default: 60000), down to `minExecutors` (default: 0). It has no effect on `local`, `local[n]` and `external`. */
+  /** Adds executors while tasks are waiting, up to `maxExecutors` (default: `executors`), and removes those that have been idle for `idleTimeoutMs` (default: 60000), down to `minExecutors` (default: 0). Requests for executors that are no longer needed are withdrawn. It has no effect on `local`, `local[n]` and `external`. The variable holds the object as JSON. */
   readonly dynamicAllocation?: { minExecutors?: number | undefined; maxExecutors?: number | undefined; idleTimeoutMs?: number | undefined } | undefined;
-  /** Settings for the `k8s` master: the executors' `image` (default: `node:` with the driver's major version), their `namespace` and `serviceAccount`, the kubeconfig `context`, and a `podTemplate` (an object or the path of a file). `image` and `namespace` default to the variables `VOLLEY_KUBERNETES_IMAGE` and `VOLLEY_KUBERNETES_NAMESPACE`. */
-  readonly kubernetes?: { image?: string | undefined; namespace?: string | undefined; context?: string | undefined; serviceAccount?: string | undefined; podTemplate?: string | Record<string, unknown> | undefined } | undefined;
+  /** Settings for the `k8s` master: the executors' `image` (default: `node:` with the driver's major version), their `namespace` and `serviceAccount`, the kubeconfig `context`, and a `podTemplate` (an object or the path of a file). A pod that is still pending after `podStartTimeoutMs` (default: 300000) is replaced. The variables `VOLLEY_KUBERNETES_IMAGE`, `VOLLEY_KUBERNETES_NAMESPACE`, `VOLLEY_KUBERNETES_SERVICE_ACCOUNT` and `VOLLEY_KUBERNETES_POD_TEMPLATE` supply defaults. */
+  readonly kubernetes?: { image?: string | undefined; namespace?: string | undefined; context?: string | undefined; serviceAccount?: string | undefined; podStartTimeoutMs?: number | undefined; podTemplate?: string | Record<string, unknown> | undefined } | undefined;
   /** Settings for the `spark://` and `yarn` masters: the path of spark-submit (`submit`), Spark properties (`conf`) and the path of Node on the workers (`node`). */
   readonly spark?: { submit?: string | undefined; conf?: Record<string, string | number | boolean> | undefined; node?: string | undefined } | undefined;
   /** The maximum size of one action's results on the driver, in MiB. An action that exceeds it rejects with RESULT_TOO_LARGE. Default: `1024`. */
@@ -42,8 +42,10 @@ export interface VolleyOptions {
   readonly decommissionTimeoutMs?: number | undefined;
   /** How long `stop()` waits for writes, requests and timers that tasks left pending, in milliseconds. It warns if it cuts any off, and does not wait when nothing is pending. Default: `5000`. */
   readonly stopTimeoutMs?: number | undefined;
-  /** How long jobs wait without any executor before they fail with NO_EXECUTORS, in milliseconds. Default: `60000`. */
+  /** How long jobs wait without any executor before they fail with NO_EXECUTORS, in milliseconds. Defaults to 60000, and to 600000 while the requests to Kubernetes, Spark or YARN are pending, because the cluster may have to add nodes. */
   readonly noExecutorsTimeoutMs?: number | undefined;
+  /** How long a save waits for another save to the same directory before it fails with OUTPUT_FAILED, in milliseconds. Default: `1800000`. */
+  readonly lockTimeoutMs?: number | undefined;
   /** Start a second attempt of any task that runs much longer than the others in its stage, and use the first result. The side effects of such a task can happen twice. Default: `false`. */
   readonly speculation?: boolean | undefined;
   /** Makes `Math.random` in tasks, and sampling without an explicit seed, reproducible across runs. By default each application has a random seed. */
@@ -64,10 +66,12 @@ export interface VolleyOptions {
   readonly metricsPort?: number | undefined;
   /** The address on which `metricsPort` is opened. Default: `"0.0.0.0"`. */
   readonly metricsHost?: string | undefined;
-  /** More host names by which `metricsPort` may be reached. IP addresses and the names of Kubernetes services (`name`, `name.namespace.svc`) are always allowed. In the variable, separate the names with commas. */
+  /** More host names by which the web UI and `metricsPort` may be reached, such as that of a proxy. `metricsPort` always allows IP addresses and the names of Kubernetes services (`name`, `name.namespace.svc`). In the variable, separate the names with commas. */
   readonly allowedHosts?: readonly (string)[] | undefined;
   /** The port of the web UI, which shows jobs, stages, executors and cached data. The UI is off unless this is set. 0 picks a free port, and if the port is in use, the following ones are tried. The URL is printed to stderr and available as `vc.uiWebUrl`. */
   readonly uiPort?: number | undefined;
+  /** The address that the web UI listens on, such as 0.0.0.0 behind a proxy on another host. An address that other machines can reach requires `allowedHosts`. Defaults to 127.0.0.1, or to the driver's address if `tls` is set. */
+  readonly uiHost?: string | undefined;
   /** Certificates for TLS between the driver and executors, instead of the pre-shared key that clusters use by default: the private key, the certificate and the certificate authority that signed both sides' certificates, each as a PEM string or file path. The certificate must be valid for the host names they use to reach each other (`driverHost` with a local master). */
   readonly tls?: { key: string; cert: string; ca: string } | undefined;
   /** Allow listening on a non-loopback address without TLS, and switch off the default encryption on a cluster. Anyone who can read or modify the traffic can then run code on this machine. Default: `false`. */
@@ -84,13 +88,13 @@ export interface VolleyOptions {
   readonly eventLogMaxFileSizeMiB?: number | undefined;
   /** The number of event log files to keep per application: the first one and the newest ones. Default: `10`. */
   readonly eventLogMaxFiles?: number | undefined;
-  /** The directory to write the application's event log to, as a JSON Lines file. */
+  /** The directory to write the application's event log to, as JSON Lines. It can be in an object store, such as `s3://bucket/logs`. */
   readonly eventLogDir?: string | undefined;
-  /** An HTML file to write when the application ends. It contains all pages of the web UI and opens without a server. An existing file is replaced. */
+  /** An HTML file, on disk or in an object store, to write when the application ends. It contains all pages of the web UI and opens without a server. An existing file is replaced. */
   readonly reportFile?: string | undefined;
   /** Sample tasks with V8's CPU profiler, and show a flame graph for each stage in the web UI. Without `uiPort`, `eventLogDir`, `reportFile` or `profileFile`, the report is written to `volley-report.html`. Default: `false`. */
   readonly profile?: boolean | undefined;
-  /** A `.cpuprofile` file to write the merged profile of all tasks to when the application ends. It turns `profile` on. An existing file is replaced. */
+  /** A `.cpuprofile` file, on disk or in an object store, to write the merged profile of all tasks to when the application ends. It turns `profile` on. An existing file is replaced. */
   readonly profileFile?: string | undefined;
   /** Show a progress line on stderr. By default it is shown only on a terminal and outside CI. */
   readonly progress?: boolean | undefined;

@@ -23,6 +23,7 @@ import type { Executor } from "./executors.js";
 import { readmit } from "./health.js";
 import { type CoreLimits, DEFAULT_LIMITS } from "./limits.js";
 import { Liveness } from "./liveness.js";
+import { failUnrunnableStages } from "./other-platform.js";
 import { findSlowTasks, placeTasks } from "./placement.js";
 import { Replacements } from "./replacements.js";
 import { StageGraph } from "./stages.js";
@@ -389,6 +390,7 @@ export class DriverCore {
     this.#allocate();
     this.#replacements.tick();
     this.#failStarvedBarriers();
+    failUnrunnableStages(this.#state, this.#graph, this.#replacements.startingCount > 0);
     if (limits.speculation.enabled && now >= this.#nextSlowCheck) {
       this.#nextSlowCheck = now + limits.speculation.intervalMs;
       findSlowTasks(this.#state, this.#graph.stages);
@@ -399,12 +401,12 @@ export class DriverCore {
 
   #allocate(): void {
     if (this.#allocation === undefined) return;
-    const { target, release } = this.#allocation.decide(this.#replacements.target);
+    const { target, release, graceMs } = this.#allocation.decide(this.#replacements.target);
     for (const executor of release) {
       decommission(this.#state, this.#graph, executor, this.#state.limits.allocation?.decommissionMs ?? 0);
       this.#state.emit({ type: "releaseExecutor", executorId: executor.executorId, incarnation: executor.incarnation });
     }
-    this.#replacements.setTarget(target);
+    this.#replacements.setTarget(target, graceMs);
   }
 
   #failStarvedBarriers(): void {

@@ -12,7 +12,12 @@ export interface Allocation {
   readonly target: number;
   /** Idle executors to decommission. */
   readonly release: readonly Executor[];
+  /** How long a request for an executor may exceed the target before it is withdrawn. */
+  readonly graceMs: number;
 }
+
+/** Bridges the pause between two jobs, but ends before a cluster's autoscaler has bought nodes for the requests. */
+const REQUEST_GRACE_MS = 5_000;
 
 export class DynamicAllocation {
   readonly #state: CoreState;
@@ -20,6 +25,7 @@ export class DynamicAllocation {
   /** When the target may next grow. Undefined while there are enough executors. */
   #growAt: number | undefined;
   #step = 1;
+  #hasSeenJob = false;
 
   constructor(state: CoreState, limits: AllocationLimits) {
     this.#state = state;
@@ -30,7 +36,14 @@ export class DynamicAllocation {
   decide(target: number): Allocation {
     const active = this.#state.executors.all.filter((executor) => executor.state !== "decommissioning");
     const needed = this.#needed();
-    return { target: this.#nextTarget(Math.max(target, active.length), needed), release: this.#idle(active, needed) };
+    const { idleTimeoutMs } = this.#limits;
+    this.#hasSeenJob ||= this.#state.jobs.size > 0;
+    return {
+      target: this.#nextTarget(Math.max(target, active.length), needed),
+      release: this.#idle(active, needed),
+      // The initial executors are requested before the program has had time to start a job.
+      graceMs: this.#hasSeenJob ? Math.min(idleTimeoutMs, REQUEST_GRACE_MS) : idleTimeoutMs,
+    };
   }
 
   /** Returns the number of executors that could run all current tasks at once, within the limits. */

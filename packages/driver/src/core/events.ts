@@ -268,6 +268,8 @@ export type Instruction =
   | { readonly type: "releaseExecutor"; readonly executorId: string; readonly incarnation: string }
   /** Starts `count` new executors through the cluster manager. */
   | { readonly type: "startExecutors"; readonly count: number }
+  /** Cancels the latest requests for executors that have not registered. */
+  | { readonly type: "withdrawExecutors"; readonly count: number }
   /** Describes a state change for the event log. */
   | { readonly type: "notification"; readonly notification: CoreNotification };
 
@@ -294,7 +296,7 @@ export type CoreNotification =
       readonly kind: "executorAdded" | "executorExcluded" | "executorIncluded" | "executorDecommissioning";
       readonly executorId: string;
     }
-  | { readonly kind: "hostUnreachable"; readonly message: string }
+  | { readonly kind: "hostUnreachable" | "otherPlatform"; readonly message: string }
   | {
       readonly kind: "executorRemoved";
       readonly executorId: string;

@@ -37,6 +37,8 @@ export interface Executor {
   blames: number;
   /** Fetch failures in which this executor was the reader or the source, with the other executor and the time. */
   readonly strikes: { readonly against: Executor; readonly at: number }[];
+  /** Whether the executor has failed to load a native addon. */
+  isOtherPlatform: boolean;
   /** When the `excluded` state expires. */
   excludedUntil: number;
   /** In the `decommissioning` state, the announced shutdown time. */
@@ -113,6 +115,7 @@ export class Executors {
       consecutiveLaunchFailures: 0,
       blames: 0,
       strikes: [],
+      isOtherPlatform: false,
       excludedUntil: Number.NEGATIVE_INFINITY,
       shutdownAt: Number.POSITIVE_INFINITY,
     };

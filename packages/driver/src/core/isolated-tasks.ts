@@ -17,10 +17,10 @@ export function placeIsolatedTasks(state: CoreState): void {
   if (state.stagesWithIsolatedTasks.size === 0 && state.isolationExecutor === undefined) return;
   const stage = nextStage(state);
   const reserved = state.isolationExecutor;
-  if (reserved !== undefined && !runsIsolatedTask(reserved) && (stage === undefined || !acceptsTasks(state, reserved)))
+  if (reserved !== undefined && !runsIsolatedTask(reserved) && (stage === undefined || !canRun(state, stage, reserved)))
     release(state);
   if (stage === undefined) return;
-  state.isolationExecutor ??= leastLoaded(state);
+  state.isolationExecutor ??= leastLoaded(state, stage);
   const executor = state.isolationExecutor;
   if (executor === undefined || executor.attempts.size > 0) return;
   launch(state, stage, stage.tasks?.takeIsolated() ?? -1, executor, undefined, true);
@@ -35,10 +35,14 @@ function nextStage(state: CoreState): Stage | undefined {
   return undefined;
 }
 
-function leastLoaded(state: CoreState): Executor | undefined {
+function canRun(state: CoreState, stage: Stage, executor: Executor): boolean {
+  return acceptsTasks(state, executor) && stage.tasks?.unfit.has(executor) !== true;
+}
+
+function leastLoaded(state: CoreState, stage: Stage): Executor | undefined {
   let found: Executor | undefined;
   for (const executor of state.executors.all) {
-    if (!acceptsTasks(state, executor)) continue;
+    if (!canRun(state, stage, executor)) continue;
     if (found === undefined || executor.attempts.size < found.attempts.size) found = executor;
   }
   return found;

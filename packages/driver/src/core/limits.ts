@@ -57,6 +57,8 @@ export interface CoreLimits {
   readonly allocation?: AllocationLimits | undefined;
   /** Jobs fail after this long without any executor, instead of waiting forever. */
   readonly noExecutorsMs: number;
+  /** Takes the place of `noExecutorsMs` for a job whose executors have not started, but do not keep failing. */
+  readonly pendingExecutorsMs?: number | undefined;
   /**
    * The initial target number of executors. The runtime starts the first ones. 0 means that executors
    * are managed externally.

@@ -25,6 +25,8 @@ export class Replacements {
   /** No executor is requested before this time. */
   #notBefore = Number.NEGATIVE_INFINITY;
   #noneSince: number | undefined;
+  /** Since when more executors have been starting than the target needs. */
+  #surplusSince: number | undefined;
   #lastDetail = "";
   /** Kept apart from `lastDetail`, so that a replacement that is still starting does not hide why the last one failed. */
   #pendingDetail = "";
@@ -51,9 +53,20 @@ export class Replacements {
     return this.#starting > 0 || this.#wanted > 0;
   }
 
-  /** Sets the target for dynamic allocation. */
-  setTarget(target: number): void {
+  get startingCount(): number {
+    return this.#starting;
+  }
+
+  /** Sets the target for dynamic allocation, and withdraws the requests that have exceeded it for `graceMs`. */
+  setTarget(target: number, graceMs: number): void {
+    const { executors, now } = this.#state;
     this.#wanted = target;
+    const count = this.#starting - Math.max(0, target - executors.activeCount);
+    this.#surplusSince = count > 0 ? (this.#surplusSince ?? now) : undefined;
+    if (this.#surplusSince === undefined || now - this.#surplusSince < graceMs) return;
+    this.#starting -= count;
+    if (this.#starting === 0) this.#startDeadline = Number.POSITIVE_INFINITY;
+    this.#state.emit({ type: "withdrawExecutors", count });
   }
 
   registered(): void {
@@ -139,7 +152,7 @@ export class Replacements {
         this.#failureTimes.length > limits.replacementsMax && this.#failureTimes[0]! >= job.submittedAt;
       const givesUp =
         sawAllFail && (failsEarly || now - Math.max(this.#failingSince, job.submittedAt) >= limits.noExecutorsMs);
-      if (!givesUp && waited < limits.noExecutorsMs) continue;
+      if (!givesUp && waited < (limits.pendingExecutorsMs ?? limits.noExecutorsMs)) continue;
       const why = givesUp
         ? `${limits.replacementsMax} executors were started in a row and none of them finished a task`
         : `there has been no executor for ${Math.round(waited / 1000)} s`;

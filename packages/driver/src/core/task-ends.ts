@@ -10,6 +10,7 @@ import type { Executor } from "./executors.js";
 import { blame, excludeUntil, recordFetchFailure, recordSuccess } from "./health.js";
 import { dropOutputs, outputsOn } from "./map-output-loss.js";
 import type { MapOutputData } from "./map-outputs.js";
+import { avoidExecutor } from "./other-platform.js";
 import { classifyFailure, exhausted, withTaskDetails } from "./retry-policy.js";
 import { rollBackReaders } from "./roll-back.js";
 import type { StageGraph } from "./stages.js";
@@ -197,6 +198,11 @@ export class TaskEnds {
     const detailed = withTaskDetails(failure, attempt.order, attempt.executor.executorId);
     const otherAttempt = detach(this.#state, attempt);
     close(this.#state, attempt, "failed", "failed", detailed);
+    if (failure.details.isOtherPlatform === true && !attempt.stage.isBarrier) {
+      avoidExecutor(this.#state, attempt, detailed);
+      this.rerun(attempt, otherAttempt, undefined);
+      return;
+    }
     switch (classifyFailure(failure)) {
       case "failJob":
         this.rerun(attempt, otherAttempt, undefined);

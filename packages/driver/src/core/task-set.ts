@@ -4,6 +4,7 @@
  */
 
 import { assert } from "@volley/engine/lib/assert.js";
+import type { Failure } from "@volley/engine/lib/errors.js";
 import type { Attempt } from "./attempt.js";
 import type { Executor } from "./executors.js";
 import { type LocalityLimits, PENDING, PendingTasks, type Preference } from "./locality.js";
@@ -52,6 +53,10 @@ export class TaskSet {
   readonly #isolated = new Queue<number>();
   /** The executors on which each failed partition has failed. */
   readonly failedOn = new Map<number, Executor[]>();
+  /** The executors that cannot load the stage's native addons, with their errors. */
+  readonly unfit = new Map<Executor, Failure>();
+  /** Since when all executors have been unfit. */
+  unrunnableSince: number | undefined;
   /** The number of executor losses per partition that did not count as failures. */
   readonly #losses = new Map<number, number>();
   readonly held = new Map<number, HeldResult>();

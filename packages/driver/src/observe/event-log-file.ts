@@ -5,7 +5,7 @@ import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { finished } from "node:stream/promises";
 import { VolleyError } from "@volley/engine/lib/errors.js";
-import { partPath } from "./event-log-parts.js";
+import { logName, partPath } from "./event-log-parts.js";
 import type { VolleyEvent } from "./events.js";
 
 /**
@@ -55,7 +55,7 @@ export class EventLogFile {
         cause: error,
       });
     }
-    this.path = join(directory, `${applicationId.replaceAll(/[^a-z0-9-]/gi, "_")}.jsonl`);
+    this.path = join(directory, logName(applicationId));
     this.#stream = this.#open();
     process.on("exit", this.#flushAtExit);
   }

@@ -3,21 +3,18 @@
  * on. Files are never renamed, so a log can be read while it is being written.
  */
 
-import { readdir } from "node:fs/promises";
-import { basename, dirname } from "node:path";
+export function logName(applicationId: string): string {
+  return `${applicationId.replaceAll(/[^a-z0-9-]/gi, "_")}.jsonl`;
+}
 
 export function partPath(path: string, part: number): string {
   return part === 0 ? path : `${path}.${part}`;
 }
 
-/** Returns `path` and the paths of the later parts that exist, oldest first. */
-export async function listParts(path: string): Promise<string[]> {
-  const prefix = `${basename(path)}.`;
-  const later = (await readdir(dirname(path), { withFileTypes: true }))
-    .filter((entry) => entry.isFile() && entry.name.startsWith(prefix))
-    .map(({ name }) => name.slice(prefix.length))
-    .filter((suffix) => /^[1-9]\d{0,8}$/.test(suffix))
-    .map(Number)
-    .sort((a, b) => a - b);
-  return [0, ...later].map((part) => partPath(path, part));
+/** Returns the parts of the log `name` among the files of its directory, oldest first. */
+export function partsOf<File extends { readonly name: string }>(name: string, files: readonly File[]): File[] {
+  const numberOf = (file: File) => Number(file.name.slice(name.length + 1));
+  return files
+    .filter((file) => file.name.startsWith(name) && /^(?:\.[1-9]\d{0,8})?$/.test(file.name.slice(name.length)))
+    .sort((a, b) => numberOf(a) - numberOf(b));
 }

@@ -21,6 +21,8 @@ export interface ObserverOptions {
   readonly eventLogRotation?: Rotation | undefined;
   /** The directory for the event log file. No file is written by default. */
   readonly eventLogDir?: string | undefined;
+  /** Is closed with the observers. */
+  readonly uploader?: { close(): Promise<void> } | undefined;
   /** See `Observers.recordsDetails`. */
   readonly recordsDetails?: boolean | undefined;
   /** Whether to show a progress line on stderr. */
@@ -42,6 +44,7 @@ export class Observers {
   readonly stageAdvisor = new StageAdvisor((advice) => this.advise(advice));
   readonly #advised = new Set<string>();
   readonly #file: EventLogFile | undefined;
+  readonly #uploader: ObserverOptions["uploader"];
   #progress: { close(): void } | undefined;
 
   constructor(options: ObserverOptions) {
@@ -63,6 +66,7 @@ export class Observers {
       this.#file = file;
       this.log.subscribe((event) => file.add(event));
     }
+    this.#uploader = options.uploader;
     this.logLevel = options.logLevel;
     this.recordsDetails = options.recordsDetails ?? false;
     this.log.subscribe((event) => {
@@ -94,7 +98,7 @@ export class Observers {
   /** Flushes buffered output. Call this after the last event. */
   async close(): Promise<void> {
     this.#progress?.close();
-    await this.#file?.close();
+    await Promise.all([this.#file?.close(), this.#uploader?.close()]);
   }
 
   /** Loaded lazily, because most runs have no terminal. */

@@ -1,6 +1,8 @@
-import { createReadStream } from "node:fs";
-import { listParts } from "./event-log-parts.js";
+import { basename, dirname } from "node:path";
+import { VolleyError } from "@volley/engine/lib/errors.js";
+import { partsOf } from "./event-log-parts.js";
 import { EventSchema, type VolleyEvent } from "./events.js";
+import { type LogFile, logFilesIn } from "./log-files.js";
 
 /** Longer lines are skipped without being held in memory. */
 const LINE_BYTES_MAX = 1 << 20;
@@ -19,24 +21,24 @@ export interface ReadLog {
 export async function readEventLog(path: string): Promise<ReadLog> {
   const events: VolleyEvent[] = [];
   let skipped = 0;
-  for await (const event of eventsOfFile(path)) {
+  for await (const event of eventsOf(await partsOfLog(path))) {
     if (event === undefined) skipped++;
     else events.push(event);
   }
   return { events, skipped };
 }
 
-/** Yields the event on each line of a log and its rotated parts, or undefined for a line that is not a valid event. */
-export async function* eventsOfFile(path: string): AsyncGenerator<VolleyEvent | undefined> {
-  for (const part of await listParts(path)) {
-    try {
-      for await (const line of linesOf(createReadStream(part, { highWaterMark: LINE_BYTES_MAX })))
-        yield line === undefined ? undefined : eventOfLine(line);
-    } catch (error) {
-      // A running application may have deleted an old part since it was listed.
-      if (part === path || (error as NodeJS.ErrnoException).code !== "ENOENT") throw error;
-    }
-  }
+/** Returns the parts of the log at a path or URL. Rejects with INVALID_ARGUMENT if there are none. */
+export async function partsOfLog(path: string): Promise<LogFile[]> {
+  const parts = partsOf(basename(path), await logFilesIn(dirname(path))());
+  if (parts.length === 0) throw new VolleyError("INVALID_ARGUMENT", `there is no event log ${path}`);
+  return parts;
+}
+
+/** Yields the event on each line of a log's parts, or undefined for a line that is not a valid event. */
+export async function* eventsOf(parts: readonly LogFile[]): AsyncGenerator<VolleyEvent | undefined> {
+  for (const part of parts)
+    for await (const line of linesOf(part.chunks())) yield line === undefined ? undefined : eventOfLine(line);
 }
 
 /** Yields each line, or undefined for a line that is too long. */

@@ -10,6 +10,8 @@ import { DEFAULT_LIMITS } from "../core/limits.js";
 const LOCAL_START_BACKOFF_MS = 200;
 /** The duration of a few round trips on one machine. */
 const QUEUE_TARGET_MS = 10;
+/** A cloud takes several minutes to start a node and to pull an image onto it. */
+const ADD_NODES_MS = 600_000;
 /** Spark's defaults for dynamic allocation. */
 const BACKLOG_MS = 1_000;
 const IDLE_TIMEOUT_MS = 60_000;
@@ -17,6 +19,7 @@ const IDLE_TIMEOUT_MS = 60_000;
 /** Derives the scheduler's limits from the options. */
 export function coreLimits(options: ResolvedOptions, master: Master): Partial<CoreLimits> {
   const isLocal = isLocalMaster(master);
+  const canAddNodes = master.kind === "kubernetes" || master.kind === "spark";
   const executors = initialExecutors(options, master);
   return {
     queueTargetMs: QUEUE_TARGET_MS,
@@ -25,7 +28,8 @@ export function coreLimits(options: ResolvedOptions, master: Master): Partial<Co
     stageFetchFailuresMax:
       options.stageAttemptsMax ?? Math.max(DEFAULT_LIMITS.stageFetchFailuresMax, isLocal ? executors + 1 : 0),
     heartbeatTimeoutMs: options.executorLossTimeoutMs,
-    noExecutorsMs: options.noExecutorsTimeoutMs,
+    noExecutorsMs: options.noExecutorsTimeoutMs ?? DEFAULT_LIMITS.noExecutorsMs,
+    pendingExecutorsMs: options.noExecutorsTimeoutMs ?? (canAddNodes ? ADD_NODES_MS : undefined),
     schedulingMode: options.schedulingMode,
     speculation: { ...DEFAULT_LIMITS.speculation, enabled: options.speculation },
     startBackoffMs: isLocal ? LOCAL_START_BACKOFF_MS : DEFAULT_LIMITS.startBackoffMs,

@@ -85,6 +85,7 @@ export interface DriverConfig {
   readonly tls?: Tls | undefined;
   readonly insecure?: boolean | undefined;
   readonly s3?: S3Options | undefined;
+  readonly lockTimeoutMs?: number | undefined;
   readonly observers?: Observers | undefined;
   readonly mapLocation?: ((place: UserPlace) => UserPlace) | undefined;
 }

@@ -73,6 +73,8 @@ export class InstructionExecutor {
         return this.#dependencies.registry.end(instruction.executorId, instruction.incarnation);
       case "releaseExecutor":
         return void this.#dependencies.registry.decommission([instruction.executorId]);
+      case "withdrawExecutors":
+        return this.#dependencies.registry.withdrawExecutors(instruction.count);
       case "startExecutors":
         return this.#dependencies.registry.startExecutors(instruction.count);
       case "notification": {

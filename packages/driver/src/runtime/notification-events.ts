@@ -67,6 +67,7 @@ export function eventOfNotification(
     case "executorExcluded":
       return { kind: "executorExcluded", executorId: notification.executorId };
     case "hostUnreachable":
+    case "otherPlatform":
       return { kind: "log", level: "warn", message: notification.message };
     case "executorDecommissioning":
       return { kind: "executorDecommissioning", executorId: notification.executorId };

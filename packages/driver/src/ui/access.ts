@@ -56,10 +56,10 @@ export class UiAccess {
   }
 
   /** Exchanges a code for a `Set-Cookie` header value. Returns undefined if the code is unknown or already used. */
-  cookieFor(code: string): string | undefined {
+  cookieFor(code: string, isBehindTls = false): string | undefined {
     if (!this.#codes.take(code)) return undefined;
     this.onSignIn?.();
-    const secure = this.#isSecure ? "; Secure" : "";
+    const secure = this.#isSecure || isBehindTls ? "; Secure" : "";
     return `${this.#cookieName}=${this.#sessions.make()}; Path=/; HttpOnly; SameSite=Strict${secure}`;
   }
 

@@ -4,13 +4,16 @@
  */
 
 import { statSync } from "node:fs";
-import { join } from "node:path";
 import { VolleyError } from "@volley/engine/lib/errors.js";
-import type { UiServer } from "./server.js";
+import { isS3Url } from "@volley/engine/lib/locations.js";
+import type { HistoryOptions, UiServer } from "./server.js";
 
-/** Serves the event logs in a directory on loopback. Rejects with INVALID_ARGUMENT if there is no such directory. */
-export async function serveHistory(directory: string, port: number): Promise<UiServer> {
-  if (!statSync(directory, { throwIfNoEntry: false })?.isDirectory()) {
+/**
+ * Serves the event logs in a directory, which can be in an object store. Rejects with INVALID_ARGUMENT if there is no
+ * such local directory, and with the store's error if it cannot be listed.
+ */
+export async function serveHistory(directory: string, options: HistoryOptions): Promise<UiServer> {
+  if (!isS3Url(directory) && !statSync(directory, { throwIfNoEntry: false })?.isDirectory()) {
     const hint = "pass the directory that the application used as eventLogDir or VOLLEY_EVENT_LOG_DIR";
     throw new VolleyError("INVALID_ARGUMENT", `${directory} is not a directory; ${hint}`);
   }
@@ -18,7 +21,9 @@ export async function serveHistory(directory: string, port: number): Promise<UiS
     import("./server.js"),
     import("./log-directory.js"),
   ]);
-  return startHistoryUi(new LogDirectory(directory), port);
+  const logs = new LogDirectory(directory);
+  if (isS3Url(directory)) await logs.list();
+  return startHistoryUi(logs, options);
 }
 
 /**
@@ -26,19 +31,17 @@ export async function serveHistory(directory: string, port: number): Promise<UiS
  * Rejects with INVALID_ARGUMENT if there is no log or the report cannot be written.
  */
 export async function reportOfLog(source: string, output: string): Promise<readonly string[]> {
-  const [{ LogDirectory, readApplication }, { writeReport }] = await Promise.all([
+  const [{ LogDirectory, readApplication }, { writeReport }, { partsOfLog }] = await Promise.all([
     import("./log-directory.js"),
     import("./report-file.js"),
+    import("../observe/read-event-log.js"),
   ]);
+  const readNewest = async (logs = new LogDirectory(source)) => logs.view((await logs.list())[0]?.file);
   try {
-    let path = source;
-    if (statSync(source).isDirectory()) {
-      const [newest] = await new LogDirectory(source).list();
-      if (newest === undefined) throw new VolleyError("INVALID_ARGUMENT", `${source} contains no event log (*.jsonl)`);
-      path = join(source, newest.file);
-    }
-    const view = await readApplication(path);
-    writeReport(view, output);
+    const isDirectory = isS3Url(source) ? !source.endsWith(".jsonl") : statSync(source).isDirectory();
+    const view = await (isDirectory ? readNewest() : readApplication(await partsOfLog(source)));
+    if (view === undefined) throw new VolleyError("INVALID_ARGUMENT", `${source} contains no event log (*.jsonl)`);
+    await writeReport(view, output);
     return view.overview().notices;
   } catch (cause) {
     if ((cause as NodeJS.ErrnoException).syscall === undefined) throw cause;

@@ -1,4 +1,5 @@
 import type { FastifyInstance, FastifyRequest } from "fastify";
+import { isAddressWithPort, isListedHost } from "../net/allowed-hosts.js";
 import { ownHosts } from "../net/http-server.js";
 import type { UiAccess } from "./access.js";
 
@@ -11,15 +12,22 @@ const HEADERS = {
   "cache-control": "no-store",
 } as const;
 
-/** Sent to unauthenticated clients, so it reveals nothing about the application. */
-const SIGN_IN_HINT =
-  "Open the link that the application printed, or get a new one from vc.uiWebUrl. Each link works once.\n";
+/** Sent to unauthenticated clients, so they reveal nothing about the application. */
+const HINTS: Readonly<Record<number, string>> = {
+  401: "Open the link that the application printed, or get a new one from vc.uiWebUrl. Each link works once.\n",
+  421: "This host name is not allowed. Add it to the option allowedHosts, or to --allowed-hosts.\n",
+};
+
+interface GateOptions {
+  readonly host: string;
+  readonly allowedHosts: readonly string[];
+  readonly isSecure: boolean;
+}
 
 /** Checks requests as in `net/server.ts`, but also accepts same-origin browser requests that have a session cookie. */
-export function addGate(app: FastifyInstance, access: UiAccess, host: string, isSecure: boolean): void {
+export function addGate(app: FastifyInstance, access: UiAccess, options: GateOptions): void {
   app.addHook("onRequest", (request, reply, done) => {
-    const hosts = ownHosts(host, request.socket.localPort as number);
-    const status = rejectionStatus(request, hosts, access, isSecure);
+    const status = rejectionStatus(request, access, options);
     reply.headers(HEADERS);
     if (status === undefined) return done();
     // The body is left unread, so the connection cannot be reused.
@@ -27,20 +35,23 @@ export function addGate(app: FastifyInstance, access: UiAccess, host: string, is
       .code(status)
       .header("connection", "close")
       .type("text/plain")
-      .send(status === 401 ? SIGN_IN_HINT : "");
+      .send(HINTS[status] ?? "");
   });
 }
 
 /** Returns the HTTP status with which to reject the request, or undefined to accept it. */
 function rejectionStatus(
   request: FastifyRequest,
-  hosts: ReadonlySet<string>,
   access: UiAccess,
-  isSecure: boolean,
+  { host: ownHost, allowedHosts, isSecure }: GateOptions,
 ): number | undefined {
   const { host, origin, authorization, upgrade } = request.headers;
-  if (host === undefined || !hosts.has(host)) return 421;
-  if (origin !== undefined && origin !== `${isSecure ? "https" : "http"}://${host}`) return 403;
+  if (host === undefined) return 421;
+  const isOwn = ownHosts(ownHost, request.socket.localPort as number).has(host) || isAddressWithPort(host);
+  if (!isOwn && !isListedHost(host, allowedHosts)) return 421;
+  // A proxy may end TLS, and may replace the Host header with the address of this server.
+  const isProxyOrigin = origin !== undefined && isListedHost(origin.replace(/^https?:\/\//, ""), allowedHosts);
+  if (origin !== undefined && origin !== `${isSecure ? "https" : "http"}://${host}` && !isProxyOrigin) return 403;
   if (request.method === "GET" && request.routeOptions.url === "/enter") return undefined;
   const scope = access.scopeOf(request);
   if (scope === undefined) return 401;

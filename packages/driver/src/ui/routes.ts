@@ -9,7 +9,7 @@ import { renderReport } from "./report.js";
 /** Minimum interval between change notifications to open pages. */
 const CHANGES_MS = 1_000;
 const HTML = "text/html; charset=utf-8";
-const HEAD = '<link rel="stylesheet" href="/ui.css"><script defer src="/ui.js"></script>';
+const HEAD = '<link rel="stylesheet" href="ui.css"><script defer src="ui.js"></script>';
 const USED_LINK_HINT =
   "This link has already been used. Get a new one from vc.uiWebUrl, or open the last link that volley history printed.\n";
 
@@ -53,12 +53,13 @@ function addPageRoutes(app: FastifyInstance, access: UiAccess, mode: "live" | "h
   app.get("/favicon.ico", (_, reply) => reply.type("image/svg+xml").send(ICON));
   app.get("/enter", (request, reply) => {
     const { code } = request.query as { code?: unknown };
-    const cookie = typeof code === "string" ? access.cookieFor(code) : undefined;
+    const cookie =
+      typeof code === "string" ? access.cookieFor(code, request.headers["x-forwarded-proto"] === "https") : undefined;
     if (cookie !== undefined) reply.header("set-cookie", cookie);
     // The browser that has used the link may open it again, for example in a second tab.
     else if (access.scopeOf(request) !== "submit") return reply.code(401).type("text/plain").send(USED_LINK_HINT);
     // Avoid an HTTP redirect: a browser that followed the link from another site would not send the cookie.
-    return reply.type(HTML).send('<!doctype html><meta http-equiv="refresh" content="0;url=/"><title>Volley</title>');
+    return reply.type(HTML).send('<!doctype html><meta http-equiv="refresh" content="0;url=./"><title>Volley</title>');
   });
 }
 

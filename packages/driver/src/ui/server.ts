@@ -24,6 +24,8 @@ interface ServerOptions {
   readonly host: string;
   /** Use 0 for any free port. */
   readonly port: number;
+  /** The names of proxies in front of the server. With them, it may listen on any address without TLS. */
+  readonly allowedHosts?: readonly string[] | undefined;
   readonly secrets: ApplicationSecrets;
   readonly tls?: Certificates | undefined;
   readonly insecure: boolean;
@@ -70,10 +72,16 @@ export async function startUi(options: UiOptions): Promise<UiServer> {
   }
 }
 
-/** Listens on loopback. Only the holder of a link has access, because the secrets are never revealed. */
-export function startHistoryUi(logs: LogDirectory, port: number): Promise<UiServer> {
+export interface HistoryOptions extends Pick<ServerOptions, "host" | "port" | "allowedHosts"> {
+  /** A bearer token that grants access, for a proxy that authenticates users itself. */
+  readonly token?: string | undefined;
+}
+
+/** Only the holders of a link or of the token have access, because the other secrets are never revealed. */
+export function startHistoryUi(logs: LogDirectory, { token, ...address }: HistoryOptions): Promise<UiServer> {
+  const secrets = { ...createSecrets(), ...(token !== undefined && { view: token }) };
   const applicationId = `history-${randomBytes(4).toString("hex")}`;
-  const options = { host: "127.0.0.1", port, secrets: createSecrets(), insecure: false, applicationId };
+  const options = { ...address, secrets, insecure: false, applicationId };
   return serve(options, (app, access) => addHistoryRoutes(app, access, logs));
 }
 
@@ -81,15 +89,15 @@ async function serve(
   options: ServerOptions,
   addRoutes: (app: FastifyInstance, access: UiAccess) => void,
 ): Promise<UiServer> {
-  const { host, tls } = options;
+  const { host, tls, allowedHosts = [] } = options;
   const isSecure = tls !== undefined;
-  checkBind(host, isSecure, options.insecure);
+  if (allowedHosts.length === 0) checkBind(host, isSecure, options.insecure);
   const access = new UiAccess(options.secrets, options.applicationId, isSecure);
   const lastPort = options.port === 0 ? 0 : Math.min(options.port + PORTS_TRIED - 1, 65_535);
   for (let tried = options.port; ; tried++) {
     // Browsers have no client certificate, so they authenticate with the link instead.
     const { app, routes } = createHttpServer(tls && { key: tls.key, cert: tls.cert }, CONNECTIONS_MAX);
-    addGate(app, access, host, isSecure);
+    addGate(app, access, { host, allowedHosts, isSecure });
     addRoutes(app, access);
     try {
       const { url, port } = await listen(app, host, tried, isSecure);

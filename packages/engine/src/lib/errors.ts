@@ -298,6 +298,8 @@ export interface ErrorDetails {
   readonly executorId?: string | undefined;
   /** True if a retry cannot succeed, although errors with this code are normally retried. */
   readonly isPermanent?: boolean | undefined;
+  /** True if a native addon was built for another platform than the executor's, so that another executor may succeed. */
+  readonly isOtherPlatform?: boolean | undefined;
 }
 
 const BRAND = Symbol.for("volley.error");

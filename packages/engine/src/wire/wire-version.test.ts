@@ -43,6 +43,7 @@ const VERSION_TO_HASH: Readonly<Record<number, string>> = {
   30: "073f9f836cf2396a",
   31: "c59eb91550abf087",
   32: "b37783ffc7b04acc",
+  33: "989904e0b145798c",
 };
 
 /**

@@ -1,9 +1,23 @@
 /** Unpacks the driver's files under a root directory, which nothing in an archive can escape. */
 
-import { lstatSync, mkdirSync, realpathSync, symlinkSync, writeFileSync } from "node:fs";
+import {
+  closeSync,
+  futimesSync,
+  linkSync,
+  lstatSync,
+  mkdirSync,
+  openSync,
+  realpathSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { dirname, isAbsolute, join, sep } from "node:path";
 import { VolleyError } from "@volley/engine/lib/errors.js";
-import { extract, list, type ReadEntry } from "tar/raw";
+import { list, type ReadEntry } from "tar/raw";
+
+/** The executor's main thread is blocked while it writes the files in this many bytes of an archive. */
+const READ_BYTES = 256 << 10;
 
 /**
  * Rejects with PROTOCOL, before anything is written, if an entry is not a plain file or directory inside the root.
@@ -17,7 +31,44 @@ export async function unpackArchive(file: string, root: string, replaces: boolea
   };
   await list({ file, strict: true, onReadEntry });
   if (refused !== undefined) throw escapeError(refused);
-  await extract({ file, cwd: root, strict: true, keep: !replaces, preserveOwner: false });
+  await writeEntries(file, root, replaces);
+}
+
+/** tar's own `extract` checks every ancestor of every file asynchronously, which takes eight times the CPU time. */
+async function writeEntries(file: string, root: string, replaces: boolean): Promise<void> {
+  const directories = new Set<string>();
+  const created: string[] = [];
+  const errors: unknown[] = [];
+  // An exception in a listener of the parser would be uncaught.
+  const attempt = (step: () => void) => {
+    try {
+      step();
+    } catch (error) {
+      errors.push(error);
+    }
+  };
+  const write = (entry: ReadEntry) => {
+    const path = inside(root, entry.path);
+    const directory = entry.type === "Directory" ? path : dirname(path);
+    if (!directories.has(directory)) createDirectory(root, directory);
+    directories.add(directory);
+    if (entry.type === "Directory") return;
+    if (replaces) rmSync(path, { force: true });
+    else if (!isFree(path)) return;
+    if (entry.type === "Link") return linkSync(inside(root, entry.linkpath ?? ""), path);
+    const descriptor = openSync(path, "wx", (entry.mode ?? 0o644) & 0o777);
+    entry.on("data", (chunk: Buffer) => attempt(() => writeFileSync(descriptor, chunk)));
+    entry.on("end", () => {
+      attempt(() => entry.mtime && futimesSync(descriptor, entry.mtime, entry.mtime));
+      attempt(() => closeSync(descriptor));
+    });
+    created.push(path);
+  };
+  await list({ file, strict: true, maxReadSize: READ_BYTES, onReadEntry: (entry) => attempt(() => write(entry)) });
+  if (errors.length === 0) return;
+  // A later attempt keeps existing files, so none may be incomplete.
+  for (const path of created) rmSync(path, { force: true });
+  throw errors[0];
 }
 
 /** Creates a link between two of the driver's paths, unless something is there already. */
@@ -34,8 +85,16 @@ export function createFile(root: string, path: string, text: string): void {
 
 /** Creates the parent directory, and returns whether the path is free. */
 function prepare(root: string, path: string): boolean {
-  mkdirSync(dirname(path), { recursive: true });
-  if (!(realpathSync(dirname(path)) + sep).startsWith(realpathSync(root) + sep)) throw escapeError(path);
+  createDirectory(root, dirname(path));
+  return isFree(path);
+}
+
+function createDirectory(root: string, directory: string): void {
+  mkdirSync(directory, { recursive: true });
+  if (!(realpathSync.native(directory) + sep).startsWith(realpathSync.native(root) + sep)) throw escapeError(directory);
+}
+
+function isFree(path: string): boolean {
   return lstatSync(path, { throwIfNoEntry: false }) === undefined;
 }
 

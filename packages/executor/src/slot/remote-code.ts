@@ -118,7 +118,7 @@ function explain(error: unknown, specifier: string, { nativePackages, platform }
     return new VolleyError(
       "PACKAGE_UNAVAILABLE",
       `${specifier} cannot be loaded on this host (${PLATFORM}), because the native code of ${names} was built for another platform (${error.message.split("\n", 1)[0]}). Install the build for the cluster's platform in the project, or run the driver on that platform`,
-      { cause: error, details: { isPermanent: true } },
+      { cause: error, details: { isPermanent: true, isOtherPlatform: true } },
     );
   }
   if (NOT_FOUND.has(code))

@@ -38,6 +38,8 @@ function load(): typeof DuckDB {
     version = requirePeer<{ version: string }>(`${PACKAGE}/package.json`, "volley/sql").version;
     if (version === VERSION) return requirePeer<typeof DuckDB>(PACKAGE, "volley/sql");
   } catch (error) {
+    // The scheduler moves the task to another executor.
+    if (VolleyError.is(error) && error.details.isOtherPlatform === true) throw error;
     throw missing("it cannot be loaded", (error as Error).cause);
   }
   throw missing(`version ${version} is installed`);

@@ -20,7 +20,7 @@ import { SUCCESS_NAME, TEMPORARY_NAME } from "./manifest.js";
 import { hiddenSibling, isOutputName, jobDirectory } from "./output-names.js";
 import { type OwnerName, parseOwnerName } from "./owner.js";
 import { removeTree } from "./remove-tree.js";
-import { type ClaimTools, isBetweenRenames, recoverTarget } from "./staging.js";
+import { type ClaimTools, isBetweenRenames, recoverTarget, renameIfPresent } from "./staging.js";
 
 /**
  * Resolves with the ancestor directories that it created, outermost first. Rejects with OUTPUT_EXISTS, and leaves nothing
@@ -89,15 +89,18 @@ async function takeOver(target: string, owner: OwnerName, tools: ClaimTools): Pr
     throw outputExists(target);
   }
   if (dead === undefined || dead === "none" || !names.every(isOutputName)) throw outputExists(target);
-  try {
-    await store.rename(jobDirectory(target, dead), jobDirectory(target, owner));
-  } catch (error) {
-    if (errorCode(error) === "ENOENT") throw outputExists(target, "another job has just started writing it");
-    throw error;
+  if (!(await renameIfPresent(jobDirectory(target, dead), jobDirectory(target, owner), store)))
+    throw outputExists(target, "another job has just started writing it");
+  // An owner that was only paused may have gone on until the rename fenced it.
+  const left = await store.list(target);
+  if (left.includes(SUCCESS_NAME)) {
+    await removeTree(join(target, TEMPORARY_NAME), store);
+    throw outputExists(target);
   }
   for (const name of await store.list(jobDirectory(target, owner)))
     await removeTree(join(jobDirectory(target, owner), name), store);
-  for (const name of names) if (name !== TEMPORARY_NAME) await removeTree(join(target, name), store);
+  for (const name of left)
+    if (name !== TEMPORARY_NAME && isOutputName(name)) await removeTree(join(target, name), store);
 }
 
 /**
@@ -112,8 +115,9 @@ export async function deadOwner(
   if ((await store.stat(temporary))?.kind !== "directory") return undefined;
   const names = await store.list(temporary);
   const owners = names.map(parseOwnerName);
-  const alive = owners.find((each) => each !== undefined && isAlive(each));
-  if (alive !== undefined) throw outputExists(target, `process ${alive.pid} is writing it`);
+  for (const [index, owner] of owners.entries())
+    if (owner !== undefined && (await isAlive(owner, join(temporary, names[index]!))))
+      throw outputExists(target, `process ${owner.pid} is writing it`);
   if (names.length === 0) return "none";
   return names.length === 1 && owners[0] !== undefined ? names[0] : undefined;
 }

@@ -6,9 +6,10 @@ import { afterAll, expect, it } from "vitest";
 import type { FileStore } from "../file-store.js";
 import { localFileStore } from "../local-file-store.js";
 import type { S3Store } from "../s3/s3-store.js";
+import { isOwnerAlive } from "./lease.js";
 import { openOutput } from "./open-output.js";
 import type { Output } from "./output.js";
-import { isOwnerAlive, newOwnerName } from "./owner.js";
+import { newOwnerName } from "./owner.js";
 import { ReplaceJob } from "./replace-job.js";
 
 const root = mkdtempSync(join(tmpdir(), "volley-lock-"));

@@ -4,24 +4,23 @@
  */
 
 import { join } from "node:path";
-import { setTimeout as delay } from "node:timers/promises";
 import { errorCode } from "../file-store.js";
+import { leaseLost, renewLeases } from "./lease.js";
 import type { Output } from "./output.js";
 import { hiddenSibling } from "./output-names.js";
 import type { OwnerName } from "./owner.js";
 import { outputStep } from "./part-files.js";
 import { removeTree } from "./remove-tree.js";
 import { type ClaimTools, recoverTarget } from "./staging.js";
+import { startWait, type WaitTools } from "./wait.js";
 
 /** A lock is a directory of one of these names in a staging directory. Shared locks do not exclude each other. */
 export const EXCLUSIVE_LOCK = "lock";
 const SHARED_LOCK = "shared-lock";
 const LOCK_RETRY_MS = 100;
 
-interface LockTools extends ClaimTools {
+interface LockTools extends ClaimTools, WaitTools {
   readonly owner: OwnerName;
-  /** Throws if the save should stop waiting for another save. */
-  readonly checkCancelled: () => void;
 }
 
 /**
@@ -30,7 +29,8 @@ interface LockTools extends ClaimTools {
  * a random delay.
  */
 export async function acquireLock(target: string, name: string, tools: LockTools): Promise<void> {
-  const { store, owner, checkCancelled } = tools;
+  const { store, owner } = tools;
+  const pause = startWait(target, "another save to finish its commit, or for its lease to expire", tools);
   const own = hiddenSibling(target, owner);
   const conflicts = name === SHARED_LOCK ? [EXCLUSIVE_LOCK] : [EXCLUSIVE_LOCK, SHARED_LOCK];
   for (;;) {
@@ -39,15 +39,24 @@ export async function acquireLock(target: string, name: string, tools: LockTools
     const locks = others.flatMap((staging) => conflicts.map((lock) => store.occupied(join(staging, lock))));
     if (!(await Promise.all(locks)).includes(true)) return;
     await store.removeDirectory(join(own, name));
-    await delay(Math.random() * LOCK_RETRY_MS);
-    checkCancelled();
+    await pause(Math.random() * LOCK_RETRY_MS);
   }
 }
 
-/** Makes a save commit with shared locks on the directories of its table that contain it, given outermost first. */
-export function withSharedLocks(output: Output, ancestors: readonly string[], tools: LockTools): Output {
+/**
+ * Makes a save commit with shared locks on the directories of its table that contain it, given outermost first.
+ * `create` gets the function that rejects if the lease on one of those locks has been lost.
+ */
+export function withSharedLocks(
+  create: (confirmLocks: () => Promise<void>) => Output,
+  ancestors: readonly string[],
+  tools: LockTools,
+): Output {
   const { store, owner } = tools;
   const stagings: string[] = [];
+  const output = create(async () => {
+    if (!(await renewLeases(stagings))) throw leaseLost(ancestors[0]!);
+  });
   const lock = async (ancestor: string) => {
     const staging = hiddenSibling(ancestor, owner);
     try {

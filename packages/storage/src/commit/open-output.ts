@@ -10,11 +10,14 @@ import { localFileStore } from "../local-file-store.js";
 import type { S3Store } from "../s3/s3-store.js";
 import { parseS3Url } from "../s3/s3-url.js";
 import { withSharedLocks } from "./commit-lock.js";
+import { isOwnerAlive, withLeases } from "./lease.js";
 import type { Output } from "./output.js";
-import { OutputJob } from "./output-job.js";
-import { isOwnerAlive, newOwnerName } from "./owner.js";
+import { OutputJob, type OutputJobOptions } from "./output-job.js";
+import { hiddenSibling, jobDirectory } from "./output-names.js";
+import { newOwnerName } from "./owner.js";
 import { ReplaceJob } from "./replace-job.js";
 import { S3OutputJob } from "./s3-output-job.js";
+import type { WaitTools } from "./wait.js";
 
 const SAVE_MODES: readonly unknown[] = [
   "errorIfExists",
@@ -24,14 +27,12 @@ const SAVE_MODES: readonly unknown[] = [
   "ignore",
 ] satisfies SaveMode[];
 
-interface OutputTools {
+interface OutputTools extends WaitTools {
   readonly s3: S3Store;
-  /** Throws if the save should stop waiting for another save. */
-  readonly checkCancelled: () => void;
 }
 
 /** Chooses the commit protocol for a target, without starting it. Throws INVALID_ARGUMENT for a bad path or mode. */
-export function openOutput(path: string, mode: SaveMode, { s3, checkCancelled }: OutputTools): Output {
+export function openOutput(path: string, mode: SaveMode, { s3, ...waitTools }: OutputTools): Output {
   if (!SAVE_MODES.includes(mode))
     throwInvalid(
       `mode must be "errorIfExists", "overwrite", "overwritePartitions", "append" or "ignore", not ${JSON.stringify(String(mode))}`,
@@ -40,11 +41,20 @@ export function openOutput(path: string, mode: SaveMode, { s3, checkCancelled }:
   if (isRemote(target)) {
     if (mode === "overwrite" && parseS3Url(target).Key === "")
       throwInvalid(`overwriting ${target} would delete the whole bucket; save to a directory in it`);
-    return new S3OutputJob({ store: s3, target, mode, checkCancelled });
+    return new S3OutputJob({ store: s3, target, mode, ...waitTools });
   }
-  const options = { store: localFileStore, isAlive: isOwnerAlive, owner: newOwnerName(), checkCancelled };
-  const inTable = (output: Output, directory: string) => withSharedLocks(output, tableAncestors(directory), options);
-  if (mode === "errorIfExists" || mode === "ignore") return inTable(new OutputJob({ ...options, target }), target);
+  const options = { ...waitTools, store: localFileStore, isAlive: isOwnerAlive, owner: newOwnerName() };
+  const inTable = (directory: string, create: (options: OutputJobOptions & WaitTools) => Output) => {
+    const ancestors = tableAncestors(directory);
+    const stagings = [directory, ...ancestors].map((each) => hiddenSibling(each, options.owner));
+    const output = withSharedLocks(
+      (confirmLocks) => create({ ...options, target: directory, confirmLocks }),
+      ancestors,
+      options,
+    );
+    return withLeases(output, directory, [jobDirectory(directory, options.owner), ...stagings], waitTools);
+  };
+  if (mode === "errorIfExists" || mode === "ignore") return inTable(target, (job) => new OutputJob(job));
   const realTarget = followLinks(target);
   if (
     [absolutePath("."), ...homeDirectories()].some((directory) =>
@@ -54,7 +64,7 @@ export function openOutput(path: string, mode: SaveMode, { s3, checkCancelled }:
     throwInvalid(
       `cannot ${mode} ${target}, which contains the working or home directory; save to a directory of its own`,
     );
-  return inTable(new ReplaceJob({ ...options, target: realTarget, mode }), realTarget);
+  return inTable(realTarget, (job) => new ReplaceJob({ ...job, mode }));
 }
 
 function homeDirectories(): string[] {

@@ -24,6 +24,8 @@ export interface OutputJobOptions extends ClaimTools {
   /** Absolute. */
   readonly target: string;
   readonly owner: OwnerName;
+  /** Called just before the commit. Rejects if the save has lost a lock on a table that contains the target. */
+  readonly confirmLocks?: () => Promise<void>;
 }
 
 type State = "new" | "beginning" | "open" | "committing" | "committed" | "aborted";
@@ -101,6 +103,7 @@ export class OutputJob implements Output {
     const draft = join(this.directory, SUCCESS_NAME);
     await store.createExclusive(draft, successContents(target, files));
     await store.syncFile(draft);
+    await this.#options.confirmLocks?.();
     await store.rename(draft, join(target, SUCCESS_NAME));
     await store.syncDirectory(target);
   }

@@ -1,28 +1,28 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { expect, it } from "vitest";
-import { isOwnerAlive, newOwnerName, type Owner, parseOwnerName } from "./owner.js";
+import { newOwnerName, type Owner, ownerState, parseOwnerName } from "./owner.js";
 
 it("creates a unique name for this process each time", () => {
   const [a, b] = [newOwnerName(), newOwnerName()];
   expect(a).not.toBe(b);
   const owner = parseOwnerName(a) as Owner;
   expect(owner.pid).toBe(process.pid);
-  expect(isOwnerAlive(owner)).toBe(true);
+  expect(ownerState(owner)).not.toBe("exited");
 });
 
 it.runIf(process.platform === "linux")("distinguishes a process from a later one with the same pid", () => {
   const owner = parseOwnerName(newOwnerName()) as Owner;
   expect(owner.start).not.toBe("0");
-  expect(isOwnerAlive({ ...owner, start: `${owner.start}0` })).toBe(false);
+  expect(ownerState({ ...owner, start: `${owner.start}0` })).toBe("exited");
 });
 
-it("detects that a process has exited, and assumes that owners on other hosts are alive", async () => {
+it("detects that a process has exited, and does not judge owners on other hosts", async () => {
   const child = spawn(process.execPath, ["-e", ""]);
   await once(child, "exit");
   const owner = { ...(parseOwnerName(newOwnerName()) as Owner), pid: child.pid as number };
-  expect(isOwnerAlive(owner)).toBe(false);
-  expect(isOwnerAlive({ ...owner, host: "00000000" })).toBe(true);
+  expect(ownerState(owner)).toBe("exited");
+  expect(ownerState({ ...owner, host: "00000000" })).toBe("unknown");
 });
 
 it("does not parse other names as owners", () => {

@@ -6,7 +6,7 @@
 
 import { createHash, randomBytes } from "node:crypto";
 import { hostname } from "node:os";
-import { isProcessAlive, processStart } from "../process-identity.js";
+import { isProcessAlive, isStartKnown, processStart } from "../process-identity.js";
 
 /** Letters, digits and "-" only: `<pid>-<start>-<host>-<nonce>`. */
 export type OwnerName = string;
@@ -33,10 +33,16 @@ export function parseOwnerName(name: string): Owner | undefined {
   return { pid: Number(found[1]), start: found[2]!, host: found[3]! };
 }
 
-/** Returns false only if the process has certainly exited. A process on another host is assumed to be alive. */
-export function isOwnerAlive({ pid, start, host }: Owner): boolean {
-  if (host !== hostKey()) return true;
-  return isProcessAlive(pid, start);
+/** Returns "unknown" for a process on another host, or one whose id may have been reused. Its lease then decides. */
+export function ownerState({ pid, start, host }: Owner): "alive" | "exited" | "unknown" {
+  if (host !== hostKey()) return "unknown";
+  if (!isProcessAlive(pid, start)) return "exited";
+  return isStartKnown(start) ? "alive" : "unknown";
+}
+
+/** Returns another name of the same process. Renaming an owner's directory to it fences that owner. */
+export function fencedName(name: OwnerName): OwnerName {
+  return name.replace(/[0-9a-f]+$/, randomBytes(6).toString("hex"));
 }
 
 function hostKey(): string {

@@ -6,30 +6,32 @@ import { VolleyError } from "@volley/engine/lib/errors.js";
 import { isHttpUrl, isS3Url } from "@volley/engine/lib/locations.js";
 import { localFileStore as store } from "../local-file-store.js";
 import type { S3Store } from "../s3/s3-store.js";
-import { isOwnerAlive } from "./owner.js";
+import { awaitUnknownOwners, isOwnerAlive, LEASE_MS } from "./lease.js";
 import { journalPath } from "./s3-commit.js";
 import { recoverS3Target } from "./s3-output-job.js";
 import { discardStaging, isBetweenRenames, stagingDirectories } from "./staging.js";
+import type { WaitTools } from "./wait.js";
 
 /** Ample time for the second of two consecutive renames. */
 const RENAME_WAIT_MS = 100;
 
 /** Takes the error of a failed listing, and returns whether listing again may now succeed. */
-export async function recoverInput(error: unknown, s3: S3Store): Promise<boolean> {
+export async function recoverInput(error: unknown, s3: S3Store, warn: WaitTools["warn"]): Promise<boolean> {
   if (!VolleyError.is(error)) return false;
   const { path } = error.details;
   if (path === undefined || isHttpUrl(path)) return false;
-  if (!isS3Url(path)) return error.code === "FILE_NOT_FOUND" && restoreMissing(path);
+  if (!isS3Url(path)) return error.code === "FILE_NOT_FOUND" && restoreMissing(path, warn);
   return (
     error.code === "INPUT_INCOMPLETE" && (await s3.head(journalPath(path))) !== undefined && recoverS3Target(s3, path)
   );
 }
 
-async function restoreMissing(path: string): Promise<boolean> {
+async function restoreMissing(path: string, warn: WaitTools["warn"]): Promise<boolean> {
   let missing = path;
   while (!(await store.occupied(dirname(missing)))) missing = dirname(missing);
+  await awaitUnknownOwners(missing, { warn, checkCancelled() {}, lockTimeoutMs: 2 * LEASE_MS });
   for (const staging of await stagingDirectories(missing, store)) {
-    if (isOwnerAlive(staging.owner)) await delay(RENAME_WAIT_MS);
+    if (await isOwnerAlive(staging.owner, staging.path)) await delay(RENAME_WAIT_MS);
     else if (await isBetweenRenames(staging.path, store)) await discardStaging(staging.path, missing, store);
   }
   return store.occupied(missing);

@@ -15,28 +15,30 @@ import { createDirectories } from "./create-directories.js";
 import { SUCCESS_NAME, TEMPORARY_NAME } from "./manifest.js";
 import { type CheckReplaced, newJobTag, type Output, type PartFile } from "./output.js";
 import type { OutputJobOptions } from "./output-job.js";
-import { hiddenSibling, isOutputName } from "./output-names.js";
+import { hiddenSibling, isOutputName, jobDirectory } from "./output-names.js";
+import { fencedName } from "./owner.js";
 import { moveParts, OPERATIONS_MAX, outputStep } from "./part-files.js";
 import { removeTree } from "./remove-tree.js";
-import { discardStaging, NEW_NAME, OLD_NAME, recoverTarget } from "./staging.js";
+import { discardStaging, NEW_NAME, OLD_NAME, recoverTarget, renameIfPresent, WORK_NAME } from "./staging.js";
 import { type KeepingMode, keepsFiles, planTableChange, removesFiles } from "./table-change.js";
+import type { WaitTools } from "./wait.js";
 
-interface ReplaceJobOptions extends OutputJobOptions {
+interface ReplaceJobOptions extends OutputJobOptions, WaitTools {
   readonly mode: "overwrite" | KeepingMode;
-  /** Throws if the save should stop waiting for another save. */
-  readonly checkCancelled: () => void;
 }
 
 export class ReplaceJob implements Output {
   readonly directory: string;
   readonly #options: ReplaceJobOptions;
   readonly #staging: string;
+  readonly #work: string;
   readonly #createdParents: string[] = [];
 
   constructor(options: ReplaceJobOptions) {
     this.#options = options;
     this.#staging = hiddenSibling(options.target, options.owner);
-    this.directory = join(this.#staging, keepsFiles(options.mode) ? appendDirectoryName(newJobTag()) : "tasks");
+    this.#work = join(this.#staging, WORK_NAME);
+    this.directory = join(this.#work, keepsFiles(options.mode) ? appendDirectoryName(newJobTag()) : "tasks");
   }
 
   begin(): Promise<void> {
@@ -49,6 +51,7 @@ export class ReplaceJob implements Output {
         await this.#existingNames();
         await createDirectories(dirname(target), store, this.#createdParents);
         await store.mkdir(this.#staging);
+        await store.mkdir(this.#work);
         await store.mkdir(this.directory);
       } catch (error) {
         await this.abort();
@@ -80,7 +83,7 @@ export class ReplaceJob implements Output {
 
   async #publish(files: readonly PartFile[], check: CheckReplaced | undefined): Promise<void> {
     const { target, store, mode } = this.#options;
-    const next = join(this.#staging, NEW_NAME);
+    const next = join(this.#work, NEW_NAME);
     await store.mkdir(next);
     await moveParts(files, this.directory, next, store);
     await acquireLock(target, EXCLUSIVE_LOCK, this.#options);
@@ -91,9 +94,11 @@ export class ReplaceJob implements Output {
     const skipped = new Set([SUCCESS_NAME, ...removed].map((name) => resolve(target, name)));
     await this.#linkEntries(target, keepsFiles(mode) ? names : [], next, skipped);
     if ((await store.stat(target))?.kind === "directory") await store.copyPermissions(target, next);
+    await store.syncDirectory(this.#work);
     await store.syncDirectory(this.#staging);
     await store.syncDirectory(dirname(target));
-    const moveAway = (await store.occupied(target)) ? [[target, join(this.#staging, OLD_NAME)] as const] : [];
+    const moveAway = (await store.occupied(target)) ? [[target, join(this.#work, OLD_NAME)] as const] : [];
+    await this.#options.confirmLocks?.();
     await store.renameInSequence([...moveAway, [next, target]]);
   }
 
@@ -131,7 +136,11 @@ export class ReplaceJob implements Output {
     const isComplete = names.includes(SUCCESS_NAME);
     if (isComplete) return names.filter((name) => name !== TEMPORARY_NAME);
     const dead = await deadOwner(target, this.#options);
-    return dead === undefined || dead === "none" ? names : names.filter((name) => !isOutputName(name));
+    if (dead === undefined || dead === "none") return names;
+    // An owner that was only paused may go on, and even commit, until it is fenced.
+    const isFenced = await renameIfPresent(jobDirectory(target, dead), jobDirectory(target, fencedName(dead)), store);
+    if (!isFenced || (await store.occupied(join(target, SUCCESS_NAME)))) return this.#existingNames();
+    return names.filter((name) => !isOutputName(name));
   }
 
   /** Links the named entries of a directory into another, recursively, and syncs the directories that it changes. */

@@ -3,13 +3,10 @@
  * over if its process has exited or, since that is known only on the same host, if it has not been renewed in time.
  */
 
-import { VolleyError } from "@volley/engine/lib/errors.js";
 import type { S3Store } from "../s3/s3-store.js";
 import { SAVE_STATE } from "../s3/uploads.js";
-import { isOwnerAlive, newOwnerName, parseOwnerName } from "./owner.js";
-
-const RENEW_INTERVAL_MS = 15_000;
-const LEASE_MS = 120_000;
+import { holdsLease, leaseLost, RENEW_INTERVAL_MS } from "./lease.js";
+import { newOwnerName, ownerState, parseOwnerName } from "./owner.js";
 
 export function claimPath(target: string): string {
   return `${target}/${SAVE_STATE}/claim`;
@@ -18,7 +15,11 @@ export function claimPath(target: string): string {
 export class S3Claim {
   readonly #store: S3Store;
   readonly #target: string;
-  readonly #owner = Buffer.from(newOwnerName());
+  readonly #owner = newOwnerName();
+  #renewals = 0;
+  #firstSeenVersion: string | undefined;
+  /** After `tryAcquire` has failed: whether the holder is known to be running, and has not just left a recent claim. */
+  isHolderRunning = false;
   #version: string | undefined;
   #timer: NodeJS.Timeout | undefined;
   #renewing: Promise<unknown> = Promise.resolve();
@@ -32,8 +33,14 @@ export class S3Claim {
   async tryAcquire(): Promise<boolean> {
     const path = claimPath(this.#target);
     const held = await this.#store.readWithVersion(path);
-    if (held !== undefined && isValid(Buffer.from(held.bytes).toString(), held.modifiedAt)) return false;
-    this.#version = await this.#store.replace(path, held?.version, this.#owner);
+    if (held !== undefined) {
+      const owner = parseOwnerName(Buffer.from(held.bytes).toString().split(" ")[0]!);
+      this.#firstSeenVersion ??= held.version;
+      this.isHolderRunning =
+        held.version !== this.#firstSeenVersion || (owner !== undefined && ownerState(owner) === "alive");
+      if (holdsLease(owner, held.modifiedAt.getTime())) return false;
+    }
+    this.#version = await this.#store.replace(path, held?.version, this.#contents());
     if (this.#version === undefined) return false;
     // A failed renewal needs no handling here, because every change of the target is preceded by `confirm`.
     this.#timer = setInterval(() => this.#renew().catch(() => {}), RENEW_INTERVAL_MS).unref();
@@ -42,12 +49,7 @@ export class S3Claim {
 
   /** Rejects with OUTPUT_FAILED if another save has taken over the target. */
   async confirm(): Promise<void> {
-    if (await this.#renew()) return;
-    throw new VolleyError(
-      "OUTPUT_FAILED",
-      `cannot write ${this.#target}: this save has lost its claim, because the claim was deleted or was not renewed ` +
-        `for ${LEASE_MS / 1000} seconds`,
-    );
+    if (!(await this.#renew())) throw leaseLost(this.#target);
   }
 
   /** Runs `cleanUp` and removes the claim, unless it has been lost. */
@@ -67,19 +69,18 @@ export class S3Claim {
     }
   }
 
+  /** S3 derives a version from the contents, so they must differ for a renewal to defeat a takeover that has begun. */
+  #contents(): Uint8Array {
+    return Buffer.from(`${this.#owner} ${this.#renewals++}`);
+  }
+
   /** Renewals run one after another, because each needs the version that the previous one wrote. */
   #renew(): Promise<boolean> {
     const renewed = this.#renewing.then(async () => {
-      this.#version &&= await this.#store.replace(claimPath(this.#target), this.#version, this.#owner);
+      this.#version &&= await this.#store.replace(claimPath(this.#target), this.#version, this.#contents());
       return this.#version !== undefined;
     });
     this.#renewing = Promise.allSettled([renewed]);
     return renewed;
   }
-}
-
-function isValid(ownerName: string, renewedAt: Date): boolean {
-  const owner = parseOwnerName(ownerName);
-  if (owner !== undefined && !isOwnerAlive(owner)) return false;
-  return Date.now() - renewedAt.getTime() < LEASE_MS;
 }

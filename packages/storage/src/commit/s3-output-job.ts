@@ -3,7 +3,6 @@
  * keys without completing the uploads, so nothing is visible before the commit (s3-commit.ts).
  */
 
-import { setTimeout as delay } from "node:timers/promises";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import type { SaveMode } from "@volley/engine/rdd/rdd-context.js";
 import { appendDirectoryName } from "@volley/engine/runtime/output-name.js";
@@ -14,20 +13,20 @@ import { S3_REQUESTS_MAX, type S3Store } from "../s3/s3-store.js";
 import { parseS3Url } from "../s3/s3-url.js";
 import { abortUpload, JOB_OPEN, listOpenUploads, type PendingUpload, readUpload, SAVE_STATE } from "../s3/uploads.js";
 import { outputExists } from "./claim-target.js";
+import { LEASE_WAIT } from "./lease.js";
 import { SUCCESS_NAME, TEMPORARY_NAME } from "./manifest.js";
 import { type CheckReplaced, newJobTag, type Output, type PartFile } from "./output.js";
 import { claimPath, S3Claim } from "./s3-claim.js";
 import { commitUploads, resolveCommit } from "./s3-commit.js";
 import { keepsFiles, planTableChange, removesFiles } from "./table-change.js";
+import { startWait, type WaitTools } from "./wait.js";
 
 const CLAIM_RETRY_MS = 250;
 
-interface S3OutputOptions {
+interface S3OutputOptions extends WaitTools {
   readonly store: S3Store;
   readonly target: string;
   readonly mode: SaveMode;
-  /** Throws if the save should stop waiting for another save. */
-  readonly checkCancelled: () => void;
 }
 
 export class S3OutputJob implements Output {
@@ -43,7 +42,7 @@ export class S3OutputJob implements Output {
   }
 
   async begin(): Promise<void> {
-    const { store, target, mode, checkCancelled } = this.#options;
+    const { store, target, mode } = this.#options;
     const mustBeNew = mode === "errorIfExists" || mode === "ignore";
     const names = await store.entries(target, { limit: 1 });
     if (mode !== "overwrite" && names.length === 0 && (await isObject(store, target)))
@@ -52,10 +51,11 @@ export class S3OutputJob implements Output {
       await rejectLoggedTarget(target, new S3Listing(store), removesFiles(mode));
     if (removesFiles(mode) && names.length > 0) rejectTablesBelow(target, await this.#listDeep());
     if (mustBeNew && (await isObject(store, `${target}/${SUCCESS_NAME}`))) throw outputExists(target);
+    const cause = mustBeNew ? LEASE_WAIT : "another save to end, or for its lease to expire";
+    const pause = startWait(target, cause, this.#options);
     while (!(await this.#claim.tryAcquire())) {
-      if (mustBeNew) throw outputExists(target, "another job is writing it");
-      await delay(CLAIM_RETRY_MS * (1 + Math.random()));
-      checkCancelled();
+      if (mustBeNew && this.#claim.isHolderRunning) throw outputExists(target, "another job is writing it");
+      await pause(CLAIM_RETRY_MS * (1 + Math.random()));
     }
     try {
       await resolveCommit(store, target);

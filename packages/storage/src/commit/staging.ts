@@ -1,8 +1,9 @@
 /**
  * The hidden directories that saves create next to their target, and the recovery of those whose process has died.
  *
- * An overwrite or append builds the target's next state in `<staging>/new`. It then renames the target to
- * `<staging>/old`, and `new` to the target. If both exist in the staging directory, the save is between these renames.
+ * An overwrite or append builds the target's next state in `<staging>/work/new`. It then renames the target to
+ * `<staging>/work/old`, and `new` to the target. If both exist, the save is between these renames. Recovery first renames
+ * `work` to `fenced`, after which an owner that was only paused can do neither.
  */
 
 import { dirname, join } from "node:path";
@@ -11,12 +12,15 @@ import { ownerOfSibling } from "./output-names.js";
 import type { Owner } from "./owner.js";
 import { removeTree } from "./remove-tree.js";
 
+export const WORK_NAME = "work";
+const FENCED_NAME = "fenced";
 export const NEW_NAME = "new";
 export const OLD_NAME = "old";
 
 export interface ClaimTools {
   readonly store: FileStore;
-  readonly isAlive: (owner: Owner) => boolean;
+  /** `directory` is the one that has the owner's name. */
+  readonly isAlive: (owner: Owner, directory: string) => boolean | Promise<boolean>;
 }
 
 /** Returns the paths of the target's staging directories, with their owners. */
@@ -33,26 +37,36 @@ export async function stagingDirectories(target: string, store: FileStore): Prom
 export async function recoverTarget(target: string, { store, isAlive }: ClaimTools): Promise<string[]> {
   const running: string[] = [];
   for (const { path, owner } of await stagingDirectories(target, store)) {
-    if (isAlive(owner)) running.push(path);
+    if (await isAlive(owner, path)) running.push(path);
     else await discardStaging(path, target, store);
   }
   return running;
 }
 
 export async function isBetweenRenames(staging: string, store: FileStore): Promise<boolean> {
-  return (await store.occupied(join(staging, OLD_NAME))) && store.occupied(join(staging, NEW_NAME));
+  for (const work of [WORK_NAME, FENCED_NAME].map((name) => join(staging, name)))
+    if ((await store.occupied(join(work, OLD_NAME))) && (await store.occupied(join(work, NEW_NAME)))) return true;
+  return false;
 }
 
 /** Removes a staging directory, after restoring the target if it has been moved away and not replaced. */
 export async function discardStaging(staging: string, target: string, store: FileStore): Promise<void> {
+  const fenced = join(staging, FENCED_NAME);
+  if (await store.occupied(join(staging, WORK_NAME))) await renameIfPresent(join(staging, WORK_NAME), fenced, store);
   if ((await isBetweenRenames(staging, store)) && !(await store.occupied(target))) {
-    try {
-      await store.rename(join(staging, OLD_NAME), target);
-    } catch (error) {
-      // Another process has restored the target.
-      if (errorCode(error) !== "ENOENT") throw error;
-    }
+    await renameIfPresent(join(fenced, OLD_NAME), target, store);
     await store.syncDirectory(dirname(target));
   }
   await removeTree(staging, store);
+}
+
+/** Returns false if there is nothing to rename, because another process has been faster. */
+export async function renameIfPresent(from: string, to: string, store: FileStore): Promise<boolean> {
+  try {
+    await store.rename(from, to);
+    return true;
+  } catch (error) {
+    if (errorCode(error) !== "ENOENT") throw error;
+    return false;
+  }
 }

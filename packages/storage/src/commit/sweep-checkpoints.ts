@@ -8,9 +8,10 @@ import { dirname, join } from "node:path";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { errorCode } from "../file-store.js";
 import { localFileStore } from "../local-file-store.js";
+import { isOwnerAlive } from "./lease.js";
 import { OutputJob } from "./output-job.js";
 import { ownerOfSibling } from "./output-names.js";
-import { isOwnerAlive, newOwnerName } from "./owner.js";
+import { newOwnerName } from "./owner.js";
 import { removeTree } from "./remove-tree.js";
 import type { ClaimTools } from "./staging.js";
 
@@ -58,7 +59,7 @@ async function clearTarget(target: string, tools: ClaimTools): Promise<boolean> 
 async function clearSibling(directory: string, name: string, { store, isAlive }: ClaimTools): Promise<boolean> {
   const target = /^\.(rdd-\d+)\.volley-/.exec(name)?.[1];
   const owner = target === undefined ? undefined : ownerOfSibling(target, name);
-  if (owner === undefined || isAlive(owner)) return false;
+  if (owner === undefined || (await isAlive(owner, join(directory, name)))) return false;
   await removeTree(join(directory, name), store);
   return true;
 }

@@ -3,6 +3,7 @@
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { isS3Url } from "@volley/engine/lib/locations.js";
 import type { InputFile } from "@volley/engine/runtime/stored-files.js";
+import { isOwnerAlive } from "../commit/lease.js";
 import {
   decodeManifest,
   isPartitioned,
@@ -11,7 +12,7 @@ import {
   SUCCESS_NAME,
   TEMPORARY_NAME,
 } from "../commit/manifest.js";
-import { isOwnerAlive, parseOwnerName } from "../commit/owner.js";
+import { parseOwnerName } from "../commit/owner.js";
 import { claimPath } from "../commit/s3-claim.js";
 import { journalPath } from "../commit/s3-commit.js";
 import { errorCode, type ListingStore } from "../file-store.js";
@@ -83,9 +84,10 @@ async function rejectUnfinishedInS3(
 async function rejectUnfinished(directory: string, store: ListingStore): Promise<void> {
   const temporary = joinPath(directory, TEMPORARY_NAME);
   if ((await store.stat(temporary))?.kind !== "directory") return;
-  const owner = (await store.list(temporary)).map(parseOwnerName).find((each) => each !== undefined);
-  if (owner === undefined) return;
-  const state = isOwnerAlive(owner)
+  const name = (await store.list(temporary)).find((each) => parseOwnerName(each) !== undefined);
+  if (name === undefined) return;
+  const owner = parseOwnerName(name)!;
+  const state = (await isOwnerAlive(owner, joinPath(temporary, name)))
     ? `process ${owner.pid} is still writing it`
     : "the process that wrote it ended before it was done";
   throw new VolleyError("INPUT_INCOMPLETE", `${directory} is not finished: ${state}`, { details: { path: directory } });

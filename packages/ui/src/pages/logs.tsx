@@ -18,7 +18,7 @@ export function LogsPage() {
           {
             title: "Application",
             value: ({ appName }) => appName ?? "",
-            render: ({ appName, file }) => <a href={`/?log=${encodeURIComponent(file)}`}>{appName ?? file}</a>,
+            render: ({ appName, file }) => <a href={`./?log=${encodeURIComponent(file)}`}>{appName ?? file}</a>,
           },
           numeric(
             "Started",

@@ -5,6 +5,8 @@ kind: Job
 metadata:
   name: volley-driver
 spec:
+  # Raise this to retry a killed driver, if the script saves with the mode "overwrite" or "ignore". A retry after a
+  # finished "append" would add the rows again.
   backoffLimit: 0
   # Deleting the driver's pod also deletes its executors, should it have been killed before it could do so.
   ttlSecondsAfterFinished: 3600
@@ -42,4 +44,7 @@ spec:
           resources:
             requests:
               cpu: 500m
+              memory: 1Gi
+            limits:
+              cpu: "2"
               memory: 1Gi

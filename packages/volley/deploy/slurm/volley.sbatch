@@ -18,8 +18,8 @@ export VOLLEY_DRIVER_BIND_HOST=${VOLLEY_DRIVER_BIND_HOST:-0.0.0.0}
 export VOLLEY_DRIVER_PORT=${VOLLEY_DRIVER_PORT:-$((20000 + SLURM_JOB_ID % 10000))}
 cores=${SLURM_CPUS_PER_TASK:-1}
 
-# The job continues if an executor fails.
-srun --cpus-per-task "$cores" --kill-on-bad-exit=0 --no-kill --wait=0 \
+# The job continues if an executor fails. The driver prints what tasks print, so executors have a log of their own.
+srun --cpus-per-task "$cores" --kill-on-bad-exit=0 --no-kill --wait=0 --output "slurm-%j-executors.out" \
   "$volley" executor --driver "$VOLLEY_DRIVER_HOST:$VOLLEY_DRIVER_PORT" &
 
 # When the script ends, Slurm ends any executor that is left.

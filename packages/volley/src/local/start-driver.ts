@@ -3,11 +3,16 @@
 import { randomBytes } from "node:crypto";
 import { resolve } from "node:path";
 import type { ResolvedOptions } from "@volley/driver/config/options.js";
+import { requireAllowedHosts } from "@volley/driver/net/allowed-hosts.js";
 import { readSecretFile } from "@volley/driver/net/shared-secret.js";
+import { EventLogObjects } from "@volley/driver/observe/event-log-objects.js";
 import { Observers } from "@volley/driver/observe/observers.js";
+import { Uploader } from "@volley/driver/observe/uploader.js";
 import { writeStderr } from "@volley/driver/observe/write-stderr.js";
 import { Driver, type DriverConfig } from "@volley/driver/runtime/driver.js";
 import type { UiServer } from "@volley/driver/ui/server.js";
+import { isS3Url } from "@volley/engine/lib/locations.js";
+import { stripTerminalEscapes } from "@volley/engine/lib/terminal-text.js";
 
 const PROFILE_REPORT = "volley-report.html";
 
@@ -32,12 +37,7 @@ export async function startDriver(
   stopped: () => void,
 ): Promise<StartedDriver> {
   const options = withProfileDestination(given);
-  const observers = createObservers(options, config.applicationId);
-  const { reportFile, profileFile } = options;
-  if ((reportFile ?? profileFile) !== undefined) {
-    const { writeFilesAtEnd } = await import("@volley/driver/ui/report-file.js");
-    writeFilesAtEnd(observers.log, { reportFile, profileFile });
-  }
+  const observers = await createObservers(options, config.applicationId);
   const driver = await Driver.start({
     ...config,
     appName: options.appName,
@@ -47,9 +47,10 @@ export async function startDriver(
     maxResultBytes: options.maxResultSizeMiB * (1 << 20),
     executorEnv: options.executorEnv,
     unconfiguredPackages: options.unconfiguredPackages,
-    profile: options.profile || profileFile !== undefined,
+    profile: options.profile || options.profileFile !== undefined,
     seed: options.seed,
     s3: options.s3,
+    lockTimeoutMs: options.lockTimeoutMs,
     speculation: options.speculation,
     insecure: options.insecure,
     observers,
@@ -82,31 +83,51 @@ function withProfileDestination(options: ResolvedOptions): ResolvedOptions {
   return { ...options, reportFile: PROFILE_REPORT };
 }
 
-function createObservers(options: ResolvedOptions, applicationId: string): Observers {
-  return new Observers({
+async function createObservers(options: ResolvedOptions, applicationId: string): Promise<Observers> {
+  const { eventLogDir, reportFile, profileFile } = options;
+  const isUploaded = (path: string | undefined): path is string => path !== undefined && isS3Url(path);
+  const uploader = [eventLogDir, reportFile, profileFile].some(isUploaded)
+    ? new Uploader({ s3: options.s3 }, (message) => writeStderr(`volley: warn: ${stripTerminalEscapes(message)}\n`))
+    : undefined;
+  const rotation = { fileBytesMax: options.eventLogMaxFileSizeMiB * (1 << 20), filesMax: options.eventLogMaxFiles };
+  const observers = new Observers({
     applicationId,
-    eventLogDir: options.eventLogDir,
+    eventLogDir: isUploaded(eventLogDir) ? undefined : eventLogDir,
+    uploader,
     recordsDetails: (options.uiPort ?? options.eventLogDir ?? options.reportFile) !== undefined,
     progress: options.progress ?? (process.stderr.isTTY === true && process.env.CI === undefined),
     logLevel: options.logLevel,
-    eventLogRotation: { fileBytesMax: options.eventLogMaxFileSizeMiB * (1 << 20), filesMax: options.eventLogMaxFiles },
+    eventLogRotation: rotation,
     onDefect: (error) => process.emitWarning(error instanceof Error ? error : String(error), { code: "VOLLEY_DEFECT" }),
   });
+  if (isUploaded(eventLogDir)) {
+    const objects = new EventLogObjects(eventLogDir, applicationId, uploader!, rotation);
+    await objects.create();
+    observers.log.subscribe((event) => objects.add(event));
+  }
+  if ((reportFile ?? profileFile) !== undefined) {
+    const { writeFilesAtEnd } = await import("@volley/driver/ui/report-file.js");
+    await writeFilesAtEnd(observers.log, { reportFile, profileFile }, uploader);
+  }
+  return observers;
 }
 
 /** Starts the web UI, which is imported lazily because few applications use it. */
-async function openUi(driver: Driver, { insecure, uiSecretFile }: ResolvedOptions, port: number): Promise<UiServer> {
+async function openUi(driver: Driver, options: ResolvedOptions, port: number): Promise<UiServer> {
+  const { insecure, uiSecretFile, uiHost, allowedHosts } = options;
   const { startUi } = await import("@volley/driver/ui/server.js");
   const { config } = driver;
   const { applicationId } = config;
   // Browsers have no pre-shared keys, so without certificates the UI of a cluster stays on loopback.
   const tls = config.tls !== undefined && "cert" in config.tls ? config.tls : undefined;
-  const host = config.cluster !== undefined && tls === undefined ? "127.0.0.1" : config.host;
+  const host = uiHost ?? (config.cluster !== undefined && tls === undefined ? "127.0.0.1" : config.host);
   const cancelJob = (jobId: number, reason: string) => driver.cancelJob(jobId, reason);
   const { events, observers } = driver;
   const view = uiSecretFile === undefined ? driver.secrets.view : readSecretFile(uiSecretFile);
   const secrets = { ...driver.secrets, view };
-  const ui = await startUi({ host, port, secrets, tls, insecure, applicationId, events, observers, cancelJob });
+  if (uiHost !== undefined) requireAllowedHosts(uiHost, allowedHosts, "uiHost", "allowedHosts");
+  const server = { host, port, allowedHosts, secrets, tls, insecure, applicationId };
+  const ui = await startUi({ ...server, events, observers, cancelJob });
   if (driver.observers.logLevel !== "silent") writeStderr(`volley: web UI: ${ui.link()}\n`);
   return ui;
 }

@@ -1,9 +1,8 @@
 /** Packs files into tar archives in a temporary directory, and names each by its hash. */
 
 import { createHash } from "node:crypto";
-import { createWriteStream, existsSync, readdirSync, statSync } from "node:fs";
+import { createReadStream, existsSync, readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { pipeline } from "node:stream/promises";
 import {
   applicationDirectoryName,
   createApplicationDirectory,
@@ -11,6 +10,9 @@ import {
 } from "@volley/storage/application-directory.js";
 // The default entry is a bundle, which would hide its dependencies from our license list.
 import { create } from "tar/raw";
+
+/** Packing synchronously takes half the CPU time. This much data blocks the driver for about 0.2 s. */
+const SYNCHRONOUS_BYTES_MAX = 8 << 20;
 
 export class Archives {
   readonly #directory: string;
@@ -28,14 +30,11 @@ export class Archives {
     const path = join(this.#directory, `${this.#count++}.tgz`);
     const hash = createHash("sha256");
     const names = files.map((file) => `.${file}`);
-    const archive = create({ cwd: "/", gzip: { level: 1 }, portable: true, follow: true, strict: true }, names);
-    async function* hashing(chunks: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
-      for await (const chunk of chunks) {
-        hash.update(chunk);
-        yield chunk;
-      }
-    }
-    await pipeline(hashing(archive), createWriteStream(path));
+    const options = { file: path, cwd: "/", gzip: { level: 1 }, portable: true, follow: true, strict: true };
+    const bytes = files.reduce((sum, file) => sum + statSync(file).size, 0);
+    if (bytes <= SYNCHRONOUS_BYTES_MAX) create({ ...options, sync: true }, names);
+    else await create(options, names);
+    for await (const chunk of createReadStream(path)) hash.update(chunk as Buffer);
     const digest = hash.digest("hex");
     this.#hashToPath.set(digest, path);
     return digest;

@@ -80,6 +80,14 @@ export class ExecutorRegistry {
     for (let started = 0; started < count; started++) this.#startOne(source);
   }
 
+  /** The latest requests are the furthest from starting. */
+  withdrawExecutors(count: number): void {
+    for (const executorId of [...this.#starting.keys()].slice(-count)) {
+      this.#starting.delete(executorId);
+      this.#dependencies.source?.end(executorId);
+    }
+  }
+
   /**
    * Returns the identity of an executor that is starting on another host. `executorId` is the id under which the
    * cluster manager started it. Without a manager, every executor gets a new id.
