@@ -45,3 +45,16 @@ function plainValue(_: string, value: unknown): unknown {
   if (value instanceof Uint8Array) return Buffer.from(value).toString("hex");
   return value instanceof Map ? [...value] : value;
 }
+
+function commitPath(table: string, version: number): string {
+  return join(table, "_delta_log", `${String(version).padStart(20, "0")}.json`);
+}
+
+export function actionsOf(table: string, version: number): Record<string, Record<string, unknown> | undefined>[] {
+  const lines = readFileSync(commitPath(table, version), "utf8").trim().split("\n");
+  return lines.map((line) => JSON.parse(line));
+}
+
+export function writeCommit(table: string, version: number, actions: readonly object[]): void {
+  writeFileSync(commitPath(table, version), actions.map((action) => JSON.stringify(action)).join("\n"));
+}

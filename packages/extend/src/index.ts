@@ -55,7 +55,7 @@ export { type RddLike, withRdd } from "./with-rdd.js";
 /** @internal */
 export { withoutSecrets } from "@volley/engine/lib/locations.js";
 /** @internal */
-export type { InputListing } from "@volley/engine/lineage/input-listings.js";
+export type { DeltaRead, InputListing } from "@volley/engine/lineage/input-listings.js";
 /** @internal */
 export { requireActionOptions, requireAnyFunction, requireInteger, requireRdd } from "@volley/engine/rdd/arguments.js";
 /** @internal */
@@ -67,7 +67,26 @@ export type {
   DeltaType,
 } from "@volley/engine/rdd/delta-snapshot.js";
 /** @internal */
-export { checkDeltaLogOptions, type DeltaSnapshotOptions, FORMAT_OPTIONS } from "@volley/engine/rdd/file-formats.js";
+export type {
+  DeltaBatch,
+  DeltaCall,
+  DeltaFileLayout,
+  DeltaOperation,
+  DeltaPartitionOfFile,
+  DeltaTransaction,
+  EncodedDeltaRows,
+  FieldStatistics,
+  WrittenDeltaFile,
+} from "@volley/engine/rdd/delta-writes.js";
+/** @internal */
+export {
+  checkDeltaLogOptions,
+  DELTA_SAVE_OPTIONS,
+  type DeltaSnapshotOptions,
+  FORMAT_OPTIONS,
+} from "@volley/engine/rdd/file-formats.js";
+/** @internal */
+export type { TableFile } from "@volley/engine/rdd/file-system.js";
 /** @internal */
 export type { ZodSchema } from "@volley/engine/schema/from-zod.js";
 /** @internal */
@@ -89,7 +108,13 @@ export { withLinePositions } from "./line-positions.js";
 /** @internal */
 export { checkAsyncOptions, mapValuesAsync } from "./map-values-async.js";
 /** @internal */
-export { checkSaveOptions, readDeltaSnapshot, readRecordFiles, type SnapshotOptions } from "./record-files.js";
+export {
+  checkSaveOptions,
+  deltaWrites,
+  readDeltaSnapshot,
+  readRecordFiles,
+  type SnapshotOptions,
+} from "./record-files.js";
 /** @internal */
 export { onBlockLost, refillCheckpoint } from "./recovery.js";
 /** @internal */

@@ -1,5 +1,6 @@
 import { CallSite, optionsToCallSite } from "@volley/engine/lib/call-site.js";
 import type { DeltaSnapshot } from "@volley/engine/rdd/delta-snapshot.js";
+import type { DeltaWrites } from "@volley/engine/rdd/delta-writes.js";
 import type { DeltaSnapshotOptions, FileFormat, ReadCsvOptions } from "@volley/engine/rdd/file-formats.js";
 import type { RDD } from "@volley/engine/rdd/rdd.js";
 import type { ContextOfRdds } from "@volley/engine/rdd/rdd-context.js";
@@ -47,6 +48,16 @@ export function readDeltaSnapshot(
   const options = { signal };
   optionsToCallSite.set(options, site ?? new CallSite("readDeltaSnapshot"));
   return formats.readDeltaSnapshot(context, path, log, (actions: RDD<unknown>) => actions.collect(options));
+}
+
+/**
+ * Returns the operations that change Delta Lake tables.
+ *
+ * @internal
+ * @example deltaWrites(vc).checkDeltaSave("exportOrders", { schema: Order })
+ */
+export function deltaWrites(context: ContextOfRdds): DeltaWrites {
+  return servicesOf(context, "deltaWrites").formats();
 }
 
 /**

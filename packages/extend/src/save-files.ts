@@ -5,7 +5,7 @@ import { collect } from "@volley/engine/operators/actions/collect.js";
 import { requireAnyFunction, requireRdd, throwInvalid } from "@volley/engine/rdd/arguments.js";
 import type { RDD } from "@volley/engine/rdd/rdd.js";
 import { baseOf } from "@volley/engine/rdd/rdd-base.js";
-import type { SaveOptions } from "@volley/engine/rdd/rdd-context.js";
+import type { SaveOptions, TableLog } from "@volley/engine/rdd/rdd-context.js";
 import type { Batch } from "@volley/engine/runtime/batch-functions.js";
 import { type Planner, plannerOf } from "./planner.js";
 import { type TaskOutput, type WrittenPartition, writePartition } from "./task/output.js";
@@ -19,6 +19,14 @@ export interface SaveFilesOptions<P = undefined> extends SaveOptions {
   readonly prepare?: ((planner: Planner) => P | PromiseLike<P>) | undefined;
   /** The name that errors and the web UI show for this action. Use the library method that the user called. */
   readonly name?: string | undefined;
+  /**
+   * Saves to a table that has a log, instead of a plain directory. `commit` also receives the results of the tasks.
+   *
+   * @internal
+   */
+  readonly log?:
+    | { begin(): Promise<void>; commit(files: Parameters<TableLog["commit"]>[0], results: unknown[]): Promise<void> }
+    | undefined;
 }
 
 interface Params {
@@ -62,8 +70,9 @@ export async function saveFiles<T, R, P = undefined>(
   rdd: RDD<T>,
   path: string | URL,
   write: (batches: AsyncIterable<Batch<T>>, output: TaskOutput, prepared: P) => R | PromiseLike<R>,
-  { name = "saveFiles", mode, signal, prepare }: SaveFilesOptions<P> = {},
+  { name = "saveFiles", mode, signal, prepare, ...internal }: SaveFilesOptions<P> = {},
 ): Promise<R[]> {
+  const { log } = internal;
   requireRdd(rdd, name);
   requireAnyFunction(write, name);
   const target: unknown = path instanceof URL ? path.href : path;
@@ -75,6 +84,7 @@ export async function saveFiles<T, R, P = undefined>(
     node: (directory) => services.nodeFactoryAt(site)(writeOperator.kind, [node], { write, directory, prepare }),
     path: target,
     mode,
+    log: log && { begin: log.begin, commit: (files) => log.commit(files, results) },
     sink: () => collect(),
     filesOf([row], partition) {
       const { result, files } = row as WrittenPartition<R>;

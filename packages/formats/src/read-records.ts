@@ -78,13 +78,14 @@ export function readDelta(
   const settings = readSettings("parquet", given);
   let type: ValueType;
   const plan = async (planner: Planner) => {
-    const { files, columns } = await readDeltaSnapshot(context, path, log, (actions) => planner.collect(actions));
+    const { files, columns, listing } = await readDeltaSnapshot(context, path, log, (rdd) => planner.collect(rdd));
+    declareListings(rows, [listing]);
     const minPartitions = minPartitionsFor(files.reduce((sum, { size }) => sum + size, 0));
     type = withColumns(storedTypeOf({ kind: "struct", fields: columns }), settings.columns);
     const packedMin = Math.max(minPartitions, context.defaultParallelism);
     return pack(split(files, minPartitions), files, packedMin).map((ranges) => ({ ranges, columns }));
   };
-  const rows = createSource(context, plan, readDeltaPartition.bind(undefined, settings), {
+  const rows: RDD<unknown> = createSource(context, plan, readDeltaPartition.bind(undefined, settings), {
     name: given.method,
     prunesFields: true,
   });

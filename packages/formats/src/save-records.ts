@@ -140,7 +140,7 @@ function savedKey(key: PartitionKey, field: ValueType, files: readonly InputFile
  * Returns the function that determines the type of the rows: from the schema, else from their source, and else from the
  * first rows. The type is not complete if it needs rows and there are none.
  */
-function rowTypeFinder(rdd: RDD<unknown>, settings: SaveSettings, method: string) {
+export function rowTypeFinder(rdd: RDD<unknown>, settings: Pick<SaveSettings, "format" | "schema">, method: string) {
   const { format, schema } = settings;
   const hasTypes = (type: StructType) => !isTyped(format) || !containsKind(type, "unknown");
   // The RDD is created now, so that it has the user's call site. It is told what is known when its job is planned.

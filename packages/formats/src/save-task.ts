@@ -60,7 +60,7 @@ export function isTyped(format: FileFormat): boolean {
 
 /** Yields the one row of `knowns` with the fields of the partition's first rows added, or nothing if the partition is empty. */
 export async function* inferPartitionType(
-  { format, schema }: SaveSettings,
+  { format, schema }: Pick<SaveSettings, "format" | "schema">,
   batches: AsyncIterable<Batch<unknown>>,
   knowns: AsyncIterable<Batch<StructType>>,
 ): AsyncGenerator<StructType> {
@@ -104,7 +104,7 @@ export async function writePartition(
   files?.finish();
 }
 
-function validated(schema: ZodSchema | undefined, row: unknown): unknown {
+export function validated(schema: ZodSchema | undefined, row: unknown): unknown {
   if (schema === undefined) return row;
   const result = schema.safeParse(row);
   if (result.success) return result.data;

@@ -30,6 +30,7 @@ export {
   type Selection,
   type Widened,
 } from "./api/data-frame.js";
+export { DeltaTable, type UpsertOptions, type VacuumOptions } from "./api/delta-table.js";
 export {
   abs,
   avg,
@@ -83,7 +84,7 @@ export type {
 export { type SqlOptions, SqlSession } from "./api/session.js";
 export type { PivotValue } from "./api/summaries.js";
 export { type Udf, type UdfResult, udf } from "./api/udf.js";
-export { DataFrameWriter, type WriteOptions } from "./api/writer.js";
+export { DataFrameWriter, type WriteDeltaOptions, type WriteOptions } from "./api/writer.js";
 export type { ERROR_CODES } from "./error-codes.js";
 
 defineErrors(ERROR_CODES);

@@ -6,8 +6,8 @@ import type { ListOptions } from "@volley/engine/compiler/prepare-tools.js";
 import { isRemote, isS3Url } from "@volley/engine/lib/locations.js";
 import type { InputListing } from "@volley/engine/lineage/input-listings.js";
 import { throwInvalid } from "@volley/engine/rdd/arguments.js";
-import type { FileSystem, ListFilesOptions, StorageDirectory } from "@volley/engine/rdd/file-system.js";
-import type { SaveMode } from "@volley/engine/rdd/rdd-context.js";
+import type { FileSystem, ListFilesOptions, StorageDirectory, TableFile } from "@volley/engine/rdd/file-system.js";
+import type { SaveMode, TableLog } from "@volley/engine/rdd/rdd-context.js";
 import { type InputFile, lengthInFile, objectPath } from "@volley/engine/runtime/stored-files.js";
 import type { FileSplit } from "@volley/engine/runtime/task-io.js";
 import { requireUnderRoots } from "./allowed-roots.js";
@@ -15,6 +15,8 @@ import { applicationDirectoryName, createApplicationDirectory } from "./applicat
 import { openOutput } from "./commit/open-output.js";
 import type { Output } from "./commit/output.js";
 import { recoverInput } from "./commit/recover-input.js";
+import { listTableFiles, removeTableFiles } from "./commit/table-files.js";
+import { TableFilesJob } from "./commit/table-files-job.js";
 import type { WaitTools } from "./commit/wait.js";
 import { absolutePath, startsWithTilde, TILDE_HINT } from "./listing/input-paths.js";
 import { describeFiles, findFiles, listFiles } from "./listing/list-files.js";
@@ -108,6 +110,19 @@ export class DriverFileSystem implements FileSystem {
   openOutput(path: string, mode: SaveMode = "errorIfExists", checkCancelled: () => void): Output {
     if (isS3Url(path)) this.#grants?.allowS3();
     return openOutput(withoutTilde(path), mode, { ...this.#waits, s3: this.#stores.s3, checkCancelled });
+  }
+
+  /** Returns the output of a save to a table whose log makes files visible. */
+  openTableOutput(path: string, log: TableLog): Output {
+    return new TableFilesJob(this.directory(path).path, log, this.#stores);
+  }
+
+  listTableFiles({ path }: StorageDirectory): Promise<TableFile[]> {
+    return listTableFiles(this.#stores.storeOf(path), path);
+  }
+
+  removeTableFiles({ path }: StorageDirectory, names: readonly string[]): Promise<void> {
+    return removeTableFiles(this.#stores.storeOf(path), path, names);
   }
 
   #signed<T extends { readonly path: string; readonly version?: string | undefined }>(kind: PathKind, target: T): T {

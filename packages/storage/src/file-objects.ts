@@ -2,6 +2,7 @@
 
 import { randomBytes } from "node:crypto";
 import { dirname, join } from "node:path";
+import { LOOKUPS_MAX, mapBounded } from "./bounded-concurrency.js";
 import { createDirectories } from "./commit/create-directories.js";
 import { removeTree } from "./commit/remove-tree.js";
 import { inputError, outputError } from "./file-errors.js";
@@ -11,7 +12,7 @@ import type { FileReader, ObjectStore } from "./object-store.js";
 const DRAFT_PREFIX = ".volley-draft-";
 
 /** Returns the operations of an `ObjectStore` on whole objects, implemented with those of a file system. */
-export function fileObjects(store: FileStore): Required<Omit<ObjectStore, keyof FileReader | "lock">> {
+export function fileObjects(store: FileStore): Required<Omit<ObjectStore, keyof FileReader | "lock" | "listDeep">> {
   /** Writes a draft and gives it its final name with `move`, which returns false if the name is taken. */
   function publish(path: string, bytes: Uint8Array, move: (draft: string) => Promise<boolean>): Promise<boolean> {
     return writing(path, async () => {
@@ -55,6 +56,13 @@ export function fileObjects(store: FileStore): Required<Omit<ObjectStore, keyof 
       return names.filter((name) => !name.startsWith(DRAFT_PREFIX)).sort();
     },
     remove: (path) => writing(path, () => removeTree(path, store)),
+    async removeObjects(paths) {
+      await mapBounded(paths, LOOKUPS_MAX, (path) =>
+        store.removeFile(path).catch((cause: unknown) => {
+          if (errorCode(cause) !== "ENOENT" && errorCode(cause) !== "ENAMETOOLONG") throw outputError(path, cause);
+        }),
+      );
+    },
     rename: (from, to) =>
       writing(to, async () => {
         await store.rename(from, to);
@@ -71,7 +79,7 @@ async function writing<T>(path: string, write: () => Promise<T>): Promise<T> {
   }
 }
 
-async function unlessMissing<T>(path: string, reading: Promise<T>): Promise<T | undefined> {
+export async function unlessMissing<T>(path: string, reading: Promise<T>): Promise<T | undefined> {
   try {
     return await reading;
   } catch (cause) {

@@ -1,11 +1,13 @@
 /** The `ObjectStore` for the local file system. */
 
-import { type FileHandle, open } from "node:fs/promises";
+import { type FileHandle, lstat, open } from "node:fs/promises";
 import { systemPath } from "@volley/engine/lib/file-names.js";
+import type { StoredObject } from "@volley/engine/rdd/file-system.js";
+import { LOOKUPS_MAX, mapBounded } from "./bounded-concurrency.js";
 import { createDirectories } from "./commit/create-directories.js";
 import { lockDirectory } from "./directory-lock.js";
 import { fileChanged, inputError, outputError } from "./file-errors.js";
-import { fileObjects } from "./file-objects.js";
+import { fileObjects, unlessMissing } from "./file-objects.js";
 import { localFileStore, localVersion } from "./local-file-store.js";
 import type { ObjectStore } from "./object-store.js";
 
@@ -36,6 +38,22 @@ export const localStore: ObjectStore = {
     } finally {
       await file?.close();
     }
+  },
+  async listDeep(directory) {
+    const objects: StoredObject[] = [];
+    const prefixes = [""];
+    for (const prefix of prefixes) {
+      const parent = `${directory}/${prefix}`;
+      const names = (await unlessMissing(parent, localFileStore.list(parent))) ?? [];
+      await mapBounded(names, LOOKUPS_MAX, async (name) => {
+        const found = await unlessMissing(parent + name, lstat(systemPath(parent + name)));
+        if (found === undefined) return;
+        if (found.isDirectory()) prefixes.push(`${prefix}${name}/`);
+        else
+          objects.push({ name: prefix + name, size: found.size, modifiedMs: found.mtimeMs, isLink: !found.isFile() });
+      });
+    }
+    return objects;
   },
   async lock(directory) {
     try {

@@ -1,5 +1,6 @@
 /** The operations of a kind of storage. Paths are absolute, or URLs. Failures are VolleyErrors. */
 
+import type { StoredObject } from "@volley/engine/rdd/file-system.js";
 import type { InputFile } from "@volley/engine/runtime/stored-files.js";
 
 export interface StreamRequest {
@@ -24,7 +25,11 @@ export interface ObjectStore extends FileReader {
   write(path: string, bytes: Uint8Array): Promise<void>;
   create(path: string, bytes: Uint8Array): Promise<boolean>;
   list(directory: string): Promise<string[]>;
+  /** Lists the objects at any depth, in no particular order. It does not follow symbolic links below `directory`. */
+  listDeep(directory: string): Promise<StoredObject[]>;
   remove(path: string): Promise<void>;
+  /** Removes those of the objects that exist. Unlike `remove`, it never removes a directory. */
+  removeObjects(paths: readonly string[]): Promise<void>;
   /** Only file systems can rename and lock. */
   rename?(from: string, to: string): Promise<void>;
   lock?(directory: string): Promise<(() => Promise<void>) | undefined>;

@@ -19,6 +19,7 @@ export type { StreamingQueryProgress } from "./query/progress.js";
 export type { StreamingQuery } from "./query/streaming-query.js";
 export type { Trigger, WriteStreamOptions } from "./query/write-options.js";
 export { type ReadStateOptions, readState } from "./read-state.js";
+export { type DeltaSinkOptions, deltaSink } from "./sinks/delta-sink.js";
 export { type FileSinkOptions, fileSink } from "./sinks/file-sink.js";
 export { type IterableSink, iterableSink } from "./sinks/iterable-sink.js";
 export { type MemorySink, memorySink } from "./sinks/memory-sink.js";

@@ -26,7 +26,11 @@ export type { Dependency } from "@volley/engine/rdd/dependency.js";
 export type {
   BadRecord,
   BadRecordsOption,
+  DeltaCommit,
+  DeltaHistoryEntry,
   FileFormat,
+  PartitionSelection,
+  PartitionValue,
   ReadColumnsOptions,
   ReadCsvOptions,
   ReadDeltaOptions,
@@ -34,6 +38,7 @@ export type {
   ReadTextRecordsOptions,
   RowSchema,
   SaveCsvOptions,
+  SaveDeltaOptions,
   SaveParquetOptions,
   SaveRecordsOptions,
 } from "@volley/engine/rdd/file-formats.js";

@@ -465,10 +465,14 @@ export class ContextServices implements RddServices {
   async saveOutput(request: SaveRequest): Promise<void> {
     this.assertRunning();
     try {
-      const output = this.fileSystem.openOutput(request.path, request.mode, () => {
+      const checkCancelled = () => {
         this.assertRunning();
         if (request.options?.signal?.aborted) throw new VolleyError("CANCELLED", "the save was cancelled");
-      });
+      };
+      const output =
+        request.log === undefined
+          ? this.fileSystem.openOutput(request.path, request.mode, checkCancelled)
+          : this.fileSystem.openTableOutput(request.path, request.log);
       const { cluster } = this.driver.config;
       const withdraw = cluster?.files.allowOutput(output.directory);
       await saveOutput(request, (job) => this.runJob(job), output, {

@@ -132,7 +132,7 @@ export const ERRORS = {
   TABLE_CONFLICT: {
     blame: "environment",
     retry: false,
-    doc: "Another writer changed a table after a job had read it, and the job's save would undo that change.",
+    doc: "Another writer changed a table after a job had read it, and the job's save would undo that change or no longer fits.",
   },
   PROCESS_FAILED: {
     blame: "environment",
@@ -296,6 +296,10 @@ export interface ErrorDetails {
   readonly path?: string | undefined;
   /** The executor that ran the failed task. */
   readonly executorId?: string | undefined;
+  /** For TABLE_CONFLICT in a Delta table, the version that the other writer committed. */
+  readonly version?: number | undefined;
+  /** For TABLE_CONFLICT in a Delta table, the other writer's operation, such as "WRITE" or "MERGE". */
+  readonly operation?: string | undefined;
   /** True if a retry cannot succeed, although errors with this code are normally retried. */
   readonly isPermanent?: boolean | undefined;
   /** True if a native addon was built for another platform than the executor's, so that another executor may succeed. */

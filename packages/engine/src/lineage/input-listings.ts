@@ -1,6 +1,23 @@
 /** Remembers which files an RDD's sources have listed, so that a save which replaces them can detect a concurrent change. */
 
+import type { InputFile } from "../runtime/stored-files.js";
 import type { RddNode } from "./node.js";
+
+/** What a source has read of a Delta table. */
+export interface DeltaRead {
+  /** The absolute path or the URL of the table. */
+  readonly path: string;
+  /** The id in the table's metadata. */
+  readonly tableId: string | undefined;
+  /** The version that was read. */
+  readonly version: number;
+  /** Whether the user chose the version. */
+  readonly isPinned: boolean;
+  /** The paths of the data files that were not skipped. */
+  readonly scanned: ReadonlySet<string>;
+  /** Whether the source would have read any of these files, whose statistics are JSON text by path. */
+  wouldScan(files: readonly InputFile[], statistics: ReadonlyMap<string, string>): Promise<boolean>;
+}
 
 /** The result of listing the input of one source. */
 export interface InputListing {
@@ -12,6 +29,8 @@ export interface InputListing {
   readonly files: readonly { readonly path: string; readonly version?: string | undefined }[];
   /** The paths of the files that are read, if the source may skip some. */
   readonly scanned?: Set<string> | undefined;
+  /** Set, instead of `paths` and `files`, if the log of a Delta table has named the files. */
+  readonly delta?: DeltaRead | undefined;
 }
 
 const nodeToListings = new WeakMap<RddNode, readonly InputListing[]>();
@@ -29,12 +48,12 @@ export function setListings(node: RddNode, listings: readonly InputListing[]): v
  * seen their later state, and because the listings of an iterative job would otherwise accumulate.
  */
 export function listingsOf(root: RddNode): InputListing[] {
-  const keyToListings = new Map<string, InputListing[]>();
+  const keyToListings = new Map<string | DeltaRead, InputListing[]>();
   const nodes = new Set([root]);
   for (const node of nodes) {
     for (const input of node.inputs) nodes.add(input);
     for (const listing of nodeToListings.get(node) ?? []) {
-      const key = JSON.stringify([listing.paths, listing.subdirectories]);
+      const key = listing.delta ?? JSON.stringify([listing.paths, listing.subdirectories]);
       const known = keyToListings.get(key);
       const age = known === undefined ? -1 : listingToNodeId.get(known[0]!)! - listingToNodeId.get(listing)!;
       if (age < 0) keyToListings.set(key, [listing]);

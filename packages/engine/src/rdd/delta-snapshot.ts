@@ -1,13 +1,14 @@
 /** One version of a Delta Lake table, as plain data. It is shared by `deltaTable` and `volley/sql`. */
 
+import type { InputListing } from "../lineage/input-listings.js";
 import type { InputFile } from "../runtime/stored-files.js";
 
 /** The type of a column of a Delta table. A primitive type has the protocol's name, such as "long" or "timestamp_ntz". */
 export type DeltaType =
   | { readonly kind: "primitive"; readonly name: string }
   | { readonly kind: "decimal"; readonly precision: number; readonly scale: number }
-  | { readonly kind: "array"; readonly element: DeltaType }
-  | { readonly kind: "map"; readonly key: DeltaType; readonly value: DeltaType }
+  | { readonly kind: "array"; readonly element: DeltaType; readonly forbidsNull?: boolean }
+  | { readonly kind: "map"; readonly key: DeltaType; readonly value: DeltaType; readonly forbidsNull?: boolean }
   | { readonly kind: "struct"; readonly fields: readonly DeltaField[] };
 
 /** A column of a Delta table, or a field of a struct in it. */
@@ -20,6 +21,10 @@ export interface DeltaField {
   readonly unusedPhysicalName?: string | undefined;
   /** The Parquet field id, if the table maps columns by id. It then identifies the field instead of `physicalName`. */
   readonly id?: number | undefined;
+  /** The Parquet field id that writers store, if the table maps columns in any way. */
+  readonly fieldId?: number | undefined;
+  /** Whether the field is NOT NULL. In a type, the same property concerns the elements of an array or the values of a map. */
+  readonly forbidsNull?: boolean | undefined;
   /** The type of the values. */
   readonly type: DeltaType;
 }
@@ -40,6 +45,8 @@ export interface DeletionVector {
 export interface DeltaFile extends InputFile {
   /** Undefined if no row of the file is deleted. */
   readonly deletionVector?: DeletionVector | undefined;
+  /** The number of rows that are not deleted, if the log has it. */
+  readonly rowCount?: number | undefined;
 }
 
 /** The schema and the data files of one version of a Delta table. */
@@ -56,6 +63,8 @@ export interface DeltaSnapshot {
   readonly files: readonly DeltaFile[];
   /** The JSON text of the statistics of the files that have any, by path. It is empty unless they were requested. */
   readonly statistics: ReadonlyMap<string, string>;
+  /** Says that all of `files` are read. A save to the same table learns from it which version to start from. */
+  readonly listing: InputListing;
   /**
    * Yields the deleted rows of a file as ascending ranges of row indexes, each without its end. Call it in a task. It
    * throws FILE_DAMAGED if the bitmap fails its checksum or does not match the log.

@@ -4,11 +4,13 @@
  */
 
 import type * as Arrow from "apache-arrow";
-import { checkOptions, type OptionRules } from "../lib/check-options.js";
+import { checkOptions, type OptionRules, SIGNAL_RULE } from "../lib/check-options.js";
+import { isPlainObject } from "../lib/plain-object.js";
 import type { InputFile } from "../runtime/stored-files.js";
 import { ticksOfTime } from "../schema/stored-times.js";
 import { throwInvalid } from "./arguments.js";
 import type { DeltaSnapshot } from "./delta-snapshot.js";
+import type { DeltaWrites } from "./delta-writes.js";
 import type { ContextOfRdds, SaveOptions } from "./rdd-context.js";
 
 /** The formats of files of records. */
@@ -76,6 +78,12 @@ export interface ReadColumnsOptions<T> extends ReadRecordsOptions<T> {
   readonly columns?: readonly string[] | undefined;
 }
 
+/** The value of a partition column. Text such as "2026-01-05" also stands for a value of another type. */
+export type PartitionValue = string | number | bigint | boolean | Date | null;
+
+/** Selects the partitions in which each of the named columns has the given value, or one of the given values. */
+export type PartitionSelection = Readonly<Record<string, PartitionValue | readonly PartitionValue[]>>;
+
 /** The options of `deltaTable` and `session.read.delta` that concern the table's log. */
 export interface DeltaLogOptions {
   /** The number of the commit as of which the table is read. The default is the latest. */
@@ -90,11 +98,35 @@ export interface DeltaLogOptions {
    * fails with PATH_NOT_ALLOWED if the log names a file outside the table's own directory.
    */
   readonly allowedRoots?: readonly (string | URL)[] | undefined;
+  /** Reads only these partitions, as in `{ day: ["2026-01-05", "2026-01-06"] }`. */
+  readonly partitions?: PartitionSelection | undefined;
 }
 
 const isLocation = (value: unknown) => value instanceof URL || (typeof value === "string" && value !== "");
 
+const isPartitionValue = (value: unknown) =>
+  value === null || value instanceof Date || ["string", "number", "bigint", "boolean"].includes(typeof value);
+
+function isSelection(value: unknown): value is PartitionSelection {
+  if (typeof value !== "object" || value === null || !isPlainObject(value)) return false;
+  return Object.values(value).flat().every(isPartitionValue);
+}
+
+const SELECTION = 'an object with the values of partition columns, such as { day: "2026-01-05" }';
+const SAVE_MODES: readonly unknown[] = ["errorIfExists", "overwrite", "overwritePartitions", "append", "ignore"];
+
+/** The options of all saves to a Delta table. Their callers check those without a rule. */
+export const DELTA_SAVE_OPTIONS = {
+  mode: [(value) => SAVE_MODES.includes(value), `one of ${SAVE_MODES.map((mode) => `"${mode}"`).join(", ")}`],
+  partitionBy: undefined,
+  // Without a column, it would select the whole table.
+  replaceWhere: [(value) => isSelection(value) && Object.keys(value).length > 0, SELECTION],
+  mergeSchema: [(value) => typeof value === "boolean", "true or false"],
+  signal: SIGNAL_RULE,
+} satisfies OptionRules;
+
 export const DELTA_LOG_OPTIONS = {
+  partitions: [isSelection, SELECTION],
   version: [(value) => Number.isSafeInteger(value) && (value as number) >= 0, "an integer of at least 0"],
   timestamp: [(value) => ticksOfTime(value, 1n) !== undefined, "a Date or text in ISO 8601"],
   allowedRoots: [(value) => Array.isArray(value) && value.every(isLocation), "an array of paths or URLs"],
@@ -129,6 +161,40 @@ export interface SaveRecordsOptions<Codec = "gzip"> extends SaveOptions {
 /** The options of `saveAsParquetFile`. */
 export type SaveParquetOptions = SaveRecordsOptions<"snappy" | "gzip" | "none">;
 
+/** The options of `saveAsDeltaTable`. */
+export interface SaveDeltaOptions extends SaveOptions {
+  /** Validates the rows, and gives new columns their types. Without it, the first rows determine those. */
+  readonly schema?: RowSchema | undefined;
+  /** The partition columns of a new table. An existing table keeps its own, and any others are an error. */
+  readonly partitionBy?: readonly string[] | undefined;
+  /** With the mode "overwrite", replaces only these partitions, even if they get no rows. All rows must belong to them. */
+  readonly replaceWhere?: PartitionSelection | undefined;
+  /** Whether fields that the table lacks become new nullable columns, or fields of its structs. The default is false. */
+  readonly mergeSchema?: boolean | undefined;
+}
+
+/** The result of a change to a Delta table. */
+export interface DeltaCommit {
+  /** The version that the change created or, if there was nothing to change, the version that it found. */
+  readonly version: number;
+}
+
+/** One commit in the log of a Delta table. */
+export interface DeltaHistoryEntry {
+  /** The version that the commit created. */
+  readonly version: number;
+  /** The time of the commit, as the reading option `timestamp` understands it. */
+  readonly timestamp: Date;
+  /** Such as "WRITE", "STREAMING UPDATE", "MERGE", "DELETE" or "OPTIMIZE". Null if the writer did not record it. */
+  readonly operation: string | null;
+  /** What the writer recorded of its arguments, such as `mode`. */
+  readonly operationParameters: Readonly<Record<string, unknown>>;
+  /** The counts that the writer recorded. Volley's are `numAddedFiles`, `numRemovedFiles` and `numOutputRows`, as text. */
+  readonly operationMetrics: Readonly<Record<string, unknown>>;
+  /** The program that wrote the commit. Null if it did not record that. */
+  readonly engineInfo: string | null;
+}
+
 /** The options of `saveAsCsvFile`. */
 export interface SaveCsvOptions extends SaveRecordsOptions {
   /** Whether each file begins with the column names. The default is true. */
@@ -159,7 +225,7 @@ export const FORMAT_OPTIONS: Readonly<Record<"read" | "save", Readonly<Record<Fi
 };
 
 /** @internal The exports of `volley/formats`. */
-export interface Formats {
+export interface Formats extends DeltaWrites {
   readRecords(
     context: ContextOfRdds,
     format: FileFormat,

@@ -20,6 +20,22 @@ export interface ListFilesOptions {
   readonly isUnchecked?: boolean | undefined;
 }
 
+/** @internal An object of a deep listing. */
+export interface StoredObject {
+  /** Relative to the listed directory, with `/` between its segments. */
+  readonly name: string;
+  readonly size: number;
+  readonly modifiedMs: number;
+  /** True for a symbolic link, or anything else that is not a regular file. */
+  readonly isLink: boolean;
+}
+
+/** @internal A file in the directory of a table that has a log. */
+export interface TableFile extends StoredObject {
+  /** If the file belongs to a save of Volley's that is running or was killed, the last time at which that save wrote. */
+  readonly saveActiveMs: number | undefined;
+}
+
 /** Lists and reads input files, and stores small objects. */
 export interface FileSystem {
   /**
@@ -60,6 +76,10 @@ export interface FileSystem {
    * a later application does.
    */
   temporaryDirectory(): StorageDirectory;
+  /** @internal Lists all files at any depth, including hidden ones, without following symbolic links. */
+  listTableFiles(directory: StorageDirectory): Promise<TableFile[]>;
+  /** @internal Removes files that `listTableFiles` has returned. */
+  removeTableFiles(directory: StorageDirectory, names: readonly string[]): Promise<void>;
 }
 
 /**

@@ -207,7 +207,17 @@ export interface RddServices {
   assertRunning(): void;
 }
 
+/** @internal The log of a table, which decides whether a save may begin and makes its files visible. */
+export interface TableLog {
+  /** Runs before any task, and before anything is written. */
+  begin(): Promise<void>;
+  /** Runs when the files are durable under their final names, which are relative to the table. */
+  commit(files: readonly { readonly name: string; readonly bytes: number }[]): Promise<void>;
+}
+
 export interface SaveRequest {
+  /** @internal Takes the place of `mode` and of the commit protocol of plain directories. */
+  readonly log?: TableLog | undefined;
   /** A function receives the directory that tasks write to. */
   readonly node: RddNode | ((directory: string) => RddNode);
   readonly path: string;

@@ -1,11 +1,15 @@
-/** Actions that write CSV, JSON, Parquet and Arrow files. See docs/guide/formats.md. */
+/** Actions that write CSV, JSON, Parquet and Arrow files, and Delta tables. See docs/guide/formats.md. */
 
+import { CallSite } from "../lib/call-site.js";
 import { checkOptions } from "../lib/check-options.js";
 import { requireActionOptions, throwInvalid } from "./arguments.js";
 import {
+  DELTA_SAVE_OPTIONS,
+  type DeltaCommit,
   type FileFormat,
   FORMAT_OPTIONS,
   type SaveCsvOptions,
+  type SaveDeltaOptions,
   type SaveParquetOptions,
   type SaveRecordsOptions,
 } from "./file-formats.js";
@@ -71,5 +75,26 @@ export abstract class SavingRecords extends RddBase {
    */
   async saveAsArrowFile(path: string | URL, options: SaveRecordsOptions = {}): Promise<void> {
     await save(this, "saveAsArrowFile", "arrow", path, options);
+  }
+
+  /**
+   * Writes objects to a Delta Lake table, on disk or in S3, in one commit. A new table gets the column types of
+   * `saveAsParquetFile`. An existing one keeps its columns in every mode, and a column that a row lacks is null. After an
+   * error, the table is unchanged. See docs/guide/delta-lake.md.
+   *
+   * @example await vc.parallelize([{ day: "2026-01-05", sum: 9 }]).saveAsDeltaTable("out/totals", { mode: "append" })
+   * @throws OUTPUT_EXISTS if the table exists and `mode` is "errorIfExists", or if `path` has files but no log
+   * @throws INVALID_DATA if a row does not fit the columns exactly, or is outside `replaceWhere`
+   * @throws TABLE_CONFLICT if another writer has changed what this save read or replaces
+   * @throws FILE_UNSUPPORTED if the table uses a writer feature that Volley does not have
+   * @see Spark's `write.format("delta")`, and Delta Lake's PROTOCOL.md
+   */
+  async saveAsDeltaTable(path: string | URL, options: SaveDeltaOptions = {}): Promise<DeltaCommit> {
+    const method = "saveAsDeltaTable";
+    const target: unknown = path instanceof URL ? path.href : path;
+    if (typeof target !== "string" || target === "") throwInvalid(`${method} takes the path of a table`);
+    checkOptions(options, method, { schema: undefined, ...DELTA_SAVE_OPTIONS });
+    const call = { context: this.services.context, path: target, site: new CallSite(method), signal: options.signal };
+    return this.services.formats().saveDelta(call, this, options);
   }
 }

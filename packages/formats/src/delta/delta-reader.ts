@@ -41,8 +41,14 @@ export function* readDeltaPartition(
   usedFields?: readonly string[],
 ): Generator<unknown> {
   const context = { ...settings, usedFields, reference: undefined, badRecords: new BadRecords(settings.badRecords) };
+  const onlyCounts = usedFields?.length === 0 && settings.type === undefined && settings.columns === undefined;
   for (const range of ranges) {
     const file: DeltaFile = range.file;
+    // Only the footer tells which rows belong to a part of a file.
+    if (onlyCounts && file.rowCount !== undefined && range.length === file.size) {
+      for (let row = 0; row < file.rowCount; row++) yield {};
+      continue;
+    }
     const partitionValues = new Map(file.partitionValues);
     const columnOf = (field: DeltaField, stored: readonly Column<undefined>[]) => {
       const found = partitionValues.has(field.name) ? undefined : stored.find(({ name }) => name === field.name);

@@ -1,6 +1,14 @@
 /** Reads the actions of commits and checkpoints in tasks. See "Actions" in Delta's PROTOCOL.md. */
 
-import type { DeltaField, DeltaType, InputFile } from "volley/extend";
+import {
+  type DeltaField,
+  type DeltaType,
+  entriesOf,
+  type Field,
+  type InputFile,
+  isRecord,
+  type ValueType,
+} from "volley/extend";
 import { jsonReader } from "../json/json-reader.js";
 import { readParquet } from "../parquet/parquet-reader.js";
 import { BadRecords } from "../read/bad-records.js";
@@ -8,32 +16,49 @@ import { damagedFile } from "../read/random-access.js";
 import { mapMetadata } from "./column-mapping.js";
 import type { Protocol } from "./protocol.js";
 
-/** JSON has objects where a checkpoint has maps. */
-export type StringMap = Readonly<Record<string, string | null>> | ReadonlyMap<string, string | null>;
+export type StringMap = Readonly<Record<string, string | null>>;
 
 export interface VectorDescriptor {
   readonly storageType: string;
   readonly pathOrInlineDv: string;
-  readonly offset?: number | null;
+  readonly offset?: number;
   readonly sizeInBytes: number;
-  readonly cardinality: number | bigint;
+  readonly cardinality: number;
 }
 
 export interface FileAction {
   /** A URI, which is usually relative to the table. */
   readonly path: string;
-  readonly partitionValues?: StringMap | null | undefined;
-  readonly deletionVector?: VectorDescriptor | null | undefined;
+  readonly partitionValues?: StringMap | undefined;
+  readonly deletionVector?: VectorDescriptor | undefined;
   /** In bytes. */
-  readonly size?: number | bigint | null | undefined;
+  readonly size?: number | undefined;
   /** JSON text. See "Per-file Statistics". */
-  readonly stats?: string | null | undefined;
+  readonly stats?: string | undefined;
+  /** Not part of the log: the count in `stats`, which includes deleted rows. */
+  readonly numRecords?: number | undefined;
+  readonly tags?: StringMap | undefined;
+  /** False if the commit only moves rows between files. */
+  readonly dataChange?: boolean;
+  readonly modificationTime?: number;
+  readonly deletionTimestamp?: number;
+  readonly extendedFileMetadata?: boolean;
 }
 
 export interface Metadata {
+  readonly id?: string;
+  readonly format?: { readonly provider: string; readonly options?: StringMap };
   readonly schemaString: string;
   readonly partitionColumns: readonly string[];
-  readonly configuration?: StringMap | null;
+  readonly configuration?: StringMap;
+  readonly createdTime?: number;
+}
+
+/** The last batch that an application has written. See "Transaction Identifiers". */
+export interface Txn {
+  readonly appId: string;
+  readonly version: number | bigint;
+  readonly lastUpdated?: number;
 }
 
 /** Exactly one property is set. */
@@ -42,53 +67,135 @@ export interface Action {
   readonly remove?: FileAction;
   readonly metaData?: Metadata;
   readonly protocol?: Protocol;
+  readonly txn?: Txn;
+  readonly domainMetadata?: { readonly domain: string; readonly removed?: boolean };
   /** A file with `add` actions of a checkpoint. The path is a URI, which is usually relative to `_sidecars`. */
   readonly sidecar?: { readonly path: string };
+  /** Its fields are up to the writer. Only `actionsOfLine` returns it. */
+  readonly commitInfo?: Readonly<Record<string, unknown>>;
 }
 
-/** The parts of a checkpoint that are read. Its `remove` actions only tell VACUUM what to delete. */
-function checkpointColumns(withStatistics: boolean): DeltaField[] {
-  return Object.entries({
-    add: ["path", "partitionValues", "deletionVector", "size", ...(withStatistics ? ["stats"] : [])],
-    metaData: ["schemaString", "partitionColumns", "configuration"],
-    protocol: ["minReaderVersion", "readerFeatures", "minWriterVersion", "writerFeatures"],
-    sidecar: ["path"],
-  }).map(([action, names]) =>
-    field(action, { kind: "struct", fields: names.map((name) => field(name, { kind: "primitive", name: "any" })) }),
-  );
+const [TEXT, INT, LONG, FLAG] = [
+  { kind: "string" },
+  { kind: "int32" },
+  { kind: "bigint" },
+  { kind: "boolean" },
+] as const;
+const TEXTS: ValueType = { kind: "list", item: TEXT };
+const TEXT_MAP: ValueType = { kind: "map", key: TEXT, value: TEXT };
+const FILE_FIELDS = {
+  path: TEXT,
+  partitionValues: TEXT_MAP,
+  size: LONG,
+  dataChange: FLAG,
+  tags: TEXT_MAP,
+  deletionVector: struct({ storageType: TEXT, pathOrInlineDv: TEXT, offset: INT, sizeInBytes: INT, cardinality: LONG }),
+  baseRowId: LONG,
+  defaultRowCommitVersion: LONG,
+};
+
+/** The actions that make up the state of a table, with all of their fields. See "Checkpoint Schema". */
+export const STATE_COLUMNS = struct({
+  txn: struct({ appId: TEXT, version: LONG, lastUpdated: LONG }),
+  add: struct({ ...FILE_FIELDS, modificationTime: LONG, stats: TEXT, clusteringProvider: TEXT }),
+  remove: struct({ ...FILE_FIELDS, deletionTimestamp: LONG, extendedFileMetadata: FLAG }),
+  metaData: struct({
+    id: TEXT,
+    name: TEXT,
+    description: TEXT,
+    format: struct({ provider: TEXT, options: TEXT_MAP }),
+    schemaString: TEXT,
+    partitionColumns: TEXTS,
+    configuration: TEXT_MAP,
+    createdTime: LONG,
+  }),
+  protocol: struct({ minReaderVersion: INT, minWriterVersion: INT, readerFeatures: TEXTS, writerFeatures: TEXTS }),
+  domainMetadata: struct({ domain: TEXT, configuration: TEXT, removed: FLAG }),
+}).fields;
+
+const COLUMNS: readonly Field[] = [...STATE_COLUMNS, { name: "sidecar", type: struct({ path: TEXT }) }];
+
+function struct(types: Readonly<Record<string, ValueType>>) {
+  return { kind: "struct", fields: Object.entries(types).map(([name, type]) => ({ name, type })) } as const;
 }
 
-function field(name: string, type: DeltaType): DeltaField {
-  return { name, physicalName: name, type };
+/**
+ * How much of a log is read: nothing about files; the files without their statistics, which make up most of a log; the
+ * files with them; or also the `remove` actions of checkpoints, which matter only to vacuum and to the next checkpoint.
+ */
+export type LogDetail = "metadata" | "files" | "statistics" | "tombstones";
+
+/** Yields the actions in order. */
+export function* readActions(detail: LogDetail, files: readonly InputFile[]): Generator<Action> {
+  const without = (...names: string[]) => COLUMNS.filter(({ name }) => !names.includes(name));
+  const inCommits = detail === "metadata" ? without("add", "remove") : COLUMNS;
+  const inCheckpoints = detail === "files" || detail === "statistics" ? without("remove") : inCommits;
+  for (const file of files) {
+    for (const line of readLines(file, inCheckpoints)) {
+      for (const action of stateActions(line, inCommits)) {
+        const { add } = action;
+        if (add?.stats === undefined || detail === "tombstones") yield action;
+        else
+          yield { add: { ...add, numRecords: countIn(add.stats), stats: detail === "files" ? undefined : add.stats } };
+      }
+    }
+  }
 }
 
-/** Yields the actions that matter to a reader, in order. Statistics make up most of a log. */
-export function* readActions(withStatistics: boolean, files: readonly InputFile[]): Generator<Action> {
+/** Yields the lines of a commit, or the rows of a checkpoint with the given actions. */
+export function readLines(file: InputFile, columns: readonly Field[]): Iterable<unknown> {
   const badRecords = new BadRecords({
     add({ path, reason }) {
       throw damagedFile(path, reason);
     },
   });
   const context = { type: undefined, schema: undefined, columns: undefined, reference: undefined, badRecords };
-  for (const file of files) {
-    // A commit has at least one action. Skipping an empty file would return the rows of another version.
-    if (file.size === 0) throw damagedFile(file.path, "it is empty");
-    const range = { file, start: 0, length: file.size };
-    const rows = file.path.endsWith(".json")
-      ? jsonReader.read(range, context, { encoding: undefined })
-      : readParquet(range, context, {
-          mapMetadata: (stored) => mapMetadata(stored, checkpointColumns(withStatistics)),
-        });
-    for (const { add, remove, metaData, protocol, sidecar } of rows as Iterable<Action>) {
-      if (add) yield { add: { ...identityOf(add), size: add.size, stats: withStatistics ? add.stats : undefined } };
-      if (remove) yield { remove: identityOf(remove) };
-      if (metaData) yield { metaData };
-      if (protocol) yield { protocol };
-      if (sidecar) yield { sidecar: { path: sidecar.path } };
-    }
-  }
+  // A commit has at least one action. Skipping an empty file would return the rows of another version.
+  if (file.size === 0) throw damagedFile(file.path, "it is empty");
+  const range = { file, start: 0, length: file.size };
+  if (file.path.endsWith(".json")) return jsonReader.read(range, context, { encoding: undefined });
+  return readParquet(range, context, { mapMetadata: (stored) => mapMetadata(stored, columns.map(storedField)) });
 }
 
-function identityOf({ path, partitionValues, deletionVector }: FileAction): FileAction {
-  return { path, partitionValues, deletionVector };
+/** Returns the actions of one parsed line of a commit. */
+export function actionsOfLine(line: unknown): Action[] {
+  return isRecord(line) && isRecord(line["commitInfo"])
+    ? [{ commitInfo: line["commitInfo"] }]
+    : stateActions(line, COLUMNS);
+}
+
+function stateActions(line: unknown, columns: readonly Field[]): Action[] {
+  if (!isRecord(line)) return [];
+  return columns.flatMap(({ name, type }) => (line[name] ? [{ [name]: asJson(line[name], type) }] : []));
+}
+
+function storedField({ name, type }: Field): DeltaField {
+  const stored: DeltaType =
+    type.kind === "struct"
+      ? { kind: "struct", fields: type.fields.map(storedField) }
+      : { kind: "primitive", name: "any" };
+  return { name, physicalName: name, type: stored };
+}
+
+/** Returns the value as a commit would have it: with objects for maps, numbers for integers, and without null fields. */
+function asJson(value: unknown, type: ValueType): unknown {
+  if (typeof value === "bigint") return Number.isSafeInteger(Number(value)) ? Number(value) : value;
+  if (type.kind === "map") return Object.fromEntries(entriesOf(value) ?? []);
+  if (type.kind !== "struct" || !isRecord(value)) return value;
+  const fields: Record<string, unknown> = {};
+  for (const { name, type: fieldType } of type.fields)
+    if (value[name] !== null && value[name] !== undefined) fields[name] = asJson(value[name], fieldType);
+  return fields;
+}
+
+function countIn(statistics: string): number | undefined {
+  const digits = /^\{"numRecords":(\d{1,15})[,}]/.exec(statistics)?.[1];
+  if (digits !== undefined) return Number(digits);
+  try {
+    const { numRecords } = JSON.parse(statistics) as { numRecords: number };
+    return Number.isSafeInteger(numRecords) && numRecords >= 0 ? numRecords : undefined;
+  } catch {
+    // Statistics are optional, so the rows of this file are counted by reading it.
+    return undefined;
+  }
 }

@@ -9,11 +9,23 @@ import {
   type ValueType,
 } from "volley/extend";
 
-type TypeJson =
+export interface FieldJson {
+  name: string;
+  type: TypeJson;
+  nullable?: boolean;
+  metadata?: Record<string, unknown>;
+}
+
+export interface StructJson {
+  type: "struct";
+  fields: FieldJson[];
+}
+
+export type TypeJson =
   | string
-  | { type: "struct"; fields: { name: string; type: TypeJson; metadata?: Record<string, unknown> }[] }
-  | { type: "array"; elementType: TypeJson }
-  | { type: "map"; keyType: TypeJson; valueType: TypeJson }
+  | StructJson
+  | { type: "array"; elementType: TypeJson; containsNull?: boolean }
+  | { type: "map"; keyType: TypeJson; valueType: TypeJson; valueContainsNull?: boolean }
   | { type: "udt"; sqlType: TypeJson };
 
 interface TypeChange {
@@ -74,19 +86,24 @@ function parseType(json: TypeJson, mode: string): DeltaType {
   if (typeof json === "string") {
     const [, precision, scale] = /^decimal\((\d+), *(\d+)\)$/.exec(json) ?? [];
     if (precision !== undefined) return { kind: "decimal", precision: Number(precision), scale: Number(scale) };
-    if (Object.hasOwn(PRIMITIVE_TYPES, json)) return { kind: "primitive", name: json };
+    if (isPrimitive(json)) return { kind: "primitive", name: json };
     throw new Error(`unsupported column type ${json}`);
   }
   switch (json.type) {
     case "array":
-      return { kind: "array", element: parseType(json.elementType, mode) };
+      return { kind: "array", element: parseType(json.elementType, mode), ...constraint(json.containsNull) };
     case "map":
-      return { kind: "map", key: parseType(json.keyType, mode), value: parseType(json.valueType, mode) };
+      return {
+        kind: "map",
+        key: parseType(json.keyType, mode),
+        value: parseType(json.valueType, mode),
+        ...constraint(json.valueContainsNull),
+      };
     // Spark's user-defined types, such as ML vectors, are stored as their underlying type, whose fields are not mapped.
     case "udt":
       return parseType(json.sqlType, "none");
     case "struct": {
-      const fields = json.fields.map(({ name, type, metadata }) => {
+      const fields = json.fields.map(({ name, type, nullable, metadata }) => {
         const physicalName = mode === "none" ? name : metadata?.["delta.columnMapping.physicalName"];
         const id = mode === "id" ? metadata?.["delta.columnMapping.id"] : undefined;
         if (typeof physicalName !== "string" || (mode === "id" && typeof id !== "number"))
@@ -96,7 +113,15 @@ function parseType(json: TypeJson, mode: string): DeltaType {
             throw new Error(`unsupported change of the column "${name}" from ${fromType} to ${toType}`);
         const unused =
           mode === "none" ? (metadata?.["delta.columnMapping.physicalName"] as string | undefined) : undefined;
-        const field = { name, physicalName, id: id as number | undefined, type: parseType(type, mode) };
+        const fieldId = mode === "none" ? undefined : (metadata?.["delta.columnMapping.id"] as number | undefined);
+        const field = {
+          name,
+          physicalName,
+          id: id as number | undefined,
+          fieldId,
+          type: parseType(type, mode),
+          ...constraint(nullable),
+        };
         return unused === undefined ? field : { ...field, unusedPhysicalName: unused };
       });
       return { kind: "struct", fields };
@@ -104,6 +129,25 @@ function parseType(json: TypeJson, mode: string): DeltaType {
     default:
       throw new Error(`unsupported column type ${JSON.stringify(json)}`);
   }
+}
+
+function constraint(isNullable: boolean | undefined): { forbidsNull?: true } {
+  return isNullable === false ? { forbidsNull: true } : {};
+}
+
+export function isPrimitive(name: string): boolean {
+  return Object.hasOwn(PRIMITIVE_TYPES, name);
+}
+
+/** Returns the name of a scalar type as a schema has it, or the kind of a nested type. */
+export function typeName(type: DeltaType): string {
+  if (type.kind === "decimal") return `decimal(${type.precision},${type.scale})`;
+  return type.kind === "primitive" ? type.name : type.kind;
+}
+
+/** The names of columns and fields are not case-sensitive. */
+export function isSameName(a: string, b: string): boolean {
+  return a.toLowerCase() === b.toLowerCase();
 }
 
 function isWidening(fromType: string, toType: string): boolean {

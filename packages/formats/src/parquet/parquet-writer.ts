@@ -36,12 +36,12 @@ export interface ParquetFileWriter extends PartWriter<unknown[]> {
   finish(): FileMetaData;
 }
 
-export async function parquetWriter({
-  columns,
-  partitionBy,
-  codec = "snappy",
-}: Pick<WriteSettings, "columns" | "partitionBy" | "codec">): Promise<ParquetWriter> {
-  const schema = schemaElements(columns);
+/** `inFile` are the same columns with the names and ids that the file has, if a table format renames them. */
+export async function parquetWriter(
+  { columns, partitionBy, codec = "snappy" }: Pick<WriteSettings, "columns" | "partitionBy" | "codec">,
+  inFile = columns,
+): Promise<ParquetWriter> {
+  const schema = schemaElements(inFile);
   const paths = leafPaths(parquetSchema({ schema }));
   const encodeRowGroup = await rowGroupEncoder(columns, codec);
   return {

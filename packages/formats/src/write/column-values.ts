@@ -121,7 +121,8 @@ function problemOf(type: ValueType, value: unknown): string {
   return PROBLEMS[type.kind] ?? `expected ${describeKind(type.kind)}, the type of its column`;
 }
 
-function presentValueEncoder(type: ValueType, path: string): Encoder {
+/** The returned function returns undefined for a value that does not fit. The value must not be null. */
+export function presentValueEncoder(type: ValueType, path: string): Encoder {
   switch (type.kind) {
     case "struct": {
       const encodeFields = fieldsEncoder(type.fields, [], path);

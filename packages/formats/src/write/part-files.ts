@@ -19,7 +19,7 @@ export class PartFile<E> {
   #rows: E[] = [];
   #bytes = 0;
 
-  constructor(format: FormatWriter<E>, output: TaskOutput, directory?: string) {
+  constructor(format: FormatWriter<E>, output: Pick<TaskOutput, "create">, directory?: string) {
     const file = output.create({ directory, extension: format.extension, codec: format.codec });
     this.#writer = format.open(file);
     this.#close = () => file.close();
@@ -43,6 +43,25 @@ export class PartFile<E> {
     this.#rows = [];
     this.#bytes = 0;
   }
+}
+
+/** Returns a file that is kept in memory. `bytes` is the size of the batches that have been encoded so far. */
+export function encodeInMemory<E>(format: FormatWriter<E>) {
+  const chunks: Uint8Array[] = [];
+  let size = 0;
+  const write = (bytes: Uint8Array) => {
+    chunks.push(new Uint8Array(bytes));
+    size += bytes.length;
+  };
+  const file = new PartFile(format, { create: () => ({ name: "", write, close() {} }) });
+  return {
+    add: (row: E) => file.add(row),
+    bytes: () => size,
+    finish(): Uint8Array {
+      file.finish();
+      return new Uint8Array(Buffer.concat(chunks));
+    },
+  };
 }
 
 interface WaitingRows<E> {

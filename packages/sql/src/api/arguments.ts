@@ -10,6 +10,12 @@ export function invalidArgument(method: string, expected: string, actual: unknow
   return new VolleyError("INVALID_ARGUMENT", `${method} takes ${expected}, not ${showValue(actual)}`);
 }
 
+export function tablePath(path: string | URL, method: string): string {
+  const location: unknown = path instanceof URL ? path.href : path;
+  if (typeof location !== "string" || location === "") throw invalidArgument(method, "the path of one table", path);
+  return location;
+}
+
 export function requireNames(names: readonly unknown[], method: string, minimum = 0): asserts names is string[] {
   if (names.length < minimum) throw new VolleyError("INVALID_ARGUMENT", `${method} takes at least one column`);
   for (const name of names) {

@@ -17,7 +17,7 @@ import { MERGED_PARQUET, PARQUET } from "../sources/parquet-format.js";
 import { recordTable } from "../sources/record-table.js";
 import type { Action, Table } from "../sources/table.js";
 import { csvFormat, JSON_LINES } from "../sources/text-formats.js";
-import { givenSchema, invalidArgument, namesInSchema } from "./arguments.js";
+import { givenSchema, invalidArgument, namesInSchema, tablePath } from "./arguments.js";
 import { DataFrame } from "./data-frame.js";
 import type { Row, RowOf, Schema } from "./row-types.js";
 import type { SessionState } from "./session-state.js";
@@ -189,8 +189,7 @@ export class DataFrameReader {
   delta<T = Row>(path: string | URL, options: DeltaLogOptions = {}): DataFrame<T> {
     const method = "read.delta";
     checkDeltaLogOptions(options, method);
-    const location: unknown = path instanceof URL ? path.href : path;
-    if (typeof location !== "string" || location === "") throw invalidArgument(method, "the path of one table", path);
+    const location = tablePath(path, method);
     const log = { ...options };
     return new DataFrame(this.#session, {
       site: new CallSite(method),

@@ -6,10 +6,15 @@ import { Analyzer } from "../analysis/analyzer.js";
 import { BoundQuery } from "../execution/bound-query.js";
 import type { QueryNode } from "../execution/query-builder.js";
 import type { FunctionDefinition } from "../execution/user-function.js";
-import type { SessionSettings } from "../sources/table.js";
+import type { Action, SessionSettings } from "../sources/table.js";
 
 /** Without a limit, the description of nested queries could grow exponentially. */
 const SUBQUERY_LENGTH_MAX = 200;
+
+interface Call extends ActionOptions {
+  readonly site: CallSite;
+  readonly isDryRun?: boolean;
+}
 
 export class SessionState {
   readonly context: VolleyContext;
@@ -25,31 +30,33 @@ export class SessionState {
   }
 
   /** Binds a query and passes it to `use`. Errors name the user's call of the action, which is `site`. */
-  async run<R>(
-    node: QueryNode,
-    { site, signal, isDryRun = false }: { site: CallSite; isDryRun?: boolean } & ActionOptions,
-    use: (query: BoundQuery) => Promise<R>,
-  ): Promise<R> {
+  run<R>(node: QueryNode, call: Call, use: (query: BoundQuery) => Promise<R>): Promise<R> {
+    return this.perform(describeQuery(node), call, async (action) => {
+      const query = await BoundQuery.of(node, action);
+      throwIfCancelled(call);
+      return use(query);
+    });
+  }
+
+  /** Runs an action, which may have several queries. The web UI shows it as `text`. */
+  async perform<R>(text: string, call: Call, use: (action: Action) => Promise<R>): Promise<R> {
+    const { site, signal, isDryRun = false } = call;
     const { context, settings } = this;
-    const throwIfCancelled = () => {
-      if (signal?.aborted)
-        throw new VolleyError("CANCELLED", `${site.operator} was cancelled`, { cause: signal.reason });
-    };
     try {
       requireActionOptions({ signal }, site.operator);
-      throwIfCancelled();
+      throwIfCancelled(call);
       const body = () =>
-        Analyzer.using(settings.timeZone, async (analyzer) => {
-          const query = await BoundQuery.of(node, { context, settings, analyzer, site, signal, isDryRun });
-          throwIfCancelled();
-          return await use(query);
-        });
-      const computation = { library: "sql", name: site.operator, site, text: describeQuery(node) };
+        Analyzer.using(settings.timeZone, (analyzer) => use({ context, settings, analyzer, site, signal, isDryRun }));
+      const computation = { library: "sql", name: site.operator, site, text };
       return await (isDryRun ? body() : runComputation(context, computation, body));
     } catch (error) {
       throw withCallSite(error, site);
     }
   }
+}
+
+function throwIfCancelled({ site, signal }: Call): void {
+  if (signal?.aborted) throw new VolleyError("CANCELLED", `${site.operator} was cancelled`, { cause: signal.reason });
 }
 
 /** Returns the SQL text or the source of a DataFrame, and one line for each method that has transformed it. */

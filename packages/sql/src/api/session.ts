@@ -82,6 +82,11 @@ export class SqlSession {
     };
   }
 
+  /** @internal */
+  static stateOf(session: SqlSession): SessionState {
+    return session.#state;
+  }
+
   /**
    * Creates a session. It needs no cleanup beyond stopping the context.
    *
@@ -117,23 +122,8 @@ export class SqlSession {
    */
   sql<T = Row>(text: string, parameters?: Readonly<Record<string, unknown>>): DataFrame<T>;
   sql(source: string | TemplateStringsArray, ...values: unknown[]): DataFrame<unknown> {
-    const state = this.#state;
-    const { text, parameters, subqueries } =
-      typeof source === "string" ? fromText(source, values[0]) : this.#fromTemplate(source, values);
-    // Names mean what they mean now, so that a view can be replaced by a query of itself. Later names are found too.
-    const [views, functions] = [new Map(state.views), new Map(state.functions)];
-    return new DataFrame(state, {
-      site: new CallSite("sql"),
-      origin: describeText(text, subqueries),
-      inputs: (builder) => viewsIn(text, new Map([...state.views, ...views, ...subqueries]), builder),
-      build(builder) {
-        const names = {
-          views: new Map([...state.views, ...views, ...subqueries]),
-          functions: new Map([...state.functions, ...functions]),
-        };
-        return resolveText({ text, parameters, ...names }, builder);
-      },
-    });
+    const query = typeof source === "string" ? fromText(source, values[0]) : this.#fromTemplate(source, values);
+    return new DataFrame(this.#state, textNode(this.#state, query, new CallSite("sql")));
   }
 
   /** Returns a view. An action fails with `SQL_ANALYSIS` if there is none of that name. */
@@ -239,7 +229,26 @@ function namesInRows(rows: readonly object[]): string[] {
   return [...new Set(rows.slice(0, 100).filter(isRecord).flatMap(Object.keys))];
 }
 
-function fromText(text: string, parameters: unknown = {}): QueryText {
+/** @internal */
+export function textNode(state: SessionState, { text, parameters, subqueries }: QueryText, site: CallSite): QueryNode {
+  // Names mean what they mean now, so that a view can be replaced by a query of itself. Later names are found too.
+  const [views, functions] = [new Map(state.views), new Map(state.functions)];
+  return {
+    site,
+    origin: describeText(text, subqueries),
+    inputs: (builder) => viewsIn(text, new Map([...state.views, ...views, ...subqueries]), builder),
+    build(builder) {
+      const names = {
+        views: new Map([...state.views, ...views, ...subqueries]),
+        functions: new Map([...state.functions, ...functions]),
+      };
+      return resolveText({ text, parameters, ...names }, builder);
+    },
+  };
+}
+
+/** @internal */
+export function fromText(text: string, parameters: unknown = {}): QueryText {
   if (!isRecord(parameters)) throw invalidArgument("sql", "an object of named parameters", parameters);
   for (const value of Object.values(parameters)) requireParameter(value);
   requireUnquotedParameters(text, Object.keys(parameters));

@@ -1,8 +1,9 @@
-import type { SaveOptions } from "volley";
-import { CallSite, checkOptions } from "volley/extend";
+import type { DeltaCommit, SaveDeltaOptions, SaveOptions } from "volley";
+import { CallSite, checkOptions, DELTA_SAVE_OPTIONS, deltaWrites } from "volley/extend";
+import { saveToDelta } from "../execution/delta-save.js";
 import type { QueryNode } from "../execution/query-builder.js";
 import type { FileFormat } from "../task/outputs.js";
-import { requireNames } from "./arguments.js";
+import { requireNames, tablePath } from "./arguments.js";
 import type { ColumnName } from "./row-types.js";
 import type { SessionState } from "./session-state.js";
 
@@ -12,8 +13,11 @@ export interface WriteOptions<T> extends SaveOptions {
   readonly partitionBy?: ColumnName<T> | readonly ColumnName<T>[] | undefined;
 }
 
+/** The options of `DataFrame.write.delta`. They mean the same as in `saveAsDeltaTable`. */
+export interface WriteDeltaOptions<T> extends WriteOptions<T>, Pick<SaveDeltaOptions, "replaceWhere" | "mergeSchema"> {}
+
 /**
- * Saves a DataFrame as a directory of `part-*` files, followed by `_SUCCESS`. A save that fails leaves nothing. The files
+ * Saves a DataFrame as a Delta table, or as a directory of `part-*` files, followed by `_SUCCESS`. A save that fails leaves nothing. The files
  * are numbered in the order of the rows. Each method fails with `OUTPUT_EXISTS` if the directory exists, unless `mode`
  * says otherwise.
  *
@@ -42,6 +46,27 @@ export class DataFrameWriter<T> {
   /** Writes one JSON object per line. */
   json(directory: string | URL, options: WriteOptions<T> = {}): Promise<void> {
     return this.#write("json", directory, options);
+  }
+
+  /**
+   * Writes to a Delta Lake table in one commit, with the modes and the errors of `saveAsDeltaTable`. Columns are matched by
+   * name, and converted to the table's types if no value changes. In a new table, TIMESTAMPTZ becomes `timestamp`, and
+   * TIMESTAMP becomes `timestamp_ntz`.
+   *
+   * @see docs/guide/delta-lake.md
+   */
+  async delta(table: string | URL, options: WriteDeltaOptions<T> = {}): Promise<DeltaCommit> {
+    const name = "write.delta";
+    checkOptions(options, name, DELTA_SAVE_OPTIONS);
+    const partitionBy = [options.partitionBy ?? []].flat() as unknown[];
+    requireNames(partitionBy, name);
+    const { context } = this.#session;
+    const call = { context, path: tablePath(table, name), site: new CallSite(name), signal: options.signal };
+    const transaction = deltaWrites(context).deltaTransaction(call, {
+      name: "WRITE",
+      options: { ...options, partitionBy },
+    });
+    return this.#session.run(this.#node, call, (query) => saveToDelta(query, transaction));
   }
 
   async #write(format: FileFormat, directory: string | URL, options: WriteOptions<T>): Promise<void> {

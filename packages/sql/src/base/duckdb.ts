@@ -17,6 +17,9 @@ export const BASE_SETTINGS = {
   enable_external_file_cache: "false",
 } as const;
 
+/** Begins the text of a call of `error()` by which a generated query rejects a row with INVALID_DATA. */
+export const INVALID_DATA_MARK = "[INVALID_DATA] ";
+
 let loaded: typeof DuckDB | undefined;
 
 /** @throws SQL_KERNEL_MISSING */
@@ -76,6 +79,7 @@ export function planningError(error: unknown): VolleyError {
 export function executionError(error: unknown): VolleyError {
   if (VolleyError.is(error)) return error;
   const { kind, text } = parseError(error);
+  if (text.startsWith(INVALID_DATA_MARK)) return new VolleyError("INVALID_DATA", text.slice(INVALID_DATA_MARK.length));
   if (kind === "Out of Memory") {
     const advice = "Raise executorMemoryMiB or shufflePartitions, or lower maxPartitionBytes";
     return new VolleyError("OUT_OF_MEMORY", `DuckDB ran out of memory: ${text.split("\n")[0]}. ${advice}`);

@@ -4,6 +4,7 @@ import { type RDD, type SaveMode, VolleyError } from "volley";
 import {
   declareListings,
   findExistingTable,
+  type InputListing,
   mapBatchesAsync,
   postEvent,
   saveFiles,
@@ -78,13 +79,13 @@ export class BoundQuery {
     const output = { kind: "rows", columns: this.columns, bigints } as const;
     const convert = (value: string, { type }: Field) =>
       keepByteOrderMarks(`CAST(${value} AS ${transferType(type).sql})`, type);
-    return this.#run(output, convert, keepsRdd ? NEEDS_PARTITIONS : undefined, use);
+    return this.run(output, convert, keepsRdd ? NEEDS_PARTITIONS : undefined, use);
   }
 
   /** Returns the rows as compressed Parquet pieces. */
   pieces(): Promise<{ rdd: RDD<Piece>; partitions: number }> {
     const convert = (value: string, { type }: Field) => encode(value, type);
-    return this.#run({ kind: "cache" }, convert, NEEDS_PARTITIONS, (rdd: RDD<Piece>, partitions) => ({
+    return this.run({ kind: "cache" }, convert, NEEDS_PARTITIONS, (rdd: RDD<Piece>, partitions) => ({
       rdd,
       partitions,
     }));
@@ -92,9 +93,22 @@ export class BoundQuery {
 
   /** Computes the rows once. Unlike a cache, a shuffle is released when the last RDD that reads it is. */
   async #store(): Promise<Table> {
-    const { action } = this.#builder;
     const columns = await this.tableColumns();
-    const { rdd: pieces, partitions } = await this.pieces();
+    const { rdd, partitions } = await this.pieces();
+    return this.#keep(rdd, partitions, columns);
+  }
+
+  /** Like `#store`, for columns that are computed from `fragment.c0` and so on. */
+  store(computed: readonly (Field & { readonly sql: string })[]): Promise<Table> {
+    const items = computed.map(({ sql, type }, index) => `${encode(sql, type)} AS c${index}`);
+    const columns = computed.map(({ name, type }) => ({ name, type }));
+    return this.run({ kind: "cache" }, items, NEEDS_PARTITIONS, (rdd: RDD<Piece>, partitions) =>
+      this.#keep(rdd, partitions, columns),
+    );
+  }
+
+  #keep(pieces: RDD<Piece>, partitions: number, columns: readonly TableColumn[]): Promise<Table> {
+    const { action } = this.#builder;
     const name = action.site.operator;
     const { rdd } = action.site.attribute(() =>
       shuffleBlocks(mapBatchesAsync(pieces, keepInPartition, { name }), partitions, { name }),
@@ -116,15 +130,24 @@ export class BoundQuery {
     );
     const output = { kind: "files", format, partitionBy: table.keys.map(({ name }) => name) } as const;
     const options = { name: site.operator, mode, signal };
-    // Several threads do not keep the order of the rows that they write to partition directories.
-    const isOrdered = table.keys.length > 0 && /\border\s+by\b/i.test(this.#builder.withShared(this.#sql));
-    await this.#run(
+    await this.run(
       output,
       savedColumns(this.columns, format, table, action),
-      isOrdered ? "it writes sorted rows to partition directories" : undefined,
+      table.keys.length > 0 ? this.reasonToKeepOrder() : undefined,
       (rdd: RDD<OutputPiece>) =>
         saveFiles(rdd, directory, savePieces.bind(undefined, format, savedKeys(this.columns, table)), options),
     );
+  }
+
+  /** Several threads do not keep the order of the rows that they write to partition directories. */
+  reasonToKeepOrder(): string | undefined {
+    const isOrdered = /\border\s+by\b/i.test(this.#builder.withShared(this.#sql));
+    return isOrdered ? "it writes sorted rows to partition directories" : undefined;
+  }
+
+  /** Returns what the query's tables have read, once it has run. */
+  listings(): InputListing[] {
+    return this.#builder.listings();
   }
 
   #distribution(reason: string | undefined): Distribution {
@@ -157,7 +180,7 @@ export class BoundQuery {
    * Runs the stages, and passes the RDD of the result to `use`. `select` is the select list, or converts each column.
    * `reason` is why the action needs a distributed plan.
    */
-  async #run<T, R>(
+  async run<T, R>(
     output: Output,
     select: string[] | ((value: string, column: Field) => string),
     reason: string | undefined,
@@ -181,7 +204,7 @@ export class BoundQuery {
     } catch (error) {
       // Partitions bound the memory of the operators that DuckDB cannot spill.
       if (!VolleyError.is(error, "SQL_NEEDS_PARTITIONS")) throw error;
-      return this.#run(output, select, "one DuckDB query ran out of memory", use);
+      return this.run(output, select, "one DuckDB query ran out of memory", use);
     }
   }
 }

@@ -80,7 +80,7 @@ export function savedColumns(
 }
 
 /** A cast rounds numbers and drops times and fields, so each value must also survive the way back. */
-function exactCast(value: string, { type: from }: Field, { name, type: to }: Field, problem: string): string {
+export function exactCast(value: string, { type: from }: Field, { name, type: to }: Field, problem: string): string {
   const cast = `CAST(${value} AS ${to.sql})`;
   if (from.sql === to.sql) return cast;
   const isExact = `TRY_CAST(TRY_CAST(${value} AS ${to.sql}) AS ${from.sql}) IS NOT DISTINCT FROM ${value}`;
@@ -99,7 +99,7 @@ function familyOf(id: string): string {
   return /VARCHAR|ENUM|UUID/.test(id) ? "text" : id === "ARRAY" ? "LIST" : id;
 }
 
-function isSameName(a: string, b: string): boolean {
+export function isSameName(a: string, b: string): boolean {
   return a.toLowerCase() === b.toLowerCase();
 }
 

@@ -201,7 +201,7 @@ function selectColumns({ columns, partitionColumns }: Listing, bindings: readonl
   });
 }
 
-async function filesFor(listing: Listing, request: ScanRequest, { analyzer }: Action) {
+export async function filesFor(listing: Listing, request: ScanRequest, { analyzer }: Action) {
   const { bindings, conditions } = request;
   const fromDirectories = selectColumns(listing, bindings).filter(({ isStored }) => !isStored);
   const files = await prunePartitions(listing.files, fromDirectories, conditions, analyzer);

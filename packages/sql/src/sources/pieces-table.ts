@@ -26,7 +26,15 @@ const ROWS_PER_PARTITION = 100_000;
 const SAMPLE_ROWS = 1000;
 const ASSUMED_BYTES_PER_VALUE = 12;
 
-function piecesTable({ label, rdd, partitions, columns, rows, bytes, distributedFor }: PiecesTableOptions): Table {
+export function piecesTable({
+  label,
+  rdd,
+  partitions,
+  columns,
+  rows,
+  bytes,
+  distributedFor,
+}: PiecesTableOptions): Table {
   const scan = async (bindings: readonly ColumnBinding[]): Promise<TableScan> => ({
     source: {
       kind: "partitions",

@@ -6,6 +6,7 @@ import { quoteName, quoteString } from "../base/sql-text.js";
 import type { RangeOperand, RangeTest } from "../logical/nodes.js";
 import { allOf } from "../logical/range-tests.js";
 import { structType, type TableColumn } from "../types/sql-type.js";
+import { countedQuery } from "./counted-files.js";
 import type { Quoting } from "./csv-scanner.js";
 import type { DeltaLayout, FileView } from "./delta-file.js";
 import { type KernelConnection, newScratchDirectory } from "./kernel.js";
@@ -139,6 +140,8 @@ export async function stageParts(
   allParts: readonly SplitPart[],
   context: ScanContext,
 ): Promise<string | undefined> {
+  const counted = countedQuery(spec, allParts);
+  if (counted !== undefined) return counted;
   const { connection, joinKeys, staged } = context;
   const { layout } = spec;
   let directory: string | undefined;

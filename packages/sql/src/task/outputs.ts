@@ -1,10 +1,11 @@
 /** The ways in which a task hands on the result of its query. */
 
 import { join, relative, sep } from "node:path";
-import type { DuckDBDataChunk } from "@duckdb/node-api";
+import type { DuckDBDataChunk, DuckDBValue } from "@duckdb/node-api";
 import {
   type Batch,
   checkPartitionValue,
+  type DeltaFileLayout,
   type OutputWriter,
   type PartitionKey,
   partitionDirectory,
@@ -14,6 +15,7 @@ import { quoteName, quoteString } from "../base/sql-text.js";
 import type { Field } from "../types/sql-type.js";
 import { type ToJs, toJs } from "../types/to-js.js";
 import { CsvScanner, NO_QUOTING } from "./csv-scanner.js";
+import { type DeltaPiece, deltaCopyOptions, fieldStatistics } from "./delta-output.js";
 import { type KernelConnection, newScratchDirectory, runningTask } from "./kernel.js";
 import { cutIntoPieces, type Piece, readChunks } from "./pieces.js";
 
@@ -29,6 +31,8 @@ export type Output =
   | { readonly kind: "cache" }
   /** Yields JavaScript objects. The query returns the transfer types of the columns. */
   | { readonly kind: "rows"; readonly columns: readonly Field[]; readonly bigints: boolean }
+  /** Yields the pieces of the data files of a Delta table. */
+  | { readonly kind: "delta"; readonly layout: DeltaFileLayout; readonly partitionBy: readonly string[] }
   /** Yields the pieces of the files to save. */
   | { readonly kind: "files"; readonly format: FileFormat; readonly partitionBy: readonly string[] };
 
@@ -46,6 +50,8 @@ interface WrittenFile {
   /** The `key=value` directories that contain the file. */
   readonly directory: string;
   readonly rows: number;
+  /** What DuckDB reports of the columns of a Parquet file. */
+  readonly statistics?: DuckDBValue | undefined;
 }
 
 const COPY_OPTIONS = {
@@ -76,9 +82,11 @@ export async function runQuery(
   const files =
     output.kind === "files"
       ? await copyToFiles(connection, sql, output.format, output.partitionBy)
-      : output.kind === "cache"
-        ? await copyToFiles(connection, sql, "parquet")
-        : await copyToFiles(connection, sql, "exchange", output.target === "column" ? [PARTITION_COLUMN] : []);
+      : output.kind === "delta"
+        ? await copyToFiles(connection, sql, "parquet", output.partitionBy, deltaCopyOptions(output.layout))
+        : output.kind === "cache"
+          ? await copyToFiles(connection, sql, "parquet")
+          : await copyToFiles(connection, sql, "exchange", output.target === "column" ? [PARTITION_COLUMN] : []);
   await onFinished(files.reduce((sum, { rows }) => sum + rows, 0));
   // Closing frees the kernel's memory for the operator that receives the pieces.
   connection.close();
@@ -90,18 +98,19 @@ export async function copyToFiles(
   sql: string,
   format: keyof typeof COPY_OPTIONS,
   partitionBy: readonly string[] = [],
+  options = "",
 ): Promise<WrittenFile[]> {
   const target = join(newScratchDirectory(), "output");
   const partitioning = partitionBy.length === 0 ? "" : `, PARTITION_BY (${partitionBy.map(quoteName).join(", ")})`;
-  const copy = `COPY (${sql}) TO ${quoteString(target)} (${COPY_OPTIONS[format]}${partitioning}`;
-  let written: { path: string; rows: number }[];
+  const copy = `COPY (${sql}) TO ${quoteString(target)} (${COPY_OPTIONS[format]}${partitioning}${options}`;
+  let written: Omit<WrittenFile, "directory">[];
   if (format === "csv" || format === "json") {
     // DuckDB reports the rows of each file only for Parquet.
     const [[, paths]] = (await (await connection.run(`${copy}, RETURN_FILES)`)).getRowsJS()) as [[bigint, string[]]];
     written = paths.map((path) => ({ path, rows: countRows(path, format) }));
   } else {
     const rows = await (await connection.run(`${copy}, RETURN_STATS)`)).getRows();
-    written = rows.map(([path, count]) => ({ path: String(path), rows: Number(count) }));
+    written = rows.map(([path, count, , , statistics]) => ({ path: String(path), rows: Number(count), statistics }));
   }
   const files = written.map((file) => ({
     ...file,
@@ -118,11 +127,17 @@ function countRows(path: string, format: "csv" | "json"): number {
 }
 
 function* piecesOf(files: readonly WrittenFile[], output: Output, partition: number): Generator<unknown> {
-  for (const { path, directory, rows } of files) {
+  for (const { path, directory, rows, statistics } of files) {
     // Saved output keeps one file even without rows, so that it can be read back.
     if (rows === 0 && !(output.kind === "files" && partition === 0)) continue;
     for (const piece of cutIntoPieces(path, rows)) {
-      if (output.kind !== "exchange") yield output.kind === "files" ? { ...piece, directory } : piece;
+      if (output.kind === "delta")
+        yield {
+          ...piece,
+          directory,
+          statistics: piece.first ? fieldStatistics(output.layout, statistics) : [],
+        } satisfies DeltaPiece;
+      else if (output.kind !== "exchange") yield output.kind === "files" ? { ...piece, directory } : piece;
       else if (output.target === "column") yield [Number(directory.split("=")[1]), piece];
       else yield [output.target === "own" ? partition : 0, piece];
     }

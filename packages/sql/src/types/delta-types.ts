@@ -1,5 +1,5 @@
-import type { DeltaType } from "volley/extend";
-import { listType, mapType, type SqlType, scalarType, structType } from "./sql-type.js";
+import type { DeltaField, DeltaType } from "volley/extend";
+import { childType, type Field, listType, mapType, type SqlType, scalarType, structType } from "./sql-type.js";
 
 const PRIMITIVES: Readonly<Record<string, string>> = {
   string: "VARCHAR",
@@ -33,4 +33,34 @@ export function deltaSqlType(type: DeltaType): SqlType {
     case "struct":
       return structType(type.fields.map(({ name, type }) => ({ name, type: deltaSqlType(type) })));
   }
+}
+
+/** The types that Delta stores as another one. As in Parquet files, a 128-bit integer is a decimal. */
+const STORED_AS: Readonly<Record<string, DeltaType>> = {
+  HUGEINT: { kind: "decimal", precision: 38, scale: 0 },
+  TIMESTAMP_TZ: { kind: "primitive", name: "timestamp" },
+  TIMESTAMP_S: { kind: "primitive", name: "timestamp_ntz" },
+  TIMESTAMP_MS: { kind: "primitive", name: "timestamp_ntz" },
+  ENUM: { kind: "primitive", name: "string" },
+  UUID: { kind: "primitive", name: "string" },
+  SQLNULL: { kind: "primitive", name: "string" },
+  VARIANT: { kind: "primitive", name: "VARIANT" },
+};
+
+/** Returns the new columns that would store these. A type that Delta lacks keeps its SQL name. */
+export function deltaFieldsOf(fields: readonly Field[]): DeltaField[] {
+  return fields.map(({ name, type }) => ({ name, physicalName: name, type: deltaTypeOf(type) }));
+}
+
+function deltaTypeOf(type: SqlType): DeltaType {
+  const { id, sql } = type;
+  if (id === "STRUCT") return { kind: "struct", fields: deltaFieldsOf(type.children) };
+  if (id === "LIST" || id === "ARRAY") return { kind: "array", element: deltaTypeOf(childType(type)) };
+  if (id === "MAP")
+    return { kind: "map", key: deltaTypeOf(childType(type, 0)), value: deltaTypeOf(childType(type, 1)) };
+  const [, precision, scale] = /^DECIMAL\((\d+), ?(\d+)\)$/.exec(sql) ?? [];
+  if (precision !== undefined) return { kind: "decimal", precision: Number(precision), scale: Number(scale) };
+  return (
+    STORED_AS[id] ?? { kind: "primitive", name: Object.keys(PRIMITIVES).find((name) => PRIMITIVES[name] === id) ?? sql }
+  );
 }

@@ -20,7 +20,7 @@ export async function moveParts(files: readonly PartFile[], directory: string, d
   await mapBounded(subdirectories, OPERATIONS_MAX, (subdirectory) => store.syncDirectory(subdirectory));
 }
 
-async function checkSize(path: string, bytes: number, store: FileStore): Promise<void> {
+export async function checkSize(path: string, bytes: number, store: FileStore): Promise<void> {
   const stat = await store.stat(path);
   if (stat?.kind === "file" && stat.size === bytes) return;
   const found = stat === undefined ? "is missing" : `has ${stat.size} bytes`;

@@ -1,5 +1,6 @@
 /** The `ObjectStore` for S3. Paths are normalized `s3://` URLs, and a directory is a key prefix that ends in `/`. */
 
+import type { StoredObject } from "@volley/engine/rdd/file-system.js";
 import type { InputFile } from "@volley/engine/runtime/stored-files.js";
 import { mapBounded } from "../bounded-concurrency.js";
 import { fileChanged } from "../file-errors.js";
@@ -143,6 +144,13 @@ export class S3Store implements ObjectStore {
       });
     } while (ContinuationToken !== undefined && entries.length < (limit ?? Number.POSITIVE_INFINITY));
     return entries;
+  }
+
+  async listDeep(directory: string): Promise<StoredObject[]> {
+    // Some tools mark a directory with an empty object whose key ends in a slash.
+    return (await this.entries(directory, { isDeep: true }))
+      .filter(({ name }) => name !== "" && !name.endsWith("/"))
+      .map(({ name, size = 0, modifiedMs = Date.now() }) => ({ name, size, modifiedMs, isLink: false }));
   }
 
   async remove(path: string): Promise<void> {

@@ -332,6 +332,7 @@ export class VolleyContext {
    * later actions of this RDD see the same version. See docs/guide/delta-lake.md.
    *
    * @example vc.deltaTable("warehouse/orders", { version: 4, columns: ["id", "day"] })
+   * @throws INVALID_ARGUMENT from the action, if `partitions` names a column that is not a partition column
    * @throws FILE_NOT_FOUND from the action, if the table or the version does not exist, or its files have been vacuumed
    * @throws PATH_NOT_ALLOWED from the action, if the log names a file outside the table and `allowedRoots`
    * @throws FILE_UNSUPPORTED from the action, if the table needs a reader feature that Volley does not have
@@ -340,7 +341,8 @@ export class VolleyContext {
   deltaTable<T = Record<string, unknown>>(path: string | URL, options: ReadDeltaOptions<T> = {}): RDD<T> {
     const method = "deltaTable";
     checkOptions(options, method, [...FORMAT_OPTIONS.read.parquet, ...Object.keys(DELTA_LOG_OPTIONS), "minPartitions"]);
-    const log = { version: options.version, timestamp: options.timestamp, allowedRoots: options.allowedRoots };
+    const { version, timestamp, allowedRoots, partitions } = options;
+    const log = { version, timestamp, allowedRoots, partitions };
     checkDeltaLogOptions(log, method);
     const minPartitions = this.#minPartitionsFor(options.minPartitions, method);
     const location: unknown = path instanceof URL ? path.href : path;

@@ -1,0 +1,110 @@
+/**
+ * The statistics of new data files. Readers skip files by them, so a bound that is not certain is left out. See "Per-file
+ * Statistics" in Delta's PROTOCOL.md.
+ */
+
+import type { FileMetaData, Statistics } from "hyparquet";
+import {
+  type DeltaField,
+  type DeltaFileLayout,
+  type DeltaType,
+  type FieldStatistics,
+  ticksOfTime,
+  type WrittenDeltaFile,
+} from "volley/extend";
+import { textOfStored } from "./partition-values.js";
+import type { TableDefinition } from "./table-log.js";
+import { integerProperty, propertyOf } from "./table-properties.js";
+import { typeName } from "./table-schema.js";
+
+const INDEXED_FIELDS_DEFAULT = 32;
+/** Some readers pass decimals through a double, which keeps this many digits. */
+const EXACT_DIGITS_MAX = 15;
+const STRING_LENGTH_MAX = 256;
+/** Floats have no bounds, because engines disagree on the place of NaN. */
+const HAS_BOUNDS = /^(byte|short|integer|long|decimal.*|date|timestamp.*|string)$/;
+
+/** Returns the scalar fields that get statistics, as the table's properties choose them. */
+export function indexedFields(table: TableDefinition, stored: readonly DeltaField[]): DeltaFileLayout["indexed"] {
+  const leavesOf = (field: DeltaField): DeltaField[][] =>
+    field.type.kind === "struct" ? field.type.fields.flatMap(leavesOf).map((path) => [field, ...path]) : [[field]];
+  const leaves = stored.flatMap(leavesOf);
+  const named = propertyOf(table, "delta.dataSkippingStatsColumns")?.toLowerCase().replaceAll("`", "").split(",");
+  const count = integerProperty(table, "delta.dataSkippingNumIndexedCols", INDEXED_FIELDS_DEFAULT);
+  const isChosen = (path: DeltaField[], index: number) => {
+    const dotted = `${path.map(({ name }) => name.toLowerCase()).join(".")}.`;
+    return named?.some((name) => dotted.startsWith(`${name.trim()}.`)) ?? (count < 0 || index < count);
+  };
+  return leaves.filter((path, index) => isChosen(path, index) && !["array", "map"].includes(path.at(-1)!.type.kind));
+}
+
+/** Combines the row groups of a footer that `parquetWriter` has returned. */
+export function statisticsOfFooter(
+  { row_groups: groups }: FileMetaData,
+  { indexed }: DeltaFileLayout,
+): FieldStatistics[] {
+  const keys = groups[0]!.columns.map(({ meta_data: chunk }) => JSON.stringify(chunk!.path_in_schema));
+  return indexed.map((path) => {
+    const { type } = path.at(-1)!;
+    const index = keys.indexOf(JSON.stringify(path.map(({ physicalName }) => physicalName)));
+    const chunks = groups.map(({ num_rows: rows, columns }) => ({ rows, ...columns[index]!.meta_data!.statistics }));
+    const hasCounts = chunks.every((chunk) => chunk.null_count !== undefined);
+    const nullCount = hasCounts ? chunks.reduce((sum, chunk) => sum + Number(chunk.null_count), 0) : undefined;
+    const withValues = chunks.filter((chunk) => chunk.null_count !== chunk.rows);
+    const bound = (key: keyof Statistics, sign: number) => {
+      const values: unknown[] = withValues.map((chunk) => chunk[key]);
+      if (values.length === 0 || values.includes(undefined) || !HAS_BOUNDS.test(typeName(type))) return undefined;
+      const extreme = values.reduce((a, b) => (compare(a, b) * sign > 0 ? a : b));
+      return extreme instanceof Uint8Array ? Buffer.from(extreme).toString() : textOfStored(type, extreme);
+    };
+    return { nullCount, min: bound("min_value", -1), max: bound("max_value", 1) };
+  });
+}
+
+function compare(a: unknown, b: unknown): number {
+  return a instanceof Uint8Array ? Buffer.compare(a, b as Uint8Array) : (a as bigint) < (b as bigint) ? -1 : 1;
+}
+
+/** Returns the field `stats` of an `add` action. It is built as text, so that 64-bit integers keep all digits. */
+export function statisticsJson({ indexed }: DeltaFileLayout, { rowCount, statistics }: WrittenDeltaFile): string {
+  const entries = indexed.map((path, index) => {
+    const { type } = path.at(-1)!;
+    const { nullCount, min, max } = statistics[index]!;
+    const [low, high] = [boundJson(type, min, false), boundJson(type, max, true)];
+    const bounds = low !== undefined && high !== undefined ? { minValues: low, maxValues: high } : {};
+    const names = path.map(({ physicalName }) => physicalName);
+    return { names, ...bounds, nullCount: nullCount === undefined ? undefined : JSON.stringify(nullCount) };
+  });
+  const section = (key: "minValues" | "maxValues" | "nullCount") =>
+    `"${key}":${objectJson(entries.flatMap((entry) => (entry[key] === undefined ? [] : [[entry.names, entry[key]] as const])))}`;
+  return `{"numRecords":${JSON.stringify(rowCount)},${section("minValues")},${section("maxValues")},${section("nullCount")}}`;
+}
+
+/** Returns nested objects, given the JSON text at each path. */
+function objectJson(entries: readonly (readonly [path: readonly string[], json: string])[]): string {
+  const members = Array.from(new Set(entries.map(([[name]]) => name)), (name) => {
+    const inner = entries.filter(([[first]]) => first === name).map(([path, json]) => [path.slice(1), json] as const);
+    return `${JSON.stringify(name)}:${inner[0]![0].length === 0 ? inner[0]![1] : objectJson(inner)}`;
+  });
+  return `{${members.join(",")}}`;
+}
+
+function boundJson(type: DeltaType, text: string | undefined, isMax: boolean): string | undefined {
+  const name = typeName(type);
+  if (text === undefined || !HAS_BOUNDS.test(name)) return undefined;
+  // U+FFFD may stand for a character that truncation has cut.
+  if (name === "string")
+    return text.length > STRING_LENGTH_MAX || text.includes("\ufffd") ? undefined : JSON.stringify(text);
+  if (name === "date") return /^\d{4}-\d\d-\d\d$/.test(text) ? `"${text}"` : undefined;
+  if (name.startsWith("timestamp")) {
+    const microseconds = ticksOfTime(text, 1000n);
+    if (microseconds === undefined) return undefined;
+    // The log has milliseconds, so the minimum is rounded down and the maximum up.
+    const shifted = isMax ? microseconds + 999n : microseconds;
+    const iso = new Date(Number((shifted - (((shifted % 1000n) + 1000n) % 1000n)) / 1000n)).toJSON() ?? "";
+    return /^(?!0000)\d{4}-/.test(iso) ? `"${name === "timestamp" ? iso : iso.slice(0, -1)}"` : undefined;
+  }
+  const number = text.replace(/^(-?)\./, "$10.");
+  const isExact = type.kind !== "decimal" || number.replace(/\D/g, "").replace(/^0+/, "").length <= EXACT_DIGITS_MAX;
+  return isExact && /^-?(0|[1-9]\d*)(\.\d+)?$/.test(number) ? number : undefined;
+}

@@ -1,0 +1,44 @@
+/** Lists the commits that a table's log still has. See "Commit Provenance Information" in Delta's PROTOCOL.md. */
+
+import type { DeltaHistoryEntry } from "volley";
+import { type DeltaCall, fileSystem, type InputFile, isRecord } from "volley/extend";
+import { type Action, readLines } from "./log-actions.js";
+import { COMMIT, findLogSegment } from "./log-segment.js";
+import { accessOf, describeTableFiles, LOG_DIRECTORY, readLogFiles } from "./table-log.js";
+
+/** Implements `DeltaWrites.deltaHistory`. The latest commit comes first. */
+export async function deltaHistory(call: DeltaCall): Promise<DeltaHistoryEntry[]> {
+  const table = accessOf(call);
+  const files = fileSystem(table.context);
+  const log = files.directory(`${table.path}/${LOG_DIRECTORY}`);
+  const listed = (await files.listTableFiles(log)).sort((a, b) => (a.name < b.name ? -1 : 1));
+  const names = listed.map(({ name }) => name);
+  const { version } = findLogSegment(table.path, names, undefined);
+  const commits = listed.filter(({ name }) => COMMIT.test(name));
+  const sizes = new Map(commits.map(({ name, size }) => [`${log.path}/${name}`, size]));
+  const described = await describeTableFiles(table, version, [...sizes.keys()], sizes);
+  const infos = await readLogFiles(table, [...described.values()], readCommitInfos);
+  let fileMs = Number.NEGATIVE_INFINITY;
+  const entries = commits.map(({ name, modifiedMs }, index): DeltaHistoryEntry => {
+    const { inCommitTimestamp, operation, operationParameters, operationMetrics, engineInfo } = infos[index]!;
+    // As in `versionAt`, a commit is never earlier than the one before it.
+    fileMs = Math.max(fileMs + 1, Math.floor(modifiedMs));
+    return {
+      version: Number.parseInt(name, 10),
+      timestamp: new Date(typeof inCommitTimestamp === "number" ? inCommitTimestamp : fileMs),
+      operation: typeof operation === "string" ? operation : null,
+      operationParameters: isRecord(operationParameters) ? operationParameters : {},
+      operationMetrics: isRecord(operationMetrics) ? operationMetrics : {},
+      engineInfo: typeof engineInfo === "string" ? engineInfo : null,
+    };
+  });
+  return entries.reverse();
+}
+
+function readCommitInfos(files: readonly InputFile[]): NonNullable<Action["commitInfo"]>[] {
+  return files.map((file) => {
+    for (const line of readLines(file, []))
+      if (isRecord(line) && isRecord(line["commitInfo"])) return line["commitInfo"];
+    return {};
+  });
+}

@@ -1,0 +1,492 @@
+/**
+ * One change to a Delta table. It reads the log, has tasks write data files, and then creates the next commit file, which
+ * only one writer can do. A writer that loses reads the winner's commit, and tries the next version unless they conflict.
+ * See "Optimistic Concurrency Control" in Delta's PROTOCOL.md.
+ */
+
+import { randomUUID } from "node:crypto";
+import { setTimeout as delay } from "node:timers/promises";
+import { type DeltaCommit, type RDD, type SaveDeltaOptions, VolleyError } from "volley";
+import {
+  type DeltaBatch,
+  type DeltaCall,
+  type DeltaField,
+  type DeltaFile,
+  type DeltaFileLayout,
+  type DeltaOperation,
+  type DeltaRead,
+  type DeltaSnapshot,
+  type DeltaTransaction,
+  fileSystem,
+  type InputListing,
+  listingsOfRdd,
+  type Planner,
+  saveFiles,
+  type WrittenDeltaFile,
+} from "volley/extend";
+import { decoding } from "../read/random-access.js";
+import { checkpointIfDue } from "./checkpoint.js";
+import {
+  conflictError,
+  type Footprint,
+  fileConflict,
+  hasSameLayout,
+  isOwnCommit,
+  readsOfTable,
+  recordOwnCommit,
+} from "./conflicts.js";
+import { indexedFields, statisticsJson } from "./file-statistics.js";
+import type { Action, FileAction } from "./log-actions.js";
+import { createTable, withNewFields } from "./new-columns.js";
+import { canonicalLogged, loggedValues, parseSelection, partitionOfTexts, selectsLogged } from "./partition-values.js";
+import { requireReadable } from "./protocol.js";
+import { snapshotOf } from "./snapshot.js";
+import {
+  accessOf,
+  currentFiles,
+  defineTable,
+  logName,
+  readCommit,
+  readTableState,
+  type TableAccess,
+  type TableDefinition,
+  type TableState,
+} from "./table-log.js";
+import { isEnabled } from "./table-properties.js";
+import { isSameName } from "./table-schema.js";
+import { listLogOfTarget } from "./target-directory.js";
+import { type Change, requireWritable } from "./writer-features.js";
+
+/** An object store may reject both of two simultaneous writes, so that a version stays free although creating it failed. */
+const FREE_VERSION_ATTEMPTS = 20;
+const FREE_VERSION_DELAY_MS = 100;
+
+type NewFile = WrittenDeltaFile & { readonly bytes: number };
+
+/** Implements `DeltaWrites.deltaTransaction`. */
+export function deltaTransaction(call: DeltaCall, operation: DeltaOperation): Transaction {
+  return new Transaction(call, operation);
+}
+
+export class Transaction implements DeltaTransaction {
+  readonly partitionOf = partitionOfTexts;
+  readonly #call: DeltaCall;
+  readonly #table: TableAccess;
+  readonly #operation: DeltaOperation;
+  readonly #options: SaveDeltaOptions;
+  readonly #batch: DeltaBatch | undefined;
+  readonly #change: Change;
+  /** Identifies the commit, in case its writer is told that it has failed although it has not. */
+  readonly #id = randomUUID();
+  #begun: Promise<boolean> | undefined;
+  /** Undefined if the table does not exist. */
+  #state: TableState | undefined;
+  /** The table as the data files are written for it. */
+  #planned: { readonly definition: TableDefinition; readonly layout: DeltaFileLayout } | undefined;
+  #replaced: readonly DeltaFile[] = [];
+  #listings: readonly InputListing[] = [];
+  #committed: { readonly version: number; readonly definition: TableDefinition } | undefined;
+
+  constructor(call: DeltaCall, operation: DeltaOperation) {
+    this.#call = call;
+    this.#table = accessOf(call);
+    this.#operation = operation;
+    this.#options = operation.name === "WRITE" ? { ...operation.options } : {};
+    this.#batch = operation.name === "WRITE" ? operation.batch : undefined;
+    const { mode, replaceWhere } = this.#options;
+    if (replaceWhere !== undefined && mode !== "overwrite")
+      throw this.#invalid('replaceWhere needs the mode "overwrite"');
+    const overwrites = mode === "overwrite" || mode === "overwritePartitions";
+    this.#change =
+      operation.name === "MERGE" || operation.name === "DELETE" ? "rewrite" : overwrites ? "overwrite" : "keep";
+  }
+
+  /** Whether the table existed when the transaction began. */
+  get exists(): boolean {
+    return this.#state !== undefined;
+  }
+
+  begin(): Promise<boolean> {
+    this.#begun ??= this.#begin();
+    return this.#begun;
+  }
+
+  async #begin(): Promise<boolean> {
+    const table = this.#table;
+    const isSave = this.#operation.name === "WRITE";
+    const listed = await listLogOfTarget(table, isSave);
+    if (listed === undefined) return true;
+    if (this.#mustBeNew() && this.#options.mode !== "ignore") throw this.#exists();
+    const detail = !isSave ? "statistics" : this.#change === "keep" ? "metadata" : "files";
+    const state = await readTableState(table, listed, detail);
+    this.#state = state;
+    if (this.#mustBeNew()) return false;
+    requireWritable(table.path, state, this.#change);
+    const { partitionBy } = this.#options;
+    const names = state.partitionColumns.map(({ name }) => name);
+    if (
+      partitionBy?.length &&
+      (partitionBy.length !== names.length || !partitionBy.every((name, at) => isSameName(name, names[at]!)))
+    )
+      throw this.#invalid(
+        `partitionBy is ${JSON.stringify(partitionBy)}, but ${table.path} is ` +
+          `${names.length === 0 ? "not partitioned" : `partitioned by ${JSON.stringify(names)}`}. ` +
+          "Leave out partitionBy to keep the table's partitioning",
+      );
+    return !this.#hasBatch(state);
+  }
+
+  async snapshot(): Promise<DeltaSnapshot> {
+    await this.begin();
+    return snapshotOf(this.#table, this.#state!);
+  }
+
+  layoutFor(fields: readonly DeltaField[]): DeltaFileLayout {
+    const [method, { path }] = [this.#call.site.operator, this.#table];
+    const { mode, partitionBy = [], replaceWhere, mergeSchema = false } = this.#options;
+    const definition =
+      this.#state === undefined
+        ? createTable(method, path, fields, partitionBy)
+        : withNewFields(method, path, this.#state, fields, mergeSchema);
+    const { columns, partitionColumns } = definition;
+    if (mode === "overwritePartitions" && partitionColumns.length === 0)
+      throw this.#invalid('the mode "overwritePartitions" needs partitionBy, or a table that is partitioned');
+    const stored = columns.filter((column) => !partitionColumns.includes(column));
+    const allowed = parseSelection(`${method}: replaceWhere`, replaceWhere, partitionColumns, "INVALID_DATA");
+    const layout = { stored, partitionColumns, indexed: indexedFields(definition, stored), allowed };
+    this.#planned = { definition, layout };
+    return layout;
+  }
+
+  replace(files: readonly DeltaFile[], listings: readonly InputListing[]): void {
+    this.#replaced = files;
+    this.#listings = listings;
+  }
+
+  /** It submits the job at once, so that captured variables are read now. `prepare` may call `layoutFor`. */
+  async write(
+    rows: object,
+    write: (batches: never, output: never, layout: never) => Promise<WrittenDeltaFile[]>,
+    prepare?: (planner: Planner) => Promise<DeltaFileLayout>,
+  ): Promise<DeltaCommit> {
+    const rdd = rows as RDD<unknown>;
+    const { site, signal } = this.#call;
+    const begin = async () => {
+      if (!(await this.begin())) throw this.#exists();
+    };
+    const commit = (files: readonly { name: string; bytes: number }[], results: unknown[]) => {
+      const nameToFile = new Map((results as WrittenDeltaFile[][]).flat().map((file) => [file.name, file]));
+      const added = files.map(({ name, bytes }) => ({ ...nameToFile.get(name)!, name, bytes }));
+      // The rewrite of an upsert or a delete reads only what the search for its files has read.
+      return this.#commit(added, this.#operation.name === "WRITE" ? listingsOfRdd(rdd) : this.#listings);
+    };
+    try {
+      const options = { name: site.operator, signal, prepare, log: { begin, commit } };
+      await saveFiles(rdd, this.#table.path, write as never, options);
+    } catch (error) {
+      if (this.#options.mode !== "ignore" || !VolleyError.is(error, "OUTPUT_EXISTS")) throw error;
+      // The table may have been created while the tasks ran. A directory without a log is an error in every mode.
+      const listed = this.exists ? undefined : await listLogOfTarget(this.#table, true);
+      if (listed !== undefined) this.#state = await readTableState(this.#table, listed, "metadata");
+      if (!this.exists) throw error;
+    }
+    return this.#finish();
+  }
+
+  async commit(): Promise<DeltaCommit> {
+    if (this.#replaced.length > 0) {
+      this.layoutFor([]);
+      await this.#commit([], this.#listings);
+    }
+    return this.#finish();
+  }
+
+  async #finish(): Promise<DeltaCommit> {
+    if (this.#committed === undefined) return { version: this.#state?.version ?? -1 };
+    const { version, definition } = this.#committed;
+    await checkpointIfDue(this.#table, definition, version);
+    return { version };
+  }
+
+  async #commit(files: readonly NewFile[], listings: readonly InputListing[]): Promise<void> {
+    const { path } = this.#table;
+    const { definition } = this.#planned!;
+    const replaces = this.#replacedPartitions(files);
+    const removed = this.#removedFiles(replaces);
+    const reads = await readsOfTable(path, listings);
+    const footprint: Footprint = {
+      path,
+      partitionColumns: definition.partitionColumns,
+      // An append loses no rows, whatever it has read, and a compaction depends only on the files that it removes.
+      reads: this.#change === "keep" ? [] : reads,
+      removed: new Set(removed.keys()),
+      replaces,
+    };
+    await this.#checkEarlierCommits(footprint);
+    if (this.#options.mode === "overwritePartitions" && files.length === 0)
+      process.emitWarning(
+        `overwritePartitions replaced no partition of ${path}, because there were no rows to save. To empty one, use replaceWhere`,
+        "VolleyWarning",
+      );
+    if (files.length === 0 && removed.size === 0 && definition === this.#state) return;
+    if (this.#operation.name === "OPTIMIZE") this.#requireSameRowCount(files);
+
+    const dataChange = this.#operation.name !== "OPTIMIZE";
+    const adds = this.#addActions(files, [...removed.values()], dataChange);
+    const version = await this.#createCommit(footprint, async (current, previous) => {
+      const timestamp = Date.now();
+      const batch = this.#batch;
+      return [
+        {
+          commitInfo: {
+            ...(await this.#commitTime(current, previous, timestamp)),
+            ...this.#commitInfo(timestamp, files, removed.size, reads),
+          },
+        },
+        ...(current === undefined ? [{ protocol: definition.protocol }] : []),
+        ...(current === undefined || !hasSameLayout(current, definition) ? [{ metaData: definition.metadata }] : []),
+        ...(batch ? [{ txn: { appId: batch.queryId, version: batch.batchId, lastUpdated: batch.batchTimeMs } }] : []),
+        ...Array.from(removed.values(), (add) => ({ remove: removeAction(add, timestamp, dataChange) })),
+        ...adds.map((add) => ({ add })),
+      ];
+    });
+    this.#committed = { version, definition };
+    recordOwnCommit(reads, version, adds);
+  }
+
+  /** Returns the version of the commit. `actionsAfter` receives the table as of the version before it, if there is one. */
+  async #createCommit(
+    footprint: Footprint,
+    actionsAfter: (current: TableDefinition | undefined, previous: number) => Promise<Action[]>,
+  ): Promise<number> {
+    const { context, path } = this.#table;
+    const directory = fileSystem(context).directory(path);
+    let current: TableDefinition | undefined = this.#state;
+    let version = (this.#state?.version ?? -1) + 1;
+    for (let failures = 0; failures < FREE_VERSION_ATTEMPTS; ) {
+      const winner = await readCommit(this.#table, version);
+      if (winner?.some(({ commitInfo }) => commitInfo?.["txnId"] === this.#id)) return version;
+      if (winner !== undefined) {
+        current = this.#definitionAfter(current, version, winner);
+        const problem = await fileConflict(footprint, version, winner);
+        if (problem !== undefined) throw conflictError(path, version, winner, problem);
+        version++;
+        failures = 0;
+        continue;
+      }
+      if (failures++ > 0) await delay(FREE_VERSION_DELAY_MS * Math.random());
+      const lines = (await actionsAfter(current, version - 1)).map((action) => `${JSON.stringify(action)}\n`);
+      const { site, signal } = this.#call;
+      // After an attempt whose outcome is not known yet, the files must stay.
+      if (signal?.aborted && failures === 1)
+        throw new VolleyError("CANCELLED", `${site.operator} was cancelled`, { cause: signal.reason });
+      const isCreated = await directory
+        .create(logName(version), Buffer.from(lines.join("")))
+        .catch((cause: unknown) => {
+          const problem = `${(cause as Error).message}. Version ${version} may or may not have been committed: see the table's history`;
+          throw new VolleyError(VolleyError.is(cause, "UNAUTHORIZED") ? "UNAUTHORIZED" : "OUTPUT_FAILED", problem, {
+            cause,
+            details: { path },
+          });
+        });
+      if (isCreated) return version;
+    }
+    throw new VolleyError("OUTPUT_FAILED", `cannot create ${path}/${logName(version)}, although it does not exist`);
+  }
+
+  /** Returns the table after another writer's commit. Throws TABLE_CONFLICT if this transaction cannot follow it. */
+  #definitionAfter(current: TableDefinition | undefined, version: number, winner: readonly Action[]): TableDefinition {
+    const { path } = this.#table;
+    const { definition } = this.#planned!;
+    const conflict = (problem: string) => conflictError(path, version, winner, problem);
+    if (this.#mustBeNew()) throw this.#exists();
+    if (winner.some(({ txn }) => txn !== undefined && txn.appId === this.#batch?.queryId))
+      throw conflict("has a batch of this streaming query, which must be running twice");
+    const protocol = winner.findLast((action) => action.protocol)?.protocol;
+    const metadata = winner.findLast((action) => action.metaData)?.metaData;
+    if (
+      current !== undefined &&
+      protocol !== undefined &&
+      JSON.stringify(protocol) !== JSON.stringify(current.protocol)
+    )
+      throw conflict("changed the table's protocol");
+    if (current !== undefined && metadata === undefined) return current;
+    const newProtocol = protocol ?? current?.protocol;
+    if (newProtocol === undefined || metadata === undefined) throw conflict("created the table");
+    requireReadable(path, newProtocol);
+    // Two writers may create the same table or add the same column, and a change of properties leaves the files valid.
+    const next = defineTable(path, newProtocol, metadata);
+    if (!hasSameLayout(next, definition))
+      throw conflict(current === undefined ? "created the table with other columns" : "changed the table's schema");
+    requireWritable(path, next, this.#change);
+    return next;
+  }
+
+  /** The job may have read the table before the transaction began, and must not undo the commits in between. */
+  async #checkEarlierCommits(footprint: Footprint): Promise<void> {
+    const { path, reads } = footprint;
+    const state = this.#state;
+    if (state === undefined || reads.length === 0) return;
+    if (reads.some(({ tableId }) => tableId !== state.metadata.id))
+      throw conflictError(
+        path,
+        state.version,
+        [],
+        "belongs to a new table, which has replaced the one that this job read",
+      );
+    // The files that the commit removes are those of the later version, so only what the job has read counts.
+    const ofReads: Footprint = { ...footprint, removed: new Set(), replaces: () => false };
+    for (let version = Math.min(...reads.map((read) => read.version)) + 1; version <= state.version; version++) {
+      if (reads.every((read) => read.version >= version || isOwnCommit(read, version))) continue;
+      const actions = await readCommit(this.#table, version);
+      const problem =
+        actions === undefined
+          ? "came after the version that this job read, and is no longer in the log"
+          : actions.some(({ metaData }) => metaData)
+            ? "changed the table's schema or properties after this job had read it"
+            : await fileConflict(ofReads, version, actions);
+      if (problem !== undefined) throw conflictError(path, version, actions ?? [], problem);
+    }
+  }
+
+  /** Returns the test of whether the save replaces the partition of a file in the log. */
+  #replacedPartitions(files: readonly NewFile[]): Footprint["replaces"] {
+    if (this.#change !== "overwrite") return () => false;
+    const { path } = this.#table;
+    const { partitionColumns: columns, allowed } = this.#planned!.layout;
+    if (this.#options.mode === "overwrite")
+      return (file) =>
+        selectsLogged(
+          path,
+          columns,
+          allowed,
+          decoding(path, () => loggedValues(columns, file)),
+        );
+    const written = new Set(files.map(({ partitionValues }) => JSON.stringify(partitionValues)));
+    return (file) => written.has(this.#partitionKey(file));
+  }
+
+  #partitionKey(file: FileAction): string {
+    const { path } = this.#table;
+    const columns = this.#planned!.layout.partitionColumns;
+    const texts = decoding(path, () => loggedValues(columns, file));
+    return JSON.stringify(texts.map((text, index) => canonicalLogged(path, columns[index]!, text)));
+  }
+
+  /** Returns the `add` actions of the files to remove, by absolute path. */
+  #removedFiles(replaces: Footprint["replaces"]): Map<string, FileAction> {
+    const { path } = this.#table;
+    const current = decoding(path, () => currentFiles(path, this.#state?.actions ?? []));
+    const removed = new Map([...current].filter(([, add]) => replaces(add)));
+    for (const file of this.#replaced) {
+      const add = current.get(file.path);
+      if (add === undefined) throw new VolleyError("FILE_UNSUPPORTED", `cannot find the log's entry of ${file.path}`);
+      removed.set(file.path, add);
+    }
+    return removed;
+  }
+
+  #addActions(files: readonly NewFile[], removed: readonly FileAction[], dataChange: boolean): FileAction[] {
+    const { layout } = this.#planned!;
+    // Rewritten rows keep the spelling of their partition, because other engines read a timestamp without a zone in theirs.
+    const rewritten = this.#change === "overwrite" ? [] : removed;
+    const keyToSpelling = new Map(rewritten.map((add) => [this.#partitionKey(add), add.partitionValues]));
+    return files.map((file) => ({
+      path: file.name.split("/").map(encodeURIComponent).join("/").replaceAll("%3D", "="),
+      partitionValues:
+        keyToSpelling.get(JSON.stringify(file.partitionValues)) ??
+        Object.fromEntries(
+          layout.partitionColumns.map(({ physicalName }, at) => [physicalName, file.partitionValues[at]!]),
+        ),
+      size: file.bytes,
+      modificationTime: Date.now(),
+      dataChange,
+      stats: statisticsJson(layout, file),
+    }));
+  }
+
+  #requireSameRowCount(files: readonly NewFile[]): void {
+    const sum = (counted: readonly { rowCount?: number | undefined }[]) =>
+      counted.reduce((total, { rowCount = Number.NaN }) => total + rowCount, 0);
+    const [before, after] = [sum(this.#replaced), sum(files)];
+    if (Number.isNaN(before) || before === after) return;
+    const problem = `the files to compact have ${after} rows, but the log of ${this.#table.path} says ${before}`;
+    throw new VolleyError("INVALID_DATA", `${this.#call.site.operator}: ${problem}. Nothing was changed`);
+  }
+
+  /** See "In-Commit Timestamps". They must increase, whatever the clocks of the writers say. */
+  async #commitTime(current: TableDefinition | undefined, previous: number, nowMs: number) {
+    const hasFeature = current?.protocol.writerFeatures?.includes("inCommitTimestamp") === true;
+    if (!hasFeature || !isEnabled(current, "delta.enableInCommitTimestamps")) return {};
+    const lastMs = (await readCommit(this.#table, previous))?.[0]?.commitInfo?.["inCommitTimestamp"];
+    return { inCommitTimestamp: Math.max(nowMs, typeof lastMs === "number" ? lastMs + 1 : 0) };
+  }
+
+  #commitInfo(timestamp: number, files: readonly NewFile[], removedCount: number, reads: readonly DeltaRead[]) {
+    const operation = this.#operation;
+    const isSave = operation.name === "WRITE";
+    return {
+      timestamp,
+      operation: this.#batch === undefined ? operation.name : "STREAMING UPDATE",
+      operationParameters: isSave ? this.#saveParameters() : operation.parameters,
+      readVersion: this.#state?.version,
+      isBlindAppend: isSave && this.#change === "keep" && reads.length === 0,
+      operationMetrics: {
+        numAddedFiles: String(files.length),
+        numRemovedFiles: String(removedCount),
+        numOutputRows: String(files.reduce((sum, { rowCount }) => sum + rowCount, 0)),
+      },
+      engineInfo: "Volley",
+      txnId: this.#id,
+    };
+  }
+
+  /** They have Spark's names. */
+  #saveParameters(): Record<string, string> {
+    const batch = this.#batch;
+    if (batch !== undefined) return { outputMode: "Append", queryId: batch.queryId, epochId: String(batch.batchId) };
+    const { mode = "errorIfExists", replaceWhere } = this.#options;
+    const { partitionColumns, allowed } = this.#planned!.layout;
+    const selected = partitionColumns.flatMap(({ name }, index) => (allowed[index] ? [[name, allowed[index]]] : []));
+    return {
+      mode: this.#change === "overwrite" ? "Overwrite" : mode.replace(/^./, (first) => first.toUpperCase()),
+      partitionBy: JSON.stringify(partitionColumns.map(({ name }) => name)),
+      ...(replaceWhere && { replaceWhere: JSON.stringify(Object.fromEntries(selected)) }),
+    };
+  }
+
+  /** A restored checkpoint divides the input into other batches, so skipping those in the log would lose or repeat rows. */
+  #hasBatch({ actions }: TableState): boolean {
+    const batch = this.#batch;
+    const last = batch && actions.findLast(({ txn }) => txn?.appId === batch.queryId)?.txn;
+    if (batch === undefined || last === undefined || last.version < batch.batchId) return false;
+    if (last.version === batch.batchId && (last.lastUpdated ?? batch.batchTimeMs) === batch.batchTimeMs) return true;
+    throw new VolleyError(
+      "OUTPUT_EXISTS",
+      `${this.#table.path} has batches of this query, up to ${last.version}, that its checkpoint does not record, as after ` +
+        "a restore from a backup. Continue with the newer checkpoint, or write to another table",
+    );
+  }
+
+  #mustBeNew(): boolean {
+    const { mode = "errorIfExists" } = this.#options;
+    return this.#operation.name === "WRITE" && (mode === "errorIfExists" || mode === "ignore");
+  }
+
+  #exists(): VolleyError {
+    const { path } = this.#table;
+    const message = `the Delta table ${path} already exists. Pass the mode "append" or "overwrite" to change it`;
+    return new VolleyError("OUTPUT_EXISTS", message, { details: { path } });
+  }
+
+  #invalid(problem: string): VolleyError {
+    return new VolleyError("INVALID_ARGUMENT", `${this.#call.site.operator}: ${problem}`);
+  }
+}
+
+/** The path and the deletion vector must be exactly those of the `add` action, or readers would keep the file. */
+function removeAction(add: FileAction, deletionTimestamp: number, dataChange: boolean): FileAction {
+  const { path, partitionValues = {}, size, tags, deletionVector } = add;
+  const extendedFileMetadata = size !== undefined;
+  return { path, deletionTimestamp, dataChange, extendedFileMetadata, partitionValues, size, tags, deletionVector };
+}

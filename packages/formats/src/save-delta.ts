@@ -1,0 +1,162 @@
+/** Saves an RDD to a Delta table, and prepares one for an upsert. */
+
+import { type DeltaCommit, type RDD, type SaveDeltaOptions, StorageLevel } from "volley";
+import {
+  type Batch,
+  completeType,
+  type DeltaBatch,
+  type DeltaCall,
+  type DeltaField,
+  type EncodedDeltaRows,
+  type Field,
+  fieldOf,
+  isRecord,
+  mapBatchesAsync,
+  type Planner,
+  requireStorable,
+  type StructType,
+  TypeInference,
+  typeOfSchema,
+  withCallSite,
+} from "volley/extend";
+import { explainingUnknownFields, rowField, writeDataFiles } from "./delta/data-files.js";
+import { deltaTypeOf, fieldsJson } from "./delta/new-columns.js";
+import { Transaction } from "./delta/transaction.js";
+import { GivenOptions } from "./options.js";
+import { parquetWriter } from "./parquet/parquet-writer.js";
+import { warnOfRepeatedTransforms } from "./repeated-transforms.js";
+import { rowTypeFinder } from "./save-records.js";
+import { validated } from "./save-task.js";
+import { columnValuesEncoder } from "./write/column-values.js";
+import { encodeInMemory } from "./write/part-files.js";
+
+const NO_FIELDS: StructType = { kind: "struct", fields: [] };
+
+/** The rows of an upsert travel as files of about this size. */
+const FILE_BYTES = 4 << 20;
+
+/** Implements `DeltaWrites.checkDeltaSave`. */
+export function checkDeltaSave(method: string, options: SaveDeltaOptions): void {
+  const given = new GivenOptions(method, options);
+  given.names("partitionBy");
+  const schema = given.schema();
+  if (schema === undefined) return;
+  const type = typeOfSchema(schema, "out");
+  requireStorable(method, type, { name: "Delta Lake", holds: "columns" });
+  // A nested field may get further fields from the rows, and is checked when its column is created.
+  const isScalar = (field: DeltaField) => field.type.kind === "primitive";
+  if (type.kind === "struct") fieldsJson(method, deltaFields(type).filter(isScalar));
+  warnOfRepeatedTransforms(schema, "writer", method);
+}
+
+/** Implements `RDD.saveAsDeltaTable` and `deltaSink`. Call those instead. */
+export async function saveDelta(
+  call: DeltaCall,
+  rdd: RDD<unknown>,
+  options: SaveDeltaOptions,
+  batch?: DeltaBatch,
+): Promise<DeltaCommit> {
+  const { site } = call;
+  const method = site.operator;
+  if (batch === undefined) checkDeltaSave(method, options);
+  const schema = new GivenOptions(method, options).schema();
+  const transaction = new Transaction(call, { name: "WRITE", options, batch });
+  const findRowType = rowTypeFinder(rdd, { format: "parquet", schema }, method);
+  // A batch is cached, so all of its rows can be examined. A field that the first ones lack would stop the query for good.
+  const allTypes = batch && !schema && mapBatchesAsync(rdd, inferFields.bind(undefined, undefined), { name: method });
+  const prepare = async (planner: Planner) => {
+    // Inference would compute the first rows twice, and the values are checked against the columns anyway.
+    if (transaction.exists && options.mergeSchema !== true) {
+      const declared = schema && typeOfSchema(schema, "out");
+      return transaction.layoutFor(declared?.kind === "struct" ? deltaFields(declared) : []);
+    }
+    const { type } = await findRowType(planner);
+    const others = allTypes ? await planner.collect(allTypes) : [];
+    return transaction.layoutFor(deltaFields(others.reduce(completeType, type)));
+  };
+  try {
+    if (batch !== undefined) {
+      // An empty batch is checked against the log too, because it may come from a restored checkpoint.
+      const isNew = await transaction.begin();
+      const createsTable = !transaction.exists && schema !== undefined;
+      if (!isNew || (!createsTable && (await site.attribute(() => rdd.isEmpty())))) return await transaction.commit();
+    }
+    const write = writeDataFiles.bind(undefined, validated.bind(undefined, schema));
+    return await site.attribute(() => transaction.write(rdd, write, prepare));
+  } catch (error) {
+    throw withCallSite(error, site);
+  }
+}
+
+function deltaFields({ fields }: StructType): DeltaField[] {
+  return fields.map(({ name, type }) => ({ name, physicalName: name, type: deltaTypeOf(type) }));
+}
+
+/** Yields the type of all rows of a partition. `names`, which are in lower case, limit it to some fields. */
+async function* inferFields(names: readonly string[] | undefined, batches: AsyncIterable<Batch<unknown>>) {
+  const inference = new TypeInference({ subject: "cannot save a row" });
+  const select = (row: Record<string, unknown>) =>
+    names === undefined
+      ? row
+      : Object.fromEntries(Object.entries(row).filter(([name]) => names.includes(name.toLowerCase())));
+  for await (const batch of batches) inference.addAll(Array.from(batch.rows()).filter(isRecord).map(select));
+  const type = inference.type();
+  if (type.kind === "struct") yield type;
+}
+
+/** Implements `DeltaWrites.withEncodedDeltaRows`. */
+export async function withEncodedDeltaRows<R>(
+  { site, signal }: DeltaCall,
+  { rdd, columns, otherNames }: { rdd: RDD<unknown>; columns: readonly DeltaField[]; otherNames: readonly string[] },
+  use: (encoded: EncodedDeltaRows) => Promise<R>,
+): Promise<R> {
+  const named = { name: site.operator };
+  const encode = (rows: RDD<unknown>, others: readonly DeltaField[]) => {
+    const files = site.attribute(() => mapBatchesAsync(rows, encodeRows.bind(undefined, columns, others), named));
+    return use({ files, others });
+  };
+  if (otherNames.length === 0) return encode(rdd, []);
+  // The types of the other fields take a pass over the rows, which must not run the user's functions twice.
+  const rows = site.attribute(() => rdd.map(same).persist(StorageLevel.MEMORY_AND_DISK));
+  try {
+    const types = await site.attribute(() =>
+      mapBatchesAsync(rows, inferFields.bind(undefined, otherNames), named).collect({ signal }),
+    );
+    return await encode(rows, deltaFields(types.reduce(completeType, NO_FIELDS)));
+  } finally {
+    // It fails only if the context has stopped, which has released the blocks.
+    await Promise.allSettled([rows.unpersist()]);
+  }
+}
+
+function same(row: unknown): unknown {
+  return row;
+}
+
+async function* encodeRows(
+  columns: readonly DeltaField[],
+  others: readonly DeltaField[],
+  batches: AsyncIterable<Batch<unknown>>,
+) {
+  const fields = [...columns, ...others].map(rowField);
+  const encode = explainingUnknownFields(columnValuesEncoder(fields, []), [...columns, ...others]);
+  const types = [...fields.map(({ type }) => type), { kind: "string" } as const];
+  const stored = types.map((type, index): Field => ({ name: `c${index}`, type }));
+  const format = await parquetWriter({ columns: stored, partitionBy: [], codec: undefined });
+  let file = encodeInMemory(format);
+  let rows = 0;
+  for await (const batch of batches) {
+    for (const row of batch.rows()) {
+      const values = encode(row);
+      const given = columns.map(({ name }) =>
+        fieldOf(row as Record<string, unknown>, name) === undefined ? "0" : "1",
+      );
+      file.add([...values, given.join("")]);
+      rows++;
+      if (file.bytes() < FILE_BYTES) continue;
+      yield { first: true, rows, bytes: file.finish() };
+      [file, rows] = [encodeInMemory(format), 0];
+    }
+  }
+  if (rows > 0) yield { first: true, rows, bytes: file.finish() };
+}

@@ -1,0 +1,24 @@
+/** Installs the other engines that read and write Delta tables. Call these in a hook with a timeout of INSTALL_TIMEOUT_MS. */
+
+import { join } from "node:path";
+import { installOnce, installPython } from "../kit/install.ts";
+
+/** Delta has no build for the version of Spark that the other tests use. */
+const SPARK = "pyspark==4.2.1";
+const DELTA_SPARK = "io.delta:delta-spark_4.2_2.13:4.4.1";
+
+/** Returns the path of a Python that has the package `deltalake`. */
+export function installDeltalake(): string {
+  return join(installPython("deltalake", "deltalake", "pyarrow"), "python");
+}
+
+/** Returns the path of a Python that has PySpark, and the class path of Delta's jars. It needs Maven and a JDK 17. */
+export function installDeltaSpark(): { python: string; jars: string } {
+  const python = join(installPython("delta-spark", SPARK, "pyarrow", "pandas"), "python");
+  const download = `mkdir "$DIR"; cd "$DIR"; IFS=:; set -- $1
+    echo "<project><modelVersion>4.0.0</modelVersion><groupId>t</groupId><artifactId>t</artifactId><version>1</version>
+      <dependencies><dependency><groupId>$1</groupId><artifactId>$2</artifactId><version>$3</version></dependency>
+      </dependencies></project>" > pom.xml
+    mvn -q dependency:copy-dependencies -DoutputDirectory=. -DincludeGroupIds=io.delta,io.unitycatalog,org.roaringbitmap`;
+  return { python, jars: join(installOnce("delta-jars", download, DELTA_SPARK), "*") };
+}

@@ -1,0 +1,258 @@
+/** Saves, upserts, deletes and maintenance of Delta tables. The long tests check the same files with other engines. */
+
+import { mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, utimesSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { describe, expect, it } from "vitest";
+import type { SaveDeltaOptions } from "volley";
+import { DeltaTable, SqlSession } from "volley/sql";
+import { deltaSink, memorySource, readStream } from "volley/streaming";
+import { z } from "zod";
+import { failureOf, startFixture } from "../formats/kit.ts";
+import { actionsOf, plainRows, unpackSparkTables, writeCommit } from "./kit.ts";
+
+const { vc, newPath } = await startFixture();
+const session = await SqlSession.create(vc);
+const Row = z.object({ id: z.int32(), day: z.string(), n: z.number() });
+const row = (id: number, day = "a", n = 0) => ({ id, day, n });
+const save = (path: string, rows: object[], options: SaveDeltaOptions = {}) =>
+  vc.parallelize(rows, 1).saveAsDeltaTable(path, options);
+const saveFrame = (path: string, rows: object[], options: SaveDeltaOptions = {}) =>
+  session.createDataFrame(rows).write.delta(path, options as never);
+const read = async (path: string) => plainRows(await vc.deltaTable(path).collect());
+const entries = (path: string) => readdirSync(path, { recursive: true }).sort();
+const tableAt = (path: string) => DeltaTable.forPath(session, path);
+
+async function newTable(partitionBy = ["day"]): Promise<string> {
+  const path = newPath();
+  await save(path, [row(1), row(2), row(3, "b")], { schema: Row, partitionBy });
+  return path;
+}
+
+async function expectRejected(path: string, code: string, message: RegExp, action: () => Promise<unknown>) {
+  const before = entries(path);
+  const error = await failureOf(action());
+  expect([error.code, error.message]).toEqual([code, expect.stringMatching(message)]);
+  expect(entries(path)).toEqual(before);
+}
+
+/** Commits a change of the table's protocol or metadata, as another engine would. */
+function alter(path: string, version: number, change: { protocol?: object; configuration?: object; field?: object }) {
+  const { metaData } = actionsOf(path, 0).find((action) => action.metaData)!;
+  const schema = JSON.parse(metaData!.schemaString as string);
+  Object.assign(schema.fields[2], change.field);
+  const metadata = { ...metaData, schemaString: JSON.stringify(schema), configuration: change.configuration ?? {} };
+  writeCommit(path, version, [...(change.protocol ? [{ protocol: change.protocol }] : []), { metaData: metadata }]);
+}
+
+describe.each([
+  ["saveAsDeltaTable", save],
+  ["write.delta", saveFrame],
+])("%s", (_, write) => {
+  it("has all modes", async () => {
+    const path = await newTable();
+    await expectRejected(path, "OUTPUT_EXISTS", /already exists/, () => write(path, [row(9)]));
+    expect(await write(path, [row(9)], { mode: "ignore" })).toEqual({ version: 0 });
+    expect(await write(path, [row(4, "c")], { mode: "append" })).toEqual({ version: 1 });
+    await write(path, [row(5)], { mode: "overwritePartitions" });
+    expect(await read(path)).toEqual(plainRows([row(5), row(3, "b"), row(4, "c")]));
+    await write(path, [row(6, "b")], { mode: "overwrite", replaceWhere: { day: ["b", "c"] } });
+    expect(await read(path)).toEqual(plainRows([row(5), row(6, "b")]));
+    expect(await vc.deltaTable(path, { partitions: { day: ["b"] } }).collect()).toEqual([row(6, "b")]);
+    await write(path, [{ id: 7, day: "d", note: { text: "x" } }], { mode: "overwrite", mergeSchema: true });
+    await write(path, [{ ...row(8), note: { seen: true } }], { mode: "append", mergeSchema: true });
+    expect(await read(path)).toEqual(
+      plainRows([
+        { id: 7, day: "d", n: null, note: { text: "x", seen: null } },
+        { ...row(8), note: { text: null, seen: true } },
+      ]),
+    );
+  });
+
+  it("rejects bad input, and leaves the table unchanged", async () => {
+    const path = await newTable();
+    const append = { mode: "append" } as const;
+    const cases: [string, RegExp, object, SaveDeltaOptions][] = [
+      ["INVALID_DATA", /no column "extra".*mergeSchema/, { ...row(4), extra: 1 }, append],
+      ["INVALID_DATA", /id.*1\.5/, row(1.5), append],
+      ["INVALID_DATA", /empty string/, row(4, ""), append],
+      ["INVALID_DATA", /replaceWhere/, row(4, "b"), { mode: "overwrite", replaceWhere: { day: "a" } }],
+      ["INVALID_ARGUMENT", /partition columns/, row(4), { mode: "overwrite", replaceWhere: { id: 4 } }],
+      ["INVALID_ARGUMENT", /replaceWhere must be/, row(4), { mode: "overwrite", replaceWhere: {} }],
+      ["INVALID_ARGUMENT", /needs the mode/, row(4), { ...append, replaceWhere: { day: "a" } }],
+      ["INVALID_ARGUMENT", /partitionBy/, row(4), { ...append, partitionBy: ["id"] }],
+    ];
+    for (const [code, message, bad, options] of cases)
+      await expectRejected(path, code, message, () => write(path, [bad], options));
+    alter(path, 1, { field: { nullable: false } });
+    await expectRejected(path, "INVALID_DATA", /NOT NULL/, () => write(path, [{ id: 4, day: "a" }], append));
+    await expectRejected(path, "OUTPUT_EXISTS", /Delta Lake table/, () => write(join(path, "day=z"), [row(4)]));
+    rmSync(join(path, "_delta_log"), { recursive: true });
+    await expectRejected(path, "OUTPUT_EXISTS", /no log/, () => write(path, [row(4)], { mode: "overwrite" }));
+  });
+});
+
+it("rejects the types that Delta lacks", async () => {
+  const schema = z.object({ n: z.number().meta({ stored: "uint8" }) });
+  expect((await failureOf(save(newPath(), [{ n: 1 }], { schema }))).code).toBe("INVALID_ARGUMENT");
+  for (const value of ["[1::ubigint]", "time '10:00'", "'2026-01-05'::timestamp_ns"])
+    expect((await failureOf(session.sql(`select ${value} as x`).write.delta(newPath()))).code).toBe("INVALID_ARGUMENT");
+});
+
+it("writes statistics with all digits, and counts rows from them", async () => {
+  const [fromRows, fromSql] = [newPath(), newPath()];
+  const schema = z.object({ id: z.bigint(), at: z.iso.datetime(), x: z.number() });
+  await save(fromRows, [{ id: 2n ** 53n + 1n, at: "2026-01-05T10:00:00.123456Z", x: 1 }], { schema });
+  await session.read.delta(fromRows).write.delta(fromSql);
+  for (const path of [fromRows, fromSql]) {
+    const { add } = actionsOf(path, 0).at(-1)!;
+    expect(add!.stats).toBe(
+      '{"numRecords":1,"minValues":{"id":9007199254740993,"at":"2026-01-05T10:00:00.123Z"},' +
+        '"maxValues":{"id":9007199254740993,"at":"2026-01-05T10:00:00.124Z"},"nullCount":{"id":0,"at":0,"x":0}}',
+    );
+  }
+  const path = await newTable();
+  writeFileSync(join(path, actionsOf(path, 0).at(-1)!.add!.path as string), "not Parquet");
+  expect([await vc.deltaTable(path).count(), await session.read.delta(path).count()]).toEqual([3, 3]);
+});
+
+describe("concurrent writers", () => {
+  it("create one table together, and checkpoint it", async () => {
+    const path = newPath();
+    const rows = Array.from({ length: 12 }, (_, id) => row(id));
+    const commits = await Promise.all(rows.map((one) => save(path, [one], { mode: "append", schema: Row })));
+    expect(new Set(commits.map(({ version }) => version)).size).toBe(12);
+    for (let version = 0; version < 10; version++) rmSync(join(path, "_delta_log", `${String(version).padStart(20, "0")}.json`));
+    expect(await read(path)).toEqual(plainRows(rows));
+  });
+
+  it("a save starts from the version that it has read, and conflicts only with changes to what it read", async () => {
+    const path = await newTable();
+    const [all, ofA] = [vc.deltaTable(path), vc.deltaTable(path, { partitions: { day: "a" } })];
+    const frame = session.sql`from ${session.read.delta(path)} where day = 'b'`.cache();
+    await Promise.all([all.count(), ofA.count(), frame.count()]);
+    await save(path, [row(4, "c")], { mode: "append" });
+    await expectRejected(path, "TABLE_CONFLICT", /version 1 \(WRITE\)/, () => all.saveAsDeltaTable(path, { mode: "overwrite" }));
+    for (const _ of [1, 2]) await ofA.saveAsDeltaTable(path, { mode: "overwritePartitions" });
+    await frame.write.delta(path, { mode: "overwrite", replaceWhere: { day: "b" } });
+    await tableAt(path).delete("id = 3");
+    await expectRejected(path, "TABLE_CONFLICT", /DELETE/, () => frame.write.delta(path, { mode: "overwritePartitions" }));
+    expect(await read(path)).toEqual(plainRows([row(1), row(2), row(4, "c")]));
+  });
+
+  it("two upserts of one new key never both insert it, and optimize ignores appends", async () => {
+    const path = await newTable([]);
+    const upsert = (n: number) => tableAt(path).upsert(vc.parallelize([row(9, "a", n)], 1), { key: ["id"] });
+    for (const result of await Promise.allSettled([upsert(1), upsert(2)]))
+      if (result.status === "rejected") expect(result.reason.code).toBe("TABLE_CONFLICT");
+    await Promise.all([tableAt(path).optimize(), save(path, [row(10)], { mode: "append" })]);
+    expect((await vc.deltaTable<{ id: number }>(path).collect()).map(({ id }) => id).sort()).toEqual([1, 10, 2, 3, 9]);
+  });
+});
+
+describe("DeltaTable", () => {
+  it("upserts and deletes, and rewrites only the files with a match", async () => {
+    const path = await newTable();
+    const table = tableAt(path);
+    const changes = [{ id: 1, n: 5 }, { id: 2, op: "D" }, { id: 8, op: "D" }, row(4, "c")];
+    expect(await table.upsert(vc.parallelize(changes, 2), { key: ["id"], deleteWhere: "op = 'D'" })).toEqual({ version: 1 });
+    await table.upsert(session.sql("select 3 as id, 'c' as day"), { key: "id" });
+    expect(await read(path)).toEqual(plainRows([row(1, "a", 5), row(3, "c"), row(4, "c")]));
+    await table.optimize();
+    expect(await table.delete("id = $id", { id: 7 })).toEqual({ version: 3 });
+    await table.delete("id = $id or n > 1", { id: 3 });
+    expect(await read(path)).toEqual(plainRows([row(4, "c")]));
+    expect((await table.history()).map((entry) => [entry.operation, entry.operationMetrics.numRemovedFiles])).toEqual([
+      ["DELETE", "2"],
+      ["OPTIMIZE", "2"],
+      ["MERGE", "1"],
+      ["MERGE", "1"],
+      ["WRITE", "0"],
+    ]);
+    const upsert = (rows: object[]) => () => table.upsert(vc.parallelize(rows, 2), { key: ["id"] });
+    await expectRejected(path, "INVALID_DATA", /repeated/, upsert([row(1), row(1)]));
+    await expectRejected(path, "INVALID_DATA", /null key/, upsert([{ id: null }]));
+    await expectRejected(path, "INVALID_DATA", /no column "op"/, upsert([{ id: 1, op: "D" }]));
+  });
+
+  it("refuses by name what it does not honor", async () => {
+    const features = (...writerFeatures: string[]) => ({ protocol: { minReaderVersion: 1, minWriterVersion: 7, writerFeatures } });
+    const path = await newTable();
+    const changes = {
+      rowTracking: features("rowTracking"),
+      checkConstraints: { ...features("checkConstraints"), configuration: { "delta.constraints.n": "n > 0" } },
+      generatedColumns: { field: { metadata: { "delta.generationExpression": "id" } } },
+      appendOnly: { configuration: { "delta.appendOnly": "true" } },
+      changeDataFeed: { configuration: { "delta.enableChangeDataFeed": "true" } },
+    };
+    for (const [index, [name, change]] of Object.entries(changes).entries()) {
+      alter(path, index + 1, change);
+      await expectRejected(path, "FILE_UNSUPPORTED", new RegExp(name), () => tableAt(path).delete("id = 1"));
+    }
+    expect(await save(path, [row(4)], { mode: "append" })).toEqual({ version: 6 });
+  });
+
+  it("keeps the rows of Spark's tables through a vacuum, a compaction and another vacuum", async () => {
+    const root = unpackSparkTables(newPath());
+    const tables = readdirSync(root).filter((name) => /vector|mapp|mapping/.test(name) && !name.endsWith(".json"));
+    expect(tables.length).toBeGreaterThan(1);
+    for (const name of tables) {
+      const path = join(root, name);
+      const before = await read(path);
+      await tableAt(path).vacuum({ retainHours: 0, force: true });
+      await tableAt(path).optimize();
+      await tableAt(path).vacuum({ retainHours: 0, force: true });
+      expect(await read(path), name).toEqual(before);
+    }
+  });
+
+  it("vacuums only the table's own expired files", async () => {
+    const path = await newTable();
+    const table = tableAt(path);
+    const outside = newPath(".parquet");
+    const longAgo = new Date(2001, 0);
+    const put = (file: string, isOld = true) => {
+      mkdirSync(dirname(file), { recursive: true });
+      writeFileSync(file, "x");
+      if (isOld) utimesSync(file, longAgo, longAgo);
+    };
+    const expired = ["_temporary/volley/append-dead/open", "day=a/orphan.parquet", "day=a/part-00000-dead.parquet"];
+    const kept = ["notes.txt", "export/a.parquet", "_x/a.parquet", "day=n/_delta_log/0.json", "day=n/a.parquet"];
+    for (const file of [outside, ...[...expired, ...kept].map((name) => join(path, name))]) put(file);
+    for (const name of ["_temporary/volley/append-live/open", "day=a/part-00000-live.parquet"]) put(join(path, name), false);
+    symlinkSync(dirname(outside), join(path, "day=link"));
+    const removed = actionsOf(path, 0).at(-1)!.add!.path as string;
+    utimesSync(join(path, removed), longAgo, longAgo);
+    await table.delete("day = 'b'");
+    writeCommit(path, 2, [{ remove: { path: outside, deletionTimestamp: 1, dataChange: true } }]);
+
+    expect((await failureOf(table.vacuum({ retainHours: 1 }))).code).toBe("INVALID_ARGUMENT");
+    expect(await table.vacuum({ dryRun: true })).toEqual(expired);
+    expect(await table.vacuum()).toEqual(expired);
+    expect(await vc.deltaTable(path, { version: 0 }).collect()).toHaveLength(3);
+    expect(await table.vacuum({ retainHours: 0, force: true })).toEqual([removed]);
+    expect([await read(path), readFileSync(outside, "utf8")]).toEqual([plainRows([row(1), row(2)]), "x"]);
+  });
+});
+
+it("deltaSink skips a batch that the log has, and detects a restored checkpoint", async () => {
+  const path = newPath();
+  const sink = deltaSink<object>(path, { mergeSchema: true });
+  const source = memorySource<object>();
+  const query = readStream(vc, source).writeStream({
+    checkpointLocation: newPath(),
+    sink: {
+      async addBatch(rdd, batchId, context) {
+        for (const _ of [1, 2]) await sink.addBatch(rdd, batchId, context);
+        if (batchId === 2) await sink.addBatch(rdd, 1, context);
+      },
+    },
+  });
+  const started = await query;
+  for (const rows of [[{ id: 1 }], [{ id: 2 }, { id: 3, note: "x" }]]) {
+    source.addData(rows);
+    await started.processAllAvailable();
+  }
+  expect(await read(path)).toEqual(plainRows([1, 2, 3].map((id) => ({ id, note: id === 3 ? "x" : null }))));
+  source.addData([{ id: 4 }]);
+  expect((await failureOf(started.awaitTermination())).message).toMatch(/restore/);
+});
