@@ -115,13 +115,22 @@ it("writes statistics with all digits, and counts rows from them", async () => {
   expect([await vc.deltaTable(path).count(), await session.read.delta(path).count()]).toEqual([3, 3]);
 });
 
+it("finds keys that statistics could hide", async () => {
+  const path = newPath();
+  const frame = session.sql`select * from (values ('a', 0), (chr(65279) || 'b', 0)) t(key, n)`;
+  await frame.write.delta(path);
+  await tableAt(path).upsert(vc.parallelize([{ key: "\ufeffb", n: 1 }], 1), { key: "key" });
+  expect((await vc.deltaTable(path).collect()).map(({ n }) => n).sort()).toEqual([0, 1]);
+});
+
 describe("concurrent writers", () => {
   it("create one table together, and checkpoint it", async () => {
     const path = newPath();
     const rows = Array.from({ length: 12 }, (_, id) => row(id));
     const commits = await Promise.all(rows.map((one) => save(path, [one], { mode: "append", schema: Row })));
     expect(new Set(commits.map(({ version }) => version)).size).toBe(12);
-    for (let version = 0; version < 10; version++) rmSync(join(path, "_delta_log", `${String(version).padStart(20, "0")}.json`));
+    for (let version = 0; version < 10; version++)
+      rmSync(join(path, "_delta_log", `${String(version).padStart(20, "0")}.json`));
     expect(await read(path)).toEqual(plainRows(rows));
   });
 
@@ -131,11 +140,16 @@ describe("concurrent writers", () => {
     const frame = session.sql`from ${session.read.delta(path)} where day = 'b'`.cache();
     await Promise.all([all.count(), ofA.count(), frame.count()]);
     await save(path, [row(4, "c")], { mode: "append" });
-    await expectRejected(path, "TABLE_CONFLICT", /version 1 \(WRITE\)/, () => all.saveAsDeltaTable(path, { mode: "overwrite" }));
+    await expectRejected(path, "TABLE_CONFLICT", /version 1 \(WRITE\)/, () =>
+      all.saveAsDeltaTable(path, { mode: "overwrite" }),
+    );
+    await expectRejected(path, "TABLE_CONFLICT", /replaces/, () => ofA.saveAsDeltaTable(path, { mode: "overwrite" }));
     for (const _ of [1, 2]) await ofA.saveAsDeltaTable(path, { mode: "overwritePartitions" });
     await frame.write.delta(path, { mode: "overwrite", replaceWhere: { day: "b" } });
     await tableAt(path).delete("id = 3");
-    await expectRejected(path, "TABLE_CONFLICT", /DELETE/, () => frame.write.delta(path, { mode: "overwritePartitions" }));
+    await expectRejected(path, "TABLE_CONFLICT", /DELETE/, () =>
+      frame.write.delta(path, { mode: "overwritePartitions" }),
+    );
     expect(await read(path)).toEqual(plainRows([row(1), row(2), row(4, "c")]));
   });
 
@@ -154,7 +168,9 @@ describe("DeltaTable", () => {
     const path = await newTable();
     const table = tableAt(path);
     const changes = [{ id: 1, n: 5 }, { id: 2, op: "D" }, { id: 8, op: "D" }, row(4, "c")];
-    expect(await table.upsert(vc.parallelize(changes, 2), { key: ["id"], deleteWhere: "op = 'D'" })).toEqual({ version: 1 });
+    expect(await table.upsert(vc.parallelize(changes, 2), { key: ["id"], deleteWhere: "op = 'D'" })).toEqual({
+      version: 1,
+    });
     await table.upsert(session.sql("select 3 as id, 'c' as day"), { key: "id" });
     expect(await read(path)).toEqual(plainRows([row(1, "a", 5), row(3, "c"), row(4, "c")]));
     await table.optimize();
@@ -175,7 +191,9 @@ describe("DeltaTable", () => {
   });
 
   it("refuses by name what it does not honor", async () => {
-    const features = (...writerFeatures: string[]) => ({ protocol: { minReaderVersion: 1, minWriterVersion: 7, writerFeatures } });
+    const features = (...writerFeatures: string[]) => ({
+      protocol: { minReaderVersion: 1, minWriterVersion: 7, writerFeatures },
+    });
     const path = await newTable();
     const changes = {
       rowTracking: features("rowTracking"),
@@ -218,7 +236,8 @@ describe("DeltaTable", () => {
     const expired = ["_temporary/volley/append-dead/open", "day=a/orphan.parquet", "day=a/part-00000-dead.parquet"];
     const kept = ["notes.txt", "export/a.parquet", "_x/a.parquet", "day=n/_delta_log/0.json", "day=n/a.parquet"];
     for (const file of [outside, ...[...expired, ...kept].map((name) => join(path, name))]) put(file);
-    for (const name of ["_temporary/volley/append-live/open", "day=a/part-00000-live.parquet"]) put(join(path, name), false);
+    for (const name of ["_temporary/volley/append-live/open", "day=a/part-00000-live.parquet"])
+      put(join(path, name), false);
     symlinkSync(dirname(outside), join(path, "day=link"));
     const removed = actionsOf(path, 0).at(-1)!.add!.path as string;
     utimesSync(join(path, removed), longAgo, longAgo);

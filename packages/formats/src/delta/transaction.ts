@@ -21,6 +21,7 @@ import {
   type InputListing,
   listingsOfRdd,
   type Planner,
+  postEvent,
   saveFiles,
   type WrittenDeltaFile,
 } from "volley/extend";
@@ -48,6 +49,7 @@ import {
   logName,
   readCommit,
   readTableState,
+  resolveUri,
   type TableAccess,
   type TableDefinition,
   type TableState,
@@ -60,6 +62,8 @@ import { type Change, requireWritable } from "./writer-features.js";
 /** An object store may reject both of two simultaneous writes, so that a version stays free although creating it failed. */
 const FREE_VERSION_ATTEMPTS = 20;
 const FREE_VERSION_DELAY_MS = 100;
+/** A warning stays short. */
+const NAMED_PARTITIONS_MAX = 5;
 
 type NewFile = WrittenDeltaFile & { readonly bytes: number };
 
@@ -223,11 +227,7 @@ export class Transaction implements DeltaTransaction {
       replaces,
     };
     await this.#checkEarlierCommits(footprint);
-    if (this.#options.mode === "overwritePartitions" && files.length === 0)
-      process.emitWarning(
-        `overwritePartitions replaced no partition of ${path}, because there were no rows to save. To empty one, use replaceWhere`,
-        "VolleyWarning",
-      );
+    if (this.#options.mode === "overwritePartitions") this.#warnOfKeptPartitions(files, footprint);
     if (files.length === 0 && removed.size === 0 && definition === this.#state) return;
     if (this.#operation.name === "OPTIMIZE") this.#requireSameRowCount(files);
 
@@ -334,8 +334,8 @@ export class Transaction implements DeltaTransaction {
         [],
         "belongs to a new table, which has replaced the one that this job read",
       );
-    // The files that the commit removes are those of the later version, so only what the job has read counts.
-    const ofReads: Footprint = { ...footprint, removed: new Set(), replaces: () => false };
+    // The files that the commit removes are those of the later version.
+    const earlier: Footprint = { ...footprint, removed: new Set() };
     for (let version = Math.min(...reads.map((read) => read.version)) + 1; version <= state.version; version++) {
       if (reads.every((read) => read.version >= version || isOwnCommit(read, version))) continue;
       const actions = await readCommit(this.#table, version);
@@ -344,7 +344,7 @@ export class Transaction implements DeltaTransaction {
           ? "came after the version that this job read, and is no longer in the log"
           : actions.some(({ metaData }) => metaData)
             ? "changed the table's schema or properties after this job had read it"
-            : await fileConflict(ofReads, version, actions);
+            : await fileConflict(earlier, version, actions);
       if (problem !== undefined) throw conflictError(path, version, actions ?? [], problem);
     }
   }
@@ -364,6 +364,22 @@ export class Transaction implements DeltaTransaction {
         );
     const written = new Set(files.map(({ partitionValues }) => JSON.stringify(partitionValues)));
     return (file) => written.has(this.#partitionKey(file));
+  }
+
+  /** A partition whose rows a filter has all removed keeps them, which its user may not expect. */
+  #warnOfKeptPartitions(files: readonly NewFile[], { path, partitionColumns, reads, replaces }: Footprint): void {
+    const wasRead = (add: FileAction) => reads.some((read) => read.scanned.has(resolveUri(read.path, add.path)));
+    const nameOf = (add: FileAction) =>
+      loggedValues(partitionColumns, add)
+        .map((text, index) => `${partitionColumns[index]!.name}=${text}`)
+        .join("/");
+    const current = [...currentFiles(path, this.#state?.actions ?? []).values()];
+    const kept = [...new Set(current.filter((add) => wasRead(add) && !replaces(add)).map(nameOf))].sort();
+    if (kept.length === 0 && files.length > 0) return;
+    const more = kept.length > NAMED_PARTITIONS_MAX ? ` and ${kept.length - NAMED_PARTITIONS_MAX} more` : "";
+    const what = kept.length === 0 ? "all partitions" : kept.slice(0, NAMED_PARTITIONS_MAX).join(", ") + more;
+    const message = `overwritePartitions kept the old rows of ${what} in ${path}, because it saved no rows to them. To empty a partition, use replaceWhere`;
+    postEvent(this.#table.context, { kind: "log", level: "warn", message });
   }
 
   #partitionKey(file: FileAction): string {

@@ -12,7 +12,8 @@ import type {
   TaskOutput,
   WrittenDeltaFile,
 } from "volley/extend";
-import { quoteName } from "../base/sql-text.js";
+import { fileList, quoteName } from "../base/sql-text.js";
+import type { KernelConnection } from "./kernel.js";
 import type { Piece } from "./pieces.js";
 
 /** A change of one row rewrites a whole file, so DuckDB starts another one at this size. */
@@ -56,6 +57,19 @@ export function fieldStatistics({ indexed }: DeltaFileLayout, reported: DuckDBVa
     const nulls = text("null_count");
     return { nullCount: nulls === undefined ? undefined : Number(nulls), min: text("min"), max: text("max") };
   });
+}
+
+/** Whether a bound begins with U+FEFF. DuckDB's client drops that character, so the reported bound would be wrong. */
+export async function hasByteOrderMarks(
+  files: readonly { path: string }[],
+  connection: KernelConnection,
+): Promise<boolean> {
+  if (files.length === 0) return false;
+  const result = await connection.run(
+    `SELECT 1 FROM parquet_metadata(${fileList(files.map(({ path }) => path))})
+     WHERE starts_with(stats_min_value, chr(65279)) OR starts_with(stats_max_value, chr(65279)) LIMIT 1`,
+  );
+  return (await result.getRows()).length > 0;
 }
 
 /** Copies the files of a task into the table. */

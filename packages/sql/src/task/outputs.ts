@@ -15,7 +15,7 @@ import { quoteName, quoteString } from "../base/sql-text.js";
 import type { Field } from "../types/sql-type.js";
 import { type ToJs, toJs } from "../types/to-js.js";
 import { CsvScanner, NO_QUOTING } from "./csv-scanner.js";
-import { type DeltaPiece, deltaCopyOptions, fieldStatistics } from "./delta-output.js";
+import { type DeltaPiece, deltaCopyOptions, fieldStatistics, hasByteOrderMarks } from "./delta-output.js";
 import { type KernelConnection, newScratchDirectory, runningTask } from "./kernel.js";
 import { cutIntoPieces, type Piece, readChunks } from "./pieces.js";
 
@@ -88,9 +88,10 @@ export async function runQuery(
           ? await copyToFiles(connection, sql, "parquet")
           : await copyToFiles(connection, sql, "exchange", output.target === "column" ? [PARTITION_COLUMN] : []);
   await onFinished(files.reduce((sum, { rows }) => sum + rows, 0));
+  const hasBadBounds = output.kind === "delta" && (await hasByteOrderMarks(files, connection));
   // Closing frees the kernel's memory for the operator that receives the pieces.
   connection.close();
-  return piecesOf(files, output, partition);
+  return piecesOf(hasBadBounds ? files.map((file) => ({ ...file, statistics: undefined })) : files, output, partition);
 }
 
 export async function copyToFiles(
