@@ -29,6 +29,7 @@ export const COMMANDS = {
     driver: command("the driver with 1,000 stand-in executors", "run bench/driver.ts"),
     consensus: command("commits per second and failover, next to etcd", "run bench/consensus.ts"),
     formats: command("CSV and Parquet next to Spark and DuckDB", "run bench/formats.ts"),
+    delta: command("appends, upserts and lookups in Delta tables", "run bench/delta.ts"),
     graph: command("volley/graph next to GraphX", "run bench/graph.ts"),
     mapreduce: command("volley/mapreduce next to reduceByKey", "run bench/mapreduce.ts"),
     ml: command("volley/ml next to Spark", "run bench/ml.ts"),

@@ -1,7 +1,11 @@
 /** Installs the other engines that read and write Delta tables. Call these in a hook with a timeout of INSTALL_TIMEOUT_MS. */
 
-import { join } from "node:path";
+import { execFile } from "node:child_process";
+import { readFileSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { promisify } from "node:util";
 import { installOnce, installPython } from "../kit/install.ts";
+import { plainRows } from "./kit.ts";
 
 /** Delta has no build for the version of Spark that the other tests use. */
 const SPARK = "pyspark==4.2.1";
@@ -21,4 +25,28 @@ export function installDeltaSpark(): { python: string; jars: string } {
       </dependencies></project>" > pom.xml
     mvn -q dependency:copy-dependencies -DoutputDirectory=. -DincludeGroupIds=io.delta,io.unitycatalog,org.roaringbitmap`;
   return { python, jars: join(installOnce("delta-jars", download, DELTA_SPARK), "*") };
+}
+
+/** See query-tables.py. */
+export interface TableQuery {
+  readonly table: string;
+  readonly version?: number;
+  readonly where?: string;
+  readonly statements?: readonly string[];
+}
+
+/** Returns each answer in the form of `plainRows`. `scratch` is the path of a new file. */
+export async function askOracle(
+  engine: "deltalake" | "spark",
+  queries: readonly TableQuery[],
+  scratch: string,
+  env = {},
+) {
+  const { python, jars } = engine === "spark" ? installDeltaSpark() : { python: installDeltalake(), jars: [] };
+  writeFileSync(scratch, JSON.stringify(queries));
+  const args = ["-B", join(import.meta.dirname, "query-tables.py"), scratch, jars].flat();
+  const cwd = dirname(scratch);
+  const temporary = { TMPDIR: cwd, JAVA_TOOL_OPTIONS: `-Djava.io.tmpdir=${cwd}` };
+  await promisify(execFile)(python, args, { cwd, env: { ...process.env, ...temporary, ...env }, maxBuffer: 1 << 26 });
+  return (JSON.parse(readFileSync(`${scratch}.out`, "utf8")) as unknown[][]).map(plainRows);
 }

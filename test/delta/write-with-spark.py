@@ -1,24 +1,11 @@
 """Writes Delta tables with Spark into the directory argv[1], and beside each the rows that Spark reads from its versions."""
 
 import glob, os, sys
-from pyspark.sql import SparkSession
+from spark_session import start_spark
 from table_rows import save_rows
 
 root, jars = sys.argv[1], sys.argv[2]
-spark = (
-    SparkSession.builder.master("local[1]")
-    .config("spark.driver.extraClassPath", jars)
-    .config("spark.driver.extraJavaOptions", "-XX:TieredStopAtLevel=1")
-    .config("spark.sql.extensions", "io.delta.sql.DeltaSparkSessionExtension")
-    .config("spark.sql.catalog.spark_catalog", "org.apache.spark.sql.delta.catalog.DeltaCatalog")
-    .config("spark.sql.session.timeZone", "Asia/Kolkata")
-    .config("spark.sql.shuffle.partitions", 1)
-    .config("spark.databricks.delta.snapshotPartitions", 1)
-    .config("spark.hadoop.fs.file.impl", "org.apache.hadoop.fs.RawLocalFileSystem")
-    .config("spark.hadoop.parquet.block.row.count.limit", 30000)
-    .config("spark.ui.enabled", False)
-    .getOrCreate()
-)
+spark = start_spark(jars)
 
 
 def table(name, *statements, versions=(), digest=None):

@@ -329,6 +329,8 @@ it("the example's backfill completes one day, and leaves the others", async () =
   const flights = `(select replace(left(date, 10), '/', '-') as day, origin from read_json('${datasetFile("flights-20k.json")}', columns = {date: 'varchar', origin: 'varchar'})) where day < '2001-01-04'`;
   const [before, after] = await maintainDailyTable(vc, table);
   expect(before).toEqual(await countsIn(`${flights} and (day <> '2001-01-02' or origin <> 'ORD')`));
-  expect([after, await countsIn(`'${table}/*/*.parquet'`)]).toEqual([await countsIn(flights), after]);
+  const copy = newPath();
+  await vc.deltaTable(table).saveAsParquetFile(copy);
+  expect([after, await countsIn(`'${copy}/*.parquet'`)]).toEqual([await countsIn(flights), after]);
   expect(after).not.toEqual(before);
 });
