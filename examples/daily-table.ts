@@ -1,8 +1,8 @@
 /**
- * Keeps a Parquet table of flights with one partition per day: a daily job adds a day, and a backfill corrects one.
+ * Keeps a Delta table of flights with one partition per day: a daily job adds a day, and a backfill corrects one.
  *
- * In Spark this is `write.partitionBy("day").mode("overwrite")` with `partitionOverwriteMode=dynamic`. A run replaces
- * only the days for which it has rows, so it can be repeated after a failure or a correction without duplicating any.
+ * In Spark this is `write.format("delta").mode("overwrite")` with the option `replaceWhere`. A run replaces only its own
+ * day, so it can be repeated after a failure or a correction without duplicating any rows.
  */
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -29,21 +29,25 @@ function flightsOf(vc: VolleyContext, day: string): RDD<Flight> {
 
 /** Returns the number of flights on each day, before and after the backfill. */
 export async function maintainDailyTable(vc: VolleyContext, table: string): Promise<[string, number][][]> {
-  const save = (flights: RDD<Flight>) =>
-    flights.saveAsParquetFile(table, { schema: Flight, partitionBy: ["day"], mode: "overwritePartitions" });
+  const save = (day: string, flights: RDD<Flight>) =>
+    flights.saveAsDeltaTable(table, { schema: Flight, partitionBy: ["day"], mode: "overwrite", replaceWhere: { day } });
   const flightsPerDay = () =>
     vc
-      .parquetFile(table, { schema: Flight })
+      .deltaTable(table, { schema: Flight })
       .map(({ day }): [string, number] => [day, 1])
       .reduceByKey((a, b) => a + b)
       .sortByKey()
       .collect();
 
   // On the second day, the flights from Chicago arrive too late for the daily run.
-  for (const day of DAYS) await save(flightsOf(vc, day).filter(({ origin }) => day !== DAYS[1] || origin !== "ORD"));
+  for (const day of DAYS)
+    await save(
+      day,
+      flightsOf(vc, day).filter(({ origin }) => day !== DAYS[1] || origin !== "ORD"),
+    );
   const before = await flightsPerDay();
 
-  await save(flightsOf(vc, DAYS[1]!));
+  await save(DAYS[1]!, flightsOf(vc, DAYS[1]!));
   return [before, await flightsPerDay()];
 }
 
