@@ -1,7 +1,13 @@
 /** Remembers which files an RDD's sources have listed, so that a save which replaces them can detect a concurrent change. */
 
-import type { InputFile } from "../runtime/stored-files.js";
 import type { RddNode } from "./node.js";
+
+/** A data file that another writer has added to a Delta table. */
+interface AddedFile {
+  readonly path: string;
+  readonly size: number;
+  readonly partitionValues: readonly (readonly [key: string, value: string | null])[];
+}
 
 /** What a source has read of a Delta table. */
 export interface DeltaRead {
@@ -16,7 +22,7 @@ export interface DeltaRead {
   /** The paths of the data files that were not skipped. */
   readonly scanned: ReadonlySet<string>;
   /** Whether the source would have read any of these files, whose statistics are JSON text by path. */
-  wouldScan(files: readonly InputFile[], statistics: ReadonlyMap<string, string>): Promise<boolean>;
+  wouldScan(files: readonly AddedFile[], statistics: ReadonlyMap<string, string>): Promise<boolean>;
 }
 
 /** The result of listing the input of one source. */

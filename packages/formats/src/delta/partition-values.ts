@@ -48,7 +48,7 @@ export function textOfValue(type: DeltaType, value: unknown): string | null | un
 }
 
 /** Like `textOfValue`, for text from a log, from DuckDB or from the user. */
-export function canonicalText(type: DeltaType, text: string | null): string | null | undefined {
+function canonicalText(type: DeltaType, text: string | null): string | null | undefined {
   return textOfValue(type, text === null ? null : parse(typeName(type), text));
 }
 
