@@ -32,7 +32,7 @@ import { encodeInMemory } from "./write/part-files.js";
 
 const NO_FIELDS: StructType = { kind: "struct", fields: [] };
 
-/** The rows of an upsert travel as files of about this size. */
+/** The rows of an upsert are passed to SQL as files of about this size. */
 const FILE_BYTES = 4 << 20;
 
 /** Implements `DeltaWrites.checkDeltaSave`. */

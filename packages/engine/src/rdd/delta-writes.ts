@@ -73,7 +73,7 @@ export interface DeltaTransaction {
    */
   layoutFor(fields: readonly DeltaField[]): DeltaFileLayout;
   /** Call it in a task, with the text of a row's partition values. Throws INVALID_DATA if the save cannot store them. */
-  readonly partitionOf: (layout: DeltaFileLayout, texts: readonly (string | null)[]) => DeltaPartitionOfFile;
+  readonly partitionOf: (layout: DeltaFileLayout, strings: readonly (string | null)[]) => DeltaPartitionOfFile;
   /** Makes the commit remove files of `snapshot`, which were chosen by reading `listings`. */
   replace(files: readonly DeltaFile[], listings: readonly InputListing[]): void;
   /** Saves an RDD with a function of `saveFiles`, and commits the files that it returns. */

@@ -81,7 +81,7 @@ const [TEXT, INT, LONG, FLAG] = [
   { kind: "bigint" },
   { kind: "boolean" },
 ] as const;
-const TEXTS: ValueType = { kind: "list", item: TEXT };
+const STRINGS: ValueType = { kind: "list", item: TEXT };
 const TEXT_MAP: ValueType = { kind: "map", key: TEXT, value: TEXT };
 const FILE_FIELDS = {
   path: TEXT,
@@ -105,11 +105,11 @@ export const STATE_COLUMNS = struct({
     description: TEXT,
     format: struct({ provider: TEXT, options: TEXT_MAP }),
     schemaString: TEXT,
-    partitionColumns: TEXTS,
+    partitionColumns: STRINGS,
     configuration: TEXT_MAP,
     createdTime: LONG,
   }),
-  protocol: struct({ minReaderVersion: INT, minWriterVersion: INT, readerFeatures: TEXTS, writerFeatures: TEXTS }),
+  protocol: struct({ minReaderVersion: INT, minWriterVersion: INT, readerFeatures: STRINGS, writerFeatures: STRINGS }),
   domainMetadata: struct({ domain: TEXT, configuration: TEXT, removed: FLAG }),
 }).fields;
 

@@ -22,7 +22,7 @@ import { unsavableRow } from "../write/row-mismatch.js";
 import type { FileAction } from "./log-actions.js";
 import { isSameName, storedTypeOf, typeName } from "./table-schema.js";
 
-/** For each partition column, the canonical texts of the selected values. Undefined selects any. */
+/** For each partition column, the canonical strings of the selected values. Undefined selects any. */
 export type Selection = DeltaFileLayout["allowed"];
 
 const NUMBER = /^[+-]?(?:(?:\d+\.?\d*|\.\d+)(?:e[+-]?\d+)?|inf(?:inity)?|nan)$/i;
@@ -114,14 +114,14 @@ export function selectsLogged(
   table: string,
   columns: readonly DeltaField[],
   selection: Selection,
-  texts: readonly (string | null)[],
+  strings: readonly (string | null)[],
 ): boolean {
-  return selection.every((values, at) => values?.includes(canonicalLogged(table, columns[at]!, texts[at]!)) ?? true);
+  return selection.every((values, at) => values?.includes(canonicalLogged(table, columns[at]!, strings[at]!)) ?? true);
 }
 
 /** Implements `DeltaTransaction.partitionOf`. */
-export function partitionOfTexts(layout: DeltaFileLayout, texts: readonly (string | null)[]): DeltaPartitionOfFile {
-  return partitionOf(layout, texts, canonicalText);
+export function partitionOfStrings(layout: DeltaFileLayout, strings: readonly (string | null)[]): DeltaPartitionOfFile {
+  return partitionOf(layout, strings, canonicalText);
 }
 
 /** Returns the partition of a row that has these values. Throws INVALID_DATA if the save cannot store them. */

@@ -102,7 +102,7 @@ export async function snapshotOf(
 }
 
 /** It is not a closure, which would keep the whole log in memory for as long as an RDD of the table. */
-async function scansAny(isSelected: (texts: (string | null)[]) => boolean, files: DeltaSnapshot["files"]) {
+async function scansAny(isSelected: (strings: (string | null)[]) => boolean, files: DeltaSnapshot["files"]) {
   return files.some(({ partitionValues = [] }) => isSelected(partitionValues.map(([, text]) => text)));
 }
 

@@ -134,10 +134,11 @@ export function logName(version: number, ending = "json"): string {
 /** Reads one commit on the driver. Returns undefined if the log does not have it. */
 export async function readCommit({ context, path }: TableAccess, version: number): Promise<Action[] | undefined> {
   const files = fileSystem(context);
-  const [file] = await files.describeFiles([`${path}/${logName(version)}`], [path]).catch((error: unknown) => {
-    if (VolleyError.is(error, "FILE_NOT_FOUND")) return [];
-    throw error;
-  });
+  const describe = () => files.describeFiles([`${path}/${logName(version)}`], [path]);
+  const [file] = await describe()
+    // A file that another writer creates during the lookup is taken for a broken link.
+    .catch((error: unknown) => (VolleyError.is(error, "FILE_UNREADABLE") ? describe() : Promise.reject(error)))
+    .catch((error: unknown) => (VolleyError.is(error, "FILE_NOT_FOUND") ? [] : Promise.reject(error)));
   if (file === undefined) return undefined;
   if (file.size === 0) throw damagedFile(file.path, "it is empty");
   const lines = new TextDecoder().decode(await files.readRange(file, 0, file.size)).split("\n");

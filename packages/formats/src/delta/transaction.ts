@@ -39,7 +39,13 @@ import {
 import { indexedFields, statisticsJson } from "./file-statistics.js";
 import type { Action, FileAction } from "./log-actions.js";
 import { createTable, withNewFields } from "./new-columns.js";
-import { canonicalLogged, loggedValues, parseSelection, partitionOfTexts, selectsLogged } from "./partition-values.js";
+import {
+  canonicalLogged,
+  loggedValues,
+  parseSelection,
+  partitionOfStrings,
+  selectsLogged,
+} from "./partition-values.js";
 import { requireReadable } from "./protocol.js";
 import { snapshotOf } from "./snapshot.js";
 import {
@@ -73,7 +79,7 @@ export function deltaTransaction(call: DeltaCall, operation: DeltaOperation): Tr
 }
 
 export class Transaction implements DeltaTransaction {
-  readonly partitionOf = partitionOfTexts;
+  readonly partitionOf = partitionOfStrings;
   readonly #call: DeltaCall;
   readonly #table: TableAccess;
   readonly #operation: DeltaOperation;
@@ -385,8 +391,8 @@ export class Transaction implements DeltaTransaction {
   #partitionKey(file: FileAction): string {
     const { path } = this.#table;
     const columns = this.#planned!.layout.partitionColumns;
-    const texts = decoding(path, () => loggedValues(columns, file));
-    return JSON.stringify(texts.map((text, index) => canonicalLogged(path, columns[index]!, text)));
+    const strings = decoding(path, () => loggedValues(columns, file));
+    return JSON.stringify(strings.map((text, index) => canonicalLogged(path, columns[index]!, text)));
   }
 
   /** Returns the `add` actions of the files to remove, by absolute path. */

@@ -221,7 +221,7 @@ async function checkKeys({ action }: Change, given: QueryNode, keys: readonly De
   const text = `concat_ws(', ', ${aliases.map((alias) => `CAST(${alias} AS VARCHAR)`).join(", ")})`;
   const summary = `SELECT bool_or(${aliases.map((alias) => `${alias} IS NULL`).join(" OR ")}), min(CASE WHEN n > 1 THEN ${text} END), ${bounds.join(", ")}
     FROM (SELECT ${names.map((name, index) => `${name} AS k${index}`).join(", ")}, count(*) AS n FROM given GROUP BY ALL)`;
-  const [[hasNull, repeated, ...texts] = []] = (
+  const [[hasNull, repeated, ...strings] = []] = (
     await collect(
       action,
       queryNode(action, { given }, () => summary),
@@ -237,7 +237,7 @@ async function checkKeys({ action }: Change, given: QueryNode, keys: readonly De
     );
   return (builder: QueryBuilder) => {
     const tests = forms.flatMap((form, index) => {
-      const range = texts.slice(2 * index, 2 * index + 2);
+      const range = strings.slice(2 * index, 2 * index + 2);
       if (form === undefined || !range.every((bound) => typeof bound === "string" && !bound.includes("\0"))) return [];
       const [low, high] = range.map((bound) => form.fromText(builder.parameter(bound)));
       return `${names[index]} >= ${low} AND ${names[index]} <= ${high}`;
@@ -246,7 +246,7 @@ async function checkKeys({ action }: Change, given: QueryNode, keys: readonly De
   };
 }
 
-/** How a bound of a key travels through the driver without changing. Undefined if statistics have no bounds of the type. */
+/** How a bound of a key passes through the driver without changing. Undefined if statistics have no bounds of the type. */
 function boundForm({ id, sql }: { id: string; sql: string }) {
   if (id === "TIMESTAMP_TZ")
     return {

@@ -69,11 +69,11 @@ export function fileColumns(layout: DeltaFileLayout, valueOf: (column: DeltaFiel
   const stored = layout.stored.map(
     (column) => `${storedValue(valueOf(column), column, column.name, 0)} AS ${quoteName(column.physicalName)}`,
   );
-  const texts = layout.partitionColumns.map((column, index) => {
+  const strings = layout.partitionColumns.map((column, index) => {
     const isInstant = deltaSqlType(column.type).id === "TIMESTAMP_TZ";
     return `CAST(${isInstant ? `timezone('UTC', ${valueOf(column)})` : valueOf(column)} AS VARCHAR) AS ${partitionNames(layout)[index]}`;
   });
-  return [...stored, ...texts];
+  return [...stored, ...strings];
 }
 
 /** Checks NOT NULL at any depth, and gives the fields of structs their physical names. */
