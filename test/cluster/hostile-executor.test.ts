@@ -173,6 +173,8 @@ it("gets the credentials for S3 only after the program has used S3", async () =>
   expect(await json("/v1/s3", {})).toEqual({ unavailable: expect.stringContaining("s3://") });
   fileSystem(vc).directory("s3://bucket/state");
   expect(await json("/v1/s3", {})).toMatchObject({ credentials: { secretAccessKey: PRIVATE } });
+  for (const other of ["/v1/gcs", "/v1/azure"])
+    expect(await json(other, {})).toEqual({ unavailable: expect.stringContaining("until a job reads") });
 });
 
 it("gets no credentials for S3 because a table's log names an object", async () => {

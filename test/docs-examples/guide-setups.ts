@@ -8,6 +8,7 @@ import { gzipSync } from "node:zlib";
 import { expect, onTestFinished, vi } from "vitest";
 import { ROOT } from "../../scripts/workspace.mjs";
 import { unpackSparkTables } from "../delta/kit.ts";
+import { CLOUD_SERVERS } from "../kit/cloud-servers.ts";
 import { freePort } from "../kit/free-port.ts";
 import { startMinio } from "../kit/minio.ts";
 import { startPostgres } from "../kit/postgres.ts";
@@ -30,6 +31,9 @@ export const SETUPS: Readonly<Record<string, (program: Program, project: GuidePr
       source === program.source ? env : { KEY_ID: env.AWS_ACCESS_KEY_ID, KEY: env.AWS_SECRET_ACCESS_KEY };
     expectStatedOutput(program, await project.run(source, variables).ended);
   },
+
+  gcs: (program, project) => runInCloud("gcs", program, project),
+  azure: (program, project) => runInCloud("azure", program, project),
 
   /** Provides a table that Spark has written. */
   async delta(program, project) {
@@ -108,6 +112,12 @@ export const SETUPS: Readonly<Record<string, (program: Program, project: GuidePr
     expect(await project.run(source).ended).toMatchObject(passed);
   },
 };
+
+async function runInCloud(service: keyof typeof CLOUD_SERVERS, program: Program, project: GuideProject) {
+  const { env, stop } = await CLOUD_SERVERS[service]();
+  onTestFinished(stop);
+  expectStatedOutput(program, await project.run(program.source, env).ended);
+}
 
 function blocksIn({ page }: Program, language: string) {
   return guideBlocks().filter((block) => block.page === page && block.language === language);

@@ -19,7 +19,9 @@ const READERS: Readonly<Record<string, string>> = {
   "cli/src/daemon.ts": "the times in the log",
   "cluster/src/standalone/leader.ts": "the submission time of an application",
   "storage/src/commit/output.ts": "a part of the names of appended files",
-  "storage/src/s3/s3-store.ts": "the modification time of an object if the server omits it",
+  "storage/src/commit/cloud-claim.ts": "the modification time of an object if the server omits it",
+  "storage/src/cloud/azure-settings.ts": "a signature is valid until a date",
+  "storage/src/cloud/connection.ts": "credentials are valid until a date",
   "storage/src/claim-directory.ts": "the start time recorded with an epoch",
   // These do decide by the wall clock, because they compare times across processes or hosts.
   "cluster/src/kubernetes/cleanup.ts": "the age of an abandoned application's resources",

@@ -10,7 +10,7 @@ const SCRIPT = `
   import { VolleyContext } from "volley";
   import { postgresTable } from "volley/postgres";
   const vc = await VolleyContext.create({ master: "local[1]" });
-  for (const rdd of [vc.textFile("s3://bucket/key"), postgresTable(vc, { url: "postgres://localhost/db", table: "t" })])
+  for (const rdd of [...["s3", "gs", "az"].map((scheme) => vc.textFile(scheme + "://bucket/key")), postgresTable(vc, { url: "postgres://localhost/db", table: "t" })])
     await rdd.count().catch(({ code, message }) => console.log(code, /npm install .*/.exec(message)?.[0]));
   await vc.stop();`;
 
@@ -27,6 +27,8 @@ it("names the install command of an optional package that is missing", async () 
   const { stdout } = await promisify(execFile)(process.execPath, ["main.mjs"], { cwd: project, env });
   expect(stdout.trim().split("\n")).toEqual([
     "PACKAGE_UNAVAILABLE npm install @aws-sdk/client-s3",
+    "PACKAGE_UNAVAILABLE npm install @google-cloud/storage@7",
+    "PACKAGE_UNAVAILABLE npm install @azure/storage-blob",
     "PACKAGE_UNAVAILABLE npm install pg pg-cursor pg-copy-streams",
   ]);
 });

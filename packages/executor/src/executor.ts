@@ -15,8 +15,9 @@ import { blockName, parseBlockName } from "@volley/engine/wire/block-id.js";
 import type { ExecutorConfig } from "@volley/engine/wire/executor-config.js";
 import type { LaunchReply, LaunchRequest, RemoveRequest, ReportRequest } from "@volley/engine/wire/messages.js";
 import { WIRE_VERSION } from "@volley/engine/wire/messages.js";
+import type { SettingsSource } from "@volley/engine/wire/store-settings.js";
 import { CLOSED_HINT } from "@volley/engine/wire/tls.js";
-import { S3_PACKAGE } from "@volley/storage/s3/sdk.js";
+import { SDK_PACKAGES } from "@volley/storage/cloud/driver-settings.js";
 import { BlockManager } from "./blocks/block-manager.js";
 import { DiskStore } from "./blocks/disk-store.js";
 import { MemoryStore } from "./blocks/memory-store.js";
@@ -126,10 +127,10 @@ export class Executor {
     );
     const replicator = new Replicator(config.executorId, this.#blockClient, () => this.#requestLocations([], []));
     const code = config.remote && new CodeFetcher(this.#driver, config.remote.root);
-    const s3Settings = async () => {
+    const storeSettings: SettingsSource = async (store) => {
       // The SDK is loaded once the settings have arrived, and a cluster host must have it by then.
-      await code?.fetchPeer(S3_PACKAGE);
-      return this.#driver.s3Settings();
+      await code?.fetchPeer(SDK_PACKAGES[store.service]);
+      return this.#driver.storeSettings(store);
     };
     this.#service = new SlotService({
       executorId: config.executorId,
@@ -140,7 +141,7 @@ export class Executor {
       fetchBudget: new FetchBudget(Math.max(FETCH_BYTES_MIN, config.memoryBytes * FETCH_SHARE_OF_MEMORY)),
       outputsGeneration: () => Atomics.load(dependencies.memoryCells, MEMORY.outputsGeneration),
       locationsOf: (taskId) => this.#locationsOf(taskId),
-      files: new SlotFiles(s3Settings, config.remote && new DriverStore(this.#driver, config.remote.root)),
+      files: new SlotFiles(storeSettings, config.remote && new DriverStore(this.#driver, config.remote.root)),
       code,
       cache: new CacheAccess({
         executorId: config.executorId,

@@ -1,5 +1,5 @@
 /**
- * Exclusive use of a directory. On a local disk, a lock keeps a second user out. S3 has no locks, so every user also
+ * Exclusive use of a directory. On a local disk, a lock keeps a second user out. A cloud store has no locks, so every user also
  * creates the next object in `epochs/`, and one that finds a later epoch than its own is fenced.
  */
 

@@ -3,24 +3,26 @@
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { ListOptions } from "@volley/engine/compiler/prepare-tools.js";
-import { isRemote, isS3Url } from "@volley/engine/lib/locations.js";
+import { isCloudUrl, isRemote } from "@volley/engine/lib/locations.js";
 import type { InputListing } from "@volley/engine/lineage/input-listings.js";
 import { throwInvalid } from "@volley/engine/rdd/arguments.js";
 import type { FileSystem, ListFilesOptions, StorageDirectory, TableFile } from "@volley/engine/rdd/file-system.js";
 import type { SaveMode, TableLog } from "@volley/engine/rdd/rdd-context.js";
 import { type InputFile, lengthInFile, objectPath } from "@volley/engine/runtime/stored-files.js";
 import type { FileSplit } from "@volley/engine/runtime/task-io.js";
+import type { StoreId } from "@volley/engine/wire/store-settings.js";
 import { requireUnderRoots } from "./allowed-roots.js";
 import { applicationDirectoryName, createApplicationDirectory } from "./application-directory.js";
+import { parseCloudUrl } from "./cloud/cloud-url.js";
 import { openOutput } from "./commit/open-output.js";
 import type { Output } from "./commit/output.js";
 import { recoverInput } from "./commit/recover-input.js";
 import { listTableFiles, removeTableFiles } from "./commit/table-files.js";
 import { TableFilesJob } from "./commit/table-files-job.js";
 import type { WaitTools } from "./commit/wait.js";
+import { CloudListing } from "./listing/cloud-listing.js";
 import { absolutePath, startsWithTilde, TILDE_HINT } from "./listing/input-paths.js";
 import { describeFiles, findFiles, listFiles } from "./listing/list-files.js";
-import { S3Listing } from "./listing/s3-listing.js";
 import { localFileStore } from "./local-file-store.js";
 import type { Stores } from "./stores.js";
 
@@ -34,9 +36,9 @@ export type PathKind = "input" | "directory";
 export interface FileGrants {
   /** Returns the signature that an executor must present to access the path. */
   sign(kind: PathKind, path: string, version?: string): string;
-  /** Lets executors have the credentials for S3, because the program has used an `s3://` URL. */
-  allowS3(): void;
-  readonly isS3Allowed: boolean;
+  /** Lets executors have the credentials for a cloud store, because the program has used a URL in it. */
+  allowStore(store: StoreId): void;
+  isStoreAllowed(store: StoreId): boolean;
   /** Returns a function that withdraws the permission. */
   allowOutput(directory: string): () => void;
 }
@@ -54,8 +56,8 @@ export class DriverFileSystem implements FileSystem {
 
   async listFiles(paths: string | URL | readonly (string | URL)[], options: ListFilesOptions = {}) {
     const { subdirectories = "partitions", raw, isUnchecked } = options;
-    const files = await this.#list((s3) =>
-      findFiles([paths].flat().map(pathText), { subdirectories, raw, isUnchecked }, localFileStore, s3),
+    const files = await this.#list((cloud) =>
+      findFiles([paths].flat().map(pathText), { subdirectories, raw, isUnchecked }, localFileStore, cloud),
     );
     return files.map((file) => this.#signed("input", file));
   }
@@ -66,19 +68,19 @@ export class DriverFileSystem implements FileSystem {
     sizes: readonly (number | undefined)[] = [],
   ): Promise<InputFile[]> {
     const allowed = await requireUnderRoots(paths, roots);
-    const files = await describeFiles(allowed, sizes, localFileStore, new S3Listing(this.#stores.s3));
+    const files = await describeFiles(allowed, sizes, localFileStore, new CloudListing(this.#stores.cloud));
     return files.map((file) => this.#signed("input", file));
   }
 
   /** Lists one of the paths of a listing again, as it is now. */
   listAgain(path: string, { subdirectories }: InputListing): Promise<InputFile[]> {
     const options = { subdirectories, raw: true, isUnchecked: true };
-    return findFiles([path], options, localFileStore, new S3Listing(this.#stores.s3));
+    return findFiles([path], options, localFileStore, new CloudListing(this.#stores.cloud));
   }
 
   /** Lists files for the core's own sources, and returns their splits grouped by partition. */
   async listSplits(paths: readonly string[], options: ListOptions): Promise<readonly (readonly FileSplit[])[]> {
-    const partitions = await this.#list((s3) => listFiles(paths, options, localFileStore, s3));
+    const partitions = await this.#list((cloud) => listFiles(paths, options, localFileStore, cloud));
     return partitions.map((splits) => splits.map((split) => this.#signed("input", split)));
   }
 
@@ -108,8 +110,8 @@ export class DriverFileSystem implements FileSystem {
 
   /** `checkCancelled` is called while the save waits for another save to the same target. */
   openOutput(path: string, mode: SaveMode = "errorIfExists", checkCancelled: () => void): Output {
-    if (isS3Url(path)) this.#grants?.allowS3();
-    return openOutput(withoutTilde(path), mode, { ...this.#waits, s3: this.#stores.s3, checkCancelled });
+    if (isCloudUrl(path)) this.#grants?.allowStore(parseCloudUrl(path));
+    return openOutput(withoutTilde(path), mode, { ...this.#waits, cloud: this.#stores.cloud, checkCancelled });
   }
 
   /** Returns the output of a save to a table whose log makes files visible. */
@@ -126,20 +128,20 @@ export class DriverFileSystem implements FileSystem {
   }
 
   #signed<T extends { readonly path: string; readonly version?: string | undefined }>(kind: PathKind, target: T): T {
-    if (isS3Url(target.path)) this.#grants?.allowS3();
+    if (isCloudUrl(target.path)) this.#grants?.allowStore(parseCloudUrl(target.path));
     if (this.#grants === undefined || isRemote(target.path)) return target;
     return { ...target, signature: this.#grants.sign(kind, target.path, target.version) };
   }
 
-  async #list<T>(list: (s3: S3Listing) => Promise<T>): Promise<T> {
+  async #list<T>(list: (cloud: CloudListing) => Promise<T>): Promise<T> {
     for (let recoveries = 0; ; recoveries++) {
       try {
-        return await list(new S3Listing(this.#stores.s3));
+        return await list(new CloudListing(this.#stores.cloud));
       } catch (error) {
         // A reader may lack the permission to repair the directory. The listing's own error is then the one to report.
         if (
           recoveries === RECOVERIES_MAX ||
-          !(await recoverInput(error, this.#stores.s3, this.#waits.warn).catch(() => false))
+          !(await recoverInput(error, this.#stores.cloud, this.#waits.warn).catch(() => false))
         )
           throw error;
       }

@@ -24,7 +24,7 @@ export interface FoundPath {
   readonly stat: FileStat | undefined;
 }
 
-/** The operations that listing input needs. For S3, paths are normalized URLs. */
+/** The operations that listing input needs. In a cloud store, paths are normalized URLs. */
 export interface ListingStore {
   /** Returns a path's metadata, following links. Returns undefined for a missing path or a broken link. */
   stat(path: string): Promise<FileStat | undefined>;

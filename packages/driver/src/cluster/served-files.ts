@@ -12,6 +12,8 @@ import { open, rm } from "node:fs/promises";
 import { dirname, join, resolve, sep } from "node:path";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import type { FileRequest } from "@volley/engine/wire/cluster.js";
+import type { StoreId } from "@volley/engine/wire/store-settings.js";
+import { storeKey } from "@volley/storage/cloud/cloud-url.js";
 import { isModulePath } from "@volley/storage/commit/output-names.js";
 import type { FileGrants, PathKind } from "@volley/storage/driver-file-system.js";
 import { outputError } from "@volley/storage/file-errors.js";
@@ -27,7 +29,7 @@ export class ServedFiles implements FileGrants {
   readonly #key = generateKeySync("hmac", { length: 256 });
   readonly #outputDirectories = new Set<string>();
   #servedBytes = 0;
-  isS3Allowed = false;
+  readonly #allowedStores = new Set<string>();
 
   /** The version of a directory is its real path, so the signature is void once a link has replaced the directory. */
   sign(kind: PathKind, path: string, version = kind === "directory" ? realPathOf(path) : ""): string {
@@ -36,8 +38,12 @@ export class ServedFiles implements FileGrants {
     return digest.toString("base64url", 0, SIGNATURE_BYTES);
   }
 
-  allowS3(): void {
-    this.isS3Allowed = true;
+  allowStore(store: StoreId): void {
+    this.#allowedStores.add(storeKey(store));
+  }
+
+  isStoreAllowed(store: StoreId): boolean {
+    return this.#allowedStores.has(storeKey(store));
   }
 
   allowOutput(directory: string): () => void {
@@ -57,7 +63,7 @@ export class ServedFiles implements FileGrants {
     this.#servedBytes += bytes.byteLength + (result?.byteLength ?? 0);
     if (before < WARNING_BYTES && this.#servedBytes >= WARNING_BYTES)
       warn(
-        "more than 1 GiB of local files has passed through the driver, because the executors cannot see them. Use s3:// URLs or a shared file system, so that executors read and write directly",
+        "more than 1 GiB of local files has passed through the driver, because the executors cannot see them. Use an object store such as S3, or a shared file system, so that executors read and write directly",
       );
     return result;
   }

@@ -5,9 +5,9 @@
 
 import { editDistance } from "@volley/engine/lib/edit-distance.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
-import { isS3Url } from "@volley/engine/lib/locations.js";
+import { isCloudUrl } from "@volley/engine/lib/locations.js";
 import { OPTIMIZATION_NAMES } from "@volley/engine/lib/optimizations.js";
-import { S3OptionsSchema } from "@volley/engine/wire/s3-settings.js";
+import { AzureOptionsSchema, GcsOptionsSchema, S3OptionsSchema } from "@volley/engine/wire/store-settings.js";
 import { CertificatesSchema } from "@volley/engine/wire/tls.js";
 import { startsWithTilde, TILDE_HINT } from "@volley/storage/listing/input-paths.js";
 import { z } from "zod";
@@ -49,7 +49,7 @@ const pathOrUrl = nonEmpty.refine((path) => !startsWithTilde(path), TILDE_HINT);
 const isLocal = (path: string) => !/^(?:file:|[a-z][a-z\d+.-]+:\/\/)/i.test(path);
 const localPath = pathOrUrl.refine(isLocal, "must be a local path, not a URL");
 const outputPath = pathOrUrl.refine(
-  (path) => isLocal(path) || isS3Url(path),
+  (path) => isLocal(path) || isCloudUrl(path),
   "must be a local path, or the URL of an object store such as s3://bucket/key",
 );
 const variableName = z.string().regex(/^[^=\0]+$/);
@@ -313,6 +313,18 @@ export const OPTIONS = {
     undefined,
     "How to reach `s3://` URLs. Omitted fields come from the AWS SDK's usual sources on the driver, such as the `AWS_*` variables and profiles. With an `endpoint`, `forcePathStyle` defaults to true.",
   ),
+  gcs: row(
+    GcsOptionsSchema.optional(),
+    undefined,
+    undefined,
+    "How to reach `gs://` URLs: another `endpoint`, such as an emulator's, and the `projectId`. The driver uses Application Default Credentials.",
+  ),
+  azure: row(
+    AzureOptionsSchema.optional(),
+    undefined,
+    undefined,
+    "How to reach `abfss://` and `az://` URLs: the storage `account`, its `accountKey` or a `sasToken`, and another `endpoint`. Omitted fields come from the `AZURE_STORAGE_*` variables, and otherwise the driver signs in with Microsoft Entra ID.",
+  ),
   uiSecretFile: row(
     localPath.optional(),
     undefined,
@@ -434,7 +446,9 @@ function resolveOption(
 function check(name: OptionName, schema: z.ZodType, value: unknown, what: string): unknown {
   const result = schema.safeParse(value);
   if (result.success) return result.data;
-  const shown = ["secret", "tls", "executorEnv", "s3"].includes(name) ? "" : ` (received ${shorten(value)})`;
+  const shown = ["secret", "tls", "executorEnv", "s3", "gcs", "azure"].includes(name)
+    ? ""
+    : ` (received ${shorten(value)})`;
   throw new VolleyError(
     "INVALID_OPTION",
     `${what} is not valid: ${result.error.issues[0]?.message ?? "wrong value"}${shown}`,

@@ -82,6 +82,10 @@ export interface VolleyOptions {
   readonly secretFile?: string | undefined;
   /** How to reach `s3://` URLs. Omitted fields come from the AWS SDK's usual sources on the driver, such as the `AWS_*` variables and profiles. With an `endpoint`, `forcePathStyle` defaults to true. */
   readonly s3?: { endpoint?: string | undefined; region?: string | undefined; forcePathStyle?: boolean | undefined; credentials?: { accessKeyId: string; secretAccessKey: string; sessionToken?: string | undefined } | undefined } | undefined;
+  /** How to reach `gs://` URLs: another `endpoint`, such as an emulator's, and the `projectId`. The driver uses Application Default Credentials. */
+  readonly gcs?: { endpoint?: string | undefined; projectId?: string | undefined } | undefined;
+  /** How to reach `abfss://` and `az://` URLs: the storage `account`, its `accountKey` or a `sasToken`, and another `endpoint`. Omitted fields come from the `AZURE_STORAGE_*` variables, and otherwise the driver signs in with Microsoft Entra ID. */
+  readonly azure?: { endpoint?: string | undefined; account?: string | undefined; accountKey?: string | undefined; sasToken?: string | undefined } | undefined;
   /** A file, as created by `volley secret`, with a bearer token that grants read-only access to the web UI's server, including the Prometheus endpoint `/metrics`. */
   readonly uiSecretFile?: string | undefined;
   /** The size at which the event log continues in a new file. Default: `128`. */

@@ -119,7 +119,7 @@ export class ContextServices implements RddServices {
     this.importArrow = importArrow;
     this.context = context;
     this.driver = driver;
-    this.fileSystem = new DriverFileSystem(new Stores(driver.s3Settings), driver.config.cluster?.files, {
+    this.fileSystem = new DriverFileSystem(new Stores(driver.storeSettings), driver.config.cluster?.files, {
       lockTimeoutMs: driver.config.lockTimeoutMs,
       warn: (message) => this.#post({ kind: "log", level: "warn", message }),
     });

@@ -35,10 +35,14 @@ import {
   WireVersionSchema,
 } from "@volley/engine/wire/messages.js";
 import { APPLICATION_HEADER, INCARNATION_HEADER } from "@volley/engine/wire/request-headers.js";
-import type { S3Settings, S3SettingsReply } from "@volley/engine/wire/s3-settings.js";
+import {
+  type CloudService,
+  SETTINGS_SCHEMAS,
+  type SettingsSource,
+  StoreRequestSchema,
+} from "@volley/engine/wire/store-settings.js";
 import { checksHostHeader, serverTls, type Tls } from "@volley/engine/wire/tls.js";
 import type { FastifyInstance, FastifyReply, FastifyRequest } from "fastify";
-import { z } from "zod";
 import { checkBind } from "./check-bind.js";
 import { addClusterRoutes } from "./cluster-routes.js";
 import type { ClusterServices } from "./cluster-services.js";
@@ -80,7 +84,7 @@ export interface ServerOptions {
   /** Whether an executor has registered with this incarnation and has not been lost since. */
   readonly isRegistered: (incarnation: string) => boolean;
   /** Resolves the settings and credentials that executors use for S3. */
-  readonly s3Settings?: (() => Promise<S3Settings>) | undefined;
+  readonly storeSettings?: SettingsSource | undefined;
   /** Called for every error that results in HTTP 500. */
   readonly onDefect: (error: unknown) => void;
 }
@@ -200,7 +204,7 @@ function refusalOfSender({ headers, routeOptions, is404 }: FastifyRequest, optio
   return { code: "EXECUTOR_LOST", message: "this executor is not registered, or was declared lost" };
 }
 
-function addRoutes(app: FastifyInstance, services: DriverServices, { s3Settings }: ServerOptions): void {
+function addRoutes(app: FastifyInstance, services: DriverServices, { storeSettings }: ServerOptions): void {
   const json: { config: RouteConfig } = { config: { scope: "executor", contentType: "application/json" } };
   app.post(
     "/v1/register",
@@ -214,11 +218,12 @@ function addRoutes(app: FastifyInstance, services: DriverServices, { s3Settings 
   app.post("/v1/pieces", json, (request, reply) => {
     sendJson(reply, services.pieces(parseMessage(PiecesRequestSchema, request.body as string)));
   });
-  app.post("/v1/s3", json, async (request): Promise<S3SettingsReply> => {
-    parseMessage(z.strictObject({}), request.body as string);
-    if (s3Settings === undefined) return { unavailable: "this driver has no settings for S3" };
-    return s3Settings().catch((error: Error) => ({ unavailable: error.message }));
-  });
+  for (const service of Object.keys(SETTINGS_SCHEMAS) as CloudService[])
+    app.post(`/v1/${service}`, json, async (request) => {
+      const { account } = parseMessage(StoreRequestSchema, request.body as string);
+      if (storeSettings === undefined) return { unavailable: "this driver has no settings for cloud stores" };
+      return storeSettings({ service, account }).catch((error: Error) => ({ unavailable: error.message }));
+    });
   app.post("/v1/locks", json, (request, reply) => {
     sendJson(reply, services.lock(parseMessage(LockRequestSchema, request.body as string)));
   });

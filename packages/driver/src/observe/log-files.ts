@@ -3,7 +3,7 @@
 import { createReadStream, statSync } from "node:fs";
 import { readdir } from "node:fs/promises";
 import { join } from "node:path";
-import { isS3Url } from "@volley/engine/lib/locations.js";
+import { isCloudUrl } from "@volley/engine/lib/locations.js";
 import { absolutePath, joinPath } from "@volley/storage/listing/input-paths.js";
 import { Stores } from "@volley/storage/stores.js";
 
@@ -19,9 +19,9 @@ export interface LogFile {
 
 /** Returns the function that lists a directory. A store is reached with the credentials of the environment. */
 export function logFilesIn(directory: string): () => Promise<LogFile[]> {
-  if (!isS3Url(directory)) return () => listLocal(directory);
+  if (!isCloudUrl(directory)) return () => listLocal(directory);
   const url = absolutePath(directory);
-  const { s3: store } = Stores.onDriver({});
+  const { cloud: store } = Stores.onDriver({});
   async function* chunks(name: string): AsyncIterable<Buffer> {
     const bytes = await store.read(joinPath(url, name));
     if (bytes !== undefined) yield Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);

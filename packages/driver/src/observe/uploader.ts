@@ -4,7 +4,8 @@ import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { serialize } from "node:v8";
 import { VolleyError } from "@volley/engine/lib/errors.js";
-import { type StoreOptions, Stores } from "@volley/storage/stores.js";
+import type { StoreOptions } from "@volley/engine/wire/store-settings.js";
+import { Stores } from "@volley/storage/stores.js";
 import { distDirectory } from "../cluster/program.js";
 
 /** A killed driver loses the events of about this much time. */

@@ -14,9 +14,9 @@ import type { UserPlace, VolleyError } from "@volley/engine/lib/errors.js";
 import type { PlannedJob } from "@volley/engine/plan/planned-job.js";
 import { type BlockId, blockName } from "@volley/engine/wire/block-id.js";
 import type { MapStatus } from "@volley/engine/wire/messages.js";
-import type { S3Options, S3Settings } from "@volley/engine/wire/s3-settings.js";
+import type { SettingsSource, StoreOptions } from "@volley/engine/wire/store-settings.js";
 import type { Tls } from "@volley/engine/wire/tls.js";
-import { s3SettingsResolver } from "@volley/storage/s3/sdk.js";
+import { driverSettings } from "@volley/storage/cloud/driver-settings.js";
 import type { ResolvedOptions } from "../config/options.js";
 import type { CachedBlock } from "../core/block-locations.js";
 import type { CoreEvent } from "../core/events.js";
@@ -84,7 +84,7 @@ export interface DriverConfig {
   /** TLS settings for both directions between the driver and executors. */
   readonly tls?: Tls | undefined;
   readonly insecure?: boolean | undefined;
-  readonly s3?: S3Options | undefined;
+  readonly stores?: StoreOptions | undefined;
   readonly lockTimeoutMs?: number | undefined;
   readonly observers?: Observers | undefined;
   readonly mapLocation?: ((place: UserPlace) => UserPlace) | undefined;
@@ -95,7 +95,7 @@ export class Driver {
   readonly secrets: ApplicationSecrets;
   readonly seed: number;
   /** Resolves the settings and credentials for S3, for the driver and for executors. */
-  readonly s3Settings: () => Promise<S3Settings>;
+  readonly storeSettings: SettingsSource;
   /** The event log and its subscribers. */
   readonly observers: Observers;
   readonly events: EventLog;
@@ -125,7 +125,7 @@ export class Driver {
     const post = (event: CoreEvent) => this.#loop.post(event);
     const { applicationId } = config;
     this.config = config;
-    this.s3Settings = s3SettingsResolver(config.s3);
+    this.storeSettings = driverSettings(config.stores ?? {});
     this.seed = config.seed ?? randomInt(2 ** 48 - 1);
     this.secrets = config.secrets ?? createSecrets();
     this.observers =
@@ -217,10 +217,14 @@ export class Driver {
       secrets,
       tls: config.tls,
       insecure: config.insecure,
-      s3Settings: () =>
-        config.cluster?.files.isS3Allowed === false
-          ? Promise.reject(new Error("the driver keeps its S3 credentials until a job reads or writes an s3:// URL"))
-          : this.s3Settings(),
+      storeSettings: (store) =>
+        config.cluster?.files.isStoreAllowed(store) === false
+          ? Promise.reject(
+              new Error(
+                "the driver keeps a store's credentials until a job reads or writes a URL in it, such as s3://bucket/key",
+              ),
+            )
+          : this.storeSettings(store),
       applicationId: config.applicationId,
       onDefect: (error) => this.#reportDefect(error),
     });

@@ -5,7 +5,7 @@
 
 import { statSync } from "node:fs";
 import { VolleyError } from "@volley/engine/lib/errors.js";
-import { isS3Url } from "@volley/engine/lib/locations.js";
+import { isCloudUrl } from "@volley/engine/lib/locations.js";
 import type { HistoryOptions, UiServer } from "./server.js";
 
 /**
@@ -13,7 +13,7 @@ import type { HistoryOptions, UiServer } from "./server.js";
  * such local directory, and with the store's error if it cannot be listed.
  */
 export async function serveHistory(directory: string, options: HistoryOptions): Promise<UiServer> {
-  if (!isS3Url(directory) && !statSync(directory, { throwIfNoEntry: false })?.isDirectory()) {
+  if (!isCloudUrl(directory) && !statSync(directory, { throwIfNoEntry: false })?.isDirectory()) {
     const hint = "pass the directory that the application used as eventLogDir or VOLLEY_EVENT_LOG_DIR";
     throw new VolleyError("INVALID_ARGUMENT", `${directory} is not a directory; ${hint}`);
   }
@@ -22,7 +22,7 @@ export async function serveHistory(directory: string, options: HistoryOptions): 
     import("./log-directory.js"),
   ]);
   const logs = new LogDirectory(directory);
-  if (isS3Url(directory)) await logs.list();
+  if (isCloudUrl(directory)) await logs.list();
   return startHistoryUi(logs, options);
 }
 
@@ -38,7 +38,7 @@ export async function reportOfLog(source: string, output: string): Promise<reado
   ]);
   const readNewest = async (logs = new LogDirectory(source)) => logs.view((await logs.list())[0]?.file);
   try {
-    const isDirectory = isS3Url(source) ? !source.endsWith(".jsonl") : statSync(source).isDirectory();
+    const isDirectory = isCloudUrl(source) ? !source.endsWith(".jsonl") : statSync(source).isDirectory();
     const view = await (isDirectory ? readNewest() : readApplication(await partsOfLog(source)));
     if (view === undefined) throw new VolleyError("INVALID_ARGUMENT", `${source} contains no event log (*.jsonl)`);
     await writeReport(view, output);

@@ -3,7 +3,7 @@
 import { accessSync, constants, mkdirSync, statSync, writeFileSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { VolleyError } from "@volley/engine/lib/errors.js";
-import { isS3Url } from "@volley/engine/lib/locations.js";
+import { isCloudUrl } from "@volley/engine/lib/locations.js";
 import { absolutePath } from "@volley/storage/listing/input-paths.js";
 import { Stores } from "@volley/storage/stores.js";
 import { toCpuProfile } from "../observe/cpu-profile.js";
@@ -17,7 +17,7 @@ import { renderReport } from "./report.js";
 const MODE = 0o600;
 
 export async function writeReport(view: ApplicationView, path: string): Promise<void> {
-  if (!isS3Url(path)) return writeFileSync(path, renderReport(view), { mode: MODE });
+  if (!isCloudUrl(path)) return writeFileSync(path, renderReport(view), { mode: MODE });
   await Stores.onDriver({})
     .storeOf(path)
     .write(absolutePath(path), Buffer.from(renderReport(view)));
@@ -42,18 +42,18 @@ export async function writeFilesAtEnd(
   const files = (["reportFile", "profileFile"] as const).flatMap((option) => {
     const file = options[option];
     if (file === undefined) return [];
-    const path = isS3Url(file) ? absolutePath(file) : resolve(file);
+    const path = isCloudUrl(file) ? absolutePath(file) : resolve(file);
     return [{ option, path, render: () => Buffer.from(RENDERERS[option](view)) }];
   });
   for (const { option, path, render } of files) {
-    if (isS3Url(path)) await uploader!.create(option, path, render());
+    if (isCloudUrl(path)) await uploader!.create(option, path, render());
     else requireWritable(option, path);
   }
   const write = () => {
     process.off("exit", writeAtExit);
     for (const { option, path, render } of files) {
       try {
-        if (isS3Url(path)) uploader!.update(path, render);
+        if (isCloudUrl(path)) uploader!.update(path, render);
         else writeFileSync(path, render(), { mode: MODE });
       } catch (error) {
         writeStderr(`volley: error: cannot write the ${option}: ${(error as Error).message}\n`);

@@ -92,7 +92,7 @@ const DELAY: OptionRule = [
 const DURATION: OptionRule = [(value) => DELAY[0](value) && value !== 0, `a positive number up to ${DELAY_MS_MAX}`];
 const DIRECTORY: OptionRule = [
   (value) => (typeof value === "string" || value instanceof URL) && value !== "" && !isHttpUrl(String(value)),
-  "the path of a directory or an s3:// URL",
+  "the path of a directory or a URL such as s3://bucket/key",
 ];
 
 /** Throws INVALID_ARGUMENT unless `options` are valid options of `mapAsync`. */

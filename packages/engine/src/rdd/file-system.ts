@@ -69,7 +69,7 @@ export interface FileSystem {
    * @throws FILE_UNREADABLE if the file has changed since it was listed
    */
   readRange(file: InputFile, start: number, length: number): Promise<Uint8Array>;
-  /** Returns a directory for checkpoints or logs: a local path or an `s3://` URL. It need not exist. */
+  /** Returns a directory for checkpoints or logs: a local path or the URL of a directory in a cloud store. It need not exist. */
   directory(path: string | URL): StorageDirectory;
   /**
    * Creates an empty, private directory on the driver's machine. The caller removes it. If the process is killed first,

@@ -1,20 +1,22 @@
-/** Uploads the parts of one task's output files to S3, on the main thread. */
+/** Uploads the parts of one task's output files to a cloud store, on the main thread. */
 
 import { readFile, rm } from "node:fs/promises";
+import type { OpenUpload } from "@volley/storage/cloud/cloud-client.js";
+import type { CloudStore } from "@volley/storage/cloud/cloud-store.js";
+import { abortUpload, recordUpload, removeIfEnded, startUpload } from "@volley/storage/cloud/uploads.js";
 import { outputError } from "@volley/storage/file-errors.js";
-import type { S3Store } from "@volley/storage/s3/s3-store.js";
-import { abortUpload, type OpenUpload, recordUpload, startUpload, uploadPart } from "@volley/storage/s3/uploads.js";
 import type { SlotRequest } from "../shared/slot-messages.js";
 
 type PartRequest = SlotRequest & { op: "uploadPart" };
 
 export class TaskUploads {
-  readonly #store: S3Store;
+  readonly #store: CloudStore;
   /** The unfinished uploads, by the attempt's name for the file. */
   readonly #open = new Map<string, OpenUpload & { parts: string[]; bytes: number }>();
+  #directory: string | undefined;
   #uploading: Promise<void> = Promise.resolve();
 
-  constructor(store: S3Store) {
+  constructor(store: CloudStore) {
     this.#store = store;
   }
 
@@ -23,6 +25,7 @@ export class TaskUploads {
    * last part of a file, when the whole upload is recorded.
    */
   add(request: PartRequest): Promise<void> {
+    this.#directory = request.directory;
     const previous = this.#uploading;
     this.#uploading = previous.then(() => this.#upload(request));
     // The next request reports a failure.
@@ -34,6 +37,7 @@ export class TaskUploads {
   async abort(): Promise<void> {
     await Promise.allSettled([this.#uploading]);
     await Promise.allSettled(Array.from(this.#open.values(), (upload) => abortUpload(this.#store, upload)));
+    if (this.#open.size > 0) await Promise.allSettled([removeIfEnded(this.#store, this.#directory!)]);
   }
 
   async #upload({ directory, file, name, partPath, isLast }: PartRequest): Promise<void> {
@@ -44,7 +48,9 @@ export class TaskUploads {
     };
     this.#open.set(file, upload);
     const bytes = await takeFile(partPath);
-    upload.parts.push(await uploadPart(this.#store, upload, upload.parts.length + 1, bytes));
+    upload.parts.push(
+      await this.#store.clientOf(directory).uploadPart(upload, directory, upload.parts.length + 1, bytes),
+    );
     upload.bytes += bytes.length;
     if (!isLast) return;
     await recordUpload(this.#store, directory, file, upload);

@@ -39,7 +39,13 @@ import {
   type ReportRequest,
 } from "@volley/engine/wire/messages.js";
 import { requestHeaders } from "@volley/engine/wire/request-headers.js";
-import { type S3Settings, S3SettingsReplySchema } from "@volley/engine/wire/s3-settings.js";
+import {
+  type CloudService,
+  SETTINGS_SCHEMAS,
+  type SettingsOf,
+  type StoreId,
+  StoreUnavailableSchema,
+} from "@volley/engine/wire/store-settings.js";
 import { clientTls, tlsRejectionReason } from "@volley/engine/wire/tls.js";
 import { type Dispatcher, Pool } from "undici";
 import { z } from "zod";
@@ -126,13 +132,17 @@ export class DriverClient {
     return this.#postJson("/v1/pieces", request, PiecesReplySchema);
   }
 
-  async s3Settings(): Promise<S3Settings> {
-    const reply = await this.#postJson("/v1/s3", {}, S3SettingsReplySchema).catch((cause: unknown) => {
+  async storeSettings<Service extends CloudService>({
+    service,
+    account,
+  }: StoreId<Service>): Promise<SettingsOf<Service>> {
+    const schema = StoreUnavailableSchema.or(SETTINGS_SCHEMAS[service as CloudService]);
+    const reply = await this.#postJson(`/v1/${service}`, { account }, schema).catch((cause: unknown) => {
       // The scheduler would interpret FETCH_FAILED as a lost map output.
-      throw new VolleyError("FILE_UNREADABLE", "the driver did not provide the settings for S3", { cause });
+      throw new VolleyError("FILE_UNREADABLE", "the driver did not provide the settings for a cloud store", { cause });
     });
     if ("unavailable" in reply) throw new VolleyError("UNAUTHORIZED", reply.unavailable);
-    return reply;
+    return reply as SettingsOf<Service>;
   }
 
   /** The driver may have to pack large packages first. A driver that is gone is noticed by its silence. */

@@ -3,7 +3,7 @@
 import { isRemote } from "@volley/engine/lib/locations.js";
 import { type DirectoryHandle, objectPath } from "@volley/engine/runtime/stored-files.js";
 import type { FileSplit } from "@volley/engine/runtime/task-io.js";
-import type { S3Settings } from "@volley/engine/wire/s3-settings.js";
+import type { SettingsSource } from "@volley/engine/wire/store-settings.js";
 import { Stores } from "@volley/storage/stores.js";
 import type { ChunkSource } from "../io/chunk-source.js";
 import { seesInput } from "../io/driver-files.js";
@@ -21,9 +21,9 @@ export class SlotFiles {
   /** Set on a cluster host. */
   readonly driverStore: DriverStore | undefined;
 
-  constructor(s3Settings: () => Promise<S3Settings>, driverStore?: DriverStore) {
+  constructor(storeSettings: SettingsSource, driverStore?: DriverStore) {
     this.driverStore = driverStore;
-    this.#stores = new Stores(s3Settings);
+    this.#stores = new Stores(storeSettings);
   }
 
   open(split: FileSplit): ChunkSource {
@@ -47,7 +47,7 @@ export class SlotFiles {
   }
 
   async uploadPart(slotId: number, request: SlotRequest & { op: "uploadPart" }): Promise<undefined> {
-    const uploads = this.#uploads.get(slotId) ?? new TaskUploads(this.#stores.s3);
+    const uploads = this.#uploads.get(slotId) ?? new TaskUploads(this.#stores.cloud);
     this.#uploads.set(slotId, uploads);
     await uploads.add(request);
   }

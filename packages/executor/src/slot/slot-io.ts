@@ -7,7 +7,7 @@ import { threadId } from "node:worker_threads";
 import { crc32 as zlibCrc32 } from "node:zlib";
 import { assert } from "@volley/engine/lib/assert.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
-import { isRemote, isS3Url } from "@volley/engine/lib/locations.js";
+import { isCloudUrl, isRemote } from "@volley/engine/lib/locations.js";
 import type { StorageLevel } from "@volley/engine/lineage/storage-level.js";
 import type { CallSession, CountInput } from "@volley/engine/runtime/calls/call-host.js";
 import { attemptOutputName } from "@volley/engine/runtime/output-name.js";
@@ -17,6 +17,7 @@ import type { FileSplit, OutputFile, SpillFile, TaskIo, TaskMetrics } from "@vol
 import type { TaskSpec } from "@volley/engine/runtime/task-spec.js";
 import { type BlockId, blockName } from "@volley/engine/wire/block-id.js";
 import { TaskCalls } from "../calls/task-calls.js";
+import { CloudDestination } from "../io/cloud-output.js";
 import { DriverDestination, seesInput } from "../io/driver-files.js";
 import { TaskMapOutput } from "../io/map-output-file.js";
 import { AttemptOutput, LocalDestination, type OutputDestination } from "../io/output-file.js";
@@ -25,7 +26,6 @@ import { readBzip2File } from "../io/read-bzip2.js";
 import { readPlainFile } from "../io/read-file.js";
 import { readStream } from "../io/read-stream.js";
 import { runProcess } from "../io/run-process.js";
-import { S3Destination } from "../io/s3-output.js";
 import { TaskSpill } from "../io/spill-file.js";
 import type { GarbageTracker } from "../shared/garbage-tracker.js";
 import { HeapSampler } from "../shared/heap-sample.js";
@@ -169,8 +169,8 @@ export class SlotIo implements TaskIo {
   createOutput(directory: string, name: string, codec?: "gzip", nameInTarget = name): OutputFile {
     assert(/^[A-Za-z0-9_][A-Za-z0-9._-]*$/.test(name), `${name} is a plain file name`);
     const file = attemptOutputName(name, this.taskId);
-    const destination = isS3Url(directory)
-      ? new S3Destination(this.#channel, { directory, file, name: nameInTarget }, this.scratchDirectory("task"))
+    const destination = isCloudUrl(directory)
+      ? new CloudDestination(this.#channel, { directory, file, name: nameInTarget }, this.scratchDirectory("task"))
       : this.#localDestination(directory, file);
     return this.#owned(new AttemptOutput(destination, codec));
   }

@@ -24,7 +24,7 @@ import type { SessionState } from "./session-state.js";
 
 const MAX_DUCKDB_SEP_BYTES = 4;
 
-/** A file, a directory or a glob pattern, or several of them. Each may be local, `s3://`, or one `http(s)://` file. */
+/** A file, a directory or a glob pattern, or several of them. Each may be local, in a cloud store, or one `http(s)://` file. */
 export type Paths = string | URL | readonly (string | URL)[];
 
 /** The options of CSV and JSON files. */

@@ -3,9 +3,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { committedName } from "@volley/engine/runtime/output-name.js";
 import { afterAll, expect, it } from "vitest";
+import type { CloudStore } from "../cloud/cloud-store.js";
 import type { FileStore } from "../file-store.js";
 import { localFileStore } from "../local-file-store.js";
-import type { S3Store } from "../s3/s3-store.js";
 import { isOwnerAlive } from "./lease.js";
 import { openOutput } from "./open-output.js";
 import type { Output } from "./output.js";
@@ -29,7 +29,7 @@ it.each(["errorIfExists", "overwrite"] as const)(
     const parent = mkdtempSync(join(root, mode));
     const [target, partition] = [join(parent, "table"), join(parent, "table/year=1/day=3")];
     let onWaiting = () => {};
-    const tools = { s3: {} as S3Store, checkCancelled: () => onWaiting() };
+    const tools = { cloud: {} as CloudStore, checkCancelled: () => onWaiting() };
     const commitPartition = await prepare(openOutput(partition, mode, tools), "part-00000");
     let committed: Promise<unknown> | undefined;
     const store: FileStore = {

@@ -4,9 +4,9 @@ import { join } from "node:path";
 import type { SaveMode } from "@volley/engine/rdd/rdd-context.js";
 import { committedName } from "@volley/engine/runtime/output-name.js";
 import { afterAll, afterEach, expect, it, vi } from "vitest";
+import type { CloudStore } from "../cloud/cloud-store.js";
 import type { FileStore } from "../file-store.js";
 import { localFileStore } from "../local-file-store.js";
-import type { S3Store } from "../s3/s3-store.js";
 import { isOwnerAlive, LEASE_MS, RENEW_INTERVAL_MS } from "./lease.js";
 import { openOutput } from "./open-output.js";
 import type { Output } from "./output.js";
@@ -21,7 +21,7 @@ afterEach(() => void vi.useRealTimers());
 
 const newTarget = () => join(mkdtempSync(join(root, "case-")), "table");
 const open = (target: string, mode: SaveMode, tools: Partial<WaitTools> = {}) =>
-  openOutput(target, mode, { s3: {} as S3Store, checkCancelled() {}, ...tools });
+  openOutput(target, mode, { cloud: {} as CloudStore, checkCancelled() {}, ...tools });
 const onOtherHost = (target: string, store = localFileStore) =>
   ({ target, store, owner: OTHER_HOST, isAlive: isOwnerAlive, checkCancelled() {} }) as const;
 

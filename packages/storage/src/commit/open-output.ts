@@ -4,11 +4,12 @@ import { dirname, join } from "node:path";
 import { isRemote } from "@volley/engine/lib/locations.js";
 import { throwInvalid } from "@volley/engine/rdd/arguments.js";
 import type { SaveMode } from "@volley/engine/rdd/rdd-context.js";
+import type { CloudStore } from "../cloud/cloud-store.js";
+import { parseCloudUrl } from "../cloud/cloud-url.js";
 import { absolutePath } from "../listing/input-paths.js";
 import { tableRoot } from "../listing/table-logs.js";
 import { localFileStore } from "../local-file-store.js";
-import type { S3Store } from "../s3/s3-store.js";
-import { parseS3Url } from "../s3/s3-url.js";
+import { CloudOutputJob } from "./cloud-output-job.js";
 import { withSharedLocks } from "./commit-lock.js";
 import { isOwnerAlive, withLeases } from "./lease.js";
 import type { Output } from "./output.js";
@@ -16,7 +17,6 @@ import { OutputJob, type OutputJobOptions } from "./output-job.js";
 import { hiddenSibling, jobDirectory } from "./output-names.js";
 import { newOwnerName } from "./owner.js";
 import { ReplaceJob } from "./replace-job.js";
-import { S3OutputJob } from "./s3-output-job.js";
 import type { WaitTools } from "./wait.js";
 
 const SAVE_MODES: readonly unknown[] = [
@@ -28,20 +28,20 @@ const SAVE_MODES: readonly unknown[] = [
 ] satisfies SaveMode[];
 
 interface OutputTools extends WaitTools {
-  readonly s3: S3Store;
+  readonly cloud: CloudStore;
 }
 
 /** Chooses the commit protocol for a target, without starting it. Throws INVALID_ARGUMENT for a bad path or mode. */
-export function openOutput(path: string, mode: SaveMode, { s3, ...waitTools }: OutputTools): Output {
+export function openOutput(path: string, mode: SaveMode, { cloud, ...waitTools }: OutputTools): Output {
   if (!SAVE_MODES.includes(mode))
     throwInvalid(
       `mode must be "errorIfExists", "overwrite", "overwritePartitions", "append" or "ignore", not ${JSON.stringify(String(mode))}`,
     );
   const target = absolutePath(path);
   if (isRemote(target)) {
-    if (mode === "overwrite" && parseS3Url(target).Key === "")
+    if (mode === "overwrite" && parseCloudUrl(target).key === "")
       throwInvalid(`overwriting ${target} would delete the whole bucket; save to a directory in it`);
-    return new S3OutputJob({ store: s3, target, mode, ...waitTools });
+    return new CloudOutputJob({ store: cloud, target, mode, ...waitTools });
   }
   const options = { ...waitTools, store: localFileStore, isAlive: isOwnerAlive, owner: newOwnerName() };
   const inTable = (directory: string, create: (options: OutputJobOptions & WaitTools) => Output) => {

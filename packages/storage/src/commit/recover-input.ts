@@ -3,12 +3,12 @@
 import { dirname } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { VolleyError } from "@volley/engine/lib/errors.js";
-import { isHttpUrl, isS3Url } from "@volley/engine/lib/locations.js";
+import { isCloudUrl, isHttpUrl } from "@volley/engine/lib/locations.js";
+import type { CloudStore } from "../cloud/cloud-store.js";
 import { localFileStore as store } from "../local-file-store.js";
-import type { S3Store } from "../s3/s3-store.js";
+import { journalPath } from "./cloud-commit.js";
+import { recoverCloudTarget } from "./cloud-output-job.js";
 import { awaitUnknownOwners, isOwnerAlive, LEASE_MS } from "./lease.js";
-import { journalPath } from "./s3-commit.js";
-import { recoverS3Target } from "./s3-output-job.js";
 import { discardStaging, isBetweenRenames, stagingDirectories } from "./staging.js";
 import type { WaitTools } from "./wait.js";
 
@@ -16,13 +16,15 @@ import type { WaitTools } from "./wait.js";
 const RENAME_WAIT_MS = 100;
 
 /** Takes the error of a failed listing, and returns whether listing again may now succeed. */
-export async function recoverInput(error: unknown, s3: S3Store, warn: WaitTools["warn"]): Promise<boolean> {
+export async function recoverInput(error: unknown, cloud: CloudStore, warn: WaitTools["warn"]): Promise<boolean> {
   if (!VolleyError.is(error)) return false;
   const { path } = error.details;
   if (path === undefined || isHttpUrl(path)) return false;
-  if (!isS3Url(path)) return error.code === "FILE_NOT_FOUND" && restoreMissing(path, warn);
+  if (!isCloudUrl(path)) return error.code === "FILE_NOT_FOUND" && restoreMissing(path, warn);
   return (
-    error.code === "INPUT_INCOMPLETE" && (await s3.head(journalPath(path))) !== undefined && recoverS3Target(s3, path)
+    error.code === "INPUT_INCOMPLETE" &&
+    (await cloud.head(journalPath(path))) !== undefined &&
+    recoverCloudTarget(cloud, path)
   );
 }
 

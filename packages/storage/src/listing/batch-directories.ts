@@ -1,7 +1,7 @@
 /** The `batch-00000000` directories of a streaming file sink, which readers treat as parts of one table. */
 
 import { VolleyError } from "@volley/engine/lib/errors.js";
-import { isS3Url } from "@volley/engine/lib/locations.js";
+import { isCloudUrl } from "@volley/engine/lib/locations.js";
 import { LOOKUPS_MAX, mapBounded } from "../bounded-concurrency.js";
 import { SUCCESS_NAME, TEMPORARY_NAME } from "../commit/manifest.js";
 import type { FoundPath, ListingStore } from "../file-store.js";
@@ -35,10 +35,10 @@ export async function findBatches(
   const unfinished = batches.find(([, isCommitted]) => !isCommitted)?.[0];
   if (unfinished === undefined) return new Map(batches);
   if (!batches.some(([, isCommitted]) => isCommitted)) {
-    // In S3, a batch is written in place, and an interrupted attempt is removed one object at a time.
+    // In a cloud store, a batch is written in place, and an interrupted attempt is removed one object at a time.
     const isFirst =
       batches.length === 1 &&
-      ((isS3Url(directory) && unfinished === FIRST_BATCH) || (await has(unfinished, TEMPORARY_NAME)));
+      ((isCloudUrl(directory) && unfinished === FIRST_BATCH) || (await has(unfinished, TEMPORARY_NAME)));
     return new Map(isFirst ? batches : []);
   }
   if (unfinished === batches.at(-1)![0]) return new Map(batches);

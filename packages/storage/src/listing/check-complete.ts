@@ -1,8 +1,10 @@
 /** Rejects incomplete saved output, which would otherwise silently produce a truncated result. */
 
 import { VolleyError } from "@volley/engine/lib/errors.js";
-import { isS3Url } from "@volley/engine/lib/locations.js";
+import { isCloudUrl } from "@volley/engine/lib/locations.js";
 import type { InputFile } from "@volley/engine/runtime/stored-files.js";
+import { claimPath } from "../commit/cloud-claim.js";
+import { journalPath } from "../commit/cloud-commit.js";
 import { isOwnerAlive } from "../commit/lease.js";
 import {
   decodeManifest,
@@ -13,8 +15,6 @@ import {
   TEMPORARY_NAME,
 } from "../commit/manifest.js";
 import { parseOwnerName } from "../commit/owner.js";
-import { claimPath } from "../commit/s3-claim.js";
-import { journalPath } from "../commit/s3-commit.js";
 import { errorCode, type ListingStore } from "../file-store.js";
 import { joinPath } from "./input-paths.js";
 
@@ -32,7 +32,9 @@ export async function checkComplete(
     // A table may have started without rows, or with a version of Volley that listed its partitions.
     if (manifest !== undefined && !isPartitioned(directory, manifest.files)) compare(directory, manifest, files);
   } else if (names.includes(TEMPORARY_NAME)) {
-    await (isS3Url(directory) ? rejectUnfinishedInS3(directory, files, store) : rejectUnfinished(directory, store));
+    await (isCloudUrl(directory)
+      ? rejectUnfinishedInCloud(directory, files, store)
+      : rejectUnfinished(directory, store));
   }
 }
 
@@ -69,7 +71,7 @@ function compare(directory: string, manifest: Manifest, files: readonly InputFil
 }
 
 /** Existing files stay readable while a save runs, until it starts to commit. */
-async function rejectUnfinishedInS3(
+async function rejectUnfinishedInCloud(
   directory: string,
   files: readonly InputFile[],
   store: ListingStore,

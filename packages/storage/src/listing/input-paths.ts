@@ -2,8 +2,8 @@
 
 import { join, resolve } from "node:path";
 import { VolleyError } from "@volley/engine/lib/errors.js";
-import { isS3Url, withoutSecrets } from "@volley/engine/lib/locations.js";
-import { normalizeS3Url } from "../s3/s3-url.js";
+import { isCloudUrl, withoutSecrets } from "@volley/engine/lib/locations.js";
+import { normalizeCloudUrl } from "../cloud/cloud-url.js";
 
 export const TILDE_HINT = "only shells expand ~ to your home directory: use homedir() from node:os";
 
@@ -11,15 +11,15 @@ export function startsWithTilde(path: string): boolean {
   return /^~(?:[/\\]|$)/.test(path);
 }
 
-/** Converts a `file:` URL to a file system path or pattern. Paths and S3 URLs are returned unchanged. */
+/** Converts a `file:` URL to a file system path or pattern. Paths and the URLs of cloud stores are returned unchanged. */
 export function plainPath(path: string): string {
-  if (isS3Url(path)) return path;
+  if (isCloudUrl(path)) return path;
   const scheme = /^([A-Za-z][A-Za-z0-9+.-]+):/.exec(path)?.[1]?.toLowerCase();
   if (scheme === undefined || (scheme !== "file" && !path.startsWith("//", scheme.length + 1))) return path;
   if (scheme !== "file") {
     throw new VolleyError(
       "INVALID_ARGUMENT",
-      `${withoutSecrets(path)}: the ${scheme}: scheme is not supported here; use a local path, file:// or s3://, or http(s):// for input`,
+      `${withoutSecrets(path)}: the ${scheme}: scheme is not supported here; use a local path, file://, s3://, gs://, abfss:// or az://, or http(s):// for input`,
     );
   }
   // `new URL` is not used, because `?` in a pattern is a wildcard and not the start of a query.
@@ -33,9 +33,9 @@ export function plainPath(path: string): string {
   return decodePercent(rest, path);
 }
 
-/** Like `plainPath`, but resolves the result to an absolute path or a normalized S3 URL. */
+/** Like `plainPath`, but resolves the result to an absolute path or a normalized URL. */
 export function absolutePath(path: string): string {
-  if (isS3Url(path)) return normalizeS3Url(path);
+  if (isCloudUrl(path)) return normalizeCloudUrl(path);
   const plain = plainPath(path);
   try {
     return resolve(plain);

@@ -11,14 +11,14 @@ import { basename, isAbsolute, sep } from "node:path";
 import type { ListOptions } from "@volley/engine/compiler/prepare-tools.js";
 import { defaultSplitCount } from "@volley/engine/lib/default-splits.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
-import { isHttpUrl, isS3Url } from "@volley/engine/lib/locations.js";
+import { isCloudUrl, isHttpUrl } from "@volley/engine/lib/locations.js";
 import type { InputFile } from "@volley/engine/runtime/stored-files.js";
 import type { FileSplit } from "@volley/engine/runtime/task-io.js";
 import { LOOKUPS_MAX, mapBounded } from "../bounded-concurrency.js";
+import { parseCloudUrl } from "../cloud/cloud-url.js";
 import { errorCode, type FileStat, type FoundPath, type ListingStore } from "../file-store.js";
 import { describeHttpFile } from "../http-store.js";
 import { localFileStore } from "../local-file-store.js";
-import { parseS3Url } from "../s3/s3-url.js";
 import { findBatches, withoutUncommittedBatches } from "./batch-directories.js";
 import { checkComplete } from "./check-complete.js";
 import { codecOf, requireUncompressed } from "./codecs.js";
@@ -39,10 +39,10 @@ export async function listFiles(
   paths: readonly string[],
   options: ListOptions,
   store: ListingStore = localFileStore,
-  s3: ListingStore = store,
+  cloud: ListingStore = store,
 ): Promise<readonly (readonly FileSplit[])[]> {
   const subdirectories = options.combineSmall ? "skip" : "reject";
-  const files = await findFiles(paths, { subdirectories, raw: options.raw }, store, s3);
+  const files = await findFiles(paths, { subdirectories, raw: options.raw }, store, cloud);
   if (options.rejectCompressed === true) for (const { path } of files) requireUncompressed(path);
   const given = options.minPartitions;
   const totalBytes = files.reduce((sum, { size }) => sum + size, 0);
@@ -63,10 +63,10 @@ export async function findFiles(
   paths: readonly string[],
   options: FindOptions,
   store: ListingStore,
-  s3: ListingStore,
+  cloud: ListingStore,
 ): Promise<InputFile[]> {
   if (paths.length === 0) throw new VolleyError("INVALID_ARGUMENT", "the list of input paths is empty");
-  const storeOf = (path: string) => (isS3Url(path) ? s3 : store);
+  const storeOf = (path: string) => (isCloudUrl(path) ? cloud : store);
   const pieces = (
     await mapBounded(paths.flatMap(splitBeforeUrls), LOOKUPS_MAX, (path) => piecesOf(path, storeOf(path)))
   ).flat();
@@ -79,12 +79,12 @@ export function describeFiles(
   paths: readonly string[],
   sizes: readonly (number | undefined)[],
   store: ListingStore,
-  s3: ListingStore,
+  cloud: ListingStore,
 ): Promise<InputFile[]> {
   return mapBounded([...paths.entries()], LOOKUPS_MAX, async ([index, path]) => {
     const size = sizes[index];
-    if (size !== undefined && isS3Url(path)) return { path, size };
-    const itsStore = isS3Url(path) ? s3 : store;
+    if (size !== undefined && isCloudUrl(path)) return { path, size };
+    const itsStore = isCloudUrl(path) ? cloud : store;
     const found = await findPath(path, itsStore);
     if (found === undefined) throw new VolleyError("FILE_NOT_FOUND", `${path} does not exist`, { details: { path } });
     return inputFile(path, found.stat, itsStore);
@@ -178,9 +178,9 @@ async function splitAtPattern(written: string, store: ListingStore): Promise<{ d
 }
 
 function splitRoot(path: string): { root: string; names: string[] } {
-  if (!isS3Url(path)) return { root: isAbsolute(path) ? sep : absolutePath("."), names: path.split("/") };
-  const { Bucket, Key } = parseS3Url(path);
-  return { root: `s3://${Bucket}`, names: Key.split("/") };
+  if (!isCloudUrl(path)) return { root: isAbsolute(path) ? sep : absolutePath("."), names: path.split("/") };
+  const { root, key } = parseCloudUrl(path);
+  return { root, names: key.split("/") };
 }
 
 /** Shell scripts create files such as `*.txt` by accident. Reading only that file would silently skip the others. */

@@ -65,7 +65,7 @@ export async function rejectLoggedRoot(root: string, store: ListingStore): Promi
 export async function rejectLoggedTarget(path: string, store: ListingStore, removesFiles = false): Promise<void> {
   const directories = [path];
   for (let last = path; removesFiles || isPartitionDirectory(basename(last)); last = dirname(last)) {
-    if (dirname(last) === last || /^s3:\/\/[^/]*$/.test(last)) break;
+    if (dirname(last) === last || /^\w+:\/\/[^/]*$/.test(last)) break;
     directories.push(dirname(last));
   }
   const describe = async (directory: string) => describeTable(directory, await findLogs(directory, store), store);

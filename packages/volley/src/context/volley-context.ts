@@ -748,7 +748,7 @@ export class VolleyContext {
   }
 
   /**
-   * Sets the directory for `checkpoint()`. It is a local path or an `s3://` URL, and each
+   * Sets the directory for `checkpoint()`. It is a local path or a URL such as `s3://...`, and each
    * application writes to its own subdirectory.
    *
    * @example vc.setCheckpointDir("checkpoints")

@@ -11,8 +11,9 @@ import { Uploader } from "@volley/driver/observe/uploader.js";
 import { writeStderr } from "@volley/driver/observe/write-stderr.js";
 import { Driver, type DriverConfig } from "@volley/driver/runtime/driver.js";
 import type { UiServer } from "@volley/driver/ui/server.js";
-import { isS3Url } from "@volley/engine/lib/locations.js";
+import { isCloudUrl } from "@volley/engine/lib/locations.js";
 import { stripTerminalEscapes } from "@volley/engine/lib/terminal-text.js";
+import type { StoreOptions } from "@volley/engine/wire/store-settings.js";
 
 const PROFILE_REPORT = "volley-report.html";
 
@@ -49,7 +50,7 @@ export async function startDriver(
     unconfiguredPackages: options.unconfiguredPackages,
     profile: options.profile || options.profileFile !== undefined,
     seed: options.seed,
-    s3: options.s3,
+    stores: storeOptions(options),
     lockTimeoutMs: options.lockTimeoutMs,
     speculation: options.speculation,
     insecure: options.insecure,
@@ -75,6 +76,10 @@ export async function startDriver(
   };
 }
 
+function storeOptions({ s3, gcs, azure }: ResolvedOptions): StoreOptions {
+  return { s3, gcs, azure };
+}
+
 /** A profile that nothing shows or saves would be lost. */
 function withProfileDestination(options: ResolvedOptions): ResolvedOptions {
   const { profile, uiPort, eventLogDir, reportFile, profileFile, logLevel } = options;
@@ -85,9 +90,9 @@ function withProfileDestination(options: ResolvedOptions): ResolvedOptions {
 
 async function createObservers(options: ResolvedOptions, applicationId: string): Promise<Observers> {
   const { eventLogDir, reportFile, profileFile } = options;
-  const isUploaded = (path: string | undefined): path is string => path !== undefined && isS3Url(path);
+  const isUploaded = (path: string | undefined): path is string => path !== undefined && isCloudUrl(path);
   const uploader = [eventLogDir, reportFile, profileFile].some(isUploaded)
-    ? new Uploader({ s3: options.s3 }, (message) => writeStderr(`volley: warn: ${stripTerminalEscapes(message)}\n`))
+    ? new Uploader(storeOptions(options), (message) => writeStderr(`volley: warn: ${stripTerminalEscapes(message)}\n`))
     : undefined;
   const rotation = { fileBytesMax: options.eventLogMaxFileSizeMiB * (1 << 20), filesMax: options.eventLogMaxFiles };
   const observers = new Observers({

@@ -1,10 +1,10 @@
 /**
- * Gives one save at a time ownership of a target in S3, through conditional writes of one object. A claim can be taken
+ * Gives one save at a time ownership of a target in a cloud store, through conditional writes of one object. A claim can be taken
  * over if its process has exited or, since that is known only on the same host, if it has not been renewed in time.
  */
 
-import type { S3Store } from "../s3/s3-store.js";
-import { SAVE_STATE } from "../s3/uploads.js";
+import type { CloudStore } from "../cloud/cloud-store.js";
+import { SAVE_STATE } from "../cloud/uploads.js";
 import { holdsLease, leaseLost, RENEW_INTERVAL_MS } from "./lease.js";
 import { newOwnerName, ownerState, parseOwnerName } from "./owner.js";
 
@@ -12,8 +12,8 @@ export function claimPath(target: string): string {
   return `${target}/${SAVE_STATE}/claim`;
 }
 
-export class S3Claim {
-  readonly #store: S3Store;
+export class CloudClaim {
+  readonly #store: CloudStore;
   readonly #target: string;
   readonly #owner = newOwnerName();
   #renewals = 0;
@@ -24,7 +24,7 @@ export class S3Claim {
   #timer: NodeJS.Timeout | undefined;
   #renewing: Promise<unknown> = Promise.resolve();
 
-  constructor(store: S3Store, target: string) {
+  constructor(store: CloudStore, target: string) {
     this.#store = store;
     this.#target = target;
   }
@@ -38,7 +38,7 @@ export class S3Claim {
       this.#firstSeenVersion ??= held.version;
       this.isHolderRunning =
         held.version !== this.#firstSeenVersion || (owner !== undefined && ownerState(owner) === "alive");
-      if (holdsLease(owner, held.modifiedAt.getTime())) return false;
+      if (holdsLease(owner, held.modifiedMs ?? Date.now())) return false;
     }
     this.#version = await this.#store.replace(path, held?.version, this.#contents());
     if (this.#version === undefined) return false;

@@ -1,13 +1,14 @@
 /**
- * Publishes a save in S3, which cannot change several objects at once. `_SUCCESS` is absent for as long as the target is
+ * Publishes a save in a cloud store, which cannot change several objects at once. `_SUCCESS` is absent for as long as the target is
  * between two states, and a journal records the change, so that the next owner of the target can resolve an interrupted
  * commit. An overwrite replaces objects, so it is finished. Any other save only adds objects, so it is undone.
  */
 
 import { requireUnderRoots } from "../allowed-roots.js";
 import { mapBounded } from "../bounded-concurrency.js";
-import { S3_REQUESTS_MAX, type S3Store } from "../s3/s3-store.js";
-import { abortUpload, completeUpload, type PendingUpload, SAVE_STATE } from "../s3/uploads.js";
+import type { PendingUpload } from "../cloud/cloud-client.js";
+import { CLOUD_REQUESTS_MAX, type CloudStore } from "../cloud/cloud-store.js";
+import { abortUpload, completeUpload, SAVE_STATE } from "../cloud/uploads.js";
 import { SUCCESS_NAME } from "./manifest.js";
 
 export interface CommitJournal {
@@ -27,36 +28,37 @@ export function journalPath(target: string): string {
 }
 
 /** The caller must own the target, and must call `resolveCommit` afterwards, whatever the outcome. */
-export async function commitUploads(store: S3Store, target: string, journal: CommitJournal): Promise<void> {
+export async function commitUploads(store: CloudStore, target: string, journal: CommitJournal): Promise<void> {
   await store.write(journalPath(target), Buffer.from(JSON.stringify(journal)));
   await store.removeObjects([`${target}/${SUCCESS_NAME}`]);
   await finish(store, target, journal);
 }
 
 /** Finishes or undoes an interrupted commit, if there is one, and removes the journal. */
-export async function resolveCommit(store: S3Store, target: string): Promise<void> {
+export async function resolveCommit(store: CloudStore, target: string): Promise<void> {
   const bytes = await store.read(journalPath(target));
   if (bytes === undefined) return;
   const journal = JSON.parse(Buffer.from(bytes).toString()) as CommitJournal;
   // Anyone who can write to the target can plant a journal, and even a reader of the target resolves it.
-  await requireUnderRoots([...(journal.removed ?? []), ...journal.uploads.map(({ path }) => path)], [target]);
+  const uploaded = journal.uploads.flatMap(({ path }) => [path, journal.directory]);
+  await requireUnderRoots([...(journal.removed ?? []), ...uploaded], [target]);
   // With `_SUCCESS`, the commit has either not started or ended.
   if ((await store.head(`${target}/${SUCCESS_NAME}`)) === undefined)
     await (journal.isOverwrite ? finish : undo)(store, target, journal);
   await store.removeObjects([journalPath(target)]);
 }
 
-async function finish(store: S3Store, target: string, journal: CommitJournal) {
+async function finish(store: CloudStore, target: string, journal: CommitJournal) {
   const { directory, uploads, removed = [], manifest } = journal;
-  await mapBounded(uploads, S3_REQUESTS_MAX, (upload) => completeUpload(store, directory, upload));
+  await mapBounded(uploads, CLOUD_REQUESTS_MAX, (upload) => completeUpload(store, directory, upload));
   await store.removeObjects(removed);
   await store.write(`${target}/${SUCCESS_NAME}`, Buffer.from(manifest));
 }
 
-async function undo(store: S3Store, target: string, journal: CommitJournal): Promise<void> {
+async function undo(store: CloudStore, target: string, journal: CommitJournal): Promise<void> {
   const { uploads, previousManifest } = journal;
   // Abort first, because a request of the interrupted commit may still be on its way.
-  await mapBounded(uploads, S3_REQUESTS_MAX, (upload) => abortUpload(store, upload));
+  await mapBounded(uploads, CLOUD_REQUESTS_MAX, (upload) => abortUpload(store, upload));
   await store.removeObjects(uploads.map(({ path }) => path));
   if (previousManifest !== undefined) await store.write(`${target}/${SUCCESS_NAME}`, Buffer.from(previousManifest));
 }

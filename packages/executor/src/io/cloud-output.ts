@@ -1,5 +1,5 @@
 /**
- * The slot's side of writing an output file to S3. Each part is collected in a local file, so that a task can have many
+ * The slot's side of writing an output file to a cloud store. Each part is collected in a local file, so that a task can have many
  * outputs open without holding a part of each in memory. The main thread uploads the parts.
  */
 
@@ -12,7 +12,7 @@ const PART_BYTES = 8 << 20;
 /** S3 allows 10,000 parts, so they grow by PART_BYTES after each this many. That is enough for 430 GiB. */
 const PARTS_PER_SIZE = 1000;
 
-export interface S3OutputNames {
+export interface CloudOutputNames {
   /** The job's directory. */
   readonly directory: string;
   /** The attempt's name for the file, in that directory. */
@@ -21,16 +21,16 @@ export interface S3OutputNames {
   readonly name: string;
 }
 
-export class S3Destination implements OutputDestination {
+export class CloudDestination implements OutputDestination {
   readonly #channel: SlotChannel;
-  readonly #names: S3OutputNames;
+  readonly #names: CloudOutputNames;
   readonly #scratch: string;
   #partNumber = 1;
   #partBytes = 0;
   #part: LocalDestination;
 
   /** `scratch` is a directory that is removed when the task ends. */
-  constructor(channel: SlotChannel, names: S3OutputNames, scratch: string) {
+  constructor(channel: SlotChannel, names: CloudOutputNames, scratch: string) {
     this.#channel = channel;
     this.#names = names;
     this.#scratch = scratch;

@@ -2,10 +2,10 @@
 
 import type { S3, S3ClientConfig } from "@aws-sdk/client-s3";
 import { VolleyError } from "@volley/engine/lib/errors.js";
-import type { S3Options, S3Settings } from "@volley/engine/wire/s3-settings.js";
+import type { S3Options, S3Settings } from "@volley/engine/wire/store-settings.js";
 import { requirePeer } from "../require-peer.js";
 
-export type Sdk = typeof import("@aws-sdk/client-s3");
+type Sdk = typeof import("@aws-sdk/client-s3");
 
 export const S3_PACKAGE = "@aws-sdk/client-s3";
 
@@ -13,7 +13,7 @@ export const S3_PACKAGE = "@aws-sdk/client-s3";
 const DEFAULT_REGION = "us-east-1";
 const VERSION_WARNING_DISABLED = "AWS_SDK_JS_NODE_VERSION_SUPPORT_WARNING_DISABLED";
 
-export function loadSdk(): Sdk {
+function loadSdk(): Sdk {
   return requirePeer<Sdk>(S3_PACKAGE, "Reading and writing s3:// URLs");
 }
 

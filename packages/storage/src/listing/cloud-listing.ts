@@ -1,18 +1,18 @@
-/** Presents S3 as a tree of directories, so that the same code lists local and S3 input. */
+/** Presents a cloud store as a tree of directories, so that the same code lists local and cloud input. */
 
 import { VolleyError } from "@volley/engine/lib/errors.js";
+import type { CloudStore } from "../cloud/cloud-store.js";
+import { parseCloudUrl } from "../cloud/cloud-url.js";
 import { type FileStat, fileError, type ListingStore } from "../file-store.js";
-import type { S3Store } from "../s3/s3-store.js";
-import { parseS3Url } from "../s3/s3-url.js";
 
 const DIRECTORY: FileStat = { kind: "directory", size: 0 };
 
-/** An instance serves one listing. It keeps the metadata that S3 lists with the names, to save a request per file. */
-export class S3Listing implements ListingStore {
-  readonly #store: S3Store;
+/** An instance serves one listing. It keeps the metadata that the store lists with the names, to save a request per file. */
+export class CloudListing implements ListingStore {
+  readonly #store: CloudStore;
   readonly #known = new Map<string, FileStat | undefined>();
 
-  constructor(store: S3Store) {
+  constructor(store: CloudStore) {
     this.#store = store;
   }
 
@@ -53,14 +53,14 @@ export class S3Listing implements ListingStore {
   async #find(path: string): Promise<FileStat | undefined> {
     const hasEntries = async () => (await this.#store.entries(path, { limit: 1 })).length > 0;
     // Listing a bucket fails if the bucket is missing.
-    if (parseS3Url(path).Key === "") return hasEntries().then(() => DIRECTORY);
+    if (parseCloudUrl(path).key === "") return hasEntries().then(() => DIRECTORY);
     const [head] = await Promise.allSettled([this.#store.head(path)]);
     const object = head.status === "fulfilled" ? head.value : undefined;
     const file: FileStat | undefined = object && {
       kind: "file",
-      size: object.ContentLength ?? 0,
-      version: object.ETag,
-      modifiedMs: object.LastModified?.getTime(),
+      size: object.size,
+      version: object.version,
+      modifiedMs: object.modifiedMs,
     };
     if (file !== undefined && file.size > 0) return file;
     // A failed listing also has a reason, such as a wrong key, which the response to HEAD lacks.

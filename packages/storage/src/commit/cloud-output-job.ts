@@ -1,43 +1,42 @@
 /**
- * A save to S3, in any mode. It owns the target from `begin` to its end (s3-claim.ts). Tasks upload files to their final
- * keys without completing the uploads, so nothing is visible before the commit (s3-commit.ts).
+ * A save to a cloud store, in any mode. It owns the target from `begin` to its end (cloud-claim.ts). Tasks upload their
+ * files without completing the uploads, so nothing is visible before the commit (cloud-commit.ts).
  */
 
-import { VolleyError } from "@volley/engine/lib/errors.js";
 import type { SaveMode } from "@volley/engine/rdd/rdd-context.js";
 import { appendDirectoryName } from "@volley/engine/runtime/output-name.js";
 import { mapBounded } from "../bounded-concurrency.js";
-import { S3Listing } from "../listing/s3-listing.js";
+import { CLOUD_REQUESTS_MAX, type CloudStore } from "../cloud/cloud-store.js";
+import { parseCloudUrl } from "../cloud/cloud-url.js";
+import { abortUpload, JOB_OPEN, listOpenUploads, readUpload, SAVE_STATE } from "../cloud/uploads.js";
+import { CloudListing } from "../listing/cloud-listing.js";
 import { rejectLoggedTarget, rejectTablesBelow, tableRoot } from "../listing/table-logs.js";
-import { S3_REQUESTS_MAX, type S3Store } from "../s3/s3-store.js";
-import { parseS3Url } from "../s3/s3-url.js";
-import { abortUpload, JOB_OPEN, listOpenUploads, type PendingUpload, readUpload, SAVE_STATE } from "../s3/uploads.js";
 import { outputExists } from "./claim-target.js";
+import { CloudClaim, claimPath } from "./cloud-claim.js";
+import { commitUploads, resolveCommit } from "./cloud-commit.js";
 import { LEASE_WAIT } from "./lease.js";
 import { SUCCESS_NAME, TEMPORARY_NAME } from "./manifest.js";
 import { type CheckReplaced, newJobTag, type Output, type PartFile } from "./output.js";
-import { claimPath, S3Claim } from "./s3-claim.js";
-import { commitUploads, resolveCommit } from "./s3-commit.js";
 import { keepsFiles, planTableChange, removesFiles } from "./table-change.js";
 import { startWait, type WaitTools } from "./wait.js";
 
 const CLAIM_RETRY_MS = 250;
 
-interface S3OutputOptions extends WaitTools {
-  readonly store: S3Store;
+interface CloudOutputOptions extends WaitTools {
+  readonly store: CloudStore;
   readonly target: string;
   readonly mode: SaveMode;
 }
 
-export class S3OutputJob implements Output {
+export class CloudOutputJob implements Output {
   readonly directory: string;
-  readonly #options: S3OutputOptions;
-  readonly #claim: S3Claim;
+  readonly #options: CloudOutputOptions;
+  readonly #claim: CloudClaim;
 
-  constructor(options: S3OutputOptions) {
+  constructor(options: CloudOutputOptions) {
     const { store, target, mode } = options;
     this.#options = options;
-    this.#claim = new S3Claim(store, target);
+    this.#claim = new CloudClaim(store, target);
     this.directory = `${target}/${SAVE_STATE}/${keepsFiles(mode) ? appendDirectoryName(newJobTag()) : `job-${newJobTag()}`}`;
   }
 
@@ -48,7 +47,7 @@ export class S3OutputJob implements Output {
     if (mode !== "overwrite" && names.length === 0 && (await isObject(store, target)))
       throw outputExists(target, "it is not a directory");
     if ((!mustBeNew && names.length > 0) || tableRoot(target) !== target || removesFiles(mode))
-      await rejectLoggedTarget(target, new S3Listing(store), removesFiles(mode));
+      await rejectLoggedTarget(target, new CloudListing(store), removesFiles(mode));
     if (removesFiles(mode) && names.length > 0) rejectTablesBelow(target, await this.#listDeep());
     if (mustBeNew && (await isObject(store, `${target}/${SUCCESS_NAME}`))) throw outputExists(target);
     const cause = mustBeNew ? LEASE_WAIT : "another save to end, or for its lease to expire";
@@ -70,7 +69,9 @@ export class S3OutputJob implements Output {
 
   async commit(files: readonly PartFile[], check?: CheckReplaced): Promise<{ readonly leftover: unknown }> {
     const { store, target, mode } = this.#options;
-    const uploads = await mapBounded(files, S3_REQUESTS_MAX, (file) => this.#uploadOf(file));
+    const uploads = await mapBounded(files, CLOUD_REQUESTS_MAX, ({ file, name, bytes }) =>
+      readUpload(store, this.directory, file, `${target}/${name}`, bytes),
+    );
     const previous = await store.read(`${target}/${SUCCESS_NAME}`);
     const change = await planTableChange(mode, files, { target, list: () => this.#listDeep(), check });
     // Only objects that have been listed are deleted, because a save to a partition directory may commit in the meantime.
@@ -112,39 +113,29 @@ export class S3OutputJob implements Output {
     const entries = await this.#options.store.entries(this.#options.target, { limit: 3 });
     return entries.some(({ name }) => name !== "" && name !== TEMPORARY_NAME);
   }
-
-  async #uploadOf({ file, name, bytes }: PartFile): Promise<PendingUpload> {
-    const path = `${this.#options.target}/${name}`;
-    const upload = await readUpload(this.#options.store, this.directory, file);
-    if (upload?.path === path && upload.bytes === bytes) return upload;
-    throw new VolleyError(
-      "OUTPUT_FAILED",
-      `cannot write ${path}: the record of its upload is missing or does not match`,
-    );
-  }
 }
 
 /** Resolves the interrupted save of a dead process. Returns false if a running save owns the target. */
-export async function recoverS3Target(store: S3Store, target: string): Promise<boolean> {
-  const claim = new S3Claim(store, target);
+export async function recoverCloudTarget(store: CloudStore, target: string): Promise<boolean> {
+  const claim = new CloudClaim(store, target);
   if (!(await claim.tryAcquire())) return false;
   await claim.release(() => cleanTarget(store, target));
   return true;
 }
 
-async function cleanTarget(store: S3Store, target: string): Promise<void> {
+async function cleanTarget(store: CloudStore, target: string): Promise<void> {
   await resolveCommit(store, target);
   const state = `${target}/${SAVE_STATE}`;
   const paths = (await store.entries(state, { isDeep: true })).map(({ name }) => `${state}/${name}`);
   await store.removeObjects(paths.filter((path) => path !== claimPath(target)));
-  await mapBounded(await listOpenUploads(store, target), S3_REQUESTS_MAX, async (upload) => {
+  await mapBounded(await listOpenUploads(store, target), CLOUD_REQUESTS_MAX, async (upload) => {
     if (!(await hasOtherOwner(store, upload.path, target))) await abortUpload(store, upload);
   });
 }
 
 /** Whether another save may be uploading this object: one to a subdirectory, or to a parent with `partitionBy`. */
-async function hasOtherOwner(store: S3Store, path: string, target: string): Promise<boolean> {
-  for (let end = path.lastIndexOf("/"); end > "s3://".length; end = path.lastIndexOf("/", end - 1)) {
+async function hasOtherOwner(store: CloudStore, path: string, target: string): Promise<boolean> {
+  for (let end = path.lastIndexOf("/"); end >= parseCloudUrl(path).root.length; end = path.lastIndexOf("/", end - 1)) {
     const directory = path.slice(0, end);
     if (directory === target && !/\/[^/]+=[^/]*$/.test(target)) return false;
     if (directory !== target && (await isObject(store, claimPath(directory)))) return true;
@@ -152,6 +143,6 @@ async function hasOtherOwner(store: S3Store, path: string, target: string): Prom
   return false;
 }
 
-async function isObject(store: S3Store, path: string): Promise<boolean> {
-  return parseS3Url(path).Key !== "" && (await store.head(path)) !== undefined;
+async function isObject(store: CloudStore, path: string): Promise<boolean> {
+  return parseCloudUrl(path).key !== "" && (await store.head(path)) !== undefined;
 }

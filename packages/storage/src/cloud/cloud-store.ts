@@ -1,0 +1,127 @@
+/** The `ObjectStore` for all cloud object stores. Paths are normalized URLs, and a directory is a key prefix that ends in `/`. */
+
+import type { InputFile } from "@volley/engine/runtime/stored-files.js";
+import type { CloudService, SettingsSource, StoreId } from "@volley/engine/wire/store-settings.js";
+import { mapBounded } from "../bounded-concurrency.js";
+import type { ObjectStore, StreamRequest } from "../object-store.js";
+import { readAhead } from "../read-ahead.js";
+import { azureClient } from "./azure-client.js";
+import type { CloudClient, CloudEntry, ListOptions, ObjectInfo, VersionedObject } from "./cloud-client.js";
+import { parseCloudUrl, storeKey } from "./cloud-url.js";
+import { gcsClient } from "./gcs-client.js";
+import { s3Client } from "./s3-client.js";
+
+/** The limit on concurrent requests for one operation on many objects. */
+export const CLOUD_REQUESTS_MAX = 16;
+
+const CLIENTS: Record<CloudService, (settings: SettingsSource, account: StoreId["account"]) => CloudClient> = {
+  s3: (settings) => s3Client(() => settings({ service: "s3" })),
+  gcs: (settings) => gcsClient(() => settings({ service: "gcs" })),
+  azure: (settings, account) => azureClient(() => settings({ service: "azure", account })),
+};
+
+export class CloudStore implements ObjectStore {
+  readonly #settings: SettingsSource;
+  readonly #keyToClient = new Map<string, CloudClient>();
+
+  constructor(settings: SettingsSource) {
+    this.#settings = settings;
+  }
+
+  clientOf(path: string): CloudClient {
+    const url = parseCloudUrl(path);
+    const client = this.#keyToClient.get(storeKey(url)) ?? CLIENTS[url.service](this.#settings, url.account);
+    this.#keyToClient.set(storeKey(url), client);
+    return client;
+  }
+
+  readRange(file: InputFile, start: number, length: number, signal?: AbortSignal): Promise<Uint8Array> {
+    return this.clientOf(file.path).readRange(file, start, length, signal);
+  }
+
+  stream(request: StreamRequest): AsyncGenerator<Uint8Array> {
+    return readAhead(this, request);
+  }
+
+  async read(path: string): Promise<Uint8Array | undefined> {
+    return (await this.readWithVersion(path))?.bytes;
+  }
+
+  readWithVersion(path: string): Promise<VersionedObject | undefined> {
+    return this.clientOf(path).read(path);
+  }
+
+  /** Returns undefined if there is no such object. */
+  head(path: string): Promise<ObjectInfo | undefined> {
+    return this.clientOf(path).head(path);
+  }
+
+  async write(path: string, bytes: Uint8Array): Promise<void> {
+    await this.clientOf(path).write(path, bytes);
+  }
+
+  async create(path: string, bytes: Uint8Array): Promise<boolean> {
+    return (await this.replace(path, undefined, bytes)) !== undefined;
+  }
+
+  /**
+   * Writes an object only if it has this version or, for undefined, does not exist. Returns the new version, or
+   * undefined if the condition does not hold.
+   */
+  async replace(path: string, version: string | undefined, bytes: Uint8Array): Promise<string | undefined> {
+    const tag = crypto.randomUUID();
+    const written = await this.clientOf(path).write(path, bytes, { version, tag });
+    if (written !== undefined) return written;
+    // If a response was lost, the retry conflicts with this very write.
+    const found = await this.head(path);
+    return found?.tag === tag ? found.version : undefined;
+  }
+
+  async list(directory: string): Promise<string[]> {
+    return [...new Set((await this.entries(directory)).map(({ name }) => name))].filter((name) => name !== "").sort();
+  }
+
+  /**
+   * Lists a directory. Some tools create a marker object for each directory. That of the directory itself has an empty
+   * name, and in a deep listing the names of the others end in a slash.
+   */
+  async entries(directory: string, options: ListOptions = {}): Promise<CloudEntry[]> {
+    const entries: CloudEntry[] = [];
+    let token: string | undefined;
+    do {
+      const page = await this.clientOf(directory).listPage(directory, options, token);
+      for (const entry of page.entries) entries.push(entry);
+      token = page.next;
+    } while (token !== undefined && entries.length < (options.limit ?? Number.POSITIVE_INFINITY));
+    return entries;
+  }
+
+  async remove(path: string): Promise<void> {
+    const entries = await this.entries(path, { isDeep: true });
+    await this.removeObjects(entries.map(({ name }) => `${path}/${name}`));
+    if (parseCloudUrl(path).key !== "") await this.removeObjects([path]);
+  }
+
+  /** Uses one request per object, because S3-compatible servers disagree on the checksum that batch deletion needs. */
+  async removeObjects(paths: readonly string[]): Promise<void> {
+    const remove = (path: string) => this.clientOf(path).remove(path);
+    await mapBounded(
+      paths.filter((path) => !path.endsWith("/")),
+      CLOUD_REQUESTS_MAX,
+      remove,
+    );
+    // An Azure account with a hierarchical namespace has real directories, and removes only empty ones.
+    const markers = paths.filter((path) => path.endsWith("/"));
+    const depthOf = (path: string) => path.split("/").length;
+    for (const depth of [...new Set(markers.map(depthOf))].sort((a, b) => b - a))
+      await mapBounded(
+        markers.filter((path) => depthOf(path) === depth),
+        CLOUD_REQUESTS_MAX,
+        remove,
+      );
+  }
+
+  close(): void {
+    for (const client of this.#keyToClient.values()) client.close();
+  }
+}

@@ -1,0 +1,21 @@
+import type { CloudService, SettingsOf, SettingsSource, StoreOptions } from "@volley/engine/wire/store-settings.js";
+import { AZURE_PACKAGE, azureSettingsResolver } from "./azure-settings.js";
+import { GCS_PACKAGE, gcsSettingsResolver } from "./gcs-settings.js";
+import { S3_PACKAGE, s3SettingsResolver } from "./s3-settings.js";
+
+/** The SDK that an executor needs for each service. */
+export const SDK_PACKAGES: Readonly<Record<CloudService, string>> = {
+  s3: S3_PACKAGE,
+  gcs: GCS_PACKAGE,
+  azure: AZURE_PACKAGE,
+};
+
+/** Finds the settings and credentials of each store on this machine, in its vendor's usual way. */
+export function driverSettings({ s3, gcs, azure }: StoreOptions): SettingsSource {
+  const resolvers: { [Service in CloudService]: (account: string | undefined) => Promise<SettingsOf<Service>> } = {
+    s3: s3SettingsResolver(s3),
+    gcs: gcsSettingsResolver(gcs),
+    azure: azureSettingsResolver(azure),
+  };
+  return ({ service, account }) => resolvers[service](account);
+}

@@ -1,0 +1,36 @@
+/** Loads Google's SDK, which is an optional peer dependency, and finds the driver's credentials with it. */
+
+import type { Storage } from "@google-cloud/storage";
+import { VolleyError } from "@volley/engine/lib/errors.js";
+import type { GcsOptions, GcsSettings } from "@volley/engine/wire/store-settings.js";
+import { requirePeer } from "../require-peer.js";
+
+export const GCS_PACKAGE = "@google-cloud/storage";
+
+export function loadGcsSdk(): typeof import("@google-cloud/storage") {
+  return requirePeer(GCS_PACKAGE, "Reading and writing gs:// URLs", `${GCS_PACKAGE}@7`);
+}
+
+/** Returns a function that gets an access token from Application Default Credentials. The SDK caches and renews it. */
+export function gcsSettingsResolver({ endpoint, projectId }: GcsOptions = {}): () => Promise<GcsSettings> {
+  let auth: Storage["authClient"] | undefined;
+  return async () => {
+    auth ??= new (loadGcsSdk().Storage)(projectId === undefined ? {} : { projectId }).authClient;
+    const { env } = process;
+    const url = endpoint ?? (env["STORAGE_EMULATOR_HOST"] || undefined);
+    const namesCredentials = Boolean(env["GOOGLE_APPLICATION_CREDENTIALS"] || env["GCE_METADATA_HOST"]);
+    // An endpoint without TLS is an emulator, which must not get a developer's own token.
+    if (url !== undefined && !url.startsWith("https:") && !namesCredentials) return { endpoint: url, headers: {} };
+    try {
+      const client = await auth.getClient();
+      const headers = await client.getRequestHeaders();
+      return { endpoint: url, headers, expiresAt: client.credentials.expiry_date ?? 0 };
+    } catch (error) {
+      throw new VolleyError(
+        "UNAUTHORIZED",
+        `no Google credentials were found (${(error as Error).message.split("\n")[0]}). Run \`gcloud auth application-default login\`, ` +
+          "or set GOOGLE_APPLICATION_CREDENTIALS. A public object can be read through its https:// URL",
+      );
+    }
+  };
+}

@@ -1,0 +1,195 @@
+/** Amazon S3 and compatible servers. An upload is a multipart upload to the final key. */
+
+import type { S3 } from "@aws-sdk/client-s3";
+import type { S3Settings } from "@volley/engine/wire/store-settings.js";
+import { fileChanged } from "../file-errors.js";
+import { type CloudClient, keyPrefix, type OpenUpload, readBody } from "./cloud-client.js";
+import type { CloudUrl } from "./cloud-url.js";
+import { Connection, type Failure } from "./connection.js";
+import { createClient } from "./s3-settings.js";
+
+const CONNECT_TIMEOUT_MS = 10_000;
+const IDLE_TIMEOUT_MS = 120_000;
+const TAG = "volley-write";
+
+const objectOf = ({ bucket, key }: CloudUrl) => ({ Bucket: bucket, Key: key });
+const jobName = (directory: string) => directory.slice(directory.lastIndexOf("/") + 1);
+
+export function s3Client(settings: () => Promise<S3Settings>): CloudClient {
+  let hasCustomEndpoint = false;
+  const connection = new Connection<S3>({
+    name: "S3",
+    bucketNoun: "bucket",
+    hasTimeouts: true,
+    async connect() {
+      const resolved = await settings();
+      hasCustomEndpoint = resolved.endpoint !== undefined;
+      return { sdk: connect(resolved, settings) };
+    },
+    describe,
+    destroy: (s3) => s3.destroy(),
+  });
+
+  const client: CloudClient = {
+    head: (path) =>
+      connection.request({
+        path,
+        async send(s3, url) {
+          const { ContentLength = 0, ETag = "", LastModified, Metadata } = await s3.headObject(objectOf(url));
+          return { size: ContentLength, version: ETag, modifiedMs: LastModified?.getTime(), tag: Metadata?.[TAG] };
+        },
+        // Some servers do not allow every key.
+        onStatus: { 400: undefined, 404: undefined },
+      }),
+
+    listPage: (path, { isDeep, limit }, ContinuationToken) =>
+      connection.request({
+        path,
+        async send(s3, { bucket, key }) {
+          const Prefix = keyPrefix(key);
+          const Delimiter = isDeep ? undefined : "/";
+          const page = await s3.listObjectsV2({ Bucket: bucket, Prefix, Delimiter, ContinuationToken, MaxKeys: limit });
+          const objects = (page.Contents ?? []).map(({ Key = "", Size = 0, ETag, LastModified }) => {
+            return { name: Key.slice(Prefix.length), size: Size, version: ETag, modifiedMs: LastModified?.getTime() };
+          });
+          const directories = (page.CommonPrefixes ?? []).map((child) => ({
+            name: child.Prefix?.slice(Prefix.length, -1) ?? "",
+          }));
+          return { entries: [...objects, ...directories], next: page.NextContinuationToken };
+        },
+      }),
+
+    readRange: ({ path, version }, start, length, signal) =>
+      connection.request({
+        path,
+        signal,
+        async send(s3, url, abortSignal) {
+          const request = { ...objectOf(url), Range: `bytes=${start}-${start + length - 1}`, IfMatch: version };
+          const { Body } = await s3.getObject(request, { abortSignal });
+          return (await readBody(Body as AsyncIterable<Uint8Array>, length)) ?? Promise.reject(fileChanged(path));
+        },
+      }),
+
+    read: (path) =>
+      connection.request({
+        path,
+        async send(s3, url) {
+          const { Body, ETag = "", LastModified } = await s3.getObject(objectOf(url));
+          const bytes = new Uint8Array((await Body?.transformToByteArray()) ?? []);
+          return { bytes, version: ETag, modifiedMs: LastModified?.getTime() };
+        },
+        onStatus: { 404: undefined },
+      }),
+
+    write: (path, Body, condition) =>
+      connection.request({
+        path,
+        isWrite: true,
+        async send(s3, url) {
+          const match = condition?.version === undefined ? { IfNoneMatch: "*" } : { IfMatch: condition.version };
+          const conditional = condition && { ...match, Metadata: { [TAG]: condition.tag } };
+          return (await s3.putObject({ ...objectOf(url), ...conditional, Body })).ETag ?? "";
+        },
+        onStatus: condition === undefined ? {} : { 404: undefined, 409: undefined, 412: undefined },
+      }),
+
+    async remove(path) {
+      await connection.request({ path, isWrite: true, send: (s3, url) => s3.deleteObject(objectOf(url)) });
+    },
+
+    async startUpload(path, directory) {
+      const Metadata = { [TAG]: jobName(directory) };
+      const { UploadId = "" } = await connection.request({
+        path,
+        isWrite: true,
+        send: (s3, url) => s3.createMultipartUpload({ ...objectOf(url), Metadata }),
+      });
+      return UploadId;
+    },
+
+    async uploadPart({ path, uploadId }, _, PartNumber, Body) {
+      const { ETag = "" } = await connection.request({
+        path,
+        isWrite: true,
+        send: (s3, url) => s3.uploadPart({ ...objectOf(url), UploadId: uploadId, PartNumber, Body }),
+      });
+      return ETag;
+    },
+
+    async completeUpload({ path, uploadId, parts }, directory) {
+      const MultipartUpload = { Parts: parts.map((ETag, index) => ({ ETag, PartNumber: index + 1 })) };
+      const completed = await connection.request({
+        path,
+        isWrite: true,
+        send: (s3, url) => s3.completeMultipartUpload({ ...objectOf(url), UploadId: uploadId, MultipartUpload }),
+        onStatus: { 404: undefined },
+      });
+      return completed !== undefined || (await client.head(path))?.tag === jobName(directory);
+    },
+
+    async abortUpload({ path, uploadId }) {
+      await connection.request({
+        path,
+        isWrite: true,
+        send: (s3, url) => s3.abortMultipartUpload({ ...objectOf(url), UploadId: uploadId }),
+        onStatus: { 404: undefined },
+      });
+    },
+
+    listOpenUploads: (directory) =>
+      connection.request({
+        path: directory,
+        async send(s3, { root, bucket, key }) {
+          // MinIO matches only whole keys against the prefix.
+          const Prefix = hasCustomEndpoint || key === "" ? undefined : `${key}/`;
+          const uploads: OpenUpload[] = [];
+          for (let markers = {}; ; ) {
+            const page = await s3.listMultipartUploads({ Bucket: bucket, Prefix, ...markers });
+            for (const { Key, UploadId = "" } of page.Uploads ?? [])
+              uploads.push({ path: `${root}/${Key}`, uploadId: UploadId });
+            if (page.IsTruncated !== true) return uploads.filter(({ path }) => path.startsWith(`${directory}/`));
+            markers = { KeyMarker: page.NextKeyMarker, UploadIdMarker: page.NextUploadIdMarker };
+          }
+        },
+      }),
+
+    close: () => connection.close(),
+  };
+  return client;
+}
+
+/** The SDK itself asks for new credentials before they expire. */
+function connect({ endpoint, region, forcePathStyle }: S3Settings, settings: () => Promise<S3Settings>): S3 {
+  return createClient({
+    ...(endpoint === undefined ? {} : { endpoint }),
+    region,
+    forcePathStyle,
+    async credentials() {
+      const { accessKeyId, secretAccessKey, sessionToken, expiresAt } = (await settings()).credentials;
+      return {
+        accessKeyId,
+        secretAccessKey,
+        ...(sessionToken === undefined ? {} : { sessionToken }),
+        ...(expiresAt === undefined ? {} : { expiration: new Date(expiresAt) }),
+      };
+    },
+    followRegionRedirects: true,
+    // The SDK's own retry corrects a skewed clock. It gives up within a second, and does not cover reading the body.
+    maxAttempts: 2,
+    // Several S3-compatible servers reject the SDK's optional checksums. The signature already covers the body.
+    requestChecksumCalculation: "WHEN_REQUIRED",
+    responseChecksumValidation: "WHEN_REQUIRED",
+    requestHandler: { connectionTimeout: CONNECT_TIMEOUT_MS, socketTimeout: IDLE_TIMEOUT_MS },
+  });
+}
+
+function describe({ name, $metadata }: Error & { $metadata?: { httpStatusCode?: number } }): Failure {
+  return {
+    status: $metadata?.httpStatusCode ?? 0,
+    code: /^Unknown|^\d+$/.test(name) ? undefined : name,
+    isMissingBucket: name === "NoSuchBucket",
+    isDenied: /^(Expired|Invalid)Token/.test(name),
+    // S3 reports an upload that stalled with status 400.
+    isTemporary: name === "RequestTimeout",
+  };
+}
