@@ -11,7 +11,7 @@ import { fileChanged } from "../file-errors.js";
 import { type CloudClient, keyPrefix, type ObjectInfo, readBody } from "./cloud-client.js";
 import { type CloudUrl, parseCloudUrl } from "./cloud-url.js";
 import { Connection, type Failure } from "./connection.js";
-import { loadGcsSdk } from "./gcs-settings.js";
+import { EMULATOR_VARIABLE, loadGcsSdk } from "./gcs-settings.js";
 
 /** The service's limit on the sources of one request. */
 const COMPOSED_MAX = 32;
@@ -179,6 +179,9 @@ function connect(settings: GcsSettings) {
   const { endpoint, headers, expiresAt } = settings;
   // The SDK needs only this method of a client. The token has come from the driver, so there is nothing to look up.
   const authClient = { getRequestHeaders: async () => ({ ...headers }) } as NonNullable<StorageOptions["authClient"]>;
+  // The SDK would take this variable for the whole URL of the API. Other tools, and `endpoint`, take it for the host.
+  const emulator = process.env[EMULATOR_VARIABLE];
+  delete process.env[EMULATOR_VARIABLE];
   const storage = new (loadGcsSdk().Storage)({
     ...(endpoint !== undefined && { apiEndpoint: endpoint }),
     authClient,
@@ -187,6 +190,7 @@ function connect(settings: GcsSettings) {
     useAuthWithCustomEndpoint: true,
     retryOptions: { autoRetry: false },
   });
+  if (emulator !== undefined) process.env[EMULATOR_VARIABLE] = emulator;
   return { sdk: { storage, settings }, expiresAt };
 }
 

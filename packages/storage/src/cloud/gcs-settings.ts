@@ -6,6 +6,7 @@ import type { GcsOptions, GcsSettings } from "@volley/engine/wire/store-settings
 import { requirePeer } from "../require-peer.js";
 
 export const GCS_PACKAGE = "@google-cloud/storage";
+export const EMULATOR_VARIABLE = "STORAGE_EMULATOR_HOST";
 
 export function loadGcsSdk(): typeof import("@google-cloud/storage") {
   return requirePeer(GCS_PACKAGE, "Reading and writing gs:// URLs", `${GCS_PACKAGE}@7`);
@@ -17,7 +18,7 @@ export function gcsSettingsResolver({ endpoint, projectId }: GcsOptions = {}): (
   return async () => {
     auth ??= new (loadGcsSdk().Storage)(projectId === undefined ? {} : { projectId }).authClient;
     const { env } = process;
-    const url = endpoint ?? (env["STORAGE_EMULATOR_HOST"] || undefined);
+    const url = endpoint ?? (env[EMULATOR_VARIABLE] || undefined)?.replace(/^(?!https?:)/, "http://");
     const namesCredentials = Boolean(env["GOOGLE_APPLICATION_CREDENTIALS"] || env["GCE_METADATA_HOST"]);
     // An endpoint without TLS is an emulator, which must not get a developer's own token.
     if (url !== undefined && !url.startsWith("https:") && !namesCredentials) return { endpoint: url, headers: {} };
