@@ -2,13 +2,14 @@
 
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import { referencePathOf } from "../../scripts/api-reference/methods-page.ts";
 
 const PAGES = join(import.meta.dirname, "pages");
 /** A row of the list of all methods. */
 const METHOD_ROW = /^\| `([\w.]+)` \| (.*) \|$/gm;
 
 const SECTIONS = {
-  Start: ["guide/getting-started", "guide/from-spark", "guide/cli", "examples/README"],
+  Start: ["overview", "guide/getting-started", "guide/from-spark", "guide/cli", "guide/notebooks", "examples/README"],
   Recipes: ["daily-table", "log-analysis", "calling-an-api", "near-duplicates", "kafka-to-postgres"].map(
     (name) => `recipes/${name}`,
   ),
@@ -71,7 +72,10 @@ export default {
       markdown.renderer.rules.code_inline = (tokens, index, options, env, self) => {
         const isMethod = env.relativePath === "guide/methods.md" && tokens.length === 1;
         const id = isMethod ? ` id="${methodId(tokens[index].content)}"` : "";
-        return render(tokens, index, options, env, self).replace("<code", `<code v-pre${id}`);
+        const code = render(tokens, index, options, env, self).replace("<code", `<code v-pre${id}`);
+        const reference = isMethod ? referencePathOf(tokens[index].content) : undefined;
+        // The reference is not part of VitePress's own routes.
+        return reference === undefined ? code : `<a href="../api/${reference}" target="_self">${code}</a>`;
       };
     },
   },

@@ -15,6 +15,14 @@ const SECTIONS = [
   { title: "Saving DataFrames", owner: "DataFrameWriter", variable: "df.write" },
 ];
 
+/** Returns the address of a listed method, such as `df.write.csv`, in the API reference. */
+export function referencePathOf(name: string): string | undefined {
+  const [receiver, method] = [name.slice(0, name.lastIndexOf(".")), name.slice(name.lastIndexOf(".") + 1)];
+  const section = SECTIONS.find(({ owner, variable }) => receiver === owner || receiver === variable);
+  const module = section?.owner === "VolleyContext" || section?.owner === "RDD" ? "volley" : "volley_sql";
+  return section && `classes/${module}.${section.owner}.html#${method.toLowerCase()}`;
+}
+
 export function methodsPage(items: readonly ApiItem[]): string {
   const sections = SECTIONS.map(({ title, owner, variable }) => {
     const methods = items.filter(

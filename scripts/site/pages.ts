@@ -10,7 +10,7 @@ import { ROOT } from "../workspace.mjs";
 
 /** Returns the path on the site of a file of the repository, or undefined if it is not part of the site. */
 function sitePathOf(path: string): string | undefined {
-  if (path === "README.md") return "index.md";
+  if (path === "README.md") return "overview.md";
   if (/^docs\/.*\.(?:md|png|svg)$/.test(path)) return path.slice("docs/".length);
   if (/^examples\/.*\.ts$/.test(path)) return `${path.slice(0, -".ts".length)}.md`;
   return /^(?:[A-Z]+|(?:examples|bench|test)\/.*)\.md$/.test(path) ? path : undefined;
@@ -39,4 +39,5 @@ export function collectPages(directory: string): void {
     });
     writeFileSync(destination, linked);
   }
+  cpSync(join(ROOT, "docs/.vitepress/home.md"), join(directory, "index.md"));
 }

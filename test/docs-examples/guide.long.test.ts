@@ -1,7 +1,7 @@
 /** The programs in docs/ compile against the published types, run on the built package, and print the stated output. */
 
 import { spawnSync } from "node:child_process";
-import { mkdirSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { buildTypes } from "../../scripts/build-types.mjs";
@@ -12,7 +12,8 @@ import { expectStatedOutput, GuideProject } from "./guide-project.ts";
 import { SETUPS } from "./guide-setups.ts";
 
 const programs = programsOf(guideBlocks());
-const readmeProgram = blocksOf("README.md", readFileSync(join(ROOT, "README.md"), "utf8"))[0]!.text;
+const readmeBlocks = blocksOf("README.md", readFileSync(join(ROOT, "README.md"), "utf8"));
+const readmeProgram = readmeBlocks[0]!.text;
 
 it("all programs compile against the published types", { timeout: 300_000 }, () => {
   const project = new GuideProject();
@@ -55,10 +56,12 @@ for (const program of programs.filter(({ page }) => !FAST_PAGES.includes(page)))
   }
 }
 
-it("the README's program prints the totals of each major version", { timeout: 180_000 }, async () => {
-  const project = new GuideProject();
-  mkdirSync(join(project.directory, "downloads"));
-  project.write("downloads/a.csv", "name,version,count\nzod,3.9.1,5\nzod,3.25.0,7\nzod,4.0.0,1\n");
-  const { stdout, stderr } = await project.run(readmeProgram).ended;
-  expect(stdout, stderr).toMatch(/zod +\| 3\.0 +\| 12\.0 /);
+it("the README's program prints the stated output, with the packages that the README installs", {
+  timeout: 180_000,
+}, async () => {
+  const { stdout, stderr } = await new GuideProject().run(readmeProgram).ended;
+  expect(stdout.trim(), stderr).toBe(readmeBlocks[1]!.text.trim());
+  const installed = readmeBlocks.flatMap(({ text }) => /^npm install .*/m.exec(text)?.[0].split(/[ ]|(?<=.)@\d/) ?? []);
+  const used = Array.from(readmeProgram.matchAll(/(?:from "|node_modules\/)(?!volley)([^"/]+)/g), ([, name]) => name);
+  expect(installed).toEqual(expect.arrayContaining([...used, "@duckdb/node-api"]));
 });

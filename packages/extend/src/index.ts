@@ -53,6 +53,8 @@ export { type RddLike, withRdd } from "./with-rdd.js";
 // The rest serves only Volley's own libraries. It is left out of the published types, and changes without notice.
 
 /** @internal */
+export { formatTable } from "@volley/engine/lib/format-table.js";
+/** @internal */
 export { withoutSecrets } from "@volley/engine/lib/locations.js";
 /** @internal */
 export type { DeltaRead, InputListing } from "@volley/engine/lineage/input-listings.js";

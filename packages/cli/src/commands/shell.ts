@@ -10,7 +10,7 @@ import { masterOption } from "../options.js";
 
 export function shellCommand(): Command {
   return new Command("shell")
-    .description("start a TypeScript REPL in which vc is a running context")
+    .description("start a TypeScript REPL in which vc is a running context, and session a SQL session")
     .addOption(masterOption())
     .action(shell);
 }
@@ -20,11 +20,14 @@ async function shell(options: { master?: string }): Promise<void> {
   const { start } = await import("node:repl");
   const vc = await VolleyContext.create({ ...options, appName: "volley shell" });
   Object.assign(globalThis, { vc });
+  await defineSession(vc);
   const cancel = () => vc.cancelAllJobs("Ctrl-C was pressed");
   process.on("SIGINT", cancel);
 
   if (process.stdin.isTTY) {
-    console.log(`vc is a VolleyContext on ${vc.master}. Try: await vc.range(0, 1000).sum()`);
+    console.log(
+      `vc is a VolleyContext on ${vc.master}, and session is a SqlSession. Try: await vc.range(0, 1000).sum()`,
+    );
     console.log("Ctrl-C cancels the running job, and Ctrl-D exits.");
     // The terminal is in raw mode, so Ctrl-C arrives as a key instead of a signal.
     process.stdin.on("keypress", (_text, key?: Key) => key?.ctrl === true && key.name === "c" && cancel());
@@ -44,17 +47,31 @@ async function shell(options: { master?: string }): Promise<void> {
   process.stdout.write("", () => process.exit());
 }
 
+/** SQL needs an optional package. Without it, the shell still starts, and using `session` says what to install. */
+async function defineSession(vc: VolleyContext): Promise<void> {
+  const { SqlSession } = await import("volley/sql");
+  const [result] = await Promise.allSettled([SqlSession.create(vc)]);
+  const set = (value: unknown) =>
+    Object.defineProperty(globalThis, "session", { value, writable: true, configurable: true });
+  if (result.status === "fulfilled") return void set(result.value);
+  const get = () => {
+    throw result.reason;
+  };
+  Object.defineProperty(globalThis, "session", { get, set, configurable: true });
+}
+
 /** Removes the types from each input before Node evaluates it. Types are not checked. */
 async function acceptTypeScript(repl: REPLServer): Promise<void> {
-  const [{ Recoverable }, { removeTypesOfInput }] = await Promise.all([
+  const [{ Recoverable }, { removeTypesOfInput }, { withDynamicImports }] = await Promise.all([
     import("node:repl"),
     import("../remove-types.js"),
+    import("../import-statements.js"),
   ]);
   const evaluate = repl.eval;
   const evaluateTypeScript: REPLEval = (input, context, file, done) => {
     const code = removeTypesOfInput(input);
     if (code === undefined) done(new Recoverable(new SyntaxError("Unexpected end of input")), undefined);
-    else evaluate.call(repl, code, context, file, done);
+    else evaluate.call(repl, withDynamicImports(code), context, file, done);
   };
   Object.assign(repl, { eval: evaluateTypeScript });
 }

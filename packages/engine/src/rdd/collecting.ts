@@ -4,6 +4,7 @@ import type { Schema, Table } from "apache-arrow";
 import { CallSite } from "../lib/call-site.js";
 import { checkOptions } from "../lib/check-options.js";
 import { VolleyError } from "../lib/errors.js";
+import { formatRows } from "../lib/format-rows.js";
 import { joinArrays } from "../lib/join-arrays.js";
 import { collect } from "../operators/actions/collect.js";
 import { count } from "../operators/actions/count.js";
@@ -138,6 +139,20 @@ export abstract class Collecting<T> extends RddBase {
     requireInteger(n, "take", "n", Number.MIN_SAFE_INTEGER);
     requireActionOptions(options, "take");
     return takeRows(this, n, new CallSite("take"), options);
+  }
+
+  /**
+   * Prints the first `n` rows as a table, 20 by default. Records have a column for each field, and pairs have the columns
+   * `key` and `value`. Values are cut to 40 characters.
+   *
+   * @example await counts.show(5)
+   * @throws INVALID_ARGUMENT if `n` is negative or not an integer
+   * @see Spark's Dataset.show
+   */
+  async show(n = 20, options?: ActionOptions): Promise<void> {
+    requireInteger(n, "show", "the number of rows", 0);
+    requireActionOptions(options, "show");
+    console.log(formatRows(await takeRows(this, n + 1, new CallSite("show"), options), n));
   }
 
   /**

@@ -3,6 +3,7 @@
 import type * as Inspector from "node:inspector";
 import { createRequire } from "node:module";
 import { fileURLToPath } from "node:url";
+import { setFlagsFromString } from "node:v8";
 import { type CallNode, CallTree, FRAME_TEXT_MAX, type FrameKind } from "@volley/engine/lib/call-tree.js";
 
 const SAMPLING_INTERVAL_MICROSECONDS = 2_000;
@@ -34,6 +35,10 @@ export class TaskProfiler {
   #count = 0;
 
   constructor() {
+    // V8 charges the samples of an inlined function to its caller, which would turn the user's loops into Volley's time.
+    // The flag takes effect for code that is optimized from now on, which includes every stage.
+    setFlagsFromString("--no-turbo-inlining");
+    setFlagsFromString("--no-maglev-inlining");
     this.#session.connect();
     this.#session.on("Profiler.consoleProfileFinished", ({ params }) => {
       this.#finished = params.profile;

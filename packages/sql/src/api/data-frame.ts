@@ -1,7 +1,15 @@
 import type * as Arrow from "apache-arrow";
 import { type ActionOptions, type RDD, StorageLevel, VolleyError } from "volley";
-import { CallSite, checkOptions, isRecord, requireInteger, requirePeer, withCallSite } from "volley/extend";
-import { quoteName } from "../base/sql-text.js";
+import {
+  CallSite,
+  checkOptions,
+  formatTable,
+  isRecord,
+  requireInteger,
+  requirePeer,
+  withCallSite,
+} from "volley/extend";
+import { displayedText, quoteName } from "../base/sql-text.js";
 import type { BoundQuery } from "../execution/bound-query.js";
 import { Cache } from "../execution/cache.js";
 import { declaredIn, type QueryBuilder, type QueryNode, type Resolved } from "../execution/query-builder.js";
@@ -16,7 +24,6 @@ import {
   type SortKey,
   type Widen,
 } from "./column.js";
-import { formatTable } from "./format-table.js";
 import { count } from "./functions.js";
 import { type DropnaOptions, dropMissing, type FillValue, fillMissing, isFillValue } from "./missing-values.js";
 import { filter, project } from "./projections.js";
@@ -541,7 +548,7 @@ export class DataFrame<T = Row> {
     });
   }
 
-  /** Prints the first `n` rows as a table. Values are DuckDB's text, cut to 40 characters. */
+  /** Prints the first `n` rows as a table. Values are DuckDB's text, with whole numbers as in JavaScript, cut to 40 characters. */
   show(n?: number, options?: ActionOptions): Promise<void>;
   /** Prints the first 20 rows as a table. */
   show(options: ActionOptions): Promise<void>;
@@ -550,18 +557,15 @@ export class DataFrame<T = Row> {
     requireInteger(n, "show", "the number of rows", 0);
     const asStrings = this.limit(n + 1).#derive("show", (input) =>
       sql.selectFrom(
-        sql.itemsOf(input).map(([name, value]) => [name, `CAST(${value} AS VARCHAR)`]),
+        sql.itemsOf(input).map(([name, value]) => [name, displayedText(value)]),
         `(${input.sql})`,
       ),
     );
     await asStrings.#run("show", options, async (query) => {
       const rows = await query.rows(false, (rdd: RDD<Record<string, string | null>>) => rdd.collect(options));
       const names = query.columns.map(({ name }) => name);
-      const table = formatTable(
-        names,
-        rows.slice(0, n).map((row) => names.map((name) => row[name] ?? null)),
-      );
-      console.log(rows.length > n ? `${table}\nonly showing the first ${n} ${n === 1 ? "row" : "rows"}` : table);
+      const cells = rows.map((row) => names.map((name) => row[name] ?? null));
+      console.log(formatTable(names, cells, n));
     });
   }
 

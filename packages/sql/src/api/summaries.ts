@@ -1,7 +1,7 @@
 /** The SQL of `pivot` and `describe`. */
 
 import { VolleyError } from "volley";
-import { quoteName } from "../base/sql-text.js";
+import { displayedText, quoteName } from "../base/sql-text.js";
 import { BoundQuery } from "../execution/bound-query.js";
 import type { QueryBuilder, QueryNode, Resolved } from "../execution/query-builder.js";
 import { isFloat, isInteger, type SqlType } from "../types/sql-type.js";
@@ -27,7 +27,7 @@ export async function findPivot(source: QueryNode, column: string, { action }: Q
     async build(builder) {
       const input = await builder.resolve(source);
       const values = `SELECT DISTINCT ${itemsOf(input, [column])[0]![1]} AS v FROM (${input.sql})`;
-      const sql = `SELECT CAST(v AS VARCHAR) AS text FROM (${values}) ORDER BY v LIMIT ${MAX_PIVOT_VALUES + 1}`;
+      const sql = `SELECT ${displayedText("v")} AS text FROM (${values}) ORDER BY v LIMIT ${MAX_PIVOT_VALUES + 1}`;
       return { sql, names: ["text"] };
     },
   };
@@ -86,7 +86,7 @@ export async function describeColumns(
       : `stddev(${value})`;
     const moments = isNumeric(type) ? [`avg(${value})`, deviation] : ["NULL", "NULL"];
     const statistics = [`count(${value})`, ...moments, `min(${value})`, `max(${value})`];
-    return [name, `[${statistics.map((sql) => `CAST(${sql} AS VARCHAR)`).join(", ")}]`];
+    return [name, `[${statistics.map((sql) => displayedText(sql)).join(", ")}]`];
   });
   const row = aggregate(input, [], "", [["summary", "['count', 'mean', 'stddev', 'min', 'max']"], ...lists]);
   return selectFrom(

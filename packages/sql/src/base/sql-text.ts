@@ -59,3 +59,14 @@ export function replaceQuotedNames(sql: string, replace: (name: string) => strin
 export function withoutQuotedParts(sql: string): string {
   return sql.replace(COMMENT_OR_QUOTED, " ");
 }
+
+/**
+ * Returns the SQL for a value's text as people read it. JavaScript's numbers are DOUBLEs, which DuckDB writes as `19.0`.
+ * In a nested value, that suffix is removed only if no other part could contain it.
+ */
+export function displayedText(value: string): string {
+  const text = `CAST(${value} AS VARCHAR)`;
+  const hasType = (pattern: string) => `regexp_matches(typeof(${value}), '${pattern}')`;
+  const isNumeric = `${hasType("DOUBLE|FLOAT")} AND NOT ${hasType("VARCHAR|DECIMAL|JSON|ENUM|BLOB|VARIANT|[.]0")}`;
+  return `CASE WHEN ${isNumeric} THEN regexp_replace(${text}, '[.]0\\b', '', 'g') ELSE ${text} END`;
+}

@@ -1,6 +1,7 @@
 /** Charts of the batches of a streaming query, or of the iterations of an algorithm. */
 
 import { formatBytes, formatDuration } from "@volley/driver/observe/units.js";
+import { withoutEmptyBatches } from "@volley/driver/ui/model/empty-batches.js";
 import type { Step } from "@volley/driver/ui/page-data.js";
 import { LineChart } from "./line-chart.js";
 
@@ -46,8 +47,12 @@ export function ProgressCharts({ library, steps }: { library: string; steps: rea
     library === "streaming"
       ? STREAMING_CHARTS
       : [...ALGORITHM_CHARTS, ...others.map((name) => ({ title: name, metrics: { [name]: name } }))];
+  const charted = library === "streaming" ? withoutEmptyBatches(steps) : steps;
+  // Empty batches are the ones that close windows, so the state and the watermark are current only after them.
+  const isLevel = (metric: string) => ["watermarkDelayMs", "numStateRows", "stateBytes"].includes(metric);
+  const settled = steps.filter((_, index) => metricOf(steps[index + 1], "numInputRows") !== 0);
   const pointsOf = (metric: string) =>
-    steps.flatMap((step) => {
+    (isLevel(metric) ? settled : charted).flatMap((step) => {
       const [x, y] = [counter === undefined ? step.timeMs : metricOf(step, counter), metricOf(step, metric)];
       return x === undefined || y === undefined ? [] : [[x, y] as const];
     });

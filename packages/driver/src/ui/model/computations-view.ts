@@ -1,5 +1,6 @@
 import type { EventOf } from "../../observe/events.js";
 import type { Computation, ComputationDetails, Step } from "../page-data.js";
+import { withoutEmptyBatches } from "./empty-batches.js";
 
 /** This many finished computations are kept per library, so that a stream's queries do not displace a model's fit. */
 const FINISHED_MAX = 200;
@@ -64,7 +65,9 @@ export class ComputationsView {
     if (computation.stepCount > 0 && (computation.stepCount - 1) % entry.stride !== 0) details.steps.pop();
     computation.stepCount++;
     computation.lastStep = step;
-    if (details.steps.push(step) <= STEPS_MAX) return;
+    details.steps.push(step);
+    if (computation.library === "streaming") computation.lastStep = withoutEmptyBatches(details.steps).at(-1) ?? step;
+    if (details.steps.length <= STEPS_MAX) return;
     if (computation.library === "streaming") return void details.steps.shift();
     details.steps = details.steps.filter((_, index) => index % 2 === 0);
     entry.stride *= 2;

@@ -6,6 +6,8 @@ import { StageTasks } from "./stage-tasks.js";
 
 /** Task details are kept for this many of the most recently started stages. */
 const DETAILED_STAGES_MAX = 100;
+/** This many of the slowest stages are kept with their details and profiles, however old they are. */
+const SLOWEST_STAGES_MAX = 20;
 /** An iterative job lists every stage of its lineage, although it runs only the last few. */
 const JOB_STAGES_MAX = 100;
 const COMPUTATION_JOBS_MAX = 100;
@@ -22,6 +24,8 @@ export class JobsView {
   readonly #stages = new Map<number, Stage>();
   readonly #rows = new WeakMap<Stage, RowProgress>();
   readonly #tasks = new Map<number, StageTasks>();
+  /** The slowest of the finished stages, slowest first. */
+  #slowest: Stage[] = [];
 
   jobStarted(
     { jobId, description, group, stageIds, timeMs }: EventOf<"jobStart">,
@@ -43,7 +47,10 @@ export class JobsView {
     Object.assign(entry.job, { state: outcome, endMs: timeMs, error: report ?? message, stages });
     this.#evictOldestOf(entry.job.computationIds[0]);
     evictFinished(this.#jobs, ({ job }) => job.state !== "running");
-    evictFinished(this.#stages, ({ state }) => state !== "running" && (state !== "pending" || !this.#isBusy()));
+    evictFinished(this.#stages, (stage) => {
+      const { state } = stage;
+      return state !== "running" && (state !== "pending" || !this.#isBusy()) && !this.#slowest.includes(stage);
+    });
   }
 
   stagePlanned({ stageId, name, tasks, parentIds, operators }: Omit<EventOf<"stagePlanned">, "kind">): Stage {
@@ -67,7 +74,8 @@ export class JobsView {
     // A skipped stage runs after all if its output is lost.
     for (const jobId of event.jobIds) this.#jobs.get(jobId)?.skipped.delete(stageId);
     if (!this.#tasks.has(stageId)) this.#tasks.set(stageId, new StageTasks());
-    if (this.#tasks.size > DETAILED_STAGES_MAX) this.#tasks.delete(this.#tasks.keys().next().value as number);
+    const evictable = [...this.#tasks.keys()].filter((id) => !this.#isAmongSlowest(id));
+    if (evictable.length > DETAILED_STAGES_MAX) this.#tasks.delete(evictable[0]!);
   }
 
   stageSkipped({ stageId, jobIds }: EventOf<"stageSkipped">): void {
@@ -83,6 +91,9 @@ export class JobsView {
     const lastJob = outcome === "failed" ? this.#lastJobOf(stageId) : undefined;
     stage.state = lastJob?.state === "cancelled" ? "cancelled" : outcome;
     stage.endMs = timeMs;
+    const durationOf = ({ startMs = timeMs, endMs = timeMs }: Stage) => endMs - startMs;
+    const candidates = [...new Set([...this.#slowest, stage])];
+    this.#slowest = candidates.sort((a, b) => durationOf(b) - durationOf(a)).slice(0, SLOWEST_STAGES_MAX);
   }
 
   taskProgressed(event: EventOf<"taskProgress" | "taskEnd">): void {
@@ -136,10 +147,15 @@ export class JobsView {
     if (oldest === undefined || own.length <= COMPUTATION_JOBS_MAX) return;
     this.#jobs.delete(oldest.job.jobId);
     for (const stageId of oldest.stageIds) {
-      if (all.some((other) => other !== oldest && other.stageIds.includes(stageId))) continue;
+      if (this.#isAmongSlowest(stageId) || all.some((other) => other !== oldest && other.stageIds.includes(stageId)))
+        continue;
       this.#stages.delete(stageId);
       this.#tasks.delete(stageId);
     }
+  }
+
+  #isAmongSlowest(stageId: number): boolean {
+    return this.#slowest.some((stage) => stage.stageId === stageId);
   }
 
   #isBusy(): boolean {

@@ -1,10 +1,14 @@
-/** Formats the result of `DataFrame.show`. */
+/** Formats the output of `RDD.show` and `DataFrame.show`. */
 
 const MAX_CELL_WIDTH = 40;
 
-/** `rows` hold text, or null for NULL. */
-export function formatTable(names: readonly string[], rows: readonly (readonly (string | null)[])[]): string {
-  const lines = [names, ...rows].map((cells) => cells.map(formatCell));
+/** Shows the first `n` of the rows, and says if there are more. `rows` hold text, or null for NULL. */
+export function formatTable(
+  names: readonly string[],
+  rows: readonly (readonly (string | null)[])[],
+  n: number,
+): string {
+  const lines = [names, ...rows.slice(0, n)].map((cells) => cells.map(formatCell));
   const widths = names.map((_, column) =>
     lines.reduce((width, cells) => Math.max(width, cells[column]?.length ?? 0), 0),
   );
@@ -13,7 +17,8 @@ export function formatTable(names: readonly string[], rows: readonly (readonly (
     (cells) =>
       `| ${cells.map((cell, column) => cell.join("") + " ".repeat((widths[column] ?? 0) - cell.length)).join(" | ")} |`,
   );
-  return [rule, header, rule, ...body, rule].join("\n");
+  const note = rows.length > n ? [`only showing the first ${n} ${n === 1 ? "row" : "rows"}`] : [];
+  return [rule, header, rule, ...body, rule, ...note].join("\n");
 }
 
 /** Returns the code points of a cell. Control characters are escaped, so that data cannot move the cursor. */
