@@ -15,7 +15,11 @@ const SECTIONS = [
   { title: "Saving DataFrames", owner: "DataFrameWriter", variable: "df.write" },
 ];
 
-/** Returns the address of a listed method, such as `df.write.csv`, in the API reference. */
+/**
+ * Returns the address of a listed method, such as `df.write.csv`, in the API reference.
+ *
+ * @public The configuration of the site imports it.
+ */
 export function referencePathOf(name: string): string | undefined {
   const [receiver, method] = [name.slice(0, name.lastIndexOf(".")), name.slice(name.lastIndexOf(".") + 1)];
   const section = SECTIONS.find(({ owner, variable }) => receiver === owner || receiver === variable);

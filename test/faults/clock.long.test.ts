@@ -20,6 +20,7 @@ const READERS: Readonly<Record<string, string>> = {
   "cluster/src/standalone/leader.ts": "the submission time of an application",
   "storage/src/commit/output.ts": "a part of the names of appended files",
   "storage/src/commit/cloud-claim.ts": "the modification time of an object if the server omits it",
+  "storage/src/cloud/cloud-store.ts": "the modification time of an object if the server omits it",
   "storage/src/cloud/azure-settings.ts": "a signature is valid until a date",
   "storage/src/cloud/connection.ts": "credentials are valid until a date",
   "storage/src/claim-directory.ts": "the start time recorded with an epoch",

@@ -1,12 +1,10 @@
 /** Keeps objects in a store up to date in the background, for event logs and reports. */
 
 import { spawnSync } from "node:child_process";
-import { join } from "node:path";
 import { serialize } from "node:v8";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import type { StoreOptions } from "@volley/engine/wire/store-settings.js";
 import { Stores } from "@volley/storage/stores.js";
-import { distDirectory } from "../cluster/program.js";
 
 /** A killed driver loses the events of about this much time. */
 const INTERVAL_MS = 2_000;
@@ -25,6 +23,7 @@ export interface UploadRequest {
 
 export class Uploader {
   readonly #options: StoreOptions;
+  readonly #program: string;
   readonly #stores: Stores;
   readonly #warn: (message: string) => void;
   /** By URL. An entry stays until its upload has succeeded. */
@@ -33,8 +32,10 @@ export class Uploader {
   #timer: NodeJS.Timeout | undefined;
   #hasWarned = false;
 
-  constructor(options: StoreOptions, warn: (message: string) => void) {
+  /** `program` is the path of the built `upload-main.ts`. */
+  constructor(options: StoreOptions, program: string, warn: (message: string) => void) {
     this.#options = options;
+    this.#program = program;
     this.#stores = Stores.onDriver(options);
     this.#warn = warn;
   }
@@ -78,8 +79,7 @@ export class Uploader {
     const objects = Array.from(this.#pending, ([url, { render }]) => [url, render()] as const);
     this.#pending.clear();
     const input = serialize({ options: this.#options, objects } satisfies UploadRequest);
-    const program = join(distDirectory(), "upload.cjs");
-    const { status, stderr } = spawnSync(process.execPath, [program], { input, timeout: EXIT_TIMEOUT_MS });
+    const { status, stderr } = spawnSync(process.execPath, [this.#program], { input, timeout: EXIT_TIMEOUT_MS });
     if (status !== 0) this.#warn(`cannot write ${objects[0]![0]}: ${String(stderr).trim() || "the upload timed out"}`);
   };
 

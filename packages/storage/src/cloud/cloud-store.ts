@@ -1,5 +1,6 @@
 /** The `ObjectStore` for all cloud object stores. Paths are normalized URLs, and a directory is a key prefix that ends in `/`. */
 
+import type { StoredObject } from "@volley/engine/rdd/file-system.js";
 import type { InputFile } from "@volley/engine/runtime/stored-files.js";
 import type { CloudService, SettingsSource, StoreId } from "@volley/engine/wire/store-settings.js";
 import { mapBounded } from "../bounded-concurrency.js";
@@ -94,6 +95,12 @@ export class CloudStore implements ObjectStore {
       token = page.next;
     } while (token !== undefined && entries.length < (options.limit ?? Number.POSITIVE_INFINITY));
     return entries;
+  }
+
+  async listDeep(directory: string): Promise<StoredObject[]> {
+    return (await this.entries(directory, { isDeep: true }))
+      .filter(({ name }) => name !== "" && !name.endsWith("/"))
+      .map(({ name, size = 0, modifiedMs = Date.now() }) => ({ name, size, modifiedMs, isLink: false }));
   }
 
   async remove(path: string): Promise<void> {

@@ -1,8 +1,8 @@
 /**
  * The hidden directories that saves create next to their target, and the recovery of those whose process has died.
  *
- * An overwrite or append builds the target's next state in `<staging>/work/new`. It then renames the target to
- * `<staging>/work/old`, and `new` to the target. If both exist, the save is between these renames. Recovery first renames
+ * An overwrite or append builds the target's next state in `work/new` of its staging directory. It then renames the
+ * target to `work/old`, and `new` to the target. If both exist, the save is between these renames. Recovery first renames
  * `work` to `fenced`, after which an owner that was only paused can do neither.
  */
 

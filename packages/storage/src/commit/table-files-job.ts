@@ -13,14 +13,14 @@ import type { TableLog } from "@volley/engine/rdd/rdd-context.js";
 import { appendDirectoryName } from "@volley/engine/runtime/output-name.js";
 import { requireUnderRoots } from "../allowed-roots.js";
 import { mapBounded } from "../bounded-concurrency.js";
+import { CLOUD_REQUESTS_MAX, type CloudStore } from "../cloud/cloud-store.js";
+import { abortUpload, completeUpload, JOB_OPEN, listOpenUploads, readUpload, SAVE_STATE } from "../cloud/uploads.js";
 import { errorCode, type ListingStore } from "../file-store.js";
+import { CloudListing } from "../listing/cloud-listing.js";
 import { joinPath } from "../listing/input-paths.js";
-import { S3Listing } from "../listing/s3-listing.js";
 import { rejectLoggedTarget, tableRoot } from "../listing/table-logs.js";
 import { localFileStore } from "../local-file-store.js";
 import type { ObjectStore } from "../object-store.js";
-import { S3_REQUESTS_MAX, type S3Store } from "../s3/s3-store.js";
-import { abortUpload, completeUpload, JOB_OPEN, listOpenUploads, readUpload, SAVE_STATE } from "../s3/uploads.js";
 import type { Stores } from "../stores.js";
 import { createDirectories } from "./create-directories.js";
 import { newJobTag, type Output, type PartFile } from "./output.js";
@@ -66,7 +66,7 @@ export class TableFilesJob implements Output {
     this.#job = { target, directory: this.directory, tag };
     this.#log = log;
     this.#store = stores.storeOf(target);
-    this.#placement = isRemote(target) ? uploads(this.#job, stores.s3) : renames(this.#job, this.#store);
+    this.#placement = isRemote(target) ? uploads(this.#job, stores.cloud) : renames(this.#job, this.#store);
   }
 
   async begin(): Promise<void> {
@@ -157,17 +157,13 @@ function ancestorsBelow(root: string, path: string): string[] {
   return path.length <= root.length ? [] : [path, ...ancestorsBelow(root, dirname(path))];
 }
 
-function uploads({ target, directory, tag }: Job, store: S3Store): Placement {
+function uploads({ target, directory, tag }: Job, store: CloudStore): Placement {
   return {
-    listing: new S3Listing(store),
+    listing: new CloudListing(store),
     open: () => store.write(`${directory}/${JOB_OPEN}`, new Uint8Array(0)),
     async place(files) {
-      await mapBounded(files, S3_REQUESTS_MAX, async ({ file, name, bytes }) => {
-        const path = `${target}/${name}`;
-        const upload = await readUpload(store, directory, file);
-        if (upload?.path === path && upload.bytes === bytes) return completeUpload(store, directory, upload);
-        const problem = "the record of its upload is missing or does not match";
-        throw new VolleyError("OUTPUT_FAILED", `cannot write ${path}: ${problem}`);
+      await mapBounded(files, CLOUD_REQUESTS_MAX, async ({ file, name, bytes }) => {
+        await completeUpload(store, directory, await readUpload(store, directory, file, `${target}/${name}`, bytes));
       });
     },
     async close() {
@@ -175,7 +171,7 @@ function uploads({ target, directory, tag }: Job, store: S3Store): Placement {
       await store.removeObjects([`${directory}/${JOB_OPEN}`]);
       await store.remove(directory);
       const open = (await listOpenUploads(store, target)).filter(({ path }) => tagOfDataFile(basename(path)) === tag);
-      await mapBounded(open, S3_REQUESTS_MAX, (upload) => abortUpload(store, upload));
+      await mapBounded(open, CLOUD_REQUESTS_MAX, (upload) => abortUpload(store, upload));
     },
   };
 }

@@ -2,8 +2,8 @@
 
 import type { TableFile } from "@volley/engine/rdd/file-system.js";
 import { objectPath } from "@volley/engine/runtime/stored-files.js";
+import { SAVE_STATE } from "../cloud/uploads.js";
 import type { ObjectStore } from "../object-store.js";
-import { SAVE_STATE } from "../s3/uploads.js";
 
 const DATA_FILE = /^(?:[^/\\=]+=[^/\\]*\/)*part-\d+-([a-z0-9]+)(?:\.\d+)?\.parquet$/;
 const JOB_FILE = new RegExp(`^(${SAVE_STATE}/append-([a-z0-9]+))/`);

@@ -1,7 +1,8 @@
 /** The steps of starting a driver that are the same for all masters. */
 
 import { randomBytes } from "node:crypto";
-import { resolve } from "node:path";
+import { join, resolve } from "node:path";
+import { distDirectory } from "@volley/driver/cluster/program.js";
 import type { ResolvedOptions } from "@volley/driver/config/options.js";
 import { requireAllowedHosts } from "@volley/driver/net/allowed-hosts.js";
 import { readSecretFile } from "@volley/driver/net/shared-secret.js";
@@ -92,7 +93,9 @@ async function createObservers(options: ResolvedOptions, applicationId: string):
   const { eventLogDir, reportFile, profileFile } = options;
   const isUploaded = (path: string | undefined): path is string => path !== undefined && isCloudUrl(path);
   const uploader = [eventLogDir, reportFile, profileFile].some(isUploaded)
-    ? new Uploader(storeOptions(options), (message) => writeStderr(`volley: warn: ${stripTerminalEscapes(message)}\n`))
+    ? new Uploader(storeOptions(options), join(distDirectory(), "upload.cjs"), (message) =>
+        writeStderr(`volley: warn: ${stripTerminalEscapes(message)}\n`),
+      )
     : undefined;
   const rotation = { fileBytesMax: options.eventLogMaxFileSizeMiB * (1 << 20), filesMax: options.eventLogMaxFiles };
   const observers = new Observers({
