@@ -94,6 +94,8 @@ export type { ZodSchema } from "@volley/engine/schema/from-zod.js";
 /** @internal */
 export type { InferenceOptions } from "@volley/engine/schema/infer.js";
 /** @internal */
+export type { FieldChecks } from "@volley/engine/schema/simple-checks.js";
+/** @internal */
 export type { Destination } from "@volley/engine/schema/storable.js";
 /** @internal */
 export type { StoredType } from "@volley/engine/schema/stored-type.js";
@@ -109,6 +111,8 @@ export { declareListings, listingsOfRdd } from "./input-listings.js";
 export { withLinePositions } from "./line-positions.js";
 /** @internal */
 export { checkAsyncOptions, mapValuesAsync } from "./map-values-async.js";
+/** @internal */
+export { isOptimized } from "./optimizations.js";
 /** @internal */
 export {
   checkSaveOptions,
@@ -170,6 +174,7 @@ export {
   requireText,
   separatorHint,
   showValue,
+  simpleChecks,
   singleByteDecoder,
   TypeInference,
   textParser,

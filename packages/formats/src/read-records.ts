@@ -10,6 +10,7 @@ import {
   type FileRange,
   fileSystem,
   type InputFile,
+  isOptimized,
   onlyStatesTypes,
   type Planner,
   packRanges,
@@ -41,7 +42,7 @@ export function readRecords(
   options: object,
 ): RDD<unknown> {
   const given = new GivenOptions("files" in input ? input.method : `${format}File`, options);
-  const settings = readSettings(format, given);
+  const settings = readSettings(context, format, given);
   let listed: readonly InputFile[] = [];
   const plan = async (planner: Planner) => {
     listed = "files" in input ? input.files : await fileSystem(context).listFiles(input);
@@ -75,7 +76,7 @@ export function readDelta(
   options: object,
 ): RDD<unknown> {
   const given = new GivenOptions("deltaTable", options);
-  const settings = readSettings("parquet", given);
+  const settings = readSettings(context, "parquet", given);
   let type: ValueType;
   const plan = async (planner: Planner) => {
     const { files, columns, listing } = await readDeltaSnapshot(context, path, log, (rdd) => planner.collect(rdd));
@@ -92,7 +93,7 @@ export function readDelta(
   return declareRowType(rows, (planner) => planner.numPartitions(rows).then(() => type), given.schema());
 }
 
-function readSettings(format: FileFormat, given: GivenOptions): ReadSettings {
+function readSettings(context: VolleyContext, format: FileFormat, given: GivenOptions): ReadSettings {
   const schema = given.schema();
   const type = schema === undefined ? undefined : typeOfSchema(schema, "in");
   if (format !== "json" && type !== undefined && (type.kind !== "struct" || type.isTuple === true))
@@ -117,6 +118,7 @@ function readSettings(format: FileFormat, given: GivenOptions): ReadSettings {
     type,
     schema: schema === undefined || onlyStatesTypes(schema) ? undefined : schema,
     columns: given.names("columns"),
+    isInlined: isOptimized(context, "inlineDecoding"),
     badRecords: given.badRecords(),
     csv:
       format === "csv"

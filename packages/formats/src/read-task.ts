@@ -33,14 +33,19 @@ export function readerOf({ format }: Pick<FormatSettings, "format">): FormatRead
   return READERS[format];
 }
 
-export function* readPartition(
+export function readPartition(
   settings: ReadSettings,
   { ranges, reference }: InputPartition,
   _partition: number,
   usedFields?: readonly string[],
-): Generator<unknown> {
+): Iterable<unknown> {
   const context = { ...settings, reference, usedFields, badRecords: new BadRecords(settings.badRecords) };
-  for (const range of ranges) yield* readerOf(settings).read(range, context, settings.csv ?? settings);
+  const read = (range: FileRange) => readerOf(settings).read(range, context, settings.csv ?? settings);
+  function* readAll() {
+    for (const range of ranges) yield* read(range);
+  }
+  // Every row passes through each generator, and large files have one range per partition.
+  return ranges.length === 1 ? read(ranges[0]!) : readAll();
 }
 
 /** Returns the columns of the first file that has any, as the task's only row. */

@@ -8,6 +8,10 @@ export const OPTIMIZATION_NAMES = [
   "arrayPooling",
   "spreadRewrite",
   "stringDictionaries",
+  "inlineDecoding",
+  "sharedSortKeys",
+  "sqlChecks",
+  "skewJoin",
 ] as const;
 
 export type OptimizationName = (typeof OPTIMIZATION_NAMES)[number];

@@ -44,6 +44,12 @@ interface Definition
   readonly offset?: boolean;
   readonly local?: boolean;
   readonly precision?: number | null;
+  /** These five are the arguments of checks of ranges and lengths. */
+  readonly value?: unknown;
+  readonly inclusive?: boolean;
+  readonly minimum?: number;
+  readonly maximum?: number;
+  readonly length?: number;
   readonly checks?: readonly ZodSchema[];
   readonly catchall?: ZodSchema;
   readonly shape: Readonly<Record<string, ZodSchema>>;
@@ -94,7 +100,7 @@ function walk(schema: ZodSchema, side: Side, ancestors: Ancestors, depth: number
   return { ...decimalType(decimal), isNullable: type.isNullable === true, isOptional: type.isOptional === true };
 }
 
-function declaredDecimal(schema: ZodSchema): object | undefined {
+export function declaredDecimal(schema: ZodSchema): object | undefined {
   const decimal = schema.meta?.()?.decimal;
   return typeof decimal === "object" && decimal !== null ? decimal : undefined;
 }

@@ -43,6 +43,7 @@ function parseNumber(text: string): number | bigint | string {
 /** Converts an integer to a number if that is exact, and otherwise returns it unchanged. */
 export function exactNumber(value: bigint): number | bigint {
   const number = Number(value);
+  if (Math.abs(number) <= Number.MAX_SAFE_INTEGER) return number;
   return Number.isFinite(number) && BigInt(number) === value ? number : value;
 }
 

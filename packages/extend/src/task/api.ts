@@ -25,6 +25,7 @@ export {
 export { TypeInference } from "@volley/engine/schema/infer.js";
 export { toJsonValue } from "@volley/engine/schema/json-values.js";
 export { parseJson } from "@volley/engine/schema/parse-json.js";
+export { simpleChecks } from "@volley/engine/schema/simple-checks.js";
 export { requireStorable } from "@volley/engine/schema/storable.js";
 export { tickOf, ticksOfTime, timeReader } from "@volley/engine/schema/stored-times.js";
 export { isTemporal } from "@volley/engine/schema/stored-type.js";

@@ -10,7 +10,7 @@ import {
   type ValueType,
 } from "volley/extend";
 import { invalidRecord, Rejection } from "../read/bad-records.js";
-import type { Column, FormatReader, ReadContext } from "../read/format-reader.js";
+import type { Column, FormatReader, InlineReader, ReadContext } from "../read/format-reader.js";
 import { type RowBuilder, rowBuilder } from "../read/row-builder.js";
 import { TextWindow } from "../read/text-window.js";
 import { CsvScanner, type CsvSyntax } from "./csv-scanner.js";
@@ -34,7 +34,21 @@ export const csvReader: FormatReader<CsvReadSettings> = {
     try {
       const scanner = new CsvScanner(window, settings);
       const header = headerOf(range, scanner, context, settings);
-      if (header !== undefined) yield* readRows(range.file, scanner, header, context, settings.sep);
+      if (header === undefined) return;
+      const { names, dataOffset } = header;
+      const build = csvRowBuilder(range.file, names, context, settings.sep);
+      const hint = (reason: string) =>
+        nullValueHint(reason) + separatorHint(names.length === 1 ? names[0]! : scanner.recordText(), settings.sep);
+      const textOf = () => scanner.recordText();
+      let isInData = false;
+      while (scanner.next()) {
+        isInData ||= scanner.position.offset >= dataOffset;
+        // In a file with one column, a blank line is a null.
+        if (!isInData || (scanner.isBlankLine && names.length > 1)) continue;
+        const row = syntaxProblem(scanner, names) ?? build(scanner);
+        if (row instanceof Rejection) context.badRecords.report(scanner.position, row, textOf, hint);
+        else yield row;
+      }
     } finally {
       window.close();
     }
@@ -43,38 +57,21 @@ export const csvReader: FormatReader<CsvReadSettings> = {
   describe: (file, settings) => readFileHeader(file, settings)?.names.map((name) => ({ name, type: "string" })),
 };
 
-function* readRows(
-  file: InputFile,
-  scanner: CsvScanner,
-  { names, dataOffset }: Header,
-  context: ReadContext,
-  sep: string,
-) {
+function csvRowBuilder(file: InputFile, names: readonly string[], context: ReadContext, sep: string): RowBuilder<CsvScanner> {
   const columns = names.map(
     (name, field): Column<CsvScanner> => ({
       name,
       type: "string",
       isNeverNull: true,
       reader: (type) => fieldReader(field, type),
+      inline: (type, isUsed) => inlineReader(field, type, isUsed),
     }),
   );
-  let build: RowBuilder<CsvScanner>;
   try {
-    build = rowBuilder(file, columns, context);
+    return rowBuilder(file, columns, context);
   } catch (error) {
     if (VolleyError.is(error) && names.length === 1) error.message += separatorHint(names[0]!, sep);
     throw error;
-  }
-  const hint = (reason: string) =>
-    nullValueHint(reason) + separatorHint(names.length === 1 ? names[0]! : scanner.recordText(), sep);
-  let isInData = false;
-  while (scanner.next()) {
-    isInData ||= scanner.position.offset >= dataOffset;
-    // In a file with one column, a blank line is a null.
-    if (!isInData || (scanner.isBlankLine && names.length > 1)) continue;
-    const row = syntaxProblem(scanner, names) ?? build(scanner);
-    if (row instanceof Rejection) context.badRecords.report(scanner.position, row, () => scanner.recordText(), hint);
-    else yield row;
   }
 }
 
@@ -109,6 +106,20 @@ function fieldReader(field: number, type: ValueType): (scanner: CsvScanner) => u
     allowsNull && scanner.isNull(field, mayBeQuoted)
       ? forNull
       : (scanner.shortNumber(field) ?? parse(scanner.text(field)));
+}
+
+function inlineReader(field: number, type: ValueType, isUsed: boolean): InlineReader<CsvScanner> | undefined {
+  const isText = textParser(type) === undefined;
+  if (!isText && !isNumeric(type.kind) && type.kind !== "date") return undefined;
+  const parsed = type.kind === "date" ? `record.shortDate(${field}, ${isUsed})` : `record.shortNumber(${field})`;
+  const value = isText ? `record.text(${field})` : parsed;
+  const allowsNull = type.isNullable === true || type.isOptional === true;
+  const read = fieldReader(field, type);
+  return {
+    // `read` decides what a quoted `nullValue` is.
+    code: () => (allowsNull ? `record.isNull(${field}, true) ? undefined : ${value}` : value),
+    convert: (_, scanner) => read(scanner),
+  };
 }
 
 /** Returns undefined if the file has only blank lines. */

@@ -3,6 +3,7 @@
  * of a field, and is text elsewhere. `alignCsvRanges` follows the same rules.
  */
 
+import { shortDate, shortNumber } from "../read/ascii-values.js";
 import { BAD_TEXT_LENGTH_MAX, invalidRecord, type RecordPosition } from "../read/bad-records.js";
 import { CR, LF, type TextWindow } from "../read/text-window.js";
 
@@ -20,10 +21,7 @@ const UNQUOTED = 0;
 const QUOTED = 1;
 const QUOTED_WITH_ESCAPES = 2;
 
-const [SPACE, MINUS, POINT, ZERO] = [32, 45, 46, 48];
-/** Integers and powers of ten with this many digits are exact doubles, so their quotient is correctly rounded. */
-const EXACT_DIGITS_MAX = 15;
-const POWERS_OF_TEN = Array.from({ length: EXACT_DIGITS_MAX + 1 }, (_, exponent) => Number(`1e${exponent}`));
+const SPACE = 32;
 
 export class CsvScanner {
   fieldCount = 0;
@@ -103,21 +101,12 @@ export class CsvScanner {
 
   /** Parses a short decimal such as -12.5 from the bytes. Returns undefined for any other text. */
   shortNumber(field: number): number | undefined {
-    const { bytes } = this.#window;
-    const start = this.#fields[3 * field]!;
-    const end = this.#fields[3 * field + 1]!;
-    const first = bytes[start] === MINUS ? start + 1 : start;
-    if (first >= end || end - first > EXACT_DIGITS_MAX) return undefined;
-    let value = 0;
-    let point = -1;
-    for (let at = first; at < end; at++) {
-      const digit = bytes[at]! - ZERO;
-      if (digit >= 0 && digit <= 9) value = value * 10 + digit;
-      else if (digit === POINT - ZERO && point < 0 && at > first) point = at;
-      else return undefined;
-    }
-    if (point >= 0) value /= POWERS_OF_TEN[end - point - 1]!;
-    return first > start ? -value : value;
+    return shortNumber(this.#window.bytes, this.#fields[3 * field]!, this.#fields[3 * field + 1]!);
+  }
+
+  /** Parses the most common forms of a date from the bytes. Returns undefined for any other text. */
+  shortDate(field: number, isUsed: boolean): Date | undefined {
+    return shortDate(this.#window.bytes, this.#fields[3 * field]!, this.#fields[3 * field + 1]!, isUsed);
   }
 
   /** Returns false if the window ends before the record does. */

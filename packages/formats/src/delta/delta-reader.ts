@@ -74,7 +74,8 @@ function storedColumn(file: DeltaFile, { name, type }: DeltaField, stored: Colum
   const expected = describeType(type);
   if (stored.type === expected || stored.type === "null") return stored;
   return {
-    ...stored,
+    name,
+    stored: stored.stored,
     type: expected,
     reader(wanted) {
       // Only the fields of structs may differ.

@@ -8,12 +8,15 @@ import {
   isRecord,
   parseJson,
   showValue,
+  simpleChecks,
   UNKNOWN_TYPE,
+  type ValueType,
 } from "volley/extend";
 import { invalidRecord, Rejection } from "../read/bad-records.js";
 import type { Column, FormatReader, ReadContext } from "../read/format-reader.js";
 import { parseRow, type RowBuilder, rowBuilder } from "../read/row-builder.js";
 import { TextWindow } from "../read/text-window.js";
+import { LineScanner } from "./line-scanner.js";
 import { PrunedLineParser } from "./pruned-lines.js";
 
 const BOM_BYTES = 3;
@@ -28,9 +31,15 @@ export const jsonReader: FormatReader<{ readonly encoding: string | undefined }>
   *read(range, context, { encoding }) {
     const build = valueBuilder(range.file, context);
     const parse = lineParser(context);
+    const scan = encoding === undefined ? scanningReader(range.file, context) : undefined;
     const window = new TextWindow(range, { encoding });
     try {
       while (window.hasRecord()) {
+        const scanned = scan?.(window);
+        if (scanned !== undefined) {
+          yield scanned;
+          continue;
+        }
         const end = window.findLineEnd();
         const next = window.afterLineEnd(end);
         if (next < 0) {
@@ -61,6 +70,43 @@ export const jsonReader: FormatReader<{ readonly encoding: string | undefined }>
     }
   },
 };
+
+/**
+ * Returns a function that reads a row from the bytes of the next line, if the schema has only scalar fields. For a line
+ * that is unusual or not valid, that function returns undefined and leaves the window where it is.
+ */
+function scanningReader(file: InputFile, context: ReadContext): ((window: TextWindow) => unknown) | undefined {
+  const { type, schema, isInlined } = context;
+  if (!isInlined || type?.kind !== "struct" || (schema !== undefined && simpleChecks(schema) === undefined))
+    return undefined;
+  const scanner = new LineScanner();
+  const { values } = scanner;
+  const optional: number[] = [];
+  const columnOf = ({ name }: { readonly name: string }): Column<unknown[]> => {
+    const inline = (fieldType: ValueType, isUsed: boolean) => {
+      // Whether a string is valid as a bigint depends on its text.
+      const needsText = isUsed || fieldType.kind === "bigint";
+      const index = scanner.addField({ name, isDate: fieldType.kind === "date", isUsed: needsText });
+      if (fieldType.isOptional === true) optional.push(index);
+      return { index, code: () => `record[${index}]`, convert: converterTo(fieldType, "json") };
+    };
+    const reader = (fieldType: ValueType) => {
+      const { index, convert } = inline(fieldType, true);
+      return () => convert(values[index]);
+    };
+    return { name, type: "json", inline, reader };
+  };
+  const stored = type.fields.filter(({ name }) => !file.partitionValues?.some(([key]) => key === name));
+  const build = rowBuilder(file, stored.map(columnOf), context);
+  return (window) => {
+    if (!scanner.scan(window)) return undefined;
+    // The row would have the key of an optional field that the line lacks.
+    const row = optional.some((index) => values[index] === undefined) ? undefined : build(values);
+    if (row === undefined || row instanceof Rejection) return scanner.miss();
+    window.at = scanner.end;
+    return row;
+  };
+}
 
 /** A schema can reject any field that it names, and a refinement may look at the others too. */
 function lineParser({ usedFields, type, schema }: ReadContext): (line: string) => unknown {

@@ -21,14 +21,17 @@ interface Leaf {
 }
 
 export class ColumnCursor {
+  /** The values that have been decoded, and the index of the next one. Generated code reads them directly. */
+  values: ArrayLike<unknown> = [];
+  at = 0;
   readonly #input: RandomAccess;
   readonly #root: SchemaTree;
   readonly #column: SchemaTree;
+  readonly #decodesVectors: boolean;
   #leaves: readonly Leaf[] = [];
-  #values: ArrayLike<unknown> = [];
-  #at = 0;
 
-  constructor(input: RandomAccess, root: SchemaTree, column: SchemaTree) {
+  constructor(input: RandomAccess, root: SchemaTree, column: SchemaTree, decodesVectors: boolean) {
+    this.#decodesVectors = decodesVectors && isFlat(column);
     this.#input = input;
     this.#root = root;
     this.#column = column;
@@ -48,24 +51,20 @@ export class ColumnCursor {
     const { name } = this.#column.element;
     this.#leaves = columns.flatMap(({ meta_data: chunk }) => {
       if (chunk?.path_in_schema[0] !== name) return [];
-      const pages = new ColumnPages(input, chunk, this.#schemaPath(chunk.path_in_schema), readAheadOf(columns));
+      const pages = new ColumnPages(input, chunk, this.#schemaPath(chunk.path_in_schema), readAheadOf(columns), this.#decodesVectors);
       return [{ path: chunk.path_in_schema.join("."), pages, rows: [] }];
     });
     if (this.#leaves.length === 0) throw damagedFile(this.#input.path, `a row group lacks the column "${name}"`);
-    this.#values = [];
-    this.#at = 0;
+    this.values = [];
+    this.at = 0;
   }
 
   next(): unknown {
-    while (this.#at === this.#values.length) {
-      this.#values = this.#isFlat() ? this.#leaves[0]!.pages.next() : this.#assembleBatch();
-      this.#at = 0;
+    while (this.at === this.values.length) {
+      this.values = isFlat(this.#column) ? this.#leaves[0]!.pages.next() : this.#assembleBatch();
+      this.at = 0;
     }
-    return this.#values[this.#at++];
-  }
-
-  #isFlat(): boolean {
-    return this.#column.children.length === 0 && this.#column.element.repetition_type !== "REPEATED";
+    return this.values[this.at++];
   }
 
   #assembleBatch(): ArrayLike<unknown> {
@@ -85,6 +84,10 @@ export class ColumnCursor {
     }
     return path;
   }
+}
+
+export function isFlat({ children, element }: SchemaTree): boolean {
+  return children.length === 0 && element.repetition_type !== "REPEATED";
 }
 
 function readAheadOf(columns: RowGroup["columns"]): number {

@@ -8,10 +8,9 @@ import type { ColumnMetaData, CompressionCodec, DecodedArray, ParquetParsers, Sc
 import { parquetHeader, readPage } from "hyparquet/src/column.js";
 import { convert, DEFAULT_PARSERS } from "hyparquet/src/convert.js";
 import { damagedFile, decoding, type RandomAccess } from "../read/random-access.js";
+import { type ColumnDecoder, decodeFlatPage } from "./flat-pages.js";
 import { dataHeaderOf, type PageHeader, pageContents } from "./page-contents.js";
 import { thriftLength } from "./thrift-length.js";
-
-type ColumnDecoder = Parameters<typeof readPage>[2];
 
 /** A page header has no stated length. It is small, except for the statistics of old writers. */
 const HEADER_BYTES = 1 << 10;
@@ -32,6 +31,7 @@ export class ColumnPages {
   readonly #codec: CompressionCodec;
   readonly #decoder: ColumnDecoder;
   readonly #readAheadBytes: number;
+  readonly #decodesVectors: boolean;
   readonly #end: number;
   /** The offset of the next page, and the bytes that have been read from there. */
   #position: number;
@@ -39,8 +39,9 @@ export class ColumnPages {
   #valuesLeft: number;
   #dictionary: DecodedArray | undefined;
 
-  /** `schemaPath` leads from the root of the schema to the column. */
-  constructor(input: RandomAccess, chunk: ColumnMetaData, schemaPath: SchemaTree[], readAheadBytes: number) {
+  /** `schemaPath` leads from the root of the schema to the column. `decodesVectors` is only for a flat column. */
+  constructor(input: RandomAccess, chunk: ColumnMetaData, schemaPath: SchemaTree[], readAheadBytes: number, decodesVectors: boolean) {
+    this.#decodesVectors = decodesVectors;
     this.#input = input;
     this.#codec = chunk.codec;
     this.#readAheadBytes = readAheadBytes;
@@ -73,13 +74,19 @@ export class ColumnPages {
       for (;;) {
         if (this.#position >= this.#end || !this.hasNext) throw this.#damaged("has fewer values than its row group");
         const { header, body } = this.#readPage();
-        if (header.type === "DICTIONARY_PAGE") this.#dictionary = convert(this.#decode(header, body), this.#decoder);
+        if (header.type === "DICTIONARY_PAGE") {
+          const page = this.#contents(header, body);
+          this.#dictionary = this.#decodeVector(header, page) ?? convert(this.#decode(header, page), this.#decoder);
+        }
         const { num_values: valueCount = 0, encoding = "PLAIN" } = dataHeaderOf(header) ?? {};
         if (valueCount === 0) continue;
         if (valueCount > this.#valuesLeft) throw this.#damaged("has more values than its metadata states");
         this.#valuesLeft -= valueCount;
         const firstRow = Math.max(0, (rows?.length ?? 0) - 1);
-        const values = this.#decode(header, body, rows);
+        const page = this.#contents(header, body);
+        const vector = this.#decodeVector(header, page);
+        if (vector !== undefined) return vector;
+        const values = this.#decode(header, page, rows);
         if (encoding.endsWith("_DICTIONARY") && hasUndefined(values, firstRow))
           throw this.#damaged("refers to a value that its dictionary does not have");
         return values;
@@ -87,8 +94,15 @@ export class ColumnPages {
     });
   }
 
-  #decode(header: PageHeader, body: Uint8Array, rows?: unknown[]): DecodedArray {
-    const page = pageContents(header, body, this.#codec, this.#decoder.schemaPath);
+  #contents(header: PageHeader, body: Uint8Array): Uint8Array {
+    return pageContents(header, body, this.#codec, this.#decoder.schemaPath);
+  }
+
+  #decodeVector(header: PageHeader, page: Uint8Array): DecodedArray | undefined {
+    return this.#decodesVectors ? decodeFlatPage(header, page, this.#decoder, this.#dictionary) : undefined;
+  }
+
+  #decode(header: PageHeader, page: Uint8Array, rows?: unknown[]): DecodedArray {
     const plain = { ...header, compressed_page_size: page.length, uncompressed_page_size: page.length };
     const reader = { view: viewOf(page), offset: 0 };
     return readPage(reader, plain, this.#decoder, this.#dictionary ?? [], rows, 0).data as DecodedArray;

@@ -1,14 +1,15 @@
 import { type FileMetaData, parquetSchema, type RowGroup } from "hyparquet";
-import { converterTo, type FileRange, mergeRanges } from "volley/extend";
+import { converterTo, type FileRange, mergeRanges, type ValueType } from "volley/extend";
 import { rowText } from "../read/bad-records.js";
 import type { Column, FormatReader, ReadContext } from "../read/format-reader.js";
 import { decoding, isInRange, type RandomAccess } from "../read/random-access.js";
 import { RejectedRow, rowBuilder } from "../read/row-builder.js";
-import { ColumnCursor } from "./column-cursor.js";
+import { ColumnCursor, isFlat } from "./column-cursor.js";
 import { chunkStart } from "./column-pages.js";
 import { calendarCheck } from "./legacy-calendar.js";
 import { openParquet, readFooter } from "./parquet-footer.js";
 import { decoderOf, schemaForDecoding, valueConverter } from "./parquet-types.js";
+import { isAlwaysValid } from "./valid-columns.js";
 
 /** How a table format changes what a Parquet file holds. */
 export interface ParquetView {
@@ -26,7 +27,7 @@ export const parquetReader: FormatReader<undefined> = {
   describe(file) {
     const input = openParquet(file);
     try {
-      return columnsOf(input, readFooter(input), []).map(({ name, type, stored }) => ({ name, type, stored }));
+      return columnsOf(input, readFooter(input), [], false).map(({ name, type, stored }) => ({ name, type, stored }));
     } finally {
       input.close();
     }
@@ -34,67 +35,84 @@ export const parquetReader: FormatReader<undefined> = {
 };
 
 export function* readParquet(range: FileRange, context: ReadContext, view: ParquetView): Generator<unknown> {
+  const { mapMetadata = (same) => same, mapColumns = (same) => same, isDeleted } = view;
   const input = openParquet(range.file);
   try {
-    yield* readRows(input, range, context, view);
+    const metadata = decoding(input.path, () => mapMetadata(readFooter(input)));
+    const cursors: ColumnCursor[] = [];
+    const columns = mapColumns(columnsOf(input, metadata, cursors, context.isInlined));
+    // An empty RDD that was saved without a schema has no columns, and is compatible with any other file.
+    if (columns.length === 0) return;
+    const build = rowBuilder(range.file, columns, context);
+    const groups = rowGroupsOf(metadata, range);
+    const chunks = groups.flatMap(({ group }) => cursors.flatMap((one) => one.wholeChunks(group)));
+    const merging = { ...input, read: mergeRanges(chunks, input.read) };
+    for (const { group, start, end } of groups) {
+      for (const cursor of cursors) cursor.startRowGroup(group, merging);
+      for (let offset = start; offset < end; offset++) {
+        if (isDeleted?.(offset) === true) {
+          for (const cursor of cursors) cursor.next();
+          continue;
+        }
+        const row = build(undefined);
+        if (row instanceof RejectedRow) report(context, input.path, offset, row);
+        else yield row;
+      }
+    }
   } finally {
     input.close();
   }
 }
 
-function* readRows(input: RandomAccess, range: FileRange, context: ReadContext, view: ParquetView): Generator<unknown> {
-  const { mapMetadata = (same) => same, mapColumns = (same) => same, isDeleted } = view;
-  const metadata = decoding(input.path, () => mapMetadata(readFooter(input)));
-  const cursors: ColumnCursor[] = [];
-  const columns = mapColumns(columnsOf(input, metadata, cursors));
-  // An empty RDD that was saved without a schema has no columns, and is compatible with any other file.
-  if (columns.length === 0) return;
-  const build = rowBuilder(range.file, columns, context);
-  const isRead = (group: RowGroup) => group.num_rows !== 0n && isInRange(range, midpointOf(group));
-  const chunks = metadata.row_groups
-    .filter(isRead)
-    .flatMap((group) => cursors.flatMap((one) => one.wholeChunks(group)));
-  const merging = { ...input, read: mergeRanges(chunks, input.read) };
+function report({ badRecords }: ReadContext, path: string, offset: number, rejected: RejectedRow): void {
+  badRecords.report({ path, unit: "row", offset }, rejected, () => rowText(rejected.row));
+}
+
+/** Returns the row groups of a range, each with the indexes of its rows in the file. */
+function rowGroupsOf(metadata: FileMetaData, range: FileRange) {
   let end = 0;
-  for (const group of metadata.row_groups) {
+  return metadata.row_groups.flatMap((group) => {
     const start = end;
     end += Number(group.num_rows);
-    if (!isRead(group)) continue;
-    for (const cursor of cursors) cursor.startRowGroup(group, merging);
-    for (let offset = start; offset < end; offset++) {
-      if (isDeleted?.(offset) === true) {
-        for (const cursor of cursors) cursor.next();
-        continue;
-      }
-      const row = build(undefined);
-      if (row instanceof RejectedRow)
-        context.badRecords.report({ path: input.path, unit: "row", offset }, row, () => rowText(row.row));
-      else yield row;
-    }
-  }
+    return end > start && isInRange(range, midpointOf(group)) ? [{ group, start, end }] : [];
+  });
 }
 
 /** Only the columns that are selected add a cursor to `cursors`, and only those are read from the file. */
-function columnsOf(input: RandomAccess, metadata: FileMetaData, cursors: ColumnCursor[]): Column<undefined>[] {
+function columnsOf(input: RandomAccess, metadata: FileMetaData, cursors: ColumnCursor[], isInlined: boolean): Column<undefined>[] {
   const annotated = decoding(input.path, () => parquetSchema(metadata));
   const root = schemaForDecoding(annotated);
   const file = { path: input.path, checkCalendar: calendarCheck(input.path, metadata) };
   return annotated.children.map((node, index) => {
-    const { type: typeName, stored } = decoding(input.path, () => decoderOf(node, file));
+    const decoder = decoding(input.path, () => decoderOf(node, file));
+    const open = (type: ValueType) => {
+      const decode = valueConverter(decoderOf(node, file, type), input.path);
+      const convert = type.kind === "unknown" ? undefined : converterTo(type, "columnar");
+      const cursor = new ColumnCursor(input, root, root.children[index]!, isInlined);
+      cursors.push(cursor);
+      return { cursor, convert: convert === undefined ? decode : (value: unknown) => convert(decode(value)) };
+    };
     return {
       name: node.element.name,
-      type: typeName,
-      stored,
+      type: decoder.type,
+      stored: decoder.stored,
       reader(type) {
-        const decode = valueConverter(decoderOf(node, file, type), input.path);
-        const cursor = new ColumnCursor(input, root, root.children[index]!);
-        cursors.push(cursor);
-        if (type.kind === "unknown") return () => decode(cursor.next());
-        const convert = converterTo(type, "columnar");
-        return () => convert(decode(cursor.next()));
+        const { cursor, convert } = open(type);
+        return () => convert(cursor.next());
       },
+      inline(type) {
+        if (!isFlat(node) || decoderOf(node, file, type).convert !== undefined) return undefined;
+        const { cursor, convert } = open(type);
+        return { state: cursor, convert, code: nextValueCode };
+      },
+      isAlwaysValid: (type) => isFlat(node) && isAlwaysValid(node.element, decoder, type, metadata.row_groups),
     };
   });
+}
+
+/** Each column gets its own copy of this code, which V8 specializes for the column's kind of array. */
+function nextValueCode(cursor: string): string {
+  return `${cursor}.at < ${cursor}.values.length ? ${cursor}.values[${cursor}.at++] : ${cursor}.next()`;
 }
 
 /** As in Spark, a row group belongs to the range that contains its middle. */

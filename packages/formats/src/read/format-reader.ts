@@ -17,6 +17,25 @@ export interface Column<R> extends ColumnInfo {
   reader(type: ValueType): (record: R) => unknown;
   /** Whether the reader returns null only for a nullable `type`. */
   readonly isNeverNull?: boolean;
+  /**
+   * An alternative to `reader`, if the column has one for the type. Unless the column `isUsed`, any valid value may
+   * stand for another.
+   */
+  readonly inline?: ((type: ValueType, isUsed: boolean) => InlineReader<R> | undefined) | undefined;
+  /** Whether the file's metadata shows that every value converts to a valid one of `type`, a scalar type. */
+  readonly isAlwaysValid?: ((type: ValueType) => boolean) | undefined;
+}
+
+/** Code that becomes part of the generated row builder. */
+export interface InlineReader<R> {
+  /**
+   * Returns an expression over `record` and the variable `state`. If its value has the type of the field, it is the
+   * field's value. It must not contain text from the file.
+   */
+  code(state: string): string;
+  readonly state?: unknown;
+  /** Returns what `Column.reader` would have, given any other value of the expression. */
+  convert(value: unknown, record: R): unknown;
 }
 
 /** The columns of the first file, with which all other files are compared. */
@@ -32,6 +51,8 @@ export interface RowOptions {
   /** Undefined if there is no schema, or if checking `type` is equivalent to it. */
   readonly schema: ZodSchema | undefined;
   readonly columns: readonly string[] | undefined;
+  /** Whether the optimization `inlineDecoding` is on. */
+  readonly isInlined: boolean;
 }
 
 export interface ReadContext extends RowOptions {

@@ -1,6 +1,11 @@
-/** Builds and validates the rows of a file from its columns. */
+/**
+ * Builds and validates the rows of a file from its columns, with a function that is generated for its fields.
+ *
+ * The optimization `inlineDecoding` puts the code that reads each value into that function, and skips the columns that
+ * the job does not read as far as their validation allows. Precondition: the value already has the type of its field.
+ * Any other value is converted and checked as it is without the optimization, so the bad records are the same.
+ */
 
-import { compileFunction } from "node:vm";
 import {
   describeIssue,
   describeKind,
@@ -10,8 +15,9 @@ import {
   type ValueType,
   type ZodSchema,
 } from "volley/extend";
+import { compileCached, keyCode } from "../generated-code.js";
 import { Rejection } from "./bad-records.js";
-import type { Column, ReadContext } from "./format-reader.js";
+import type { Column, InlineReader, ReadContext } from "./format-reader.js";
 import { type SelectedColumn, selectColumns } from "./select-columns.js";
 
 /** Returns the row of a record, or a `Rejection`. */
@@ -29,9 +35,9 @@ export class RejectedRow extends Rejection {
 
 type Check = (value: unknown) => boolean;
 type BuilderFactory = <R>(
-  readers: readonly ((record: R) => unknown)[],
+  readers: readonly (InlineReader<R> | ((record: R) => unknown))[],
   checks: readonly Check[],
-  reject: (row: Record<string, unknown>) => Rejection,
+  reject: (values: readonly unknown[]) => Rejection,
 ) => RowBuilder<R>;
 
 /** The checks of the schemas that `onlyStatesTypes` accepts. They are the same as zod's. */
@@ -43,33 +49,64 @@ const CHECKS: Partial<Record<ValueType["kind"], Check>> = {
   date: isValidDate,
 };
 
-const FACTORIES_MAX = 64;
-const factories = new Map<string, BuilderFactory>();
+const isNumberCode = (value: string) => `typeof ${value} === "number" && ${value} - ${value} === 0`;
+
+/** Code for whether an inlined value needs no conversion, and passes `CHECKS`. Inline readers return no invalid Date. */
+const INLINE_TESTS: Partial<Record<ValueType["kind"], (value: string) => string>> = {
+  unknown: (value) => `${value} !== undefined`,
+  string: (value) => `typeof ${value} === "string"`,
+  number: isNumberCode,
+  int32: isNumberCode,
+  safeint: isNumberCode,
+  bigint: (value) => `typeof ${value} === "bigint"`,
+  boolean: (value) => `typeof ${value} === "boolean"`,
+  date: (value) => `${value} instanceof Date`,
+};
 
 /** Throws INVALID_DATA if the file lacks a column or differs from the first file. */
 export function rowBuilder<R>(file: InputFile, columns: readonly Column<R>[], context: ReadContext): RowBuilder<R> {
   const selected = selectColumns(file, columns, context).filter((one) => !canSkip(one, context));
-  const names = selected.map(({ column }) => column.name);
-  const readers = selected.map(({ column, type }) => column.reader(type));
   const { schema } = context;
+  const fields = selected.map(({ column, type }): BuiltField<R> => {
+    const isUsed = !context.isInlined || isNeeded(column.name, context);
+    const inline = context.isInlined && canInline(type) ? column.inline?.(type, isUsed) : undefined;
+    return { name: column.name, type, isUsed, reader: inline ?? column.reader(type) };
+  });
   const checks = context.type === undefined || schema !== undefined ? [] : selected.map(({ type }) => checkOf(type));
-  const build = builderFactory(names, checks.length > 0)(readers, checks, (row) => {
-    const index = checks.findIndex((check, at) => !check(row[names[at] as string]));
-    const { column, type } = selected[index] as (typeof selected)[number];
-    return new RejectedRow(
-      `${describeValueAt(column.name, row[column.name])}: expected ${describeKind(type.kind)}`,
-      row,
-    );
+  const factory = compileCached<BuilderFactory>(builderSource(fields, checks.length > 0), "readers, checks, reject");
+  const readers = fields.map(({ reader }) => reader);
+  const build = factory(readers, checks, (values) => {
+    const index = checks.findIndex((check, at) => !check(values[at]));
+    const { name, type } = fields[index]!;
+    const row = Object.fromEntries(fields.map((field, at) => [field.name, values[at]]));
+    return new RejectedRow(`${describeValueAt(name, values[index])}: expected ${describeKind(type.kind)}`, row);
   });
   return schema === undefined ? build : (record) => parseRow(schema, build(record));
 }
 
+interface BuiltField<R> {
+  readonly name: string;
+  readonly type: ValueType;
+  /** A field that is not used is only validated. */
+  readonly isUsed: boolean;
+  readonly reader: InlineReader<R> | ((record: R) => unknown);
+}
+
+/** The null of a field that is optional but not nullable becomes undefined. */
+function canInline(type: ValueType): boolean {
+  return type.kind === "unknown" ? type.isNullable === true && type.levelsUp === undefined : type.kind in INLINE_TESTS;
+}
+
+/** A refinement may look at any field, and a collected bad record shows all of them. */
+function isNeeded(name: string, { usedFields, type, schema, badRecords }: ReadContext): boolean {
+  if (usedFields === undefined || usedFields.includes(name)) return true;
+  return type !== undefined && (schema !== undefined || badRecords.areCollected);
+}
+
 /** A column is skipped only if the job does not read it and none of its values could make a bad record. */
 function canSkip<R>({ column, type }: SelectedColumn<R>, context: ReadContext): boolean {
-  if (context.usedFields === undefined || context.usedFields.includes(column.name)) return false;
-  if (context.type === undefined) return true;
-  // A refinement may look at any field, and a collected bad record shows all of them.
-  if (context.schema !== undefined || context.badRecords.areCollected) return false;
+  if (isNeeded(column.name, context)) return false;
+  if (context.type === undefined || (context.isInlined && column.isAlwaysValid?.(type) === true)) return true;
   const isTotal = type.kind === "string" || type.kind === "boolean" || type.kind === "bigint";
   return isTotal && column.type === type.kind && (type.isNullable === true || column.isNeverNull === true);
 }
@@ -85,23 +122,24 @@ function checkOf(type: ValueType): Check {
   return type.isNullable === true ? (value) => value === null || check(value) : check;
 }
 
-/** Generates an object literal for these names, which V8 allocates several times faster than it adds properties. */
-function builderFactory(names: readonly string[], isChecked: boolean): BuilderFactory {
-  const each = (code: (index: number) => string, separator: string) => names.map((_, at) => code(at)).join(separator);
-  // A literal key named __proto__ would set the prototype, but a computed one does not.
-  const key = (at: number) => (names[at] === "__proto__" ? '["__proto__"]' : JSON.stringify(names[at]));
-  const source = `
-    const [${each((at) => `read${at}`, ", ")}] = readers, [${each((at) => `check${at}`, ", ")}] = checks;
+/** V8 allocates an object literal several times faster than it adds properties. */
+function builderSource<R>(fields: readonly BuiltField<R>[], isChecked: boolean): string {
+  const declarations = fields.map(
+    (_, at) => `const reader${at} = readers[${at}], state${at} = reader${at}.state, check${at} = checks[${at}];`,
+  );
+  const statements = fields.map(({ type, reader }, at) => {
+    const value = `value${at}`;
+    const check = isChecked ? `if (!check${at}(${value})) isValid = false;` : "";
+    if (typeof reader === "function") return `const ${value} = reader${at}(record); ${check}`;
+    const test = `${INLINE_TESTS[type.kind]!(value)}${type.isNullable === true ? ` || ${value} === null` : ""}`;
+    return `let ${value} = ${reader.code(`state${at}`)};
+      if (!(${test})) { ${value} = reader${at}.convert(${value}, record); ${check} }`;
+  });
+  const properties = fields.flatMap(({ name, isUsed }, at) => (isUsed ? `${keyCode(name)}: value${at}` : []));
+  return `${declarations.join("\n")}
     return (record) => {
-      ${each((at) => `const value${at} = read${at}(record);`, " ")}
-      const row = { ${each((at) => `${key(at)}: value${at}`, ", ")} };
-      return ${isChecked ? `${each((at) => `check${at}(value${at})`, " && ")} ? row : reject(row)` : "row"};
+      let isValid = true;
+      ${statements.join("\n")}
+      return isValid ? { ${properties.join(", ")} } : reject([${fields.map((_, at) => `value${at}`).join(", ")}]);
     };`;
-  let factory = factories.get(source);
-  if (factory === undefined) {
-    if (factories.size >= FACTORIES_MAX) factories.clear();
-    factory = compileFunction(source, ["readers", "checks", "reject"]) as BuilderFactory;
-    factories.set(source, factory);
-  }
-  return factory;
 }

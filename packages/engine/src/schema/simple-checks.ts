@@ -1,0 +1,86 @@
+/** Describes the zod schemas that only test scalar fields against constants, so that they can be checked without zod. */
+
+import { declaredDecimal, type ZodSchema } from "./from-zod.js";
+import { isUnicode, isValidDate } from "./values.js";
+
+/** What a schema requires of a value that is not null, in addition to its type. */
+export interface FieldChecks {
+  /** Comparisons that must hold. Dates are given in milliseconds. */
+  readonly bounds: readonly Bound[];
+  /** Comparisons that must hold for the length of a string. */
+  readonly lengths: readonly Bound[];
+  /** The allowed values of an enum or a literal. */
+  readonly values?: readonly string[] | readonly number[];
+}
+
+interface Bound {
+  readonly operator: "<" | "<=" | ">" | ">=";
+  readonly limit: number | bigint;
+}
+
+const SCALARS = new Set(["string", "number", "bigint", "boolean", "date"]);
+
+/**
+ * Returns the checks by field, or undefined unless the schema is an object whose fields are scalars, enums or literals,
+ * possibly nullable or optional, with no other checks than integer formats, ranges and lengths. Such a schema runs no
+ * code of the user on a valid row, and does not change its values.
+ */
+export function simpleChecks({ _zod: { def } }: ZodSchema): Map<string, FieldChecks> | undefined {
+  if (def.type !== "object" || def.checks?.length || def.catchall) return undefined;
+  const fields = new Map<string, FieldChecks>();
+  for (const [name, field] of Object.entries(def.shape)) {
+    const checks = checksOf(field);
+    if (checks === undefined) return undefined;
+    fields.set(name, checks);
+  }
+  return fields;
+}
+
+function checksOf(schema: ZodSchema): FieldChecks | undefined {
+  const { def } = schema._zod;
+  if (declaredDecimal(schema) !== undefined || def.coerce === true) return undefined;
+  if (SCALARS.has(def.type)) return scalarChecks(schema);
+  if (def.checks?.length) return undefined;
+  if (def.type === "nullable" || def.type === "optional") return checksOf(def.innerType);
+  if (def.type !== "enum" && def.type !== "literal") return undefined;
+  const values = [...(schema._zod.values ?? [])];
+  const isUniform = values.every(isUnicode) || values.every(Number.isFinite);
+  return isUniform && values.length > 0 ? { bounds: [], lengths: [], values: values as string[] } : undefined;
+}
+
+function scalarChecks({ _zod: { def } }: ZodSchema): FieldChecks | undefined {
+  const bounds: Bound[] = [];
+  const lengths: Bound[] = [];
+  // A format such as `z.int()` is both a schema and a check.
+  const own = def.check === undefined && def.format === undefined ? [] : [def];
+  for (const one of [...own, ...(def.checks ?? []).map((check) => check._zod.def)]) {
+    const { check, format, value, inclusive } = one;
+    if (def.type === "number" && check === "number_format") {
+      if (format === "uint32") bounds.push({ operator: ">=", limit: 0 }, { operator: "<", limit: 2 ** 32 });
+      // The type of the field states the other two formats.
+      else if (format !== "safeint" && format !== "int32") return undefined;
+    } else if (check === "greater_than" || check === "less_than") {
+      const limit = limitOf(def.type, value);
+      if (limit === undefined) return undefined;
+      bounds.push({ operator: `${check === "less_than" ? "<" : ">"}${inclusive === true ? "=" : ""}`, limit });
+    } else {
+      const limit = one.minimum ?? one.maximum ?? one.length;
+      const operators = LENGTH_OPERATORS.get(check);
+      if (def.type !== "string" || operators === undefined || !Number.isSafeInteger(limit)) return undefined;
+      for (const operator of operators) lengths.push({ operator, limit: limit! });
+    }
+  }
+  return { bounds, lengths };
+}
+
+const LENGTH_OPERATORS = new Map<string | undefined, readonly Bound["operator"][]>([
+  ["min_length", [">="]],
+  ["max_length", ["<="]],
+  ["length_equals", [">=", "<="]],
+]);
+
+function limitOf(type: string, value: unknown): number | bigint | undefined {
+  if (type === "bigint") return typeof value === "bigint" ? value : undefined;
+  if (type === "date" && isValidDate(value)) return value.getTime();
+  return (type === "number" || type === "date") && Number.isFinite(value) ? (value as number) : undefined;
+}
