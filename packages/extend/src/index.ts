@@ -128,6 +128,8 @@ export { releaseRdd, retainRdd } from "./retain.js";
 /** @internal */
 export { commonType, declareRowType, rowTypeOf } from "./row-types.js";
 /** @internal */
+export type { ShuffleSlice } from "./shuffle-blocks.js";
+/** @internal */
 export {
   addTaskMetrics,
   bytesOf,
@@ -169,6 +171,7 @@ export {
   onlyStatesTypes,
   parseJson,
   reorderedKeys,
+  replaceThread,
   requireColumnMapping,
   requireStorable,
   requireText,

@@ -1,4 +1,5 @@
-import type { ExchangeOperator, PartitionOperator } from "@volley/engine/compiler/operator.js";
+import type { OperatorEmitter } from "@volley/engine/compiler/emit/operator-emitter.js";
+import type { EmitNext, ExchangeOperator, PartitionOperator } from "@volley/engine/compiler/operator.js";
 import { defineOperator } from "@volley/engine/compiler/operator-registry.js";
 import { CallSite } from "@volley/engine/lib/call-site.js";
 import { LateHashPartitioner } from "@volley/engine/lineage/late-hash-partitioner.js";
@@ -25,6 +26,14 @@ export interface BlockShuffle<T> {
    * in bytes. The size is 0 exactly if the partition has no blocks. Later jobs on `rdd` reuse the map output.
    */
   runMapStage(options?: ActionOptions): Promise<number[]>;
+  /** @internal Returns an RDD with one partition per slice. Several slices may read the same blocks. */
+  slices(slices: readonly ShuffleSlice[]): RDD<T>;
+}
+
+/** @internal A reduce partition, or those of its blocks that the map partitions [from, until) have written. */
+export interface ShuffleSlice {
+  readonly partition: number;
+  readonly mapRange?: readonly [from: number, until: number] | undefined;
 }
 
 interface Params {
@@ -53,11 +62,32 @@ const exchangeOperator = defineOperator<Params, ExchangeOperator<Params>>({
       end: () => `${writer}.finish()`,
     };
   },
-  emitRead(e, next) {
-    const batch = e.fresh("batch");
-    e.w.block(`for (const ${batch} of t.shuffle.segments(${e.taskInput()}, true))`, () =>
-      e.iterate(`${batch}.rows()`, next),
-    );
+  emitRead: (e, next) => emitBlocks(e, e.taskInput(), next),
+});
+
+function emitBlocks<P>(e: OperatorEmitter<P>, input: string, next: EmitNext): void {
+  const batch = e.fresh("batch");
+  e.w.block(`for (const ${batch} of t.shuffle.segments(${input}, true))`, () => e.iterate(`${batch}.rows()`, next));
+}
+
+interface SlicesParams {
+  readonly slices: readonly ShuffleSlice[];
+}
+
+/** Its parent is the exchange, on which it depends without running that operator's code. */
+const slicesOperator = defineOperator<SlicesParams, PartitionOperator<SlicesParams>>({
+  kind: "extend.readSlices",
+  label: "ShuffledRDD",
+  shape: "partition",
+  codeParams: () => undefined,
+  partitions: ({ params }) => params.slices.length,
+  inputs: ({ params }, index) => [[{ input: 0, partition: params.slices[index]!.partition }]],
+  lateBindings: ({ params, inputs }) => [
+    params.slices.map((slice) => ({ kind: "shuffle", shuffleId: inputs[0]!.id, ...slice })),
+  ],
+  emit(e, next) {
+    e.input(0);
+    emitBlocks(e, `${e.late(0)}[${e.partition()}]`, next);
   },
 });
 
@@ -99,6 +129,7 @@ export function shuffleBlocks<T>(
   const shuffled = derive(blocks, site, (make, parent) => make(exchangeOperator.kind, [parent], { partitioner }));
   return {
     rdd: derive(shuffled, site, (make, parent) => make(readOperator.kind, [parent], {})),
+    slices: (slices) => derive(shuffled, site, (make, parent) => make(slicesOperator.kind, [parent], { slices })),
     async runMapStage(options) {
       const { services, node: exchange } = baseOf(shuffled);
       const node = services.nodeFactoryAt(site)(awaitOperator.kind, [exchange], {});

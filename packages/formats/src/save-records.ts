@@ -1,6 +1,6 @@
 /** Saves an RDD in a format. The driver determines the columns once, so that all files have the same ones. */
 
-import { type FileFormat, type RDD, type SaveMode, type SaveOptions, type VolleyContext, VolleyError } from "volley";
+import type { FileFormat, RDD, SaveMode, SaveOptions, VolleyContext } from "volley";
 import {
   completeType,
   containsKind,
@@ -8,24 +8,23 @@ import {
   type Destination,
   type Field,
   findExistingTable,
-  type InputFile,
   mapBatchesAsync,
-  type PartitionKey,
   type Planner,
   requireStorable,
   rowTypeOf,
   type StructType,
   saveFiles,
-  typeOfPart,
   typeOfSchema,
   type ValueType,
 } from "volley/extend";
 import { ARROW } from "./arrow/arrow-types.js";
 import { GivenOptions } from "./options.js";
 import { warnOfRepeatedTransforms } from "./repeated-transforms.js";
-import { inferPartitionType, isTyped, type SaveLayout, type SaveSettings, writePartition } from "./save-task.js";
-import { adoptColumns, findTableColumns } from "./table-columns.js";
-import { dateStyleOf } from "./write/column-text.js";
+import { saveLayout, storedColumns } from "./save-layout.js";
+import { inferAndWritePartition, type PendingLayout } from "./save-single.js";
+import { inferPartitionType, isTyped, type SaveLayout, type SaveSettings } from "./save-task.js";
+import { findTableColumns } from "./table-columns.js";
+import { showsDateStyle } from "./write/column-text.js";
 
 const METHODS: Readonly<Record<FileFormat, string>> = {
   csv: "saveAsCsvFile",
@@ -56,7 +55,7 @@ export async function saveRecords(
 ): Promise<void> {
   const given = new GivenOptions(METHODS[format], options);
   const settings = saveSettings(format, given);
-  await saveFiles(rdd, path, writePartition.bind(undefined, settings), {
+  await saveFiles(rdd, path, inferAndWritePartition.bind(undefined, settings), {
     name: given.method,
     mode: options.mode,
     signal: options.signal,
@@ -98,7 +97,7 @@ function layoutFinder(
   const { method } = given;
   const { format } = settings;
   const findRowType = rowTypeFinder(rdd, settings, method);
-  return async (planner: Planner): Promise<SaveLayout> => {
+  return async (planner: Planner): Promise<SaveLayout | PendingLayout> => {
     const request = { method, format, mode, partitionBy: settings.partitionBy };
     const table = await findExistingTable(context, path, request, (found) =>
       findTableColumns(context, planner, found, settings),
@@ -108,32 +107,19 @@ function layoutFinder(
     // JSON has no columns. Its first rows are needed only to detect a missing partition key.
     if (format === "json" && partitionBy.length === 0)
       return { columns: [], keys: [], writesEmptyFiles: isTargetEmpty };
-    const { type, isComplete } = await findRowType(planner);
-    const fields = isComplete
-      ? storedColumns(type, { ...settings, partitionBy }, given)
-      : type.fields.filter(({ name }) => !partitionBy.includes(name));
-    // Some writers store the partition keys in the files too.
-    const repeated = type.fields.filter(
-      ({ name }) => partitionBy.includes(name) && reference?.columns.some((one) => one.name === name),
-    );
-    const columns =
-      reference === undefined ? fields : adoptColumns(method, [...fields, ...repeated], reference, settings);
-    return {
-      columns,
-      keys: table.keys.map((key) => savedKey(key, typeOfPart(type, key), files, settings)),
-      // Other engines cannot read a Parquet file without columns.
-      writesEmptyFiles: isTargetEmpty && (columns.length > 0 || !isTyped(format)),
+    const examples = partitionBy.flatMap((name) => files.filter((file) => showsDateStyle(file, name)).slice(0, 1));
+    const kept = new Set([...files.slice(0, 1), ...examples]);
+    const target = {
+      method,
+      keys: table.keys,
+      files: files.filter((file) => kept.has(file)),
+      isTargetEmpty,
+      reference,
     };
+    const isSingle = (await planner.numPartitions(rdd)) === 1;
+    const rowType = await findRowType(planner, !isSingle);
+    return isSingle && !rowType.isComplete ? { known: rowType.type, target } : saveLayout(rowType, target, settings);
   };
-}
-
-/** `field` is the type that the rows give the key. */
-function savedKey(key: PartitionKey, field: ValueType, files: readonly InputFile[], { schema }: SaveSettings) {
-  const dateStyle = dateStyleOf(key.name, field, files);
-  // A schema can state that a key whose values have been whole numbers so far may have fractions.
-  const allowsFractions = key.type === "integer" && schema !== undefined && field.kind === "number";
-  const isNewDate = files.length === 0 && dateStyle === "day";
-  return { name: key.name, dateStyle, type: allowsFractions ? undefined : isNewDate ? ("date" as const) : key.type };
 }
 
 /**
@@ -148,12 +134,12 @@ export function rowTypeFinder(rdd: RDD<unknown>, settings: Pick<SaveSettings, "f
   const knownForEach = async (planner: Planner) => new Array<StructType>(await planner.numPartitions(rdd)).fill(known);
   const knowns = createSource(rdd.context, knownForEach, (type) => [type], { name: method });
   const types = mapBatchesAsync([rdd, knowns], inferPartitionType.bind(undefined, settings), { name: method });
-  return async (planner: Planner) => {
+  return async (planner: Planner, readsRows = true) => {
     const declared = schema === undefined ? await rowTypeOf(rdd, planner) : typeOfSchema(schema, "out");
     known = declared.kind === "struct" && declared.isTuple !== true ? declared : NO_FIELDS;
     const lacksFields = isTyped(format) ? keepsOtherFields(known) : known.otherFields === "kept";
     if (known === declared && !lacksFields && hasTypes(known)) return { type: known, isComplete: true };
-    const inferred = await inferType(planner, types, hasTypes);
+    const inferred = readsRows ? await inferType(planner, types, hasTypes) : undefined;
     return { type: inferred ?? known, isComplete: inferred !== undefined };
   };
 }
@@ -173,7 +159,7 @@ function requireStorableRows(type: ValueType, settings: SaveSettings, given: Giv
   for (const field of fields.filter(isDirectory)) requireStorable(method, field.type, DIRECTORY_NAME, field.name);
   const stored = type.kind === "struct" ? { ...type, fields: fields.filter((field) => !isDirectory(field)) } : type;
   requireStorable(method, stored, DESTINATIONS[format]);
-  if (type.kind === "struct" && type.otherFields !== "kept") storedColumns(type, settings, given);
+  if (type.kind === "struct" && type.otherFields !== "kept") storedColumns(type, settings, method);
 }
 
 /** Merges the types of the first partitions. Returns undefined if the RDD is empty. */
@@ -186,15 +172,4 @@ async function inferType(planner: Planner, types: RDD<StructType>, isComplete: (
     if (merged !== undefined && isComplete(merged)) break;
   }
   return merged;
-}
-
-function storedColumns({ fields }: StructType, { format, partitionBy }: SaveSettings, given: GivenOptions): Field[] {
-  const names = fields.map(({ name }) => name);
-  const missing = partitionBy.find((name) => !names.includes(name));
-  if (missing !== undefined)
-    throw given.invalid(`partitionBy names "${missing}", but the fields of the rows are ${names.join(", ")}`);
-  const columns = fields.filter(({ name }) => !partitionBy.includes(name));
-  if (columns.length > 0 || format === "json") return columns;
-  if (partitionBy.length > 0) throw given.invalid("partitionBy must leave at least one field to store in the files");
-  throw new VolleyError("INVALID_DATA", `${given.method}: the rows have no fields`);
 }

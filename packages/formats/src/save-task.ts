@@ -66,6 +66,18 @@ export async function* inferPartitionType(
 ): AsyncGenerator<StructType> {
   let known!: StructType;
   for await (const batch of knowns) for (const type of batch.rows()) known = type;
+  const type = await sampleType({ format, schema }, known, batches);
+  discardAccumulatorUpdates();
+  if (type !== undefined) yield type;
+}
+
+/** Adds the fields of the first rows to `known`. Returns undefined if there are no rows. `keep` gets the validated rows. */
+export async function sampleType(
+  { format, schema }: Pick<SaveSettings, "format" | "schema">,
+  known: StructType,
+  batches: AsyncIterable<Batch<unknown>>,
+  keep?: (rows: readonly unknown[]) => void,
+): Promise<StructType | undefined> {
   const inference = new TypeInference({ subject: "cannot save a row", isRow: true });
   // Only the names of the fields matter to a format without types.
   const sampleOf = (row: Record<string, unknown>) =>
@@ -73,34 +85,36 @@ export async function* inferPartitionType(
   let type = known;
   let count = 0;
   for await (const batch of batches) {
-    inference.addAll(Array.from(batch.rows(), (row) => sampleOf(requireRecord(validated(schema, row), ""))));
+    const rows = Array.from(batch.rows(), (row) => requireRecord(validated(schema, row), ""));
+    inference.addAll(rows.map(sampleOf));
+    keep?.(rows);
     type = completeType(known, inference.type());
     count += batch.rowCount;
     const isComplete = !isTyped(format) || !containsKind(type, "unknown");
     if (count >= (isComplete ? SAMPLE_ROWS_MIN : SAMPLE_ROWS_MAX)) break;
   }
-  discardAccumulatorUpdates();
-  if (count > 0) yield type;
+  return count > 0 ? type : undefined;
 }
 
+/** `first` are batches that precede `batches`, and that have already been validated. */
 export async function writePartition(
   settings: SaveSettings,
   batches: AsyncIterable<Batch<unknown>>,
   output: TaskOutput,
   { columns, keys, writesEmptyFiles }: SaveLayout,
+  first: Iterable<readonly unknown[]> = [],
 ): Promise<void> {
   const partitionBy = keys.map(({ name }) => name);
   const format = await WRITERS[settings.format]({ ...settings, columns, partitionBy });
   const open = () => (keys.length > 0 ? new PartitionedFiles(format, output) : new PartFile(format, output));
   let files = writesEmptyFiles ? open() : undefined;
-  for await (const batch of batches) {
-    for (const given of batch.rows()) {
-      const row = validated(settings.schema, given);
-      const directory = keys.length > 0 ? directoryOf(row, keys) : "";
-      files ??= open();
-      files.add(format.encode(row), directory);
-    }
-  }
+  const add = (row: unknown) => {
+    const directory = keys.length > 0 ? directoryOf(row, keys) : "";
+    files ??= open();
+    files.add(format.encode(row), directory);
+  };
+  for (const rows of first) for (const row of rows) add(row);
+  for await (const batch of batches) for (const row of batch.rows()) add(validated(settings.schema, row));
   files?.finish();
 }
 

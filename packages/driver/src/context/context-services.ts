@@ -495,6 +495,7 @@ export class ContextServices implements RddServices {
   }
 
   postEvent(event: LibraryEvent): void {
+    if (event.kind === "advice") return this.driver.observers.advise(event);
     const computationId = event.kind === "log" ? undefined : this.#computations.currentId;
     this.#post({ ...event, ...(computationId !== undefined && { computationId }) });
   }

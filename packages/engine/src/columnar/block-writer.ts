@@ -7,6 +7,7 @@
  */
 import { assert } from "../lib/assert.js";
 import { VolleyError } from "../lib/errors.js";
+import { RowSampler, sampledSize } from "../lib/row-sampler.js";
 import { estimateSize } from "../lib/size-estimate.js";
 import type { ColumnType } from "./column-type.js";
 import { BlockDictionaries } from "./dictionary/block-dictionaries.js";
@@ -21,6 +22,7 @@ import { RecordColumns, type RecordShape } from "./encode/record-columns.js";
 import { ValueBuffer } from "./encode/value-buffer.js";
 import { BATCH_ROWS_MAX } from "./ipc/arrow-message.js";
 import { bodyOf } from "./ipc/batch-layout.js";
+import { withSharedKeys } from "./shared-keys.js";
 import { pickedColumns } from "./take/picked-columns.js";
 import type { ClassRegistry, RowSource } from "./types.js";
 
@@ -33,6 +35,10 @@ export interface BlockWriterOptions {
   readonly allocate?: ((length: number) => Uint8Array) | undefined;
   /** Allows an object shared by a pair's key and value to be decoded as two separate objects. */
   readonly separateKeys?: boolean | undefined;
+  /** Stores a pair's key only once if its value has it too. Such a block must be read with `restoreKeys`. */
+  readonly sharesKeys?: boolean | undefined;
+  /** Writers that take turns share a sampler, so that each learns of the large rows that another has seen. */
+  readonly sampler?: RowSampler | undefined;
   /** Called for each encoded batch with the number of bytes it occupies until the block is assembled. */
   readonly onBatch?: ((bytes: number) => void) | undefined;
   /** Dictionary-encodes repeated strings, for blocks that are read more than once. Such batches cannot be spilled. */
@@ -44,11 +50,18 @@ export const BATCH_ROWS = 8192;
 const BATCH_BYTES = 1 << 20;
 /** Maximum rows in the first batch, which is used to measure the row size. */
 const FIRST_BATCH_ROWS = 256;
+/** A batch ends early if its rows take this many times its target size on the heap, and at least `BATCH_BYTES`. */
+const OVERSIZE_FACTOR = 8;
+
 export class BlockWriter {
   readonly #classes: ClassRegistry;
   readonly #batchRows: number;
   readonly #batchBytes: number;
   readonly #separateKeys: boolean;
+  readonly #sharesKeys: boolean;
+  readonly #sampler: RowSampler;
+  /** The estimated heap size of the buffered rows. */
+  #sampledBytes = 0;
   readonly #allocate: (length: number) => Uint8Array;
   readonly #onBatch: ((bytes: number) => void) | undefined;
   readonly #types = new BlockTypes();
@@ -82,6 +95,8 @@ export class BlockWriter {
     this.#batchRows = options.batchRows ?? BATCH_ROWS;
     this.#batchBytes = options.batchBytes ?? BATCH_BYTES;
     this.#separateKeys = options.separateKeys === true;
+    this.#sharesKeys = options.sharesKeys === true;
+    this.#sampler = options.sampler ?? new RowSampler();
     this.#allocate = options.allocate ?? ((length) => new Uint8Array(length));
     this.#onBatch = options.onBatch;
     this.#dictionaries = options.hasDictionaries === true ? new BlockDictionaries() : undefined;
@@ -114,6 +129,7 @@ export class BlockWriter {
     if (this.#records !== undefined) this.#materializeRecords(this.#records);
     this.#rows.put(this.#bufferedRows, row);
     if (++this.#bufferedRows >= this.#bufferedMax) this.#onFull();
+    else if (--this.#sampler.countdown === 0) this.#onSample(sampledSize(row));
   }
 
   /** Adds the row [key, value] without allocating the pair. */
@@ -123,6 +139,7 @@ export class BlockWriter {
     this.#keys.put(at, key);
     this.#values.put(at, value);
     if (at + 1 >= this.#bufferedMax) this.#onFull();
+    else if (--this.#sampler.countdown === 0) this.#onSample(sampledSize(key) + sampledSize(value));
   }
 
   /** Returns column buffers that accept rows field by field. They are reused for the same `shape` object. */
@@ -141,7 +158,8 @@ export class BlockWriter {
       if (this.#bufferedMax === 1) this.#onFull();
       if (records === this.#records) records.room = this.#bufferedMax;
     };
-    return new RecordColumns(shape, full, this.#dictionaries !== undefined);
+    const sampling = { sampler: this.#sampler, onSample: (bytes: number) => this.#onSample(bytes) };
+    return new RecordColumns(shape, full, this.#dictionaries !== undefined, sampling);
   }
 
   /** Falls back to materializing the records as ordinary rows. */
@@ -254,6 +272,11 @@ export class BlockWriter {
     if (this.#bufferedMax === 1) this.flush();
   }
 
+  #onSample(rowBytes: number): void {
+    this.#sampledBytes += rowBytes * this.#sampler.record(rowBytes);
+    if (this.#sampledBytes >= Math.max(BATCH_BYTES, OVERSIZE_FACTOR * this.#batchBytes)) this.flush();
+  }
+
   #rowsOfBatch(bytesPerRow: number, most: number): number {
     return Math.min(most, this.#batchRows, Math.max(1, Math.floor(this.#batchBytes / Math.max(1, bytesPerRow))));
   }
@@ -263,6 +286,7 @@ export class BlockWriter {
     this.#flushSelection();
     const [rows, pairs] = [this.#bufferedRows, this.#bufferedPairs];
     [this.#bufferedRows, this.#bufferedPairs] = [0, 0];
+    this.#sampledBytes = 0;
     if (rows > 0) this.#writeBatch(this.#rows.take(rows) as readonly unknown[]);
     if (pairs > 0) {
       const [keys, values] = [this.#keys.take(pairs), this.#values.take(pairs)];
@@ -307,7 +331,7 @@ export class BlockWriter {
   /** Writes rows that were never materialized. `rows` materializes them if the columns cannot be used. */
   #writeParts(analyze: () => ColumnPlan, rows: () => readonly unknown[]): void {
     try {
-      const plan = analyze();
+      const plan = this.#sharesKeys ? withSharedKeys(analyze()) : analyze();
       if (this.#fits(plan)) return this.#write(plan);
     } catch (error) {
       if (!(error instanceof BatchTooLarge)) throw error;

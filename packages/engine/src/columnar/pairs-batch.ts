@@ -6,11 +6,13 @@ import type { BatchView, Element } from "./types.js";
 
 export class PairsBatch implements BatchView {
   readonly shape = { kind: "tuple", width: 2 } as const;
-  readonly byteLength = 0;
+  /** The size of the block that the pairs were decoded from, if any. */
+  readonly byteLength: number;
   readonly #columns: readonly [keys: readonly unknown[], values: readonly unknown[]];
   #rows: readonly unknown[] | undefined;
 
-  constructor(keys: readonly unknown[], values: readonly unknown[]) {
+  constructor(keys: readonly unknown[], values: readonly unknown[], byteLength = 0) {
+    this.byteLength = byteLength;
     this.#columns = [keys, values];
   }
 

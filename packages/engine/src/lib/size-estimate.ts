@@ -37,6 +37,20 @@ function objectSize(value: object, depth: number): number {
       (items.length === 0 ? 0 : (sampled(items, items.length, depth) * value.size) / items.length)
     );
   }
+  // Most objects have few fields, which are measured without allocating an array of them.
+  let bytes = 32;
+  let count = 0;
+  for (const name in value) {
+    if (++count >= 2 * ITEMS_MAX) return largeObjectSize(value, depth);
+    // biome-ignore lint/suspicious/noPrototypeBuiltins: V8 removes only this form of the test from a for-in loop.
+    if (!Object.prototype.hasOwnProperty.call(value, name)) continue;
+    const size = estimateSize((value as Record<string, unknown>)[name], depth + 1);
+    bytes += size === POINTER ? POINTER : POINTER + size;
+  }
+  return bytes;
+}
+
+function largeObjectSize(value: object, depth: number): number {
   const fields = Object.values(value as Record<string, unknown>);
   return 32 + fields.length * POINTER + sampled(fields, fields.length, depth);
 }

@@ -83,7 +83,8 @@ export abstract class Ordering<T> extends RddBase {
     return derive(this, new CallSite("sortBy"), (make, parent) => {
       const keyed = keyBy(make, parent, key);
       const ranges = createSortPartitioner(this, keyed, options, order.ascending);
-      return values(make, partitionBy(make, keyed, ranges, { order, separateKeys: true }));
+      const sharesKeys = this.services.optimizations.has("sharedSortKeys");
+      return values(make, partitionBy(make, keyed, ranges, { order, separateKeys: true, sharesKeys }));
     });
   }
 

@@ -116,6 +116,16 @@ export interface QueryStage {
 export type LibraryEvent =
   | { readonly kind: "log"; readonly level: "debug" | "info" | "warn" | "error"; readonly message: string }
   | {
+      /** A recommendation about performance. It is reported once per rule and site. */
+      readonly kind: "advice";
+      /** The name of the rule, such as "skewed-key". */
+      readonly rule: string;
+      /** What was measured, and what to change. */
+      readonly message: string;
+      /** The user's call, such as `collect at report.ts:12`. */
+      readonly site: string;
+    }
+  | {
       readonly kind: "libraryProgress";
       /** The library's name, such as "streaming". */
       readonly library: string;

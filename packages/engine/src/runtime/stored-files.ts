@@ -7,6 +7,8 @@ export type InputCodec = "gzip" | "deflate" | "zstd" | "bzip2" | "brotli";
 
 /** A file that the driver has listed. Pass it to tasks unchanged, because it may have other fields than these. */
 export interface InputFile {
+  /** @internal The ascending numbers of the only rows to read, if the file is Parquet. */
+  readonly onlyRows?: readonly number[] | undefined;
   /** An absolute path or a URL. Use it in messages and for the file's extension, but never open it. */
   readonly path: string;
   /** The complete HTTP URL, if it has a user or a query, which `path` omits because they may be secret. Never show it. */

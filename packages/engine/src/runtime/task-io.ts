@@ -172,6 +172,8 @@ export interface TaskIo {
   readonly inputFile?: string | undefined;
   /** Set by a task whose accumulator updates must not be reported. */
   discardsAccumulators?: boolean | undefined;
+  /** Set by a task that has left its thread in a state that later tasks must not see. */
+  needsNewThread?: boolean | undefined;
   /** The messages that were passed to `warnOnce`. */
   warnings?: Set<string> | undefined;
 

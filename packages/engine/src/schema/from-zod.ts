@@ -271,22 +271,17 @@ function typeOfInstance(schema: ZodSchema): ValueType {
   return { kind: "unknown", opaque: `an instance of ${Class.name}`, hasToJson: "toJSON" in Class.prototype };
 }
 
-/**
- * Whether a schema only states the scalar types of an object's fields, which a reader can check without zod. `extended`
- * also accepts `z.int()`, `z.int32()` and optional fields.
- */
-export function onlyStatesTypes({ _zod: { def } }: ZodSchema, { extended = false } = {}): boolean {
+/** Whether a schema only states the scalar types of an object's fields, which a reader can check without zod. */
+export function onlyStatesTypes({ _zod: { def } }: ZodSchema): boolean {
   if (def.type !== "object" || def.checks?.length || def.catchall) return false;
-  return Object.values<ZodSchema>(def.shape).every((field) => isBareScalar(field, extended));
+  return Object.values<ZodSchema>(def.shape).every(isBareScalar);
 }
 
-function isBareScalar(schema: ZodSchema, extended: boolean): boolean {
+function isBareScalar(schema: ZodSchema): boolean {
   const { def } = schema._zod;
   if (declaredDecimal(schema) !== undefined) return false;
-  if (def.checks?.length || def.coerce === true) return false;
-  if (def.format !== undefined) return extended && (def.format === "safeint" || def.format === "int32");
-  const isWrapper = def.type === "nullable" || (extended && def.type === "optional");
-  return isWrapper ? isBareScalar(def.innerType, extended) : UNCHECKED_SCALARS.has(def.type);
+  if (def.checks?.length || def.coerce === true || def.format !== undefined) return false;
+  return def.type === "nullable" ? isBareScalar(def.innerType) : UNCHECKED_SCALARS.has(def.type);
 }
 
 /** Describes the first issue that zod found in `input`, with the field and its value. */

@@ -57,6 +57,7 @@ export class SlotIo implements TaskIo {
   readonly attempt: number;
   readonly executorId: string;
   inputFile: string | undefined;
+  needsNewThread: boolean | undefined;
   warnings: Set<string> | undefined;
   readonly memory: SlotMemory;
   readonly spills: SpillHistory;

@@ -101,6 +101,7 @@ class Slot {
   /** Whether the intrinsics have been checked since the last task. */
   #isChecked = false;
   #changed: string | undefined;
+  #needsNewThread = false;
   /** The running attempt, to which uncaught errors are attributed. */
   running: RunTask | undefined;
 
@@ -183,8 +184,9 @@ class Slot {
     const { run, task } = message;
     // Check this first, because the code below may break if intrinsics were modified.
     if (task.jobId !== this.#jobId && !this.#enterJob(task.jobId, run)) return false;
-    if (this.#variables.needsNewThread(this.#stages.get(task.stageKey)?.environment)) {
-      this.#channel.post({ type: "tainted", run, what: "the time zone" });
+    if (this.#needsNewThread || this.#variables.needsNewThread(this.#stages.get(task.stageKey)?.environment)) {
+      const what = this.#needsNewThread ? "the state of a library" : "the time zone";
+      this.#channel.post({ type: "tainted", run, what });
       this.giveUp();
       return false;
     }
@@ -275,6 +277,7 @@ class Slot {
 
   #end(message: RunTask, io: SlotIo, last: () => FromSlot): void {
     recordActivity();
+    this.#needsNewThread ||= io.needsNewThread === true;
     let outcomeMessage: FromSlot;
     try {
       outcomeMessage = last();

@@ -60,7 +60,7 @@ export { requireColumnMapping } from "./delta-mapping.js";
 export { localPathOf, readFile, readFileRange, readObject, writeObject } from "./files.js";
 export { legacyCalendarError, legacyCalendarLimit } from "./legacy-calendar.js";
 export { mergeRanges } from "./merged-ranges.js";
-export { addTaskMetrics, deferTermination } from "./native-code.js";
+export { addTaskMetrics, deferTermination, replaceThread } from "./native-code.js";
 export { partitionDirectory } from "./partition-directory.js";
 export { checkPartitionValue } from "./partition-keys.js";
 export { discardAccumulatorUpdates } from "./preview.js";

@@ -35,3 +35,12 @@ export async function deferTermination<T>(call: () => Promise<T>): Promise<T> {
     allow?.();
   }
 }
+
+/**
+ * Has the executor replace the slot's thread before it runs another task. Call it when a library cannot be used again,
+ * as after a trap in WebAssembly. Does nothing on the driver.
+ */
+export function replaceThread(): void {
+  const io = runningTaskIo();
+  if (io !== undefined) io.needsNewThread = true;
+}

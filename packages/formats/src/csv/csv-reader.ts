@@ -57,7 +57,12 @@ export const csvReader: FormatReader<CsvReadSettings> = {
   describe: (file, settings) => readFileHeader(file, settings)?.names.map((name) => ({ name, type: "string" })),
 };
 
-function csvRowBuilder(file: InputFile, names: readonly string[], context: ReadContext, sep: string): RowBuilder<CsvScanner> {
+function csvRowBuilder(
+  file: InputFile,
+  names: readonly string[],
+  context: ReadContext,
+  sep: string,
+): RowBuilder<CsvScanner> {
   const columns = names.map(
     (name, field): Column<CsvScanner> => ({
       name,

@@ -51,7 +51,13 @@ export class ColumnCursor {
     const { name } = this.#column.element;
     this.#leaves = columns.flatMap(({ meta_data: chunk }) => {
       if (chunk?.path_in_schema[0] !== name) return [];
-      const pages = new ColumnPages(input, chunk, this.#schemaPath(chunk.path_in_schema), readAheadOf(columns), this.#decodesVectors);
+      const pages = new ColumnPages(
+        input,
+        chunk,
+        this.#schemaPath(chunk.path_in_schema),
+        readAheadOf(columns),
+        this.#decodesVectors,
+      );
       return [{ path: chunk.path_in_schema.join("."), pages, rows: [] }];
     });
     if (this.#leaves.length === 0) throw damagedFile(this.#input.path, `a row group lacks the column "${name}"`);

@@ -40,7 +40,13 @@ export class ColumnPages {
   #dictionary: DecodedArray | undefined;
 
   /** `schemaPath` leads from the root of the schema to the column. `decodesVectors` is only for a flat column. */
-  constructor(input: RandomAccess, chunk: ColumnMetaData, schemaPath: SchemaTree[], readAheadBytes: number, decodesVectors: boolean) {
+  constructor(
+    input: RandomAccess,
+    chunk: ColumnMetaData,
+    schemaPath: SchemaTree[],
+    readAheadBytes: number,
+    decodesVectors: boolean,
+  ) {
     this.#decodesVectors = decodesVectors;
     this.#input = input;
     this.#codec = chunk.codec;

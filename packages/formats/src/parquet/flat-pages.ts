@@ -22,7 +22,8 @@ export function decodeFlatPage(
 ): DecodedArray | undefined {
   const bytes = Buffer.from(page.buffer, page.byteOffset, page.length);
   try {
-    if (header.type === "DICTIONARY_PAGE") return plainValues(bytes, header.dictionary_page_header!.num_values, decoder);
+    if (header.type === "DICTIONARY_PAGE")
+      return plainValues(bytes, header.dictionary_page_header!.num_values, decoder);
     const { num_values: count, encoding } = dataHeaderOf(header)!;
     const { levels, presentCount, valuesStart } = definitionLevels(header, bytes, decoder);
     const v2 = header.type === "DATA_PAGE_V2" ? header.data_page_header_v2 : undefined;

@@ -22,7 +22,10 @@ export interface ParquetView {
 }
 
 export const parquetReader: FormatReader<undefined> = {
-  read: (range, context) => readParquet(range, context, {}),
+  read(range, context) {
+    const wanted = range.file.onlyRows && new Set(range.file.onlyRows);
+    return readParquet(range, context, { isDeleted: wanted && ((row) => !wanted.has(row)) });
+  },
 
   describe(file) {
     const input = openParquet(file);
@@ -40,7 +43,7 @@ export function* readParquet(range: FileRange, context: ReadContext, view: Parqu
   try {
     const metadata = decoding(input.path, () => mapMetadata(readFooter(input)));
     const cursors: ColumnCursor[] = [];
-    const columns = mapColumns(columnsOf(input, metadata, cursors, context.isInlined));
+    const columns = mapColumns(columnsOf(input, metadata, cursors, context.isInlined === true));
     // An empty RDD that was saved without a schema has no columns, and is compatible with any other file.
     if (columns.length === 0) return;
     const build = rowBuilder(range.file, columns, context);
@@ -74,12 +77,18 @@ function rowGroupsOf(metadata: FileMetaData, range: FileRange) {
   return metadata.row_groups.flatMap((group) => {
     const start = end;
     end += Number(group.num_rows);
-    return end > start && isInRange(range, midpointOf(group)) ? [{ group, start, end }] : [];
+    const isWanted = range.file.onlyRows?.some((row) => row >= start && row < end) ?? end > start;
+    return isWanted && isInRange(range, midpointOf(group)) ? [{ group, start, end }] : [];
   });
 }
 
 /** Only the columns that are selected add a cursor to `cursors`, and only those are read from the file. */
-function columnsOf(input: RandomAccess, metadata: FileMetaData, cursors: ColumnCursor[], isInlined: boolean): Column<undefined>[] {
+function columnsOf(
+  input: RandomAccess,
+  metadata: FileMetaData,
+  cursors: ColumnCursor[],
+  isInlined: boolean,
+): Column<undefined>[] {
   const annotated = decoding(input.path, () => parquetSchema(metadata));
   const root = schemaForDecoding(annotated);
   const file = { path: input.path, checkCalendar: calendarCheck(input.path, metadata) };

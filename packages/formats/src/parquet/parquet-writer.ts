@@ -51,13 +51,18 @@ export async function parquetWriter(
     encode: columnValuesEncoder(columns, partitionBy),
     open(file) {
       const groups: RowGroup[] = [];
+      const encoder = encodeRowGroup();
       let offset = MAGIC.length;
       file.write(MAGIC);
       return {
+        prepare(rows) {
+          if (paths.length > 0) encoder.add(rows);
+        },
         write(rows) {
           // Without columns, a row has nothing to store.
           if (paths.length === 0) return;
-          const group = appendRowGroup(file, offset, encodeRowGroup(rows), paths, rows.length);
+          encoder.add(rows);
+          const group = appendRowGroup(file, offset, encoder.finish(), paths);
           groups.push(group);
           offset += Number(group.total_compressed_size);
         },
@@ -82,9 +87,8 @@ function leafPaths({ children }: SchemaTree): string[][] {
 function appendRowGroup(
   file: OutputWriter,
   offset: number,
-  { bytes, chunks }: EncodedRowGroup,
+  { bytes, chunks, rowCount }: EncodedRowGroup,
   paths: readonly string[][],
-  rowCount: number,
 ): RowGroup {
   const start = chunkStart(chunks[0]!);
   const end = chunkStart(chunks.at(-1)!) + Number(chunks.at(-1)!.total_compressed_size);

@@ -8,7 +8,7 @@ import type { Data, DataType, RecordBatch } from "apache-arrow";
 import { type ColumnMetaData, type ParquetParsers, parquetMetadata } from "hyparquet";
 import type * as ParquetWasm from "parquet-wasm/node";
 import { TaskContext, VolleyError } from "volley";
-import type { Field } from "volley/extend";
+import { type Field, replaceThread } from "volley/extend";
 import { arrowSchema } from "../arrow/arrow-types.js";
 import { batchBuilder } from "../arrow/build-batch.js";
 import { type Arrow, loadArrow } from "../arrow/load-arrow.js";
@@ -19,6 +19,7 @@ import type { Element } from "./stored-elements.js";
 export interface EncodedRowGroup {
   /** The offsets of `chunks` refer to these bytes. */
   readonly bytes: Uint8Array;
+  readonly rowCount: number;
   /** One per leaf column. Bounds are values of the physical type, except that a decimal is its unscaled bigint. */
   readonly chunks: readonly ColumnMetaData[];
 }
@@ -32,24 +33,35 @@ const MINI_BATCH_VALUES_MAX = 1024;
 /** Bounds stay bytes. */
 const PARSERS = { stringFromBytes: (bytes: Uint8Array) => bytes } as unknown as ParquetParsers;
 
-/** The returned function takes the values of each row's columns. There must be at least one row. */
+export interface RowGroupEncoder {
+  /** Converts the values of each row's columns to Arrow, and keeps them for the current row group. */
+  add(rows: readonly unknown[][]): void;
+  /** Encodes the rows that have been added, of which there must be at least one, and starts another row group. */
+  finish(): EncodedRowGroup;
+}
+
+/** The returned function creates the encoder of one file. */
 export async function rowGroupEncoder(
   columns: readonly Field[],
   codec: NonNullable<WriteSettings["codec"]>,
-): Promise<(rows: readonly unknown[][]) => EncodedRowGroup> {
+): Promise<() => RowGroupEncoder> {
   // V8 shares the compiled code among the slots of an executor. Each slot has its own WebAssembly memory.
   const wasm = await import("parquet-wasm/node");
   const arrow = loadArrow();
   const schema = arrowSchema(arrow, columns, (type) => physicalType(arrow, leafElement(type)));
   const build = batchBuilder(arrow, schema);
   let reservedBytes = 0;
-  return (rows) => {
-    const batch = build(rows);
-    const bytes = writeFile(wasm, arrow.tableToIPC(new arrow.Table(batch), "stream"), rows.length, codec);
+  const encode = (batches: RecordBatch[]): EncodedRowGroup => {
+    const table = new arrow.Table(batches);
+    const bytes = writeFile(wasm, arrow.tableToIPC(table, "stream"), table.numRows, codec);
     // WebAssembly memory never shrinks. It is already allocated, so the reservation only makes other consumers yield.
     const grown = wasm.wasmMemory().buffer.byteLength - reservedBytes;
     if (grown > 0 && TaskContext.get()?.memory.reserve(grown) === true) reservedBytes += grown;
-    return { bytes, chunks: chunksOf(arrow, bytes, batch) };
+    return { bytes, rowCount: table.numRows, chunks: chunksOf(arrow, bytes, batches) };
+  };
+  return () => {
+    const batches: RecordBatch[] = [];
+    return { add: (rows) => void batches.push(build(rows)), finish: () => encode(batches.splice(0)) };
   };
 }
 
@@ -87,21 +99,26 @@ function writeFile(wasm: typeof ParquetWasm, ipc: Uint8Array, rowCount: number, 
       .build();
     return wasm.writeParquet(wasm.Table.fromIPCStream(ipc), properties);
   } catch (cause) {
+    // A trap skips Rust's destructors and leaves its stack pointer and allocator as they were, and the library cannot
+    // create another instance. The task is retried in a new thread.
+    replaceThread();
     const problem = `cannot encode a Parquet row group of ${rowCount} rows and ${ipc.length} bytes: ${String(cause)}`;
     throw new VolleyError("OUTPUT_FAILED", problem, { cause });
   }
 }
 
-function chunksOf(arrow: Arrow, file: Uint8Array, batch: RecordBatch): ColumnMetaData[] {
+function chunksOf(arrow: Arrow, file: Uint8Array, batches: readonly RecordBatch[]): ColumnMetaData[] {
   const { columns } = parquetMetadata(file, { parsers: PARSERS, geoparquet: false }).row_groups[0]!;
-  return leavesOf(batch.data).map((leaf, index) => {
+  const leavesByBatch = batches.map(({ data }) => leavesOf(data));
+  return leavesByBatch[0]!.map(({ type }, index) => {
+    const leaves = leavesByBatch.map((all) => all[index]!);
     const chunk = columns[index]!.meta_data!;
     // The fields `min` and `max` are deprecated.
     const { min: _min, max: _max, ...statistics } = chunk.statistics ?? {};
     // Bounds leave NaN out, so engines that order it above all numbers would skip its row for a filter such as x > 0.
-    if (arrow.DataType.isFloat(leaf.type) && (leaf.values as Float64Array).includes(Number.NaN))
+    if (arrow.DataType.isFloat(type) && leaves.some((leaf) => (leaf.values as Float64Array).includes(Number.NaN)))
       return { ...chunk, statistics: { null_count: statistics.null_count ?? 0n } };
-    if (arrow.DataType.isDecimal(leaf.type)) return { ...chunk, statistics: { ...statistics, ...decimalBounds(leaf) } };
+    if (arrow.DataType.isDecimal(type)) return { ...chunk, statistics: { ...statistics, ...decimalBounds(leaves) } };
     // A view would keep the whole row group in memory until the footer is written.
     const owned = (bound: unknown) => (bound instanceof Uint8Array ? bound.slice() : bound);
     const bounds = { min_value: owned(statistics.min_value), max_value: owned(statistics.max_value) };
@@ -114,16 +131,18 @@ function leavesOf(data: Data): Data[] {
 }
 
 /** hyparquet rounds the bounds of a decimal to doubles when it reads a footer. */
-function decimalBounds(leaf: Data): { min_value?: bigint; max_value?: bigint } {
-  const { buffer, byteOffset } = leaf.values as Uint32Array;
-  const halves = new BigInt64Array(buffer, byteOffset, 2 * leaf.length);
+function decimalBounds(leaves: readonly Data[]): { min_value?: bigint; max_value?: bigint } {
   let bounds: { min_value: bigint; max_value: bigint } | undefined;
-  for (let at = 0; at < leaf.length; at++) {
-    if (!leaf.getValid(at)) continue;
-    const value = (halves[2 * at + 1]! << 64n) | BigInt.asUintN(64, halves[2 * at]!);
-    bounds ??= { min_value: value, max_value: value };
-    if (value < bounds.min_value) bounds.min_value = value;
-    if (value > bounds.max_value) bounds.max_value = value;
+  for (const leaf of leaves) {
+    const { buffer, byteOffset } = leaf.values as Uint32Array;
+    const halves = new BigInt64Array(buffer, byteOffset, 2 * leaf.length);
+    for (let at = 0; at < leaf.length; at++) {
+      if (!leaf.getValid(at)) continue;
+      const value = (halves[2 * at + 1]! << 64n) | BigInt.asUintN(64, halves[2 * at]!);
+      bounds ??= { min_value: value, max_value: value };
+      if (value < bounds.min_value) bounds.min_value = value;
+      if (value > bounds.max_value) bounds.max_value = value;
+    }
   }
   return bounds ?? {};
 }

@@ -56,7 +56,8 @@ function timeOfDay(bytes: Uint8Array, start: number, end: number): number {
   const second = twoDigits(bytes, start + 7);
   const hundredths = length === 9 ? 0 : twoDigits(bytes, start + 10);
   const last = length === 9 ? 0 : bytes[start + 12]! - ZERO;
-  if ((hour | minute | second | hundredths | last) < 0 || hour > 23 || minute > 59 || second > 59 || last > 9) return -1;
+  if ((hour | minute | second | hundredths | last) < 0 || hour > 23 || minute > 59 || second > 59 || last > 9)
+    return -1;
   return ((hour * 60 + minute) * 60 + second) * 1000 + hundredths * 10 + last;
 }
 

@@ -52,7 +52,7 @@ export interface RowOptions {
   readonly schema: ZodSchema | undefined;
   readonly columns: readonly string[] | undefined;
   /** Whether the optimization `inlineDecoding` is on. */
-  readonly isInlined: boolean;
+  readonly isInlined?: boolean;
 }
 
 export interface ReadContext extends RowOptions {

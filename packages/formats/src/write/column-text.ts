@@ -13,11 +13,20 @@ export type DateStyle = "day" | "sql" | "iso";
 
 /** The style of the existing directories comes first, so that the same Date gets the same directory. */
 export function dateStyleOf(key: string, type: ValueType, existing: readonly InputFile[]): DateStyle {
-  for (const { partitionValues = [] } of existing) {
-    const separator = /^\d{4}-\d\d-\d\d($|[ T])/.exec(partitionValues.find(([name]) => name === key)?.[1] ?? "")?.[1];
+  for (const file of existing) {
+    const separator = dateSeparator(file, key);
     if (separator !== undefined) return separator === "" ? "day" : separator === " " ? "sql" : "iso";
   }
   return type.kind === "date" && type.stored === "date" ? "day" : "iso";
+}
+
+/** Whether the directory of a file has a date as the value of `key`. */
+export function showsDateStyle(file: InputFile, key: string): boolean {
+  return dateSeparator(file, key) !== undefined;
+}
+
+function dateSeparator({ partitionValues = [] }: InputFile, key: string): string | undefined {
+  return /^\d{4}-\d\d-\d\d($|[ T])/.exec(partitionValues.find(([name]) => name === key)?.[1] ?? "")?.[1];
 }
 
 export function formatPartitionValue(value: unknown, style: DateStyle): string | undefined {

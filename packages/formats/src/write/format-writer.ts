@@ -6,6 +6,11 @@ import type { Field, OutputWriter } from "volley/extend";
 export interface PartWriter<E> {
   /** Writes rows as one row group, record batch or block of lines. */
   write(rows: readonly E[]): void;
+  /**
+   * Converts rows that become the first ones of the next `write`. Rows that are converted soon after they were made are
+   * still in the CPU's cache, and never reach the old generation of the heap.
+   */
+  prepare?(rows: readonly E[]): void;
   /** Writes the footer, if the format has one. */
   finish?(): void;
 }
@@ -33,7 +38,7 @@ export interface WriteSettings {
   readonly nullValue: string;
 }
 
-/** The rows of a row group are held as JavaScript values until it is written. */
+/** The size that the rows of a row group or record batch would have as JavaScript values. */
 export const COLUMNAR_BATCH_BYTES = 48 << 20;
 export const TEXT_BATCH_BYTES = 1 << 20;
 

@@ -10,6 +10,8 @@ import type { FormatWriter, PartWriter } from "./format-writer.js";
 const WAITING_BYTES_MAX = 48 << 20;
 /** A buffer takes at most this fraction of the slot's memory, because encoding it needs several times as much. */
 const SLOT_SHARE_FRACTION = 1 / 6;
+/** Enough rows to amortize the overhead of an Arrow batch per column. */
+const PREPARED_ROWS = 2048;
 
 /** One file, which is written in batches. */
 export class PartFile<E> {
@@ -27,6 +29,10 @@ export class PartFile<E> {
   }
 
   add(row: E): void {
+    if (this.#rows.length === PREPARED_ROWS && this.#writer.prepare !== undefined) {
+      this.#writer.prepare(this.#rows);
+      this.#rows = [];
+    }
     this.#rows.push(row);
     this.#bytes += estimateBytes(row);
     if (this.#bytes >= this.#batchBytes) this.#flush();

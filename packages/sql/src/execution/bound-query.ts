@@ -166,11 +166,16 @@ export class BoundQuery {
     return `${describeDistribution(distribution)}\n${this.#builder.restoreNames(explainPlan(root))}`;
   }
 
+  /** Returns a function that replaces the generated names in a text with those that the user knows. */
+  #labeler(runner: StageRunner): (text: string) => string {
+    const label = columnLabeler(runner.logicalPlan, namesOf(this.columns), (scan) => this.#builder.namesOfTable(scan));
+    return (text) => label(this.#builder.restoreNames(text));
+  }
+
   /** Adds the plan to the event log, for the web UI. */
   #postPlan(id: string, distribution: Distribution, runner: StageRunner, root: Relation): void {
     const { context, site } = this.#builder.action;
-    const label = columnLabeler(runner.logicalPlan, namesOf(this.columns), (scan) => this.#builder.namesOfTable(scan));
-    const readable = (text: string) => label(this.#builder.restoreNames(text));
+    const readable = this.#labeler(runner);
     const stages = describePlan(root, (stageId) => runner.metricsOf(stageId), readable);
     const plan = `${describeDistribution(distribution)}\n${explainPlan(root, readable)}`;
     postEvent(context, { kind: "queryPlan", library: "sql", id, site: String(site), plan, stages });
@@ -190,7 +195,15 @@ export class BoundQuery {
     const runner = await this.#runner(distribution);
     const id = String(nextQueryId++);
     const post = (root: Relation) => this.#postPlan(id, distribution, runner, root);
-    const result = await runner.runStages(post);
+    const { context, site } = this.#builder.action;
+    const result = await runner.runStages(post, (message) =>
+      postEvent(context, {
+        kind: "advice",
+        rule: "skewed-key",
+        message: message(this.#labeler(runner)),
+        site: String(site),
+      }),
+    );
     const items =
       typeof select === "function"
         ? this.columns.map((column, index) => `${select(`fragment.c${index}`, column)} AS c${index}`)

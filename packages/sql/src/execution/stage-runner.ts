@@ -3,7 +3,9 @@
 import { randomBytes } from "node:crypto";
 import { type CollectionAccumulator, type RDD, type VolleyContext, VolleyError } from "volley";
 import {
+  type BlockShuffle,
   createSource,
+  isOptimized,
   mapBatchesAsync,
   type QueryStage,
   replicate,
@@ -12,7 +14,7 @@ import {
 } from "volley/extend";
 import { quoteName, selectList, withTables } from "../base/sql-text.js";
 import type { LogicalPlan } from "../logical/nodes.js";
-import { MIN_BYTES_PER_PARTITION } from "../planner/context.js";
+import { MIN_BYTES_PER_PARTITION, type PlannerInput } from "../planner/context.js";
 import {
   type AggregateStates,
   type Fragment,
@@ -21,8 +23,10 @@ import {
   type Measurement,
   partitionCount,
   type Relation,
+  type ShuffledRows,
   type Stage,
   stagesOf,
+  taskCount,
 } from "../planner/physical.js";
 import { planQuery } from "../planner/plan-query.js";
 import { type Action, piecesInput, type StoredColumn, type TableScan, type TaskInput } from "../sources/table.js";
@@ -33,6 +37,7 @@ import { type FragmentSpec, runFragment, type TaskReport, type WholeQuery } from
 import type { UserFunction } from "../task/user-functions.js";
 import { encode } from "../types/exchange-encoding.js";
 import { type SqlType, scalarType } from "../types/sql-type.js";
+import { skewAdvice } from "./skew-advice.js";
 
 export interface CompiledQuery {
   readonly plan: LogicalPlan;
@@ -44,9 +49,12 @@ export interface CompiledQuery {
 }
 
 interface StageResult {
-  readonly rdd: RDD<Piece>;
+  readonly shuffle: BlockShuffle<Piece>;
   readonly columns: readonly StoredColumn[];
 }
+
+/** Receives a function that returns the message, given one that turns generated names into those of the user. */
+type Advise = (message: (label: (columns: string) => string) => string) => void;
 
 const SAMPLE_OUTPUT: Output = {
   kind: "rows",
@@ -83,13 +91,18 @@ export class StageRunner {
 
   /** Returns the plan for the measurements so far. */
   plan(): Relation {
+    return planQuery(this.#query.plan, this.#plannerInput());
+  }
+
+  #plannerInput(): PlannerInput {
     const { settings, context } = this.#action;
-    return planQuery(this.#query.plan, {
-      settings: { ...settings, slots: context.defaultParallelism, slotMemory: this.#slotMemory },
+    const splitsSkew = isOptimized(context, "skewJoin");
+    return {
+      settings: { ...settings, slots: context.defaultParallelism, slotMemory: this.#slotMemory, splitsSkew },
       sources: new Map([...this.#query.scans].map(([id, { source }]) => [id, source])),
       measurements: this.#measurements,
       withoutState: this.#withoutState,
-    });
+    };
   }
 
   /** Returns what the tasks of a stage, or else of the result, have reported. */
@@ -109,7 +122,7 @@ export class StageRunner {
    * Runs all stages, each as soon as its dependencies have finished, and returns the final plan of the result. `onPlan`
    * receives the plan at the start and after each stage.
    */
-  async runStages(onPlan: (result: Relation) => void): Promise<Relation> {
+  async runStages(onPlan: (result: Relation) => void, advise: Advise): Promise<Relation> {
     const userSignal = this.#action.signal;
     const controller = new AbortController();
     const cancel = () => controller.abort(userSignal?.reason);
@@ -126,10 +139,15 @@ export class StageRunner {
         }
         onPlan(result);
         const remaining = stagesOf(result).filter((stage) => !isFinished(stage));
-        if (remaining.length === 0) return result;
+        if (remaining.length === 0) {
+          await this.#adviseOnSkew(result.fragments, advise, controller.signal);
+          return result;
+        }
         for (const stage of remaining) {
           if (running.has(stage.id) || !stage.dependencies.every(isFinished)) continue;
-          const finished = this.#runStage(stage, controller.signal).then(() => stage.id);
+          const finished = this.#adviseOnSkew(stage.fragments, advise, controller.signal)
+            .then(() => this.#runStage(stage, controller.signal))
+            .then(() => stage.id);
           // A failure is reported by the race below, which may not be waiting at that moment.
           finished.catch(() => undefined);
           running.set(stage.id, finished);
@@ -149,6 +167,20 @@ export class StageRunner {
     const reports = this.#action.context.collectionAccumulator<TaskReport>();
     this.#reports.set(stageId, reports);
     return this.#action.site.attribute(() => this.#createRdd(fragments, items, output, reports));
+  }
+
+  async #adviseOnSkew(fragments: readonly Fragment[], advise: Advise, signal: AbortSignal): Promise<void> {
+    const sample = (relation: Relation) => this.#collectSamples(relation, "advice", signal);
+    for (const input of fragments.flatMap(({ inputs }) => inputs)) {
+      const message = input.kind === "exchange" ? await skewAdvice(input, this.#plannerInput(), sample) : undefined;
+      if (message !== undefined) advise(message);
+    }
+  }
+
+  #collectSamples({ fragments, columns }: Stage | Relation, id: string, signal: AbortSignal): Promise<KeySample[]> {
+    return this.#action.site.attribute(() =>
+      this.toRdd<KeySample>(fragments, columns, SAMPLE_OUTPUT, id).collect({ signal }),
+    );
   }
 
   #hasLargeShuffle(result: Relation): boolean {
@@ -206,9 +238,7 @@ export class StageRunner {
     const { output, fragments } = stage;
     const { site } = this.#action;
     if (output.kind === "sample") {
-      const samples = await site.attribute(() =>
-        this.toRdd<KeySample>(fragments, stage.columns, SAMPLE_OUTPUT, stage.id).collect({ signal }),
-      );
+      const samples = await this.#collectSamples(stage, stage.id, signal);
       this.#measurements.set(stage.id, { bytes: 0, samples });
       return;
     }
@@ -229,24 +259,22 @@ export class StageRunner {
       return `${encode(value, type)} AS c${index}`;
     });
     const partition = output.kind === "shuffle" ? [`${output.partition} AS ${PARTITION_COLUMN}`] : [];
-    const target = ({ shuffle: "column", gather: "first", store: "own" } as const)[output.kind];
-    const pairs = this.toRdd<[number, Piece]>(
-      fragments,
-      [selectList(items), ...partition],
-      {
-        kind: "exchange",
-        target,
-      },
-      stage.id,
-    );
+    const exchange: Output =
+      output.kind === "shuffle"
+        ? { kind: "exchange", target: "column", count: output.count }
+        : { kind: "exchange", target: output.kind === "gather" ? "first" : "own" };
+    const pairs = this.toRdd<[number, Piece]>(fragments, [selectList(items), ...partition], exchange, stage.id);
     const shuffle = site.attribute(() => shuffleBlocks(pairs, partitionCount(stage), { name: site.operator }));
     const restorers = await this.#stateRestorers(stage.states);
     const columns = types.map((type, index) => ({ type, ...restorers.get(stage.columns[index]!) }));
 
     const sizes = await shuffle.runMapStage({ signal });
-    this.#results.set(stage.id, { rdd: shuffle.rdd, columns });
+    this.#results.set(stage.id, { shuffle, columns });
     const bytes = sizes.reduce((sum, size) => sum + size, 0);
-    this.#measurements.set(stage.id, { bytes, rows: this.metricsOf(stage.id)?.["rows"] ?? 0 });
+    const tasks: (ShuffledRows | undefined)[] = Array.from({ length: taskCount(stage) });
+    for (const report of this.#reports.get(stage.id)!.value) tasks[report.partition] = report.shuffled;
+    const rows = this.metricsOf(stage.id)?.["rows"] ?? 0;
+    this.#measurements.set(stage.id, { bytes, rows, partitionBytes: sizes, tasks });
   }
 
   /** Returns, for each column that holds an aggregate state, the function that marks a plain value as that state. */
@@ -277,7 +305,8 @@ export class StageRunner {
     const { name, all } = input;
     if (input.kind === "scan")
       return { name, all, keyFilters: input.keyFilters, ...(this.#query.scans.get(input.scan)?.input as TaskInput) };
-    const { rdd, columns } = this.#results.get(input.stage.id) as StageResult;
+    const { shuffle, columns } = this.#results.get(input.stage.id) as StageResult;
+    const rdd = input.slices === undefined ? shuffle.rdd : shuffle.slices(input.slices);
     return { name, all, ...piecesInput(rdd, columns, input.bindings) };
   }
 }

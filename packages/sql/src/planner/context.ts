@@ -10,6 +10,8 @@ export interface PlannerSettings {
   readonly slots: number;
   /** The memory limit of DuckDB in a slot, in bytes, once an executor has reported it. */
   readonly slotMemory?: number | undefined;
+  /** Whether the optimization `skewJoin` is on. */
+  readonly splitsSkew?: boolean;
 }
 
 /** Everything that a plan depends on, other than the query. */

@@ -13,6 +13,7 @@ import {
   taskCount,
 } from "./physical.js";
 import { isGroupedBy, isHashedBy, isSingle, wrap } from "./relations.js";
+import { splitSkewed } from "./skew.js";
 
 export function createStage(relation: Relation, output: StageOutput, states?: AggregateStates): Stage {
   const { fragments, columns, estimatedBytes } = relation;
@@ -20,7 +21,7 @@ export function createStage(relation: Relation, output: StageOutput, states?: Ag
     sql,
     tasks,
     firstPartition,
-    inputs.map(({ name, all }) => [name, all]),
+    inputs.map((input) => [input.name, input.all, input.kind === "exchange" && input.slices]),
   ]);
   const sources = fragments.flatMap(({ inputs }) => inputs.map((input) => input.kind === "exchange" && input.stage.id));
   const id = createHash("sha256")
@@ -40,11 +41,28 @@ export function gatherStage(relation: Relation, states?: AggregateStates): Stage
   return createStage(relation, { kind: "gather" }, states);
 }
 
+interface HashOptions {
+  readonly states?: AggregateStates | undefined;
+  /** A row in which one of these columns is null may go to any partition, because a join cannot match it. */
+  readonly spreadIfNull?: readonly string[] | undefined;
+}
+
 /** Returns a stage that partitions the rows by a hash of `keys`. */
-export function hashStage(relation: Relation, keys: readonly string[], count: number, states?: AggregateStates): Stage {
+export function hashStage(
+  relation: Relation,
+  keys: readonly string[],
+  count: number,
+  { states, spreadIfNull = [] }: HashOptions = {},
+): Stage {
   // Hashing twice keeps the partition number independent of the bits that DuckDB's own hash tables use.
-  const partition = `hash(hash(${keys.join(", ")})) % ${count}`;
-  return createStage(relation, { kind: "shuffle", partition, count, label: `hash of ${keys.join(", ")}` }, states);
+  const hash = `hash(hash(${keys.join(", ")})) % ${count}`;
+  const isSpread = spreadIfNull.map((key) => `${key} IS NULL`).join(" OR ");
+  const partition = isSpread === "" ? hash : `CASE WHEN ${isSpread} THEN ${count} ELSE ${hash} END`;
+  return createStage(
+    relation,
+    { kind: "shuffle", partition, count, keys, spreadsNulls: isSpread !== "", label: `hash of ${keys.join(", ")}` },
+    states,
+  );
 }
 
 interface ReadOptions {
@@ -64,10 +82,17 @@ export function readStage(stage: Stage, context: PlannerInput, options: ReadOpti
     fragments: [{ sql: `SELECT * FROM ${name}`, inputs, tasks: all ? 1 : partitionCount(stage), steps: [] }],
     columns: bindings.map((binding) => binding.name),
     hashedBy,
+    hasSpreadRows: hasSpreadRows(stage, context),
     estimatedBytes: (sizeOf(stage, context) * Math.max(1, bindings.length)) / Math.max(1, stage.columns.length),
     repeatable: false,
     measuredStages: [],
   };
+}
+
+/** Until the stage has finished, the plan above it is provisional, and assumes that there are none. */
+function hasSpreadRows({ id, output }: Stage, { measurements }: PlannerInput): boolean {
+  if (output.kind !== "shuffle" || output.spreadsNulls !== true) return false;
+  return measurements.get(id)?.tasks?.some((task) => task?.spreadRows !== 0) === true;
 }
 
 /** Brings all rows into one task, in the order of their partitions. */
@@ -94,9 +119,9 @@ function shuffle(
   keys: readonly string[],
   count: number,
   context: PlannerInput,
-  states?: AggregateStates,
+  options: HashOptions,
 ): Relation {
-  return readStage(hashStage(relation, keys, count, states), context, { hashedBy: keys.map((key) => [key]) });
+  return readStage(hashStage(relation, keys, count, options), context, { hashedBy: keys.map((key) => [key]) });
 }
 
 /**
@@ -104,7 +129,11 @@ function shuffle(
  * measured partitions turn out too large for a slot, they are shuffled again into more.
  */
 export function shuffleToFit(
-  inputs: readonly { readonly relation: Relation; readonly keys: readonly string[] }[],
+  inputs: readonly {
+    readonly relation: Relation;
+    readonly keys: readonly string[];
+    readonly spreadIfNull?: readonly string[];
+  }[],
   context: PlannerInput,
   { count, states }: { readonly count?: number; readonly states?: AggregateStates } = {},
 ): Relation[] {
@@ -115,9 +144,12 @@ export function shuffleToFit(
   ) => {
     const upstream = relations.flatMap(dependenciesOf);
     return relations.map((relation, index) => {
-      const { keys } = inputs[index]!;
+      const { keys, spreadIfNull } = inputs[index]!;
       if (isHashedBy(relation, keys) && taskCount(relation) === partitions) return relation;
-      return shuffle(afterStages(relation, upstream), keys, partitions, context, states);
+      return shuffle(afterStages(splitSkewed(relation, context), upstream), keys, partitions, context, {
+        states,
+        spreadIfNull,
+      });
     });
   };
   const first = partition(

@@ -1,5 +1,6 @@
 /** The physical plan: stages of SQL fragments, connected by exchanges. */
 
+import type { ShuffleSlice } from "volley/extend";
 import type { ColumnBinding, LogicalPlan, RangeOperand } from "../logical/nodes.js";
 
 /** A table that a fragment reads by name. */
@@ -29,6 +30,8 @@ export interface KeyFilter {
 export interface ExchangeInput extends InputBase {
   readonly kind: "exchange";
   readonly stage: Stage;
+  /** Set if task i reads slice i instead of partition i. */
+  readonly slices?: readonly ShuffleSlice[];
 }
 
 /** One SQL query, which `tasks` tasks run over their partitions of the inputs. */
@@ -52,6 +55,8 @@ export interface Relation {
    * Rows that are sorted need no mark, because every exchange keeps the order of partitions.
    */
   readonly hashedBy: readonly (readonly string[])[] | undefined;
+  /** Whether `hashedBy` does not hold for the rows with a null key. Only the inputs of a join can have such rows. */
+  readonly hasSpreadRows?: boolean | undefined;
   readonly estimatedBytes: number;
   /** Whether the relation only filters and projects a table, and returns the same rows whenever it is evaluated. */
   readonly repeatable: boolean;
@@ -64,8 +69,19 @@ export type StageOutput =
   | { readonly kind: "store" }
   /** All tasks write the one partition. */
   | { readonly kind: "gather" }
-  /** Each row goes to the partition that the SQL expression `partition` returns. */
-  | { readonly kind: "shuffle"; readonly partition: string; readonly count: number; readonly label: string }
+  /**
+   * Each row goes to the partition that the SQL expression `partition` returns. The value `count` stands for a partition
+   * that depends only on the task. `keys` are the columns that are hashed, if any.
+   */
+  | {
+      readonly kind: "shuffle";
+      readonly partition: string;
+      readonly count: number;
+      readonly label: string;
+      readonly keys?: readonly string[];
+      /** Whether `partition` can return `count`. */
+      readonly spreadsNulls?: boolean;
+    }
   /** The rows, a sort key and a weight each, are returned to the planner. */
   | { readonly kind: "sample" };
 
@@ -106,6 +122,19 @@ export interface Measurement {
   readonly bytes: number;
   readonly rows?: number;
   readonly samples?: readonly KeySample[];
+  /** The rest describes a shuffle. */
+  readonly partitionBytes?: readonly number[];
+  /** By task. An element is missing if the task has not reported. */
+  readonly tasks?: readonly (ShuffledRows | undefined)[];
+}
+
+/** What one task has written to a shuffle. */
+export interface ShuffledRows {
+  readonly rows: number;
+  /** The rows that were not sent by their key. */
+  readonly spreadRows: number;
+  /** The few partitions that got the most rows. */
+  readonly largest: readonly (readonly [partition: number, rows: number])[];
 }
 
 /** The source of a scan, as far as planning is concerned. */

@@ -1,19 +1,19 @@
 /**
  * The table of files that are read with a zod schema. The readers of RDDs parse and check the rows, so the values and the
  * errors are the same in both APIs. DuckDB receives only the columns that the query uses. Parquet files with a schema of
- * plain types are first checked in DuckDB, and if they are valid, DuckDB also reads them.
+ * simple checks are first checked in DuckDB, which then also reads their valid rows.
  */
 
 import type { ReadCsvOptions } from "volley";
 import {
   converterTo,
-  createSourceAsync,
   fieldSchema,
   formatScalar,
   type InputFile,
+  isOptimized,
   mapBatchesAsync,
-  onlyStatesTypes,
   readRecordFiles,
+  simpleChecks,
   typeOfSchema,
   type ZodSchema,
 } from "volley/extend";
@@ -21,11 +21,11 @@ import { quoteString } from "../base/sql-text.js";
 import type { Expression } from "../logical/nodes.js";
 import { allOf } from "../logical/range-tests.js";
 import type { ScanRequest } from "../logical/scan-requests.js";
-import { checkTypes } from "../task/check-types.js";
 import { ingestRows } from "../task/ingest-rows.js";
 import { partitionLiteral } from "../task/scan-query.js";
 import { scalarType, type TableColumn } from "../types/sql-type.js";
 import type { ZodColumns } from "../types/zod-columns.js";
+import { checkedSplits } from "./checked-splits.js";
 import type { FileFormat } from "./file-format.js";
 import { listFiles, scanSource, splitBytes, splitInput, totalBytes } from "./file-table.js";
 import { partitionKeys, prunePartitions } from "./partition-columns.js";
@@ -42,9 +42,6 @@ const ASSUMED_BYTES_PER_VALUE = { csv: 8, json: 20, parquet: 4 };
 /** Holds the rows of a scan that needs no column. No row has a field of this name. */
 const PLACEHOLDER: TableColumn = { name: "", type: scalarType("BOOLEAN") };
 
-/** The listing of the files that last passed the check in DuckDB. */
-const sourceToValidFiles = new WeakMap<RecordSource, string | undefined>();
-
 export async function recordTable(source: RecordSource, action: Action): Promise<Table> {
   const { format, paths, columns } = source;
   const { files, input } = await listFiles(format, paths, action);
@@ -53,7 +50,7 @@ export async function recordTable(source: RecordSource, action: Action): Promise
     estimatedRows: totalBytes(files) / (columns.length * ASSUMED_BYTES_PER_VALUE[format.name]),
     scan: (request) => scanRecords(source, files, input.scanned, request, action),
     listings: () => [input],
-    mayVary: !onlyStatesTypes(source.schema, { extended: true }),
+    mayVary: simpleChecks(source.schema) === undefined,
     whole: "it checks rows with a zod schema",
   };
 }
@@ -106,11 +103,12 @@ async function scanIfValid(
   { bindings, conditions, rowLimit }: ScanRequest,
   action: Action,
 ): Promise<TableScan | undefined> {
-  const { context, site, signal, isDryRun } = action;
+  const { context, settings, isDryRun } = action;
   const { format, schema, columns } = source;
   // A limit should not wait for a check of all files.
   const applies = format.name === "parquet" && rowLimit === undefined && !isDryRun && files.length > 0;
-  if (!applies || !onlyStatesTypes(schema, { extended: true })) return undefined;
+  const fieldToChecks = applies && isOptimized(context, "sqlChecks") ? simpleChecks(schema) : undefined;
+  if (fieldToChecks === undefined) return undefined;
   const keys = partitionKeys(files);
   const fromDirectories = columns.filter(({ name }) => keys.includes(name));
   const stored = columns.filter((column) => !fromDirectories.includes(column));
@@ -121,21 +119,15 @@ async function scanIfValid(
   if (stored.length === 0 || !fromDirectories.every(isAsWritten)) return undefined;
 
   const description = { layout: { format: "parquet" }, columns: stored, bytesPerRow: 1 } as const;
-  const splits = await splitInput(format, files, description, undefined, action);
-  const fingerprint = files.every(({ version }) => version !== undefined) ? JSON.stringify(files) : undefined;
-  if (fingerprint === undefined || sourceToValidFiles.get(source) !== fingerprint) {
-    const check = checkTypes.bind(undefined, stored, fromDirectories);
-    const results = await site.attribute(() =>
-      createSourceAsync(
-        context,
-        splits.map(({ parts }) => parts),
-        check,
-        { name: "checkSchema" },
-      ).collect({ signal }),
-    );
-    if (results.includes(false)) return undefined;
-    sourceToValidFiles.set(source, fingerprint);
-  }
+  const checks = stored.map(({ name }) => fieldToChecks.get(name)!);
+  const spec = { columns: stored, checks, fromDirectories, isUtc: settings.timeZone === "UTC" };
+  const splits = await checkedSplits(
+    source,
+    spec,
+    await splitInput(format, files, description, undefined, action),
+    action,
+  );
+  if (splits === undefined) return undefined;
   const selected = bindings.map(({ name, index }) => ({
     alias: name,
     column: columns[index]!,

@@ -13,7 +13,7 @@ import { decode } from "../types/exchange-encoding.js";
 import type { SqlType, TableColumn } from "../types/sql-type.js";
 import type { ZodColumns } from "../types/zod-columns.js";
 
-export interface SessionSettings extends Omit<PlannerSettings, "slots" | "slotMemory"> {
+export interface SessionSettings extends Omit<PlannerSettings, "slots" | "slotMemory" | "splitsSkew"> {
   readonly timeZone: string;
   readonly distribute: "auto" | "always";
 }

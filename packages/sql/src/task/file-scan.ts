@@ -69,6 +69,8 @@ export interface FileScanSpec {
 export interface SplitPart extends FileRange {
   /** The part of a Parquet file, unless it is read whole. */
   readonly run?: RowGroupRun;
+  /** The numbers in a Parquet file of the rows to leave out. */
+  readonly skippedRows?: readonly number[];
 }
 
 /** The input of one task. */
@@ -174,7 +176,8 @@ export async function stageParts(
     }
     if (rowLimit !== undefined) rowLimit -= reader.rows ?? 0;
     const last = scans.at(-1);
-    if (last !== undefined && canShareScan(spec, last, reader, part.file)) last.files.push(file);
+    const skipsRows = (last?.files[0]?.part.skippedRows ?? part.skippedRows) !== undefined;
+    if (last !== undefined && !skipsRows && canShareScan(spec, last, reader, part.file)) last.files.push(file);
     else scans.push({ reader, files: [file] });
     // The file is staged, but its query is known only when all are.
     file.query = "";

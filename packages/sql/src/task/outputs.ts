@@ -12,6 +12,7 @@ import {
   type TaskOutput,
 } from "volley/extend";
 import { quoteName, quoteString } from "../base/sql-text.js";
+import type { ShuffledRows } from "../planner/physical.js";
 import type { Field } from "../types/sql-type.js";
 import { type ToJs, toJs } from "../types/to-js.js";
 import { CsvScanner, NO_QUOTING } from "./csv-scanner.js";
@@ -25,8 +26,10 @@ export const PARTITION_COLUMN = "_partition";
 export type FileFormat = "parquet" | "csv" | "json";
 
 export type Output =
-  /** Yields `[partition, piece]`. The partition is the task's own, the first one, or the value of `PARTITION_COLUMN`. */
-  | { readonly kind: "exchange"; readonly target: "own" | "first" | "column" }
+  /** Yields `[partition, piece]`. The partition is the task's own, or the first one. */
+  | { readonly kind: "exchange"; readonly target: "own" | "first" }
+  /** The partition is the value of `PARTITION_COLUMN`. Each task sends its rows with the value `count` to another one. */
+  | { readonly kind: "exchange"; readonly target: "column"; readonly count: number }
   /** Yields compressed pieces. */
   | { readonly kind: "cache" }
   /** Yields JavaScript objects. The query returns the transfer types of the columns. */
@@ -54,6 +57,9 @@ interface WrittenFile {
   readonly statistics?: DuckDBValue | undefined;
 }
 
+/** Keeps the reports of a stage linear in its number of tasks. */
+const REPORTED_PARTITIONS_MAX = 8;
+
 const COPY_OPTIONS = {
   // Exchanges are read once, so dictionaries and compression would cost more than they save.
   exchange: "FORMAT parquet, COMPRESSION uncompressed, DICTIONARY_SIZE_LIMIT 0",
@@ -71,7 +77,7 @@ export async function runQuery(
   sql: string,
   output: Output,
   partition: number,
-  onFinished: (rows: number) => Promise<void>,
+  onFinished: (rows: number, shuffled?: ShuffledRows) => Promise<void>,
 ): Promise<Iterable<unknown> | AsyncIterable<unknown>> {
   if (output.kind === "rows") {
     // A temporary table can spill, and reading it needs no long step that could not be cancelled.
@@ -87,7 +93,9 @@ export async function runQuery(
         : output.kind === "cache"
           ? await copyToFiles(connection, sql, "parquet")
           : await copyToFiles(connection, sql, "exchange", output.target === "column" ? [PARTITION_COLUMN] : []);
-  await onFinished(files.reduce((sum, { rows }) => sum + rows, 0));
+  const rows = files.reduce((sum, file) => sum + file.rows, 0);
+  const isShuffle = output.kind === "exchange" && output.target === "column";
+  await onFinished(rows, isShuffle ? { rows, ...shuffledRows(files, output.count, partition) } : undefined);
   const hasBadBounds = output.kind === "delta" && (await hasByteOrderMarks(files, connection));
   // Closing frees the kernel's memory for the operator that receives the pieces.
   connection.close();
@@ -127,6 +135,23 @@ function countRows(path: string, format: "csv" | "json"): number {
   return format === "csv" ? scanner.records - 1 : scanner.records;
 }
 
+/** The choice for spread rows depends on nothing that could differ when the task runs again. */
+function reducePartition(directory: string, count: number, mapPartition: number): number {
+  const value = Number(directory.split("=")[1]);
+  return value === count ? mapPartition % count : value;
+}
+
+function shuffledRows(files: readonly WrittenFile[], count: number, mapPartition: number): Omit<ShuffledRows, "rows"> {
+  const partitionToRows = new Map<number, number>();
+  let spreadRows = 0;
+  for (const { directory, rows } of files) {
+    const partition = reducePartition(directory, count, mapPartition);
+    partitionToRows.set(partition, (partitionToRows.get(partition) ?? 0) + rows);
+    if (directory.endsWith(`=${count}`)) spreadRows += rows;
+  }
+  return { spreadRows, largest: [...partitionToRows].sort((a, b) => b[1] - a[1]).slice(0, REPORTED_PARTITIONS_MAX) };
+}
+
 function* piecesOf(files: readonly WrittenFile[], output: Output, partition: number): Generator<unknown> {
   for (const { path, directory, rows, statistics } of files) {
     // Saved output keeps one file even without rows, so that it can be read back.
@@ -139,7 +164,7 @@ function* piecesOf(files: readonly WrittenFile[], output: Output, partition: num
           statistics: piece.first ? fieldStatistics(output.layout, statistics) : [],
         } satisfies DeltaPiece;
       else if (output.kind !== "exchange") yield output.kind === "files" ? { ...piece, directory } : piece;
-      else if (output.target === "column") yield [Number(directory.split("=")[1]), piece];
+      else if (output.target === "column") yield [reducePartition(directory, output.count, partition), piece];
       else yield [output.target === "own" ? partition : 0, piece];
     }
   }

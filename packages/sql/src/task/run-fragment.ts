@@ -6,7 +6,7 @@ import { addTaskMetrics, type Batch } from "volley/extend";
 import { executionError } from "../base/duckdb.js";
 import { fileList, GENERATED_PREFIX, NO_HIVE_PARTITIONING, UUID_SALT, withTables } from "../base/sql-text.js";
 import type { RangeTest } from "../logical/nodes.js";
-import type { KeyFilter } from "../planner/physical.js";
+import type { KeyFilter, ShuffledRows } from "../planner/physical.js";
 import { bindParameters, type QueryParameter } from "../types/parameters.js";
 import { findDamagedFile } from "./damaged-files.js";
 import {
@@ -63,6 +63,7 @@ export interface TaskReport {
   readonly rowsScanned: number;
   readonly bytesScanned: number;
   readonly spilledBytes: number;
+  readonly shuffled?: ShuffledRows | undefined;
 }
 
 /** The inputs of a task, as it has received them. */
@@ -212,7 +213,7 @@ async function run(
   if (spec.whole !== undefined && !hasNested && !/file_row_number|file_index/.test(sql))
     await connection.configure({ disabled_optimizers: "" });
   const finishProfile = await startProfile(connection, scans);
-  return runQuery(connection, sql, spec.output, partition, async (rows) => {
+  return runQuery(connection, sql, spec.output, partition, async (rows, shuffled) => {
     const { rowsScanned, bytesRead, spilledBytes } = await finishProfile();
     requireUnchanged(files);
     const exchanged = [...pieces.values()].flat().reduce((sum, path) => sum + statSync(path).size, 0);
@@ -224,7 +225,7 @@ async function run(
     const copied = copies.reduce((sum, { localPath }) => sum + statSync(localPath).blocks * 512, 0);
     const inPlace = copies.length === files.length ? 0 : Math.max(0, bytesScanned - copied);
     addTaskMetrics({ rowsRead: rowsScanned, bytesRead: inPlace, spilledBytes });
-    reports.add({ partition, rows, rowsScanned, bytesScanned, spilledBytes });
+    reports.add({ partition, rows, rowsScanned, bytesScanned, spilledBytes, shuffled });
   });
 }
 

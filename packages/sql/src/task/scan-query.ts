@@ -17,7 +17,9 @@ export function scanQuery(
   const nan = layout.format === "parquet" ? `, ${MAY_HAVE_NAN}` : "";
   const options = `${NO_HIVE_PARTITIONING}${nan}${reader.options}${extra.length > 0 ? ", union_by_name = true" : ""}`;
   const query = `SELECT ${select} FROM read_${layout.format}(${paths}, ${options})`;
-  const kept = reader.view?.condition;
+  // A file with skipped rows has a scan of its own.
+  const skipped = files[0]!.part.skippedRows;
+  const kept = skipped === undefined ? reader.view?.condition : `file_row_number NOT IN (${skipped.join(", ")})`;
   const inRun = ({ firstRow, endRow }: RowGroupRun) =>
     `${query} WHERE file_row_number >= ${firstRow} AND file_row_number < ${endRow}${kept ? ` AND ${kept}` : ""}`;
   return reader.runs?.map(inRun).join(" UNION ALL ") ?? (kept ? `${query} WHERE ${kept}` : query);

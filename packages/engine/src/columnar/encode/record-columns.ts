@@ -4,6 +4,7 @@
  * calls `added`.
  */
 
+import { type RowSampler, sampledSize } from "../../lib/row-sampler.js";
 import { DictionaryEncoder } from "../dictionary/dictionary-encoder.js";
 import { StringColumnBuilder } from "../strings/string-column-builder.js";
 import type { ClassRegistry } from "../types.js";
@@ -16,6 +17,12 @@ import { type ColumnPlan, planStruct, rowsOf } from "./column-plan.js";
  */
 export type RecordShape = "value" | "text" | readonly RecordShape[] | { readonly [name: string]: RecordShape };
 
+/** `onSample` receives the size of each row that `sampler` chooses. */
+interface Sampling {
+  readonly sampler: RowSampler;
+  onSample(bytes: number): void;
+}
+
 export class RecordColumns {
   /** Rows so far. */
   count = 0;
@@ -24,10 +31,17 @@ export class RecordColumns {
   readonly strings: readonly (StringColumnBuilder | undefined)[];
   readonly shape: RecordShape;
   readonly #full: (columns: RecordColumns) => void;
+  readonly #sampling: Sampling;
   #room = 1;
 
   /** `full` is called when there is no room for another row. For `hasDictionaries`, see BlockWriterOptions. */
-  constructor(shape: RecordShape, full: (columns: RecordColumns) => void, hasDictionaries = false) {
+  constructor(
+    shape: RecordShape,
+    full: (columns: RecordColumns) => void,
+    hasDictionaries: boolean,
+    sampling: Sampling,
+  ) {
+    this.#sampling = sampling;
     this.shape = shape;
     const leaves = leavesOf(shape);
     this.values = leaves.map(() => []);
@@ -44,6 +58,13 @@ export class RecordColumns {
   /** Marks the current row as complete. */
   added(): void {
     if (++this.count >= this.#room) this.#full(this);
+    else if (--this.#sampling.sampler.countdown === 0) this.#sampleLastRow();
+  }
+
+  #sampleLastRow(): void {
+    let bytes = 0;
+    for (const values of this.values) bytes += sampledSize(values.at(this.count - 1));
+    this.#sampling.onSample(bytes);
   }
 
   /** Sets the row count at which `full` is next called. */

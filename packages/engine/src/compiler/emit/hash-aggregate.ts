@@ -3,6 +3,7 @@
  * `cogroup` are built on it: they add rows, and then visit every key once with its aggregate state.
  */
 
+import { SAMPLE_GAP } from "../../lib/row-sampler.js";
 import { type Expression, tuple, type Variable, variable } from "../ir/expression.js";
 import type { OperatorEmitter } from "./operator-emitter.js";
 
@@ -41,6 +42,7 @@ export class HashAggregate<P> {
   readonly #size: string;
   readonly #groupId: string;
   readonly #rows: string;
+  readonly #countdown: string;
   readonly #watch: string;
   readonly #spilled: string;
 
@@ -50,6 +52,7 @@ export class HashAggregate<P> {
     this.#aggregation = aggregation;
     [this.#keys, this.#states, this.#groupId] = [e.let("keys"), e.let("states"), e.let("group")];
     [this.#rows, this.#watch, this.#spilled] = [e.let("rows", "0"), e.let("watch"), e.let("spilled")];
+    this.#countdown = e.let("countdown", String(SAMPLE_GAP));
     this.#size = aggregation.mayBeNumbers === true ? e.let("size") : `${this.#states}.length`;
     e.w.line(`${this.#newTable()} ${this.#watch} = t.tables.memoryWatch(${e.site()});`);
   }
@@ -59,7 +62,7 @@ export class HashAggregate<P> {
     const e = this.#e;
     e.mark(record);
     e.w.line(`${this.#groupId} = ${e.groupIdOf(this.#keys, key)};`);
-    this.#update(e.materialize(value), "add");
+    this.#addValue(e.materialize(value));
     this.#spillIfLarge(`++${this.#rows}`);
   }
 
@@ -97,7 +100,7 @@ export class HashAggregate<P> {
         const value = e.assign(rows === "pairs" ? `${values}[${index}]` : "undefined");
         if (rows === "pairs") e.mark(tuple(variable(`t.batches.keyOf(${batch}, ${index})`), value));
         e.w.line(`${this.#groupId} = ${groupIds}[${index}];`);
-        this.#update(value, "add");
+        this.#addValue(value);
       });
       this.#spillIfLarge(`(${this.#rows} += ${batch}.rowCount)`);
     });
@@ -137,6 +140,13 @@ export class HashAggregate<P> {
     e.loop(`for (let ${index} = 0; ${index} < ${this.#size}; ${index}++)`, () =>
       visit({ kind: "tableKey", keys: this.#keys, index }, e.assign(`${this.#states}[${index}]`)),
     );
+  }
+
+  /** Adds a value to the current group, and measures some values so that large ones make a check due. */
+  #addValue(value: Variable): void {
+    this.#update(value, "add");
+    const sample = `t.tables.sampleRow(${this.#watch}, ${this.#keys}, ${this.#groupId}, ${value.name})`;
+    this.#e.w.line(`if (--${this.#countdown} === 0) ${this.#countdown} = ${sample};`);
   }
 
   /** Creates or updates the state of the current group. */

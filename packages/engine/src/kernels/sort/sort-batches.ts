@@ -22,6 +22,8 @@ const BYTES_MAX = 2 ** 32 - 2 ** 16;
 /** Target size of an output batch in bytes, so that its columns stay in a core's cache. */
 const OUTPUT_BYTES = 1 << 18;
 const OUTPUT_ROWS_MAX = 4096;
+/** The limit of an output batch whose rows are larger than the average. */
+const UNEVEN_BYTES_MAX = 4 << 20;
 
 /** Batches of pairs with a common type. */
 export class PairBatches {
@@ -82,9 +84,8 @@ export class PairBatches {
   /** Yields the key and value columns of each output batch. */
   *#columns({ children }: ColumnLocation, order: Uint32Array): Generator<{ rowCount: number; columns: LazyColumn[] }> {
     const gathers = children.map((_, element) => this.#gather(element, order));
-    const step = this.#rowsPerBatch();
-    for (let from = 0; from < order.length; from += step) {
-      const rows = order.subarray(from, from + step);
+    for (const [from, until] of this.#outputRanges(order)) {
+      const rows = order.subarray(from, until);
       const columns = gathers.map((gather, element): LazyColumn => {
         const { node, buffer } = children[element]!;
         return { node, buffer, make: (to) => gather(rows, to, from) };
@@ -100,6 +101,30 @@ export class PairBatches {
       gather ??= columnGather(this.#pieces(element), this.#typeOf(element), { order, spare: this.#spare.splice(0) });
       gather(rows, to, start);
     };
+  }
+
+  /** Cuts the order into batches. If some rows are far larger than the average, their batches have fewer rows. */
+  *#outputRanges(order: Uint32Array): Generator<readonly [from: number, until: number]> {
+    const step = this.#rowsPerBatch();
+    const isUneven = this.#batches.some(({ byteLength, rowCount }) => byteLength * step > UNEVEN_BYTES_MAX * rowCount);
+    const rowBytes = isUneven ? this.#rowBytes() : undefined;
+    for (let from = 0, until = 0; from < order.length; from = until) {
+      const last = Math.min(order.length, from + step);
+      if (rowBytes === undefined) until = last;
+      else for (let bytes = 0; until < last && bytes < UNEVEN_BYTES_MAX; until++) bytes += rowBytes[order[until]!]!;
+      yield [from, until];
+    }
+  }
+
+  /** Returns, for each row, the average size of the rows of its batch. */
+  #rowBytes(): Float32Array {
+    const sizes = new Float32Array(this.rowCount);
+    let at = 0;
+    for (const { byteLength, rowCount } of this.#batches) {
+      sizes.fill(byteLength / rowCount, at, at + rowCount);
+      at += rowCount;
+    }
+    return sizes;
   }
 
   #rowsPerBatch(): number {

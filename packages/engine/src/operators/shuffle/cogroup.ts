@@ -62,7 +62,7 @@ const joinOperator = defineOperator<JoinParams>({
   shape: "partition",
   partitions,
   inputs,
-  emit: (e, next) => (e.params.keepLeft && e.params.keepRight ? emitFullOuterJoin(e, next) : emitHashJoin(e, next)),
+  emit: emitHashJoin,
 });
 
 /** Every task reads the whole right side, which has one partition, and probes it with one partition of the left. */
@@ -80,11 +80,11 @@ const broadcastJoinOperator = defineOperator<JoinSides>({
  */
 function emitProbe<P>(
   e: OperatorEmitter<P>,
-  { buildInput, hasValues }: { buildInput: 0 | 1; hasValues: boolean },
+  { buildInput, hasValues, isOuter }: { buildInput: 0 | 1; hasValues: boolean; isOuter?: boolean },
   visit: (key: Variable, value: Variable, table: string, index: string) => void,
 ): void {
   const [table, batch] = [e.let("table"), e.fresh("batch")];
-  e.w.line(`${table} = t.tables.joinTable(${e.site()}, ${hasValues});`);
+  e.w.line(`${table} = t.tables.joinTable(${e.site()}, ${hasValues}${isOuter === true ? ", true" : ""});`);
   e.w.block(e.forOf(batch, e.pairInput(buildInput)), () => {
     e.mark();
     e.w.line(`${table}.add(${batch});`);
@@ -96,37 +96,32 @@ function emitProbe<P>(
   });
 }
 
-/** The side that may be missing is the build side. Rows come in the order of the probe side. */
+/**
+ * The side that may be missing is the build side. Rows come in the order of the probe side. A full outer join builds on
+ * the right, and its table adds a probing row without a value for each unmatched key.
+ */
 function emitHashJoin<P extends JoinSides>(e: OperatorEmitter<P>, next: EmitNext): void {
   const { keepLeft, keepRight } = e.params;
-  emitProbe(e, { buildInput: keepRight ? 0 : 1, hasValues: true }, (key, value, table, index) => {
-    const [at, until] = [e.assign(`${table}.from[${index}]`).name, e.assign(`${table}.until[${index}]`).name];
-    const pairWith = (code: string) => {
-      const other = e.assign(code);
-      next(tuple(key, keepRight ? tuple(other, value) : tuple(value, other)));
-    };
-    if (!keepLeft && !keepRight)
-      return e.loop(`for (; ${at} < ${until}; ${at}++)`, () => pairWith(`${table}.values[${at}]`));
-    // An outer join emits one row even if the key has no match.
-    e.loop(
-      "do",
-      () => pairWith(`${at} === ${until} ? undefined : ${table}.values[${at}]`),
-      `} while (++${at} < ${until});`,
-    );
-  });
-}
-
-/** Pairs every left value of a key with every right value, with `undefined` in place of a missing side. */
-function emitFullOuterJoin<P>(e: OperatorEmitter<P>, next: EmitNext): void {
-  emitGroups(e, (key, sides) => {
-    const [left, right] = sides.map((side) => e.assign(`${side} ?? t.tables.missing`).name);
-    const [i, j] = [e.fresh("i"), e.fresh("j")];
-    e.w.block(`for (let ${i} = 0; ${i} < ${left}.length; ${i}++)`, () =>
-      e.loop(`for (let ${j} = 0; ${j} < ${right}.length; ${j}++)`, () =>
-        next(tuple(key, tuple(e.assign(`${left}[${i}]`), e.assign(`${right}[${j}]`)))),
-      ),
-    );
-  });
+  const buildsLeft = keepRight && !keepLeft;
+  emitProbe(
+    e,
+    { buildInput: buildsLeft ? 0 : 1, hasValues: true, isOuter: keepLeft && keepRight },
+    (key, value, table, index) => {
+      const [at, until] = [e.assign(`${table}.from[${index}]`).name, e.assign(`${table}.until[${index}]`).name];
+      const pairWith = (code: string) => {
+        const other = e.assign(code);
+        next(tuple(key, buildsLeft ? tuple(other, value) : tuple(value, other)));
+      };
+      if (!keepLeft && !keepRight)
+        return e.loop(`for (; ${at} < ${until}; ${at}++)`, () => pairWith(`${table}.values[${at}]`));
+      // An outer join emits one row even if the key has no match.
+      e.loop(
+        "do",
+        () => pairWith(`${at} === ${until} ? undefined : ${table}.values[${at}]`),
+        `} while (++${at} < ${until});`,
+      );
+    },
+  );
 }
 
 const subtractByKeyOperator = defineOperator<CogroupParams>({

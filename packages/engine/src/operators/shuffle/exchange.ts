@@ -11,14 +11,18 @@ import { emitNumPartitions, emitPartition, type KeyedParams } from "./partitioni
  * With `separateKeys`, an object shared by a key and its value is deserialized as two objects, so that both can be stored
  * in columns (`groupBy((row) => row.place)`). Use it for operators that build new rows from keys and values, or that
  * drop the keys. Rows that pass through unchanged must keep their shared references.
+ *
+ * `sharesKeys` needs `separateKeys`, and a reader that calls `restoreKeys`.
  */
 export function emitKeyedWrite<P extends KeyedParams>(
   e: OperatorEmitter<P>,
   separateKeys = false,
   keysOnly = false,
+  sharesKeys = false,
 ): SinkFragments {
   const writer = e.let("writer");
-  e.w.line(`${writer} = t.shuffle.segmentWriter(${emitNumPartitions(e)}${separateKeys ? ", true" : ""});`);
+  const flags = sharesKeys ? ", true, true" : separateKeys ? ", true" : "";
+  e.w.line(`${writer} = t.shuffle.segmentWriter(${emitNumPartitions(e)}${flags});`);
   return {
     capabilities: ["copiesValues", "writesFields"],
     lower(ir, row) {

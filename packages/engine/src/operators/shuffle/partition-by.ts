@@ -18,6 +18,8 @@ export interface PartitionByParams extends KeyedParams {
   /** See `emitKeyedWrite`. */
   readonly separateKeys?: boolean;
   readonly keysOnly?: boolean;
+  /** Only with `order`. */
+  readonly sharesKeys?: boolean;
 }
 
 const partitionByOperator = defineOperator<PartitionByParams, ExchangeOperator<PartitionByParams>>({
@@ -29,7 +31,7 @@ const partitionByOperator = defineOperator<PartitionByParams, ExchangeOperator<P
   lateBindings: partitioningLateBindings,
   prepare: preparePartitioning,
   partitions: partitioningCount,
-  emitWrite: (e) => emitKeyedWrite(e, e.params.separateKeys, e.params.keysOnly),
+  emitWrite: (e) => emitKeyedWrite(e, e.params.separateKeys, e.params.keysOnly, e.params.sharesKeys),
   emitPairBatches(e) {
     if (e.params.order === undefined) e.w.line(`yield* t.shuffle.segments(${e.taskInput()});`);
     return e.params.order === undefined;
@@ -48,12 +50,12 @@ export function partitionBy(
   make: NodeFactory,
   parent: RddNode,
   partitioner: Partitioner,
-  { order, separateKeys, keysOnly }: Pick<PartitionByParams, "order" | "separateKeys" | "keysOnly"> = {},
+  { order, separateKeys, keysOnly, sharesKeys }: Omit<PartitionByParams, "partitioner"> = {},
 ): RddNode {
   return make(
     partitionByOperator.kind,
     [parent],
-    { partitioner, order, separateKeys: separateKeys, keysOnly },
+    { partitioner, order, separateKeys, keysOnly, sharesKeys },
     { partitioner },
   );
 }

@@ -7,7 +7,8 @@ import { ColumnBatch } from "../../columnar/column-batch.js";
 import type { ColumnType } from "../../columnar/column-type.js";
 import type { BatchView, ClassRegistry } from "../../columnar/types.js";
 import { KeyIndex } from "../../kernels/hash/key-index.js";
-import { groupIdsOf, hasPairs, valuesOf } from "../../kernels/hash/pair-columns.js";
+import { groupIdsOf, hasPairs, keysOf, valuesOf } from "../../kernels/hash/pair-columns.js";
+import { sampledSize } from "../../lib/row-sampler.js";
 import { estimateSize } from "../../lib/size-estimate.js";
 import { MemoryWatch } from "../spill/memory-watch.js";
 import type { TaskIo } from "../task-io.js";
@@ -18,6 +19,8 @@ const ROWS_MAX = 1 << 24;
 /** Bytes per buffered value or reference. Until the table is closed, each value also has a 4-byte group id. */
 const VALUE_BYTES = 8;
 const BUFFERED_ROW_BYTES = VALUE_BYTES + 4;
+/** Keys up to this size are found soon enough by sampling the table. */
+const LARGE_KEY_BYTES = 256;
 
 /** Column kinds that need no heap memory: they are read as typed arrays, or their values are V8 singletons. */
 const HEAPLESS: ReadonlySet<ColumnType["kind"]> = new Set(["null", "int32", "float64", "bool"]);
@@ -56,11 +59,18 @@ export class PairTable {
   /** Throws UNSUPPORTED_KEY. */
   add(batch: BatchView): void {
     const groupIds = groupIdsOf(this.#keys, batch);
-    this.#watch.addBytes(batch.byteLength);
-    if (!this.#hasValues) return;
-    this.#encodedBytes += batch.byteLength;
+    if (!this.#hasValues) return this.#watchKeys(batch, groupIds);
+    const bytes = bytesOfPairs(batch);
+    this.#watch.addBytes(bytes);
+    this.#encodedBytes += bytes;
     const values = this.#keepsColumns && hasObjects(batch) ? batch : valuesOf(batch);
     this.#values.add(groupIds, values, this.#keys.size);
+  }
+
+  /** Has the keys of a batch measured if they may be far larger than the earlier ones. */
+  #watchKeys(batch: BatchView, groupIds: Int32Array): void {
+    if (bytesOfPairs(batch) < batch.rowCount * LARGE_KEY_BYTES) return;
+    for (const groupId of groupIds.subarray(0, batch.rowCount)) this.#watch.addRow(groupId, this.#keys.sizeAt(groupId));
   }
 
   /** Whether the table has outgrown its memory. Call it after each batch. */
@@ -96,6 +106,11 @@ export class PairTable {
     this.#encodedBytes = 0;
     this.#watch.reset();
   }
+}
+
+/** Returns the encoded size of a batch, or an estimate if its pairs have never been encoded. */
+export function bytesOfPairs(batch: BatchView): number {
+  return batch.byteLength || sampledSize(keysOf(batch)) + sampledSize(valuesOf(batch));
 }
 
 /** Whether the batch's values use heap memory once they are materialized. */

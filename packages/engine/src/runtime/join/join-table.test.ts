@@ -235,3 +235,26 @@ it.each(Object.keys(forms))("reads the values of a frequent key from disk, in in
   expect(valuesMax).toBeLessThan(2000);
   expect(files()).toBe(0);
 });
+
+it.each([
+  [true, [null, 5, -1]],
+  [false, [null, 5, -1]],
+  [false, ["frequent", 5]],
+  [false, []],
+])("adds the unmatched keys of a full outer join once (memory: %s, probe: %j)", (hasMemory, probe) => {
+  const { io, files } = task(hasMemory);
+  const table = new JoinTable(io, classes, 0, true, true);
+  // The key null is rare in the first spill. The key "frequent" is never stored with the other keys.
+  const keyOf = (row: number) => (row === 0 || (row > 6000 && row % 3 === 0) ? null : row % 3 === 1 ? "frequent" : row);
+  const build = Array.from({ length: 15_000 }, (_, row) => [keyOf(row), `${row} ${PADDING}`] as const);
+  for (let from = 0; from < build.length; from += 500)
+    for (const batch of forms["values"]!(build.slice(from, from + 500))) table.add(batch);
+  const found: string[] = [];
+  for (const batch of table.probe(forms["values"]!(probe.map((key) => [key, "left"]))))
+    for (const [index, left] of Array.from(batch.column(1)).entries())
+      for (let at = table.from[index]!; at < table.until[index]!; at++)
+        found.push(`${Number.parseInt(table.values[at] as string, 10)} ${left}`);
+  const expected = build.map(([key], row) => `${row} ${(probe as unknown[]).includes(key) ? "left" : undefined}`);
+  expect(found.sort()).toEqual(expected.sort());
+  expect(files()).toBe(0);
+});

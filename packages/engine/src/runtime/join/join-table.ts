@@ -8,7 +8,7 @@ import { PairsBatch } from "../../columnar/pairs-batch.js";
 import type { BatchView, ClassRegistry } from "../../columnar/types.js";
 import { findSlots, keysOf, valuesOf } from "../../kernels/hash/pair-columns.js";
 import { estimateSize } from "../../lib/size-estimate.js";
-import { PairTable } from "../aggregate/pair-table.js";
+import { bytesOfPairs, PairTable } from "../aggregate/pair-table.js";
 import { MemoryWatch } from "../spill/memory-watch.js";
 import { SpilledPairs } from "../spill/spilled-pairs.js";
 import type { TaskIo } from "../task-io.js";
@@ -16,6 +16,7 @@ import { type LargeGroup, LargeGroups } from "./large-groups.js";
 
 /** A key is stored on its own once its values take this much memory in one spill. */
 const LARGE_GROUP_BYTES = 1 << 20;
+const UNMATCHED_BATCH_KEYS = 256;
 
 export class JoinTable {
   readonly #io: TaskIo;
@@ -23,17 +24,22 @@ export class JoinTable {
   readonly #site: number;
   readonly #buildSide: PairTable;
   readonly #hasValues: boolean;
+  readonly #isOuter: boolean;
   #spilled: SpilledPairs | undefined;
   #large: LargeGroups | undefined;
   /** The matches of the current row, while they are being read from disk. */
   #valuesFromDisk: ArrayLike<unknown> | undefined;
-  /** For tables without values: 1 for each key that `takeKey` has already matched. */
+  /** 1 for each key that has been matched: by `takeKey`, or by any row if the table is outer. */
   #taken = new Uint8Array(0);
   #from = new Int32Array(0);
   #until = new Int32Array(0);
 
-  /** `site` is the join operator's site index. Without `hasValues`, only the distinct keys are stored. */
-  constructor(io: TaskIo, classes: ClassRegistry, site: number, hasValues: boolean) {
+  /**
+   * `site` is the join operator's site index. Without `hasValues`, only the distinct keys are stored. If the table
+   * `isOuter`, `probe` also yields the pair `[key, undefined]` for each of its keys that the probe side lacks.
+   */
+  constructor(io: TaskIo, classes: ClassRegistry, site: number, hasValues: boolean, isOuter = false) {
+    this.#isOuter = isOuter;
     this.#io = io;
     this.#classes = classes;
     this.#site = site;
@@ -82,6 +88,7 @@ export class JoinTable {
     if (this.#spilled === undefined) {
       this.#close();
       for (const batch of batches) yield this.#lookUp(batch);
+      for (const batch of this.#unmatchedKeys()) yield this.#lookUp(batch);
     } else {
       const buffer = new PairBuffer(this.#io, this.#classes, this.#site);
       for (const batch of batches) buffer.add(batch);
@@ -95,6 +102,7 @@ export class JoinTable {
     if (this.#spilled === undefined) {
       this.#close();
       for await (const batch of batches) yield this.#lookUp(batch);
+      for (const batch of this.#unmatchedKeys()) yield this.#lookUp(batch);
     } else {
       const buffer = new PairBuffer(this.#io, this.#classes, this.#site);
       for await (const batch of batches) buffer.add(batch);
@@ -107,6 +115,7 @@ export class JoinTable {
     const count = batch.rowCount;
     if (this.#from.length < count) [this.#from, this.#until] = [new Int32Array(count), new Int32Array(count)];
     const groupIds = findSlots(this.#buildSide.keys, batch);
+    if (this.#isOuter) for (let i = 0; i < count; i++) if (groupIds[i]! >= 0) this.#taken[groupIds[i]!] = 1;
     if (this.#hasValues) this.#buildSide.values.ranges(groupIds, count, this.#from, this.#until);
     else {
       for (let i = 0; i < count; i++) {
@@ -118,10 +127,21 @@ export class JoinTable {
     return batch;
   }
 
+  /** Yields `[key, undefined]` for the keys in memory that no row has matched, if the table is outer. */
+  *#unmatchedKeys(): Generator<BatchView> {
+    const { keys } = this.#buildSide;
+    for (let groupId = 0; this.#isOuter && groupId < keys.size; ) {
+      const unmatched: unknown[] = [];
+      for (; groupId < keys.size && unmatched.length < UNMATCHED_BATCH_KEYS; groupId++)
+        if (this.#taken[groupId] === 0) unmatched.push(keys.keyAt(groupId));
+      if (unmatched.length > 0) yield withoutValues(unmatched);
+    }
+  }
+
   /** Finishes building the table, for the whole build side or for one bucket. */
   #close(): void {
     this.#buildSide.close();
-    if (!this.#hasValues) this.#taken = new Uint8Array(this.#buildSide.keys.size);
+    if (!this.#hasValues || this.#isOuter) this.#taken = new Uint8Array(this.#buildSide.keys.size);
   }
 
   *#buckets(streamed: SpilledPairs): Generator<BatchView> {
@@ -132,10 +152,14 @@ export class JoinTable {
       for (const batch of spilledBuildSide.read(bucket)) this.#buildSide.add(batch);
       const { onDisk, reservedBytes } = this.#loadLargeGroups(bucket);
       this.#close();
-      for (const batch of streamed.read(bucket)) {
-        if (onDisk.size === 0) yield this.#lookUp(batch);
-        else yield* this.#lookUpWithDisk(batch, onDisk);
+      for (const batches of [streamed.read(bucket), this.#unmatchedKeys()]) {
+        for (const batch of batches) {
+          if (onDisk.size === 0) yield this.#lookUp(batch);
+          else yield* this.#lookUpWithDisk(batch, onDisk);
+        }
       }
+      for (const { key, isMatched } of this.#isOuter ? onDisk : [])
+        if (!isMatched) yield* this.#lookUpWithDisk(withoutValues([key]), onDisk);
       this.#io.memory.release(reservedBytes);
     }
     this.#large?.remove();
@@ -165,6 +189,7 @@ export class JoinTable {
       if (group === undefined || !onDisk.has(group)) continue;
       if (start < row) yield this.#lookUp(slice(start, row));
       start = row + 1;
+      group.isMatched = true;
       // The table has the values that came before the key was found to be frequent.
       const single = this.#lookUp(slice(row, start));
       if (this.#from[0] !== this.#until[0]) yield single;
@@ -216,6 +241,10 @@ export class JoinTable {
   }
 }
 
+function withoutValues(keys: readonly unknown[]): BatchView {
+  return new PairsBatch(keys, new Array<undefined>(keys.length).fill(undefined));
+}
+
 /** Buffers as many pairs as the task's memory allows before spilling them. */
 class PairBuffer {
   readonly #watch: MemoryWatch;
@@ -236,8 +265,9 @@ class PairBuffer {
       this.#values.push(values[index]);
     }
     const count = this.#keys.length;
-    this.#encodedBytes += batch.byteLength;
-    this.#watch.addBytes(batch.byteLength);
+    const bytes = bytesOfPairs(batch);
+    this.#encodedBytes += bytes;
+    this.#watch.addBytes(bytes);
     if (count === 0 || count < this.#watch.next) return;
     const sizeOf = (index: number) =>
       Math.max(estimateSize(this.#keys[index]) + estimateSize(this.#values[index]), this.#encodedBytes / count);

@@ -14,6 +14,9 @@ import { bucketOf } from "../spill/spilled-pairs.js";
 import type { SpillFile, TaskIo } from "../task-io.js";
 
 export interface LargeGroup {
+  readonly key: unknown;
+  /** Whether a row has been joined with its values on disk. */
+  isMatched: boolean;
   readonly bucket: number;
   /** The indices of its chunks in the spill file. */
   readonly chunks: number[];
@@ -42,7 +45,7 @@ export class LargeGroups {
   /** Appends values to the group of `key`. */
   add(key: unknown, values: readonly unknown[], bytes: number): void {
     const index = groupIdsOf(this.#keys, new PairsBatch([key], [undefined]))[0]!;
-    this.groups[index] ??= { bucket: bucketOf(hashKey(key)), chunks: [], bytes: 0 };
+    this.groups[index] ??= { key, isMatched: false, bucket: bucketOf(hashKey(key)), chunks: [], bytes: 0 };
     const group = this.groups[index];
     group.bytes += bytes;
     this.#file ??= this.#io.createSpill();

@@ -1,5 +1,6 @@
 /** `t.shuffle` in generated code: partitions rows, and writes and reads shuffle segments. */
 
+import { restoreKeys } from "../../columnar/shared-keys.js";
 import type { BatchView, ClassRegistry } from "../../columnar/types.js";
 import type { KeyIndex } from "../../kernels/hash/key-index.js";
 import { keysOf, valuesOf } from "../../kernels/hash/pair-columns.js";
@@ -30,8 +31,8 @@ export class TaskShuffle {
     this.#classes = classes;
   }
 
-  segmentWriter(numPartitions: number, separateKeys?: boolean): SegmentWriter {
-    return new SegmentWriter(this.#io, this.#classes, numPartitions, separateKeys);
+  segmentWriter(numPartitions: number, separateKeys?: boolean, sharesKeys?: boolean): SegmentWriter {
+    return new SegmentWriter(this.#io, this.#classes, numPartitions, separateKeys, sharesKeys);
   }
 
   /** Writes a table of keys and combiners to the segments of the keys' hash partitions. */
@@ -53,6 +54,10 @@ export class TaskShuffle {
     }
   }
 
+  *#pairs(input: TaskInput): Iterable<BatchView> {
+    for (const batch of this.segments(input)) yield restoreKeys(batch);
+  }
+
   /** All keys of a reduce partition with their values, in chunks. */
   groups(input: TaskInput, site: number): Iterable<Groups> {
     return groupPairs(this.#io, this.#classes, this.segments(input), site);
@@ -70,7 +75,7 @@ export class TaskShuffle {
     return sortPairs(
       this.#io,
       this.#classes,
-      this.segments(input),
+      this.#pairs(input),
       { keysOf, valuesOf },
       { compare: order, ascending, site },
     );

@@ -3,6 +3,7 @@
 import type { BatchView, ClassRegistry } from "../../columnar/types.js";
 import { KeyIndex } from "../../kernels/hash/key-index.js";
 import { groupIdsOf, groupIdsOfColumn } from "../../kernels/hash/pair-columns.js";
+import { sampledSize } from "../../lib/row-sampler.js";
 import { estimateSize } from "../../lib/size-estimate.js";
 import { type AggregateStates, createAggregateStates, roomFor } from "../aggregate/aggregate-states.js";
 import { JoinTable } from "../join/join-table.js";
@@ -14,8 +15,6 @@ import { valueCopier } from "../value-copier.js";
 export class TaskTables {
   readonly entries = createAggregateStates;
   readonly roomFor = roomFor;
-  /** The placeholder values for the missing side of an outer join. */
-  readonly missing: readonly undefined[] = [undefined];
   readonly #io: TaskIo;
   readonly #classes: ClassRegistry;
 
@@ -62,6 +61,11 @@ export class TaskTables {
     return new MemoryWatch(this.#io.memory, site, this.#io.spills.table(site));
   }
 
+  /** Measures a row that has just been added to a table. Returns the number of rows until the next one. */
+  sampleRow(watch: MemoryWatch, keys: KeyIndex, groupId: number, value: unknown): number {
+    return watch.sample(groupId, keys.sizeAt(groupId) + sampledSize(value));
+  }
+
   /** Whether a table of keys and entries has outgrown the task's memory. */
   mustSpill(watch: MemoryWatch, rows: number, keys: KeyIndex, entries: AggregateStates): boolean {
     const sizeOf = (index: number) => keys.sizeAt(index) + estimateSize(entries.at(index));
@@ -81,7 +85,7 @@ export class TaskTables {
   }
 
   /** Creates the hash table for the build side of a join. */
-  joinTable(site: number, hasValues: boolean): JoinTable {
-    return new JoinTable(this.#io, this.#classes, site, hasValues);
+  joinTable(site: number, hasValues: boolean, isOuter?: boolean): JoinTable {
+    return new JoinTable(this.#io, this.#classes, site, hasValues, isOuter);
   }
 }

@@ -28,6 +28,7 @@ import { BatchTooLarge } from "../../columnar/encode/batch-too-large.js";
 import type { ColumnPlan } from "../../columnar/encode/column-plan.js";
 import { encodeColumn } from "../../columnar/encode/encode-column.js";
 import { hasSharing } from "../../columnar/encode/find-sharing.js";
+import { pairType, sharedKeyName } from "../../columnar/shared-keys.js";
 import type { ColumnGather, ColumnPiece, GatherOrder } from "../../columnar/take/column-pieces.js";
 import { canGather, columnGather } from "../../columnar/take/gather-columns.js";
 import { isImmutable } from "../../columnar/take/picked-columns.js";
@@ -55,6 +56,8 @@ export interface PairSink {
   readonly batchBytes: number;
   /** Whether an object shared by a key and its value may be deserialized as two objects. */
   readonly separateKeys: boolean;
+  /** Whether a key that is a field of its value is stored only once. See shared-keys.ts. */
+  readonly sharesKeys?: boolean;
   /** Returns the writer for a partition's next pairs. */
   writerOf(partition: number): BlockWriter;
   /** Returns a writer that takes the pairs of all these partitions in their present order, if there is one. */
@@ -75,6 +78,8 @@ export class BufferedPairs {
   #taken = 0;
   #pieces: ColumnPiece[] = [];
   #type: ColumnType | undefined;
+  /** The field of the values that equals the key in all buffered pairs, if keys are shared. */
+  #keyField: string | undefined;
   #pieceRows = 0;
   #bytes = 0;
 
@@ -103,6 +108,8 @@ export class BufferedPairs {
     const piece = this.#canSeparateKeys() ? pieceOf(batch, path) : undefined;
     const type = piece && this.#typeWith(piece.location.type);
     if (piece === undefined || type === undefined) return this.#materializeValues(batch, path);
+    const keyField = this.#sink.sharesKeys === true ? this.#findKeyField(batch as ColumnBatch, piece) : undefined;
+    this.#keyField = this.#pieces.length === 0 || keyField === this.#keyField ? keyField : undefined;
     this.#pieces.push(piece);
     this.#type = type;
     this.#pieceRows += batch.rowCount;
@@ -133,6 +140,20 @@ export class BufferedPairs {
       if (typeof key === "object" && key !== null) return false;
     }
     return true;
+  }
+
+  /** Looks among the columns of strings that the key function has read. */
+  #findKeyField({ decoder }: ColumnBatch, { location: { type, children } }: ColumnPiece): string | undefined {
+    if (type.kind !== "struct") return undefined;
+    const index = children.findIndex((child) => {
+      const column = child.type.kind === "utf8" ? decoder.decoded.get(child) : undefined;
+      for (let at = this.#taken; column !== undefined && at < this.#keys.length; at++) {
+        const key = this.#keys[at];
+        if (typeof key !== "string" || key !== column[this.#rows[at]! - this.#pieceRows]) return false;
+      }
+      return column !== undefined;
+    });
+    return type.fields[index]?.name;
   }
 
   /** Returns a type that can hold both the buffered pieces and a piece of `type`, or undefined if there is none. */
@@ -191,16 +212,28 @@ export class BufferedPairs {
 
   /** Returns false if the pairs cannot be written as columns and must be materialized. */
   #pushColumns(writer: BlockWriter, keys: readonly unknown[], values: BufferedValues, from: number): boolean {
+    if (this.#keyField !== undefined) return this.#pushValues(writer, this.#keyField, values, from, keys.length);
     const plan = this.#planKeys(keys);
     if (plan === undefined) return false;
-    const fields = [plan.type, values.type].map((type, index) => ({ name: String(index), type }));
-    const type: StructType = { kind: "struct", form: "tuple", classId: 0, fields, nulls: "none" };
-    return writer.pushColumns(type, keys.length, (as) => {
+    return writer.pushColumns(pairType(plan.type, values.type), keys.length, (as) => {
       const [keyType, valueType] = as.kind === "struct" ? as.fields.map((field) => field.type) : [];
       if (keyType === undefined || valueType === undefined || !canGather(values.type, valueType)) return undefined;
       const columns = encodeColumn(plan, keyType, this.#classes);
       const out = { nodes: [keys.length, 0, ...columns.nodes], buffers: [EMPTY_BYTES, ...columns.buffers] };
       values.gather(valueType, from, from + keys.length, out);
+      return out;
+    });
+  }
+
+  /** Like `#pushColumns`, for pairs whose key is the field `keyField` of their value. */
+  #pushValues(writer: BlockWriter, keyField: string, values: BufferedValues, from: number, count: number): boolean {
+    const fields = [{ name: sharedKeyName(keyField), type: values.type }];
+    const type: StructType = { kind: "struct", form: "object", classId: 0, fields, nulls: "none" };
+    return writer.pushColumns(type, count, (as) => {
+      const valueType = as.kind === "struct" && as.fields.length === 1 ? as.fields[0]!.type : undefined;
+      if (valueType === undefined || !canGather(values.type, valueType)) return undefined;
+      const out = { nodes: [count, 0], buffers: [EMPTY_BYTES] };
+      values.gather(valueType, from, from + count, out);
       return out;
     });
   }

@@ -11,7 +11,7 @@
  */
 
 import { readBatches } from "../../columnar/block-reader.js";
-import { BATCH_ROWS, BlockWriter } from "../../columnar/block-writer.js";
+import { BATCH_ROWS, BlockWriter, type BlockWriterOptions } from "../../columnar/block-writer.js";
 import { ColumnBatch, shapeOf, VALUE_SHAPE } from "../../columnar/column-batch.js";
 import type { ColumnType } from "../../columnar/column-type.js";
 import { locateColumn } from "../../columnar/decode/column-location.js";
@@ -72,14 +72,14 @@ export class SegmentPacker {
   readonly #bytesMax: number;
   #partitions = new Uint32Array(256);
 
-  constructor(io: TaskIo, classes: ClassRegistry, numPartitions: number, separateKeys: boolean) {
+  constructor(io: TaskIo, classes: ClassRegistry, numPartitions: number, keys: BlockWriterOptions) {
     this.#io = io;
     this.#classes = classes;
     this.#numPartitions = numPartitions;
     this.#rowsMax = Math.min(BATCH_ROWS_MAX, numPartitions * SEGMENT_ROWS_MAX);
     this.#bytesMax = Math.min(RUN_BYTES_MAX, numPartitions * SEGMENT_BYTES_MAX);
     const onBatch = () => io.checkCancelled();
-    this.#writer = new BlockWriter(classes, { batchBytes: ENCODED_BATCH_BYTES, separateKeys, onBatch });
+    this.#writer = new BlockWriter(classes, { ...keys, batchBytes: ENCODED_BATCH_BYTES, onBatch });
   }
 
   /** Returns the writer for one row of `partition`, or undefined if the packer is full. */
@@ -183,16 +183,23 @@ function hashOf(schema: Uint8Array, io: TaskIo): number {
   return (io.crc32(schema) >>> 0) * 2 ** 21 + (hashKey(schema) >>> 11);
 }
 
+export interface ReducePartition {
+  readonly shuffleId: number;
+  readonly partition: number;
+  /** Set if only the rows of the map partitions [from, until) are read. */
+  readonly mapRange?: readonly [number, number] | undefined;
+}
+
 /** Yields the batches of a reduce partition's segments in order. Throws BLOCK_CORRUPT. */
 export function* readSegmentBatches(
   io: TaskIo,
   classes: ClassRegistry,
-  { shuffleId, partition }: { readonly shuffleId: number; readonly partition: number },
+  { shuffleId, partition, mapRange }: ReducePartition,
   zeroCopy: boolean,
 ): Generator<BatchView> {
   let joiner: SliceJoiner | undefined;
   let joinerHash = 0;
-  for (const bytes of io.readSegments(shuffleId, partition)) {
+  for (const bytes of io.readSegments(shuffleId, partition, mapRange)) {
     io.checkCancelled();
     io.metrics.shuffleBytesRead += bytes.byteLength;
     const source = new ByteCursor(bytes);

@@ -10,11 +10,12 @@
  * (packed-segments.ts).
  */
 
-import { BlockWriter } from "../../columnar/block-writer.js";
+import { BlockWriter, type BlockWriterOptions } from "../../columnar/block-writer.js";
 import type { ColumnPlan } from "../../columnar/encode/column-plan.js";
 import type { RecordColumns, RecordShape } from "../../columnar/encode/record-columns.js";
 import type { BatchView, ClassRegistry } from "../../columnar/types.js";
 import { VolleyError } from "../../lib/errors.js";
+import { RowSampler } from "../../lib/row-sampler.js";
 import { estimateSize } from "../../lib/size-estimate.js";
 import type { MapOutput, MapOutputSink, SegmentChunks, SpillFile, TaskIo } from "../task-io.js";
 import { BufferedPairs, type ValuePath } from "./buffered-pairs.js";
@@ -57,7 +58,7 @@ const NO_CHUNKS: readonly BlockWriter[] = [];
 export class SegmentWriter {
   readonly #io: TaskIo;
   readonly #classes: ClassRegistry;
-  readonly #separateKeys: boolean;
+  readonly #options: BlockWriterOptions;
   /** The last chunk of each segment; undefined before its first row and after a chunk was full. */
   readonly #writers: (BlockWriter | undefined)[];
   /** Chunks that are full, by partition. */
@@ -82,20 +83,20 @@ export class SegmentWriter {
   #packed: PackedRuns | undefined;
   #hasRows = false;
 
-  /** `separateKeys`: see BlockWriterOptions. */
-  constructor(io: TaskIo, classes: ClassRegistry, numPartitions: number, separateKeys = false) {
-    this.#separateKeys = separateKeys;
+  /** `separateKeys` and `sharesKeys`: see BlockWriterOptions. */
+  constructor(io: TaskIo, classes: ClassRegistry, numPartitions: number, separateKeys = false, sharesKeys = false) {
+    this.#options = { separateKeys, sharesKeys, sampler: new RowSampler() };
     this.#io = io;
     this.#classes = classes;
     this.#writers = new Array<BlockWriter | undefined>(numPartitions).fill(undefined);
     this.batchBytes = Math.min(BATCH_BYTES_MAX, Math.max(BATCH_BYTES_MIN, Math.floor(BUFFERED_BYTES / numPartitions)));
     this.#youngBytes = Math.max(YOUNG_BYTES_MIN, Math.floor(YOUNG_BYTES / numPartitions));
     if (numPartitions >= PACKED_PARTITIONS_MIN)
-      this.#packer = new SegmentPacker(io, classes, numPartitions, separateKeys);
+      this.#packer = new SegmentPacker(io, classes, numPartitions, this.#options);
     const writerOf = (partition: number) => this.#writerOf(partition);
     const packedWriter = (partitions: Uint32Array) => this.packedWriter(partitions);
     this.#bufferedPairs = new BufferedPairs(
-      { numPartitions, batchBytes: this.batchBytes, separateKeys, writerOf, packedWriter },
+      { numPartitions, batchBytes: this.batchBytes, separateKeys, sharesKeys, writerOf, packedWriter },
       classes,
     );
   }
@@ -183,7 +184,7 @@ export class SegmentWriter {
     this.#endPacking();
     const numPartitions = this.#writers.length;
     if (this.#packed !== undefined && isWorthPacking(this.#packed, numPartitions))
-      this.#packer = new SegmentPacker(this.#io, this.#classes, numPartitions, this.#separateKeys);
+      this.#packer = new SegmentPacker(this.#io, this.#classes, numPartitions, this.#options);
     return this.#packer;
   }
 
@@ -191,7 +192,7 @@ export class SegmentWriter {
     this.#endPacking();
     const writer: BlockWriter = new BlockWriter(this.#classes, {
       batchBytes: Math.min(this.batchBytes, this.#youngBytes),
-      separateKeys: this.#separateKeys,
+      ...this.#options,
       onBatch: (bytes) => {
         this.#reserveOrSpill(bytes);
         if (writer.encodedBytes < CHUNK_BYTES || this.#writers[partition] !== writer) return;

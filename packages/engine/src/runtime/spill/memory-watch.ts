@@ -1,5 +1,6 @@
 /** Tracks the size of a growing table or buffer and signals a spill when the task cannot reserve more memory. */
 
+import { RowSampler, SAMPLE_GAP } from "../../lib/row-sampler.js";
 import type { TaskMemory } from "../task-io.js";
 import type { TableSpills } from "./spill-history.js";
 
@@ -14,6 +15,9 @@ const SPILL_MIN_BYTES = 4 * 1024 * 1024;
 /** The fraction by which a large table may grow between checks, and so roughly by which it may exceed its memory. */
 const GROWTH_FRACTION = 1 / 16;
 const SAMPLES = 32;
+/** A sample would miss a few entries that have this size, and this many times the average, so each is measured. */
+const OUTLIER_BYTES_MIN = 1 << 10;
+const OUTLIER_FACTOR = 8;
 /** The hash table's overhead per entry, excluding the key itself. */
 const ENTRY_BYTES = 40;
 /**
@@ -27,6 +31,10 @@ export class MemoryWatch {
   readonly #memory: TaskMemory;
   readonly #site: number;
   readonly #spills: TableSpills | undefined;
+  readonly #sampler = new RowSampler();
+  /** The outliers by index, each with the bytes of the rows that were not sampled and that it stands for. */
+  readonly #outlierToUnseenBytes = new Map<number, number>();
+  #outlierBytesMin = OUTLIER_BYTES_MIN;
   #reserved = 0;
   #isSpilling = false;
   /** The estimated size at the last check, and the encoded size of the batches that have been added since. */
@@ -54,6 +62,22 @@ export class MemoryWatch {
     if (this.#uncheckedBytes >= this.#checkBytes()) this.next = 0;
   }
 
+  /**
+   * Records the size of a row that went into entry `index`. Call it first for row `SAMPLE_GAP`. Returns the number of
+   * rows until the next call.
+   */
+  sample(index: number, bytes: number): number {
+    this.addRow(index, bytes, this.#sampler.record(bytes));
+    return this.#sampler.countdown;
+  }
+
+  /** Like `sample`, for a caller that chooses the rows itself. The row stands for `rowCount` rows. */
+  addRow(index: number, bytes: number, rowCount = 1): void {
+    if (bytes < this.#outlierBytesMin) return;
+    this.#outlierToUnseenBytes.set(index, bytes * (rowCount - 1));
+    this.addBytes(bytes * rowCount);
+  }
+
   #checkBytes(): number {
     return Math.max(CHECK_BYTES, this.#bytes * GROWTH_FRACTION);
   }
@@ -78,15 +102,29 @@ export class MemoryWatch {
     this.#rowsBefore += rows;
   }
 
-  #isTooLarge(rows: number, entries: number, sizeOf: (index: number) => number): boolean {
+  /** Returns the estimated size of all entries. */
+  #measure(entries: number, sizeOf: (index: number) => number): number {
+    const outliers = this.#outlierToUnseenBytes;
     const step = Math.max(1, Math.floor(entries / SAMPLES));
     let sampled = 0;
     let count = 0;
     for (let index = 0; index < entries; index += step) {
+      if (outliers.has(index)) continue;
       sampled += sizeOf(index);
       count++;
     }
-    const bytes = Math.ceil(HEAP_OVERHEAD_FACTOR * entries * (ENTRY_BYTES + (count === 0 ? 0 : sampled / count)));
+    let bytes = count === 0 ? 0 : (entries - outliers.size) * (sampled / count);
+    for (const [index, unseenBytes] of outliers) {
+      const size = sizeOf(index);
+      // An aggregate can be much smaller than the rows that went into it.
+      bytes += size + (entries <= SAMPLES ? 0 : Math.min(unseenBytes, SAMPLE_GAP * size));
+    }
+    this.#outlierBytesMin = Math.max(OUTLIER_BYTES_MIN, (OUTLIER_FACTOR * bytes) / Math.max(1, entries));
+    return bytes;
+  }
+
+  #isTooLarge(rows: number, entries: number, sizeOf: (index: number) => number): boolean {
+    const bytes = Math.ceil(HEAP_OVERHEAD_FACTOR * (entries * ENTRY_BYTES + this.#measure(entries, sizeOf)));
     [this.#bytes, this.#uncheckedBytes] = [bytes, 0];
     this.#memory.reportTableSize?.(rows, bytes, this.#site);
     if (bytes > this.#reserved) {
@@ -126,10 +164,16 @@ export class MemoryWatch {
     if (this.#memory.reserve(taken)) this.#reserved += taken;
   }
 
+  /** Call it when the indices of the entries change. */
+  forgetEntries(): void {
+    this.#outlierToUnseenBytes.clear();
+  }
+
   /** Releases the reservation after the tracked data has been dropped. */
   reset(): void {
     this.#memory.release(this.#reserved);
     [this.#reserved, this.#bytes, this.#uncheckedBytes] = [0, 0, 0];
+    this.forgetEntries();
     if (this.#isSpilling) this.#memory.spilled?.();
     this.#isSpilling = false;
     this.#memory.reportTableSize?.(0, 0, this.#site);

@@ -7,6 +7,7 @@ import { readBatches } from "../../columnar/block-reader.js";
 import { BlockWriter } from "../../columnar/block-writer.js";
 import type { ClassRegistry } from "../../columnar/types.js";
 import { VolleyError } from "../../lib/errors.js";
+import { SAMPLE_GAP, sampledSize } from "../../lib/row-sampler.js";
 import { estimateSize } from "../../lib/size-estimate.js";
 import type { SpillFile, TaskIo } from "../task-io.js";
 import { MemoryWatch } from "./memory-watch.js";
@@ -30,7 +31,12 @@ export class RowBuffer {
     this.#io = io;
     this.#classes = classes;
     this.#watch = new MemoryWatch(io.memory, site);
-    for (const row of rows) if (this.#rows.push(row) >= this.#watch.next) this.#checkMemory();
+    let countdown = SAMPLE_GAP;
+    for (const row of rows) {
+      const count = this.#rows.push(row);
+      if (--countdown === 0) countdown = this.#watch.sample(count - 1, sampledSize(row));
+      if (count >= this.#watch.next) this.#checkMemory();
+    }
   }
 
   /** All rows in their order. */
@@ -66,13 +72,17 @@ export class RowBuffer {
     this.#file ??= this.#io.createSpill();
     const rows = this.#rows;
     let written = 0;
-    const blockRows = Math.min(BLOCK_ROWS, Math.ceil((SPILL_BLOCK_BYTES * rows.length) / this.#watch.bytes));
-    for (; this.#maySpill && written < rows.length; written += blockRows) {
-      const block = this.#tryEncode(rows.slice(written, written + blockRows));
+    while (this.#maySpill && written < rows.length) {
+      const last = Math.min(rows.length, written + BLOCK_ROWS);
+      let until = written;
+      for (let bytes = 0; until < last && bytes < SPILL_BLOCK_BYTES; until++) bytes += sampledSize(rows[until]);
+      const block = this.#tryEncode(rows.slice(written, until));
       if (block === undefined) break;
       this.#file.write(block);
+      written = until;
     }
     this.#rows = rows.slice(written);
+    this.#watch.forgetEntries();
     if (this.#rows.length === 0) this.#watch.reset();
     else this.#watch.wait(this.#rows.length);
   }

@@ -33,7 +33,8 @@ export function keyEqualities(node: JoinNode): string[] {
 }
 
 /** Joins corresponding partitions, or each partition with the whole of the side that is `broadcast`. */
-export function joinRelations(node: JoinNode, sides: Sides, strategy: string, broadcast?: Side): Relation {
+export function joinRelations(node: JoinNode, inputs: Sides, strategy: string, broadcast?: Side): Relation {
+  const sides = { left: withValidHash(node, inputs.left), right: withValidHash(node, inputs.right) };
   const { left, right } = sides;
   const conditions = [...keyEqualities(node), ...node.conditions.map(({ sql }) => sql)];
   const condition = conditions.map((sql) => `(${sql})`).join(" AND ") || "TRUE";
@@ -57,6 +58,11 @@ export function joinRelations(node: JoinNode, sides: Sides, strategy: string, br
     repeatable: false,
     measuredStages: [...new Set([...left.measuredStages, ...right.measuredStages])],
   };
+}
+
+/** Rows with a null key that were spread are not where their hash says. Only inner and semi joins drop them all. */
+function withValidHash({ type }: JoinNode, side: Relation): Relation {
+  return side.hasSpreadRows === true && type !== "inner" && type !== "semi" ? { ...side, hashedBy: undefined } : side;
 }
 
 /** The keys of a side that an outer join fills with NULL no longer say in which partition a row is. */

@@ -5,6 +5,7 @@
  * plan above it is provisional (see `measuredStages`).
  */
 
+import type { ShuffleSlice } from "volley/extend";
 import type { JoinKey, JoinNode, LogicalNode } from "../../logical/nodes.js";
 import { needsMorePartitions, type PlanContext, shufflePartitionsFor, sizeOf } from "../context.js";
 import {
@@ -19,6 +20,7 @@ import {
 } from "../exchanges.js";
 import { dependenciesOf, type Relation, type Stage, taskCount } from "../physical.js";
 import { combine, isHashedBy, isSingle, onlyFragment, wrap } from "../relations.js";
+import { readSlices, shuffleMeasurement, slicesOf, storedInput } from "../skew.js";
 import { joinRelations, keyEqualities, opposite, type Side, type Sides } from "./join-operator.js";
 import { withKeyFilters } from "./key-filters.js";
 
@@ -114,7 +116,9 @@ function measure(node: JoinNode, sides: Sides, side: Side, context: PlanContext)
   }
   const { keys, count } = choosePartitioning(node, sides, context);
   const columns = keys.map((key) => key[side]);
-  const stage = hashStage(afterStages(relation, dependenciesOf(sides[opposite(side)])), columns, count);
+  const stage = hashStage(afterStages(relation, dependenciesOf(sides[opposite(side)])), columns, count, {
+    spreadIfNull: spreadKeys(node, side, context),
+  });
   return { stage, relation: readStage(stage, context, { hashedBy: columns.map((column) => [column]) }) };
 }
 
@@ -156,9 +160,39 @@ function shuffleJoin(node: JoinNode, sides: Sides, context: PlanContext): Relati
   const inputs = (["left", "right"] as const).map((side) => ({
     relation: sides[side],
     keys: keys.map((key) => key[side]),
+    spreadIfNull: spreadKeys(node, side, context),
   }));
   const [left, right] = shuffleToFit(inputs, context, { count }) as [Relation, Relation];
-  return joinRelations(node, { left, right }, "ShuffleJoin");
+  return joinRelations(node, splitSkewedPartitions(node, { left, right }, context), "ShuffleJoin");
+}
+
+/** Returns the columns in which a null means that the row has no match. */
+function spreadKeys({ keys }: JoinNode, side: Side, { settings }: PlanContext): string[] {
+  return settings.splitsSkew === true ? keys.flatMap((key) => (key.nullSafe ? [] : key[side])) : [];
+}
+
+/** Splits the larger side of each skewed partition, if the join allows it, and repeats the other. See skew.ts. */
+function splitSkewedPartitions(node: JoinNode, sides: Sides, context: PlanContext): Sides {
+  const measured = { left: shuffleMeasurement(sides.left, context), right: shuffleMeasurement(sides.right, context) };
+  const count = taskCount(sides.left);
+  const meanBytes = (sides.left.estimatedBytes + sides.right.estimatedBytes) / count;
+  const slices: Record<Side, ShuffleSlice[]> = { left: [], right: [] };
+  for (let partition = 0; partition < count; partition++) {
+    const bytesOf = (side: Side) => measured[side]?.partitionBytes?.[partition] ?? 0;
+    const side = bytesOf("left") >= bytesOf("right") ? "left" : "right";
+    const maySplit = canBroadcast(node, opposite(side));
+    for (const slice of slicesOf(maySplit ? measured[side] : undefined, partition, meanBytes, context)) {
+      slices[side].push(slice);
+      slices[opposite(side)].push({ partition });
+    }
+  }
+  if (slices.left.length === count) return sides;
+  const stored = (side: Relation) => (storedInput(side) === undefined ? readStage(store(side), context) : side);
+  const step = `SplitSkewedPartitions from ${count} into ${slices.left.length} tasks`;
+  return {
+    left: readSlices(stored(sides.left), slices.left),
+    right: readSlices(stored(sides.right), slices.right, step),
+  };
 }
 
 /** Keeps the partitioning of a side if it is by join keys, preferring the larger side. */
