@@ -1,8 +1,11 @@
 /** Measures the gain of each optimization: the time of a whole job with only that optimization disabled, over the time with all enabled. */
 
 import { type RDD, VolleyContext, type VolleyOptions } from "volley";
+import { SqlSession } from "volley/sql";
+import { z } from "zod";
 import { dataPath, generateData } from "./kit/data-set.ts";
 import { median } from "./kit/median.ts";
+import { EVENT } from "./workloads/everyday.ts";
 
 type Name = Exclude<VolleyOptions["optimize"], boolean | undefined>["disable"][number];
 type Job = (vc: VolleyContext) => Promise<() => Promise<unknown>>;
@@ -65,6 +68,32 @@ const JOBS: Record<Name, Job> = {
     (vc) => vc.range(0, 4 * ROWS).map((id) => ({ id, country: `country number ${id % 200}` })),
     (rdd) => rdd.map((row) => row.country).countByValue(),
   ),
+  inlineDecoding: async (vc) => {
+    await generateData("events.parquet", 1);
+    const events = vc.parquetFile(dataPath("events.parquet", 1), { schema: EVENT });
+    return () => events.map((event) => event.quantity * event.price).sum();
+  },
+  sharedSortKeys: async (vc) => {
+    await generateData("lines", 1);
+    const lines = vc.textFile(dataPath("lines", 1));
+    return () => lines.sortBy((line) => line).count();
+  },
+  sqlChecks: async (vc) => {
+    await generateData("events.parquet", 1);
+    const [session, schema] = [await SqlSession.create(vc), EVENT.extend({ quantity: z.int().min(0) })];
+    return () => session.read.parquet(dataPath("events.parquet", 1), { schema }).count();
+  },
+  skewJoin: async (vc) => {
+    const session = await SqlSession.create(vc, { distribute: "always", autoBroadcastJoinThreshold: -1 });
+    session
+      .range(0, 4 * ROWS)
+      .repartition(8)
+      .createOrReplaceTempView("facts");
+    session.range(0, ROWS / 10).createOrReplaceTempView("keys");
+    const sql = `SELECT max(md5((f.id + k.id)::VARCHAR)) AS last
+      FROM facts f JOIN keys k ON CASE WHEN f.id % 20 = 0 THEN f.id ELSE 7 END = k.id`;
+    return () => session.sql(sql).collect();
+  },
   spreadRewrite: onCached(orders, (rdd) =>
     rdd
       .map((order) => ({ ...order, total: order.price * 2 }))
@@ -91,6 +120,7 @@ async function time(job: Job, disable: Name[]): Promise<number> {
 }
 
 for (const [name, job] of Object.entries(JOBS) as [Name, Job][]) {
+  if (process.argv.length > 2 && !process.argv.includes(name)) continue;
   const [on, off] = [await time(job, []), await time(job, [name])];
   console.log(`${name}: ${on.toFixed(0)} ms enabled, ${off.toFixed(0)} ms disabled, gain ${(off / on).toFixed(1)}x`);
 }

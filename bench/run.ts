@@ -9,7 +9,7 @@ import { cpus, totalmem } from "node:os";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
-import type { Figure } from "./kit/figure.ts";
+import { FIGURE_HEADINGS, type Figure, figureRow } from "./kit/figure.ts";
 
 const HERE = dirname(fileURLToPath(import.meta.url));
 const SCRIPT_MS_MAX = 5 * 60 * 1000;
@@ -26,22 +26,17 @@ async function measure(script: string): Promise<Figure[]> {
     .map((line) => JSON.parse(line) as Figure);
 }
 
-function row({ name, value, unit, goal, note }: Figure): string {
-  const digits = value < 10 ? 2 : value < 100 ? 1 : 0;
-  return `| ${name} | ${value.toFixed(digits)} ${unit} | ${goal} ${unit} | ${value <= goal ? "yes" : "no"} | ${note ?? ""} |`;
-}
-
 async function main(): Promise<void> {
   const words = process.argv.slice(2);
   const chosen = words.filter((word) => !word.startsWith("--"));
   const all = readdirSync(join(HERE, "figures"))
     .filter((name) => name.endsWith(".ts"))
     .map((name) => name.slice(0, -".ts".length));
-  const lines = ["| figure | measured | goal | reached | |", "|---|---|---|---|---|"];
+  const lines = [...FIGURE_HEADINGS];
   for (const line of lines) console.log(line);
   for (const script of all.filter((name) => chosen.length === 0 || chosen.includes(name))) {
     for (const figure of await measure(script)) {
-      const line = row(figure);
+      const line = figureRow(figure);
       console.log(line);
       lines.push(line);
     }

@@ -1,6 +1,6 @@
 /**
  * `npm run docs`: generates ERRORS.md, CONFIG.md and the `VolleyOptions` type from the error and option tables, and
- * the README's chart from the benchmark results. The files are committed, and a test fails if they are out of date.
+ * the README's chart and figures from the benchmark results. The files are committed, and a test fails if they are out of date.
  */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
@@ -8,7 +8,7 @@ import { fileURLToPath, pathToFileURL } from "node:url";
 import { OPTIONS } from "@volley/driver/config/options.js";
 import { ERRORS, type ErrorRow } from "@volley/engine/lib/errors.js";
 import { z } from "zod";
-import { benchmarkChart } from "./benchmark-chart.ts";
+import { benchmarkChart, withSpeedFigures } from "./benchmark-chart.ts";
 import { LIBRARIES, ROOT } from "./workspace.mjs";
 
 /** The error codes of the core, followed by those in each library's `src/error-codes.ts`. */
@@ -18,10 +18,12 @@ for (const path of LIBRARIES.map((name) => join(ROOT, `packages/${name}/src/erro
 
 /** Returns the content of each generated file by its path. */
 export function generatedDocs(): ReadonlyMap<string, string> {
+  const results = readFileSync(join(ROOT, "bench/results/compare-1.md"), "utf8");
   return new Map([
+    ["README.md", withSpeedFigures(readFileSync(join(ROOT, "README.md"), "utf8"), results)],
     ["docs/guide/CONFIG.md", configPage(OPTIONS)],
     ["docs/guide/ERRORS.md", errorsPage(ALL_ERRORS)],
-    ["docs/images/benchmarks.svg", benchmarkChart(readFileSync(join(ROOT, "bench/results/compare-1.md"), "utf8"))],
+    ["docs/images/benchmarks.svg", benchmarkChart(results)],
     ["packages/driver/src/config/volley-options.ts", optionsType(OPTIONS)],
   ]);
 }

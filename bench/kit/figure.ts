@@ -11,3 +11,10 @@ export interface Figure {
 export function printFigure(figure: Figure): void {
   console.log(JSON.stringify(figure));
 }
+
+export const FIGURE_HEADINGS = ["| figure | measured | goal | reached | |", "|---|---|---|---|---|"];
+
+export function figureRow({ name, value, unit, goal, note }: Figure): string {
+  const digits = value < 10 ? 2 : value < 100 ? 1 : 0;
+  return `| ${name} | ${value.toFixed(digits)} ${unit} | ${goal} ${unit} | ${value <= goal ? "yes" : "no"} | ${note ?? ""} |`;
+}

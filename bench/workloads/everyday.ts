@@ -5,10 +5,11 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import type { VolleyContext } from "volley";
 import { z } from "zod";
 import { type Answer, rounded, type Workload } from "../kit/workload.ts";
 
-const EVENT = z.object({
+export const EVENT = z.object({
   id: z.number(),
   time: z.date(),
   userId: z.number(),
@@ -29,6 +30,25 @@ async function inDirectory(job: (directory: string) => Promise<Answer>): Promise
   return job(directory).finally(() => rmSync(directory, { recursive: true }));
 }
 
+export function enrichedEvents(vc: VolleyContext, eventsPath: string, usersPath: string) {
+  const users = vc.jsonFile(usersPath, { schema: USER }).keyBy((user) => user.id);
+  return vc
+    .jsonFile(eventsPath, { schema: EVENT })
+    .map((event) => ({
+      id: event.id,
+      time: event.time,
+      userId: event.userId,
+      country: event.country,
+      device: event.device,
+      page: event.url.split("?")[0]!,
+      sku: event.sku,
+      revenue: event.quantity * event.price,
+    }))
+    .keyBy((event) => event.userId)
+    .join(users)
+    .map(([, [event, user]]) => ({ ...event, email: user.email, plan: user.plan }));
+}
+
 export const etl: Workload = {
   id: "w17",
   name: "etl",
@@ -38,22 +58,7 @@ export const etl: Workload = {
   volley: ({ vc, file, time }) =>
     inDirectory(async (directory) => {
       const output = join(directory, "enriched");
-      const users = vc.jsonFile(file("users.json"), { schema: USER }).keyBy((user) => user.id);
-      const enriched = vc
-        .jsonFile(file("events.json"), { schema: EVENT })
-        .map((event) => ({
-          id: event.id,
-          time: event.time,
-          userId: event.userId,
-          country: event.country,
-          device: event.device,
-          page: event.url.split("?")[0]!,
-          sku: event.sku,
-          revenue: event.quantity * event.price,
-        }))
-        .keyBy((event) => event.userId)
-        .join(users)
-        .map(([, [event, user]]) => ({ ...event, email: user.email, plan: user.plan }));
+      const enriched = enrichedEvents(vc, file("events.json"), file("users.json"));
       await time("map, join, save Parquet", () => enriched.saveAsParquetFile(output));
       const saved = vc.parquetFile<{ page: string; email: string; revenue: number }>(output);
       const score = await saved.map((row) => row.revenue * (row.page.length + row.email.length)).sum();
