@@ -62,7 +62,7 @@ async function checks(): Promise<Figure[]> {
   await using vc = await VolleyContext.create({ master: "local[2]" });
   const session = await SqlSession.create(vc);
   const schema = EVENT.extend({ device: z.enum(["phone", "desktop", "tablet"]), quantity: z.int().min(0) });
-  // Each run reads anew, because a DataFrame remembers that its files have passed the check.
+  // Each run reads the files again, because a DataFrame remembers that its files have passed the check.
   const cost = (isChecked: boolean) =>
     warmCpuSeconds(() => {
       (isChecked ? session.read.parquet(path, { schema }) : session.read.parquet(path)).createOrReplaceTempView(

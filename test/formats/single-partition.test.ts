@@ -28,7 +28,7 @@ it("retries a save in a new thread after a trap in WebAssembly", async () => {
     if (TaskContext.get()?.attemptNumber === 0) {
       const { slice } = Uint8Array.prototype;
       Uint8Array.prototype.slice = function (this: Uint8Array, ...range) {
-        if (new Error().stack?.includes("writeParquet")) throw new WebAssembly.RuntimeError("unreachable");
+        if (new Error().stack?.includes("writeParquet")) throw new Error("RuntimeError: unreachable");
         return slice.apply(this, range);
       };
     }

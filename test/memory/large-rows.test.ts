@@ -17,14 +17,14 @@ it("notices huge rows that follow many small ones", async () => {
 });
 
 describe("sortBy", () => {
-  const texts = (context: VolleyContext) =>
+  const strings = (context: VolleyContext) =>
     context.range(0, 6000, 1, 2).map((n) => `${(n * 7919) % 1500} ${"text ".repeat(40)}`);
   const pages = (context: VolleyContext) =>
-    texts(context)
+    strings(context)
       .zipWithIndex()
       .map(([url, n]) => ({ n, url }));
   const cases: [string, number, (context: VolleyContext) => RDD<unknown>][] = [
-    ["the row", 0.6, (context) => texts(context).sortBy((text) => text, { ascending: false })],
+    ["the row", 0.6, (context) => strings(context).sortBy((text) => text, { ascending: false })],
     ["a field", 0.6, (context) => pages(context).sortBy((page) => page.url, { numPartitions: 40 })],
     [
       "a field of cached rows",
@@ -38,7 +38,7 @@ describe("sortBy", () => {
       "an element",
       0.6,
       (context) =>
-        texts(context)
+        strings(context)
           .zipWithIndex()
           .sortBy(([text]) => text, { compare: (a, b) => a.length - b.length }),
     ],

@@ -13,7 +13,8 @@ const session = await SqlSession.create(vc, { maxPartitionBytes: 20_000 });
 let files = 0;
 async function fileWith(type: string, values: string): Promise<string> {
   const path = join(directory, `${files++}.parquet`);
-  const rows = `SELECT i::INT AS id, list_extract(CAST([${values}] AS ${type}[]), if(i % 1000 < 9, i % 1000, 0) + 1) AS x FROM range(5000) t(i)`;
+  const items = values.split(", ").map((value) => `CAST(${value} AS ${type})`);
+  const rows = `SELECT i::INT AS id, list_extract([${items}], if(i % 1000 < 9, i % 1000, 0) + 1) AS x FROM range(5000) t(i)`;
   await duckDb.run(`COPY (${rows}) TO '${path}' (FORMAT parquet, ROW_GROUP_SIZE 2048, COMPRESSION uncompressed)`);
   return path;
 }
@@ -27,7 +28,11 @@ it.each<[string, string, z.ZodType]>([
   ["BIGINT", "1, -1, 4294967295, 4294967296", z.uint32()],
   ["BIGINT", "1, 9007199254740993, 9007199254740994", z.bigint().max(9007199254740993n)],
   ["INTEGER", "1, 2, 3", z.literal([1, 3])],
-  ["TIMESTAMPTZ", "'2026-01-01Z', '2025-12-31 23:59:59.999Z', 'infinity'", z.date().min(new Date("2026-01-01"))],
+  [
+    "TIMESTAMPTZ",
+    "'2026-01-01 00:00:00Z', '2025-12-31 23:59:59.999Z', 'infinity'",
+    z.date().min(new Date("2026-01-01")),
+  ],
   ["TIMESTAMP", "'2026-01-01', '2026-01-01 00:00:00.000001', '1800-01-01'", z.date()],
 ])("checks %s values %s", async (type, values, x) => {
   const [path, schema] = [await fileWith(type, values), z.object({ id: z.int32(), x })];
