@@ -40,6 +40,10 @@ export const COMMANDS = {
     sql: command("TPC-H next to DuckDB", "run bench/sql.ts"),
     streaming: command("a streaming batch next to Spark", "run bench/streaming.ts"),
     "streaming-state": command("a small batch with little and with much state", "run bench/streaming-state.ts"),
+    "streaming-kafka": command(
+      "connections, recovery, CPU time and latency with Kafka",
+      "run bench/streaming-kafka.ts",
+    ),
     profiler: command("the cost of the option profile", "run bench/profiler.ts"),
     ui: command("the cost of the web UI", "run bench/ui.ts"),
     peers: command("installs the other engines", "node bench/peers/setup.mjs"),
@@ -66,7 +70,10 @@ export const COMMANDS = {
     "streaming-kills": command("streaming queries that are killed", "vitest run test/streaming -t kills", {
       STREAMING_KILLS: "100",
     }),
-    "streaming-kafka": command("two secured Kafka brokers that restart", "vitest run test/streaming/kafka-cluster"),
+    "streaming-kafka": command(
+      "two secured Kafka brokers that restart and freeze",
+      "vitest run test/streaming/kafka-cluster",
+    ),
     "streaming-endurance": command("10,000 streaming batches", "vitest run test/streaming/endurance", {
       STREAMING_BATCHES: "10000",
     }),
@@ -77,6 +84,7 @@ export const COMMANDS = {
     hadoop: command("Hadoop's files and counters", "run-source test/mapreduce/hadoop/record.ts"),
     ml: command("the answers of spark.ml and scikit-learn", "run-source test/ml/oracle/record.ts"),
     boosting: command("the answers of scikit-learn and LightGBM", "run test/ml/oracle/record-boosting.ts"),
+    checkpoint: command("streaming checkpoints in the current format", "run test/streaming/recorded/record.ts"),
     streaming: command("the batches of Structured Streaming", "run-source test/streaming/spark/record.ts"),
   },
 };

@@ -15,6 +15,8 @@ export interface Postgres {
   readonly password: string;
   /** Runs SQL with psql and returns its output: one line per row, with `|` between the values. */
   sql(text: string): Promise<string>;
+  /** Crashes the server, and starts it again once `whileDown` has settled. */
+  restart(whileDown: () => Promise<unknown>): Promise<void>;
   stop(): Promise<void>;
 }
 
@@ -47,14 +49,20 @@ export async function startPostgres(): Promise<Postgres> {
     "--no-locale",
   );
   const settings = `-p ${port} -c listen_addresses=127.0.0.1 -c unix_socket_directories= -c fsync=off`;
-  await run("pg_ctl", "-w", "-D", "data", "-l", "log", "-o", settings, "start");
+  const start = () => run("pg_ctl", "-w", "-D", "data", "-l", "log", "-o", settings, "start");
+  const crash = () => run("pg_ctl", "-w", "-D", "data", "-m", "immediate", "stop");
+  await start();
   const url = `postgres://volley:${password}@127.0.0.1:${port}/postgres`;
   return {
     url,
     password,
     sql: async (text) => (await run("psql", "-XAtq", "-v", "ON_ERROR_STOP=1", "-c", text, url)).stdout.trimEnd(),
+    async restart(whileDown) {
+      await crash();
+      await whileDown().finally(start);
+    },
     async stop() {
-      await run("pg_ctl", "-w", "-D", "data", "-m", "immediate", "stop");
+      await crash();
       rmSync(directory, { recursive: true });
     },
   };

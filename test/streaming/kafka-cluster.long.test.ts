@@ -1,9 +1,10 @@
-/** Two replicated Kafka brokers with SCRAM over TLS. */
+/** Two replicated Kafka brokers with SCRAM over TLS, which are restarted, killed and frozen. */
 
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { inspect } from "node:util";
-import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
+import { postgresSink } from "volley/postgres";
 import {
   type KafkaRecord,
   type KafkaSourceOptions,
@@ -11,8 +12,11 @@ import {
   kafkaSource,
   memorySink,
   readStream,
+  type Sink,
+  type StreamingQuery,
 } from "volley/streaming";
 import { INSTALL_TIMEOUT_MS } from "../kit/install.ts";
+import { startPostgres } from "../kit/postgres.ts";
 import { warningsOf } from "../kit/warnings.ts";
 import { startCluster } from "./kafka/broker.ts";
 import { AVAILABLE_NOW, allRows, sharedContext, temporaryDirectories } from "./kit.ts";
@@ -23,6 +27,12 @@ const range = (from: number, to: number) => Array.from({ length: to - from }, (_
 const ascending = (numbers: number[]) => numbers.sort((a, b) => a - b);
 const numbersOf = (records: KafkaRecord[]) => ascending(records.map(({ value }) => Number(String(value))));
 const newDirectory = temporaryDirectories();
+
+async function makesProgress(query: StreamingQuery): Promise<void> {
+  const batchId = query.lastProgress?.batchId ?? 0;
+  const progress = vi.waitFor(() => expect(query.lastProgress?.batchId).toBeGreaterThan(batchId + 1), PATIENTLY);
+  await Promise.race([progress, query.awaitTermination()]);
+}
 
 describe("a secured cluster", { timeout: 600_000 }, () => {
   const context = sharedContext({ taskAttemptsMax: 1 });
@@ -45,7 +55,10 @@ describe("a secured cluster", { timeout: 600_000 }, () => {
   const replicasOf = async (topic: string) => (await cluster.run("replicas", topic)).map((line) => line.split(" "));
   const inSync = (topic: string) =>
     vi.waitFor(
-      async () => expect((await replicasOf(topic)).map(([, count]) => count)).toEqual(["2", "2", "2"]),
+      async () =>
+        expect((await replicasOf(topic)).map(([, count]) => count)).toSatisfy((counts: string[]) =>
+          counts.every((count) => count === "2"),
+        ),
       PATIENTLY,
     );
 
@@ -115,6 +128,49 @@ describe("a secured cluster", { timeout: 600_000 }, () => {
     expect(warnings).toEqual([expect.stringContaining("offset range 10 to 19")]);
   });
 
+  it("writes every record once while a broker is frozen, a broker is killed and PostgreSQL restarts", async () => {
+    const total = 30_000;
+    const database = await startPostgres();
+    onTestFinished(database.stop);
+    await database.sql("CREATE TABLE numbers (n integer)");
+    for (const topic of ["source", "copy"]) await cluster.run("create", topic);
+    for (const partition of range(0, 3))
+      await cluster.run("produce", "source", "lz4", partition, (partition * total) / 3, ((partition + 1) * total) / 3);
+    const kafka = kafkaSink({ ...connection(), topic: "copy", transactionalId: "survivor" });
+    const postgres = postgresSink<{ n: number }>({ url: database.url, table: "numbers" });
+    const sink: Sink<KafkaRecord> = {
+      async addBatch(rdd, ...batch) {
+        await kafka.addBatch(rdd, ...batch);
+        await postgres.addBatch(
+          rdd.map(({ value }) => ({ n: Number(String(value)) })),
+          ...batch,
+        );
+      },
+    };
+    const options = { sink, checkpointLocation: newDirectory() };
+    const warnings = warningsOf(context());
+    const query = await records("source", { maxOffsetsPerTrigger: 20 }).writeStream(options);
+    await makesProgress(query);
+
+    await cluster.signal(1, "SIGSTOP");
+    await makesProgress(query).finally(() => cluster.signal(1, "SIGCONT"));
+    for (const topic of ["source", "copy", "__consumer_offsets", "__transaction_state"]) await inSync(topic);
+    await cluster.signal(2, "SIGKILL");
+    await makesProgress(query).finally(() => cluster.start(2));
+    await database.restart(() =>
+      vi.waitFor(() => expect(warnings).toContainEqual(expect.stringContaining("postgresSink is retrying")), PATIENTLY),
+    );
+    await makesProgress(query);
+    await query.stop();
+
+    await (await records("source").writeStream({ ...options, trigger: AVAILABLE_NOW })).awaitTermination();
+    for (const topic of ["source", "copy"]) await inSync(topic);
+    const written = await cluster.run("read", "copy", "read_committed");
+    expect(ascending(written.map((line) => Number(line.split(" ")[2])))).toEqual(range(0, total));
+    expect(await database.sql("SELECT count(*), count(DISTINCT n) FROM numbers")).toBe(`${total}|${total}`);
+    expect(warnings.filter((warning) => warning.includes("cache()"))).toEqual([]);
+  });
+
   it("copies every record once through a rolling restart and a full outage", async () => {
     const total = 30_000;
     for (const topic of ["input", "output"]) await cluster.run("create", topic);
@@ -124,25 +180,20 @@ describe("a secured cluster", { timeout: 600_000 }, () => {
     const checkpointLocation = newDirectory();
     const slow = await records("input", { maxOffsetsPerTrigger: 20 }).writeStream({ sink, checkpointLocation });
     const impatient = await records("output", { retryTimeout: "5 seconds" }).writeStream({ sink: memorySink() });
-    const makesProgress = async () => {
-      const batchId = slow.lastProgress?.batchId ?? 0;
-      const progress = vi.waitFor(() => expect(slow.lastProgress?.batchId).toBeGreaterThan(batchId + 1), PATIENTLY);
-      await Promise.race([progress, slow.awaitTermination()]);
-    };
-    await makesProgress();
+    await makesProgress(slow);
     for (const node of [1, 2]) {
-      await cluster.run("stop", node);
-      await makesProgress();
-      await cluster.run("start", node);
+      await cluster.signal(node, "SIGTERM");
+      await makesProgress(slow);
+      cluster.start(node);
       for (const topic of ["input", "output"]) await inSync(topic);
     }
     await cluster.run("elect", "output");
-    await makesProgress();
+    await makesProgress(slow);
 
-    for (const node of [1, 2]) await cluster.run("stop", node);
+    for (const node of [1, 2]) await cluster.signal(node, "SIGTERM");
     await expect(impatient.awaitTermination()).rejects.toThrow("retryTimeout");
-    for (const node of [2, 1]) await cluster.run("start", node);
-    await makesProgress();
+    for (const node of [2, 1]) cluster.start(node);
+    await makesProgress(slow);
     await slow.stop({ drain: true });
     expect(slow.lastProgress?.lag).toBeGreaterThan(0);
 

@@ -90,6 +90,7 @@ it("fixes the latest offsets at the first start, and reports records that were d
 
 it("writes a repeated batch once, partitions keys as Java does, and starts over with a new checkpoint", async () => {
   await broker.run("create", "by-java");
+  await broker.run("create", "by-volley");
   await transaction("by-java", 0, 20, "commit");
   const source = memorySource<number>();
   source.addData(range(0, 20));
@@ -257,6 +258,7 @@ it("the example kafka-to-postgres keeps the totals of all flights", { timeout: I
   const database = await startPostgres();
   onTestFinished(database.stop);
   await database.sql("CREATE TABLE airport_delays (origin text PRIMARY KEY, flights integer, delay_minutes integer)");
+  await broker.run("create", "flights");
   await publishFlights(context(), broker.address);
   await broker.run("read", "flights", "read_committed");
   await using query = await trackDelays(context(), broker.address, database.url, newDirectory());

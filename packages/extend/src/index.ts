@@ -61,6 +61,8 @@ export type { DeltaRead, InputListing } from "@volley/engine/lineage/input-listi
 /** @internal */
 export { requireActionOptions, requireAnyFunction, requireInteger, requireRdd } from "@volley/engine/rdd/arguments.js";
 /** @internal */
+export { retryPolicyOf } from "@volley/engine/rdd/async-options.js";
+/** @internal */
 export type {
   DeletionVector,
   DeltaField,
@@ -169,12 +171,14 @@ export {
   mergeRanges,
   nullValueHint,
   onlyStatesTypes,
+  parseDuration,
   parseJson,
   reorderedKeys,
   replaceThread,
   requireColumnMapping,
   requireStorable,
   requireText,
+  retryOutages,
   separatorHint,
   showValue,
   simpleChecks,

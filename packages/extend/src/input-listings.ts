@@ -1,4 +1,4 @@
-import { type InputListing, listingsOf, setListings } from "@volley/engine/lineage/input-listings.js";
+import { type InputListing, isListedBefore, listingsOf, setListings } from "@volley/engine/lineage/input-listings.js";
 import type { RDD } from "@volley/engine/rdd/rdd.js";
 import { baseOf } from "@volley/engine/rdd/rdd-base.js";
 
@@ -13,10 +13,12 @@ export function declareListings(rdd: RDD<unknown>, listings: readonly InputListi
 }
 
 /**
- * Returns the listings of the sources of an RDD that have been planned.
+ * Returns the listings of the sources of an RDD that have been planned. With `olderThan`, it returns only those of
+ * sources that were created before that RDD.
  *
  * @example declareListings(result, listingsOfRdd(input))
  */
-export function listingsOfRdd(rdd: RDD<unknown>): InputListing[] {
-  return listingsOf(baseOf(rdd).node);
+export function listingsOfRdd(rdd: RDD<unknown>, olderThan?: RDD<unknown>): InputListing[] {
+  const listings = listingsOf(baseOf(rdd).node);
+  return listings.filter((listing) => olderThan === undefined || isListedBefore(listing, baseOf(olderThan).node.id));
 }

@@ -8,7 +8,7 @@ import { invalid, type SaveToPostgresOptions } from "./options.js";
 import type { SavePlan, StagedRows } from "./save-task.js";
 import { advanceSequences } from "./sequences.js";
 import { TAG_COLUMN } from "./staging-table.js";
-import { lockForUpsert, rejectDuplicateKeys, upsertRows } from "./upsert.js";
+import { deleteRows, lockForUpsert, rejectDuplicateKeys, upsertRows } from "./upsert.js";
 
 /**
  * Runs first in the transaction that inserts the rows, so what it writes is committed together with them. If it returns
@@ -53,8 +53,11 @@ export async function commitRows(
     await connection.query(
       `LOCK TABLE ${plan.target.name} IN SHARE ROW EXCLUSIVE MODE; DELETE FROM ${plan.target.name}`,
     );
+  // Deletions come first, because they may free a unique value that another row needs.
+  const deletions = staged.filter(({ isDeletion }) => isDeletion);
+  if (deletions.length > 0) await deleteRows(connection, plan, await stagedTags(connection, plan, deletions));
   const byOmitted = new Map<string, StagedRows[]>();
-  for (const rows of staged) {
+  for (const rows of staged.filter(({ isDeletion }) => !isDeletion)) {
     const key = rows.omitted.join("\0");
     if (byOmitted.get(key)?.push(rows) === undefined) byOmitted.set(key, [rows]);
   }
@@ -68,17 +71,25 @@ export async function commitRows(
   }
 }
 
+/** Returns the tags of the groups, after checking that the staging table still has their rows. */
+async function stagedTags(connection: Connection, { purpose, staging }: SavePlan, groups: readonly StagedRows[]) {
+  const tags = groups.map(({ tag }) => tag);
+  // An unlogged table is emptied if the server crashes. INSERT's own count would also reflect triggers.
+  const [{ count }] = await connection.query<[{ count: string }]>(
+    `SELECT count(*)::text AS count FROM ${staging.schema}.${staging.name} WHERE ${TAG_COLUMN} = ANY($1)`,
+    [tags],
+  );
+  if (Number(count) === groups.reduce((sum, group) => sum + group.count, 0)) return tags;
+  throw new VolleyError("POSTGRES_UNAVAILABLE", `cannot ${purpose}: the staging table has lost rows`);
+}
+
 /** All groups omit the same columns. */
 async function insertRows(connection: Connection, plan: SavePlan, groups: readonly StagedRows[]) {
-  const { purpose, target, staging, key } = plan;
+  const { target, staging, key } = plan;
   const columns = target.columns.filter(({ name, isGenerated }) => !isGenerated && !groups[0]?.omitted.includes(name));
   const names = columns.map(({ name }) => quoteName(name)).join(", ");
   const rows = `FROM ${staging.schema}.${staging.name} WHERE ${TAG_COLUMN} = ANY($1)`;
-  const tags = groups.map(({ tag }) => tag);
-  // An unlogged table is emptied if the server crashes. INSERT's own count would also reflect triggers.
-  const [{ count }] = await connection.query<[{ count: string }]>(`SELECT count(*)::text AS count ${rows}`, [tags]);
-  if (Number(count) !== groups.reduce((sum, group) => sum + group.count, 0))
-    throw new VolleyError("POSTGRES_UNAVAILABLE", `cannot ${purpose}: the staging table has lost rows`);
+  const tags = await stagedTags(connection, plan, groups);
   const into = names === "" ? target.name : `${target.name} (${names}) OVERRIDING SYSTEM VALUE`;
   if (key.length > 0) await upsertRows(connection, plan, columns, tags);
   else await connection.query(`INSERT INTO ${into} SELECT ${names} ${rows}`, [tags]);

@@ -2,7 +2,7 @@
 
 import { randomBytes } from "node:crypto";
 import { pipeline } from "node:stream/promises";
-import { type Batch, describeIssue, fieldOf, isRecord, type ZodSchema } from "volley/extend";
+import { type Batch, describeIssue, fieldOf, isRecord, keysEqual, showValue, type ZodSchema } from "volley/extend";
 import { missingColumn, type Table } from "./catalog.js";
 import { Connection, loadPeer } from "./connection.js";
 import { copyFormatter } from "./format-values.js";
@@ -25,13 +25,22 @@ export interface SavePlan {
 export interface StagedRows {
   readonly tag: string;
   readonly omitted: readonly string[];
+  /** Whether the rows are keys to delete. */
+  readonly isDeletion: boolean;
   count: number;
+}
+
+/** A change of a streaming table. */
+interface Change {
+  readonly key: unknown;
+  readonly value: unknown;
 }
 
 /** `plans` holds one row, the plan. */
 export async function stageRows(
   url: string,
   rowSchema: ZodSchema | undefined,
+  isTable: boolean,
   batches: AsyncIterable<Batch<unknown>>,
   plans: AsyncIterable<Batch<SavePlan>>,
 ) {
@@ -51,7 +60,7 @@ export async function stageRows(
   let chunk = "";
   for await (const batch of batches) {
     for (const row of batch.rows()) {
-      chunk += encoder.encode(row);
+      chunk += isTable ? encoder.encodeChange(row as Change) : encoder.encode(row);
       if (chunk.length < CHUNK_CHARACTERS) continue;
       await copy(chunk);
       chunk = "";
@@ -85,6 +94,32 @@ class CopyEncoder {
     return this.#line(this.#checked(row));
   }
 
+  /** Returns the line of a changed row, or of a deleted key. */
+  encodeChange({ key, value }: Change): string {
+    const { purpose } = this.#plan;
+    const columns = this.#keyColumns(key);
+    if (value === null) return this.#line(columns, true);
+    const row = this.#checked(isRecord(value) ? { ...columns, ...value } : value);
+    for (const [name, part] of Object.entries(columns)) {
+      // A later deletion has only the table's key, and would miss the row. A Kafka key is often the text of a number.
+      if (!keysEqual(row[name], part) && (typeof part === "object" || String(row[name]) !== String(part)))
+        throw invalidValue(purpose, name, row[name], `it differs from the row's key in the table, ${showValue(key)}`);
+    }
+    return this.#line(row);
+  }
+
+  #keyColumns(given: unknown): PostgresRow {
+    const { purpose, key } = this.#plan;
+    const parts = isRecord(given) ? key.map((name) => fieldOf(given, name)) : Array.isArray(given) ? given : [given];
+    if (parts.length === key.length && parts.every((part) => part !== null && part !== undefined))
+      return Object.fromEntries(key.map((name, at) => [name, parts[at]]));
+    throw invalidRow(
+      purpose,
+      `the table's key ${showValue(given)} does not have a value for each of the columns ${key.join(", ")}. ` +
+        "Return an object with those fields, or an array in their order, from the key function of toTable",
+    );
+  }
+
   #checked(given: unknown): PostgresRow {
     const { purpose, target, key } = this.#plan;
     const result = this.#schema?.safeParse(given) ?? { success: true, data: given };
@@ -102,7 +137,7 @@ class CopyEncoder {
     return row;
   }
 
-  #line(row: PostgresRow): string {
+  #line(row: PostgresRow, isDeletion = false): string {
     let fields = "";
     const omitted: string[] = [];
     for (const { name, hasDefault, format } of this.#columns) {
@@ -114,8 +149,8 @@ class CopyEncoder {
         throw invalidValue(this.#plan.purpose, name, value, (error as Error).message);
       }
     }
-    const key = omitted.join("\0");
-    const group = this.groups.get(key) ?? { tag: randomBytes(9).toString("base64"), omitted, count: 0 };
+    const key = [isDeletion, ...omitted].join("\0");
+    const group = this.groups.get(key) ?? { tag: randomBytes(9).toString("base64"), omitted, isDeletion, count: 0 };
     if (group.count++ === 0) this.groups.set(key, group);
     return `${group.tag}${fields}\n`;
   }

@@ -37,12 +37,15 @@ export async function saveToPostgres<T extends object>(rows: RddLike<T>, given: 
   return withRdd(rows, "saveToPostgres", options, (rdd) => saveRows(rdd, options, "saveToPostgres"));
 }
 
-/** Implements `saveToPostgres` for options that have been validated. `name` is that of the calling function. */
-export async function saveRows<T extends object>(
-  rdd: RDD<T>,
+/**
+ * Implements `saveToPostgres` for options that have been validated. `name` is that of the calling function. With
+ * `isTable`, the rows are `{ key, value }`, and a null value deletes its key.
+ */
+export async function saveRows(
+  rdd: RDD<unknown>,
   options: SaveToPostgresOptions,
   name: string,
-  beforeInsert?: BeforeInsert,
+  { beforeInsert, isTable = false }: { readonly beforeInsert?: BeforeInsert; readonly isTable?: boolean } = {},
 ): Promise<void> {
   const key = upsertKey(name, options);
   let opening: Promise<OpenSave> | undefined;
@@ -54,7 +57,7 @@ export async function saveRows<T extends object>(
   };
   const plans = createSource(rdd.context, listPlans, (plan) => [plan], { name });
   try {
-    const stage = stageRows.bind(undefined, options.url, options.schema as ZodSchema | undefined);
+    const stage = stageRows.bind(undefined, options.url, options.schema as ZodSchema | undefined, isTable);
     const staged = await mapBatchesAsync([rdd, plans], stage, { name }).collect({ signal: options.signal });
     const { connection, plan } = await (opening as Promise<OpenSave>);
     await commitRows(connection, plan, staged, options, beforeInsert);

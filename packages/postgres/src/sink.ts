@@ -1,14 +1,18 @@
 /** A sink for `volley/streaming`. It matches that library's `Sink` by its shape, so neither library loads the other. */
 
 import { type RDD, VolleyError } from "volley";
-import { postEvent } from "volley/extend";
+import { parseDuration, postEvent, retryOutages } from "volley/extend";
 import type { Table } from "./catalog.js";
+import type { BeforeInsert } from "./commit.js";
 import type { Connection } from "./connection.js";
 import { invalid, type SaveToPostgresOptions, upsertKey, validateOptions } from "./options.js";
 import { saveRows } from "./save.js";
 
 /** The options of `postgresSink`. With `key`, the mode is "upsert" by default, and otherwise "append". */
-export type PostgresSinkOptions = Omit<SaveToPostgresOptions, "signal">;
+export interface PostgresSinkOptions extends Omit<SaveToPostgresOptions, "signal"> {
+  /** How long to retry while the server is unavailable: milliseconds, or text. The default is "5 minutes". */
+  readonly retryTimeout?: number | string | undefined;
+}
 
 /** The fields of `SinkContext` that the sink uses. */
 interface CallingQuery {
@@ -16,10 +20,13 @@ interface CallingQuery {
   /** A query always passes it. Without it, a repeated batch cannot be told from a restored one, which causes a warning. */
   readonly batchTimeMs?: number;
   readonly signal: AbortSignal;
+  readonly isTable?: boolean | undefined;
 }
 
 /** A sink that `writeStream` of `volley/streaming` accepts. */
 export interface PostgresSink<T> {
+  /** The sink can also write a table of `volley/streaming`. */
+  readonly acceptsTables?: true;
   /** Writes one batch, unless the query has already committed it to the table. */
   addBatch(rdd: RDD<T>, batchId: number, query: CallingQuery): Promise<void>;
 }
@@ -32,29 +39,39 @@ const runToBatches = new WeakMap<AbortSignal, Map<string, number>>();
 /**
  * Creates a streaming sink that writes each batch as `saveToPostgres` does, exactly once. The transaction that writes the
  * rows also records the batch's id and time in the table `volley_streaming_batches`, which it creates in the target's
- * schema, so a batch that is repeated after a crash is skipped.
+ * schema, so a batch that is repeated after a crash is skipped. It retries an outage of the server for `retryTimeout`.
+ *
+ * For a table from `toTable`, it upserts the value of each changed key and deletes each removed key. The table's key is
+ * the value of the `key` column, or an object or array with the values of several.
  *
  * @throws the errors of `saveToPostgres`, from the query
  * @throws OUTPUT_EXISTS from the query, if the table has batches that a restored checkpoint lacks
  * @example postgresSink({ url, table: "page_views", key: "page" })
  */
 export function postgresSink<T extends object>(given: PostgresSinkOptions): PostgresSink<T> {
-  validateOptions("postgresSink", given, ["url", "table"], ["mode", "key", "schema"]);
+  validateOptions("postgresSink", given, ["url", "table"], ["mode", "key", "schema", "retryTimeout"]);
+  const timeoutMs = parseDuration(given.retryTimeout ?? "5 minutes", "postgresSink: retryTimeout");
   const mode = given.mode ?? (given.key === undefined ? "append" : "upsert");
   const options = { ...given, mode, key: given.key && upsertKey("postgresSink", { ...given, mode }) };
   upsertKey("postgresSink", options);
   /** The signal of each run of a query whose checkpoint has been compared with the table. */
   const checkedRuns = new WeakSet<AbortSignal>();
   return {
+    acceptsTables: true,
     async addBatch(rdd, batchId, query) {
       if (query?.queryId === undefined)
         throw invalid("postgresSink needs all three arguments of addBatch. Pass it to writeStream, or pass them on");
+      const { signal, isTable = false } = query;
+      if (isTable && mode !== "upsert") throw invalid("postgresSink needs the option key to write a table");
+      const warn = (message: string) => postEvent(rdd.context, { kind: "log", level: "warn", message });
       const written = runToBatches.get(query.signal) ?? new Map<string, number>();
       runToBatches.set(query.signal, written);
       const hasNothingToWrite = mode !== "overwrite" && (await rdd.isEmpty());
       // After a restore, empty batches could pass the last written id unnoticed, and later ones would repeat rows.
       if (hasNothingToWrite && checkedRuns.has(query.signal)) return;
-      await saveRows(rdd, { ...options, signal: query.signal }, "postgresSink", async (connection, table) => {
+      /** An attempt whose connection was lost may have committed the batch. */
+      let isRepeated = false;
+      const beforeInsert: BeforeInsert = async (connection, table) => {
         const isNew = await recordBatch(connection, table, query, batchId);
         checkedRuns.add(query.signal);
         if (hasNothingToWrite) return false;
@@ -64,16 +81,23 @@ export function postgresSink<T extends object>(given: PostgresSinkOptions): Post
         );
         const target = `${database} ${table.name}`;
         // The second write looks like a repeated batch, and would be skipped.
-        if (!isNew && written.get(target) === batchId)
+        if (!isNew && !isRepeated && written.get(target) === batchId)
           throw invalid(`postgresSink: a query can write each batch to the table ${options.table} only once`);
         written.set(target, batchId);
+        isRepeated = true;
         if (!isNew && query.batchTimeMs === undefined) {
           const message =
             `postgresSink skips batch ${batchId}, because ${table.name} has a batch with that id. If the checkpoint was ` +
             "restored from a backup, its rows are lost. Pass batchTimeMs on to addBatch, so that the sink can detect that";
-          postEvent(rdd.context, { kind: "log", level: "warn", message });
+          warn(message);
         }
         return isNew;
+      };
+      await retryOutages(() => saveRows(rdd, { ...options, signal }, "postgresSink", { beforeInsert, isTable }), {
+        timeoutMs,
+        signal,
+        isOutage: (error) => VolleyError.is(error, "POSTGRES_UNAVAILABLE"),
+        onLongOutage: (error) => warn(`postgresSink is retrying, because it ${(error as Error).message}`),
       });
     },
   };

@@ -107,6 +107,15 @@ export async function upsertRows(
   );
 }
 
+/** Deletes the rows that have the keys of the staged rows with these tags. */
+export async function deleteRows(connection: Connection, plan: SavePlan, tags: readonly string[]): Promise<void> {
+  const { target, staging, key } = plan;
+  await connection.query(
+    `DELETE FROM ${target.name} AS stored USING ${staging.schema}.${staging.name} AS given WHERE ${matchOf(key)}`,
+    [tags],
+  );
+}
+
 async function rejectNewIdentity(
   connection: Connection,
   { purpose, target, staging, key }: SavePlan,

@@ -4,23 +4,26 @@ import {
   checkAsyncOptions,
   checkOptions,
   mapValuesAsync,
+  parseDuration,
   type RddLike,
   requireAnyFunction,
   showValue,
   userFunctionError,
 } from "volley/extend";
 import { invalidArgument, requireOneOf, requireText } from "./core/arguments.js";
-import { type Duration, parseDuration, parsePositiveDuration } from "./core/duration.js";
+import { type Duration, parsePositiveDuration } from "./core/duration.js";
 import { KeyedStream, parseTimeToLive, type StateOptions } from "./keyed-stream.js";
 import { deduplicate, deduplicateWithinWatermark } from "./operators/deduplicate.js";
 import type { RowFunction, Timed } from "./operators/event-time.js";
 import { intervalJoin } from "./operators/join.js";
+import { tableJoin } from "./operators/table-join.js";
 import { planStream, type SourceNode, type StreamNode, withoutEventTime } from "./query/stream-plan.js";
 import { type StreamingQuery, startQuery } from "./query/streaming-query.js";
 import { parseWriteOptions, type WriteStreamOptions } from "./query/write-options.js";
 import { CustomSourceAdapter } from "./sources/custom-source.js";
 import { returnedRdd } from "./sources/returned-rdd.js";
 import { BuiltInSource, type CustomSource, type Source } from "./sources/source.js";
+import { LookupTable, StreamTable } from "./table.js";
 
 /** The options of a stream-stream join. */
 export interface JoinOptions<L, R, K> {
@@ -36,6 +39,14 @@ export interface JoinOptions<L, R, K> {
   readonly joinType?: "inner" | "leftOuter" | undefined;
 }
 
+/** The options of the join of a stream with a table. */
+export interface TableJoinOptions<T, K> {
+  /** Returns the key that a row looks up. */
+  readonly key: (row: T) => K | null | undefined;
+  /** "leftOuter" also emits `[row, undefined]` if the table does not have the key. The default is "inner". */
+  readonly joinType?: "inner" | "leftOuter" | undefined;
+}
+
 /** The options of `withWatermark`. */
 export interface WatermarkOptions {
   /**
@@ -48,6 +59,12 @@ export interface WatermarkOptions {
    * processed like any other row. The default is one day, and Infinity removes the bound.
    */
   readonly maxAhead?: Duration | undefined;
+  /**
+   * Once all inputs with event time have been caught up and silent for this long, the watermark follows the clock at the
+   * distance of the delay, so that the last windows close. An outage of a source is not silence. By default, only rows
+   * move the watermark.
+   */
+  readonly advanceWhenIdle?: Duration | undefined;
 }
 
 /** One node per source object, so that a query reads a source once even if it was passed to `readStream` twice. */
@@ -168,7 +185,9 @@ export class DataStream<T> {
   /**
    * Applies any RDD code to each batch. `f` runs on the driver, and may return a DataFrame. The result has no event time.
    *
-   * @example orders.transform((rdd) => rdd.keyBy((order) => order.customerId).join(customers))
+   * The files of an RDD that was created outside `f` are listed only once. To join files that change, use `tableOf`.
+   *
+   * @example orders.transform((rdd) => rdd.sortBy((order) => order.total))
    */
   transform<U>(f: (rdd: RDD<T>) => RddLike<U> | PromiseLike<RddLike<U>>): DataStream<U> {
     requireAnyFunction(f, "transform");
@@ -186,6 +205,7 @@ export class DataStream<T> {
       keepsPartitions: false,
       parents: [withoutEventTime(this.#node)],
       delayMs: undefined,
+      transformSite: new CallSite("transform"),
       apply,
     });
   }
@@ -204,16 +224,18 @@ export class DataStream<T> {
    */
   withWatermark(eventTime: (row: T) => number | Date, delay: Duration, options: WatermarkOptions = {}): DataStream<T> {
     requireAnyFunction(eventTime, "withWatermark");
-    checkOptions(options, "withWatermark", ["idleTimeout", "maxAhead"]);
-    const { idleTimeout, maxAhead = "1 day" } = options;
+    checkOptions(options, "withWatermark", ["idleTimeout", "maxAhead", "advanceWhenIdle"]);
+    const { idleTimeout, advanceWhenIdle, maxAhead = "1 day" } = options;
+    const optional = (duration: Duration | undefined, name: string) =>
+      duration === undefined ? undefined : parsePositiveDuration(duration, `withWatermark: ${name}`);
     return this.#derive({
       kind: "watermark",
       parents: [withoutEventTime(this.#node)],
       eventTime: eventTime as RowFunction,
       site: new CallSite("withWatermark"),
       delayMs: parseDuration(delay, "withWatermark"),
-      idleTimeoutMs:
-        idleTimeout === undefined ? undefined : parsePositiveDuration(idleTimeout, "withWatermark: idleTimeout"),
+      idleTimeoutMs: optional(idleTimeout, "idleTimeout"),
+      advanceWhenIdleMs: optional(advanceWhenIdle, "advanceWhenIdle"),
       maxAheadMs: maxAhead === Number.POSITIVE_INFINITY ? maxAhead : parseDuration(maxAhead, "withWatermark: maxAhead"),
     });
   }
@@ -227,7 +249,13 @@ export class DataStream<T> {
     requireAnyFunction(key, "dropDuplicates");
     const { delayMs } = this.#node;
     const operator = deduplicate(key as RowFunction, delayMs !== undefined, parseTimeToLive(options, "dropDuplicates"));
-    return this.#derive({ kind: "stateful", parents: [this.#node], delayMs, operator });
+    return this.#derive({
+      kind: "stateful",
+      site: new CallSite("dropDuplicates"),
+      parents: [this.#node],
+      delayMs,
+      operator,
+    });
   }
 
   /**
@@ -240,9 +268,45 @@ export class DataStream<T> {
     requireAnyFunction(key, "dropDuplicatesWithinWatermark");
     const { delayMs } = this.#node;
     const operator = deduplicateWithinWatermark(key as RowFunction, delayMs ?? 0);
-    return this.#derive({ kind: "stateful", parents: [this.#node], delayMs, operator });
+    return this.#derive({
+      kind: "stateful",
+      site: new CallSite("dropDuplicatesWithinWatermark"),
+      parents: [this.#node],
+      delayMs,
+      operator,
+    });
   }
 
+  /**
+   * Turns the stream into a table of the last value of each key, in the order of the source's partition. A value that is
+   * null or undefined deletes its key. Rows without a key are ignored, with a warning.
+   *
+   * @example const customers = records.toTable((record) => record.key, (record) => record.value)
+   * @see Kafka Streams' KStream.toTable
+   */
+  toTable<K, V>(key: (row: T) => K, value: (row: T) => V): StreamTable<NonNullable<K>, NonNullable<V>> {
+    requireAnyFunction(key, "toTable: key");
+    requireAnyFunction(value, "toTable: value");
+    const pairs = this.#derive<T>(withoutEventTime(this.#node)).map((row) => [key(row), value(row)]);
+    return new StreamTable(this.#context, pairs.#node);
+  }
+
+  /**
+   * Emits `[row, value]` for each row whose key is in a table from `toTable` or `tableOf`. A batch applies the table's
+   * changes, and then looks its rows up. A new query reads the table's source up to its end first. The result keeps the
+   * row's event time. A key that is null or undefined matches nothing.
+   *
+   * @example orders.join(customers, { key: (order) => order.customerId, joinType: "leftOuter" })
+   * @see Kafka Streams' KStream-KTable join
+   */
+  join<K, V>(
+    table: StreamTable<K, V> | LookupTable<K, V>,
+    options: TableJoinOptions<T, NoInfer<K>> & { joinType?: "inner" | undefined },
+  ): DataStream<[T, V]>;
+  join<K, V>(
+    table: StreamTable<K, V> | LookupTable<K, V>,
+    options: TableJoinOptions<T, NoInfer<K>>,
+  ): DataStream<[T, V | undefined]>;
   /**
    * Emits `[left, right]` for rows with equal keys whose event times are close, as soon as both have arrived. Both
    * streams need `withWatermark`, and the query must be in append mode. The result has no event time. A row whose key
@@ -256,7 +320,13 @@ export class DataStream<T> {
     options: JoinOptions<T, R, K> & { joinType?: "inner" | undefined },
   ): DataStream<[T, R]>;
   join<R, K>(right: DataStream<R>, options: JoinOptions<T, R, K>): DataStream<[T, R | undefined]>;
-  join<R, K>(right: DataStream<R>, options: JoinOptions<T, R, K>): DataStream<[T, R | undefined]> {
+  join<R, K>(
+    right: DataStream<R> | StreamTable<K, R> | LookupTable<K, R>,
+    given: JoinOptions<T, R, K> | TableJoinOptions<T, K>,
+  ): DataStream<[T, R | undefined]> {
+    if (right instanceof StreamTable || right instanceof LookupTable)
+      return this.#joinTable(right, given as TableJoinOptions<T, K>);
+    const options = given as JoinOptions<T, R, K>;
     const parents = [this.#node, this.#nodeOf(right, "join")];
     checkOptions(options, "join", ["leftKey", "rightKey", "before", "after", "joinType"]);
     const { leftKey, rightKey, before, after, joinType = "inner" } = options;
@@ -268,7 +338,7 @@ export class DataStream<T> {
       afterMs: parseDuration(after, "join: after"),
       joinType,
     });
-    return this.#derive({ kind: "stateful", parents, delayMs: undefined, operator });
+    return this.#derive({ kind: "stateful", site: new CallSite("join"), parents, delayMs: undefined, operator });
   }
 
   /**
@@ -284,6 +354,7 @@ export class DataStream<T> {
       node: this.#node,
       key: key as RowFunction,
       timeToLiveMs,
+      site: new CallSite("groupByKey"),
       derive: (node) => this.#derive(node),
     });
   }
@@ -303,6 +374,26 @@ export class DataStream<T> {
     return startQuery(this.#context, planStream(this.#node, settings.outputMode), settings);
   }
 
+  #joinTable<K, V, U>(table: StreamTable<K, V> | LookupTable<K, V>, options: TableJoinOptions<T, K>): DataStream<U> {
+    checkOptions(options, "join with a table", ["key", "joinType"]);
+    const { key, joinType = "inner" } = options;
+    requireAnyFunction(key, "join: key");
+    requireOneOf(joinType, "join: joinType", ["inner", "leftOuter"]);
+    const { delayMs } = this.#node;
+    const site = new CallSite("join");
+    const join = { key: key as RowFunction, isOuter: joinType === "leftOuter", hasEventTime: delayMs !== undefined };
+    if (table instanceof LookupTable)
+      return this.#derive({ kind: "lookup", site, parents: [this.#node], delayMs, table: table.loader, join });
+    if (table.context !== this.#context) throw invalidArgument("join: the table belongs to another context");
+    return this.#derive({
+      kind: "stateful",
+      site,
+      parents: [this.#node, table.node],
+      delayMs,
+      operator: tableJoin(join),
+    });
+  }
+
   #derive<U>(node: StreamNode): DataStream<U> {
     return new DataStream(this.#context, node);
   }
@@ -319,7 +410,9 @@ export class DataStream<T> {
 
   #nodeOf<U>(other: DataStream<U>, method: string): StreamNode {
     if (!(other instanceof DataStream))
-      throw invalidArgument(`${method} takes a stream, not ${showValue(other)}. To use an RDD, call transform`);
+      throw invalidArgument(
+        `${method} takes a stream, not ${showValue(other)}. To use an RDD, call tableOf or transform`,
+      );
     if (other.#context !== this.#context) throw invalidArgument(`${method}: the streams belong to different contexts`);
     return other.#node;
   }

@@ -16,6 +16,11 @@ export const ERROR_CODES = {
     retry: true,
     doc: "A Kafka broker is unreachable, rejected a request, or no longer has the records that a batch needs.",
   },
+  SCHEMA_REGISTRY_FAILED: {
+    blame: "environment",
+    retry: false,
+    doc: "The Schema Registry was unreachable or rejected the credentials for `retryTimeout`, or has no usable schema.",
+  },
 } as const satisfies Record<string, ErrorDefinition>;
 
 declare global {

@@ -4,7 +4,13 @@ import { defineErrors } from "volley/extend";
 import { ERROR_CODES } from "./error-codes.js";
 
 export type { Duration } from "./core/duration.js";
-export { type DataStream, type JoinOptions, readStream, type WatermarkOptions } from "./data-stream.js";
+export {
+  type DataStream,
+  type JoinOptions,
+  readStream,
+  type TableJoinOptions,
+  type WatermarkOptions,
+} from "./data-stream.js";
 export type { ERROR_CODES } from "./error-codes.js";
 export type { KafkaConnectionOptions, KafkaTlsOptions } from "./kafka/connection-options.js";
 export { type KafkaMessage, type KafkaSinkOptions, kafkaSink } from "./kafka/kafka-sink.js";
@@ -19,15 +25,26 @@ export type { StreamingQueryProgress } from "./query/progress.js";
 export type { StreamingQuery } from "./query/streaming-query.js";
 export type { Trigger, WriteStreamOptions } from "./query/write-options.js";
 export { type ReadStateOptions, readState } from "./read-state.js";
+export type { KafkaFormat, KafkaSinkFormat } from "./records/formats.js";
+export { type SchemaRegistry, type SchemaRegistryOptions, schemaRegistry } from "./records/schema-registry.js";
 export { type DeltaSinkOptions, deltaSink } from "./sinks/delta-sink.js";
 export { type FileSinkOptions, fileSink } from "./sinks/file-sink.js";
 export { type IterableSink, iterableSink } from "./sinks/iterable-sink.js";
 export { type MemorySink, memorySink } from "./sinks/memory-sink.js";
 export { type CollectedBatch, foreachBatch, type Sink, type SinkContext } from "./sinks/sink.js";
+export type { BadKafkaRecord } from "./sources/bad-records.js";
 export { type FileSourceOptions, fileSource, type RecordSourceOptions } from "./sources/file-source.js";
 export { type IterableSourceOptions, iterableSource } from "./sources/iterable-source.js";
 export { type MemorySource, memorySource } from "./sources/memory-source.js";
 export type { BuiltInSource, CustomSource, Source } from "./sources/source.js";
 export type { StateRow } from "./state/state-rows.js";
+export {
+  type LookupTable,
+  type StreamTable,
+  type TableChange,
+  type TableOfOptions,
+  type TableSink,
+  tableOf,
+} from "./table.js";
 
 defineErrors(ERROR_CODES);

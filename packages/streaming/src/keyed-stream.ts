@@ -1,4 +1,4 @@
-import { checkOptions, requireAnyFunction, showValue } from "volley/extend";
+import { type CallSite, checkOptions, requireAnyFunction, showValue } from "volley/extend";
 import { invalidArgument } from "./core/arguments.js";
 import { type Duration, parsePositiveDuration } from "./core/duration.js";
 import type { DataStream } from "./data-stream.js";
@@ -32,6 +32,7 @@ interface Grouping {
   readonly timeToLiveMs: number;
   readonly node: StreamNode;
   readonly key: RowFunction;
+  readonly site: CallSite;
   readonly derive: <U>(node: StreamNode) => DataStream<U>;
 }
 
@@ -85,10 +86,16 @@ export class KeyedStream<K, T> extends GroupedStream<K, T, false> {
 
   /** @internal */
   constructor(grouping: Grouping) {
-    const { node, key, timeToLiveMs, derive } = grouping;
+    const { node, key, timeToLiveMs, site, derive } = grouping;
     const parents = [withoutEventTime(node)];
     super((aggregator) =>
-      derive({ kind: "stateful", parents, delayMs: undefined, operator: keyTotals(key, aggregator, timeToLiveMs) }),
+      derive({
+        kind: "stateful",
+        site,
+        parents,
+        delayMs: undefined,
+        operator: keyTotals(key, aggregator, timeToLiveMs),
+      }),
     );
     this.#grouping = grouping;
   }
@@ -136,17 +143,17 @@ export class KeyedStream<K, T> extends GroupedStream<K, T, false> {
    */
   flatMapGroupsWithState<S, U>(f: (key: K, rows: T[], state: GroupState<S>) => Iterable<U>): DataStream<U> {
     requireAnyFunction(f, "flatMapGroupsWithState");
-    const { node, key, timeToLiveMs, derive } = this.#grouping;
+    const { node, key, timeToLiveMs, site, derive } = this.#grouping;
     const operator = groupsWithState(key, f as GroupFunction, node.delayMs !== undefined, timeToLiveMs);
-    return derive({ kind: "stateful", parents: [node], delayMs: undefined, operator });
+    return derive({ kind: "stateful", site, parents: [node], delayMs: undefined, operator });
   }
 
   #windowed(operatorOf: (aggregator: Aggregator) => StatefulOperator): GroupedStream<K, T, true> {
-    const { node, timeToLiveMs, derive } = this.#grouping;
+    const { node, timeToLiveMs, site, derive } = this.#grouping;
     if (Number.isFinite(timeToLiveMs))
       throw invalidArgument("timeToLive does not apply to windows, because the watermark removes their state");
     return new GroupedStream((aggregator) =>
-      derive({ kind: "stateful", parents: [node], delayMs: node.delayMs, operator: operatorOf(aggregator) }),
+      derive({ kind: "stateful", site, parents: [node], delayMs: node.delayMs, operator: operatorOf(aggregator) }),
     );
   }
 }

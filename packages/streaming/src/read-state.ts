@@ -1,7 +1,7 @@
 import { type RDD, type VolleyContext, VolleyError } from "volley";
 import { checkOptions, fileSystem } from "volley/extend";
 import { lastRecords, readMetadata } from "./checkpoint/checkpoint.js";
-import { describePart } from "./checkpoint/match-parts.js";
+import { describePart, liveIds } from "./checkpoint/match-parts.js";
 import { invalidArgument, requirePath } from "./core/arguments.js";
 import { type StateRow, stateRowsOf } from "./state/state-rows.js";
 import { StateStore } from "./state/state-store.js";
@@ -31,16 +31,18 @@ export async function readState<K = unknown, V = unknown>(
   const directory = fileSystem(context).directory(checkpointLocation);
   if ((await directory.read("metadata")) === undefined)
     throw new VolleyError("FILE_NOT_FOUND", `readState: ${directory.path} is not the checkpoint of a streaming query`);
-  const { operators } = await readMetadata(directory);
+  const stored = (await readMetadata(directory)).operators;
+  const ids = liveIds(stored);
+  const operators = ids.map((id) => stored[id]!);
   const { operator = operators.length === 1 ? 0 : -1 } = options;
   const index = operators.findIndex(({ name }, at) => name === operator || at === operator);
   if (index < 0) {
     const listed = operators.map((part, at) => `${at}: ${describePart(part)}`).join("; ") || "none";
     throw invalidArgument(`readState: operator must be the name or index of a stateful operator. There are ${listed}`);
   }
-  const state = (await lastRecords(directory)).commit?.states[index];
-  if (state === undefined) return context.emptyRDD();
-  const entries = new StateStore(context, directory, index).entries(state);
+  const state = (await lastRecords(directory)).commit?.states[ids[index]!];
+  if (!state) return context.emptyRDD();
+  const entries = new StateStore(context, directory, ids[index]!).entries(state);
   const signature = operators[index]!.kind;
   return entries.flatMap((entry) => stateRowsOf(signature, entry) as StateRow<K, V>[]);
 }

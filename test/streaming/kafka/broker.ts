@@ -1,6 +1,9 @@
-/** Real Kafka brokers in KRaft mode, and Kafka's own Java clients. Needs Maven and Java 17. */
+/**
+ * Real Kafka brokers in KRaft mode, one JVM each, and Kafka's own Java clients. The authorizer is on, and the addresses
+ * that tests get belong to users without permissions on the cluster. Needs Maven and Java 17.
+ */
 
-import { spawn } from "node:child_process";
+import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -21,10 +24,18 @@ const POM = `<project>
 const INSTALL = `mkdir "$DIR"; printf %s "$1" > "$DIR/pom.xml"
 mvn -q -B -f "$DIR/pom.xml" dependency:copy-dependencies -DoutputDirectory="$DIR/libs"`;
 
+const JAVA_FLAGS = ["-Xmx384m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-XX:-UsePerfData"];
+const ADMIN_LOGIN =
+  'org.apache.kafka.common.security.plain.PlainLoginModule required username="admin" password="admin" user_admin="admin";';
+
 export interface Broker {
   readonly address: string;
-  /** Runs a command of `Broker.java`, and resolves with the lines of its answer. */
+  /** Runs a command of `Clients.java`, and resolves with the lines of its answer. */
   run(...command: (string | number)[]): Promise<string[]>;
+  /** Sends a signal to the JVM of a node. For SIGTERM and SIGKILL, it resolves when that has exited. */
+  signal(node: number, signal: "SIGTERM" | "SIGKILL" | "SIGSTOP" | "SIGCONT"): Promise<void>;
+  /** Starts a node again, without waiting for it. */
+  start(node: number): void;
   stop(): Promise<void>;
 }
 
@@ -32,9 +43,9 @@ const freeAddress = async () => `127.0.0.1:${await freePort()}`;
 
 /** Start it in a hook with a timeout of INSTALL_TIMEOUT_MS. */
 export async function startBroker(): Promise<Broker> {
-  const [address, controller] = [await freeAddress(), await freeAddress()];
-  const node = `process.roles=broker,controller\nlisteners=PLAINTEXT://${address},CONTROLLER://${controller}`;
-  return startNodes(address, controller, [node]);
+  const [address, admin, controller] = [await freeAddress(), await freeAddress(), await freeAddress()];
+  const node = `process.roles=broker,controller\nlisteners=PLAINTEXT://${address},ADMIN://${admin},CONTROLLER://${controller}`;
+  return { ...(await startNodes(admin, controller, [node])), address };
 }
 
 /** Starts a controller and the brokers 1 and 2. At `secureAddress`, they require SCRAM over TLS. */
@@ -42,15 +53,12 @@ export async function startCluster(): Promise<Broker & { readonly secureAddress:
   const authority = new Authority("Kafka");
   const { key, cert } = authority.issue({ names: ["127.0.0.1"] });
   const controller = await freeAddress();
-  const [plain, secure] = [
-    [await freeAddress(), await freeAddress()],
-    [await freeAddress(), await freeAddress()],
-  ];
+  const pair = async () => [await freeAddress(), await freeAddress()];
+  const [plain, secure, admin] = [await pair(), await pair(), await pair()];
   const brokers = plain.map(
     (address, index) => `process.roles=broker
-listeners=PLAINTEXT://${address},SASL_SSL://${secure[index]}
-listener.security.protocol.map=PLAINTEXT:PLAINTEXT,SASL_SSL:SASL_SSL,CONTROLLER:PLAINTEXT
-sasl.enabled.mechanisms=SCRAM-SHA-512
+listeners=PLAINTEXT://${address},SASL_SSL://${secure[index]},ADMIN://${admin[index]}
+listener.name.sasl_ssl.sasl.enabled.mechanisms=SCRAM-SHA-512
 listener.name.sasl_ssl.scram-sha-512.sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule required;
 ssl.keystore.type=PEM
 ssl.keystore.key=${key.replaceAll("\n", " ")}
@@ -59,64 +67,89 @@ log.initial.task.delay.ms=500
 log.retention.check.interval.ms=500`,
   );
   const nodes = [`process.roles=controller\nlisteners=CONTROLLER://${controller}`, ...brokers];
-  return { ...(await startNodes(plain.join(), controller, nodes)), secureAddress: secure.join(), ca: authority.cert };
+  const cluster = await startNodes(admin.join(), controller, nodes);
+  return { ...cluster, address: plain.join(), secureAddress: secure.join(), ca: authority.cert };
 }
 
-/** `address` lists every broker, and the first node is the controller. */
-async function startNodes(address: string, controller: string, nodes: readonly string[]): Promise<Broker> {
+/** `admin` lists every broker, and the first node is the controller. */
+async function startNodes(
+  admin: string,
+  controller: string,
+  nodes: readonly string[],
+): Promise<Omit<Broker, "address">> {
   const libraries = join(installOnce("kafka", INSTALL, POM), "libs", "*");
   const directory = mkdtempSync(join(tmpdir(), "volley-kafka-"));
   const settings = nodes.map((own, id) => {
     const path = join(directory, `${id}.properties`);
-    const common = commonSettings(controller, address.split(",").length);
+    const common = commonSettings(controller, admin.split(",").length);
     writeFileSync(path, `node.id=${id}\nlog.dirs=${join(directory, `data-${id}`)}\n${own}${common}`);
     return path;
   });
-  const flags = ["-Xmx512m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-XX:-UsePerfData"];
-  const program = fileURLToPath(new URL("Broker.java", import.meta.url));
-  const java = spawn("java", [
-    ...flags,
-    `-Djava.io.tmpdir=${directory}`,
-    "-cp",
-    libraries,
-    program,
-    address,
-    ...settings,
-  ]);
-  const exited = once(java, "exit");
   let stderr = "";
-  java.stderr.on("data", (chunk) => {
-    stderr += chunk;
-  });
-  const output = createInterface({ input: java.stdout })[Symbol.asyncIterator]();
-
+  const java = (...args: string[]) => {
+    const child = spawn("java", [...JAVA_FLAGS, `-Djava.io.tmpdir=${directory}`, "-cp", libraries, ...args]);
+    child.stderr.on("data", (chunk) => {
+      stderr += chunk;
+    });
+    return child;
+  };
+  const end = async (child: ChildProcess, signal: NodeJS.Signals) => {
+    if (child.exitCode === null && child.signalCode === null && child.kill(signal)) await once(child, "exit");
+  };
+  const clients = java(fileURLToPath(new URL("Clients.java", import.meta.url)), admin, ...settings);
+  const output = createInterface({ input: clients.stdout })[Symbol.asyncIterator]();
   const readAnswer = async () => {
     const lines: string[] = [];
     for (let next = await output.next(); next.value !== "done"; next = await output.next()) {
-      if (next.done) throw new Error(`The Kafka broker has exited:\n${stderr}`);
+      if (next.done) throw new Error(`Kafka's clients have exited:\n${stderr}`);
       lines.push(next.value);
     }
     return lines;
   };
-  await readAnswer();
-  return {
-    address,
+  const servers: ChildProcess[] = [];
+  const cluster: Omit<Broker, "address"> = {
     run(...command) {
-      java.stdin.write(`${command.join(" ")}\n`);
+      clients.stdin.write(`${command.join(" ")}\n`);
       return readAnswer();
     },
+    async signal(node, signal) {
+      if (signal === "SIGTERM" || signal === "SIGKILL") await end(servers[node]!, signal);
+      else servers[node]!.kill(signal);
+    },
+    start(node) {
+      const server = java("kafka.Kafka", settings[node]!);
+      server.stdout.resume();
+      servers[node] = server;
+    },
     async stop() {
-      java.kill("SIGKILL");
-      await exited;
+      await Promise.all([clients, ...servers].map((child) => end(child, "SIGKILL")));
       rmSync(directory, { recursive: true });
     },
   };
+  try {
+    await readAnswer();
+    for (const node of nodes.keys()) cluster.start(node);
+    await cluster.run("connect");
+    return cluster;
+  } catch (error) {
+    await cluster.stop();
+    throw error;
+  }
 }
 
 function commonSettings(controller: string, replicas: number): string {
   return `
 controller.listener.names=CONTROLLER
 controller.quorum.voters=0@${controller}
+listener.security.protocol.map=PLAINTEXT:PLAINTEXT,SASL_SSL:SASL_SSL,ADMIN:SASL_PLAINTEXT,CONTROLLER:SASL_PLAINTEXT
+inter.broker.listener.name=ADMIN
+sasl.enabled.mechanisms=PLAIN
+sasl.mechanism.inter.broker.protocol=PLAIN
+sasl.mechanism.controller.protocol=PLAIN
+listener.name.admin.plain.sasl.jaas.config=${ADMIN_LOGIN}
+listener.name.controller.plain.sasl.jaas.config=${ADMIN_LOGIN}
+authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer
+super.users=User:admin
 log.cleaner.enable=false
 # The timestamps of test records are in 1970, so retention would delete them 30 seconds after the start.
 log.retention.ms=-1

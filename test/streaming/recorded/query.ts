@@ -27,7 +27,14 @@ export function recordedQuery(vc: VolleyContext, source: CustomSource<number, nu
   });
   return [
     label("window", byParity.window(25).aggregate(0, sum, sum).name("sums")),
-    label("session", rows.filter((time) => time % 50 < 45).groupByKey(() => "all").sessionWindow(3).count()),
+    label(
+      "session",
+      rows
+        .filter((time) => time % 50 < 45)
+        .groupByKey(() => "all")
+        .sessionWindow(3)
+        .count(),
+    ),
     label("first", rows.map((time) => time % 70).dropDuplicates(Number)),
     label("recent", rows.map((time) => Math.floor(time / 7)).dropDuplicatesWithinWatermark(Number)),
     label("pair", pairs),

@@ -8,6 +8,7 @@ import { EventLogFile, type Rotation } from "./event-log-file.js";
 import { ListenerBus } from "./listener-bus.js";
 import { type RunSummary, SummaryBuilder } from "./run-summary.js";
 import { StatusTracker } from "./status-tracker.js";
+import { StreamingQueries } from "./streaming-queries.js";
 import { writeStderr } from "./write-stderr.js";
 
 /** In order of increasing verbosity. Each level includes the ones before it. */
@@ -36,6 +37,7 @@ export interface ObserverOptions {
 export class Observers {
   readonly log: EventLog;
   readonly status = new StatusTracker();
+  readonly streamingQueries = new StreamingQueries();
   readonly listeners: ListenerBus;
   logLevel: LogLevel;
   /** Whether to post the events that only the web UI needs: the configuration, stage plans and closure contents. */
@@ -52,6 +54,7 @@ export class Observers {
     this.listeners = new ListenerBus(options.onDefect);
     this.log.subscribe((event) => this.status.add(event));
     this.log.subscribe((event) => this.#summary.add(event));
+    this.log.subscribe((event) => this.streamingQueries.add(event));
     this.log.subscribe((event) => this.listeners.add(event));
     for (const advisor of [this.stageAdvisor, new CacheAdvisor((advice) => this.advise(advice))])
       this.log.subscribe((event) => advisor.add(event));

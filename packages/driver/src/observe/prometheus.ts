@@ -2,6 +2,7 @@
 
 import { Counter, Gauge, Registry } from "prom-client";
 import type { Observers } from "./observers.js";
+import type { QueryTotals } from "./streaming-queries.js";
 
 /** The name without `volley_` and `_total`, the field of the run summary, and the help text. */
 const COUNTERS = [
@@ -23,6 +24,24 @@ const COUNTERS = [
   ["executors_lost", "executorsLost", "Executors that died or were declared lost."],
 ] as const;
 
+const seconds = (milliseconds: number | undefined) => (milliseconds === undefined ? undefined : milliseconds / 1000);
+
+/** The name without `volley_streaming_`, the value for one query name if it has one, and the help text. */
+const QUERY_METRICS: readonly [string, (query: QueryTotals) => number | undefined, string][] = [
+  ["active", (query) => Math.min(1, query.activeRuns), "Whether the query is running."],
+  ["last_commit_timestamp_seconds", (query) => seconds(query.lastCommitMs), "When the last batch was committed."],
+  ["lag", (query) => query.last["lag"], "Kafka offsets that were unread at the last commit."],
+  [
+    "watermark_delay_seconds",
+    (query) => seconds(query.last["watermarkDelayMs"]),
+    "How far the last watermark was behind the clock.",
+  ],
+  ["state_bytes", (query) => query.last["stateBytes"], "Size of the state."],
+  ["input_rows_total", (query) => query.inputRows, "Rows read by committed batches."],
+  ["late_rows_total", (query) => query.lateRows, "Rows that were late."],
+  ["bad_records_total", (query) => query.badRecords, "Records that could not be decoded or written."],
+];
+
 /** Each call uses its own registry, so neither other contexts nor the user's own prom-client metrics are affected. */
 export async function renderMetrics(observers: Observers): Promise<{ contentType: string; text: string }> {
   const registry = new Registry();
@@ -43,5 +62,15 @@ export async function renderMetrics(observers: Observers): Promise<{ contentType
     ["cached_blocks", summary.cachedBlocks, "Cached partitions, including replicas."],
   ] as const)
     new Gauge({ name: `volley_${name}`, help, registers }).set(value);
+
+  const queries = observers.streamingQueries.nameToTotals;
+  for (const [name, read, help] of queries.size === 0 ? [] : QUERY_METRICS) {
+    const options = { name: `volley_streaming_${name}`, help, labelNames: ["query"], registers };
+    const metric = name.endsWith("_total") ? new Counter(options) : new Gauge(options);
+    for (const [query, totals] of queries) {
+      const value = read(totals);
+      if (value !== undefined) metric.inc({ query }, value);
+    }
+  }
   return { contentType: registry.contentType, text: await registry.metrics() };
 }

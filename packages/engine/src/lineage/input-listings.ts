@@ -49,6 +49,11 @@ export function setListings(node: RddNode, listings: readonly InputListing[]): v
   for (const listing of listings) if (!listingToNodeId.has(listing)) listingToNodeId.set(listing, node.id);
 }
 
+/** Whether a node that was created before the one with this id has had the listing. */
+export function isListedBefore(listing: InputListing, nodeId: number): boolean {
+  return listingToNodeId.get(listing)! < nodeId;
+}
+
 /**
  * Returns the listings of a node and its ancestors. Only the newest listing of the same paths counts, because the job has
  * seen their later state, and because the listings of an iterative job would otherwise accumulate.

@@ -127,8 +127,12 @@ export function requireAsyncOptions(options: AsyncOptions<never, unknown>, metho
   }
 }
 
-/** A default delay gives way to the one that the user has set. */
-function retryPolicyOf({
+/**
+ * Fills in the defaults of the option `retry`. A default delay gives way to the one that the user has set.
+ *
+ * @example retryPolicyOf({ attempts: 3 })
+ */
+export function retryPolicyOf({
   attempts = RETRY_DEFAULTS.attempts,
   minDelayMs,
   maxDelayMs,

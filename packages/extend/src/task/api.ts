@@ -57,6 +57,7 @@ export { requirePeer } from "@volley/storage/require-peer.js";
 export { csvCharacters } from "./csv-characters.js";
 export { CsvQuotes } from "./csv-quotes.js";
 export { requireColumnMapping } from "./delta-mapping.js";
+export { parseDuration } from "./duration.js";
 export { localPathOf, readFile, readFileRange, readObject, writeObject } from "./files.js";
 export { legacyCalendarError, legacyCalendarLimit } from "./legacy-calendar.js";
 export { mergeRanges } from "./merged-ranges.js";
@@ -64,5 +65,6 @@ export { addTaskMetrics, deferTermination, replaceThread } from "./native-code.j
 export { partitionDirectory } from "./partition-directory.js";
 export { checkPartitionValue } from "./partition-keys.js";
 export { discardAccumulatorUpdates } from "./preview.js";
+export { retryOutages } from "./retry-outages.js";
 export { userFunctionError } from "./user-function-error.js";
 export { deserialize, partitionOfKey, serialize } from "./values.js";

@@ -8,13 +8,15 @@ export interface PartIdentity {
   readonly locations: readonly string[];
   /** The name that the user gave it. */
   readonly name?: string | undefined;
+  /** A part that a restart has removed keeps its place in the checkpoint, so that the others keep theirs. */
+  readonly isRemoved?: boolean;
 }
 
 /**
  * Returns the index in `current` of each stored part, or undefined unless they correspond one to one. A name may be
  * added or removed between runs, but not changed. Parts that nothing distinguishes keep their order.
  */
-export function matchParts(stored: readonly PartIdentity[], current: readonly PartIdentity[]): number[] | undefined {
+function matchParts(stored: readonly PartIdentity[], current: readonly PartIdentity[]): number[] | undefined {
   if (stored.length !== current.length) return undefined;
   const order = stored.map(() => -1);
   const rules: ((a: PartIdentity, b: PartIdentity) => boolean)[] = [
@@ -30,9 +32,54 @@ export function matchParts(stored: readonly PartIdentity[], current: readonly Pa
   return order.every((index, at) => index >= 0 && mayBeSame(stored[at]!, current[index]!)) ? order : undefined;
 }
 
+/** How the parts of a query relate to those of its checkpoint. */
+export interface PartChanges {
+  /** The checkpoint's parts from now on. */
+  readonly parts: readonly PartIdentity[];
+  /** For each of those that is not removed, its index in the query. */
+  readonly order: readonly number[];
+  readonly added: readonly PartIdentity[];
+  readonly removed: readonly PartIdentity[];
+}
+
+/** Returns undefined unless the parts correspond one to one, apart from named parts that were added or removed. */
+export function findChanges(
+  stored: readonly PartIdentity[],
+  current: readonly PartIdentity[],
+): PartChanges | undefined {
+  const live = stored.filter(({ isRemoved }) => !isRemoved);
+  const isMissingFrom = (parts: readonly PartIdentity[], { name }: PartIdentity) =>
+    name !== undefined && !parts.some((other) => other.name === name);
+  // A part may get its first name in the same run, if it cannot be taken for another one.
+  const isNewlyNamed = (part: PartIdentity) =>
+    live.some((old) => old.name === undefined && current.every((other) => mayBeSame(old, other) === (other === part)));
+  const isSame = matchParts(live, current) !== undefined;
+  const added = isSame ? [] : current.filter((part) => isMissingFrom(live, part) && !isNewlyNamed(part));
+  const removed = isSame ? [] : live.filter((part) => isMissingFrom(current, part));
+  const [before, after] = [
+    live.filter((part) => !removed.includes(part)),
+    current.filter((part) => !added.includes(part)),
+  ];
+  const matches = matchParts(before, after);
+  if (matches === undefined) return undefined;
+  const parts = [
+    ...stored.map((part) =>
+      before.includes(part) ? after[matches[before.indexOf(part)]!]! : { ...part, isRemoved: true },
+    ),
+    ...added,
+  ];
+  return { parts, order: liveIds(parts).map((id) => current.indexOf(parts[id]!)), added, removed };
+}
+
+/** Returns the ids of the parts that are not removed. The id of a part is its index in the checkpoint's list. */
+export function liveIds(parts: readonly PartIdentity[]): number[] {
+  return parts.flatMap(({ isRemoved }, id) => (isRemoved ? [] : id));
+}
+
 /** Returns a part that a change to the code could swap with another one without a trace. */
 export function findAmbiguous(parts: readonly PartIdentity[]): PartIdentity | undefined {
-  return parts.find((a) => parts.some((b) => a !== b && a.name === b.name && describePart(a) === describePart(b)));
+  const live = parts.filter(({ isRemoved }) => !isRemoved);
+  return live.find((a) => live.some((b) => a !== b && a.name === b.name && describePart(a) === describePart(b)));
 }
 
 export function describePart({ kind, locations, name }: PartIdentity): string {

@@ -9,6 +9,8 @@ export interface BatchPlan {
   /** The batch reads each source from `start`, exclusive, to `end`, inclusive. */
   readonly start: readonly Offset[];
   readonly end: readonly Offset[];
+  /** For each source, whether it feeds a table and has been read up to its end, by this batch or an earlier one. */
+  readonly loaded: readonly boolean[];
   /** The least watermark of the query's inputs. */
   readonly watermark: number | null;
   /** For each stateful operator, W(n), which closes windows and fires timeouts. */
@@ -46,6 +48,8 @@ export interface OperatorState {
   /** The timers before these times have fired, except those that the last batch has set. */
   readonly watermark: number | null;
   readonly clockMs: number;
+  /** The earliest timer in event time that has not fired. Format 3 does not have it. */
+  readonly nextEventTimer?: number | null;
   readonly timeToLiveMs: number | null;
   /** The types that keys and values have had. */
   readonly types: readonly string[];
@@ -55,14 +59,15 @@ export interface OperatorState {
 export interface BatchCommit {
   readonly batchId: number;
   readonly end: readonly Offset[];
+  readonly loaded: readonly boolean[];
   readonly watermark: number | null;
   readonly stateWatermarks: readonly (number | null)[];
-  /** One for each `withWatermark`. */
-  readonly inputs: readonly InputProgress[];
+  /** One for each `withWatermark`. It is undefined for one that a restart has added. */
+  readonly inputs: readonly (InputProgress | undefined)[];
   /** The earliest processing-time timeout in the state. */
   readonly nextTimeoutMs: number | null;
-  /** One for each stateful operator. */
-  readonly states: readonly OperatorState[];
+  /** One for each stateful operator. It is undefined for one that a restart has added. */
+  readonly states: readonly (OperatorState | undefined)[];
 }
 
 export function sameOffset(a: Offset, b: Offset): boolean {

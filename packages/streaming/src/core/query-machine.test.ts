@@ -7,6 +7,8 @@ import { type QueryCommand, type QueryEvent, QueryMachine } from "./query-machin
 class World {
   readonly plans: BatchPlan[] = [];
   readonly commits: BatchCommit[] = [];
+  /** The plans that were fixed by a call of the sink. */
+  readonly fixed: BatchPlan[] = [];
   readonly written: BatchPlan[] = [];
   available = 0;
   nextTimeoutMs = Number.POSITIVE_INFINITY;
@@ -14,20 +16,29 @@ class World {
 
   execute(command: Exclude<QueryCommand, { kind: "end" }>): QueryEvent {
     switch (command.kind) {
-      case "recover":
-        return { kind: "recovered", commit: this.commits.at(-1), open: this.plans[this.commits.length] };
+      case "recover": {
+        const next = this.commits.length;
+        const open = this.fixed[next] ?? this.plans[next];
+        return { kind: "recovered", commit: this.commits.at(-1), open, replans: next === this.fixed.length };
+      }
+      case "replan": {
+        const [start, end] = [command.plan.start[0] as number, command.plan.end[0] as number];
+        return { kind: "replanned", end: [Math.min(end, start + 1)], nowMs: ++this.nowMs };
+      }
       case "poll":
         return {
           kind: "polled",
           end: [this.available],
+          loaded: [false],
+          hadOutage: false,
           backlogs: [{ hasRows: false, partitions: undefined }],
           isExhausted: true,
           isDraining: false,
           nowMs: ++this.nowMs,
         };
       case "logOffsets":
-        if (command.plan.batchId < this.plans.length) return { kind: "conflict" };
-        this.plans.push(command.plan);
+        if (command.plan.batchId < this.plans.length && !command.replaces) return { kind: "conflict" };
+        this.plans[command.plan.batchId] = command.plan;
         return { kind: "offsetsLogged" };
       case "run": {
         const { start, end, batchId } = command.plan;
@@ -38,8 +49,11 @@ class World {
         const states = [{ segments } as unknown as OperatorState];
         return { kind: "ran", outcome: { inputs, nextTimeoutMs: this.nextTimeoutMs, states } };
       }
+      case "logWrite":
+        this.fixed[command.plan.batchId] ??= command.plan;
+        return { kind: this.fixed[command.plan.batchId] === command.plan ? "writeLogged" : "conflict" };
       case "write":
-        this.written.push(this.plans[command.batchId]!);
+        this.written.push(this.fixed[command.batchId]!);
         return { kind: "written" };
       case "logCommit":
         if (command.commit.batchId < this.commits.length) return { kind: "conflict" };
@@ -77,7 +91,8 @@ it("batches cover the input exactly once, under any crashes and with two competi
       }
       world.runToEnd();
 
-      const { plans, commits, written, available } = world;
+      const { fixed: plans, commits, written, available } = world;
+      expect(commits.map((commit) => commit.end)).toEqual(plans.map((plan) => plan.end));
       const offsets = [0, ...plans.map((plan) => plan.end[0])];
       expect(offsets.at(-1)).toBe(available);
       expect(plans.map((plan) => plan.start[0])).toEqual(offsets.slice(0, -1));
@@ -101,4 +116,15 @@ it("a query ends even if every batch leaves an expired timeout", () => {
   world.nextTimeoutMs = 0;
   world.runToEnd();
   expect(world.plans).toHaveLength(3);
+});
+
+it("the watermark follows the clock only after uninterrupted silence", () => {
+  const idleAdvance = { afterMs: 100, delayMs: 10 };
+  const flow = { isAfterState: [false], idleTimeoutsMs: [undefined], idleAdvance, propagate: (time: number) => [time] };
+  const machine = new QueryMachine({ flow, initialOffsets: [0], intervalMs: 0, numPartitions: 1 });
+  const backlogs = [{ hasRows: false, partitions: undefined }];
+  const idle = { kind: "polled", end: [0], loaded: [false], backlogs, isExhausted: false, isDraining: false } as const;
+  const poll = (nowMs: number, hadOutage = false) => machine.step({ ...idle, nowMs, hadOutage });
+  expect([poll(1000), poll(1099), poll(5000, true), poll(5099)].map(({ kind }) => kind)).toEqual(Array(4).fill("poll"));
+  expect(poll(5100)).toMatchObject({ kind: "logOffsets", plan: { watermark: 5090 } });
 });

@@ -1,156 +1,273 @@
-/** Connections to Kafka, and the handling of their failures. The client is an optional peer, and is loaded on first use. */
+/**
+ * Connections to the brokers of one cluster. It uses the connections and requests of the optional peer, but not its
+ * clients: they keep asking a broker that hangs, and choose request versions that only brokers may send. The versions
+ * here need Kafka 3.1.
+ */
 
 import { isIP } from "node:net";
-import { setTimeout } from "node:timers/promises";
+import { setTimeout as sleep } from "node:timers/promises";
 import type * as Kafka from "@platformatic/kafka";
 import { VolleyError } from "volley";
-import { requirePeer, withRetries } from "volley/extend";
+import { INT32_MAX, requirePeer } from "volley/extend";
 import type { Cluster } from "./connection-options.js";
+import { isTransient, missingAcl, protocolErrorsOf, unknownTopic } from "./failures.js";
 
 export const READ_COMMITTED = 1;
-/** The special timestamps of Kafka's ListOffsets request. */
-export const POSITIONS = { earliest: -2n, latest: -1n };
 
-/**
- * The codes of errors that are not temporary. The client's own `canRetry` does not tell, because it is also false for
- * timeouts and for errors that only need a new connection or a new transaction.
- */
-const PERMANENT_CODES =
-  /AUTHORIZATION_FAILED|AUTHENTICATION_FAILED|UNSUPPORTED|TOO_LARGE|CERT|ERR_TLS|ERR_OSSL|UNABLE_TO_VERIFY|ILLEGAL_SASL|POLICY|INVALID_(RECORD|TOPIC|TIMESTAMP|TRANSACTION_TIMEOUT)/;
+/** A broker that sends nothing for this long while a request is waiting counts as hung. */
+const SILENCE_SECONDS = 10;
+/** Brokers close idle connections after ten minutes. This also frees the connections of a query that has ended. */
+const IDLE_CLOSE_MS = 9 * 60_000;
+/** A coordinator gives these answers while it finishes the previous transaction, which takes a few milliseconds. */
+const BUSY_ERRORS = ["CONCURRENT_TRANSACTIONS", "UNSTABLE_OFFSET_COMMIT", "COORDINATOR_LOAD_IN_PROGRESS"];
+const BUSY_DELAYS_MS = [5, 10, 20, 40, 80, 160, 320, 640, 1280];
+const DEFAULT_PORT = 9092;
+const UNKNOWN_TOPIC = 3;
+const TOPIC_AUTHORIZATION_FAILED = 29;
+const COORDINATOR_TYPES = { group: 0, transaction: 1 };
 
 export function loadKafka(): typeof Kafka {
   return requirePeer("@platformatic/kafka", "Kafka in volley/streaming", "@platformatic/kafka@1");
 }
 
-/** The client retries only briefly, because it may keep asking a broker that is no longer the leader. */
-export function clientOptions({ servers, tls, sasl }: Cluster) {
-  // Hosted clusters route connections by the server name, which must not be an IP address.
-  const hasHostNames = servers.every((server) => !server.startsWith("[") && isIP(server.split(":")[0]!) === 0);
-  return {
-    clientId: "volley",
-    bootstrapBrokers: [...servers],
-    retries: 4,
-    retryDelay: (_client: object, _operation: string, attempt: number) => 25 * 2 ** attempt,
-    ...(tls && {
-      tls: tls as NonNullable<Kafka.ConnectionOptions["tls"]>,
-      tlsServerName: tls.servername ?? hasHostNames,
-    }),
-    ...(sasl && { sasl }),
-  };
+export interface Topic {
+  /** A recreated topic has another id. */
+  readonly id: string;
+  /** The leader of each partition, as `host:port`, if it has one. */
+  readonly leaders: readonly (string | undefined)[];
+  readonly leaderEpochs: readonly number[];
 }
 
-/** Creates a client for requests about offsets and metadata. It never joins its group, and creates no topic. */
-export function createConsumer(cluster: Cluster, groupId = "volley"): Kafka.Consumer {
-  return new (loadKafka().Consumer)({ ...clientOptions(cluster), groupId, autocreateTopics: false });
+/** What the driver's client knows about the brokers. It spares each slot the wait for a broker that hangs. */
+export interface BrokerHints {
+  /** Those that are most likely to answer come first. */
+  readonly addresses: readonly string[];
+  /** Changes with each failure on the driver, after which leaders may have changed. */
+  readonly failures: number;
 }
 
-/** Returns the topic that a request failed for because it does not exist. The client reports it only in a message. */
-export function unknownTopicOf(error: unknown): string | undefined {
-  return causesOf(error)
-    .map((cause) => /^Unknown topic (.+)\.$/.exec(cause.message)?.[1])
-    .find(Boolean);
-}
+/** The permissions that a request needs, by the kind of resource, for the error message. */
+export type Acls = Partial<Record<"TOPIC" | "GROUP" | "TRANSACTIONAL_ID", string>>;
 
-export function isTransient(error: unknown): boolean {
-  if (VolleyError.is(error) || unknownTopicOf(error) !== undefined) return false;
-  return !causesOf(error).some((cause) => {
-    const { apiId, code } = cause as { apiId?: string; code?: string };
-    return PERMANENT_CODES.test(`${apiId ?? code}`);
-  });
-}
+type Request<T> = (connection: Kafka.Connection, kafka: typeof Kafka) => Promise<T>;
 
-/** The client wraps the informative error in several layers, one of which lists all attempts. */
-function causesOf(error: unknown): Error[] {
-  if (!(error instanceof Error)) return [];
-  return [error, ...(error instanceof AggregateError ? error.errors : [error.cause]).flatMap(causesOf)];
-}
-
-export function rootCause(error: unknown): string {
-  return causesOf(error).at(-1)?.message ?? String(error);
-}
-
-/** Converts an error of the client to KAFKA_FAILED. */
-export function kafkaFailure({ servers }: Cluster, action: string, cause: unknown, advice = ""): VolleyError {
-  if (VolleyError.is(cause)) return cause;
-  const message = `cannot ${action} with the Kafka brokers at ${servers.join(", ")}: ${rootCause(cause)}${advice}`;
-  return new VolleyError("KAFKA_FAILED", message, { cause });
-}
-
-export interface RetryContext {
-  readonly signal?: AbortSignal | undefined;
-  readonly warn?: ((message: string) => void) | undefined;
-}
-
-/** An outage that is shorter than this, such as the election of a leader, causes no warning. */
-const QUIET_OUTAGE_MS = 5000;
-
-/** Repeats `attempt` after transient errors, until the cluster's `retryTimeout` has passed since the first. */
-export async function retrying<T>(
-  cluster: Cluster,
-  action: string,
-  { signal, warn }: RetryContext,
-  attempt: () => Promise<T>,
-): Promise<T> {
-  let firstFailureMs: number | undefined;
-  let hasWarned = false;
-  const when = (error: unknown) => {
-    firstFailureMs ??= performance.now();
-    const outageMs = performance.now() - firstFailureMs;
-    if (!isTransient(error) || outageMs >= cluster.retryTimeoutMs) return false;
-    if (outageMs >= QUIET_OUTAGE_MS && !hasWarned) {
-      hasWarned = true;
-      warn?.(`is retrying, because it ${kafkaFailure(cluster, action, error).message}`);
-    }
-    return true;
-  };
-  const policy = { attempts: Number.POSITIVE_INFINITY, minDelayMs: 100, maxDelayMs: 3000, when };
-  try {
-    return await withRetries(attempt, policy, {
-      sleep: (ms) => setTimeout(ms, undefined, { signal }),
-      random: Math.random,
-    });
-  } catch (error) {
-    signal?.throwIfAborted();
-    const advice = isTransient(error) ? `. It retried for ${cluster.retryTimeoutMs} ms (retryTimeout)` : "";
-    throw kafkaFailure(cluster, action, error, advice);
-  }
-}
-
-/** A client that is replaced after each failure, so that no stale leader, metadata or connection outlives one. */
-export class Session {
+export class KafkaClient {
+  /** The number of requests that have failed. */
+  failures = 0;
   readonly #cluster: Cluster;
-  readonly #context: RetryContext;
-  #consumer: Kafka.Consumer | undefined;
+  /** The bootstrap servers and the discovered brokers. One that fails moves to the end. */
+  #addresses: string[];
+  readonly #addressToConnection = new Map<string, { connection: Kafka.Connection; opened: Promise<void> }>();
+  readonly #nameToTopic = new Map<string, Topic>();
+  /** The topics whose leaders are still believed. */
+  readonly #freshTopics = new Set<string>();
+  readonly #keyToCoordinator = new Map<string, string>();
+  #hintedFailures: number | undefined;
+  #idleTimer: NodeJS.Timeout | undefined;
   #isClosed = false;
 
-  constructor(cluster: Cluster, context: RetryContext) {
+  constructor(cluster: Cluster) {
     this.#cluster = cluster;
-    this.#context = context;
+    this.#addresses = [...cluster.servers];
   }
 
-  /** Requests must not overlap. */
-  request<T>(action: string, run: (consumer: Kafka.Consumer) => Promise<T>): Promise<T> {
-    return retrying(this.#cluster, action, this.#context, async () => {
-      if (this.#isClosed) throw new VolleyError("CANCELLED", "the connection to Kafka was closed");
-      this.#consumer ??= createConsumer(this.#cluster);
+  get hints(): BrokerHints {
+    return { addresses: [...this.#addresses], failures: this.failures };
+  }
+
+  follow({ addresses, failures }: BrokerHints): void {
+    if (failures === this.#hintedFailures) return;
+    // A client that has had failures of its own knows better which brokers to avoid.
+    const ordered = this.failures === 0 ? [...addresses, ...this.#addresses] : [...this.#addresses, ...addresses];
+    this.#addresses = [...new Set(ordered)];
+    this.#hintedFailures = failures;
+    this.forgetLeaders();
+  }
+
+  /** Makes the next requests look up their leaders and coordinators again. */
+  forgetLeaders(): void {
+    this.#freshTopics.clear();
+    this.#keyToCoordinator.clear();
+  }
+
+  /** Sends a request to one broker. */
+  async send<T>(address: string | undefined, acls: Acls, request: Request<T>): Promise<T> {
+    for (let attempt = 0; ; attempt++) {
       try {
-        return await run(this.#consumer);
+        if (address === undefined) throw new Error("a partition has no leader");
+        return await this.#exchange(address, request);
       } catch (error) {
-        await this.#disconnect();
-        throw error;
+        const errors = protocolErrorsOf(error);
+        if (errors.length > 0 && errors.every((id) => BUSY_ERRORS.includes(id)) && attempt < BUSY_DELAYS_MS.length) {
+          await sleep(BUSY_DELAYS_MS[attempt]);
+          continue;
+        }
+        if (isTransient(error)) this.failures++;
+        this.forgetLeaders();
+        const denied = Object.entries(acls).find(([kind]) => errors.includes(`${kind}_AUTHORIZATION_FAILED`));
+        throw denied === undefined ? error : missingAcl(denied[1]);
       }
-    });
+    }
   }
 
-  close(): Promise<void> {
+  /** Returns the leaders of topics that exist. It never creates a topic. */
+  async topics(names: readonly string[], { refresh = false } = {}): Promise<Topic[]> {
+    if (refresh || !names.every((name) => this.#freshTopics.has(name)))
+      await this.#askAny({}, (...to) => this.#describe(names, ...to));
+    return names.map((name) => this.#nameToTopic.get(name)!);
+  }
+
+  /** Returns the address of the coordinator of a consumer group or a transactional id. */
+  async coordinator(type: keyof typeof COORDINATOR_TYPES, key: string, acls: Acls): Promise<string> {
+    const known = this.#keyToCoordinator.get(`${type} ${key}`);
+    if (known !== undefined) return known;
+    const { coordinators } = await this.#askAny(acls, (connection, { findCoordinatorV4 }) =>
+      findCoordinatorV4.api.async(connection, COORDINATOR_TYPES[type], [key]),
+    );
+    const address = addressOf(coordinators[0]!);
+    this.#keyToCoordinator.set(`${type} ${key}`, address);
+    return address;
+  }
+
+  close(): void {
     this.#isClosed = true;
-    return this.#disconnect();
+    clearTimeout(this.#idleTimer);
+    this.#disconnectAll();
   }
 
-  async #disconnect(): Promise<void> {
-    const consumer = this.#consumer;
-    this.#consumer = undefined;
-    // The client has no work to finish, so it does not matter if a broken connection fails to close.
-    await Promise.allSettled([consumer?.close()]);
+  async #describe(
+    names: readonly string[],
+    connection: Kafka.Connection,
+    { metadataV12 }: typeof Kafka,
+  ): Promise<void> {
+    // A response with an error for one topic or partition still describes the others.
+    const { brokers, topics } = await metadataV12.api
+      .async(connection, [...names], false, false)
+      .catch(responseOf<Kafka.metadataV12.MetadataResponse>);
+    const idToAddress = new Map(brokers.map((broker) => [broker.nodeId, addressOf(broker)]));
+    const discovered = [...idToAddress.values()];
+    const kept = this.#addresses.filter(
+      (address) => discovered.includes(address) || this.#cluster.servers.includes(address),
+    );
+    // A fenced broker is left out of the response, and may be the only one that is up later.
+    const others = this.#addresses.filter((address) => !kept.includes(address)).slice(0, discovered.length + 1);
+    this.#addresses = [...new Set([...kept, ...discovered, ...others])];
+    for (const { name, errorCode, topicId, partitions } of topics) {
+      if (errorCode === UNKNOWN_TOPIC) throw unknownTopic(name!);
+      if (errorCode === TOPIC_AUTHORIZATION_FAILED) throw missingAcl(`Describe on the topic "${name}"`);
+      if (errorCode !== 0) throw new (loadKafka().ProtocolError)(errorCode);
+      partitions.sort((a, b) => a.partitionIndex - b.partitionIndex);
+      const known = this.#nameToTopic.get(name!);
+      // A broker that was frozen still names the old leaders, whose shorter logs would look like a loss of records.
+      if (known?.id === topicId && known.leaderEpochs.some((epoch, at) => epoch > (partitions[at]?.leaderEpoch ?? -1)))
+        throw new Error(`the broker has outdated metadata of the topic "${name}"`);
+      const leaders = partitions.map(({ leaderId }) => idToAddress.get(leaderId));
+      this.#nameToTopic.set(name!, {
+        id: topicId,
+        leaders,
+        leaderEpochs: partitions.map(({ leaderEpoch }) => leaderEpoch),
+      });
+      this.#freshTopics.add(name!);
+    }
   }
+
+  /** Tries the brokers in turn until one answers. */
+  async #askAny<T>(acls: Acls, request: Request<T>): Promise<T> {
+    const addresses = [...this.#addresses];
+    for (const address of addresses.slice(0, -1)) {
+      try {
+        return await this.send(address, acls, request);
+      } catch (error) {
+        if (!isTransient(error)) throw error;
+      }
+    }
+    return this.send(addresses.at(-1), acls, request);
+  }
+
+  async #exchange<T>(address: string, request: Request<T>): Promise<T> {
+    if (this.#isClosed) throw new VolleyError("CANCELLED", "the connection to Kafka was closed");
+    this.#idleTimer ??= setTimeout(() => this.#disconnectAll(), IDLE_CLOSE_MS).unref();
+    this.#idleTimer.refresh();
+    const { connection, opened } = this.#connect(address);
+    let watchdog: NodeJS.Timeout | undefined;
+    // Counting ticks, instead of measuring time, does not blame the broker for a pause of this thread.
+    const silence = new Promise<never>((_, reject) => {
+      let [silentSeconds, bytesRead] = [0, connection.socket?.bytesRead];
+      watchdog = setInterval(() => {
+        silentSeconds = connection.socket?.bytesRead === bytesRead ? silentSeconds + 1 : 0;
+        bytesRead = connection.socket?.bytesRead;
+        if (silentSeconds >= SILENCE_SECONDS)
+          reject(new Error(`${address} has not answered for ${SILENCE_SECONDS} seconds`));
+      }, 1000);
+    });
+    try {
+      return await Promise.race([opened.then(() => request(connection, loadKafka())), silence]);
+    } catch (error) {
+      const hasAnswered = connection.isConnected() && (protocolErrorsOf(error).length > 0 || !isTransient(error));
+      if (!hasAnswered) {
+        this.#disconnect(address, connection);
+        if (this.#addresses.includes(address))
+          this.#addresses = [...this.#addresses.filter((other) => other !== address), address];
+      }
+      throw error;
+    } finally {
+      clearInterval(watchdog);
+    }
+  }
+
+  #connect(address: string) {
+    const existing = this.#addressToConnection.get(address);
+    if (existing !== undefined) return existing;
+    const { tls, sasl } = this.#cluster;
+    const [, host = address, port = DEFAULT_PORT] = /^\[?(.*?)\]?(?::(\d+))?$/.exec(address) ?? [];
+    const connection = new (loadKafka().Connection)("volley", {
+      connectTimeout: SILENCE_SECONDS * 1000,
+      // A large response may take long on a slow network, so only silence ends a request.
+      requestTimeout: INT32_MAX,
+      ...(tls && {
+        tls: tls as NonNullable<Kafka.ConnectionOptions["tls"]>,
+        // Hosted clusters route connections by the server name, which must not be an IP address.
+        tlsServerName: tls.servername ?? isIP(host) === 0,
+      }),
+      ...(sasl && { sasl }),
+    });
+    const entry = { connection, opened: connection.connect(host, Number(port)) as Promise<void> };
+    // A request keeps the process alive by its watchdog, and an idle connection must not.
+    connection.socket?.unref();
+    const forget = () => this.#disconnect(address, connection);
+    connection.on("error", forget).on("close", forget);
+    this.#addressToConnection.set(address, entry);
+    return entry;
+  }
+
+  /** Fails the connection's pending requests. A hung broker would never complete an orderly close. */
+  #disconnect(address: string, connection: Kafka.Connection): void {
+    if (this.#addressToConnection.get(address)?.connection !== connection) return;
+    this.#addressToConnection.delete(address);
+    connection.close(() => {});
+    connection.socket?.destroy();
+  }
+
+  #disconnectAll(): void {
+    for (const [address, { connection }] of this.#addressToConnection) this.#disconnect(address, connection);
+  }
+}
+
+export function createClient(cluster: Cluster): KafkaClient {
+  return new KafkaClient(cluster);
+}
+
+export function closeClient(client: KafkaClient): void {
+  client.close();
+}
+
+/** Returns the response that a request has failed with, or throws the error if there is none. */
+export function responseOf<T>(error: unknown): T {
+  const { response } = Object(error) as { response?: T };
+  if (response === undefined) throw error;
+  return response;
+}
+
+function addressOf({ host, port }: { readonly host: string; readonly port: number }): string {
+  return isIP(host) === 6 ? `[${host}]:${port}` : `${host}:${port}`;
 }

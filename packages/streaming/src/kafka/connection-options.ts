@@ -1,8 +1,8 @@
 /** The options that the Kafka source and sink share. No error shows the value of a credential. */
 
-import { checkOptions, showValue } from "volley/extend";
+import { checkOptions, parseDuration, showValue } from "volley/extend";
 import { invalidArgument, requireOneOf } from "../core/arguments.js";
-import { type Duration, parseDuration } from "../core/duration.js";
+import type { Duration } from "../core/duration.js";
 
 /** How to reach a Kafka cluster. Credentials are sent to the executors, but are never logged or stored. */
 export interface KafkaConnectionOptions {

@@ -5,7 +5,7 @@
  * @see https://kafka.apache.org/documentation/#recordbatch
  */
 
-import type { Connection, KafkaRecord, Reader } from "@platformatic/kafka";
+import type { Connection, Reader } from "@platformatic/kafka";
 import { decompress as decompressZstd } from "fzstd";
 import { VolleyError } from "volley";
 import { loadKafka, READ_COMMITTED } from "./client.js";
@@ -23,14 +23,18 @@ const XERIAL_MAGIC = Buffer.from("82534e4150505900", "hex");
 /** The magic bytes and two version numbers. */
 const XERIAL_HEADER_BYTES = 16;
 
-export interface FetchedRecord extends Pick<KafkaRecord, "key" | "value" | "headers"> {
+/** The bytes are views of the response. */
+export interface FetchedRecord {
+  readonly key: Buffer | null;
+  readonly value: Buffer | null;
+  readonly headers: readonly [name: Buffer | null, value: Buffer | null][];
   readonly offset: number;
   readonly timestamp: number;
 }
 
 export interface Fetched {
-  /** The committed records, which are decoded on demand. The first ones may precede the requested offset. */
-  readonly records: Iterable<FetchedRecord>;
+  /** The committed records of each batch, which are decoded on demand. The first ones may precede the requested offset. */
+  readonly batches: Iterable<FetchedRecord[]>;
   readonly nextOffset: number;
 }
 
@@ -64,7 +68,7 @@ export async function fetchBatches(
   const last = batches.at(-1);
   if (last === undefined) return undefined;
   const nextOffset = Number(last.firstOffset) + last.lastOffsetDelta + 1;
-  return { records: decodeRecords(committedBatches(batches, aborted)), nextOffset };
+  return { batches: decodeRecords(committedBatches(batches, aborted)), nextOffset };
 }
 
 function readResponse(reader: Reader) {
@@ -111,16 +115,54 @@ function readBatch(bytes: Buffer) {
   };
 }
 
-function* decodeRecords(batches: readonly RawBatch[]): Generator<FetchedRecord> {
-  const { Reader, readRecord } = loadKafka();
+function* decodeRecords(batches: readonly RawBatch[]): Generator<FetchedRecord[]> {
   for (const { firstOffset, attributes, firstTimestamp, maxTimestamp, recordCount, body } of batches) {
     if (recordCount === 0) continue;
-    const reader = Reader.from(decompress(attributes & CODEC_MASK, body));
+    const reader = new RecordReader(decompress(attributes & CODEC_MASK, body));
+    const [baseOffset, baseTime] = [Number(firstOffset), Number(firstTimestamp)];
+    const appendTime = attributes & LOG_APPEND_TIME_FLAG ? Number(maxTimestamp) : undefined;
+    const records: FetchedRecord[] = [];
     for (let index = 0; index < recordCount; index++) {
-      const { key, value, headers, offsetDelta, timestampDelta } = readRecord(reader);
-      const time = attributes & LOG_APPEND_TIME_FLAG ? maxTimestamp : firstTimestamp + timestampDelta;
-      yield { key, value, headers, offset: Number(firstOffset) + offsetDelta, timestamp: Number(time) };
+      // Skips the record's length and its unused attributes.
+      reader.integer();
+      reader.integer();
+      const time = baseTime + reader.integer();
+      const offset = baseOffset + reader.integer();
+      const key = reader.bytes();
+      const value = reader.bytes();
+      const headers: [Buffer | null, Buffer | null][] = [];
+      for (let count = reader.integer(); count > 0; count--) headers.push([reader.bytes(), reader.bytes()]);
+      records.push({ key, value, headers, offset, timestamp: appendTime ?? time });
     }
+    yield records;
+  }
+}
+
+/** The client's own reader takes several times as long, because it supports fragmented buffers and uses bigints. */
+class RecordReader {
+  readonly #bytes: Buffer;
+  #position = 0;
+
+  constructor(bytes: Buffer) {
+    this.#bytes = bytes;
+  }
+
+  /** Reads a zigzag varint. */
+  integer(): number {
+    let value = 0;
+    for (let scale = 1; ; scale *= 128) {
+      const byte = this.#bytes[this.#position++];
+      if (byte === undefined) throw new VolleyError("KAFKA_FAILED", "a batch of records is truncated");
+      value += (byte & 127) * scale;
+      if (byte < 128) return value % 2 === 0 ? value / 2 : -(value + 1) / 2;
+    }
+  }
+
+  bytes(): Buffer | null {
+    const length = this.integer();
+    if (length < 0) return null;
+    this.#position += length;
+    return this.#bytes.subarray(this.#position - length, this.#position);
   }
 }
 

@@ -1,27 +1,43 @@
-import { checkOptions, partitionOfKey, postEvent } from "volley/extend";
-import { requireText } from "../core/arguments.js";
+import type { RDD, Resource, VolleyContext } from "volley";
+import { checkOptions, formatRow, partitionOfKey, postEvent } from "volley/extend";
+import { invalidArgument, requireOneOf, requireText } from "../core/arguments.js";
+import { type Encodable, type KafkaSinkFormat, parseFormat, resolveOutputFormat } from "../records/formats.js";
 import { currentQuery } from "../sinks/current-query.js";
 import { type AttachableSink, DESTINATION, type Sink } from "../sinks/sink.js";
-import { retrying } from "./client.js";
+import type { BadKafkaRecord } from "../sources/bad-records.js";
+import { closeClient, createClient, KafkaClient, loadKafka } from "./client.js";
 import { CONNECTION_OPTIONS, type KafkaConnectionOptions, parseCluster } from "./connection-options.js";
-import { describeWrite, writePartition } from "./write-partition.js";
+import { type RetryContext, retrying } from "./failures.js";
+import { toDeadLetter } from "./messages.js";
+import { describeWrite, rejectedRecords, writePartition } from "./write-partition.js";
 
 const HASH_VALUES = 2 ** 30;
 
 /** The options of `kafkaSink`. */
-export interface KafkaSinkOptions extends KafkaConnectionOptions {
-  /** The topic to write to. */
+export interface KafkaSinkOptions<
+  K extends KafkaSinkFormat | undefined = undefined,
+  V extends KafkaSinkFormat | undefined = undefined,
+> extends KafkaConnectionOptions {
+  /** The topic to write to. It must exist. */
   readonly topic: string;
   /** The prefix of the producers' transactional ids. It must be unique to the query, and the same after a restart. */
   readonly transactionalId: string;
+  /** How batches of records are compressed. The default is "none", and "zstd" needs Node 22.15. */
+  readonly compression?: "none" | "gzip" | "snappy" | "lz4" | "zstd" | undefined;
+  /** How to encode keys. By default, they must be strings or bytes. */
+  readonly key?: K;
+  /** How to encode values. By default, they must be strings or bytes. null is a tombstone in every format. */
+  readonly value?: V;
 }
 
 /** A row for `kafkaSink`. Strings are written as UTF-8. */
-export interface KafkaMessage {
+export interface KafkaMessage<K = string | Uint8Array, V = string | Uint8Array> {
   /** Selects the Kafka partition, as in Java's producer. Rows without a key are spread over all partitions. */
-  readonly key?: string | Uint8Array | null | undefined;
+  readonly key?: K | null | undefined;
   /** null writes a tombstone. */
-  readonly value: string | Uint8Array | null;
+  readonly value: V | null;
+  /** Epoch milliseconds or a Date. The default is the time of the write. */
+  readonly timestamp?: number | Date | null | undefined;
   /** An object of names and values, or a list like that of `kafkaSource`, in which a name may repeat. */
   readonly headers?:
     | Readonly<Record<string, string | Uint8Array | null>>
@@ -34,44 +50,101 @@ export interface KafkaMessage {
  * batch is partitioned by key. Each partition is written in one transaction together with the batch's id, so a repeated
  * batch skips the partitions that were committed. It needs the package `@platformatic/kafka` 1.x.
  *
- * @throws KAFKA_FAILED from the query, if no broker is reachable or a record is rejected
+ * @throws KAFKA_FAILED from the query, if no broker is reachable, the topic or a permission is missing, or a record is rejected
  * @throws OUTPUT_EXISTS from the query, if the topic has batches that a restored checkpoint lacks
- * @throws INVALID_DATA from the query, if a key or a value is neither a string nor bytes
+ * @throws INVALID_DATA from the query, if a key or a value does not fit its format
  * @example kafkaSink({ bootstrapServers: "localhost:9092", topic: "views", transactionalId: "view-counter" })
  */
-export function kafkaSink(options: KafkaSinkOptions): Sink<KafkaMessage> {
-  checkOptions(options, "kafkaSink", [...CONNECTION_OPTIONS, "topic", "transactionalId"]);
-  const { topic, transactionalId } = options;
+export function kafkaSink<
+  const K extends KafkaSinkFormat | undefined = undefined,
+  const V extends KafkaSinkFormat | undefined = undefined,
+>(options: KafkaSinkOptions<K, V>): Sink<KafkaMessage<Encodable<K>, Encodable<V>>> {
+  checkOptions(options, "kafkaSink", [
+    ...CONNECTION_OPTIONS,
+    "topic",
+    "transactionalId",
+    "compression",
+    "key",
+    "value",
+  ]);
+  const { topic, transactionalId, compression = "none" } = options;
   const cluster = parseCluster(options, "kafkaSink");
   requireText(topic, "kafkaSink: topic");
   requireText(transactionalId, "kafkaSink: transactionalId");
-  let previousBatch: string | undefined;
-  const sink: Sink<KafkaMessage> & AttachableSink = {
+  requireOneOf(compression, "kafkaSink: compression", ["none", "gzip", "snappy", "lz4", "zstd"]);
+  if (compression === "zstd" && !loadKafka().compressionsAlgorithms.zstd.available)
+    throw invalidArgument('kafkaSink: the compression "zstd" needs Node 22.15 or later. Use "lz4" or "gzip"');
+  const formats = {
+    key: parseFormat(options.key, "kafkaSink: key", "sink"),
+    value: parseFormat(options.value, "kafkaSink: value", "sink"),
+  };
+  const contextToClient = new WeakMap<VolleyContext, Resource<KafkaClient>>();
+
+  /** Checks the topic, and finds the brokers and the schemas, once for each run of a query. */
+  async function prepare(batchId: number, retry: RetryContext) {
+    const client = new KafkaClient(cluster);
+    await retrying(cluster, describeWrite({ batchId, topic }), retry, () => client.topics([topic])).finally(() =>
+      client.close(),
+    );
+    const resolve = (field: "key" | "value") =>
+      formats[field] &&
+      resolveOutputFormat(formats[field], `${topic}-${field}`, { ...retry, timeoutMs: cluster.retryTimeoutMs });
+    return { hints: client.hints, key: await resolve("key"), value: await resolve("value") };
+  }
+
+  let run: (Awaited<ReturnType<typeof prepare>> & { readonly nextBatch: string }) | undefined;
+  let failures = 0;
+  const sink: Sink<KafkaMessage<unknown, unknown>> & AttachableSink = {
     [DESTINATION]: `kafka ${transactionalId} ${topic}`,
-    async addBatch(rdd, batchId, query) {
-      const { queryId, numPartitions, batchTimeMs } = currentQuery(rdd.context, "kafkaSink");
+    async addBatch(given, batchId, query) {
+      const { context } = given;
+      const { queryId, numPartitions, batchTimeMs } = currentQuery(context, "kafkaSink");
+      if (query?.isForBadRecords && (formats.key ?? formats.value) !== undefined)
+        throw invalidArgument(
+          "a kafkaSink for bad records writes their original bytes, so it takes neither key nor value",
+        );
+      const rdd = query?.isForBadRecords ? (given as RDD<BadKafkaRecord>).map(toDeadLetter) : given;
+      const warn = (message: string) =>
+        postEvent(context, { kind: "log", level: "warn", message: `kafkaSink ${message}` });
+      const retry = { signal: query?.signal, warn };
+      const previous = run?.nextBatch === `${queryId} ${batchId}` ? run : undefined;
+      const { hints, key, value } = previous ?? (await prepare(batchId, retry));
+      const client =
+        contextToClient.get(context) ?? context.resource(createClient.bind(undefined, cluster), closeClient);
+      contextToClient.set(context, client);
+      const messages = { topic, key, value, compression, batchTimeMs };
       // After a restore, empty batches could pass the last written id unnoticed, and later ones would repeat rows.
-      const checksEmptyPartitions = previousBatch !== `${queryId} ${batchId - 1}`;
-      const target = { cluster, topic, transactionalId, queryId, batchId, batchTimeMs, checksEmptyPartitions };
+      const checks = { checksEmptyPartitions: previous === undefined, mayReject: query?.reject !== undefined };
+      const target = { ...messages, ...checks, cluster, client, transactionalId, queryId, batchId };
       // A repeated batch may be partitioned differently, for example on more cores. Its rows must still fall into the
       // same transactions, or skipping the committed ones would repeat some rows and lose others.
-      const rows = rdd.keyBy(hashMessage).partitionBy(numPartitions).values();
-      const failures = rows.mapPartitionsAsync(writePartition.bind(undefined, target));
-      const warn = (message: string) =>
-        postEvent(rdd.context, { kind: "log", level: "warn", message: `kafkaSink ${message}` });
+      const rows = (rdd as RDD<KafkaMessage<unknown, unknown>>).keyBy(hashMessage).partitionBy(numPartitions).values();
       // A task cannot read its rows twice, so the driver repeats the job. The committed partitions are skipped.
-      await retrying(cluster, describeWrite(target), { signal: query?.signal, warn }, async () => {
-        const [failure] = await failures.collect();
-        if (failure !== undefined) throw new Error(failure);
+      const results = await retrying(cluster, describeWrite(target), retry, async () => {
+        const write = writePartition.bind(undefined, { ...target, hints: { ...hints, failures } });
+        const results = await rows.mapPartitionsAsync(write).collect();
+        const failure = results.find((result) => result.failure !== undefined)?.failure;
+        if (failure === undefined) return results;
+        failures++;
+        throw new Error(failure);
       });
-      previousBatch = `${queryId} ${batchId}`;
+      if (results.some(({ rejectedBytes }) => rejectedBytes !== undefined))
+        query.reject!(rows.mapPartitionsWithIndex(rejectedRecords.bind(undefined, messages, results)));
+      run = { hints, key, value, nextBatch: `${queryId} ${batchId + 1}` };
     },
   };
   return sink;
 }
 
-/** Rows with the same key stay together and in order. Invalid rows are rejected when they are written. */
-function hashMessage(row: KafkaMessage): number {
-  const field = row?.key ?? row?.value;
-  return typeof field === "string" || field instanceof Uint8Array ? partitionOfKey(Buffer.from(field), HASH_VALUES) : 0;
+/**
+ * Rows with the same key stay together and in order. The hash is of the field before its encoding, which a new version
+ * of the schema could change. Invalid rows are rejected when they are written.
+ */
+function hashMessage(row: KafkaMessage<unknown, unknown>): number {
+  const field = row?.key ?? row?.value ?? undefined;
+  if (field === undefined) return 0;
+  return partitionOfKey(
+    Buffer.from(field instanceof Uint8Array || typeof field === "string" ? (field as string) : formatRow(field)),
+    HASH_VALUES,
+  );
 }

@@ -1,10 +1,17 @@
 import { setTimeout } from "node:timers/promises";
-import type { CollectionAccumulator } from "volley";
-import { checkOptions, createSourceAsync } from "volley/extend";
-import { requireCount, requireOneOf } from "../core/arguments.js";
+import {
+  Accumulator,
+  type BadRecordsOption,
+  type CollectionAccumulator,
+  type Resource,
+  type VolleyContext,
+} from "volley";
+import { checkOptions, createSourceAsync, postEvent } from "volley/extend";
+import { requireCount, requireOneOf, requireText } from "../core/arguments.js";
 import { type Offset, sameOffset } from "../core/log-records.js";
+import { type Decoded, type FieldFormat, type KafkaFormat, parseFormat } from "../records/formats.js";
 import { BuiltInSource, type ReaderContext, type SourceReader } from "../sources/source.js";
-import { POSITIONS, READ_COMMITTED, Session, unknownTopicOf } from "./client.js";
+import { type BrokerHints, closeClient, createClient, KafkaClient } from "./client.js";
 import {
   type Cluster,
   CONNECTION_OPTIONS,
@@ -12,23 +19,37 @@ import {
   parseCluster,
   parseList,
 } from "./connection-options.js";
+import { kafkaFailure, protocolErrorsOf, retrying, unknownTopicOf } from "./failures.js";
 import { limitOffsets, rangesBetween, type TopicOffsets } from "./offset-ranges.js";
-import {
-  dataLossError,
-  describeLoss,
-  type KafkaRecord,
-  type OffsetRange,
-  readRange,
-  type TopicIds,
-} from "./read-range.js";
+import { commitGroupOffsets, listOffsets, POSITIONS, type TopicIds } from "./offsets.js";
+import { dataLossError, describeLoss, type KafkaRecord, type OffsetRange, readRange } from "./read-range.js";
+import { checkStart, resolveStart, type Start, type StartingOffsets } from "./starting-offsets.js";
 
 /** The options of `kafkaSource`. */
-export interface KafkaSourceOptions extends KafkaConnectionOptions {
+export interface KafkaSourceOptions<
+  K extends KafkaFormat | undefined = undefined,
+  V extends KafkaFormat | undefined = undefined,
+> extends KafkaConnectionOptions {
   /** The topics, in an array or separated by commas. */
   readonly subscribe: string | readonly string[];
-  /** Where a new query starts. The default is "latest". A restarted query continues from its checkpoint. */
-  readonly startingOffsets?: "earliest" | "latest" | undefined;
-  /** The largest number of offsets in one batch, over all partitions. There is no limit by default. */
+  /**
+   * Where a new query starts: "earliest", "latest", the offsets that `groupId` has "committed", the first records at or
+   * after a Date, or `{ topic: [offsets] }` with one offset per partition. The default is "latest", or "earliest" for the
+   * source of a table. A restarted query continues from its checkpoint.
+   */
+  readonly startingOffsets?: StartingOffsets | undefined;
+  /**
+   * A consumer group to which the query commits its offsets after each batch, for tools that show lag. The query does not
+   * join the group, and continues from its checkpoint.
+   */
+  readonly groupId?: string | undefined;
+  /** How to decode keys. By default, they are bytes. */
+  readonly key?: K;
+  /** How to decode values. By default, they are bytes. A tombstone is null in every format. */
+  readonly value?: V;
+  /** What to do with a record that cannot be decoded, unless the query has a `badRecordSink`. The default is "fail". */
+  readonly badRecords?: BadRecordsOption | undefined;
+  /** The largest number of offsets in one batch, over all partitions. The default is 100,000, and Infinity removes the limit. */
   readonly maxOffsetsPerTrigger?: number | undefined;
   /**
    * Whether the query fails if unread records were deleted, or a topic was deleted or recreated. With false, it warns and
@@ -45,79 +66,120 @@ interface Position {
   readonly start?: TopicOffsets | undefined;
 }
 
-interface Settings {
+interface Settings extends Start {
   readonly cluster: Cluster;
-  readonly topics: readonly string[];
+  readonly key: FieldFormat | undefined;
+  readonly value: FieldFormat | undefined;
   readonly maxOffsets: number;
   readonly failOnDataLoss: boolean;
 }
 
 /** A new query that cannot connect more likely has a wrong address than an outage, so it fails sooner. */
 const FIRST_CONNECTION_TIMEOUT_MS = 5000;
-const LAG_TIMEOUT_MS = 2000;
+/** How long a batch waits for the requests that only inform others: its lag, and the commit to the group. */
+const REPORT_TIMEOUT_MS = 2000;
+/** Keeps the first batch after an outage from taking the whole backlog, and still makes a batch's fixed cost small. */
+const MAX_OFFSETS_DEFAULT = 100_000;
 
 /**
  * Creates a source of the committed records of Kafka topics. Each Kafka partition is read by one task, and offsets are
- * stored in the checkpoint, not in a consumer group. It needs the package `@platformatic/kafka` 1.x.
+ * stored in the checkpoint, not in a consumer group. It needs the package `@platformatic/kafka` 1.x, and for those
+ * formats `avsc` 5 or `protobufjs` 8.
  *
  * @throws KAFKA_FAILED from the query, if no broker is reachable, a topic is missing or was recreated, or unread records
  * have been deleted
+ * @throws INVALID_DATA from the query, for a record that `key` or `value` cannot decode
+ * @throws SCHEMA_REGISTRY_FAILED from the query, if the registry is unavailable for `retryTimeout`
  * @example readStream(vc, kafkaSource({ bootstrapServers: "localhost:9092", subscribe: "clicks" }))
  * @see Spark's Kafka source
  */
-export function kafkaSource(options: KafkaSourceOptions): BuiltInSource<KafkaRecord> {
-  return new KafkaSource(options);
+export function kafkaSource<
+  const K extends KafkaFormat | undefined = undefined,
+  const V extends KafkaFormat | undefined = undefined,
+>(options: KafkaSourceOptions<K, V>): BuiltInSource<KafkaRecord<Decoded<K>, Decoded<V>>> {
+  return new KafkaSource(options) as BuiltInSource<unknown> as BuiltInSource<never>;
 }
 
-class KafkaSource extends BuiltInSource<KafkaRecord> {
+class KafkaSource extends BuiltInSource<unknown> {
   readonly kind = "kafkaSource";
   override readonly locations: readonly string[];
   override readonly hasOrderedPartitions = true;
+  override readonly badRecords: BadRecordsOption | undefined;
+  /** What the first connection has found out, so that the reader does not wait for the same hung broker. */
+  #hints: BrokerHints | undefined;
   readonly #settings: Settings;
-  readonly #startingOffsets: keyof typeof POSITIONS;
 
-  constructor(options: KafkaSourceOptions) {
+  constructor(options: KafkaSourceOptions<KafkaFormat | undefined, KafkaFormat | undefined>) {
     super();
     checkOptions(options, "kafkaSource", [
       ...CONNECTION_OPTIONS,
-      "subscribe",
-      "startingOffsets",
-      "maxOffsetsPerTrigger",
-      "failOnDataLoss",
+      ...[
+        "subscribe",
+        "startingOffsets",
+        "groupId",
+        "key",
+        "value",
+        "badRecords",
+        "maxOffsetsPerTrigger",
+        "failOnDataLoss",
+      ],
     ]);
-    const { subscribe, startingOffsets = "latest", maxOffsetsPerTrigger, failOnDataLoss = true } = options;
-    requireOneOf(startingOffsets, "kafkaSource: startingOffsets", Object.keys(POSITIONS));
-    requireCount(maxOffsetsPerTrigger, "kafkaSource: maxOffsetsPerTrigger");
+    const { subscribe, startingOffsets, groupId, badRecords = "fail", failOnDataLoss = true } = options;
+    const { maxOffsetsPerTrigger: maxOffsets = MAX_OFFSETS_DEFAULT } = options;
+    if (maxOffsets !== Number.POSITIVE_INFINITY) requireCount(maxOffsets, "kafkaSource: maxOffsetsPerTrigger");
     requireOneOf(failOnDataLoss, "kafkaSource: failOnDataLoss", [true, false]);
+    if (groupId !== undefined) requireText(groupId, "kafkaSource: groupId");
+    if (!(badRecords instanceof Accumulator))
+      requireOneOf(badRecords, "kafkaSource: badRecords, unless it is a collectionAccumulator,", ["fail", "skip"]);
     const cluster = parseCluster(options, "kafkaSource");
+    const key = parseFormat(options.key, "kafkaSource: key", "source");
+    const value = parseFormat(options.value, "kafkaSource: value", "source");
     this.locations = parseList(subscribe, "kafkaSource: subscribe");
-    this.#startingOffsets = startingOffsets;
-    const maxOffsets = maxOffsetsPerTrigger ?? Number.POSITIVE_INFINITY;
-    this.#settings = { cluster, topics: this.locations, maxOffsets, failOnDataLoss };
+    this.badRecords = (key ?? value) && badRecords;
+    this.#settings = {
+      cluster,
+      topics: this.locations,
+      startingOffsets,
+      groupId,
+      key,
+      value,
+      maxOffsets,
+      failOnDataLoss,
+    };
+    checkStart(this.#settings);
   }
 
-  override async initialOffset(): Promise<Offset> {
+  override async initialOffset(context: VolleyContext, isTable: boolean): Promise<Offset> {
     const { cluster, topics } = this.#settings;
     const retryTimeoutMs = Math.min(cluster.retryTimeoutMs, FIRST_CONNECTION_TIMEOUT_MS);
-    const session = new Session({ ...cluster, retryTimeoutMs }, {});
+    const warn = (message: string) =>
+      postEvent(context, { kind: "log", level: "warn", message: `kafkaSource ${message}` });
+    const client = new KafkaClient(cluster);
     try {
-      return await listOffsets(session, topics, this.#startingOffsets);
+      return await retrying({ ...cluster, retryTimeoutMs }, `list the offsets of ${topics.join(", ")}`, {}, () =>
+        resolveStart(client, this.#settings, isTable, warn),
+      );
     } finally {
-      await session.close();
+      this.#hints = client.hints;
+      client.close();
     }
   }
 
-  open(query: ReaderContext): SourceReader<KafkaRecord> {
-    return new KafkaReader(query, this.#settings);
+  open(query: ReaderContext): SourceReader<unknown> {
+    return new KafkaReader(query, this.#settings, this.#hints);
   }
 }
 
-class KafkaReader implements SourceReader<KafkaRecord> {
+class KafkaReader implements SourceReader<unknown> {
   readonly #query: ReaderContext;
   readonly #settings: Settings;
-  readonly #session: Session;
-  readonly #lagSession: Session;
+  readonly #client: KafkaClient;
+  readonly #slotClient: Resource<KafkaClient>;
   #lagRequest: Promise<Position | undefined> | undefined;
+  /** The offsets that the group does not have yet, and the request that is committing earlier ones. */
+  #uncommitted: TopicOffsets | undefined;
+  #groupCommit: Promise<void> | undefined;
+  #hasGroupFailed = false;
   /** With `availableNow`, the latest offsets at the start of the query. */
   #available: Position | undefined;
   #lastPoll: { readonly previous: Position; readonly start: TopicOffsets; readonly latest: TopicOffsets } | undefined;
@@ -127,11 +189,16 @@ class KafkaReader implements SourceReader<KafkaRecord> {
   #reportedLosses: readonly string[] = [];
   #losses: string[] = [];
 
-  constructor(query: ReaderContext, settings: Settings) {
+  constructor(query: ReaderContext, settings: Settings, hints: BrokerHints | undefined) {
     this.#query = query;
     this.#settings = settings;
-    this.#session = new Session(settings.cluster, query);
-    this.#lagSession = new Session({ ...settings.cluster, retryTimeoutMs: 0 }, {});
+    this.#client = new KafkaClient(settings.cluster);
+    if (hints !== undefined) this.#client.follow(hints);
+    this.#slotClient = query.context.resource(createClient.bind(undefined, settings.cluster), closeClient);
+  }
+
+  get failures(): number {
+    return this.#client.failures;
   }
 
   async limitToAvailable(start: Offset): Promise<void> {
@@ -151,14 +218,28 @@ class KafkaReader implements SourceReader<KafkaRecord> {
     return { offsets, topicIds, ...(!sameOffset(start, previous.offsets) && { start }) } satisfies Position;
   }
 
+  async replan(start: Offset, end: Offset): Promise<Offset> {
+    const planned = end as Position;
+    const { maxOffsets } = this.#settings;
+    if (rangesOf(start, end).reduce((sum, range) => sum + range.end - range.start, 0) <= maxOffsets) return end;
+    return {
+      ...planned,
+      offsets: limitOffsets(planned.start ?? (start as Position).offsets, planned.offsets, maxOffsets),
+    };
+  }
+
+  async hasMore(end: Offset): Promise<boolean> {
+    return Object.keys(this.lagAfter(end) ?? {}).length > 0;
+  }
+
   async read(start: Offset, end: Offset) {
     const { context } = this.#query;
-    const { cluster, failOnDataLoss } = this.#settings;
+    const { cluster, key, value, failOnDataLoss } = this.#settings;
     this.#taskLosses = failOnDataLoss ? undefined : context.collectionAccumulator();
-    const settings = { cluster, topicIds: (end as Position).topicIds, losses: this.#taskLosses };
-    return createSourceAsync(context, rangesOf(start, end), readRange.bind(undefined, settings), {
-      name: "kafkaSource",
-    });
+    const connection = { cluster, client: this.#slotClient, hints: this.#client.hints };
+    const settings = { ...connection, key, value, topicIds: (end as Position).topicIds, losses: this.#taskLosses };
+    const read = readRange.bind(undefined, settings);
+    return createSourceAsync(context, rangesOf(start, end), read, { name: "kafkaSource" }).flatMap(rowsOfChunk);
   }
 
   partitionsOf(start: Offset, end: Offset): string[] {
@@ -174,25 +255,71 @@ class KafkaReader implements SourceReader<KafkaRecord> {
   async measureLag(offset: Offset): Promise<Record<string, number> | undefined> {
     // A report must not hold up the query, so a failed or slow request leaves the figures of the last poll. The next
     // poll reports the failure.
-    this.#lagRequest ??= listOffsets(this.#lagSession, this.#settings.topics, "latest")
+    this.#lagRequest ??= listOffsets(this.#client, this.#settings.topics, POSITIONS.latest)
       .catch(() => undefined)
       .finally(() => {
         this.#lagRequest = undefined;
       });
-    const latest = await Promise.race([this.#lagRequest, setTimeout(LAG_TIMEOUT_MS, undefined, { ref: false })]);
+    const latest = await briefly(this.#lagRequest);
     return latest === undefined ? this.lagAfter(offset) : lagBetween((offset as Position).offsets, latest.offsets);
+  }
+
+  async committed(offset: Offset): Promise<void> {
+    const { groupId } = this.#settings;
+    if (groupId === undefined) return;
+    this.#uncommitted = (offset as Position).offsets;
+    // A request that is still running has already delayed one batch.
+    if (this.#groupCommit !== undefined) return;
+    this.#groupCommit = this.#commitToGroup(groupId).finally(() => {
+      this.#groupCommit = undefined;
+    });
+    await briefly(this.#groupCommit);
   }
 
   async close(): Promise<void> {
     this.#reportTaskLosses();
-    await Promise.all([this.#session.close(), this.#lagSession.close()]);
+    if (this.#groupCommit !== undefined) await briefly(this.#groupCommit);
+    this.#client.close();
+  }
+
+  /** Never rejects. It warns once for each run of failures. */
+  async #commitToGroup(groupId: string): Promise<void> {
+    const { cluster, topics } = this.#settings;
+    const action = `commit offsets to the group "${groupId}"`;
+    const patient = { ...cluster, retryTimeoutMs: Math.min(cluster.retryTimeoutMs, FIRST_CONNECTION_TIMEOUT_MS) };
+    const commit = (offsets: TopicOffsets) =>
+      commitGroupOffsets(this.#client, groupId, offsets).catch((error: unknown) => {
+        if (!protocolErrorsOf(error).includes("UNKNOWN_MEMBER_ID")) throw error;
+        throw kafkaFailure(
+          cluster,
+          action,
+          new Error("the group has active members. Stop them, or use another groupId"),
+        );
+      });
+    while (this.#uncommitted !== undefined) {
+      const offsets = Object.entries(this.#uncommitted).filter(([topic]) => topics.includes(topic));
+      this.#uncommitted = undefined;
+      try {
+        await retrying(patient, action, {}, () => commit(Object.fromEntries(offsets)));
+        this.#hasGroupFailed = false;
+      } catch (error) {
+        if (!this.#hasGroupFailed) this.#query.warn(`continues, but it ${(error as Error).message}`);
+        this.#hasGroupFailed = true;
+      }
+    }
+  }
+
+  #listOffsets(topics: readonly string[], position: keyof typeof POSITIONS): Promise<Position> {
+    return retrying(this.#settings.cluster, `list the offsets of ${topics.join(", ")}`, this.#query, () =>
+      listOffsets(this.#client, topics, POSITIONS[position]),
+    );
   }
 
   /** Leaves out the topics that were deleted, if that is allowed. */
   async #latest(previous: Position): Promise<Position> {
     for (let { topics } = this.#settings; ; ) {
       try {
-        return await listOffsets(this.#session, topics, "latest");
+        return await this.#listOffsets(topics, "latest");
       } catch (error) {
         const topic = unknownTopicOf(error);
         if (topic === undefined || !topics.includes(topic) || !Object.hasOwn(previous.topicIds, topic)) throw error;
@@ -218,7 +345,7 @@ class KafkaReader implements SourceReader<KafkaRecord> {
       // Tasks find deleted records by themselves, but it may take them many batches to pass a large gap.
       const mayHaveGap = !this.#settings.failOnDataLoss && !sameOffset(known, ends);
       if (known.length < ends.length || mayHaveGap)
-        earliest ??= await listOffsets(this.#session, Object.keys(latest.offsets), "earliest");
+        earliest ??= await this.#listOffsets(Object.keys(latest.offsets), "earliest");
       start[topic] = ends.map((end, partition) => {
         const first = Math.min(earliest?.offsets[topic]?.[partition] ?? 0, end);
         const next = known[partition] ?? first;
@@ -256,31 +383,10 @@ function nameOf({ topic, partition }: OffsetRange): string {
   return `${topic}-${partition}`;
 }
 
-/** "latest" is the start of the oldest open transaction, so that a batch never depends on its outcome. */
-async function listOffsets(
-  session: Session,
-  subscribed: readonly string[],
-  position: keyof typeof POSITIONS,
-): Promise<Position> {
-  const topics = [...subscribed];
-  if (topics.length === 0) return { offsets: {}, topicIds: {} };
-  return session.request(`list the offsets of ${topics.join(", ")}`, async (consumer) => {
-    // The client's cache would hide new partitions, new leaders and recreated topics.
-    const metadata = await consumer.metadata({ topics, forceUpdate: true });
-    const listed = await consumer.listOffsets({
-      topics,
-      timestamp: POSITIONS[position],
-      isolationLevel: READ_COMMITTED,
-    });
-    const offsetsOf = (topic: string) =>
-      metadata.topics.get(topic)!.partitions.map((_, partition) => {
-        const offset = Number(listed.get(topic)?.[partition]);
-        if (offset >= 0) return offset;
-        throw new Error(`partition ${partition} of the topic "${topic}" has no leader`);
-      });
-    return {
-      offsets: Object.fromEntries(topics.map((topic) => [topic, offsetsOf(topic)])),
-      topicIds: Object.fromEntries(topics.map((topic) => [topic, metadata.topics.get(topic)!.id])),
-    };
-  });
+function rowsOfChunk<T>(chunk: T[]): T[] {
+  return chunk;
+}
+
+function briefly<T>(request: Promise<T>): Promise<T | undefined> {
+  return Promise.race([request, setTimeout(REPORT_TIMEOUT_MS, undefined, { ref: false })]);
 }

@@ -1,10 +1,14 @@
 /** The task side of the Kafka source. */
 
-import type { Consumer } from "@platformatic/kafka";
-import { type CollectionAccumulator, TaskContext, VolleyError } from "volley";
-import { POSITIONS, Session, unknownTopicOf } from "./client.js";
+import { type CollectionAccumulator, type Resource, TaskContext, VolleyError } from "volley";
+import { addTaskMetrics } from "volley/extend";
+import { FieldDecoder, type FieldFormat } from "../records/formats.js";
+import type { BadKafkaRecord } from "../sources/bad-records.js";
+import type { BrokerHints, KafkaClient } from "./client.js";
 import type { Cluster } from "./connection-options.js";
-import { type Fetched, fetchBatches } from "./fetch-batches.js";
+import { retrying, unknownTopicOf } from "./failures.js";
+import { type Fetched, type FetchedRecord, fetchBatches } from "./fetch-batches.js";
+import { listOffsets, POSITIONS, type TopicIds } from "./offsets.js";
 
 /** A header of a Kafka record. Several may have the same key. */
 export interface KafkaHeader {
@@ -15,11 +19,11 @@ export interface KafkaHeader {
 }
 
 /** A record that `kafkaSource` has read. */
-export interface KafkaRecord {
-  /** The key as a Buffer, or null if the record has none. */
-  key: Uint8Array | null;
-  /** The value as a Buffer, or null for a tombstone. */
-  value: Uint8Array | null;
+export interface KafkaRecord<K = Uint8Array, V = Uint8Array> {
+  /** The decoded key, which is a Buffer without a format, or null if the record has none. */
+  key: K | null;
+  /** The decoded value, which is a Buffer without a format, or null for a tombstone. */
+  value: V | null;
   /** The topic's name. */
   topic: string;
   /** The Kafka partition. */
@@ -40,11 +44,12 @@ export interface OffsetRange {
   readonly end: number;
 }
 
-/** For each topic, the id that Kafka gave it. A recreated topic has another id, and its offsets start again. */
-export type TopicIds = Readonly<Record<string, string>>;
-
 export interface ReadSettings {
   readonly cluster: Cluster;
+  readonly client: Resource<KafkaClient>;
+  readonly hints: BrokerHints;
+  readonly key: FieldFormat | undefined;
+  readonly value: FieldFormat | undefined;
   readonly topicIds: TopicIds;
   /** Receives a description of each loss of records. Without it, a loss fails the task. */
   readonly losses: CollectionAccumulator<string> | undefined;
@@ -65,51 +70,86 @@ export function describeLoss({ topic, partition, start, end }: OffsetRange, reas
   return `the offset range ${start} to ${end - 1} of partition ${partition} of the topic "${topic}" is gone, because ${reason}`;
 }
 
-export async function* readRange(
-  { cluster, topicIds, losses }: ReadSettings,
-  range: OffsetRange,
-): AsyncGenerator<KafkaRecord> {
+type Row = KafkaRecord<unknown, unknown> | BadKafkaRecord;
+
+/** Yields arrays of rows, because awaiting each row would cost more than decoding it. */
+export async function* readRange(settings: ReadSettings, range: OffsetRange): AsyncGenerator<Row[]> {
+  const { cluster, topicIds, losses } = settings;
   const { topic, partition, end } = range;
-  const task = TaskContext.get();
-  const session = new Session(cluster, { signal: task?.signal });
-  task?.addTaskCompletionListener(() => session.close());
-  // Copying releases the response's buffer.
-  const copy = (bytes: Buffer | null) => bytes && Buffer.from(bytes);
+  const client = settings.client.get();
+  client.follow(settings.hints);
+  const { signal } = TaskContext.get()!;
+  const [keys, values] = [settings.key, settings.value].map(
+    (format) => new FieldDecoder(format, cluster.retryTimeoutMs, signal),
+  );
   for (let position = range.start; position < end; ) {
     const action = `read partition ${partition} of the topic "${topic}" at offset ${position}`;
-    const result = await session.request(action, (consumer) =>
-      fetch(consumer, { ...range, start: position }, topicIds[topic]!),
+    const result = await retrying(cluster, action, { signal }, () =>
+      fetch(client, { ...range, start: position }, topicIds[topic]!),
     );
     if ("reason" in result) {
       const loss = describeLoss({ ...range, start: position, end: result.nextOffset }, result.reason);
       if (losses === undefined) throw dataLossError(loss);
       losses.add(loss);
     } else {
-      for (const { key, value, offset, timestamp, headers: pairs } of result.records) {
-        if (offset >= end) return;
-        if (offset < position) continue;
-        const headers = pairs.map(([name, bytes]) => ({ key: String(name), value: copy(bytes) }));
-        yield { key: copy(key), value: copy(value), topic, partition, offset, timestamp, headers };
+      for (const batch of result.batches) {
+        const records = batch.filter(({ offset }) => offset >= position && offset < end);
+        await keys!.prepare(records, "key");
+        await values!.prepare(records, "value");
+        // The source has counted the array as one row.
+        addTaskMetrics({ rowsRead: records.length - 1 });
+        yield records.map((record) => toRow(record, range, keys!, values!));
+        if (batch.at(-1)!.offset >= end - 1) return;
       }
     }
     position = result.nextOffset;
   }
 }
 
-async function fetch(consumer: Consumer, range: OffsetRange, topicId: string): Promise<Fetched | Loss> {
+function toRow(
+  record: FetchedRecord,
+  { topic, partition }: OffsetRange,
+  keys: FieldDecoder,
+  values: FieldDecoder,
+): Row {
+  const { offset, timestamp } = record;
+  const headers = record.headers.map(([name, bytes]) => ({ key: String(name), value: copy(bytes) }));
+  let field = "key";
+  try {
+    const key = keys.decode(record.key);
+    field = "value";
+    return { key, value: values.decode(record.value), topic, partition, offset, timestamp, headers };
+  } catch (cause) {
+    // A missing package or a broken schema is not the record's fault.
+    if (VolleyError.is(cause)) throw cause;
+    const error = `the ${field} is not valid: ${(cause as Error).message}`;
+    return { key: copy(record.key), value: copy(record.value), topic, partition, offset, timestamp, headers, error };
+  }
+}
+
+/** Copying releases the response's buffer. */
+function copy(bytes: Buffer | null): Buffer | null {
+  return bytes && Buffer.from(bytes);
+}
+
+async function fetch(client: KafkaClient, range: OffsetRange, topicId: string): Promise<Fetched | Loss> {
   const { topic, partition, start, end } = range;
-  const metadata = await consumer.metadata({ topics: [topic] }).catch((error: unknown) => {
-    if (unknownTopicOf(error) === undefined) throw error;
-  });
-  const topicMetadata = metadata?.topics.get(topic);
-  if (topicMetadata?.id !== topicId) return { reason: "the topic was deleted", nextOffset: end };
-  const leader = metadata?.brokers.get(topicMetadata.partitions[partition]?.leader ?? -1);
-  if (leader === undefined) throw new Error("the partition has no leader");
-  const fetched = await fetchBatches(await consumer.connections.get(leader), topicId, partition, start);
+  const describe = (refresh: boolean) =>
+    client.topics([topic], { refresh }).then(
+      ([found]) => found,
+      (error: unknown) => {
+        if (unknownTopicOf(error) === undefined) throw error;
+      },
+    );
+  let found = await describe(false);
+  if (found?.id !== topicId || partition >= found.leaders.length) found = await describe(true);
+  if (found?.id !== topicId) return { reason: "the topic was deleted", nextOffset: end };
+  const fetched = await client.send(found.leaders[partition], { TOPIC: `Read on the topic "${topic}"` }, (connection) =>
+    fetchBatches(connection, topicId, partition, start),
+  );
   if (fetched !== undefined) return fetched;
 
-  const offsetAt = async (timestamp: bigint) =>
-    Number((await consumer.listOffsets({ topics: [topic], timestamp })).get(topic)?.[partition]);
+  const offsetAt = async (time: number) => (await listOffsets(client, [topic], time)).offsets[topic]![partition]!;
   const earliest = await offsetAt(POSITIONS.earliest);
   if (earliest > start) return { reason: "Kafka has deleted it", nextOffset: Math.min(earliest, end) };
   if ((await offsetAt(POSITIONS.latest)) <= start) return { reason: "the partition was truncated", nextOffset: end };

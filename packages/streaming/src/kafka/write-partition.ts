@@ -3,119 +3,161 @@
  * time as the offset of a consumer group. A task that finds them there has nothing to do.
  */
 
-import type { Consumer, Message, MessageToProduce, Producer } from "@platformatic/kafka";
-import { type PartitionRows, type TaskContext, VolleyError } from "volley";
-import { isRecord, showValue } from "volley/extend";
-import { clientOptions, createConsumer, isTransient, kafkaFailure, loadKafka, rootCause } from "./client.js";
+import { type PartitionRows, type Resource, type TaskContext, VolleyError } from "volley";
+import type { BadKafkaRecord } from "../sources/bad-records.js";
+import type { BrokerHints, KafkaClient } from "./client.js";
 import type { Cluster } from "./connection-options.js";
+import { isTransient, kafkaFailure, rootCause } from "./failures.js";
+import { type Message, type MessageSettings, partitionOf, sizeOf, toMessages } from "./messages.js";
+import { fetchGroupOffsets } from "./offsets.js";
+import { Producer } from "./producer.js";
+import { encodedSizeOf } from "./record-batch.js";
 
-export interface BatchTarget {
+export interface BatchTarget extends MessageSettings {
   readonly cluster: Cluster;
-  readonly topic: string;
+  readonly client: Resource<KafkaClient>;
+  readonly hints: BrokerHints;
   readonly transactionalId: string;
   readonly queryId: string;
   readonly batchId: number;
   readonly batchTimeMs: number;
   /** Whether a partition without rows also checks that its marker is not ahead of the checkpoint. */
   readonly checksEmptyPartitions: boolean;
+  /** Whether records that are too large are left out, instead of failing the query. */
+  readonly mayReject: boolean;
 }
 
-type Transaction = Awaited<ReturnType<Producer["beginTransaction"]>>;
+export interface PartitionResult {
+  /** The cause of a failure that can be retried. */
+  readonly failure?: string;
+  /**
+   * The encoded size of the smallest record that was too large, if there was one. The transaction stores it, so that a
+   * repeated batch, which skips the partition, still finds those records.
+   */
+  readonly rejectedBytes?: number;
+  /** The number of the topic's partitions, if a record was too large. */
+  readonly partitions?: number;
+}
 
 /** Stays well below the default limit of 1 MB for a batch of records. */
 const SEND_BYTES = 256 << 10;
-const RECORD_OVERHEAD_BYTES = 32;
-/** The broker aborts a transaction that takes longer. Until then, a crashed writer delays readers of committed data. */
-const TRANSACTION_TIMEOUT_MS = 5 * 60_000;
 const BATCH_ID_BITS = 40;
 const BATCH_TIME_BITS = 22;
 
-/** The client cannot commit metadata with an offset, so the offset holds both the id and the low bits of the time. */
+/** For each client of this slot, the producers whose last transaction has ended as planned, by their group. */
+const clientToProducers = new WeakMap<KafkaClient, Map<string, Producer>>();
+
+/** The offset holds both the id and the low bits of the time. Topics have such markers, so the encoding must stay. */
 function markerOffset({ batchId, batchTimeMs }: BatchTarget): bigint {
-  return (BigInt.asUintN(BATCH_TIME_BITS, BigInt(batchTimeMs)) << BigInt(BATCH_ID_BITS)) + BigInt(batchId);
+  return (BigInt.asUintN(BATCH_TIME_BITS, BigInt(batchTimeMs)) << BigInt(BATCH_ID_BITS)) + BigInt(batchId) + 1n;
 }
 
-export function describeWrite({ batchId, topic }: BatchTarget): string {
+export function describeWrite({ batchId, topic }: Pick<BatchTarget, "batchId" | "topic">): string {
   return `write batch ${batchId} to the topic "${topic}"`;
 }
 
-/** Returns the cause if the write has failed with an error that can be retried, and otherwise nothing. */
 export async function writePartition(
   target: BatchTarget,
   rows: PartitionRows<unknown>,
   task: TaskContext,
-): Promise<string[]> {
-  let writer: PartitionWriter | undefined;
+): Promise<[PartitionResult]> {
+  const writer = new PartitionWriter(target, task.partitionId);
+  task.addTaskCompletionListener(() => writer.close());
   // An error from reading the rows is the engine's to handle, so only the client's calls are guarded.
-  const attempt = async (call: () => Promise<unknown> | undefined) => {
-    try {
-      await call();
-      return [];
-    } catch (error) {
-      if (isTransient(error)) return [rootCause(error)];
-      throw kafkaFailure(target.cluster, describeWrite(target), error);
-    }
-  };
-  const createWriter = () => {
-    const created = new PartitionWriter(target, task.partitionId);
-    task.addTaskCompletionListener(() => created.close());
-    return created;
-  };
-  for (const messages of groupMessages(target.topic, rows)) {
-    let isCommitted = false;
-    const failure = await attempt(async () => {
-      if (writer === undefined) {
-        writer = createWriter();
-        isCommitted = !(await writer.begin());
-      }
-      if (!isCommitted) await writer.send(messages);
+  const attempt = (call: () => Promise<PartitionResult | undefined>) =>
+    call().catch((error: unknown) => {
+      if (!isTransient(error)) throw kafkaFailure(target.cluster, describeWrite(target), error);
+      writer.abandon();
+      return { failure: rootCause(error) };
     });
-    if (isCommitted || failure.length > 0) return failure;
+  for (const messages of groupMessages(toMessages(target, rows))) {
+    task.signal.throwIfAborted();
+    const result = await attempt(() => writer.send(messages));
+    if (result !== undefined) return [result];
   }
-  if (writer === undefined && target.checksEmptyPartitions) return attempt(() => createWriter().isUnwritten());
-  return attempt(() => writer?.commit());
+  return [(await attempt(() => writer.finish())) ?? {}];
 }
 
 class PartitionWriter {
   readonly #target: BatchTarget;
-  readonly #producer: Producer;
-  readonly #group: Consumer;
-  #transaction: Transaction | undefined;
-  #hasSent = false;
+  readonly #client: KafkaClient;
+  readonly #partition: number;
+  readonly #groupId: string;
+  /** Defined while a transaction is open. */
+  #producer: Producer | undefined;
+  #sends = 0;
+  #rejectedBytes = Number.POSITIVE_INFINITY;
 
   constructor(target: BatchTarget, partition: number) {
-    const { cluster, transactionalId, queryId } = target;
     this.#target = target;
-    this.#producer = new (loadKafka().Producer)({
-      ...clientOptions(cluster),
-      autocreateTopics: true,
-      idempotent: true,
-      transactionalId: `${transactionalId}-${partition}`,
-      timeout: TRANSACTION_TIMEOUT_MS,
-      // These values mean that the producer has no earlier identity.
-      producerId: -1n,
-      producerEpoch: -1,
-    });
+    this.#client = target.client.get();
+    this.#client.follow(target.hints);
+    this.#partition = partition;
     // A new checkpoint counts batches from 0 again, so it needs a group of its own.
-    this.#group = createConsumer(cluster, `${transactionalId}-${queryId}-${partition}`);
+    this.#groupId = `${target.transactionalId}-${target.queryId}-${partition}`;
   }
 
-  /** Returns false if an earlier attempt has committed the partition. */
-  async begin(): Promise<boolean> {
-    // This fences earlier attempts and completes or aborts their transaction, so the offset cannot change afterwards.
-    this.#transaction = await this.#producer.beginTransaction();
-    return this.isUnwritten();
+  /** Returns a result if an earlier attempt has committed the partition. */
+  async send(messages: Message[]): Promise<PartitionResult | undefined> {
+    const { topic, transactionalId, batchId, compression, mayReject } = this.#target;
+    if (this.#producer === undefined) {
+      // Keys must follow a topic that gets more partitions.
+      await this.#client.topics([topic], { refresh: true });
+      const settings = { transactionalId: `${transactionalId}-${this.#partition}`, groupId: this.#groupId, topic };
+      const producer = this.#keptProducers.get(this.#groupId) ?? new Producer(this.#client, settings);
+      this.#keptProducers.delete(this.#groupId);
+      await producer.begin();
+      this.#producer = producer;
+      const committed = await this.#committedResult(true);
+      if (committed !== undefined) return committed;
+    }
+    const partitions = await this.#countPartitions();
+    const spread = (batchId + this.#partition + this.#sends++) % partitions;
+    for (const [at, message] of messages.entries())
+      message.partition = partitionOf(message, partitions) ?? (spread + at) % partitions;
+    for (const message of await this.#producer.send(messages, compression)) {
+      const bytes = encodedSizeOf(message, compression);
+      if (!mayReject) throw tooLargeError(topic, bytes);
+      this.#rejectedBytes = Math.min(this.#rejectedBytes, bytes);
+    }
+    return undefined;
   }
 
-  /** Returns false if this batch is committed. Throws OUTPUT_EXISTS if a batch that the checkpoint lacks is. */
-  async isUnwritten(): Promise<boolean> {
+  async finish(): Promise<PartitionResult | undefined> {
+    const producer = this.#producer;
+    if (producer === undefined) return this.#target.checksEmptyPartitions ? this.#committedResult(false) : undefined;
+    const metadata = Number.isFinite(this.#rejectedBytes) ? String(this.#rejectedBytes) : "";
+    await producer.commit(markerOffset(this.#target), metadata);
+    this.#producer = undefined;
+    this.#keptProducers.set(this.#groupId, producer);
+    return this.#resultOf(metadata);
+  }
+
+  /** Leaves the transaction to the next attempt, which aborts it. A hung broker would only delay that attempt. */
+  abandon(): void {
+    this.#producer = undefined;
+  }
+
+  async close(): Promise<void> {
+    // The task has failed, or has nothing to write. If the abort fails too, the next attempt does it.
+    await Promise.allSettled([this.#producer?.end(false)]);
+  }
+
+  get #keptProducers(): Map<string, Producer> {
+    if (!clientToProducers.has(this.#client)) clientToProducers.set(this.#client, new Map());
+    return clientToProducers.get(this.#client)!;
+  }
+
+  /** Returns a result if this batch is committed. Throws OUTPUT_EXISTS if a batch that the checkpoint lacks is. */
+  async #committedResult(isStable: boolean): Promise<PartitionResult | undefined> {
     const { topic, batchId } = this.#target;
-    await this.#group.metadata({ topics: [topic], autocreateTopics: true });
-    const committed = await this.#group.listCommittedOffsets({ topics: [{ topic, partitions: [0] }] });
-    const lastMarker = (committed.get(topic)?.[0] ?? -1n) - 1n;
-    if (lastMarker === markerOffset(this.#target)) return false;
-    const lastBatchId = lastMarker < 0n ? -1 : Number(BigInt.asUintN(BATCH_ID_BITS, lastMarker));
-    if (lastBatchId < batchId) return true;
+    const { offset, metadata } = (await fetchGroupOffsets(this.#client, this.#groupId, { [topic]: 1 }, isStable))(
+      topic,
+      0,
+    );
+    if (offset === markerOffset(this.#target)) return this.#resultOf(metadata);
+    const lastBatchId = offset <= 0n ? -1 : Number(BigInt.asUintN(BATCH_ID_BITS, offset - 1n));
+    if (lastBatchId < batchId) return undefined;
     // A restored checkpoint divides the input into other batches, so skipping them would lose or repeat rows.
     throw new VolleyError(
       "OUTPUT_EXISTS",
@@ -124,41 +166,55 @@ class PartitionWriter {
     );
   }
 
-  async send(messages: MessageToProduce[]): Promise<void> {
-    // Keys go to the same partitions as with Java's producer.
-    const { compatibilityPartitioner } = loadKafka();
-    for (const message of messages)
-      if (message.key !== undefined) message.partition = compatibilityPartitioner(message, message.key);
-    this.#hasSent = true;
-    await this.#transaction?.send({ messages });
+  async #resultOf(metadata: string): Promise<PartitionResult> {
+    if (metadata === "") return {};
+    if (!this.#target.mayReject) throw tooLargeError(this.#target.topic, Number(metadata));
+    return { rejectedBytes: Number(metadata), partitions: await this.#countPartitions() };
   }
 
-  async commit(): Promise<void> {
-    const { topic } = this.#target;
-    const coordinatorId = await this.#group.findGroupCoordinator();
-    // A commit from outside the group has no generation and no member. The client adds 1 to the offset.
-    const consumer = { coordinatorId, groupId: this.#group.groupId, generationId: -1, memberId: "" };
-    const marker = { topic, partition: 0, offset: markerOffset(this.#target), metadata: { consumer } };
-    await this.#transaction?.addConsumer(this.#group);
-    await this.#transaction?.addOffset(marker as unknown as Message);
-    await this.#transaction?.commit();
-  }
-
-  async close(): Promise<void> {
-    // The task has already failed if there is something to abort. If the abort fails too, the next attempt does it.
-    if (this.#hasSent && this.#transaction?.completed === false) await Promise.allSettled([this.#transaction.abort()]);
-    await Promise.allSettled([this.#producer.close(), this.#group.close()]);
+  async #countPartitions(): Promise<number> {
+    return (await this.#client.topics([this.#target.topic]))[0]!.leaders.length;
   }
 }
 
-function* groupMessages(topic: string, rows: Iterable<unknown>): Generator<MessageToProduce[]> {
-  let messages: MessageToProduce[] = [];
+function tooLargeError(topic: string, bytes: number): VolleyError {
+  return new VolleyError(
+    "KAFKA_FAILED",
+    `a record of ${bytes} bytes is too large for the topic "${topic}". Raise the topic's max.message.bytes, or give ` +
+      "writeStream a badRecordSink that can hold it",
+  );
+}
+
+/** Yields the records that `writePartition` has left out. */
+export function* rejectedRecords(
+  settings: MessageSettings & { readonly batchTimeMs: number },
+  results: readonly PartitionResult[],
+  partition: number,
+  rows: Iterable<unknown>,
+): Generator<BadKafkaRecord> {
+  const { rejectedBytes, partitions = 1 } = results[partition]!;
+  if (rejectedBytes === undefined) return;
+  for (const message of toMessages(settings, rows)) {
+    const bytes = encodedSizeOf(message, settings.compression);
+    if (bytes < rejectedBytes) continue;
+    yield {
+      key: message.key ?? null,
+      value: message.value ?? null,
+      topic: settings.topic,
+      partition: partitionOf(message, partitions) ?? 0,
+      offset: -1,
+      timestamp: message.timestamp ?? settings.batchTimeMs,
+      headers: Array.from(message.headers ?? [], ([name, value]) => ({ key: String(name), value: value ?? null })),
+      error: `the record has ${bytes} bytes, which is too large for the topic's max.message.bytes`,
+    };
+  }
+}
+
+function* groupMessages(all: Iterable<Message>): Generator<Message[]> {
+  let messages: Message[] = [];
   let bytes = 0;
-  for (const row of rows) {
-    const message = toMessage(topic, row);
-    let size = (message.key?.length ?? 0) + (message.value?.length ?? 0) + RECORD_OVERHEAD_BYTES;
-    if (message.headers instanceof Map)
-      for (const [name, value] of message.headers) size += name.length + (value?.length ?? 0);
+  for (const message of all) {
+    const size = sizeOf(message);
     if (messages.length > 0 && bytes + size > SEND_BYTES) {
       yield messages;
       messages = [];
@@ -168,35 +224,4 @@ function* groupMessages(topic: string, rows: Iterable<unknown>): Generator<Messa
     bytes += size;
   }
   if (messages.length > 0) yield messages;
-}
-
-function toMessage(topic: string, row: unknown): MessageToProduce {
-  const { key, value, headers } = Object(row) as { key?: unknown; value?: unknown; headers?: unknown };
-  if (value === undefined)
-    throw new VolleyError("INVALID_DATA", `kafkaSink takes rows { key?, value }, but ${showValue(row)} has no value`);
-  const message: MessageToProduce = { topic };
-  if (key !== undefined && key !== null) message.key = toBytes(key, "key");
-  if (value !== null) message.value = toBytes(value, "value");
-  if (headers !== undefined && headers !== null) message.headers = toHeaders(headers);
-  return message;
-}
-
-/** Each name is a Buffer of its own, so the Map keeps repeated names. The client writes undefined as null. */
-function toHeaders(headers: unknown): Map<Buffer, Buffer> {
-  if (!Array.isArray(headers) && !isRecord(headers))
-    throw new VolleyError("INVALID_DATA", "kafkaSink: a row's headers must be an object or an array of { key, value }");
-  const pairs = Array.isArray(headers)
-    ? headers.map((header) => [header?.key, header?.value])
-    : Object.entries(headers);
-  const toValue = (value: unknown) => (value === null ? undefined : toBytes(value, "header value"));
-  return new Map(pairs.map(([name, value]) => [toBytes(name, "header key"), toValue(value) as Buffer]));
-}
-
-function toBytes(field: unknown, name: string): Buffer {
-  if (typeof field === "string") return Buffer.from(field);
-  if (field instanceof Uint8Array) return Buffer.from(field.buffer, field.byteOffset, field.length);
-  throw new VolleyError(
-    "INVALID_DATA",
-    `kafkaSink: a row's ${name} must be a string, bytes or null, not ${showValue(field)}. Convert it with JSON.stringify`,
-  );
 }

@@ -43,7 +43,7 @@ export function intervalJoin(leftKey: RowFunction, rightKey: RowFunction, settin
   };
 }
 
-function hasKey([key]: [unknown, unknown]): boolean {
+export function hasKey([key]: [unknown, unknown]): boolean {
   return key !== null && key !== undefined;
 }
 

@@ -45,6 +45,8 @@ export interface StatefulOperator {
   readonly outputDelayMs?: number;
   /** How long the state of a key outlives its last row, in processing time. The default is forever. */
   readonly timeToLiveMs?: number;
+  /** Whether its second input has the changes of a table. */
+  readonly joinsTable?: boolean;
   readonly outputModes: readonly OutputMode[];
   /** Returns the input of each key. `parents` has the batch's rows, as `[time, row]` if the stream has event time. */
   shuffle(parents: readonly RDD<unknown>[], tools: ShuffleTools): RDD<[unknown, unknown]>;

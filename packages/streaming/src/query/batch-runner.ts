@@ -1,16 +1,26 @@
 /** Turns the plan of a batch into RDDs, and computes them. */
 
-import { HashPartitioner, type RDD, StorageLevel, type VolleyContext, VolleyError } from "volley";
+import {
+  type CollectionAccumulator,
+  HashPartitioner,
+  type RDD,
+  StorageLevel,
+  type VolleyContext,
+  VolleyError,
+} from "volley";
+import { listingsOfRdd, withCallSite, withoutSecrets } from "volley/extend";
 import type { Checkpoint } from "../checkpoint/checkpoint.js";
-import { describePart } from "../checkpoint/match-parts.js";
+import { describePart, liveIds } from "../checkpoint/match-parts.js";
 import type { InputReading } from "../core/input-watermarks.js";
-import { type BatchPlan, type OperatorState, sameOffset } from "../core/log-records.js";
+import { type BatchCommit, type BatchPlan, type OperatorState, sameOffset } from "../core/log-records.js";
 import type { BatchOutcome } from "../core/query-machine.js";
 import { assignEventTime, type LateRow, selectLateRows, type Timed } from "../operators/event-time.js";
+import { type BadKafkaRecord, dropBadRecords, isBadRecord, ONLY_BAD_RECORDS_MIN } from "../sources/bad-records.js";
 import type { SourceReader } from "../sources/source.js";
 import { type Meter, Meters, report } from "../state/meters.js";
 import { StateStore } from "../state/state-store.js";
 import { TypeCheck } from "../state/state-types.js";
+import { LoadedTable } from "./loaded-table.js";
 import type { RowCounts } from "./progress.js";
 import {
   hasWindowTime,
@@ -18,6 +28,7 @@ import {
   type StatefulNode,
   type StreamNode,
   type StreamPlan,
+  type TableLoader,
   type WatermarkNode,
 } from "./stream-plan.js";
 import { partitionNames, sourcesOf } from "./watermarks.js";
@@ -41,17 +52,22 @@ export interface BatchResult {
   readonly output: RDD<unknown>;
   /** The rows for `lateRowSink`. It is empty if there is no such sink. */
   readonly lateRows: RDD<LateRow>;
+  /** The records of the sources for `badRecordSink`. */
+  readonly badRecords: readonly RDD<BadKafkaRecord>[];
   readonly outcome: BatchOutcome;
   readonly counts: RowCounts;
 }
 
 interface RunningBatch {
   readonly plan: BatchPlan;
-  readonly states: readonly OperatorState[];
+  readonly states: BatchCommit["states"];
+  readonly segmentName: string;
   readonly newStates: OperatorState[];
   readonly meters: Meters;
   readonly windowed: Set<RDD<unknown>>;
   readonly lateRows: RDD<LateRow>[];
+  /** For each source that can have bad records, its rows with those records, and descriptions of a few. */
+  readonly checkedSources: Map<number, { rows: RDD<unknown>; examples: CollectionAccumulator<string> }>;
 }
 
 export class BatchRunner {
@@ -59,20 +75,46 @@ export class BatchRunner {
   readonly #stores: readonly StateStore[];
   readonly #typeChecks: TypeCheck[] = [];
   readonly #cached: RDD<unknown>[] = [];
+  readonly #operatorIds: readonly number[];
+  readonly #tables = new Map<TableLoader, LoadedTable>();
+  readonly #warnedTransforms = new Set<StreamNode>();
   #hasWarnedOfSeconds = false;
+  #lastRun = { batchId: -1, repeats: 0 };
 
   constructor(parts: BatchRunnerParts) {
+    const { context, stream, checkpoint, signal, warn } = parts;
+    const { operators, numPartitions } = checkpoint.metadata;
     this.#parts = parts;
-    this.#stores = parts.stream.stateful.map(
-      (_, index) => new StateStore(parts.context, parts.checkpoint.directory, index),
-    );
+    this.#operatorIds = liveIds(operators);
+    this.#stores = this.#operatorIds.map((id) => new StateStore(context, checkpoint.directory, id));
+    for (const node of stream.nodes)
+      if (node.kind === "lookup")
+        this.#tables.set(node.table, new LoadedTable(node.table, { numPartitions, signal, warn }));
   }
 
   /** Computes the whole batch and writes its state, whatever the sink later does with the output. */
-  async run(plan: BatchPlan, states: readonly OperatorState[]): Promise<BatchResult> {
-    const { context, stream } = this.#parts;
+  async run(plan: BatchPlan, states: BatchCommit["states"]): Promise<BatchResult> {
+    const { context, stream, checkpoint } = this.#parts;
+    const { batchId } = plan;
+    const repeats = this.#lastRun.batchId === batchId ? this.#lastRun.repeats + 1 : 0;
+    this.#lastRun = { batchId, repeats };
+    if (repeats > 0) {
+      await this.releaseBatch(states);
+      for (const table of this.#tables.values()) table.expire();
+    }
+    for (const table of this.#tables.values()) await table.refresh();
     const meters = new Meters(context);
-    const running: RunningBatch = { plan, states, newStates: [], meters, windowed: new Set(), lateRows: [] };
+    const running: RunningBatch = {
+      plan,
+      states,
+      // The tasks of a failed attempt may still be writing its segment.
+      segmentName: `${batchId}-${checkpoint.epoch}${repeats > 0 ? `-${repeats}` : ""}`,
+      newStates: [],
+      meters,
+      windowed: new Set(),
+      lateRows: [],
+      checkedSources: new Map(),
+    };
     const rdds = new Map<StreamNode, RDD<unknown>>();
     for (const node of stream.nodes) {
       const parents = node.parents.map((parent) => rdds.get(parent) as RDD<unknown>);
@@ -85,19 +127,23 @@ export class BatchRunner {
     const output = last.kind === "stateful" ? rows : await this.#materialize(rows.map(identity));
 
     this.#warnOfSeconds(meters);
+    this.#warnOfOldListings(rdds);
+    const badRecords = this.#badRecordsOf(running);
     const numRowsDroppedByWatermark = meters.sum("lateRows");
     const hasLateRows = numRowsDroppedByWatermark > 0 && running.lateRows.length > 0;
     return {
       // The sink gets an RDD of its own, which it may persist and unpersist.
       output: output.map(identity),
       lateRows: hasLateRows ? context.union(running.lateRows) : context.emptyRDD(),
+      badRecords: badRecords.map(({ records }) => records),
       outcome: {
         inputs: stream.watermarks.map((node) => this.#readingOf(node, running)),
         nextTimeoutMs: meters.min("nextTimeout"),
         states: running.newStates,
       },
       counts: {
-        numInputRows: meters.sum("inputRows"),
+        numInputRows: stream.sources.reduce((sum, _, index) => sum + meters.sum(`inputRows ${index}`), 0),
+        numBadRecords: badRecords.reduce((sum, { count }) => sum + count, 0),
         numRowsDroppedByWatermark,
         numFutureRows: meters.sum("futureRows"),
       },
@@ -105,11 +151,15 @@ export class BatchRunner {
   }
 
   /** Unpersists everything but the states that the next batch builds on. */
-  async releaseBatch(states: readonly OperatorState[] = []): Promise<void> {
+  async releaseBatch(states: BatchCommit["states"] = []): Promise<void> {
     await Promise.all([
       ...this.#cached.splice(0).map((rdd) => rdd.unpersist()),
       ...this.#stores.map((store, index) => store.release(states[index])),
     ]);
+  }
+
+  async releaseTables(): Promise<void> {
+    await Promise.all([...this.#tables.values()].map((table) => table.release()));
   }
 
   async #evaluate(node: StreamNode, parents: RDD<unknown>[], running: RunningBatch): Promise<RDD<unknown>> {
@@ -128,7 +178,12 @@ export class BatchRunner {
         return node.site.attribute(() => parents[0]!.mapPartitionsWithIndex(assign) as RDD<unknown>);
       }
       case "stateful":
-        return this.#updateState(node, parents, running);
+        return this.#updateState(node, parents, running).catch((error: unknown) => {
+          // The shuffle finds an invalid key after the user's function has returned it.
+          throw VolleyError.is(error, "UNSUPPORTED_KEY") ? withCallSite(error, node.site) : error;
+        });
+      case "lookup":
+        return node.site.attribute(() => this.#tables.get(node.table)!.join(parents[0]!, node.join));
     }
   }
 
@@ -145,16 +200,58 @@ export class BatchRunner {
     }
   }
 
+  /** An RDD keeps the files that it has listed, so one that outlives a batch never gets new ones. */
+  #warnOfOldListings(rdds: ReadonlyMap<StreamNode, RDD<unknown>>): void {
+    for (const [node, rdd] of rdds) {
+      if (node.kind !== "stateless" || node.transformSite === undefined || this.#warnedTransforms.has(node)) continue;
+      const input = rdds.get(node.parents[0]!)!;
+      const inherited = listingsOfRdd(input);
+      const listing = listingsOfRdd(rdd, input).find((other) => !inherited.includes(other));
+      if (listing === undefined) continue;
+      this.#warnedTransforms.add(node);
+      this.#parts.warn(
+        `uses ${withoutSecrets(listing.paths.join(", "))} in ${node.transformSite}. Those files are listed only once, so the query ` +
+          "will not see new files. To reload them, join the stream with tableOf(() => rdd, { key, refresh })",
+      );
+    }
+  }
+
+  /** Throws INVALID_DATA if a source has many bad records and no good one. */
+  #badRecordsOf({ checkedSources, meters, plan }: RunningBatch): { records: RDD<BadKafkaRecord>; count: number }[] {
+    return [...checkedSources].flatMap(([index, { rows, examples }]) => {
+      const count = meters.sum(`badRecords ${index}`);
+      if (count < ONLY_BAD_RECORDS_MIN || meters.sum(`inputRows ${index}`) > 0)
+        return count === 0 ? [] : { records: rows.filter(isBadRecord), count };
+      throw new VolleyError(
+        "INVALID_DATA",
+        `all ${count} records of a source in batch ${plan.batchId} are bad, so its format, schema or registry is ` +
+          `probably wrong. The first is in ${examples.value[0]}\nIf they really are bad, restart with a ` +
+          `maxOffsetsPerTrigger below ${ONLY_BAD_RECORDS_MIN} until the query has passed them.`,
+      );
+    });
+  }
+
   #hasInput(plan: BatchPlan, source: number): boolean {
     return plan.batchId !== this.#parts.settings.skipBatch && !sameOffset(plan.start[source], plan.end[source]);
   }
 
-  async #readSource(node: SourceNode, { plan, meters }: RunningBatch): Promise<RDD<unknown>> {
-    const { context, stream, readers } = this.#parts;
+  async #readSource(node: SourceNode, { plan, meters, checkedSources }: RunningBatch): Promise<RDD<unknown>> {
+    const { context, stream, settings, readers } = this.#parts;
     const index = stream.sources.indexOf(node);
     if (!this.#hasInput(plan, index)) return context.emptyRDD();
     const rows = await readers[index]!.read(plan.start[index], plan.end[index]);
-    return rows.mapPartitionsWithIndex(countRows.bind(undefined, meters.create("inputRows")) as never);
+    const good = meters.create(`inputRows ${index}`);
+    const { badRecords } = node.source;
+    if (badRecords === undefined) return rows.mapPartitionsWithIndex(countRows.bind(undefined, good) as never);
+    const reports = {
+      good,
+      bad: meters.create(`badRecords ${index}`),
+      examples: context.collectionAccumulator<string>(),
+    };
+    const hasSink = settings.badRecordSink !== undefined;
+    // Without the cache, the bad records would be read again, and could have been compacted away by then.
+    checkedSources.set(index, { rows: hasSink ? this.#cache(rows) : rows, examples: reports.examples });
+    return rows.mapPartitionsWithIndex(dropBadRecords.bind(undefined, hasSink ? "skip" : badRecords, reports) as never);
   }
 
   #readingOf(node: WatermarkNode, { plan, meters }: RunningBatch): InputReading {
@@ -205,11 +302,13 @@ export class BatchRunner {
     const pending = this.#stores[index]!.update({
       name: operator.name,
       signature: operator.signature,
-      input: operator.shuffle(parents, { batch, partitioner, meters, windowed, watchLateRows }),
+      input: node.site.attribute(() =>
+        operator.shuffle(parents, { batch, partitioner, meters, windowed, watchLateRows }),
+      ),
       createUpdater: operator.updater(batch),
       numPartitions,
       before,
-      segmentName: `${batchId}-${checkpoint.epoch}`,
+      segmentName: running.segmentName,
       watermark: keepsAllWindows ? Number.NEGATIVE_INFINITY : batch.watermark,
       clockMs,
       timeToLiveMs,
@@ -218,7 +317,7 @@ export class BatchRunner {
     const output = await this.#materialize(pending.output);
     const { state, types } = pending.finish();
     this.#checkTypes(index, before?.types ?? [], types);
-    running.newStates[index] = state;
+    running.newStates[index] = keepsAllWindows ? { ...state, nextEventTimer: null } : state;
     return output;
   }
 
@@ -227,7 +326,7 @@ export class BatchRunner {
     if (settings.allowChanges.includes("stateType")) return;
     this.#typeChecks[index] ??= new TypeCheck(stored);
     const { conflict, newFields } = this.#typeChecks[index].compare(seen);
-    const subject = `the state of ${describePart(checkpoint.metadata.operators[index]!)} in ${checkpoint.directory.path}`;
+    const subject = `the state of ${describePart(checkpoint.metadata.operators[this.#operatorIds[index]!]!)} in ${checkpoint.directory.path}`;
     if (conflict !== undefined) {
       throw new VolleyError(
         "CHECKPOINT_MISMATCH",

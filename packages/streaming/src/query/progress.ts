@@ -20,6 +20,8 @@ export interface StreamingQueryProgress {
   readonly numRowsDroppedByWatermark: number;
   /** The rows whose event time was more than `maxAhead` in the future. They did not move the watermark. */
   readonly numFutureRows: number;
+  /** The Kafka records that could not be decoded, or were too large for the sink. They are not among the input rows. */
+  readonly numBadRecords: number;
   /** The keys, windows, sessions and buffered rows in the state after the batch. */
   readonly numStateRows: number;
   /** The size of the state's snapshot and log, in the checkpoint as on the executors. */
@@ -38,7 +40,10 @@ export interface StreamingQueryProgress {
   readonly durationMs: number;
 }
 
-export type RowCounts = Pick<StreamingQueryProgress, "numInputRows" | "numRowsDroppedByWatermark" | "numFutureRows">;
+export type RowCounts = Pick<
+  StreamingQueryProgress,
+  "numInputRows" | "numRowsDroppedByWatermark" | "numFutureRows" | "numBadRecords"
+>;
 
 interface Measurements {
   readonly plan: BatchPlan;
@@ -52,6 +57,7 @@ interface Measurements {
 
 export function progressOf(measurements: Measurements): StreamingQueryProgress {
   const { plan, commit, counts, lags, previousClockMs = plan.clockMs, durationMs } = measurements;
+  const states = commit.states.filter((state) => state !== undefined);
   const sum = (values: readonly number[]) => values.reduce((a, b) => a + b, 0);
   const perSecond = (milliseconds: number) => (milliseconds > 0 ? (1000 * counts.numInputRows) / milliseconds : 0);
   return {
@@ -59,9 +65,9 @@ export function progressOf(measurements: Measurements): StreamingQueryProgress {
     ...counts,
     inputRowsPerSecond: perSecond(plan.clockMs - previousClockMs),
     processedRowsPerSecond: perSecond(durationMs),
-    numStateRows: sum(commit.states.map((state) => state.numRows)),
-    stateBytes: sum(commit.states.flatMap((state) => state.segments.map((segment) => segment.bytes))),
-    stateBytesWritten: sum(commit.states.map((state) => state.segments.at(-1)!.bytes)),
+    numStateRows: sum(states.map((state) => state.numRows)),
+    stateBytes: sum(states.flatMap((state) => state.segments.map((segment) => segment.bytes))),
+    stateBytesWritten: sum(states.map((state) => state.segments.at(-1)!.bytes)),
     watermark: commit.watermark ?? Number.NEGATIVE_INFINITY,
     watermarkDelayMs: commit.watermark === null ? undefined : plan.clockMs - commit.watermark,
     lag: lags.length === 0 ? undefined : sum(lags.flatMap(Object.values)),

@@ -4,16 +4,19 @@ import { type RDD, type VolleyContext, VolleyError } from "volley";
 import { userFunctionError } from "volley/extend";
 import { type Checkpoint, lastRecords } from "../checkpoint/checkpoint.js";
 import { describePart } from "../checkpoint/match-parts.js";
+import type { RecordLayout } from "../checkpoint/record-layout.js";
 import { type BatchCommit, type BatchPlan, type Offset, sameOffset } from "../core/log-records.js";
 import { type QueryCommand, type QueryEvent, QueryMachine } from "../core/query-machine.js";
 import { setCurrentQuery } from "../sinks/current-query.js";
-import type { Sink } from "../sinks/sink.js";
+import type { Sink, SinkContext } from "../sinks/sink.js";
+import type { BadKafkaRecord } from "../sources/bad-records.js";
 import type { SourceReader } from "../sources/source.js";
 import { Alarm } from "./alarm.js";
 import { type BatchResult, BatchRunner } from "./batch-runner.js";
 import { progressOf, type StreamingQueryProgress } from "./progress.js";
+import { retryStep } from "./retry-step.js";
 import type { StreamPlan } from "./stream-plan.js";
-import { mixedSources, partitionNames, sourcesOf, watermarkFlow, withOrderedWatermarks } from "./watermarks.js";
+import { mixedSources, partitionNames, sourcesOf, tableJoinsOf, watermarkFlow } from "./watermarks.js";
 import type { QuerySettings } from "./write-options.js";
 
 export interface ExecutionParts {
@@ -21,6 +24,7 @@ export interface ExecutionParts {
   readonly stream: StreamPlan;
   readonly settings: QuerySettings;
   readonly checkpoint: Checkpoint;
+  readonly layout: RecordLayout;
   readonly signal: AbortSignal;
   readonly warn: (message: string) => void;
   readonly onProgress: (progress: StreamingQueryProgress) => void;
@@ -31,6 +35,21 @@ const POLL_MIN_MS = 10;
 const POLL_MAX_MS = 200;
 /** How long a stopping query waits for user code on the driver, which cannot be interrupted. */
 const STOP_GRACE_MS = 2000;
+/** A source that takes longer to answer a poll counts as unavailable. */
+const SLOW_POLL_MS = 5000;
+/** A table that is still being loaded after this time causes a warning, because its stream is waiting. */
+const SLOW_LOAD_MS = 60_000;
+
+/** Reads where a query continues. `isSeen` tells whether a sink may have the open batch. */
+export async function recover({ checkpoint, layout }: Pick<ExecutionParts, "checkpoint" | "layout">) {
+  const { commit, open, isSeen } = await lastRecords(checkpoint.directory);
+  return {
+    kind: "recovered",
+    commit: commit && layout.loadCommit(commit),
+    open: open && layout.loadPlan(open),
+    isSeen,
+  } as const;
+}
 
 export class QueryExecution {
   readonly #parts: ExecutionParts;
@@ -48,12 +67,19 @@ export class QueryExecution {
   #openPlan: BatchPlan | undefined;
   #batch: (BatchResult & { readonly startedAt: number }) | undefined;
   #previousClockMs: number | undefined;
+  /** The failures that `retry` has handled, and the sum of those and of the readers' own at the last poll. */
+  #retries = 0;
+  #failuresAtLastPoll = 0;
+  #slowLoadAtMs = performance.now() + SLOW_LOAD_MS;
+  /** Sinks tell the runs of a query apart by this signal, and a retry is like a new run. */
+  #sinkSignal: AbortSignal;
 
-  constructor(given: ExecutionParts) {
-    const parts = { ...given, stream: withOrderedWatermarks(given.stream) };
+  constructor(parts: ExecutionParts) {
     const { stream, settings, checkpoint, signal } = parts;
     const { intervalMs } = settings;
-    const { initialOffsets, numPartitions } = checkpoint.metadata;
+    const { numPartitions } = checkpoint.metadata;
+    const { initialOffsets } = parts.layout;
+    this.#sinkSignal = signal;
     this.#parts = parts;
     this.#machine = new QueryMachine({ flow: watermarkFlow(stream), initialOffsets, numPartitions, intervalMs });
     this.#runner = new BatchRunner({ ...parts, readers: this.#readers });
@@ -91,7 +117,11 @@ export class QueryExecution {
 
   /** Returns one promise per resource, so that one failure does not prevent the release of the others. */
   release(): Promise<unknown>[] {
-    return [this.#runner.releaseBatch(), ...this.#readers.map(async (reader) => reader.close?.())];
+    return [
+      this.#runner.releaseBatch(),
+      this.#runner.releaseTables(),
+      ...this.#readers.map(async (reader) => reader.close?.()),
+    ];
   }
 
   /** The properties apply to the query's async context, and so to the jobs of the sink too. */
@@ -112,7 +142,7 @@ export class QueryExecution {
       if (settings.intervalMs === 0) this.#alarm.wake();
     };
     for (const [index, { source }] of stream.sources.entries()) {
-      const log = { directory, epoch, prefix: `sources/${index}` };
+      const log = { directory, epoch, prefix: `sources/${stream.sourceIds[index]}` };
       this.#readers.push(source.open({ context, numPartitions: metadata.numPartitions, log, signal, wake, warn }));
     }
   }
@@ -121,7 +151,7 @@ export class QueryExecution {
     const { stream, checkpoint, warn } = this.#parts;
     for (const index of mixedSources(stream)) {
       warn(
-        `has no watermark per partition for its ${describePart(checkpoint.metadata.sources[index]!)}, so it will drop ` +
+        `has no watermark per partition for its ${describePart(checkpoint.metadata.sources[stream.sourceIds[index]!]!)}, so it will drop ` +
           "the records of a partition that is behind the others as late. Also call withWatermark on that source's " +
           "stream before any transform, stateful operator or union with another kind of source",
       );
@@ -129,32 +159,61 @@ export class QueryExecution {
   }
 
   async #execute(command: Exclude<QueryCommand, { kind: "end" }>): Promise<QueryEvent> {
+    const { checkpoint, layout } = this.#parts;
     switch (command.kind) {
       case "recover":
-        await this.#parts.checkpoint.requireOwnership();
+        await checkpoint.requireOwnership();
         await this.#runner.releaseBatch();
         this.#isLimited = false;
-        return { kind: "recovered", ...(await lastRecords(this.#parts.checkpoint.directory)) };
+        return recover(this.#parts);
+      case "replan":
+        return this.#attempt(() => this.#replan(command.plan));
       case "poll":
         await this.#waitForPoll(command.triggerAtMs, command.isCaughtUp);
-        return this.#unlessStopped(this.#poll(command.start));
+        return this.#attempt(() => this.#poll(command.start, command.loaded));
       case "logOffsets":
-        return this.#logOffsets(command.plan);
+        return this.#logOffsets(command.plan, command.replaces);
       case "run": {
         const startedAt = performance.now();
         this.#batch = {
           startedAt,
-          ...(await this.#unlessStopped(this.#runner.run(command.plan, command.states))),
+          ...(await this.#attempt(() => this.#runner.run(command.plan, command.states))),
         };
         return { kind: "ran", outcome: this.#batch.outcome };
       }
+      case "logWrite":
+        return { kind: (await checkpoint.logWrite(layout.storePlan(command.plan))) ? "writeLogged" : "conflict" };
       case "write":
-        await this.#parts.checkpoint.requireOwnership();
-        await this.#unlessStopped(this.#write(command.batchId));
+        await this.#write(command.batchId);
         return { kind: "written" };
       case "logCommit":
         return this.#logCommit(command.commit);
     }
+  }
+
+  /** Runs a step that calls a source, a sink or the executors, and repeats it as the option `retry` allows. */
+  #attempt<T>(step: () => Promise<T>): Promise<T> {
+    const { settings, checkpoint, signal, warn } = this.#parts;
+    let isRepeated = false;
+    const onRetry = (error: unknown) => {
+      isRepeated = true;
+      this.#retries++;
+      this.#sinkSignal = AbortSignal.any([signal]);
+      warn(`is retrying after a failure: ${error instanceof Error ? error.message : error}`);
+    };
+    return retryStep({ retry: settings.retry, signal, onRetry }, async () => {
+      if (isRepeated) await checkpoint.requireOwnership();
+      return this.#unlessStopped(step());
+    });
+  }
+
+  async #replan({ start, end }: BatchPlan): Promise<QueryEvent> {
+    const ends = this.#readers.map(async (reader, index) =>
+      sameOffset(start[index], end[index]) || reader.replan === undefined
+        ? end[index]
+        : reader.replan(start[index], end[index]),
+    );
+    return { kind: "replanned", end: await Promise.all(ends), nowMs: Date.now() };
   }
 
   async #waitForPoll(triggerAtMs: number, isCaughtUp: boolean): Promise<void> {
@@ -168,8 +227,10 @@ export class QueryExecution {
     this.#answerable = this.#waiting.length;
   }
 
-  async #poll(start: readonly Offset[]): Promise<QueryEvent> {
-    const { isAvailableNow } = this.#parts.settings;
+  async #poll(start: readonly Offset[], wasLoaded: readonly boolean[]): Promise<QueryEvent> {
+    const { stream, settings } = this.#parts;
+    const { isAvailableNow } = settings;
+    const startedAt = performance.now();
     if (isAvailableNow && !this.#isLimited) {
       await Promise.all(this.#readers.map((reader, index) => reader.limitToAvailable(start[index])));
       this.#isLimited = true;
@@ -180,53 +241,113 @@ export class QueryExecution {
       this.#readers.map(async (reader, index) => {
         if (!isPaused[index]) return reader.poll(start[index]);
         // The partitions with unread records must still hold the watermark back, or a restart would drop those records.
-        if (reader.lagAfter !== undefined && this.#parts.stream.watermarks.length > 0) await reader.poll(start[index]);
+        if (reader.lagAfter !== undefined && stream.watermarks.length > 0) await reader.poll(start[index]);
         return start[index];
       }),
     );
-    const finite = this.#readers.filter((reader) => reader.hasEnded !== undefined);
+    const failures = this.#readers.reduce((sum, reader) => sum + (reader.failures ?? 0), this.#retries);
+    const hadOutage = failures > this.#failuresAtLastPoll || performance.now() - startedAt > SLOW_POLL_MS;
+    this.#failuresAtLastPoll = failures;
+    const tableSources = tableJoinsOf(stream).flatMap(({ table }) => table);
+    // The end of a table is not the end of the stream that is joined with it.
+    const finite = this.#readers.filter(
+      (reader, index) => reader.hasEnded !== undefined && !tableSources.includes(index),
+    );
     const isExhausted =
       isDraining || isAvailableNow || (finite.length > 0 && finite.every((reader) => reader.hasEnded));
-    const { stream } = this.#parts;
     const lags = this.#readers.map((reader, index) => reader.lagAfter?.(start[index]));
     const backlogs = stream.watermarks.map((node) => ({
       hasRows: sourcesOf(stream, node).some((index) => isPaused[index] || !sameOffset(start[index], end[index])),
       partitions: partitionNames(stream, node, (index) => Object.keys(lags[index] ?? {})),
     }));
-    return { kind: "polled", end, backlogs, isExhausted, isDraining, nowMs: Date.now() };
+    const tables = await this.#loadTablesFirst(start, end, wasLoaded, isPaused);
+    return { kind: "polled", ...tables, backlogs, hadOutage, isExhausted, isDraining, nowMs: Date.now() };
   }
 
-  async #logOffsets(plan: BatchPlan): Promise<QueryEvent> {
+  /** Keeps the stream of a join at its start until a committed batch has reached the end of the table's sources. */
+  async #loadTablesFirst(
+    start: readonly Offset[],
+    polled: readonly Offset[],
+    wasLoaded: readonly boolean[],
+    isPaused: readonly boolean[],
+  ): Promise<{ end: Offset[]; loaded: boolean[] }> {
+    const end = [...polled];
+    const loaded = start.map((_, index) => wasLoaded[index] ?? false);
+    const isHeld = [...isPaused];
+    const joins = tableJoinsOf(this.#parts.stream);
+    const unloaded = [...new Set(joins.flatMap(({ table }) => table))].filter((index) => !loaded[index]);
+    const hasMore = await Promise.all(
+      unloaded.map((index) => !isPaused[index] && this.#readers[index]!.hasMore?.(end[index])),
+    );
+    const isLoading = (index: number) =>
+      !wasLoaded[index] && (hasMore[unloaded.indexOf(index)] || !sameOffset(start[index], polled[index]));
+    for (const index of joins.flatMap(({ table, stream }) => (table.some(isLoading) ? stream : []))) {
+      end[index] = start[index];
+      isHeld[index] = true;
+    }
+    for (const [at, index] of unloaded.entries()) loaded[index] = !isHeld[index] && !hasMore[at];
+    if (hasMore.includes(true) && performance.now() > this.#slowLoadAtMs) {
+      this.#slowLoadAtMs = Number.POSITIVE_INFINITY;
+      this.#parts.warn("is still loading a table, and reads the stream of that join only after the table's end");
+    }
+    return { end, loaded };
+  }
+
+  async #logOffsets(plan: BatchPlan, replaces: boolean): Promise<QueryEvent> {
+    const { checkpoint, layout } = this.#parts;
     await Promise.all(this.#readers.map((reader) => reader.logBatch?.()));
-    return { kind: (await this.#parts.checkpoint.append("offsets", plan)) ? "offsetsLogged" : "conflict" };
+    if (replaces) await checkpoint.replacePlan(layout.storePlan(plan));
+    else if (!(await checkpoint.append("offsets", layout.storePlan(plan)))) return { kind: "conflict" };
+    return { kind: "offsetsLogged" };
   }
 
   async #write(batchId: number): Promise<void> {
-    const { settings, checkpoint, signal } = this.#parts;
-    const { output, lateRows } = this.#batch as BatchResult;
-    const query = { queryId: checkpoint.metadata.queryId, batchTimeMs: (this.#openPlan as BatchPlan).clockMs, signal };
-    const write = async <T>(name: string, sink: Sink<T> | undefined, rows: RDD<T>) => {
-      try {
-        await sink?.addBatch(rows, batchId, query);
-      } catch (error) {
-        // The later batches that the sink has found may be those of a newer query, and not a sign of a restore.
-        if (VolleyError.is(error) && error.code === "OUTPUT_EXISTS") await checkpoint.requireOwnership();
-        throw userFunctionError(name, error);
-      }
+    const { context, settings, checkpoint, signal } = this.#parts;
+    const batch = this.#batch!;
+    const query = { queryId: checkpoint.metadata.queryId, batchTimeMs: (this.#openPlan as BatchPlan).clockMs };
+    const rejected: RDD<BadKafkaRecord>[] = [];
+    const write = async <T>(name: string, sink: Sink<T> | undefined, rows: RDD<T>, role: Partial<SinkContext> = {}) => {
+      if (sink === undefined) return;
+      // Each sink is retried by itself, so that one that has the batch does not get it again.
+      const rejectedBySink = await this.#attempt(async () => {
+        const records: RDD<BadKafkaRecord>[] = [];
+        const mayReject = settings.badRecordSink !== undefined && !role.isForBadRecords;
+        const reject = mayReject && { reject: (rdd: RDD<BadKafkaRecord>) => void records.push(rdd) };
+        try {
+          await sink.addBatch(rows, batchId, { ...query, signal: this.#sinkSignal, ...role, ...reject });
+        } catch (error) {
+          // The later batches that the sink has found may be those of a newer query, and not a sign of a restore.
+          if (VolleyError.is(error) && error.code === "OUTPUT_EXISTS") await checkpoint.requireOwnership();
+          throw userFunctionError(name, error);
+        }
+        return records;
+      });
+      rejected.push(...rejectedBySink);
     };
-    await write("lateRowSink", settings.lateRowSink, lateRows);
-    await write("the sink", settings.sink, output);
+    await write("lateRowSink", settings.lateRowSink, batch.lateRows);
+    await write("the sink", settings.sink, batch.output, settings.isTable ? { isTable: true } : {});
+    if (settings.badRecordSink === undefined) return;
+    // It comes last, because the other sinks may add to its records.
+    const all = [...batch.badRecords, ...rejected];
+    let { numBadRecords } = batch.counts;
+    for (const records of rejected) numBadRecords += await this.#attempt(() => records.count({ signal }));
+    this.#batch = { ...batch, counts: { ...batch.counts, numBadRecords } };
+    const records = all.length > 0 ? context.union(all) : context.emptyRDD<BadKafkaRecord>();
+    await write("badRecordSink", settings.badRecordSink, records, { isForBadRecords: true });
   }
 
   async #logCommit(commit: BatchCommit): Promise<QueryEvent> {
-    const { checkpoint, onProgress } = this.#parts;
+    const { checkpoint, layout, onProgress } = this.#parts;
     const batch = this.#batch;
     this.#batch = undefined;
-    if (batch === undefined || !(await checkpoint.append("commits", commit))) return { kind: "conflict" };
+    if (batch === undefined || !(await checkpoint.append("commits", layout.storeCommit(commit))))
+      return { kind: "conflict" };
     const plan = this.#openPlan as BatchPlan;
     this.#openPlan = undefined;
     const durationMs = performance.now() - batch.startedAt;
-    const measured = await Promise.all(this.#readers.map((reader, index) => reader.measureLag?.(commit.end[index])));
+    const measure = async (reader: SourceReader<unknown>, end: Offset) =>
+      (await Promise.all([reader.measureLag?.(end), reader.committed?.(end)]))[0];
+    const measured = await Promise.all(this.#readers.map((reader, index) => measure(reader, commit.end[index])));
     const lags = measured.filter((lag) => lag !== undefined);
     onProgress(
       progressOf({ plan, commit, counts: batch.counts, lags, previousClockMs: this.#previousClockMs, durationMs }),

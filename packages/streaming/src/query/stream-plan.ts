@@ -1,10 +1,11 @@
 /** The description of a stream, as a graph of immutable nodes, and the checks that a query runs before it starts. */
 
 import type { RDD } from "volley";
-import type { CallSite } from "volley/extend";
+import type { CallSite, RddLike } from "volley/extend";
 import { invalidArgument } from "../core/arguments.js";
 import type { RowFunction } from "../operators/event-time.js";
 import type { OutputMode, StatefulOperator } from "../operators/stateful-operator.js";
+import type { TableJoin } from "../operators/table-join.js";
 import type { BuiltInSource } from "../sources/source.js";
 
 interface NodeBase {
@@ -23,6 +24,8 @@ export interface StatelessNode extends NodeBase {
   readonly kind: "stateless";
   /** Whether the result has the partitions of its parents, in their order. */
   readonly keepsPartitions: boolean;
+  /** The user's call, if the node is a `transform`. */
+  readonly transformSite?: CallSite;
   readonly apply: (...parents: RDD<unknown>[]) => RDD<unknown> | Promise<RDD<unknown>>;
 }
 
@@ -32,21 +35,42 @@ export interface WatermarkNode extends NodeBase {
   readonly site: CallSite;
   readonly delayMs: number;
   readonly idleTimeoutMs: number | undefined;
+  readonly advanceWhenIdleMs: number | undefined;
   readonly maxAheadMs: number;
 }
 
 export interface StatefulNode extends NodeBase {
   readonly kind: "stateful";
   readonly operator: StatefulOperator;
+  /** The user's call that has the function for the keys. */
+  readonly site: CallSite;
   readonly name?: string;
 }
 
-export type StreamNode = SourceNode | StatelessNode | WatermarkNode | StatefulNode;
+/** The arguments of `tableOf`. */
+export interface TableLoader {
+  readonly load: () => RddLike<unknown> | PromiseLike<RddLike<unknown>>;
+  readonly key: RowFunction;
+  readonly refreshMs: number;
+  readonly site: CallSite;
+}
+
+/** The join with a table from `tableOf`, which is not part of the checkpoint. */
+export interface LookupNode extends NodeBase {
+  readonly kind: "lookup";
+  readonly table: TableLoader;
+  readonly join: TableJoin;
+  readonly site: CallSite;
+}
+
+export type StreamNode = SourceNode | StatelessNode | WatermarkNode | StatefulNode | LookupNode;
 
 /** A query's nodes. Each appears once, after its parents. While it runs, `sources` and `stateful` are in checkpoint order. */
 export interface StreamPlan {
   readonly nodes: readonly StreamNode[];
   readonly sources: readonly SourceNode[];
+  /** The id of each source in the checkpoint. */
+  readonly sourceIds: readonly number[];
   readonly watermarks: readonly WatermarkNode[];
   readonly stateful: readonly StatefulNode[];
 }
@@ -87,6 +111,7 @@ export function planStream(output: StreamNode, outputMode: OutputMode): StreamPl
     nodes,
     stateful,
     sources,
+    sourceIds: sources.map((_, index) => index),
     watermarks: nodes.filter((node) => node.kind === "watermark"),
   };
 }
@@ -104,7 +129,9 @@ function checkOperator(node: StatefulNode, outputMode: OutputMode): void {
     const reason = outputMode === "append" ? ", because a total without a window is never final" : "";
     throw invalidArgument(`${name} cannot run in outputMode "${outputMode}"${reason}. Use outputMode ${allowed}`);
   }
-  if (outputMode !== "append" && node.parents.flatMap(parentsFirst).some(isAggregation)) {
+  // A table keeps only the last of the totals that it gets for a key.
+  const streams = node.operator.joinsTable ? node.parents.slice(0, 1) : node.parents;
+  if (outputMode !== "append" && streams.flatMap(parentsFirst).some(isAggregation)) {
     throw invalidArgument(
       `${name} cannot follow an aggregation in outputMode "${outputMode}", because it would see each total many ` +
         'times. Use windows and outputMode "append"',
@@ -119,6 +146,7 @@ function isAggregation(node: StreamNode): boolean {
 /** Whether, in append mode, the node has no rows until the watermark closes a window. */
 function waitsForWindows(node: StreamNode): boolean {
   if (node.kind === "source") return false;
+  if (node.kind === "stateful" && node.operator.joinsTable) return waitsForWindows(node.parents[0]!);
   // A join without the rows of one side emits nothing before the watermark moves, but a union does.
   if (node.kind === "stateful") return isAggregation(node) || node.parents.some(waitsForWindows);
   return node.parents.every(waitsForWindows);

@@ -3,15 +3,17 @@
 import { randomUUID } from "node:crypto";
 import { type VolleyContext, VolleyError } from "volley";
 import { CallSite, checkOptions, fileSystem, postEvent, runComputation, type StorageDirectory } from "volley/extend";
-import { Checkpoint, lastRecords } from "../checkpoint/checkpoint.js";
-import { describePart, findAmbiguous } from "../checkpoint/match-parts.js";
+import { Checkpoint } from "../checkpoint/checkpoint.js";
+import { describePart, findAmbiguous, liveIds, type PartIdentity } from "../checkpoint/match-parts.js";
+import { RecordLayout } from "../checkpoint/record-layout.js";
 import { invalidArgument, requireOneOf } from "../core/arguments.js";
 import type { QueryEvent } from "../core/query-machine.js";
 import { ATTACH, type AttachableSink, CHECK } from "../sinks/sink.js";
 import { markHandled, markUnhandled } from "./exit-code.js";
 import type { StreamingQueryProgress } from "./progress.js";
-import { QueryExecution } from "./query-execution.js";
+import { QueryExecution, recover } from "./query-execution.js";
 import type { StreamPlan } from "./stream-plan.js";
+import { sourcesOf, tableJoinsOf, withOrderedWatermarks } from "./watermarks.js";
 import type { QuerySettings } from "./write-options.js";
 
 /**
@@ -60,7 +62,7 @@ export async function startQuery(
   // Throws CONTEXT_STOPPED before anything is written.
   context.emptyRDD();
   for (const { source } of stream.sources) source.check(context);
-  const sinks = [settings.sink, settings.lateRowSink ?? {}] as AttachableSink[];
+  const sinks = [settings.sink, settings.lateRowSink ?? {}, settings.badRecordSink ?? {}] as AttachableSink[];
   for (const sink of sinks) sink[CHECK]?.(context);
   const { checkpointLocation } = settings;
   const files = fileSystem(context);
@@ -73,17 +75,24 @@ export async function startQuery(
   let query: RunningQuery;
   try {
     checkpoint = await openCheckpoint(context, directory, stream, settings);
-    const recovered = { kind: "recovered", ...(await lastRecords(directory)) } as const;
+    const { sources, operators } = checkpoint.changes;
+    const ordered = withOrderedWatermarks({
+      ...stream,
+      sources: sources.order.map((index) => stream.sources[index]!),
+      sourceIds: liveIds(sources.parts),
+      stateful: operators.order.map((index) => stream.stateful[index]!),
+    });
+    const layout = new RecordLayout(
+      checkpoint.metadata,
+      ordered.watermarks.map((node) => sourcesOf(ordered, node)),
+    );
+    const { isSeen, ...found } = await recover({ checkpoint, layout });
+    // A batch that is skipped must have exactly the input that has failed.
+    const recovered = { ...found, replans: !isSeen && settings.skipBatch !== found.open?.batchId };
     const { skipBatch = -1 } = settings;
     if (skipBatch > (recovered.commit?.batchId ?? -1) && skipBatch !== recovered.open?.batchId)
       throw invalidArgument(`writeStream: skipBatch is ${skipBatch}, but the checkpoint has no such unfinished batch`);
-    const { sources, operators } = checkpoint.order;
-    const ordered = {
-      ...stream,
-      sources: sources.map((index) => stream.sources[index]!),
-      stateful: operators.map((index) => stream.stateful[index]!),
-    };
-    query = new RunningQuery({ context, stream: ordered, settings, checkpoint, recovered, site, close });
+    query = new RunningQuery({ context, stream: ordered, settings, checkpoint, layout, recovered, site, close });
   } catch (error) {
     await close();
     throw error;
@@ -101,20 +110,21 @@ function openCheckpoint(
   context: VolleyContext,
   directory: StorageDirectory,
   stream: StreamPlan,
-  { numPartitions, allowChanges }: QuerySettings,
+  { numPartitions, allowChanges, isTable = false }: QuerySettings,
 ): Promise<Checkpoint> {
-  const sources = stream.sources.map(({ source: { kind, locations }, name }) => ({ kind, locations, name }));
+  const sources: PartIdentity[] = stream.sources.map(({ source: { kind, locations }, name }) => ({
+    kind,
+    locations,
+    name,
+  }));
   const operators = stream.stateful.map(({ operator, name }) => ({ kind: operator.signature, locations: [], name }));
-  const defaults = async () => ({
-    numPartitions: numPartitions ?? context.defaultParallelism,
-    initialOffsets: await Promise.all(stream.sources.map(({ source }) => source.initialOffset(context))),
-  });
-  return Checkpoint.open(
-    directory,
-    { sources, operators, numPartitions },
-    defaults,
-    allowChanges.includes("numPartitions"),
-  );
+  const tableSources = tableJoinsOf(stream).flatMap(({ table }) => table);
+  const initialOffset = (part: PartIdentity) => {
+    const index = sources.indexOf(part);
+    return stream.sources[index]!.source.initialOffset(context, isTable || tableSources.includes(index));
+  };
+  const defaults = { numPartitions: context.defaultParallelism, initialOffset };
+  return Checkpoint.open(directory, { sources, operators, numPartitions }, defaults, allowChanges);
 }
 
 interface QueryParts {
@@ -122,6 +132,7 @@ interface QueryParts {
   readonly stream: StreamPlan;
   readonly settings: QuerySettings;
   readonly checkpoint: Checkpoint;
+  readonly layout: RecordLayout;
   readonly recovered: QueryEvent;
   /** The user's call of `writeStream`. */
   readonly site: CallSite;
@@ -156,8 +167,11 @@ class RunningQuery implements StreamingQuery {
     this.#context = parts.context;
     const onProgress = (progress: StreamingQueryProgress) => this.#report(progress);
     const warn = (message: string) => this.#log("warn", message);
-    const { sources, operators } = parts.checkpoint.metadata;
-    const ambiguous = findAmbiguous(sources) ?? findAmbiguous(operators);
+    const { sources, operators } = parts.checkpoint.changes;
+    for (const part of [...sources.added, ...operators.added]) this.#log("info", `adds the ${describePart(part)}`);
+    for (const part of [...sources.removed, ...operators.removed])
+      warn(`discards the offsets or the state of the ${describePart(part)}, as allowChanges permits`);
+    const ambiguous = findAmbiguous(sources.parts) ?? findAmbiguous(operators.parts);
     if (ambiguous !== undefined && parts.settings.checkpointLocation !== undefined) {
       warn(
         `has more than one ${describePart(ambiguous)}, which its checkpoint tells apart only by their order in the ` +
@@ -306,7 +320,8 @@ function withRecovery(error: unknown, checkpointPath: string, openBatchId: numbe
   // A batch that a restored checkpoint plans again may also have rows that the sink lacks, which skipping it would lose.
   const canSkip = openBatchId !== undefined && error.code !== "OUTPUT_EXISTS";
   const skipping = canSkip ? `, or skip this batch's input with skipBatch: ${openBatchId}` : "";
-  const message = `${error.message}\nThe checkpoint keeps the state. Fix the cause and restart the query${skipping}.`;
+  const cure = error.code === "OUT_OF_MEMORY" ? "Lower the source's limit per trigger or add memory," : "Fix the cause";
+  const message = `${error.message}\nThe checkpoint keeps the state. ${cure} and restart the query${skipping}.`;
   const extended = new VolleyError(error.code, message, { cause: error.cause, details: error.details });
   if (error.stack !== undefined) extended.stack = error.stack.replace(error.message, () => message);
   return extended;

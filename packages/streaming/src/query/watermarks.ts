@@ -20,7 +20,10 @@ export function watermarkFlow({ nodes, watermarks, stateful }: StreamPlan): Wate
     if ((hasWatermark && node.kind === "stateful") || node.parents.some((parent) => afterState.has(parent)))
       afterState.add(node);
   }
+  const idleTimesMs = watermarks.flatMap((node) => node.advanceWhenIdleMs ?? []);
+  const delayMs = Math.max(...watermarks.map((node) => node.delayMs));
   return {
+    idleAdvance: idleTimesMs.length === 0 ? undefined : { afterMs: Math.max(...idleTimesMs), delayMs },
     isAfterState: watermarks.map((node) => afterState.has(node)),
     idleTimeoutsMs: watermarks.map((node) => node.idleTimeoutMs),
     propagate(watermark, operatorWatermarks) {
@@ -41,6 +44,15 @@ export function watermarkFlow({ nodes, watermarks, stateful }: StreamPlan): Wate
 /** Returns the indexes of the sources that a node's rows come from. */
 export function sourcesOf({ sources }: StreamPlan, node: StreamNode): number[] {
   return parentsFirst(node).flatMap((ancestor) => (ancestor.kind === "source" ? sources.indexOf(ancestor) : []));
+}
+
+/** Returns the sources of the table of each join, and those of its stream that are not among them. */
+export function tableJoinsOf(stream: StreamPlan): { table: number[]; stream: number[] }[] {
+  return stream.stateful.flatMap(({ operator, parents }) => {
+    if (!operator.joinsTable) return [];
+    const table = sourcesOf(stream, parents[1]!);
+    return { table, stream: sourcesOf(stream, parents[0]!).filter((index) => !table.includes(index)) };
+  });
 }
 
 /**
@@ -74,9 +86,11 @@ export function partitionNames(
 ): string[] | undefined {
   if (node.kind === "source") {
     const index = stream.sources.indexOf(node);
-    return node.source.hasOrderedPartitions ? partitionsOf(index).map((name) => `${index}/${name}`) : undefined;
+    const id = stream.sourceIds[index];
+    return node.source.hasOrderedPartitions ? partitionsOf(index).map((name) => `${id}/${name}`) : undefined;
   }
-  if (node.kind === "stateful" || (node.kind === "stateless" && !node.keepsPartitions)) return undefined;
+  if (node.kind === "stateful" || node.kind === "lookup" || (node.kind === "stateless" && !node.keepsPartitions))
+    return undefined;
   const names = node.parents.map((parent) => partitionNames(stream, parent, partitionsOf));
   return names.includes(undefined) ? undefined : (names as string[][]).flat();
 }

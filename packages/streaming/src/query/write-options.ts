@@ -1,9 +1,11 @@
-import { checkOptions, requireInteger, showValue } from "volley/extend";
+import type { RetryOptions } from "volley";
+import { checkAsyncOptions, checkOptions, parseDuration, requireInteger, showValue } from "volley/extend";
 import { invalidArgument, requireCount, requireOneOf, requirePath, requireText } from "../core/arguments.js";
-import { type Duration, parseDuration } from "../core/duration.js";
+import type { Duration } from "../core/duration.js";
 import type { LateRow } from "../operators/event-time.js";
 import type { OutputMode } from "../operators/stateful-operator.js";
 import { type AttachableSink, DESTINATION, type Sink } from "../sinks/sink.js";
+import type { BadKafkaRecord } from "../sources/bad-records.js";
 
 /**
  * When batches start. `processingTime` is the least time between two starts. `availableNow` processes the rows that the
@@ -30,10 +32,21 @@ export interface WriteStreamOptions<T> {
   /** Receives the rows of every batch that were dropped as late, with the same batch id and guarantees as `sink`. */
   readonly lateRowSink?: Sink<LateRow> | undefined;
   /**
-   * Changes that a checkpoint rejects by default. With "numPartitions", the next batch repartitions the state. With
-   * "stateType", your functions must handle keys and state of both the old and the new type.
+   * Receives the records that a `kafkaSource` cannot decode, and those that are too large for a `kafkaSink`, with the same
+   * batch id and guarantees as `sink`. It takes the place of the source's option `badRecords`.
    */
-  readonly allowChanges?: readonly ("numPartitions" | "stateType")[] | undefined;
+  readonly badRecordSink?: Sink<BadKafkaRecord> | undefined;
+  /**
+   * Repeats the open batch after a failure of a source, a sink or the executors, with the options of `mapAsync`'s `retry`.
+   * By default, a failure ends the query, although the built-in connectors retry outages for their `retryTimeout`.
+   */
+  readonly retry?: RetryOptions | undefined;
+  /**
+   * Changes that a checkpoint rejects by default. With "numPartitions", the next batch repartitions the state. With
+   * "stateType", your functions must handle keys and state of both the old and the new type. With "sources" and "operators",
+   * parts that have a name can be added, which start empty, and removed.
+   */
+  readonly allowChanges?: readonly ("numPartitions" | "stateType" | "sources" | "operators")[] | undefined;
   /**
    * The id of the unfinished batch of a failed query. That batch is run without its input, whose rows are lost. The option
    * has no effect once the batch is committed.
@@ -46,6 +59,8 @@ export interface QuerySettings extends Omit<WriteStreamOptions<unknown>, "trigge
   readonly allowChanges: NonNullable<WriteStreamOptions<unknown>["allowChanges"]>;
   readonly intervalMs: number;
   readonly isAvailableNow: boolean;
+  /** Whether the output has the changes of a table. */
+  readonly isTable?: boolean;
 }
 
 export function parseWriteOptions(options: WriteStreamOptions<unknown>): QuerySettings {
@@ -57,22 +72,34 @@ export function parseWriteOptions(options: WriteStreamOptions<unknown>): QuerySe
     "numPartitions",
     "queryName",
     "lateRowSink",
+    "badRecordSink",
+    "retry",
     "allowChanges",
     "skipBatch",
   ]);
   const { outputMode = "append", trigger = { processingTime: 0 }, allowChanges = [], ...rest } = options;
-  const { sink, lateRowSink, checkpointLocation, numPartitions, queryName, skipBatch } = rest;
+  const { sink, retry, checkpointLocation, numPartitions, queryName, skipBatch } = rest;
   requireSink(sink, "writeStream");
-  if (lateRowSink !== undefined) requireSink(lateRowSink, "writeStream: lateRowSink");
-  // The second write of a batch to one destination would be skipped as a repeated one.
-  const destinationOf = (to: Sink<never> | undefined) => (to as AttachableSink | undefined)?.[DESTINATION] ?? to;
-  if (destinationOf(lateRowSink) === destinationOf(sink))
-    throw invalidArgument("writeStream: sink and lateRowSink must write to different places");
+  const destinationToName = new Map<unknown, string>();
+  for (const name of ["sink", "lateRowSink", "badRecordSink"] as const) {
+    const given = rest[name];
+    if (given === undefined) continue;
+    requireSink(given, `writeStream: ${name}`);
+    const destination = (given as AttachableSink)[DESTINATION] ?? given;
+    // The second write of a batch to one destination would be skipped as a repeated one.
+    if (destinationToName.has(destination))
+      throw invalidArgument(
+        `writeStream: ${destinationToName.get(destination)} and ${name} must write to different places`,
+      );
+    destinationToName.set(destination, name);
+  }
+  checkAsyncOptions({ retry }, "writeStream");
   if (queryName !== undefined) requireText(queryName, "writeStream: queryName");
   if (skipBatch !== undefined) requireInteger(skipBatch, "writeStream", "skipBatch", 0);
   if (!Array.isArray(allowChanges))
     throw invalidArgument(`writeStream: allowChanges must be an array, not ${showValue(allowChanges)}`);
-  for (const change of allowChanges) requireOneOf(change, "writeStream: allowChanges", ["numPartitions", "stateType"]);
+  for (const change of allowChanges)
+    requireOneOf(change, "writeStream: allowChanges", ["numPartitions", "stateType", "sources", "operators"]);
   requireOneOf(outputMode, "writeStream: outputMode", ["append", "update", "complete"]);
   if (checkpointLocation !== undefined) requirePath(checkpointLocation, "writeStream: checkpointLocation");
   requireCount(numPartitions, "writeStream: numPartitions");

@@ -1,5 +1,6 @@
 import type { RDD, VolleyContext } from "volley";
 import { requireAnyFunction } from "volley/extend";
+import type { BadKafkaRecord } from "../sources/bad-records.js";
 
 /** Describes the query that calls a sink. */
 export interface SinkContext {
@@ -12,6 +13,12 @@ export interface SinkContext {
   readonly batchTimeMs: number;
   /** Aborted when the query is stopped. */
   readonly signal: AbortSignal;
+  /** Whether the rows are the changes of a table: `{ key, value }`, in which a null value deletes the key. */
+  readonly isTable?: boolean | undefined;
+  /** @internal Whether the sink is the query's `badRecordSink`. */
+  readonly isForBadRecords?: boolean | undefined;
+  /** @internal Passes records that the sink cannot write to `badRecordSink`. It is undefined without such a sink. */
+  readonly reject?: ((records: RDD<BadKafkaRecord>) => void) | undefined;
 }
 
 /**

@@ -40,6 +40,13 @@ export class CustomSourceAdapter<T> extends BuiltInSource<T> {
         if (plannedEnds.length > 0 && sameOffset(plannedEnds[0], start)) plannedEnds.shift();
         return plannedEnds[0] ?? start;
       },
+      async replan(start, end) {
+        const latest = await latestOffset(start);
+        return sameOffset(latest, start) ? end : latest;
+      },
+      async hasMore(end) {
+        return !sameOffset(end, plannedEnds === undefined ? await latestOffset(end) : (plannedEnds.at(-1) ?? end));
+      },
       async read(start, end) {
         const [from, to] = structuredClone([start ?? undefined, end]);
         const rdd = await callSource("getBatch", () => source.getBatch(context, from, to));

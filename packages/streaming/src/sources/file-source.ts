@@ -137,6 +137,7 @@ class FileReader implements SourceReader<unknown> {
   #position: Offset = null;
   /** With `availableNow`, the listing at the start of the query. */
   #frozenListing: readonly InputFile[] | undefined;
+  #hasMore = false;
   #pending: { readonly name: string; readonly entry: FileEntry } | undefined;
 
   constructor(query: ReaderContext, settings: Settings) {
@@ -162,6 +163,7 @@ class FileReader implements SourceReader<unknown> {
       );
     }
     const files = unread.sort((a, b) => (a.modifiedMs ?? 0) - (b.modifiedMs ?? 0)).slice(0, this.#settings.maxFiles);
+    this.#hasMore = files.length < unread.length;
     if (files.length === 0) return start;
     const sequence = start === null ? 0 : sequenceOf(start as string) + 1;
     // Compaction forgets the files that no longer exist, so the log is never much larger than the directory's listing.
@@ -176,6 +178,21 @@ class FileReader implements SourceReader<unknown> {
     const entry = { files: identified, ...directories, earlier };
     this.#pending = { name: `${sequence}-${this.#query.log.epoch}`, entry };
     return this.#pending.name;
+  }
+
+  async hasMore(): Promise<boolean> {
+    return this.#hasMore;
+  }
+
+  async replan(_start: Offset, end: Offset): Promise<Offset> {
+    const { maxFiles } = this.#settings;
+    const { directory, prefix, epoch } = this.#query.log;
+    const old = await this.#entry(end as string);
+    if (old.files.length <= maxFiles) return end;
+    // It does not become the pending entry, because its paths come from the log. See `#select`.
+    const name = `${sequenceOf(end as string)}-${epoch}`;
+    await directory.write(`${prefix}/${name}`, encodeRecord({ ...old, files: old.files.slice(0, maxFiles) }));
+    return name;
   }
 
   async logBatch(): Promise<void> {

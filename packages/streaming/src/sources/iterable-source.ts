@@ -50,7 +50,13 @@ class IterableSource<T> extends BuiltInSource<T> {
   }
 }
 
-/** An offset is the name of the log entry that holds a batch's rows. */
+/** The log entry that an offset names, and how many of its rows it covers if that is not all of them. */
+function parseOffset(offset: Offset): [name: string, count: number | undefined] {
+  const [name, count] = String(offset).split("#");
+  return [name!, count === undefined ? undefined : Number(count)];
+}
+
+/** An offset is the name of the log entry that holds a batch's rows. If a restart has split the batch, "#count" follows. */
 class IterableReader<T> implements SourceReader<T> {
   hasEnded = false;
   readonly #query: ReaderContext;
@@ -82,6 +88,7 @@ class IterableReader<T> implements SourceReader<T> {
   async poll(start: Offset): Promise<Offset> {
     if (this.#pending?.name === start) this.#buffer.splice(0, this.#pending?.rows.length);
     this.#pending = undefined;
+    if (parseOffset(start)[1] !== undefined) return this.replan(start, start);
     if (!this.#isReading) void this.#readAhead();
     // Lets the iterable deliver the rows that it has ready.
     await setImmediate();
@@ -95,6 +102,19 @@ class IterableReader<T> implements SourceReader<T> {
     return this.#pending.name;
   }
 
+  async hasMore(end: Offset): Promise<boolean> {
+    const taken = this.#pending?.rows.length ?? 0;
+    if (!this.#isReading) void this.#readAhead();
+    await this.#waitForRows(taken);
+    return parseOffset(end)[1] !== undefined || this.#buffer.length > taken;
+  }
+
+  async replan(start: Offset, end: Offset): Promise<Offset> {
+    const [name] = parseOffset(end);
+    const count = (parseOffset(start)[1] ?? 0) + this.#maxRows;
+    return count < (await this.#loggedRows(name)).length ? `${name}#${count}` : name;
+  }
+
   async logBatch(): Promise<void> {
     if (this.#pending === undefined) return;
     const { directory, prefix } = this.#query.log;
@@ -102,12 +122,10 @@ class IterableReader<T> implements SourceReader<T> {
     await removeOldEntries(directory, prefix, sequenceOf(this.#pending.name));
   }
 
-  async read(_start: Offset, end: Offset) {
+  async read(start: Offset, end: Offset) {
     if (this.#pending !== undefined && this.#pending.name === end) return distribute(this.#query, this.#pending.rows);
-    const { directory, prefix } = this.#query.log;
-    const name = `${prefix}/${end}`;
-    const bytes = verified(await directory.read(name), `${directory.path}/${name}`);
-    return distribute(this.#query, deserialize(bytes) as T[]);
+    const [name, count] = parseOffset(end);
+    return distribute(this.#query, (await this.#loggedRows(name)).slice(parseOffset(start)[1], count));
   }
 
   async close(): Promise<void> {
@@ -118,6 +136,12 @@ class IterableReader<T> implements SourceReader<T> {
     // and cannot report an error.
     if (this.#isReading) closing.catch(() => {});
     else await closing;
+  }
+
+  async #loggedRows(entry: string): Promise<T[]> {
+    const { directory, prefix } = this.#query.log;
+    const name = `${prefix}/${entry}`;
+    return deserialize(verified(await directory.read(name), `${directory.path}/${name}`)) as T[];
   }
 
   /** Never rejects. */
@@ -139,9 +163,9 @@ class IterableReader<T> implements SourceReader<T> {
     }
   }
 
-  async #waitForRows(): Promise<void> {
+  async #waitForRows(taken = 0): Promise<void> {
     for (let waitedMs = 0; waitedMs < SILENCE_MS; waitedMs += SILENCE_CHECK_MS) {
-      if (this.#buffer.length > 0 || this.#isDone || this.hasEnded) return;
+      if (this.#buffer.length > taken || this.#isDone || this.hasEnded) return;
       await setTimeout(SILENCE_CHECK_MS, undefined, { signal: this.#query.signal });
     }
   }

@@ -1,4 +1,4 @@
-import type { RDD, VolleyContext } from "volley";
+import type { BadRecordsOption, RDD, VolleyContext } from "volley";
 import type { RddLike, StorageDirectory } from "volley/extend";
 import type { Offset } from "../core/log-records.js";
 
@@ -48,6 +48,14 @@ export interface SourceReader<T> {
   limitToAvailable(start: Offset): Promise<void>;
   /** Returns the end of the next batch, or `start`. All rows up to `start` are committed. */
   poll(start: Offset): Promise<Offset>;
+  /** Returns the end of an unfinished batch under the source's current limits. Without this method, it stays `end`. */
+  replan?(start: Offset, end: Offset): Promise<Offset>;
+  /** Whether a limit has kept the last poll, which returned `end`, from reaching the end of the source. */
+  hasMore?(end: Offset): Promise<boolean>;
+  /** Called after each commit. It never rejects. */
+  committed?(offset: Offset): Promise<void>;
+  /** How many requests have failed so far, including those that the reader has repeated. */
+  readonly failures?: number;
   /** Makes the result of the last poll durable, before the offset log refers to it. */
   logBatch?(): Promise<void>;
   read(start: Offset, end: Offset): Promise<RDD<T>>;
@@ -72,14 +80,16 @@ export abstract class BuiltInSource<T> {
   readonly locations: readonly string[] = [];
   /** @internal Whether the source has lasting partitions, each of which needs a watermark of its own. */
   readonly hasOrderedPartitions: boolean = false;
+  /** @internal Defined if the source returns its bad records among its rows. */
+  readonly badRecords: BadRecordsOption | undefined = undefined;
   /** Only carries the type of the rows. It has no value. */
   declare readonly rowType?: T;
 
   /** @internal Rejects invalid options before the query starts. */
   check(_context: VolleyContext): void {}
 
-  /** @internal Returns the offset at which a new checkpoint starts. */
-  async initialOffset(_context: VolleyContext): Promise<Offset> {
+  /** @internal Returns the offset at which a new checkpoint starts. `isTable` tells whether the rows feed a table. */
+  async initialOffset(_context: VolleyContext, _isTable: boolean): Promise<Offset> {
     return null;
   }
 

@@ -16,6 +16,8 @@ export interface StateLogic<K = unknown, S = unknown, I = unknown> {
   clockTimer?(state: S): number;
   /** Returns the output row of a key that is not updated. Without this method, such a key has no output. */
   unchangedRow?(key: K, state: S): unknown;
+  /** Whether an update with this input may modify the state in place. By default, every update may. */
+  isChangedBy?(input: I): boolean;
   /** The key's contribution to `numStateRows`. The default is 1. */
   rowCount?(state: S): number;
 }
@@ -50,7 +52,8 @@ export function keyedUpdater(createLogic: () => StateLogic, expiry: Expiry): Sta
 
     const expiresAt = input === ABSENT ? oldExpiresAt : clockMs + timeToLiveMs;
     // An update may have modified an object in place.
-    const isSame = Object.is(state, before) && !(isUpdated && typeof state === "object");
+    const mayBeModified = isUpdated && typeof state === "object" && (logic.isChangedBy?.(input) ?? true);
+    const isSame = Object.is(state, before) && !mayBeModified;
     if (isSame && (state === ABSENT || expiresAt === old?.expiresAt)) return;
     const entry = createEntry(hash, key, state);
     if (state !== ABSENT) {

@@ -57,6 +57,7 @@ export class StateStore {
     const isRepartitioned = before !== undefined && before.numPartitions !== numPartitions;
     const kept = before === undefined || isRepartitioned ? [] : before.segments.slice(0, keptSegments(before));
     const [addedRows, bytes] = [`addedRows ${this.#operatorIndex}`, `bytes ${this.#operatorIndex}`];
+    const nextEventTimer = `nextEventTimer ${this.#operatorIndex}`;
     const step: StateStep = {
       createUpdater: update.createUpdater,
       signature: update.signature,
@@ -68,6 +69,7 @@ export class StateStore {
         addedRows: meters.create(addedRows),
         bytes: meters.create(bytes),
         nextTimeout: meters.create("nextTimeout"),
+        nextEventTimer: meters.create(nextEventTimer),
       },
       types: this.#context.collectionAccumulator(),
     };
@@ -81,6 +83,7 @@ export class StateStore {
         snapshotRows: kept.length === 0 ? numRows : before!.snapshotRows,
         watermark: finiteOrNull(watermark),
         clockMs,
+        nextEventTimer: finiteOrNull(meters.min(nextEventTimer)),
         timeToLiveMs: finiteOrNull(update.timeToLiveMs),
         types: mergeTypes(before?.types ?? [], step.types.value),
       };
@@ -115,11 +118,7 @@ export class StateStore {
   }
 
   #repartition(state: OperatorState, numPartitions: number): RDD<Page> {
-    const keyed = this.entries(state).keyBy((entry) => entry.key as string);
-    const compare = (a: unknown, b: unknown) => hashOf(a) - hashOf(b);
-    return keyed
-      .repartitionAndSortWithinPartitions(new HashPartitioner(numPartitions), { compare })
-      .mapPartitions(buildSegment);
+    return toSegment(this.entries(state), numPartitions);
   }
 
   #read(name: string, numPartitions: number): RDD<Page> {
@@ -130,4 +129,13 @@ export class StateStore {
   #fileOf(name: string): SegmentFile {
     return { directory: this.#directory, prefix: `${name}/${this.#operatorIndex}` };
   }
+}
+
+/** Partitions entries by key, and indexes each partition. */
+export function toSegment(entries: RDD<Entry>, numPartitions: number): RDD<Page> {
+  const compare = (a: unknown, b: unknown) => hashOf(a) - hashOf(b);
+  return entries
+    .keyBy((entry) => entry.key as string)
+    .repartitionAndSortWithinPartitions(new HashPartitioner(numPartitions), { compare })
+    .mapPartitions(buildSegment);
 }

@@ -43,7 +43,7 @@ export interface StateStep {
   readonly keptSegments: number;
   readonly eventTimers: Interval;
   readonly clockTimers: Interval;
-  readonly meters: Readonly<Record<"addedRows" | "bytes" | "nextTimeout", Meter>>;
+  readonly meters: Readonly<Record<"addedRows" | "bytes" | "nextTimeout" | "nextEventTimer", Meter>>;
   readonly types: CollectionAccumulator<string>;
 }
 
@@ -86,9 +86,26 @@ export function* updatePartition(step: StateStep, input: Iterable<Batch<KeyInput
   report(step.meters.bytes, partition, writeSegment(step.file, partition, pages));
   report(step.meters.addedRows, partition, changes.addedRows);
   const kept = segments.slice(0, step.keptSegments).flat();
-  const nextTimeoutMs = Math.min(firstClockTimer(kept, step.clockTimers[1]), firstClockTimer(pages, -NEVER));
+  const nextTimeoutMs = Math.min(
+    firstTimer(kept, "clockTimers", step.clockTimers[1]),
+    firstTimer(pages, "clockTimers", -NEVER),
+  );
+  report(step.meters.nextEventTimer, partition, firstTimer([...kept, ...pages], "eventTimers", step.eventTimers[1]));
   report(step.meters.nextTimeout, partition, nextTimeoutMs);
   for (const type of types) step.types.add(type);
+}
+
+/** Yields the output of an operator that only reads one partition of a segment. */
+export function* readPartition(
+  createUpdater: () => StateUpdater,
+  input: Iterable<Batch<KeyInput>>,
+  ...rest: SegmentsAndPartition
+) {
+  const updater = createUpdater();
+  const inputs = new SortedInputs(rowsOf(input));
+  const state = new StateReader(segmentsOf(rest));
+  for (let hash = inputs.nextHash; hash !== NEVER; hash = inputs.nextHash)
+    yield* updater.visit(hash, inputs.take(hash), state, { entries: [], addedRows: 0 });
 }
 
 /** The keys of a batch, in the order of their hashes. */
@@ -139,8 +156,8 @@ function dueHashes(segments: readonly Page[][], step: StateStep): Uint32Array {
   return new Uint32Array(due).sort();
 }
 
-function firstClockTimer(pages: readonly Page[], from: number): number {
-  return pages.reduce((first, { clockTimers: { times } }) => {
+function firstTimer(pages: readonly Page[], clock: "eventTimers" | "clockTimers", from: number): number {
+  return pages.reduce((first, { [clock]: { times } }) => {
     return Math.min(first, times[lowerBound(times.length, (at) => times[at]! < from)] ?? NEVER);
   }, NEVER);
 }

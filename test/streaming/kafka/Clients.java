@@ -1,24 +1,21 @@
 import java.io.*;
 import java.time.Duration;
 import java.util.*;
-import kafka.server.KafkaConfig;
-import kafka.server.KafkaRaftServer;
 import kafka.tools.StorageTool;
 import org.apache.kafka.clients.admin.*;
 import org.apache.kafka.clients.consumer.*;
 import org.apache.kafka.clients.producer.*;
 import org.apache.kafka.common.*;
+import org.apache.kafka.common.acl.*;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.resource.*;
 import org.apache.kafka.common.serialization.*;
-import org.apache.kafka.common.utils.*;
 
 /**
- * Runs Kafka's nodes and its own clients in one JVM. The arguments are the clients' address and each node's settings. It
- * reads one command per line, and prints "done" after each.
+ * Kafka's own clients, as the super user. The arguments are the clients' address and the settings of each node, whose
+ * storage it formats. It reads one command per line, and prints "done" after each.
  */
-public class Broker {
-  static String[] arguments;
-  static Map<Integer, KafkaRaftServer> nodes = new HashMap<>();
+public class Clients {
   static short replicas;
   static Map<String, Object> settings;
   static Admin admin;
@@ -30,19 +27,16 @@ public class Broker {
       error.printStackTrace();
       Runtime.getRuntime().halt(1);
     });
-    arguments = args;
     replicas = (short) args[0].split(",").length;
     String cluster = Uuid.randomUuid().toString();
-    for (int node = 0; node < args.length - 1; node++) {
-      StorageTool.execute(new String[] {"format", "-t", cluster, "-c", args[node + 1]}, System.err);
-      start(node);
-    }
-
-    settings = Map.of("bootstrap.servers", args[0]);
-    admin = Admin.create(settings);
-    var producerSettings = with(Map.of("transactional.id", "test", "transaction.timeout.ms", 600_000));
-    producer = new KafkaProducer<>(producerSettings, new StringSerializer(), new StringSerializer());
-    producer.initTransactions();
+    for (int node = 1; node < args.length; node++)
+      StorageTool.execute(new String[] {"format", "-t", cluster, "-c", args[node]}, System.err);
+    settings = Map.of(
+        "bootstrap.servers", args[0],
+        "security.protocol", "SASL_PLAINTEXT",
+        "sasl.mechanism", "PLAIN",
+        "sasl.jaas.config", "org.apache.kafka.common.security.plain.PlainLoginModule required username=admin password=admin;",
+        "reconnect.backoff.max.ms", 500);
     System.out.println("done");
 
     var input = new BufferedReader(new InputStreamReader(System.in));
@@ -52,7 +46,18 @@ public class Broker {
 
   static void run(String[] words) throws Exception {
     switch (words[0]) {
-      case "create" -> admin.createTopics(List.of(new NewTopic(words[1], 3, replicas))).all().get();
+      case "connect" -> connect();
+      case "create" -> create(words[1]);
+      case "deny" -> {
+        var acl = acl(ResourceType.valueOf(words[2]), words[3], PatternType.PREFIXED, AclOperation.valueOf(words[1]), AclPermissionType.DENY);
+        admin.createAcls(List.of(acl)).all().get();
+      }
+      case "group" -> admin.listConsumerGroupOffsets(words[1]).partitionsToOffsetAndMetadata().get()
+          .forEach((partition, committed) -> System.out.println(partition + " " + committed.offset()));
+      case "seek" -> {
+        var offsets = Map.of(new TopicPartition(words[2], Integer.parseInt(words[3])), new OffsetAndMetadata(Long.parseLong(words[4])));
+        admin.alterConsumerGroupOffsets(words[1], offsets).all().get();
+      }
       case "delete" -> admin.deleteTopics(List.of(words[1])).all().get();
       case "topics" -> admin.listTopics().names().get().forEach(System.out::println);
       case "begin" -> send(words[1], Integer.parseInt(words[2]), Integer.parseInt(words[3]));
@@ -62,13 +67,9 @@ public class Broker {
         var records = Map.of(new TopicPartition(words[1], 0), RecordsToDelete.beforeOffset(-1));
         admin.deleteRecords(records).all().get();
       }
-      case "read" -> read(words[1], words[2]);
+      case "read" -> read(words[1], words[2], false);
+      case "times" -> read(words[1], "read_committed", true);
       case "produce" -> produce(words[1], words[2], Integer.parseInt(words[3]), Integer.parseInt(words[4]), Integer.parseInt(words[5]));
-      case "start" -> start(Integer.parseInt(words[1]));
-      case "stop" -> {
-        nodes.get(Integer.parseInt(words[1])).shutdown();
-        nodes.get(Integer.parseInt(words[1])).awaitShutdown();
-      }
       case "replicas" -> partitionsOf(words[1]).forEach(p -> System.out.println(p.leader().id() + " " + p.isr().size()));
       case "elect" -> elect(words[1]);
       case "configure" -> {
@@ -83,9 +84,33 @@ public class Broker {
     }
   }
 
-  static void start(int node) throws Exception {
-    nodes.put(node, new KafkaRaftServer(KafkaConfig.fromProps(Utils.loadProps(arguments[node + 1])), Time.SYSTEM));
-    nodes.get(node).startup();
+  /** Waits for the brokers, and gives all other users the permissions of an application: none on the cluster. */
+  static void connect() throws Exception {
+    admin = Admin.create(with(Map.of("default.api.timeout.ms", 300_000)));
+    while (admin.describeCluster().nodes().get().size() < replicas) Thread.sleep(100);
+    var acls = new ArrayList<AclBinding>();
+    var operations = Map.of(
+        ResourceType.TOPIC, List.of(AclOperation.READ, AclOperation.WRITE, AclOperation.CREATE),
+        ResourceType.GROUP, List.of(AclOperation.READ),
+        ResourceType.TRANSACTIONAL_ID, List.of(AclOperation.WRITE));
+    operations.forEach((type, allowed) -> allowed.forEach(
+        operation -> acls.add(acl(type, "*", PatternType.LITERAL, operation, AclPermissionType.ALLOW))));
+    admin.createAcls(acls).all().get();
+    var producerSettings = with(Map.of("transactional.id", "test", "transaction.timeout.ms", 600_000, "max.block.ms", 300_000));
+    producer = new KafkaProducer<>(producerSettings, new StringSerializer(), new StringSerializer());
+    producer.initTransactions();
+  }
+
+  static AclBinding acl(ResourceType type, String name, PatternType pattern, AclOperation operation, AclPermissionType permission) {
+    return new AclBinding(new ResourcePattern(type, name, pattern), new AccessControlEntry("User:*", "*", operation, permission));
+  }
+
+  /** Returns when the leaders of the new partitions answer. */
+  static void create(String topic) throws Exception {
+    admin.createTopics(List.of(new NewTopic(topic, 3, replicas))).all().get();
+    try (var consumer = new KafkaConsumer<>(with(Map.of("allow.auto.create.topics", false)), new StringDeserializer(), new StringDeserializer())) {
+      consumer.endOffsets(List.of(new TopicPartition(topic, 0), new TopicPartition(topic, 1), new TopicPartition(topic, 2)));
+    }
   }
 
   static List<TopicPartitionInfo> partitionsOf(String topic) throws Exception {
@@ -125,8 +150,8 @@ public class Broker {
     producer.flush();
   }
 
-  /** Prints "partition key value" and any headers for each record. Waits for open transactions to end. */
-  static void read(String topic, String isolation) throws Exception {
+  /** Prints "partition key value" and any headers, or else the timestamp, for each record. Waits for open transactions to end. */
+  static void read(String topic, String isolation, boolean showsTimes) throws Exception {
     var partitions = List.of(new TopicPartition(topic, 0), new TopicPartition(topic, 1), new TopicPartition(topic, 2));
     var latest = new HashMap<TopicPartition, OffsetSpec>();
     for (var partition : partitions) latest.put(partition, OffsetSpec.latest());
@@ -140,7 +165,7 @@ public class Broker {
           var line = record.partition() + " " + record.key() + " " + record.value();
           for (var header : record.headers())
             line += " " + header.key() + "=" + (header.value() == null ? null : new String(header.value()));
-          System.out.println(line);
+          System.out.println(showsTimes ? "" + record.timestamp() : line);
         }
       }
     }

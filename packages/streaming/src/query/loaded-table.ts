@@ -1,0 +1,96 @@
+/** One query's copy of a table from `tableOf`. It is indexed like state, so a batch reads only the keys that it has. */
+
+import { HashPartitioner, type RDD, StorageLevel } from "volley";
+import { mapBatches, userFunctionError, warnOnce } from "volley/extend";
+import { keyRows, lastValues, lookupUpdater, type TableJoin } from "../operators/table-join.js";
+import { returnedRdd } from "../sources/returned-rdd.js";
+import { createEntry, hashOf } from "../state/entry.js";
+import type { Page } from "../state/segment.js";
+import { toSegment } from "../state/state-store.js";
+import { readPartition } from "../state/state-tasks.js";
+import type { TableLoader } from "./stream-plan.js";
+
+/** A refresh that has failed is tried again after at most this time. */
+const REFRESH_RETRY_MS = 60_000;
+
+interface QueryTools {
+  readonly numPartitions: number;
+  readonly signal: AbortSignal;
+  readonly warn: (message: string) => void;
+}
+
+export class LoadedTable {
+  readonly #loader: TableLoader;
+  readonly #query: QueryTools;
+  #current: { readonly rows: RDD<unknown>; readonly pages: RDD<Page>; readonly isEmpty: boolean } | undefined;
+  #refreshAtMs = Number.NEGATIVE_INFINITY;
+
+  constructor(loader: TableLoader, query: QueryTools) {
+    this.#loader = loader;
+    this.#query = query;
+  }
+
+  /** Loads the table if that is due. It throws only if there is no earlier copy. */
+  async refresh(): Promise<void> {
+    if (performance.now() < this.#refreshAtMs) return;
+    const { refreshMs, site } = this.#loader;
+    try {
+      await this.#load();
+      this.#refreshAtMs = performance.now() + refreshMs;
+    } catch (error) {
+      if (this.#current === undefined || this.#query.signal.aborted) throw error;
+      this.#refreshAtMs = performance.now() + Math.min(refreshMs, REFRESH_RETRY_MS);
+      this.#query.warn(`keeps the old rows of ${site}, because its refresh failed: ${(error as Error).message}`);
+    }
+  }
+
+  /** Makes the next batch load the table. After a failure, a lost partition may need files that are gone. */
+  expire(): void {
+    this.#refreshAtMs = Number.NEGATIVE_INFINITY;
+  }
+
+  join(rows: RDD<unknown>, join: TableJoin): RDD<unknown> {
+    const groups = keyRows(rows, join).groupByKey(new HashPartitioner(this.#query.numPartitions));
+    const read = readPartition.bind(undefined, lookupUpdater.bind(undefined, join.isOuter, join.hasEventTime));
+    return mapBatches([groups.mapValues((group) => [group, []]), this.#current!.pages], read as never, {
+      name: "join",
+    });
+  }
+
+  async release(): Promise<void> {
+    await this.#current?.pages.unpersist();
+  }
+
+  async #load(): Promise<void> {
+    const { load, key, site } = this.#loader;
+    const { numPartitions, signal, warn } = this.#query;
+    let result: Awaited<ReturnType<typeof load>>;
+    try {
+      result = await load();
+    } catch (error) {
+      throw userFunctionError("tableOf", error);
+    }
+    const rows = await returnedRdd(result, "the function given to tableOf");
+    const pages = site.attribute(() => {
+      const pairs = rows.keyBy(key as never) as RDD<[unknown, unknown]>;
+      const values = lastValues(pairs, new HashPartitioner(numPartitions), warnOfRepeatedKey);
+      const entries = values.map((pair) => createEntry(hashOf(pair[0]), pair[0], pair[1]));
+      return toSegment(entries, numPartitions).persist(StorageLevel.MEMORY_AND_DISK);
+    });
+    const old = this.#current;
+    try {
+      this.#current = { rows, pages, isEmpty: (await pages.count({ signal })) === 0 };
+    } catch (error) {
+      await pages.unpersist();
+      throw error;
+    }
+    if (old?.rows === rows && Number.isFinite(this.#loader.refreshMs))
+      warn(`got the same RDD again from ${site}, which cannot have new files. Create the RDD inside the function`);
+    if (this.#current.isEmpty && old?.isEmpty !== true) warn(`got no rows from ${site}, so nothing matches that table`);
+    await old?.pages.unpersist();
+  }
+}
+
+function warnOfRepeatedKey(): void {
+  warnOnce("several rows of a table from tableOf have the same key, so only the last of them is joined");
+}

@@ -1,0 +1,302 @@
+/**
+ * Converts between Avro's binary encoding and plain rows, whose values are those of the Parquet reader.
+ *
+ * avsc gets a layout instead of the schema: one with the same encoding, but generated names and no maps or enums. So it
+ * rejects no name or default that other libraries accept, and no map key can collide with a property of objects.
+ */
+
+import type * as Avsc from "avsc";
+import { VolleyError } from "volley";
+import {
+  bytesOf,
+  childPath,
+  decimalText,
+  describeValueAt,
+  entriesOf,
+  fieldOf,
+  isRecord,
+  isUnicode,
+  kindOf,
+  requirePeer,
+  tickOf,
+  ticksOfTime,
+  timeReader,
+  typeOfPart,
+  unscaledDecimal,
+  type ValueType,
+} from "volley/extend";
+import type { AvroType } from "./avro-schema.js";
+
+type Convert = (value: never) => unknown;
+type Laid = Record<string, unknown>;
+
+const TIME_TYPES = { date: "date", millis: "timestamp_ms", micros: "timestamp_us", nanos: "timestamp_ns" } as const;
+/** Items such as null take no bytes, so an array may have a few more items than its record has bytes. */
+const EMPTY_ITEMS_MAX = 1 << 16;
+
+/** Returns a function that decodes a record's body, and throws if it is not valid. */
+export function avroDecoder(type: AvroType, requested: ValueType): (body: Buffer) => unknown {
+  const { layout, budget } = compile(type);
+  const read = readerOf(type, requested);
+  return (body) => {
+    budget.items = body.length + EMPTY_ITEMS_MAX;
+    return read(layout.fromBuffer(body) as never);
+  };
+}
+
+/** Returns a function that encodes a value. It throws INVALID_DATA, with a message that starts with `subject`. */
+export function avroEncoder(type: AvroType, subject: string): (value: unknown) => Buffer {
+  const { layout } = compile(type);
+  return (value) => {
+    const laid = lay(type, value, "");
+    if (!(laid instanceof Mismatch)) return layout.toBuffer(laid);
+    throw new VolleyError(
+      "INVALID_DATA",
+      `${subject} does not fit the Avro schema: ${describeValueAt(laid.path, laid.value)}: ${laid.problem}`,
+    );
+  };
+}
+
+function compile(root: AvroType) {
+  const avsc = requirePeer<typeof Avsc>("avsc", "Avro in volley/streaming", "avsc@5");
+  const long = avsc.types.LongType.__with({
+    fromBuffer: (bytes: Buffer) => bytes.readBigInt64LE(),
+    toBuffer: (value: bigint) => Buffer.from(BigInt64Array.of(value).buffer),
+    fromJSON: BigInt,
+    toJSON: Number,
+    isValid: (value: unknown) => typeof value === "bigint",
+    compare: (a: bigint, b: bigint) => Number(a - b),
+  });
+  // avsc notices the end of its input only afterwards, so a damaged count of items would exhaust the memory.
+  const budget = { items: 0 };
+  class Counted extends avsc.types.LogicalType {
+    override _fromValue() {
+      if (budget.items-- < 0) throw new Error("an array or map has more items than the record has bytes");
+      return null;
+    }
+    override _toValue() {
+      return null;
+    }
+  }
+  const typeToName = new Map<AvroType, string>();
+  let names = 0;
+  const record = (fields: Laid, name = `r${names++}`) => ({
+    type: "record",
+    name,
+    fields: Object.entries(fields).map(([field, type]) => ({ name: field, type })),
+  });
+  const layoutOf = (type: AvroType): unknown => {
+    switch (type.kind) {
+      case "long":
+        return long;
+      case "enum":
+        return "int";
+      case "fixed":
+        return { type: "fixed", name: `r${names++}`, size: type.size };
+      case "array":
+      case "map": {
+        const fields = { ...(type.kind === "map" && { key: "string" }), item: layoutOf(type.item) };
+        return { type: "array", items: record({ ...fields, count: { type: "null", logicalType: "counted" } }) };
+      }
+      case "union":
+        // Each branch is a record of its own, because the layouts of two branches can be of the same kind.
+        return type.branches.map((branch, at) => record({ [`b${at}`]: layoutOf(branch) }, branchName(type, at)));
+      case "record": {
+        if (typeToName.has(type)) return typeToName.get(type);
+        // A name with a namespace means the same inside every branch of a union.
+        const name = `n.r${names++}`;
+        typeToName.set(type, name);
+        return record(Object.fromEntries(type.fields.map((field, at) => [`f${at}`, layoutOf(field.type)])), name);
+      }
+      default:
+        return type.kind;
+    }
+  };
+  const options = { wrapUnions: true, logicalTypes: { counted: Counted }, assertLogicalTypes: true };
+  return { layout: avsc.Type.forSchema(layoutOf(root) as Avsc.Schema, options as never), budget };
+}
+
+const unionToId = new WeakMap<AvroType, number>();
+let unionCount = 0;
+
+function branchName(union: AvroType, index: number): string {
+  if (!unionToId.has(union)) unionToId.set(union, unionCount++);
+  return `u${unionToId.get(union)}.b${index}`;
+}
+
+/** Returns the nanoseconds in one unit of a date or timestamp. */
+function tickOfType({ kind, logicalType = "" }: AvroType): bigint | undefined {
+  const unit = kind === "long" ? /^(?:local-)?timestamp-(millis|micros|nanos)$/.exec(logicalType)?.[1] : undefined;
+  if (kind === "int" && logicalType === "date") return tickOf("date");
+  return unit === undefined ? undefined : tickOf(TIME_TYPES[unit as keyof typeof TIME_TYPES]);
+}
+
+function isDecimal({ kind, logicalType }: AvroType): boolean {
+  return logicalType === "decimal" && (kind === "bytes" || kind === "fixed");
+}
+
+function readerOf(type: AvroType, requested: ValueType): Convert {
+  const tick = tickOfType(type);
+  if (tick !== undefined) return timeReader(tick, requested);
+  if (isDecimal(type)) return (bytes: Buffer) => decimalText(signedInteger(bytes), type.scale!);
+  switch (type.kind) {
+    case "fixed":
+      if (type.logicalType !== "uuid" || type.size !== 16) return (bytes) => bytes;
+      return (bytes: Buffer) => bytes.toString("hex").replace(/^(.{8})(.{4})(.{4})(.{4})/, "$1-$2-$3-$4-");
+    case "enum":
+      return (index: number) => {
+        if (type.symbols[index] === undefined) throw new Error(`an enum has no symbol at the index ${index}`);
+        return type.symbols[index];
+      };
+    case "array": {
+      const read = readerOf(type.item, typeOfPart(requested, "item"));
+      return (items: Laid[]) => items.map((laid) => read(laid["item"] as never));
+    }
+    case "map": {
+      const read = readerOf(type.item, typeOfPart(requested, "value"));
+      return (items: Laid[]) => new Map(items.map((laid) => [laid["key"], read(laid["item"] as never)]));
+    }
+    case "union": {
+      const readers = type.branches.map((branch, at) => [`b${at}`, readerOf(branch, requested)] as const);
+      return (wrapped: { unwrap(): Laid }) => {
+        const laid = wrapped.unwrap();
+        const [name, read] = readers.find(([field]) => field in laid)!;
+        return read(laid[name] as never);
+      };
+    }
+    case "record": {
+      // They are created on first use, because a record may contain itself.
+      let readers: (readonly [string, string, Convert])[] | undefined;
+      const template = Object.fromEntries(type.fields.map(({ name }) => [name, null]));
+      return (laid: Laid) => {
+        readers ??= type.fields.map((field, at) => [
+          field.name,
+          `f${at}`,
+          readerOf(field.type, typeOfPart(requested, field)),
+        ]);
+        const row: Laid = { ...template };
+        for (const [name, stored, read] of readers) row[name] = read(laid[stored] as never);
+        return row;
+      };
+    }
+    default:
+      return (value) => value;
+  }
+}
+
+/** Reads a big-endian integer in two's complement. */
+export function signedInteger(bytes: Uint8Array): bigint {
+  return BigInt.asIntN(8 * bytes.length, BigInt(`0x0${Buffer.from(bytes).toString("hex")}`));
+}
+
+/** Takes the place of a value that does not fit its type. It is not thrown, because a union tries each branch. */
+class Mismatch {
+  readonly path: string;
+  readonly value: unknown;
+  readonly problem: string;
+
+  constructor(path: string, value: unknown, problem: string) {
+    this.path = path;
+    this.value = value;
+    this.problem = problem;
+  }
+}
+
+/** Returns a value in the form of the layout, or a `Mismatch`. No value is rounded, except to a float. */
+function lay(type: AvroType, value: unknown, path: string): unknown {
+  const all = (parts: unknown[], combine: () => unknown) => parts.find((part) => part instanceof Mismatch) ?? combine();
+  if (type.kind === "union") {
+    const tries = type.branches.map((branch) => lay(branch, value, path));
+    const fits = (at: number) => !(tries[at] instanceof Mismatch);
+    // A float is the last choice, because it would round a number that another branch holds exactly.
+    const exact = tries.findIndex((_, at) => fits(at) && type.branches[at]!.kind !== "float");
+    const at = exact >= 0 ? exact : tries.findIndex((_, index) => fits(index));
+    return at >= 0
+      ? { [branchName(type, at)]: { [`b${at}`]: tries[at] } }
+      : (tries.findLast((_, index) => type.branches[index]!.kind !== "null") ?? tries[0]);
+  }
+  if (type.kind === "record" && isRecord(value)) {
+    const extra = Object.keys(value).find(
+      (name) => value[name] !== undefined && !type.fields.some((field) => field.name === name),
+    );
+    if (extra !== undefined) return new Mismatch(childPath(path, extra), value[extra], "the schema has no such field");
+    const parts = type.fields.map((field) => {
+      const given = fieldOf(value, field.name);
+      return lay(
+        field.type,
+        given === undefined ? defaultOf(field.type, field.default) : given,
+        childPath(path, field.name),
+      );
+    });
+    return all(parts, () => Object.fromEntries(parts.map((part, at) => [`f${at}`, part])));
+  }
+  if (type.kind === "array" && kindOf(value) === "list") {
+    const parts = Array.from(value as Iterable<unknown>, (item) => lay(type.item, item, path));
+    return all(parts, () => parts.map((item) => ({ item, count: null })));
+  }
+  const entries = type.kind === "map" ? entriesOf(value) : undefined;
+  if (type.kind === "map" && entries?.every(([key]) => isUnicode(key))) {
+    const parts = entries.map(([key, item]) => lay(type.item, item, childPath(path, key as string)));
+    return all(parts, () => parts.map((item, at) => ({ key: entries[at]![0], item, count: null })));
+  }
+  const scalar = layScalar(type, value);
+  return scalar === undefined
+    ? new Mismatch(path, value, `expected the type ${type.logicalType ?? type.kind}`)
+    : scalar;
+}
+
+function layScalar(type: AvroType, value: unknown): unknown {
+  const tick = tickOfType(type);
+  if (tick !== undefined && typeof value !== "number" && typeof value !== "bigint")
+    return layScalar({ kind: type.kind as "int" }, ticksOfTime(value, tick));
+  if (isDecimal(type)) {
+    const unscaled = unscaledDecimal(value, type.precision!, type.scale!);
+    if (unscaled === undefined) return undefined;
+    const size =
+      type.kind === "fixed" ? type.size : ((unscaled < 0n ? ~unscaled : unscaled).toString(2).length >> 3) + 1;
+    return Buffer.from(
+      BigInt.asUintN(8 * size, unscaled)
+        .toString(16)
+        .padStart(2 * size, "0"),
+      "hex",
+    );
+  }
+  switch (type.kind) {
+    case "null":
+      return value === null || value === undefined ? null : undefined;
+    case "boolean":
+      return typeof value === "boolean" ? value : undefined;
+    case "float":
+    case "double":
+      return typeof value === "number" ? value : undefined;
+    case "string":
+      return isUnicode(value) ? value : undefined;
+    case "enum":
+      return type.symbols.includes(value as string) ? type.symbols.indexOf(value as string) : undefined;
+    case "int":
+    case "long": {
+      if (typeof value !== "bigint" && !Number.isSafeInteger(value)) return undefined;
+      const integer = BigInt(value as number);
+      if (BigInt.asIntN(type.kind === "int" ? 32 : 64, integer) !== integer) return undefined;
+      return type.kind === "int" ? Number(integer) : integer;
+    }
+    case "bytes":
+    case "fixed": {
+      const isUuid = type.logicalType === "uuid" && typeof value === "string";
+      const bytes = isUuid ? Buffer.from(value.replaceAll("-", ""), "hex") : bytesOf(value);
+      return bytes === undefined || (type.kind === "fixed" && bytes.length !== type.size)
+        ? undefined
+        : Buffer.from(bytes);
+    }
+    default:
+      return undefined;
+  }
+}
+
+/** A default is JSON, which holds bytes as text with one character each. */
+function defaultOf(type: AvroType, json: unknown): unknown {
+  const first = type.kind === "union" ? type.branches[0]! : type;
+  if (typeof json !== "string" || (first.kind !== "bytes" && first.kind !== "fixed")) return json;
+  const bytes = Buffer.from(json, "latin1");
+  return isDecimal(first) ? decimalText(signedInteger(bytes), first.scale!) : bytes;
+}

@@ -1,0 +1,117 @@
+/** Tables, which have one value per key and change while a query runs. */
+
+import { HashPartitioner, type RDD, type VolleyContext } from "volley";
+import { CallSite, checkOptions, type RddLike, requireAnyFunction } from "volley/extend";
+import { invalidArgument } from "./core/arguments.js";
+import { type Duration, parsePositiveDuration } from "./core/duration.js";
+import type { RowFunction } from "./operators/event-time.js";
+import { lastValues } from "./operators/table-join.js";
+import { planStream, type StreamNode, type TableLoader } from "./query/stream-plan.js";
+import { type StreamingQuery, startQuery } from "./query/streaming-query.js";
+import { parseWriteOptions, type WriteStreamOptions } from "./query/write-options.js";
+
+/** What a batch has done to one key of a table. */
+export interface TableChange<K, V> {
+  /** The key that `toTable` returned. */
+  key: K;
+  /** The key's last value, or null if the key was deleted. */
+  value: V | null;
+}
+
+/**
+ * A sink that takes the values of a table as its rows, such as `postgresSink`. It gets `TableChange`s, and `isTable` in
+ * its context.
+ */
+export interface TableSink {
+  /** Marks the sink. */
+  readonly acceptsTables?: true;
+}
+
+/**
+ * The last value of each key of a stream, as returned by `toTable`. Join a stream with it, or write its changes.
+ *
+ * @see Kafka Streams' KTable
+ */
+export class StreamTable<K, V> {
+  /** @internal */
+  readonly context: VolleyContext;
+  /** @internal Its rows are `[key, value]`, in the order of the changes. */
+  readonly node: StreamNode;
+
+  /** @internal */
+  constructor(context: VolleyContext, node: StreamNode) {
+    this.context = context;
+    this.node = node;
+  }
+
+  /**
+   * Starts a query that writes one `{ key, value }` for each key that a batch has changed. The value of a deleted key is
+   * null. `postgresSink` upserts the values and deletes such keys, and `kafkaSink` writes tombstones for them.
+   *
+   * @throws the errors of a stream's `writeStream`, and INVALID_ARGUMENT for the output mode "complete"
+   * @example await customers.writeStream({ sink: postgresSink({ url, table: "customers", key: "id" }), checkpointLocation })
+   */
+  async writeStream(
+    options: Omit<WriteStreamOptions<TableChange<K, V>>, "sink"> & {
+      readonly sink: WriteStreamOptions<TableChange<K, V>>["sink"] | TableSink;
+    },
+  ): Promise<StreamingQuery> {
+    const settings = parseWriteOptions({ outputMode: "update", ...options } as WriteStreamOptions<unknown>);
+    if (settings.outputMode === "complete")
+      throw invalidArgument('a table writes only its changes, so it cannot run in outputMode "complete"');
+    const site = new CallSite("writeStream");
+    const partitioner = new HashPartitioner(settings.numPartitions ?? this.context.defaultParallelism);
+    const apply = (pairs: RDD<unknown>) =>
+      site.attribute(() => lastValues(pairs as never, partitioner).map(([key, value]) => ({ key, value })));
+    const output = {
+      kind: "stateless",
+      keepsPartitions: false,
+      parents: [this.node],
+      delayMs: undefined,
+      apply,
+    } as const;
+    return startQuery(this.context, planStream(output, settings.outputMode), { ...settings, isTable: true });
+  }
+}
+
+/** The options of `tableOf`. */
+export interface TableOfOptions<K, V> {
+  /** Returns the key of a row. If several rows have the same key, the last one counts, with a warning. */
+  readonly key: (row: V) => K;
+  /** The first batch after this much time loads the table again. By default, each run of a query loads it once. */
+  readonly refresh?: Duration | undefined;
+}
+
+/** A table that a query loads from an RDD, as returned by `tableOf`. Join a stream with it. */
+export class LookupTable<K, V> {
+  /** @internal */
+  readonly loader: TableLoader;
+  /** Only carries the types of the keys and rows. It has no value. */
+  declare readonly entryType?: [K, V];
+
+  /** @internal */
+  constructor(loader: TableLoader) {
+    this.loader = loader;
+  }
+}
+
+/**
+ * Creates a table of the rows of files or of a database. A query calls `load` on the driver for each refresh, and
+ * partitions and caches the rows, which must be plain data. If a refresh fails, the query warns and keeps the old rows.
+ *
+ * @param load creates a new RDD or DataFrame in each call, so that its files are listed again
+ * @throws the error of the first load, from the query
+ * @example tableOf(() => vc.jsonFile("customers", { schema: Customer }), { key: (row) => row.id, refresh: "10 minutes" })
+ */
+export function tableOf<K, V>(
+  load: () => RddLike<V> | PromiseLike<RddLike<V>>,
+  options: TableOfOptions<K, V>,
+): LookupTable<K, V> {
+  requireAnyFunction(load, "tableOf");
+  checkOptions(options, "tableOf", ["key", "refresh"]);
+  const { key, refresh } = options;
+  requireAnyFunction(key, "tableOf: key");
+  const refreshMs =
+    refresh === undefined ? Number.POSITIVE_INFINITY : parsePositiveDuration(refresh, "tableOf: refresh");
+  return new LookupTable({ load, key: key as RowFunction, refreshMs, site: new CallSite("tableOf") });
+}

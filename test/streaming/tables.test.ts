@@ -1,0 +1,150 @@
+/** Joins with tables that change. */
+
+import { rmSync } from "node:fs";
+import { Prng } from "@volley/engine/lib/prng.js";
+import { expect, it } from "vitest";
+import {
+  fileSource,
+  foreachBatch,
+  iterableSource,
+  memorySink,
+  memorySource,
+  readStream,
+  type TableChange,
+  tableOf,
+} from "volley/streaming";
+import { warningsOf } from "../kit/warnings.ts";
+import { AVAILABLE_NOW, addFile, allRows, feed, sharedContext, sorted, temporaryDirectories } from "./kit.ts";
+
+const context = sharedContext({ taskAttemptsMax: 1 });
+const newDirectory = temporaryDirectories();
+
+type Change = [key: number | null, value: { n: number } | null];
+const tableFrom = (source: ReturnType<typeof memorySource<Change>>) =>
+  readStream(context(), source)
+    .name("table")
+    .toTable(
+      ([key]) => key,
+      ([, value]) => value,
+    );
+
+it.each(["inner", "leftOuter"] as const)(
+  "a join of type %s equals lookups in a Map, across restarts",
+  async (joinType) => {
+    const random = new Prng(55);
+    const [changes, rows] = [memorySource<Change>(), memorySource<number | null>()];
+    const joined = readStream(context(), rows)
+      .name("rows")
+      .join(tableFrom(changes), { key: (key) => key, joinType });
+    const checkpointLocation = newDirectory();
+    const map = new Map<number | null, object | null>();
+    const someKeys = () => Array.from({ length: 12 }, () => random.nextInt(8) || null);
+    for (let round = 0; round < 5; round++) {
+      const batch = someKeys().map(
+        (key): Change => [key, random.nextInt(3) === 0 ? null : { n: random.nextInt(1000) }],
+      );
+      for (const [key, value] of batch) if (key !== null) map.set(key, value);
+      const keys = someKeys();
+      changes.addData(batch);
+      rows.addData(keys);
+      const sink = memorySink<unknown>();
+      const query = await joined.writeStream({ sink, checkpointLocation, trigger: AVAILABLE_NOW });
+      await query.awaitTermination();
+      const expected = keys
+        .map((key) => [key, map.get(key) ?? undefined])
+        .filter(([, value]) => value || joinType !== "inner");
+      expect(sorted(allRows(sink))).toEqual(sorted(expected));
+      expect(query.lastProgress?.numStateRows).toBe([...map.values()].filter(Boolean).length);
+    }
+  },
+);
+
+it("a new query loads the whole table first, also after a crash, and keeps event time", async () => {
+  const [files, checkpointLocation] = [newDirectory(), newDirectory()];
+  for (const key of [1, 2, 3]) addFile(files, String(key), [key]);
+  const table = readStream(context(), fileSource(files, { maxFilesPerTrigger: 1 })).toTable(Number, String);
+  const rows = memorySource<number>();
+  rows.addData([3, 13, 22]);
+  const counts = readStream(context(), rows)
+    .withWatermark(Number, 0)
+    .join(table, { key: (time) => time % 10 })
+    .groupByKey(([, name]) => name)
+    .window(20)
+    .count();
+  const crashing = foreachBatch((_rdd, batchId) => batchId === 1 && Promise.reject(new Error("crash")));
+  await expect((await counts.writeStream({ sink: crashing, checkpointLocation })).awaitTermination()).rejects.toThrow(
+    "crash",
+  );
+  const sink = memorySink<unknown>();
+  await using query = await counts.writeStream({ sink, checkpointLocation });
+  await query.processAllAvailable();
+  expect(allRows(sink)).toEqual([{ key: "3", window: { start: 0, end: 20 }, value: 2 }]);
+});
+
+it("the end of a table's iterable does not end the query", async () => {
+  const table = readStream(context(), iterableSource([1, 2, 3], { maxRowsPerTrigger: 1 })).toTable(Number, String);
+  const [rows, sink] = [memorySource<number>(), memorySink<unknown>()];
+  await using query = await readStream(context(), rows).join(table, { key: Number }).writeStream({ sink });
+  await feed(query, rows, [3], [1]);
+  expect(allRows(sink)).toEqual([
+    [3, "3"],
+    [1, "1"],
+  ]);
+});
+
+it("a table writes the last change of each key", async () => {
+  const [changes, sink] = [memorySource<Change>(), memorySink<TableChange<number, { n: number }>>()];
+  await using query = await tableFrom(changes).writeStream({ sink });
+  await feed(query, changes, [
+    [1, { n: 1 }],
+    [2, { n: 2 }],
+    [1, null],
+    [2, { n: 3 }],
+  ]);
+  expect(sorted(allRows(sink))).toEqual([
+    { key: 1, value: null },
+    { key: 2, value: { n: 3 } },
+  ]);
+});
+
+it("tableOf gets new files, and keeps its rows if a refresh fails", async () => {
+  const [files, warnings] = [newDirectory(), warningsOf(context())];
+  addFile(files, "monday", ["ada,Oslo"]);
+  const customers = tableOf(
+    () =>
+      context()
+        .textFile(files)
+        .map((line) => line.split(",")),
+    { key: ([name]) => name, refresh: 1 },
+  );
+  const [orders, sink] = [memorySource<string | null>(), memorySink<string>()];
+  const query = await readStream(context(), orders)
+    .join(customers, { key: (name) => name, joinType: "leftOuter" })
+    .transform((rdd) => rdd.map(([name, customer]) => `${name} ${customer?.[1]}`))
+    .writeStream({ sink });
+  await feed(query, orders, ["ada", "grace", null]);
+  addFile(files, "tuesday", ["grace,Lima", "ada,Rome"]);
+  await feed(query, orders, ["ada", "grace"]);
+  rmSync(files, { recursive: true });
+  await feed(query, orders, ["grace"]);
+  await query.stop();
+  expect(sink.batches.map(({ rows }) => sorted(rows))).toEqual([
+    ["ada Oslo", "grace undefined", "null undefined"],
+    ["ada Rome", "grace Lima"],
+    ["grace Lima"],
+  ]);
+  expect(warnings).toEqual([expect.stringContaining("same key"), expect.stringContaining("keeps the old rows")]);
+  expect(context().getPersistentRDDs().size).toBe(0);
+});
+
+it("warns from the first batch if transform uses files that are listed only once", async () => {
+  const [files, warnings] = [newDirectory(), warningsOf(context())];
+  addFile(files, "monday", ["ada"]);
+  const outside = context().textFile(files);
+  for (const rddOf of [() => context().textFile(files), () => outside]) {
+    expect(warnings).toEqual([]);
+    const lines = readStream(context(), fileSource(files)).transform((rdd) => rdd.union(rddOf()));
+    await (await lines.writeStream({ sink: memorySink(), trigger: AVAILABLE_NOW })).awaitTermination();
+  }
+  expect(warnings).toEqual([expect.stringMatching(/listed only once.*tableOf/)]);
+});
