@@ -10,9 +10,14 @@ const METHOD_ROW = /^\| `([\w.]+)` \| (.*) \|$/gm;
 
 const SECTIONS = {
   Start: ["overview", "guide/getting-started", "guide/from-spark", "guide/cli", "guide/notebooks", "examples/README"],
-  Recipes: ["daily-table", "log-analysis", "calling-an-api", "near-duplicates", "kafka-to-postgres"].map(
-    (name) => `recipes/${name}`,
-  ),
+  Recipes: [
+    "daily-table",
+    "log-analysis",
+    "calling-an-api",
+    "near-duplicates",
+    "kafka-to-postgres",
+    "debezium-to-postgres",
+  ].map((name) => `recipes/${name}`),
   "Write functions": ["closures", "tasks", "calls", "servers", "testing"].map((name) => `guide/${name}`),
   "Read and write data": [
     ...["files", "formats", "tables", "delta-lake", "schemas", "storage", "arrow"].map((name) => `guide/${name}`),
