@@ -11,7 +11,7 @@
 import { readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
-import { Consumer, Producer } from "@platformatic/kafka";
+import { Consumer, FetchIsolationLevels, Producer } from "@platformatic/kafka";
 import { VolleyContext } from "volley";
 import { foreachBatch, kafkaSink, kafkaSource, readStream } from "volley/streaming";
 import { startCluster } from "../test/streaming/kafka/broker.ts";
@@ -47,7 +47,12 @@ async function recordsPerCpuSecond(run: () => Promise<void>): Promise<number> {
 
 async function consume(topic: string, onValue: (value: Buffer) => boolean): Promise<void> {
   const consumer = new Consumer({ ...client, groupId: `bench-${Math.random()}` });
-  const options = { mode: "earliest", autocommit: false, maxWaitTime: 100, isolationLevel: "READ_COMMITTED" } as const;
+  const options = {
+    mode: "earliest",
+    autocommit: false,
+    maxWaitTime: 100,
+    isolationLevel: FetchIsolationLevels.READ_COMMITTED,
+  } as const;
   const stream = await consumer.consume({ topics: [topic], ...options });
   for await (const { value } of stream) if (!onValue(value)) break;
   await consumer.close(true);

@@ -94,7 +94,7 @@ it("named sources and operators can be added and removed, also with an open batc
   const [a, b] = [memorySource<number>(), memorySource<number>()];
   const [first, second] = [readStream(context(), a).name("a"), readStream(context(), b).name("b")];
   const checkpointLocation = newDirectory();
-  const total = async (rows: DataStream<number>, options: Partial<WriteStreamOptions<unknown>> = {}) => {
+  const total = async (rows: DataStream<number>, options: Partial<WriteStreamOptions<{ value: number }>> = {}) => {
     const totals = rows
       .groupByKey(() => "all")
       .count()

@@ -2,7 +2,7 @@ import { setTimeout } from "node:timers/promises";
 import { type RetryOptions, VolleyError } from "volley";
 import { retryPolicyOf, withRetries } from "volley/extend";
 
-/** Another attempt cannot cure these, and after some of them the query must not write again. */
+/** Another attempt cannot fix these, and after some of them the query must not write again. */
 const FINAL_CODES = /^(CHECKPOINT_|OUTPUT_EXISTS$|CONTEXT_STOPPED$|INVALID_ARGUMENT$)/;
 
 interface Step {

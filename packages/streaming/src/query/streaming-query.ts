@@ -320,8 +320,9 @@ function withRecovery(error: unknown, checkpointPath: string, openBatchId: numbe
   // A batch that a restored checkpoint plans again may also have rows that the sink lacks, which skipping it would lose.
   const canSkip = openBatchId !== undefined && error.code !== "OUTPUT_EXISTS";
   const skipping = canSkip ? `, or skip this batch's input with skipBatch: ${openBatchId}` : "";
-  const cure = error.code === "OUT_OF_MEMORY" ? "Lower the source's limit per trigger or add memory," : "Fix the cause";
-  const message = `${error.message}\nThe checkpoint keeps the state. ${cure} and restart the query${skipping}.`;
+  const advice =
+    error.code === "OUT_OF_MEMORY" ? "Lower the source's limit per trigger or add memory," : "Fix the cause";
+  const message = `${error.message}\nThe checkpoint keeps the state. ${advice} and restart the query${skipping}.`;
   const extended = new VolleyError(error.code, message, { cause: error.cause, details: error.details });
   if (error.stack !== undefined) extended.stack = error.stack.replace(error.message, () => message);
   return extended;

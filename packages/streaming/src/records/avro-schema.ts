@@ -6,7 +6,7 @@
 
 import { childPath, describeKind, type ValueType } from "volley/extend";
 import { invalidArgument } from "../core/arguments.js";
-import type { SchemaTexts } from "./schema-registry.js";
+import type { ResolvedSchema } from "./schema-registry.js";
 
 const PRIMITIVES = ["null", "boolean", "int", "long", "float", "double", "bytes", "string"] as const;
 
@@ -38,7 +38,7 @@ interface Declaration extends Record<"type" | "items" | "values", unknown> {
   readonly scale?: number;
 }
 
-export function parseAvro({ text, references }: SchemaTexts): AvroType {
+export function parseAvro({ text, references }: ResolvedSchema): AvroType {
   const nameToType = new Map<string, AvroType>();
   const qualify = (name: string, namespace: string) =>
     name.includes(".") || !namespace ? name : `${namespace}.${name}`;

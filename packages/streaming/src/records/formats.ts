@@ -25,9 +25,9 @@ import {
   askRegistry,
   type Patience,
   type RegisteredSchema,
+  type ResolvedSchema,
   registryFailure,
   type SchemaRegistry,
-  type SchemaTexts,
   versionsPath,
   withReferences,
 } from "./schema-registry.js";
@@ -78,7 +78,7 @@ export interface FieldFormat {
 
 /** A format of the sink, with the schema that the driver has chosen. */
 export interface OutputFormat extends Pick<FieldFormat, "format" | "schema"> {
-  readonly registered?: SchemaTexts & { readonly id: number };
+  readonly registered?: ResolvedSchema & { readonly id: number };
 }
 
 type Decode = (body: Buffer) => unknown;
@@ -86,7 +86,10 @@ type Decode = (body: Buffer) => unknown;
 const HEADER_BYTES = 5;
 
 /** The schemas that this slot has fetched, by their URL. A registry never changes the schema of an id. */
-const urlToSchema = new Map<string, { readonly texts: SchemaTexts; readonly typeToDecoder: Map<string, Decode> }>();
+const urlToSchema = new Map<
+  string,
+  { readonly resolved: ResolvedSchema; readonly typeToDecoder: Map<string, Decode> }
+>();
 /** A slot that has met this many schemas fetches them again. */
 const CACHED_SCHEMAS_MAX = 1000;
 
@@ -165,16 +168,17 @@ export class FieldDecoder {
     if (cached === undefined) {
       const found = await askRegistry<RegisteredSchema>(registry!, path, this.#patience);
       if (found === undefined) return reject(`the registry has no schema with the id ${id}`);
-      cached = { texts: await withReferences(registry!, found, this.#patience), typeToDecoder: new Map() };
+      cached = { resolved: await withReferences(registry!, found, this.#patience), typeToDecoder: new Map() };
       if (urlToSchema.size >= CACHED_SCHEMAS_MAX) urlToSchema.clear();
       urlToSchema.set(`${registry!.url}${path}`, cached);
     }
-    const { texts, typeToDecoder } = cached;
-    if (texts.type !== format.toUpperCase())
-      return reject(`its schema, with the id ${id}, is ${texts.type} and not ${format}`);
+    const { resolved, typeToDecoder } = cached;
+    if (resolved.type !== format.toUpperCase())
+      return reject(`its schema, with the id ${id}, is ${resolved.type} and not ${format}`);
     if (format === "json") return decodeJson;
     const key = JSON.stringify(type);
-    const compile = () => (format === "avro" ? avroDecoder(parseAvro(texts), type) : protobufDecoder(texts, type));
+    const compile = () =>
+      format === "avro" ? avroDecoder(parseAvro(resolved), type) : protobufDecoder(resolved, type);
     if (!typeToDecoder.has(key)) typeToDecoder.set(key, usable(id, compile));
     return typeToDecoder.get(key)!;
   }
@@ -241,12 +245,12 @@ export async function resolveOutputFormat(
 }
 
 /** Returns undefined unless the schema is that of a record. */
-function fieldNamesOf(texts: SchemaTexts): string[] | undefined {
-  if (texts.type === "JSON") {
-    const { properties } = JSON.parse(texts.text) as { properties?: object };
+function fieldNamesOf(resolved: ResolvedSchema): string[] | undefined {
+  if (resolved.type === "JSON") {
+    const { properties } = JSON.parse(resolved.text) as { properties?: object };
     return properties && Object.keys(properties);
   }
-  const type = parseAvro(texts);
+  const type = parseAvro(resolved);
   return type.kind === "record" ? type.fields.map(({ name }) => name) : undefined;
 }
 

@@ -7,7 +7,7 @@
 import type * as Protobuf from "protobufjs";
 import { decimalText, requirePeer, timeReader, typeOfPart, type ValueType } from "volley/extend";
 import { signedInteger } from "./avro.js";
-import type { SchemaTexts } from "./schema-registry.js";
+import type { ResolvedSchema } from "./schema-registry.js";
 
 type Convert = (value: never) => unknown;
 type Message = Record<string, unknown>;
@@ -26,7 +26,7 @@ const BUILT_IN_FILES: Readonly<Record<string, string>> = {
 const SCALE_MAX = 1000;
 
 /** Returns a function that decodes the bytes after a record's schema id, and throws if they are not valid. */
-export function protobufDecoder({ text, references }: SchemaTexts, requested: ValueType): (body: Buffer) => unknown {
+export function protobufDecoder({ text, references }: ResolvedSchema, requested: ValueType): (body: Buffer) => unknown {
   const protobuf = requirePeer<typeof Protobuf>("protobufjs", "Protobuf in volley/streaming", "protobufjs@8");
   const root = new protobuf.Root();
   const messagesIn = (namespace: Protobuf.ReflectionObject | null | undefined) =>

@@ -34,7 +34,7 @@ export interface RegisteredSchema {
 }
 
 /** The text of a schema, and those of the schemas that it refers to, each after its own references. */
-export interface SchemaTexts {
+export interface ResolvedSchema {
   readonly type: string;
   readonly text: string;
   readonly references: readonly { readonly name: string; readonly text: string }[];
@@ -133,7 +133,7 @@ export async function withReferences(
   registry: SchemaRegistry,
   root: RegisteredSchema,
   patience: Patience,
-): Promise<SchemaTexts> {
+): Promise<ResolvedSchema> {
   const references: { name: string; text: string }[] = [];
   const seen = new Set<string>();
   const visit = async (schema: RegisteredSchema) => {
