@@ -61,8 +61,6 @@ export type { DeltaRead, InputListing } from "@volley/engine/lineage/input-listi
 /** @internal */
 export { requireActionOptions, requireAnyFunction, requireInteger, requireRdd } from "@volley/engine/rdd/arguments.js";
 /** @internal */
-export { retryPolicyOf } from "@volley/engine/rdd/async-options.js";
-/** @internal */
 export type {
   DeletionVector,
   DeltaField,
@@ -112,7 +110,7 @@ export { declareListings, listingsOfRdd } from "./input-listings.js";
 /** @internal */
 export { withLinePositions } from "./line-positions.js";
 /** @internal */
-export { checkAsyncOptions, mapValuesAsync } from "./map-values-async.js";
+export { checkAsyncOptions, mapValuesAsync, parseRetryOptions } from "./map-values-async.js";
 /** @internal */
 export { isOptimized } from "./optimizations.js";
 /** @internal */

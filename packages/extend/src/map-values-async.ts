@@ -1,5 +1,12 @@
 import { CallSite } from "@volley/engine/lib/call-site.js";
-import { type AsyncOptions, callNode, requireAsyncOptions } from "@volley/engine/rdd/async-options.js";
+import type { RetryPolicy } from "@volley/engine/lib/retry.js";
+import {
+  type AsyncOptions,
+  callNode,
+  type RetryOptions,
+  requireAsyncOptions,
+  retryPolicyOf,
+} from "@volley/engine/rdd/async-options.js";
 import type { RDD } from "@volley/engine/rdd/rdd.js";
 import { baseOf, derive } from "@volley/engine/rdd/rdd-base.js";
 
@@ -20,4 +27,14 @@ export function mapValuesAsync<K, V, U, E = never>(
 /** Throws INVALID_ARGUMENT unless `options` are valid options of `mapAsync`. `method` is the function that the user called. */
 export function checkAsyncOptions(options: AsyncOptions<never, unknown>, method: string): void {
   requireAsyncOptions(options, method, false);
+}
+
+/**
+ * Checks an option like the `retry` of `mapAsync`, and returns its policy for `withRetries`.
+ *
+ * @example parseRetryOptions({ attempts: 3 }, "writeStream")
+ */
+export function parseRetryOptions(retry: RetryOptions, method: string): RetryPolicy {
+  requireAsyncOptions({ retry }, method, false);
+  return retryPolicyOf(retry);
 }

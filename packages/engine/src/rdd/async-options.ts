@@ -127,11 +127,7 @@ export function requireAsyncOptions(options: AsyncOptions<never, unknown>, metho
   }
 }
 
-/**
- * Fills in the defaults of the option `retry`. A default delay gives way to the one that the user has set.
- *
- * @example retryPolicyOf({ attempts: 3 })
- */
+/** A default delay gives way to the one that the user has set. */
 export function retryPolicyOf({
   attempts = RETRY_DEFAULTS.attempts,
   minDelayMs,

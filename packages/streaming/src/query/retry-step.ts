@@ -1,6 +1,6 @@
 import { setTimeout } from "node:timers/promises";
 import { type RetryOptions, VolleyError } from "volley";
-import { retryPolicyOf, withRetries } from "volley/extend";
+import { parseRetryOptions, withRetries } from "volley/extend";
 
 /** Another attempt cannot fix these, and after some of them the query must not write again. */
 const FINAL_CODES = /^(CHECKPOINT_|OUTPUT_EXISTS$|CONTEXT_STOPPED$|INVALID_ARGUMENT$)/;
@@ -15,7 +15,7 @@ interface Step {
 /** Applies the option `retry` of `writeStream` to one step of a batch: polling, computing or writing. */
 export function retryStep<T>({ retry, signal, onRetry }: Step, attempt: () => Promise<T>): Promise<T> {
   if (retry === undefined) return attempt();
-  const policy = retryPolicyOf(retry);
+  const policy = parseRetryOptions(retry, "writeStream");
   const when = async (error: unknown) => {
     if (signal.aborted || (VolleyError.is(error) && FINAL_CODES.test(error.code))) return false;
     if (policy.when !== undefined && !(await policy.when(thrownBy(error)))) return false;
