@@ -128,7 +128,7 @@ describe("a secured cluster", { timeout: 600_000 }, () => {
     expect(warnings).toEqual([expect.stringContaining("offset range 10 to 19")]);
   });
 
-  it("writes every record once while a broker is frozen, a broker is killed and PostgreSQL restarts", async () => {
+  it("writes every record once while a broker is killed, a broker is frozen and PostgreSQL restarts", async () => {
     const total = 30_000;
     const database = await startPostgres();
     onTestFinished(database.stop);
@@ -152,11 +152,12 @@ describe("a secured cluster", { timeout: 600_000 }, () => {
     const query = await records("source", { maxOffsetsPerTrigger: 20 }).writeStream(options);
     await makesProgress(query);
 
-    await cluster.signal(1, "SIGSTOP");
-    await makesProgress(query).finally(() => cluster.signal(1, "SIGCONT"));
-    for (const topic of ["source", "copy", "__consumer_offsets", "__transaction_state"]) await inSync(topic);
     await cluster.signal(2, "SIGKILL");
     await makesProgress(query).finally(() => cluster.start(2));
+    for (const topic of ["source", "copy", "__consumer_offsets", "__transaction_state"]) await inSync(topic);
+    // The freeze comes second, because a broker that has just thawed still reports its replicas as in sync.
+    await cluster.signal(1, "SIGSTOP");
+    await makesProgress(query).finally(() => cluster.signal(1, "SIGCONT"));
     await database.restart(() =>
       vi.waitFor(() => expect(warnings).toContainEqual(expect.stringContaining("postgresSink is retrying")), PATIENTLY),
     );

@@ -70,7 +70,7 @@ public class Clients {
       case "read" -> read(words[1], words[2], false);
       case "times" -> read(words[1], "read_committed", true);
       case "produce" -> produce(words[1], words[2], Integer.parseInt(words[3]), Integer.parseInt(words[4]), Integer.parseInt(words[5]));
-      case "replicas" -> partitionsOf(words[1]).forEach(p -> System.out.println(p.leader().id() + " " + p.isr().size()));
+      case "replicas" -> partitionsOf(words[1]).forEach(p -> System.out.println(p.leader() == null ? "-1 0" : p.leader().id() + " " + p.isr().size()));
       case "elect" -> elect(words[1]);
       case "configure" -> {
         var change = new AlterConfigOp(new ConfigEntry(words[2], words[3]), AlterConfigOp.OpType.SET);
