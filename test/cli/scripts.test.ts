@@ -78,6 +78,17 @@ describe("volley run", () => {
 });
 
 describe("volley shell", () => {
+  it("accepts import statements, also in closures, and has a SQL session", async () => {
+    const shell = startVolley(["shell", "--master", "local[1]"]);
+    shell.child.stdin.end(`import semver from "semver"
+      import { basename as nameOf, type ParsedPath } from "node:path"
+      import * as os from "node:os"
+      import { missing } from "node:os"
+      await vc.parallelize(["a/1.2.3"]).map((path) => [nameOf(path), semver.minor(nameOf(path)), os.EOL.length]).first()
+      await session.sql\`select 6 * 7::double as answer\`.show()\n`);
+    expect((await shell.ended).stdout).toMatch(/no export named "missing".*\[ '1.2.3', 2, 1 \].*\| 42 +\|/s);
+  });
+
   it("evaluates lines in order, and cancels the running job on SIGINT without ending", async () => {
     const shell = startVolley(["shell", "--master", "local[1]"]);
     onTestFailed(() => {

@@ -6,12 +6,13 @@ import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { afterAll, expect, it, onTestFinished } from "vitest";
-import { VolleyError } from "volley";
+import { VolleyContext, VolleyError } from "volley";
 import { DeltaTable, SqlSession } from "volley/sql";
+import { deltaSink, fileSource, readStream } from "volley/streaming";
 import { z } from "zod";
 import { startFixture } from "../formats/kit.ts";
+import { CLOUD_SERVERS } from "../kit/cloud-servers.ts";
 import { INSTALL_TIMEOUT_MS } from "../kit/install.ts";
-import { startMinio } from "../kit/minio.ts";
 import { ScriptProcess } from "../kit/script-process.ts";
 import { plainRows } from "./kit.ts";
 import { askOracle, installDeltalake } from "./oracles.ts";
@@ -19,9 +20,14 @@ import { askOracle, installDeltalake } from "./oracles.ts";
 const LONG = { timeout: INSTALL_TIMEOUT_MS };
 const KILLS = 3;
 
-const minio = await startMinio();
-afterAll(() => minio.stop());
-const { vc, newPath } = await startFixture({ master: "local[2]", s3: minio.options });
+const [s3, gcs, azure] = [await CLOUD_SERVERS.s3(), await CLOUD_SERVERS.gcs(), await CLOUD_SERVERS.azure()];
+afterAll(() => Promise.all([s3, gcs, azure].map((server) => server.stop())));
+const { vc, newPath } = await startFixture({
+  master: "local[2]",
+  ...s3.options(),
+  ...gcs.options(),
+  ...azure.options(),
+});
 const session = await SqlSession.create(vc);
 const read = async (table: string, version?: number) => plainRows(await vc.deltaTable(table, { version }).collect());
 const range = (length: number) => Array.from({ length }, (_, index) => index);
@@ -40,9 +46,54 @@ async function untilCommitted(change: () => Promise<unknown>): Promise<unknown> 
   );
 }
 
-it.each(["on disk", "in S3"])("Volley and deltalake race on one table %s", LONG, async (place) => {
-  const table = place === "in S3" ? "s3://test/race" : newPath();
-  const env = { ...minio.env, AWS_ALLOW_HTTP: "true" };
+const { account, accountKey } = azure.options().azure!;
+/** The variables with which deltalake reaches each place. */
+const PLACES = [
+  ["on disk", undefined, {}],
+  ["in S3", "s3://test/race", { ...s3.env, AWS_ALLOW_HTTP: "true" }],
+  [
+    "in Azure",
+    "az://test/race",
+    {
+      AZURE_STORAGE_ACCOUNT_NAME: account,
+      AZURE_STORAGE_ACCOUNT_KEY: accountKey,
+      AZURE_STORAGE_ENDPOINT: azure.endpoint,
+      AZURE_ALLOW_HTTP: "true",
+    },
+  ],
+] as const;
+
+// deltalake writes through the XML API of Google Cloud Storage, which fake-gcs-server lacks, so Volley races with itself.
+it("two applications and a stream race on one table in Google Cloud Storage", LONG, async () => {
+  const table = "gs://test/race";
+  await using other = await VolleyContext.create({ master: "local[1]", ...gcs.options() });
+  const append = (context: VolleyContext, id: number) =>
+    context.parallelize([{ id }], 1).saveAsDeltaTable(table, { mode: "append" });
+  const appends = [vc, other, vc, other].map(async (context, writer) => {
+    for (const step of range(4)) await append(context, 4 * writer + step);
+  });
+  await gcs.put("input/a.txt", "16\n17\n");
+  const query = await readStream(other, fileSource("gs://test/input"))
+    .map((line) => ({ id: Number(line) }))
+    .writeStream({ sink: deltaSink(table), checkpointLocation: "gs://test/state", trigger: { availableNow: true } });
+  await Promise.all([...appends, query.awaitTermination()]);
+  const delta = DeltaTable.forPath(session, table);
+  await Promise.all([untilCommitted(() => delta.delete("id = 2")), untilCommitted(() => delta.optimize())]);
+  await session.sql("select 18::double as id").write.delta(table, { mode: "append" });
+  expect((await delta.vacuum({ retainHours: 0, force: true })).length).toBeGreaterThan(0);
+
+  expect(await read(table)).toEqual(
+    plainRows(
+      range(19)
+        .filter((id) => id !== 2)
+        .map((id) => ({ id })),
+    ),
+  );
+  expect(await gcs.keys("race/_temporary")).toEqual([]);
+});
+
+it.each(PLACES)("Volley and deltalake race on one table %s", LONG, async (_, url, env) => {
+  const table = url ?? newPath();
   const schema = z.object({ id: z.int32(), n: z.number() });
   const append = (id: number) => vc.parallelize([{ id, n: 0 }], 1).saveAsDeltaTable(table, { mode: "append", schema });
   await append(0);

@@ -70,7 +70,9 @@ it("finds a method by searching, and links to the API reference", async () => {
   await page.locator("#localsearch-input").fill("aggregateByKey");
   await page.locator("a.result", { hasText: "rdd.aggregateByKey" }).click();
   await page.waitForURL(`${home}guide/methods.html#rdd-aggregatebykey`);
-  await page.locator("#rdd-aggregatebykey").waitFor();
+  await page.locator("#rdd-aggregatebykey").click();
+  await page.waitForURL(`${home}api/classes/volley.RDD.html#aggregatebykey`);
+  await page.goBack();
   await page.getByRole("link", { name: "API reference" }).first().click();
   await page.getByRole("link", { name: "volley/sql" }).first().waitFor();
   expect(problems).toEqual([]);

@@ -19,6 +19,8 @@ export interface SaveFilesOptions<P = undefined> extends SaveOptions {
   readonly prepare?: ((planner: Planner) => P | PromiseLike<P>) | undefined;
   /** The name that errors and the web UI show for this action. Use the library method that the user called. */
   readonly name?: string | undefined;
+  /** Whether `path` names one ordinary file instead of a directory. The tasks must then create exactly one file. */
+  readonly singleFile?: boolean | undefined;
   /**
    * Saves to a table that has a log, instead of a plain directory. `commit` also receives the results of the tasks.
    *
@@ -70,7 +72,7 @@ export async function saveFiles<T, R, P = undefined>(
   rdd: RDD<T>,
   path: string | URL,
   write: (batches: AsyncIterable<Batch<T>>, output: TaskOutput, prepared: P) => R | PromiseLike<R>,
-  { name = "saveFiles", mode, signal, prepare, ...internal }: SaveFilesOptions<P> = {},
+  { name = "saveFiles", mode, signal, prepare, singleFile, ...internal }: SaveFilesOptions<P> = {},
 ): Promise<R[]> {
   const { log } = internal;
   requireRdd(rdd, name);
@@ -84,6 +86,7 @@ export async function saveFiles<T, R, P = undefined>(
     node: (directory) => services.nodeFactoryAt(site)(writeOperator.kind, [node], { write, directory, prepare }),
     path: target,
     mode,
+    singleFile,
     log: log && { begin: log.begin, commit: (files) => log.commit(files, results) },
     sink: () => collect(),
     filesOf([row], partition) {

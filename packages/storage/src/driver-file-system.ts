@@ -109,9 +109,14 @@ export class DriverFileSystem implements FileSystem {
   }
 
   /** `checkCancelled` is called while the save waits for another save to the same target. */
-  openOutput(path: string, mode: SaveMode = "errorIfExists", checkCancelled: () => void): Output {
+  openOutput(path: string, mode: SaveMode = "errorIfExists", checkCancelled: () => void, singleFile = false): Output {
     if (isCloudUrl(path)) this.#grants?.allowStore(parseCloudUrl(path));
-    return openOutput(withoutTilde(path), mode, { ...this.#waits, cloud: this.#stores.cloud, checkCancelled });
+    return openOutput(withoutTilde(path), mode, {
+      ...this.#waits,
+      cloud: this.#stores.cloud,
+      checkCancelled,
+      singleFile,
+    });
   }
 
   /** Returns the output of a save to a table whose log makes files visible. */

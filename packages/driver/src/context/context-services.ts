@@ -471,7 +471,7 @@ export class ContextServices implements RddServices {
       };
       const output =
         request.log === undefined
-          ? this.fileSystem.openOutput(request.path, request.mode, checkCancelled)
+          ? this.fileSystem.openOutput(request.path, request.mode, checkCancelled, request.singleFile)
           : this.fileSystem.openTableOutput(request.path, request.log);
       const { cluster } = this.driver.config;
       const withdraw = cluster?.files.allowOutput(output.directory);

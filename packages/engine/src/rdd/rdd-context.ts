@@ -226,6 +226,8 @@ export interface TableLog {
 }
 
 export interface SaveRequest {
+  /** Whether `path` names one ordinary file, which the only task writes. */
+  readonly singleFile?: boolean | undefined;
   /** @internal Takes the place of `mode` and of the commit protocol of plain directories. */
   readonly log?: TableLog | undefined;
   /** A function receives the directory that tasks write to. */

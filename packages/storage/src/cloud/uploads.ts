@@ -13,9 +13,20 @@ export const SAVE_STATE = "_temporary/volley";
 /** The object in a job's directory that exists for as long as the job accepts files. */
 export const JOB_OPEN = "open";
 
+const SINGLE_FILE_ROOT = /\/\.([^/]+)\.volley-file-[a-z0-9]+$/;
+
+/** Returns the job's directory for a save of one file, and the hidden directory next to the file that contains it. */
+export function singleFileDirectory(file: string, tag: string): { root: string; directory: string } {
+  const root = file.replace(/[^/]+$/, (name) => `.${name}.volley-file-${tag}`);
+  return { root, directory: `${root}/${SAVE_STATE}/job-${tag}` };
+}
+
 /** `name` is the file's path in the target of the job that writes to `directory`. */
 export async function startUpload(store: CloudStore, directory: string, name: string): Promise<OpenUpload> {
-  const path = `${directory.slice(0, directory.lastIndexOf(`/${SAVE_STATE}/`))}/${committedName(directory, name)}`;
+  const target = directory.slice(0, directory.lastIndexOf(`/${SAVE_STATE}/`));
+  const path = SINGLE_FILE_ROOT.test(target)
+    ? target.replace(SINGLE_FILE_ROOT, "/$1")
+    : `${target}/${committedName(directory, name)}`;
   return { path, uploadId: await store.clientOf(path).startUpload(path, directory) };
 }
 

@@ -17,6 +17,7 @@ import { OutputJob, type OutputJobOptions } from "./output-job.js";
 import { hiddenSibling, jobDirectory } from "./output-names.js";
 import { newOwnerName } from "./owner.js";
 import { ReplaceJob } from "./replace-job.js";
+import { openSingleFile } from "./single-file-job.js";
 import type { WaitTools } from "./wait.js";
 
 const SAVE_MODES: readonly unknown[] = [
@@ -29,15 +30,19 @@ const SAVE_MODES: readonly unknown[] = [
 
 interface OutputTools extends WaitTools {
   readonly cloud: CloudStore;
+  /** Whether the target is one ordinary file. */
+  readonly singleFile?: boolean | undefined;
 }
 
 /** Chooses the commit protocol for a target, without starting it. Throws INVALID_ARGUMENT for a bad path or mode. */
-export function openOutput(path: string, mode: SaveMode, { cloud, ...waitTools }: OutputTools): Output {
+export function openOutput(path: string, mode: SaveMode, { cloud, singleFile, ...waitTools }: OutputTools): Output {
   if (!SAVE_MODES.includes(mode))
     throwInvalid(
       `mode must be "errorIfExists", "overwrite", "overwritePartitions", "append" or "ignore", not ${JSON.stringify(String(mode))}`,
     );
   const target = absolutePath(path);
+  if (singleFile === true)
+    return openSingleFile(isRemote(target) ? target : followLinks(target), mode, cloud, waitTools);
   if (isRemote(target)) {
     if (mode === "overwrite" && parseCloudUrl(target).key === "")
       throwInvalid(`overwriting ${target} would delete the whole bucket; save to a directory in it`);

@@ -1,0 +1,114 @@
+/** A save of one ordinary file. Its task writes next to the target, and one rename or one completed upload publishes it. */
+
+import { dirname, join } from "node:path";
+import { VolleyError } from "@volley/engine/lib/errors.js";
+import { isCloudUrl } from "@volley/engine/lib/locations.js";
+import { throwInvalid } from "@volley/engine/rdd/arguments.js";
+import type { SaveMode } from "@volley/engine/rdd/rdd-context.js";
+import type { CloudStore } from "../cloud/cloud-store.js";
+import { parseCloudUrl } from "../cloud/cloud-url.js";
+import { completeUpload, JOB_OPEN, readUpload, singleFileDirectory } from "../cloud/uploads.js";
+import type { ListingStore } from "../file-store.js";
+import { CloudListing } from "../listing/cloud-listing.js";
+import { rejectLoggedTarget } from "../listing/table-logs.js";
+import { localFileStore as store } from "../local-file-store.js";
+import { removeDirectories } from "./claim-target.js";
+import { createDirectories } from "./create-directories.js";
+import { isOwnerAlive, withLeases } from "./lease.js";
+import { newJobTag, type Output, type PartFile } from "./output.js";
+import { hiddenSibling } from "./output-names.js";
+import { newOwnerName } from "./owner.js";
+import { checkSize, outputStep } from "./part-files.js";
+import { removeTree } from "./remove-tree.js";
+import { recoverTarget } from "./staging.js";
+import type { WaitTools } from "./wait.js";
+
+/** `target` is an absolute path or a normalized URL. Throws INVALID_ARGUMENT for a mode that needs a directory. */
+export function openSingleFile(target: string, mode: SaveMode, cloud: CloudStore, tools: WaitTools): Output {
+  if (mode === "append" || mode === "overwritePartitions")
+    throwInvalid(`with singleFile, the mode must be "errorIfExists", "overwrite" or "ignore", not "${mode}"`);
+  return isCloudUrl(target) ? cloudFile(target, mode, cloud) : localFile(target, mode, tools);
+}
+
+function localFile(target: string, mode: SaveMode, tools: WaitTools): Output {
+  const directory = hiddenSibling(target, newOwnerName());
+  const created: string[] = [];
+  const abort = () =>
+    outputStep(target, async () => {
+      await removeTree(directory, store);
+      await removeDirectories(created, store);
+    });
+  const output: Output = {
+    directory,
+    begin: () =>
+      outputStep(target, async () => {
+        await recoverTarget(target, { store, isAlive: isOwnerAlive });
+        await checkTarget(target, mode, store);
+        await createDirectories(dirname(target), store, created);
+        await store.mkdir(directory);
+      }),
+    async commit(files) {
+      const { file, bytes } = onlyFile(target, files);
+      await outputStep(target, async () => {
+        await checkSize(join(directory, file), bytes, store);
+        await checkTarget(target, mode, store);
+        await store.rename(join(directory, file), target);
+        await store.syncDirectory(dirname(target));
+      });
+      return leftoverOf(removeTree(directory, store));
+    },
+    abort,
+  };
+  return withLeases(output, target, [directory], tools);
+}
+
+function cloudFile(target: string, mode: SaveMode, cloud: CloudStore): Output {
+  if (parseCloudUrl(target).key === "") throwInvalid(`${target} is a bucket; with singleFile, name a file in it`);
+  const { root, directory } = singleFileDirectory(target, newJobTag());
+  const abort = async () => {
+    await cloud.removeObjects([`${directory}/${JOB_OPEN}`]);
+    await cloud.remove(root);
+  };
+  return {
+    directory,
+    async begin() {
+      await checkTarget(target, mode, new CloudListing(cloud));
+      await cloud.write(`${directory}/${JOB_OPEN}`, new Uint8Array(0));
+    },
+    async commit(files) {
+      const { file, bytes } = onlyFile(target, files);
+      const upload = await readUpload(cloud, directory, file, target, bytes);
+      await checkTarget(target, mode, new CloudListing(cloud));
+      await completeUpload(cloud, directory, upload);
+      return leftoverOf(abort());
+    },
+    abort,
+  };
+}
+
+async function checkTarget(target: string, mode: SaveMode, listing: ListingStore): Promise<void> {
+  const kind = (await listing.stat(target))?.kind;
+  if (kind === undefined) return;
+  if (kind === "file" && mode === "overwrite") return rejectLoggedTarget(dirname(target), listing, true);
+  const advice =
+    kind === "file"
+      ? 'already exists; remove it, or pass the option mode: "overwrite"'
+      : "exists and is not a file; with singleFile, the path names the file itself";
+  throw new VolleyError("OUTPUT_EXISTS", `${target} ${advice}`, { details: { path: target } });
+}
+
+function onlyFile(target: string, files: readonly PartFile[]): PartFile {
+  if (files.length === 1) return files[0]!;
+  const problem =
+    files.length === 0
+      ? "there are no rows to take its columns from; pass a schema"
+      : `the save wrote ${files.length} files`;
+  throw new VolleyError("OUTPUT_FAILED", `cannot write ${target}: ${problem}`, { details: { path: target } });
+}
+
+function leftoverOf(cleanup: Promise<void>): Promise<{ leftover: unknown }> {
+  return cleanup.then(
+    () => ({ leftover: undefined }),
+    (leftover: unknown) => ({ leftover }),
+  );
+}
