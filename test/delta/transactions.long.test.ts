@@ -57,7 +57,9 @@ const PLACES = [
     {
       AZURE_STORAGE_ACCOUNT_NAME: account,
       AZURE_STORAGE_ACCOUNT_KEY: accountKey,
-      AZURE_STORAGE_ENDPOINT: azure.endpoint,
+      // Only with this setting does deltalake work around a parameter of listings that Azurite ignores.
+      AZURE_STORAGE_USE_EMULATOR: "true",
+      AZURITE_BLOB_STORAGE_URL: new URL(azure.endpoint).origin,
       AZURE_ALLOW_HTTP: "true",
     },
   ],

@@ -328,7 +328,7 @@ describe("actions", () => {
       "| id | country | total |",
       "+----+---------+-------+",
       "| 3  | FR      | NULL  |",
-      "| 4  | NULL    | 4.0   |",
+      "| 4  | NULL    | 4     |",
       "+----+---------+-------+",
       "only showing the first 2 rows",
     ]);

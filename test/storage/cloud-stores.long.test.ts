@@ -211,6 +211,13 @@ describe.each(Object.entries(CLOUD_SERVERS))("%s", (_, start) => {
       expect(await vc.textFile(target, 3).count()).toBe(20_000);
     });
 
+    it("save one ordinary file", async () => {
+      const base = newTarget();
+      for (const n of [1, 2])
+        await vc.parallelize([{ n }]).saveAsCsvFile(`${base}/a.csv`, { singleFile: true, mode: "overwrite" });
+      expect([await filesOf(base), textOf(await server.get(`${keyOf(base)}/a.csv`))]).toEqual([["a.csv"], "n\n2\n"]);
+    });
+
     it("query partitioned Parquet files with SQL", async () => {
       const [table, result] = [newTarget(), newTarget()];
       await vc

@@ -34,3 +34,20 @@ it("describes subqueries, windows and the parts of a fit, and masks the secrets 
   const [fit, part] = computations.filter(({ library }) => library === "ml");
   expect(part).toMatchObject({ name: "stringIndexer.fit", site: fit!.site });
 });
+
+it("shows the operators of a query that runs whole, with their rows", async () => {
+  const reportFile = join(temporaryDirectory(), "report.html");
+  const vc = await VolleyContext.create({ master: "local[1]", reportFile });
+  const session = await SqlSession.create(vc);
+  session.read.csv("node_modules/vega-datasets/data/seattle-weather.csv").createOrReplaceTempView("days");
+  await session
+    .sql("select weather, count(*) from days group by all order by 2")
+    .collect()
+    .finally(() => vc.stop());
+
+  const data = /id="responses">(.*?)<\/script>/s.exec(readFileSync(reportFile, "utf8"))![1]!;
+  const { planOperators = [] }: ComputationDetails = JSON.parse(data)["computations/0"];
+  expect(planOperators.find(({ name }) => name.endsWith("group by"))).toMatchObject({ rows: 5 });
+  expect(planOperators.at(-1)).toMatchObject({ rows: 1461, details: expect.arrayContaining(["seattle-weather.csv"]) });
+  expect(planOperators.every(({ parent }, index) => parent < index)).toBe(true);
+});

@@ -12,7 +12,7 @@ export type { ErrorRow as ErrorDefinition } from "@volley/engine/lib/errors.js";
 export type { DeltaLogOptions } from "@volley/engine/rdd/file-formats.js";
 export type { FileSystem, ListFilesOptions, StorageDirectory } from "@volley/engine/rdd/file-system.js";
 export { type BatchesOf, type BatchOptions, mapBatches, mapBatchesAsync } from "@volley/engine/rdd/map-batches.js";
-export type { LibraryEvent, QueryStage } from "@volley/engine/rdd/rdd-context.js";
+export type { LibraryEvent, QueryOperator, QueryStage } from "@volley/engine/rdd/rdd-context.js";
 export type { Batch } from "@volley/engine/runtime/batch-functions.js";
 export type { DirectoryHandle, InputCodec, InputFile } from "@volley/engine/runtime/stored-files.js";
 export { type ComputationOptions, runComputation } from "./computation.js";

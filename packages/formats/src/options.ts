@@ -24,8 +24,8 @@ export class GivenOptions {
     return this.#get<BadRecordsOption>("badRecords", "fail", isValid, '"fail", "skip" or a collectionAccumulator');
   }
 
-  flag(name: "header" | "multiLine"): boolean {
-    return this.#get(name, true, (value) => typeof value === "boolean", "true or false");
+  flag(name: "header" | "multiLine" | "singleFile", fallback = true): boolean {
+    return this.#get(name, fallback, (value) => typeof value === "boolean", "true or false");
   }
 
   /** Returns the canonical name, or undefined for UTF-8. */

@@ -48,18 +48,24 @@ const SCALE_UP_FACTOR = 4;
 
 /** Implements `RDD.saveAsCsvFile` and its siblings. Call those methods instead. */
 export async function saveRecords(
-  rdd: RDD<unknown>,
+  rows: RDD<unknown>,
   format: FileFormat,
   path: string,
   options: SaveOptions,
 ): Promise<void> {
   const given = new GivenOptions(METHODS[format], options);
-  const settings = saveSettings(format, given);
+  const singleFile = given.flag("singleFile", false);
+  const settings = singleFile
+    ? singleFileSettings(saveSettings(format, given), path, given)
+    : saveSettings(format, given);
+  // Without the shuffle, the whole last stage would run in one task.
+  const rdd = singleFile ? rows.coalesce(1, true) : rows;
   await saveFiles(rdd, path, inferAndWritePartition.bind(undefined, settings), {
     name: given.method,
     mode: options.mode,
     signal: options.signal,
-    prepare: layoutFinder(rdd, path, options.mode, settings, given),
+    singleFile,
+    prepare: layoutFinder(rdd, path, options.mode, settings, given, rows),
   });
 }
 
@@ -85,18 +91,33 @@ function saveSettings(format: FileFormat, given: GivenOptions): SaveSettings {
   return settings;
 }
 
-/** Returns the function that determines the columns and the partitioning. Those of an existing table come first. */
+/** Readers tell a compressed text file by its name, so the name decides the codec. */
+function singleFileSettings(settings: SaveSettings, path: string, given: GivenOptions): SaveSettings {
+  if (settings.partitionBy.length > 0) throw given.invalid("singleFile cannot be combined with partitionBy");
+  if (settings.format === "parquet") return settings;
+  if (/\.(?:bz2|zst)$/i.test(path))
+    throw given.invalid(`${path} names a compression that Volley cannot write; use .gz`);
+  if (/\.gz$/i.test(path)) return { ...settings, codec: "gzip" };
+  if (settings.codec !== undefined) throw given.invalid("with singleFile and a codec, the path must end in .gz");
+  return settings;
+}
+
+/**
+ * Returns the function that determines the columns and the partitioning. Those of an existing table come first.
+ * `source` has the same rows as `rdd`, and may know their type.
+ */
 function layoutFinder(
   rdd: RDD<unknown>,
   path: string,
   mode: SaveMode | undefined,
   settings: SaveSettings,
   given: GivenOptions,
+  source: RDD<unknown>,
 ) {
   const context = rdd.context as VolleyContext;
   const { method } = given;
   const { format } = settings;
-  const findRowType = rowTypeFinder(rdd, settings, method);
+  const findRowType = rowTypeFinder(source, settings, method);
   return async (planner: Planner): Promise<SaveLayout | PendingLayout> => {
     const request = { method, format, mode, partitionBy: settings.partitionBy };
     const table = await findExistingTable(context, path, request, (found) =>

@@ -227,6 +227,19 @@ export const EventSchema = z.discriminatedUnion("kind", [
       )
       .readonly()
       .optional(),
+    /** See `QueryOperator`. */
+    operators: z
+      .array(
+        z.object({
+          name: text,
+          parent: z.number(),
+          rows: z.number(),
+          timeMs: z.number(),
+          details: z.array(text).readonly(),
+        }),
+      )
+      .readonly()
+      .optional(),
   }),
   /** A recommendation about performance. `site` is the call to change. */
   z.object({

@@ -112,6 +112,7 @@ export interface ComputationDetails {
   readonly error?: string | undefined;
   readonly plan?: string;
   readonly planStages?: EventOf<"queryPlan">["stages"];
+  readonly planOperators?: EventOf<"queryPlan">["operators"];
   readonly steps: readonly Step[];
 }
 

@@ -156,6 +156,11 @@ export interface SaveRecordsOptions<Codec = "gzip"> extends SaveOptions {
   readonly partitionBy?: readonly string[] | undefined;
   /** The compression. Parquet compresses its pages, by default with "snappy". Other files get the extension `.gz`. */
   readonly codec?: Codec | undefined;
+  /**
+   * Saves one ordinary file at the path, instead of a directory of parts. The rows are computed in parallel and keep their
+   * order, and one task writes them. It cannot be combined with `partitionBy` or with the modes that keep existing rows.
+   */
+  readonly singleFile?: boolean | undefined;
 }
 
 /** The options of `saveAsParquetFile`. */

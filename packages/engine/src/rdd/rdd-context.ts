@@ -112,6 +112,20 @@ export interface QueryStage {
   readonly metrics?: Readonly<Record<string, number>> | undefined;
 }
 
+/** An operator of a query that has run as one task. */
+export interface QueryOperator {
+  /** Such as `hash join`. */
+  readonly name: string;
+  /** The index of the operator that reads its output, or -1. */
+  readonly parent: number;
+  /** The number of rows that it has produced. */
+  readonly rows: number;
+  /** Its own time in milliseconds, summed over threads. */
+  readonly timeMs: number;
+  /** Lines of text, such as the condition of a join. */
+  readonly details: readonly string[];
+}
+
 /** An event that a library adds to the application's event log, where listeners and the web UI see it. */
 export type LibraryEvent =
   | { readonly kind: "log"; readonly level: "debug" | "info" | "warn" | "error"; readonly message: string }
@@ -148,6 +162,8 @@ export type LibraryEvent =
       readonly plan: string;
       /** The same plan as data. The last stage produces the result. */
       readonly stages?: readonly QueryStage[] | undefined;
+      /** The web UI shows these below the stages. */
+      readonly operators?: readonly QueryOperator[] | undefined;
     };
 
 /** See `ComputationOptions` of `volley/extend`. */

@@ -19,7 +19,7 @@ import type { SaveOptions } from "./rdd-context.js";
 function save(rdd: RddBase, method: string, format: FileFormat, path: string | URL, options: SaveOptions) {
   const target: unknown = path instanceof URL ? path.href : path;
   if (typeof target !== "string" || target === "") throwInvalid(`${method} takes the path of a directory`);
-  checkOptions(options, method, [...FORMAT_OPTIONS.save[format], "mode", "signal"]);
+  checkOptions(options, method, [...FORMAT_OPTIONS.save[format], "singleFile", "mode", "signal"]);
   requireActionOptions({ signal: options.signal }, method);
   return rdd.services.formats().saveRecords(rdd, format, target, options);
 }

@@ -49,7 +49,7 @@ export async function writeDataFiles(
         const statistics = statisticsOfFooter(footer, layout);
         written.push({ name: file.name, rowCount: Number(footer.num_rows), partitionValues, statistics });
       };
-      return { write: writer.write, finish };
+      return { ...writer, finish };
     },
   };
   const directoryOf = (row: Record<string, unknown>) => {

@@ -3,7 +3,7 @@ import { CallSite, checkOptions, DELTA_SAVE_OPTIONS, deltaWrites } from "volley/
 import { saveToDelta } from "../execution/delta-save.js";
 import type { QueryNode } from "../execution/query-builder.js";
 import type { FileFormat } from "../task/outputs.js";
-import { requireNames, tablePath } from "./arguments.js";
+import { invalidArgument, requireNames, tablePath } from "./arguments.js";
 import type { ColumnName } from "./row-types.js";
 import type { SessionState } from "./session-state.js";
 
@@ -11,6 +11,11 @@ import type { SessionState } from "./session-state.js";
 export interface WriteOptions<T> extends SaveOptions {
   /** Columns whose values become `key=value` directories. The files do not contain them. */
   readonly partitionBy?: ColumnName<T> | readonly ColumnName<T>[] | undefined;
+  /**
+   * Saves one ordinary file at the path, instead of a directory of parts. The rows are computed in parallel and keep their
+   * order, and one task writes them. It cannot be combined with `partitionBy` or with the modes that keep existing rows.
+   */
+  readonly singleFile?: boolean | undefined;
 }
 
 /** The options of `DataFrame.write.delta`. They mean the same as in `saveAsDeltaTable`. */
@@ -71,11 +76,18 @@ export class DataFrameWriter<T> {
 
   async #write(format: FileFormat, directory: string | URL, options: WriteOptions<T>): Promise<void> {
     const name = `write.${format}`;
-    checkOptions(options, name, ["partitionBy", "mode", "signal"]);
-    const { mode, signal } = options;
+    checkOptions(options, name, ["partitionBy", "singleFile", "mode", "signal"]);
+    const { mode, signal, singleFile = false } = options;
     const partitionBy = [options.partitionBy ?? []].flat() as unknown[];
     requireNames(partitionBy, name);
+    if (typeof singleFile !== "boolean") throw invalidArgument(name, "true or false as singleFile", singleFile);
+    if (singleFile && partitionBy.length > 0)
+      throw invalidArgument(name, "no partitionBy with singleFile", partitionBy);
+    if (singleFile && format !== "parquet" && /\.(?:gz|bz2|zst)$/i.test(String(directory)))
+      throw invalidArgument(name, "the path of an uncompressed file", directory);
     const action = { site: new CallSite(name), signal };
-    await this.#session.run(this.#node, action, (query) => query.save(format, directory, partitionBy, mode));
+    await this.#session.run(this.#node, action, (query) =>
+      query.save(format, directory, partitionBy, mode, singleFile),
+    );
   }
 }

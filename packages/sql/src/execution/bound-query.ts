@@ -121,6 +121,7 @@ export class BoundQuery {
     directory: string | URL,
     partitionBy: readonly string[],
     mode?: SaveMode,
+    singleFile = false,
   ): Promise<void> {
     const { action } = this.#builder;
     const { context, site, signal } = action;
@@ -128,8 +129,8 @@ export class BoundQuery {
     const table = await site.attribute(() =>
       findExistingTable(context, directory, request, (files) => describeStored(files, format, action)),
     );
-    const output = { kind: "files", format, partitionBy: table.keys.map(({ name }) => name) } as const;
-    const options = { name: site.operator, mode, signal };
+    const output = { kind: "files", format, partitionBy: table.keys.map(({ name }) => name), singleFile } as const;
+    const options = { name: site.operator, mode, signal, singleFile };
     await this.run(
       output,
       savedColumns(this.columns, format, table, action),
@@ -178,7 +179,8 @@ export class BoundQuery {
     const readable = this.#labeler(runner);
     const stages = describePlan(root, (stageId) => runner.metricsOf(stageId), readable);
     const plan = `${describeDistribution(distribution)}\n${explainPlan(root, readable)}`;
-    postEvent(context, { kind: "queryPlan", library: "sql", id, site: String(site), plan, stages });
+    const operators = runner.operators()?.map((operator) => ({ ...operator, details: operator.details.map(readable) }));
+    postEvent(context, { kind: "queryPlan", library: "sql", id, site: String(site), plan, stages, operators });
   }
 
   /**
@@ -193,6 +195,7 @@ export class BoundQuery {
   ): Promise<R> {
     const distribution = this.#distribution(reason);
     const runner = await this.#runner(distribution);
+    runner.gathersResult = output.kind === "files" && output.singleFile === true;
     const id = String(nextQueryId++);
     const post = (root: Relation) => this.#postPlan(id, distribution, runner, root);
     const { context, site } = this.#builder.action;

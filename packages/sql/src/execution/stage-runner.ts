@@ -2,6 +2,7 @@
 
 import { randomBytes } from "node:crypto";
 import { type CollectionAccumulator, type RDD, type VolleyContext, VolleyError } from "volley";
+import type { QueryOperator } from "volley/extend";
 import {
   type BlockShuffle,
   createSource,
@@ -15,6 +16,7 @@ import {
 import { quoteName, selectList, withTables } from "../base/sql-text.js";
 import type { LogicalPlan } from "../logical/nodes.js";
 import { MIN_BYTES_PER_PARTITION, type PlannerInput } from "../planner/context.js";
+import { gather } from "../planner/exchanges.js";
 import {
   type AggregateStates,
   type Fragment,
@@ -78,6 +80,8 @@ export class StageRunner {
   readonly #reports = new Map<string | undefined, CollectionAccumulator<TaskReport>>();
   /** It changes at most once in a query, because stages that were planned without it may have to run again. */
   #slotMemory: number | undefined;
+  /** Whether one task must produce the whole result. */
+  gathersResult = false;
 
   constructor(query: CompiledQuery, action: Action) {
     this.#query = query;
@@ -91,7 +95,9 @@ export class StageRunner {
 
   /** Returns the plan for the measurements so far. */
   plan(): Relation {
-    return planQuery(this.#query.plan, this.#plannerInput());
+    const input = this.#plannerInput();
+    const result = planQuery(this.#query.plan, input);
+    return this.gathersResult ? gather(result, input) : result;
   }
 
   #plannerInput(): PlannerInput {
@@ -103,6 +109,11 @@ export class StageRunner {
       measurements: this.#measurements,
       withoutState: this.#withoutState,
     };
+  }
+
+  /** Returns DuckDB's operators, once a query has run whole. */
+  operators(): readonly QueryOperator[] | undefined {
+    return this.#reports.get(undefined)?.value.at(-1)?.operators;
   }
 
   /** Returns what the tasks of a stage, or else of the result, have reported. */

@@ -37,7 +37,12 @@ export type Output =
   /** Yields the pieces of the data files of a Delta table. */
   | { readonly kind: "delta"; readonly layout: DeltaFileLayout; readonly partitionBy: readonly string[] }
   /** Yields the pieces of the files to save. */
-  | { readonly kind: "files"; readonly format: FileFormat; readonly partitionBy: readonly string[] };
+  | {
+      readonly kind: "files";
+      readonly singleFile?: boolean;
+      readonly format: FileFormat;
+      readonly partitionBy: readonly string[];
+    };
 
 export interface OutputPiece extends Piece {
   readonly directory: string;

@@ -2,7 +2,7 @@
 
 import { statSync } from "node:fs";
 import { type CollectionAccumulator, VolleyError } from "volley";
-import { addTaskMetrics, type Batch } from "volley/extend";
+import { addTaskMetrics, type Batch, type QueryOperator } from "volley/extend";
 import { executionError } from "../base/duckdb.js";
 import { fileList, GENERATED_PREFIX, NO_HIVE_PARTITIONING, UUID_SALT, withTables } from "../base/sql-text.js";
 import type { RangeTest } from "../logical/nodes.js";
@@ -64,6 +64,8 @@ export interface TaskReport {
   readonly bytesScanned: number;
   readonly spilledBytes: number;
   readonly shuffled?: ShuffledRows | undefined;
+  /** Only a whole query has them. */
+  readonly operators?: readonly QueryOperator[] | undefined;
 }
 
 /** The inputs of a task, as it has received them. */
@@ -214,7 +216,7 @@ async function run(
     await connection.configure({ disabled_optimizers: "" });
   const finishProfile = await startProfile(connection, scans);
   return runQuery(connection, sql, spec.output, partition, async (rows, shuffled) => {
-    const { rowsScanned, bytesRead, spilledBytes } = await finishProfile();
+    const { rowsScanned, bytesRead, spilledBytes, operators } = await finishProfile();
     requireUnchanged(files);
     const exchanged = [...pieces.values()].flat().reduce((sum, path) => sum + statSync(path).size, 0);
     // DuckDB also counts the bytes that it reads back after spilling.
@@ -225,7 +227,15 @@ async function run(
     const copied = copies.reduce((sum, { localPath }) => sum + statSync(localPath).blocks * 512, 0);
     const inPlace = copies.length === files.length ? 0 : Math.max(0, bytesScanned - copied);
     addTaskMetrics({ rowsRead: rowsScanned, bytesRead: inPlace, spilledBytes });
-    reports.add({ partition, rows, rowsScanned, bytesScanned, spilledBytes, shuffled });
+    reports.add({
+      partition,
+      rows,
+      rowsScanned,
+      bytesScanned,
+      spilledBytes,
+      shuffled,
+      operators: spec.whole && operators,
+    });
   });
 }
 

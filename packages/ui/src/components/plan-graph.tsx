@@ -1,12 +1,13 @@
 /** The stages of a query's plan, with the rows and bytes that each has read and produced. */
 
-import { formatBytes, formatCount } from "@volley/driver/observe/units.js";
+import { formatBytes, formatCount, formatDuration } from "@volley/driver/observe/units.js";
 import type { ComputationDetails, State } from "@volley/driver/ui/page-data.js";
 import { type Box, BoxGraph, elide } from "./box-graph.js";
 import { truncate } from "./status.js";
 
 const LINES_MAX = 12;
 const LINE_LENGTH = 72;
+const OPERATOR_LINE_LENGTH = 48;
 
 type PlanStage = NonNullable<ComputationDetails["planStages"]>[number];
 
@@ -22,6 +23,25 @@ export function PlanGraph({ stages, state }: { stages: readonly PlanStage[]; sta
       <BoxGraph label="Plan" boxes={stages.map((stage) => boxOf(stage, state))} width={510} direction="TB" />
     </>
   );
+}
+
+/** The operators of a query that has run as one task, each with its share of their total time. */
+export function OperatorGraph({ operators }: { operators: NonNullable<ComputationDetails["planOperators"]> }) {
+  const totalMs = operators.reduce((sum, { timeMs }) => sum + timeMs, 0) || 1;
+  const boxes = operators.map(
+    ({ name, rows, timeMs, details }, index): Box => ({
+      id: String(index),
+      inputs: operators.flatMap(({ parent }, child) => (parent === index ? String(child) : [])),
+      heading: name.charAt(0).toUpperCase() + name.slice(1),
+      state: "succeeded",
+      stateText: `${Math.round((100 * timeMs) / totalMs)}%`,
+      lines: details.map((line) => truncate(line, OPERATOR_LINE_LENGTH)),
+      tooltip: [name, ...details].join("\n"),
+      footer: `${formatRows(rows)} · ${formatDuration(timeMs)}`,
+      outputLabel: "",
+    }),
+  );
+  return <BoxGraph label="Operators" boxes={boxes} width={360} direction="TB" />;
 }
 
 const formatRows = (rows: number) => `${formatCount(rows)} ${rows === 1 ? "row" : "rows"}`;

@@ -2,7 +2,7 @@
 
 import { formatCount, formatDuration, formatTime } from "@volley/driver/observe/units.js";
 import type { Computation, ComputationDetails, Overview, Step } from "@volley/driver/ui/page-data.js";
-import { PlanGraph } from "../components/plan-graph.js";
+import { OperatorGraph, PlanGraph } from "../components/plan-graph.js";
 import { metricOf, ProgressCharts } from "../components/progress-charts.js";
 import { Badge, computationLink, durationOf } from "../components/status.js";
 import { type Column, numeric, Table } from "../components/table.js";
@@ -119,7 +119,7 @@ function LatestCharts({ app, computation: { computationId, library } }: { app: O
 export function ComputationPage({ app, computation }: { app: Overview; computation: Computation }) {
   const { computationId, library, state } = computation;
   const { data } = useData<ComputationDetails>(`computations/${computationId}`, app);
-  const { text, error, plan, planStages, steps = [] } = data ?? {};
+  const { text, error, plan, planStages, planOperators = [], steps = [] } = data ?? {};
   const parts = app.computations.filter(({ parentId }) => parentId === computationId);
   const jobs = app.jobs.filter(({ computationIds }) => computationIds.includes(computationId));
   return (
@@ -134,6 +134,8 @@ export function ComputationPage({ app, computation }: { app: Overview; computati
       {library === "streaming" && <Batches steps={steps} />}
       {plan !== undefined && <h2>Plan</h2>}
       {planStages !== undefined && planStages.length > 0 && <PlanGraph stages={planStages} state={state} />}
+      {planOperators.length > 0 && <h2>DuckDB's operators</h2>}
+      {planOperators.length > 0 && <OperatorGraph operators={planOperators} />}
       {plan !== undefined && (
         <details open={planStages === undefined}>
           <summary>The plan as text</summary>

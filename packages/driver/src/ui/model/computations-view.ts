@@ -53,7 +53,7 @@ export class ComputationsView {
 
   planned(event: EventOf<"queryPlan">): void {
     const { details, computation } = this.#entryOf(event, event.site);
-    Object.assign(details, { plan: event.plan, planStages: event.stages });
+    Object.assign(details, { plan: event.plan, planStages: event.stages, planOperators: event.operators });
     computation.hasFallback = event.stages?.some(({ fallback }) => fallback !== undefined);
   }
 
