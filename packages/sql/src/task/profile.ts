@@ -74,7 +74,7 @@ function operatorsOf(roots: readonly OperatorJson[], scans: readonly (readonly S
     const { type = "", timing = 0, intermediate_rows: rows = 0, extra_info: info = {}, children = [] } = json;
     const name = (type === "TABLE_SCAN" ? String(info["Function"] ?? type) : type).replaceAll("_", " ").toLowerCase();
     const isMerged = name === "projection" && operators[parent]?.name === name;
-    const isHidden = isMerged || (parent < 0 && /result collector|create table as/.test(name));
+    const isHidden = isMerged || (parent < 0 && /result collector|create table as|^execute$/.test(name));
     if (isMerged) operators[parent]!.timeMs += 1000 * timing;
     if (!isHidden) {
       if (operators.length === OPERATORS_MAX) break;
