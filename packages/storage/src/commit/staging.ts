@@ -44,17 +44,24 @@ export async function recoverTarget(target: string, { store, isAlive }: ClaimToo
 }
 
 export async function isBetweenRenames(staging: string, store: FileStore): Promise<boolean> {
-  for (const work of [WORK_NAME, FENCED_NAME].map((name) => join(staging, name)))
-    if ((await store.occupied(join(work, OLD_NAME))) && (await store.occupied(join(work, NEW_NAME)))) return true;
-  return false;
+  return (await movedTarget(staging, store)) !== undefined;
+}
+
+/** Returns where the target is while a save is between its renames. Saves without a lease had no `work` directory. */
+async function movedTarget(staging: string, store: FileStore): Promise<string | undefined> {
+  for (const work of [WORK_NAME, FENCED_NAME, ""].map((name) => join(staging, name)))
+    if ((await store.occupied(join(work, OLD_NAME))) && (await store.occupied(join(work, NEW_NAME))))
+      return join(work, OLD_NAME);
+  return undefined;
 }
 
 /** Removes a staging directory, after restoring the target if it has been moved away and not replaced. */
 export async function discardStaging(staging: string, target: string, store: FileStore): Promise<void> {
   const fenced = join(staging, FENCED_NAME);
   if (await store.occupied(join(staging, WORK_NAME))) await renameIfPresent(join(staging, WORK_NAME), fenced, store);
-  if ((await isBetweenRenames(staging, store)) && !(await store.occupied(target))) {
-    await renameIfPresent(join(fenced, OLD_NAME), target, store);
+  const moved = await movedTarget(staging, store);
+  if (moved !== undefined && !(await store.occupied(target))) {
+    await renameIfPresent(moved, target, store);
     await store.syncDirectory(dirname(target));
   }
   await removeTree(staging, store);
