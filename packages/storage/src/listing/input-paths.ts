@@ -14,6 +14,11 @@ export function startsWithTilde(path: string): boolean {
 /** Converts a `file:` URL to a file system path or pattern. Paths and the URLs of cloud stores are returned unchanged. */
 export function plainPath(path: string): string {
   if (isCloudUrl(path)) return path;
+  if (/^(?:s3a?|gs|az|abfss?|hdfs|dbfs):[/\\](?!\/)/i.test(path))
+    throw new VolleyError(
+      "INVALID_ARGUMENT",
+      `${path} is neither a supported URL nor a local path. Do not build a URL with path.join, which drops a slash after the scheme`,
+    );
   const scheme = /^([A-Za-z][A-Za-z0-9+.-]+):/.exec(path)?.[1]?.toLowerCase();
   if (scheme === undefined || (scheme !== "file" && !path.startsWith("//", scheme.length + 1))) return path;
   if (scheme !== "file") {

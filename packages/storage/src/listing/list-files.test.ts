@@ -151,6 +151,7 @@ describe("path expansion", () => {
     expect(await listed([pathToFileURL(at("100%.txt")).href, at("100%.txt")])).toEqual(["100%.txt", "100%.txt"]);
     expect((await failure([`file://${at("100%.txt")}`])).code).toBe("INVALID_ARGUMENT");
     expect((await failure(["hdfs://host/key"])).message).toContain("hdfs");
+    expect((await failure(["s3:/bucket/key"])).message).toContain("path.join");
     expect((await failure(["file://elsewhere/key"])).code).toBe("INVALID_ARGUMENT");
   });
 
