@@ -411,6 +411,12 @@ describe("writing", () => {
     expect(await next()).toBe("51|9007199254740994|-9");
   });
 
+  it("gives rows without an id other ids than the explicit ones of the same save", async () => {
+    await sql("CREATE TABLE mixed_ids (id serial PRIMARY KEY, name text)");
+    await save("mixed_ids", [{ name: "a" }, { id: 1, name: "b" }]);
+    expect(await sql("SELECT * FROM mixed_ids ORDER BY id")).toBe("1|b\n2|a");
+  });
+
   it("has no statement open while the user's functions run", async () => {
     const [table, markers] = [await newTable(), temporaryDirectory()];
     const rows = numbers(200_000, 1).map((row) => {

@@ -61,7 +61,11 @@ export async function commitRows(
     const key = rows.omitted.join("\0");
     if (byOmitted.get(key)?.push(rows) === undefined) byOmitted.set(key, [rows]);
   }
-  for (const groups of byOmitted.values()) await insertRows(connection, plan, groups);
+  // Explicit ids come first, so that the sequences are past them when the other rows draw theirs.
+  const drawn = ([rows]: StagedRows[]) =>
+    plan.target.columns.filter(({ name, sequence }) => sequence !== null && rows!.omitted.includes(name)).length;
+  for (const groups of [...byOmitted.values()].sort((a, b) => drawn(a) - drawn(b)))
+    await insertRows(connection, plan, groups);
   const [{ id }] = await connection.query<[{ id: string }]>("SELECT txid_current()::text AS id");
   if (signal?.aborted) throw new VolleyError("CANCELLED", "the save was cancelled");
   try {

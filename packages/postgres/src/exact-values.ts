@@ -12,6 +12,7 @@ const MICROSECOND_DIGITS = 6;
 const NAME_BYTES_MAX = 63;
 const DECIMAL = /^[+-]?(?=\.?\d)(\d*)\.?(\d*)(?:e[+-]?\d+)?$/i;
 const TIME_OF_DAY = /^\d\d?:\d\d(:\d\d(\.\d+)?)?( ?[AP]M)?/i;
+const INTERVAL_UNITS = ["year", "mon", "day", "hour", "min", "sec"];
 /** The limit of `toExponential`. */
 const DIGITS_MAX = 101;
 
@@ -26,6 +27,7 @@ export function exactFormatter(type: string): ExactFormatter | undefined {
       throw inexact(type, hint);
     };
   const hasFewDigits = (text: string) => (/:\d\d\.(\d*[1-9])/.exec(text)?.[1]?.length ?? 0) <= digits;
+  if (/^interval(?:$|[ (])/.test(type)) return checking((text) => fitsInterval(text, type, digits));
   switch (type.replace(/\(.*\)/, "")) {
     case "date":
       return timeFormatter(type, tickOf("date"), " (a Date must be at midnight UTC)");
@@ -37,8 +39,6 @@ export function exactFormatter(type: string): ExactFormatter | undefined {
       return checking((text) => text.replace(TIME_OF_DAY, "") === "" && hasFewDigits(text));
     case "time with time zone":
       return checking((text) => TIME_OF_DAY.test(text) && hasFewDigits(text));
-    case "interval":
-      return checking(hasFewDigits);
     case "numeric":
       if (size === undefined) return undefined;
       return checking(
@@ -53,6 +53,8 @@ export function exactFormatter(type: string): ExactFormatter | undefined {
     case "character varying":
       // PostgreSQL would drop spaces at the end of a text that is too long.
       return size === undefined ? undefined : checking((text) => text.length <= size || [...text].length <= size);
+    case '"char"':
+      return checking((text) => Buffer.byteLength(text) <= 1 || /^\\[0-3][0-7]{2}$/.test(text));
     case "name":
       return checking((text) => Buffer.byteLength(text) <= NAME_BYTES_MAX);
     default:
@@ -62,6 +64,39 @@ export function exactFormatter(type: string): ExactFormatter | undefined {
 
 function inexact(type: string, hint: string): TypeError {
   return new TypeError(`its column has the type ${type}, which cannot hold that exactly${hint}`);
+}
+
+/**
+ * PostgreSQL drops the units after the last one of a type such as `interval day`, and rounds the seconds. For such a type,
+ * only text that can be checked fits: ISO 8601, or units and a time as in PostgreSQL's own output.
+ */
+function fitsInterval(text: string, type: string, digits: number): boolean {
+  const last = INTERVAL_UNITS.findLastIndex((unit) => type.includes(unit));
+  const fractionDigits = (amount: string) => /\.(\d*[1-9])/.exec(amount)?.[1]?.length ?? 0;
+  if (/^-?infinity$/i.test(text)) return true;
+  if ((last < 0 || INTERVAL_UNITS[last] === "sec") && digits === MICROSECOND_DIGITS)
+    return fractionDigits(/\.\d+\s*(?:s|$)/i.exec(text)?.[0] ?? "") <= digits;
+  const lower = text.trim().toLowerCase();
+  const [, date, time = ""] = /^p([^t]*)(?:t(.*))?$/.exec(lower) ?? [];
+  const spell = (iso: string, units: string[]) =>
+    iso.replace(/[a-z]/g, (letter) => ` ${units.find((unit) => unit.startsWith(letter)) ?? "?"} `);
+  const words =
+    date === undefined
+      ? lower.replace(
+          /(\d+):(\d\d)(?::([\d.]+))?(?![\d.])/,
+          (_, hours, minutes, seconds = 0) => `${hours} hour ${minutes} min ${seconds} sec`,
+        )
+      : spell(date, INTERVAL_UNITS.slice(0, 3)) + spell(time, INTERVAL_UNITS.slice(3));
+  const part = /[+-]?(\d+(?:\.\d+)?) *(year|mon|day|hour|min|sec)[a-z]*/g;
+  return (
+    words.replace(part, "").trim() === "" &&
+    [...words.matchAll(part)].every(
+      ([, amount, unit]) =>
+        Number(amount) === 0 ||
+        ((last < 0 || INTERVAL_UNITS.indexOf(unit!) <= last) &&
+          fractionDigits(amount!) <= (unit === "sec" ? digits : 0)),
+    )
+  );
 }
 
 /** Whether a float has all digits of the text. A `real` is read as its shortest text, so 0.1 must fit. */
