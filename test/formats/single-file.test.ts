@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, readdirSync, readFileSync } from "node:fs";
+import { appendFileSync, existsSync, mkdirSync, readdirSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { DuckDBConnection } from "@duckdb/node-api";
@@ -59,6 +59,19 @@ it("replaces a file only if asked to and only with a whole result, and never a d
   const directory = newPath();
   mkdirSync(directory);
   await expect(rows.saveAsJsonFile(directory, { singleFile, mode: "overwrite" })).rejects.toThrow("is not a file");
+});
+
+it("replaces its own input, unless the file has changed since it was read", async () => {
+  const path = join(newPath(), "rows.json");
+  const options = { singleFile, mode: "overwrite" } as const;
+  await vc.parallelize([{ a: 1 }]).saveAsJsonFile(path, options);
+  await session.read.json(path).write.json(path, options);
+  const rows = vc.jsonFile<object>(path).cache();
+  await rows.saveAsJsonFile(path, options);
+  await rows.saveAsJsonFile(path, options);
+  appendFileSync(path, '{"a":2}\n');
+  await expect(rows.saveAsJsonFile(path, options)).rejects.toMatchObject({ code: "TABLE_CONFLICT" });
+  expect([readFileSync(path, "utf8"), readdirSync(dirname(path))]).toEqual(['{"a":1}\n{"a":2}\n', ["rows.json"]]);
 });
 
 it.each([{ mode: "append" }, { partitionBy: ["a"] }, { codec: "gzip" }] as const)(

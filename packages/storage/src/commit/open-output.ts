@@ -7,7 +7,7 @@ import type { SaveMode } from "@volley/engine/rdd/rdd-context.js";
 import type { CloudStore } from "../cloud/cloud-store.js";
 import { parseCloudUrl } from "../cloud/cloud-url.js";
 import { absolutePath } from "../listing/input-paths.js";
-import { tableRoot } from "../listing/table-logs.js";
+import { rejectTargetInLog, tableRoot } from "../listing/table-logs.js";
 import { localFileStore } from "../local-file-store.js";
 import { CloudOutputJob } from "./cloud-output-job.js";
 import { withSharedLocks } from "./commit-lock.js";
@@ -41,6 +41,7 @@ export function openOutput(path: string, mode: SaveMode, { cloud, singleFile, ..
       `mode must be "errorIfExists", "overwrite", "overwritePartitions", "append" or "ignore", not ${JSON.stringify(String(mode))}`,
     );
   const target = absolutePath(path);
+  rejectTargetInLog(target);
   if (singleFile === true)
     return openSingleFile(isRemote(target) ? target : followLinks(target), mode, cloud, waitTools);
   if (isRemote(target)) {

@@ -68,7 +68,8 @@ export class Rewrite {
     for (const [listing, replaced] of this.#listingToReplaced) {
       const own = listingToOwnChanges.get(listing) ?? new Map<string, number | undefined>();
       for (const path of replaced) own.set(path, undefined);
-      for (const { name, bytes } of files) own.set(joinPath(this.#target, name), bytes);
+      const isSingleFile = replaced.includes(this.#target);
+      for (const { name, bytes } of files) own.set(isSingleFile ? this.#target : joinPath(this.#target, name), bytes);
       listingToOwnChanges.set(listing, own);
     }
   }

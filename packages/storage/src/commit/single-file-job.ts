@@ -47,11 +47,12 @@ function localFile(target: string, mode: SaveMode, tools: WaitTools): Output {
         await createDirectories(dirname(target), store, created);
         await store.mkdir(directory);
       }),
-    async commit(files) {
+    async commit(files, check) {
       const { file, bytes } = onlyFile(target, files);
       await outputStep(target, async () => {
         await checkSize(join(directory, file), bytes, store);
         await checkTarget(target, mode, store);
+        await check?.(() => true);
         await store.rename(join(directory, file), target);
         await store.syncDirectory(dirname(target));
       });
@@ -75,10 +76,11 @@ function cloudFile(target: string, mode: SaveMode, cloud: CloudStore): Output {
       await checkTarget(target, mode, new CloudListing(cloud));
       await cloud.write(`${directory}/${JOB_OPEN}`, new Uint8Array(0));
     },
-    async commit(files) {
+    async commit(files, check) {
       const { file, bytes } = onlyFile(target, files);
       const upload = await readUpload(cloud, directory, file, target, bytes);
       await checkTarget(target, mode, new CloudListing(cloud));
+      await check?.(() => true);
       await completeUpload(cloud, directory, upload);
       return leftoverOf(abort());
     },
@@ -88,8 +90,9 @@ function cloudFile(target: string, mode: SaveMode, cloud: CloudStore): Output {
 
 async function checkTarget(target: string, mode: SaveMode, listing: ListingStore): Promise<void> {
   const kind = (await listing.stat(target))?.kind;
-  if (kind === undefined) return;
-  if (kind === "file" && mode === "overwrite") return rejectLoggedTarget(dirname(target), listing, true);
+  // A table's readers would not see a new file, and its vacuum might delete it.
+  if (kind === undefined || (kind === "file" && mode === "overwrite"))
+    return rejectLoggedTarget(dirname(target), listing, kind !== undefined);
   const advice =
     kind === "file"
       ? 'already exists; remove it, or pass the option mode: "overwrite"'

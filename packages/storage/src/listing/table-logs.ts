@@ -88,6 +88,12 @@ export function rejectTablesBelow(target: string, names: readonly string[]): voi
   }
 }
 
+/** Throws OUTPUT_EXISTS if the target of a save is a Delta log or is in one, where a stray file can break the table. */
+export function rejectTargetInLog(target: string): void {
+  const table = /^(.*?)[/\\]_delta_log(?:[/\\]|$)/s.exec(target)?.[1];
+  if (table !== undefined) throw loggedTarget(target, table, DELTA);
+}
+
 function loggedTarget(path: string, table: string, kind: string): VolleyError {
   const subject = table === path ? "it" : table;
   const message = `cannot save to ${path}: ${subject} is ${kind}, whose log this save would bypass. Save to another directory`;
