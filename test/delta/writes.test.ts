@@ -1,6 +1,15 @@
 /** Saves, upserts, deletes and maintenance of Delta tables. The long tests check the same files with other engines. */
 
-import { mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, utimesSync, writeFileSync } from "node:fs";
+import {
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  utimesSync,
+  writeFileSync,
+} from "node:fs";
 import { dirname, join } from "node:path";
 import { describe, expect, it } from "vitest";
 import type { SaveDeltaOptions } from "volley";
@@ -188,6 +197,39 @@ describe("DeltaTable", () => {
     await expectRejected(path, "INVALID_DATA", /repeated/, upsert([row(1), row(1)]));
     await expectRejected(path, "INVALID_DATA", /null key/, upsert([{ id: null }]));
     await expectRejected(path, "INVALID_DATA", /no column "op"/, upsert([{ id: 1, op: "D" }]));
+  });
+
+  it("deletes by one result of a condition that varies", async () => {
+    const path = newPath();
+    const files = [[row(1, "a")], [row(2, "a"), row(3, "b")], [row(4, "b"), row(5, "c")], [row(6, "d")]];
+    for (const rows of files) await save(path, rows, { schema: Row, mode: "append" });
+    // Each result keeps one row of each day, but the first keeps other rows than the later ones.
+    const marker = newPath();
+    const chosen = vc.parallelize([marker], 1).flatMap((file) => {
+      const ids = existsSync(file) ? [1, 3, 5, 6] : [2, 4, 5, 6];
+      writeFileSync(file, "");
+      return ids.map((id) => ({ id }));
+    });
+    session.createDataFrame(chosen, { id: "integer" }).createOrReplaceTempView("chosen");
+    await tableAt(path).delete("id not in (from chosen)");
+    expect(await read(path)).toEqual(plainRows([row(1, "a"), row(3, "b"), row(5, "c"), row(6, "d")]));
+    expect(actionsOf(path, 4).filter(({ remove }) => remove)).toHaveLength(2);
+    await tableAt(path).delete("id in (from chosen) and day > 'c'");
+    expect(await read(path)).toEqual(plainRows([row(1, "a"), row(3, "b"), row(5, "c")]));
+    await expectRejected(path, "INVALID_ARGUMENT", /COLUMNS/, () => tableAt(path).delete("columns(*) is null"));
+  });
+
+  it("refuses plain saves that would put files into a table or its log", async () => {
+    const path = await newTable();
+    const rows = vc.parallelize([row(9)]);
+    for (const name of ["new.json", "day=a/new.json", "_delta_log/00000000000000000001.json"])
+      await expectRejected(path, "OUTPUT_EXISTS", /is a Delta Lake table/, () =>
+        rows.saveAsJsonFile(join(path, name), { singleFile: true }),
+      );
+    for (const name of ["_delta_log", "_delta_log/00000000000000000001.json"])
+      await expectRejected(path, "OUTPUT_EXISTS", /is a Delta Lake table/, () =>
+        rows.saveAsJsonFile(join(path, name), { mode: "append" }),
+      );
   });
 
   it("refuses by name what it does not honor", async () => {

@@ -146,6 +146,11 @@ export class BoundQuery {
     return isOrdered ? "it writes sorted rows to partition directories" : undefined;
   }
 
+  /** Whether the query may have other rows when it runs again. */
+  mayVary(): Promise<boolean> {
+    return this.#builder.mayVary(this.#builder.withShared(this.#sql));
+  }
+
   /** Returns what the query's tables have read, once it has run. */
   listings(): InputListing[] {
     return this.#builder.listings();

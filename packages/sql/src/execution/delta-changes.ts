@@ -29,7 +29,7 @@ import { isSameName } from "./saved-columns.js";
 
 /** The index of a row's file in the snapshot. */
 const FILE = "_volley_file";
-/** Whether a row of an upsert deletes its key. */
+/** Whether a row of an upsert deletes its key, or whether a row of the table is deleted. */
 const DELETES = "_volley_deletes";
 /** One character for each column of the table, which is "1" if a row of an upsert has that column. */
 const GIVEN = "_volley_given";
@@ -58,8 +58,12 @@ function enclosed(condition: string): string {
 
 export async function deleteRows(change: Change, condition: string, queryOf: QueryOf): Promise<DeltaCommit> {
   const { action, transaction, snapshot } = change;
-  const search = `SELECT ${FILE}, count(*) FROM ${ROWS} WHERE ${enclosed(condition)} GROUP BY 1`;
-  const { matches, listings } = await findFiles(change, queryOf(search, ROWS, numberedFiles(change)));
+  const matching = (select: string, rest = "") =>
+    queryOf(`SELECT ${select} FROM ${ROWS} WHERE ${enclosed(condition)} ${rest}`, ROWS, numberedFiles(change));
+  await rejectColumnsExpression(change, condition);
+  const { matches, listings } = await findFiles(change, matching(`${FILE}, count(*)`, "GROUP BY 1"));
+  if (matches.size > 0 && (await (await BoundQuery.of(matching(FILE), action)).mayVary()))
+    return deleteMarkedRows(change, condition, queryOf, { matches, listings });
   transaction.replace([...matches.keys()], listings);
   // A file whose rows all match, as in a deleted partition, is only removed.
   const files = [...matches].flatMap(([file, count]) => (count === file.rowCount ? [] : file));
@@ -72,6 +76,48 @@ export async function deleteRows(change: Change, condition: string, queryOf: Que
       ROWS,
       tableNode(action, () => snapshotTable({ ...snapshot, files }, action)),
     ),
+  );
+}
+
+/** COLUMNS(*) would include FILE. */
+async function rejectColumnsExpression({ action }: Change, condition: string): Promise<void> {
+  const tree = await action.analyzer.parse(`SELECT ${enclosed(condition)}`);
+  if (findAll(tree, isExpression).some((node) => node.class === "STAR" && "columns" in node && node.columns === true))
+    throw new VolleyError("INVALID_ARGUMENT", "delete: the condition cannot use COLUMNS. Name each column instead");
+}
+
+/**
+ * Deletes by a condition whose result may vary, such as one that keeps any one row of each key. Mixing two of its results
+ * could delete all rows of a key, so the rows are stored with one result, which decides both the files and the rows.
+ */
+async function deleteMarkedRows(change: Change, condition: string, queryOf: QueryOf, search: FoundFiles) {
+  const { action, transaction, snapshot } = change;
+  const mark = async (files: readonly DeltaFile[]) => {
+    const some = { ...change, snapshot: { ...snapshot, files } };
+    const text = `SELECT *, CASE WHEN ${enclosed(condition)} THEN TRUE ELSE FALSE END AS ${DELETES} FROM ${ROWS}`;
+    const query = await BoundQuery.of(queryOf(text, ROWS, numberedFiles(some)), action);
+    const table = await query.store(query.columns.map((column, index) => ({ ...column, sql: `fragment.c${index}` })));
+    const marked = tableNode(action, async () => table);
+    const counts = queryNode(
+      action,
+      { marked },
+      () => `SELECT ${FILE}, count(*) FROM marked WHERE ${DELETES} GROUP BY 1`,
+    );
+    return { files, marked, ...(await findFiles(some, counts)) };
+  };
+  // Most such conditions do not really vary, and then only the files that the search has found need to be stored.
+  const first = await mark([...search.matches.keys()]);
+  const isSame = first.files.every((file) => first.matches.get(file) === search.matches.get(file));
+  const { files, marked, matches, listings } = isSame
+    ? { ...first, listings: search.listings }
+    : await mark(snapshot.files);
+  transaction.replace([...matches.keys()], listings);
+  if (matches.size === 0) return transaction.commit();
+  const numbers = files.flatMap((file, index) => (matches.has(file) ? index : []));
+  const kept = `SELECT * EXCLUDE (${FILE}, ${DELETES}) FROM marked WHERE NOT ${DELETES} AND ${FILE} IN (${numbers.join(", ")})`;
+  return rewrite(
+    change,
+    queryNode(action, { marked }, () => kept),
   );
 }
 
@@ -273,8 +319,14 @@ function numberedFiles({ action, snapshot }: Change): QueryNode {
   );
 }
 
+interface FoundFiles {
+  /** The number of matching rows of each file that has any. */
+  readonly matches: ReadonlyMap<DeltaFile, number>;
+  readonly listings: readonly InputListing[];
+}
+
 /** Runs a query for FILE and the number of its matching rows. */
-async function findFiles({ action, snapshot }: Change, search: QueryNode) {
+async function findFiles({ action, snapshot }: Change, search: QueryNode): Promise<FoundFiles> {
   const { rows, listings } = await collect(action, search);
   const counts = (rows as [number, number][]).sort(([a], [b]) => a - b);
   return { matches: new Map(counts.map(([index, count]) => [snapshot.files[index]!, count])), listings };

@@ -128,15 +128,18 @@ export class QueryBuilder {
   /** A query that always has the same rows is repeated instead, so that each use can skip columns and row groups. */
   async #share(query: Resolved, isPlannedApart: boolean): Promise<Resolved> {
     await this.describe(query.sql);
-    const readsVarying = [...this.#tables].some(
-      ([id, table]) => table.mayVary && query.sql.includes(tableQuery(id, table)),
-    );
-    if (!readsVarying && !(await mayVary(query.sql, this.action.analyzer))) return query;
+    if (!(await this.mayVary(query.sql))) return query;
     if (isPlannedApart && !this.action.isDryRun)
       return { ...query, sql: (await this.table(await this.#store(query))).sql };
     const name = `${GENERATED_PREFIX}shared_${this.#shared.size}_`;
     this.#shared.set(name, query.sql);
     return { ...query, sql: `SELECT * FROM ${name}` };
+  }
+
+  /** Whether a query may have other rows when it runs again. */
+  async mayVary(sql: string): Promise<boolean> {
+    const readsVarying = [...this.#tables].some(([id, table]) => table.mayVary && sql.includes(tableQuery(id, table)));
+    return readsVarying || mayVary(sql, this.action.analyzer);
   }
 
   /** Adds the definitions of the shared queries that a query reads. */
