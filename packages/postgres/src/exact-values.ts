@@ -12,6 +12,8 @@ const MICROSECOND_DIGITS = 6;
 const NAME_BYTES_MAX = 63;
 const DECIMAL = /^[+-]?(?=\.?\d)(\d*)\.?(\d*)(?:e[+-]?\d+)?$/i;
 const TIME_OF_DAY = /^\d\d?:\d\d(:\d\d(\.\d+)?)?( ?[AP]M)?/i;
+/** A numeric offset other than zero, or a zone other than UTC, after a time of day. */
+const NONZERO_OFFSET = /:\d\d(?:\.\d+)? *(?:[+-][\d:]*[1-9]|(?!(?:Z|UTC|GMT|[AP]M|BC|AD)\b)[A-Z])/i;
 const INTERVAL_UNITS = ["year", "mon", "day", "hour", "min", "sec"];
 /** The limit of `toExponential`. */
 const DIGITS_MAX = 101;
@@ -27,6 +29,7 @@ export function exactFormatter(type: string): ExactFormatter | undefined {
       throw inexact(type, hint);
     };
   const hasFewDigits = (text: string) => (/:\d\d\.(\d*[1-9])/.exec(text)?.[1]?.length ?? 0) <= digits;
+  const hasFewDigitsEach = (text: string) => text.split(",").every(hasFewDigits);
   if (/^interval(?:$|[ (])/.test(type)) return checking((text) => fitsInterval(text, type, digits));
   switch (type.replace(/\(.*\)/, "")) {
     case "date":
@@ -53,6 +56,21 @@ export function exactFormatter(type: string): ExactFormatter | undefined {
     case "character varying":
       // PostgreSQL would drop spaces at the end of a text that is too long.
       return size === undefined ? undefined : checking((text) => text.length <= size || [...text].length <= size);
+    case "money":
+      // The server's locale decides the number of decimals, which is two for most currencies.
+      return checking((text) => !/\.\d{2}0*[1-9]/.test(text), " (round it to two decimals first)");
+    case "tsrange":
+    case "tsmultirange":
+      return checking((text) => hasFewDigitsEach(text) && !NONZERO_OFFSET.test(text), " (write the bounds in UTC)");
+    case "tstzrange":
+    case "tstzmultirange":
+      return checking(hasFewDigitsEach);
+    case "daterange":
+    case "datemultirange":
+      return checking(
+        (text) => !/\d:\d/.test(text.replace(/00:00(?::00(?:\.0+)?)?(?:\+00:00)?/g, "")),
+        " (a bound has a time of day)",
+      );
     case '"char"':
       return checking((text) => Buffer.byteLength(text) <= 1 || /^\\[0-3][0-7]{2}$/.test(text));
     case "name":

@@ -18,7 +18,7 @@ import { abortUpload, completeUpload, JOB_OPEN, listOpenUploads, readUpload, SAV
 import { errorCode, type ListingStore } from "../file-store.js";
 import { CloudListing } from "../listing/cloud-listing.js";
 import { joinPath } from "../listing/input-paths.js";
-import { rejectLoggedTarget, tableRoot } from "../listing/table-logs.js";
+import { rejectLoggedTarget, rejectTargetInLog, tableRoot } from "../listing/table-logs.js";
 import { localFileStore } from "../local-file-store.js";
 import type { ObjectStore } from "../object-store.js";
 import type { Stores } from "../stores.js";
@@ -71,6 +71,7 @@ export class TableFilesJob implements Output {
 
   async begin(): Promise<void> {
     const { target } = this.#job;
+    rejectTargetInLog(target);
     if (tableRoot(target) !== target) await rejectLoggedTarget(tableRoot(target), this.#placement.listing);
     await this.#log.begin();
     try {
