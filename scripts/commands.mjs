@@ -64,6 +64,7 @@ export const COMMANDS = {
       "the test files of Parquet and Arrow, compared with pyarrow",
       "run test/formats/corpus/run.ts",
     ),
+    "iceberg-corpus": command("the test tables of duckdb-iceberg", "run test/iceberg/corpus.ts"),
     graphalytics: command("the validation cases of LDBC Graphalytics", "run test/graph/graphalytics.ts"),
     sql: command("random queries compared with DuckDB", "vitest run test/sql/random-queries", { SQL_SEEDS: "1-1000" }),
     tpcds: command("the 99 TPC-DS queries compared with DuckDB", "run test/sql/tpcds.ts"),

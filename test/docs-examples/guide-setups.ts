@@ -8,6 +8,7 @@ import { gzipSync } from "node:zlib";
 import { expect, onTestFinished, vi } from "vitest";
 import { ROOT } from "../../scripts/workspace.mjs";
 import { unpackSparkTables } from "../delta/kit.ts";
+import { startCatalog, writeWithPyiceberg } from "../iceberg/catalog.ts";
 import { CLOUD_SERVERS } from "../kit/cloud-servers.ts";
 import { freePort } from "../kit/free-port.ts";
 import { startMinio } from "../kit/minio.ts";
@@ -40,6 +41,15 @@ export const SETUPS: Readonly<Record<string, (program: Program, project: GuidePr
     const warehouse = unpackSparkTables(join(project.directory, "warehouse"));
     renameSync(join(warehouse, "history"), join(warehouse, "orders"));
     expectStatedOutput(program, await project.run(program.source).ended);
+  },
+
+  /** Provides a REST catalog with a table that pyiceberg has written. */
+  async iceberg(program, project) {
+    const catalog = await startCatalog();
+    onTestFinished(catalog.stop);
+    await writeWithPyiceberg(catalog, project.directory, "guide");
+    const source = program.source.replace("http://localhost:8181", catalog.uri);
+    expectStatedOutput(program, await project.run(source, { ...catalog.env, CATALOG_TOKEN: "token" }).ended);
   },
 
   /** The `sql` blocks of the page create the tables. */

@@ -139,7 +139,7 @@ describe("input that could be misread", () => {
     ["_delta_log/0.json", "Delta Lake"],
     [".hoodie/hoodie.properties", "Hudi"],
     ["_spark_metadata/0", "Spark"],
-    ["metadata/v1.metadata.json", "Iceberg"],
+    ["metadata/v1.metadata.json", "vc.icebergTable"],
   ])("neither reads nor changes a directory with the log %s", async (log, format) => {
     const [table, rows] = [newPath(""), vc.parallelize([{ id: 1 }], 1)];
     await rows.saveAsParquetFile(table);

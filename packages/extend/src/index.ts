@@ -55,19 +55,11 @@ export { type RddLike, withRdd } from "./with-rdd.js";
 /** @internal */
 export { formatTable } from "@volley/engine/lib/format-table.js";
 /** @internal */
-export { withoutSecrets } from "@volley/engine/lib/locations.js";
+export { isCloudUrl, withoutSecrets } from "@volley/engine/lib/locations.js";
 /** @internal */
 export type { DeltaRead, InputListing } from "@volley/engine/lineage/input-listings.js";
 /** @internal */
 export { requireActionOptions, requireAnyFunction, requireInteger, requireRdd } from "@volley/engine/rdd/arguments.js";
-/** @internal */
-export type {
-  DeletionVector,
-  DeltaField,
-  DeltaFile,
-  DeltaSnapshot,
-  DeltaType,
-} from "@volley/engine/rdd/delta-snapshot.js";
 /** @internal */
 export type {
   DeltaBatch,
@@ -88,7 +80,22 @@ export {
   FORMAT_OPTIONS,
 } from "@volley/engine/rdd/file-formats.js";
 /** @internal */
-export type { TableFile } from "@volley/engine/rdd/file-system.js";
+/** @internal */
+export type { TableFile, VendedAccess } from "@volley/engine/rdd/file-system.js";
+/** @internal */
+export { checkedIcebergOptions } from "@volley/engine/rdd/iceberg-options.js";
+/** @internal */
+export type {
+  DataFile,
+  DeletionVector,
+  DeltaSnapshot,
+  EqualityDeletes,
+  RowRange,
+  TableField,
+  TableSnapshot,
+  TableType,
+  TableValue,
+} from "@volley/engine/rdd/table-snapshot.js";
 /** @internal */
 export type { ZodSchema } from "@volley/engine/schema/from-zod.js";
 /** @internal */
@@ -104,6 +111,8 @@ export type { DecimalType, Field, ScalarKind, StructType, ValueType } from "@vol
 /** @internal */
 export { claimDirectory, type DirectoryClaim, lastEntry } from "@volley/storage/claim-directory.js";
 /** @internal */
+export { requestText } from "@volley/storage/request-text.js";
+/** @internal */
 export { type ExistingTable, findExistingTable } from "./existing-table.js";
 /** @internal */
 export { declareListings, listingsOfRdd } from "./input-listings.js";
@@ -118,6 +127,7 @@ export {
   checkSaveOptions,
   deltaWrites,
   readDeltaSnapshot,
+  readIcebergSnapshot,
   readRecordFiles,
   type SnapshotOptions,
 } from "./record-files.js";
@@ -132,6 +142,8 @@ export type { ShuffleSlice } from "./shuffle-blocks.js";
 /** @internal */
 export {
   addTaskMetrics,
+  avroDecoder,
+  avroEncoder,
   bytesOf,
   CsvQuotes,
   canonicalEncoding,
@@ -154,6 +166,7 @@ export {
   estimateSize,
   fieldOf,
   fieldSchema,
+  fieldsOfFile,
   formatRow,
   formatScalar,
   INT32_MAX,
@@ -169,6 +182,7 @@ export {
   mergeRanges,
   nullValueHint,
   onlyStatesTypes,
+  parseAvro,
   parseDuration,
   parseJson,
   reorderedKeys,
@@ -179,6 +193,7 @@ export {
   retryOutages,
   separatorHint,
   showValue,
+  signedInteger,
   simpleChecks,
   singleByteDecoder,
   TypeInference,
@@ -196,6 +211,8 @@ export {
   withChecksum,
   withRetries,
 } from "./task/api.js";
+/** @internal */
+export type { AvroType } from "./task/avro-schema.js";
 /** @internal */
 export type { ByteRange } from "./task/merged-ranges.js";
 /** @internal */

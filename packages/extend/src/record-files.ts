@@ -1,9 +1,10 @@
 import { CallSite, optionsToCallSite } from "@volley/engine/lib/call-site.js";
-import type { DeltaSnapshot } from "@volley/engine/rdd/delta-snapshot.js";
 import type { DeltaWrites } from "@volley/engine/rdd/delta-writes.js";
 import type { DeltaSnapshotOptions, FileFormat, ReadCsvOptions } from "@volley/engine/rdd/file-formats.js";
+import type { IcebergOptions } from "@volley/engine/rdd/iceberg-options.js";
 import type { RDD } from "@volley/engine/rdd/rdd.js";
 import type { ContextOfRdds } from "@volley/engine/rdd/rdd-context.js";
+import type { DeltaSnapshot, TableSnapshot } from "@volley/engine/rdd/table-snapshot.js";
 import type { InputFile } from "@volley/engine/runtime/stored-files.js";
 import { servicesOf } from "./services-of.js";
 
@@ -48,6 +49,27 @@ export function readDeltaSnapshot(
   const options = { signal };
   optionsToCallSite.set(options, site ?? new CallSite("readDeltaSnapshot"));
   return formats.readDeltaSnapshot(context, path, log, (actions: RDD<unknown>) => actions.collect(options));
+}
+
+/**
+ * Reads the metadata of an Iceberg table, and returns the schema, the data files and the statistics of a snapshot. It
+ * fails like `icebergTable`.
+ *
+ * @internal
+ * @example (await readIcebergSnapshot(vc, "shop.orders", { catalog }, { site, signal })).files.length
+ */
+export function readIcebergSnapshot(
+  context: ContextOfRdds,
+  table: string,
+  iceberg: IcebergOptions,
+  { site, signal }: { readonly site: CallSite; readonly signal: AbortSignal | undefined },
+): Promise<TableSnapshot> {
+  const options = { signal };
+  optionsToCallSite.set(options, site);
+  const collect = (entries: RDD<unknown>) => entries.collect(options);
+  return servicesOf(context, "readIcebergSnapshot")
+    .formats()
+    .readIcebergSnapshot(context, table, { ...iceberg, withStatistics: true, signal }, collect);
 }
 
 /**

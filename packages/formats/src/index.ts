@@ -1,4 +1,4 @@
-/** The implementation of the CSV, JSON, Parquet, Arrow and Delta Lake methods, which the core loads on first use. */
+/** The implementation of the CSV, JSON, Parquet, Arrow, Delta Lake and Iceberg methods, which the core loads on first use. */
 
 /** @internal */
 export { tableBuilder } from "./arrow/from-rows.js";
@@ -13,7 +13,9 @@ export { deltaTransaction } from "./delta/transaction.js";
 /** @internal */
 export { vacuumDelta } from "./delta/vacuum.js";
 /** @internal */
-export { readDelta, readRecords } from "./read-records.js";
+export { readIcebergSnapshot } from "./iceberg/snapshot.js";
+/** @internal */
+export { readDelta, readIceberg, readRecords } from "./read-records.js";
 /** @internal */
 export { checkDeltaSave, saveDelta, withEncodedDeltaRows } from "./save-delta.js";
 /** @internal */

@@ -1,6 +1,6 @@
 /** Creates the RDD of a file source, and plans its partitions on the driver. */
 
-import { type FileFormat, type RDD, type VolleyContext, VolleyError } from "volley";
+import { type FileFormat, type IcebergOptions, type RDD, type VolleyContext, VolleyError } from "volley";
 import {
   alignCsvRanges,
   createSource,
@@ -10,6 +10,7 @@ import {
   type FileRange,
   fileSystem,
   type InputFile,
+  type InputListing,
   isOptimized,
   onlyStatesTypes,
   type Planner,
@@ -17,16 +18,18 @@ import {
   reorderedKeys,
   singleByteDecoder,
   splitFiles,
+  type TableSnapshot,
   typeOfSchema,
   type ValueType,
 } from "volley/extend";
-import { readDeltaPartition } from "./delta/delta-reader.js";
 import { readDeltaSnapshot } from "./delta/snapshot.js";
-import { storedTypeOf } from "./delta/table-schema.js";
+import { readIcebergSnapshot } from "./iceberg/snapshot.js";
 import { GivenOptions } from "./options.js";
 import { findReference, type InputPartition, type ReadSettings, readPartition } from "./read-task.js";
 import { warnOfRepeatedTransforms } from "./repeated-transforms.js";
 import { storedRowType, withColumns } from "./stored-row-type.js";
+import { readTablePartition } from "./table/table-reader.js";
+import { storedTypeOf } from "./table/table-types.js";
 
 /** The largest range, as in `textFile`. */
 const PARTITION_BYTES_MAX = 32 << 20;
@@ -75,18 +78,41 @@ export function readDelta(
   minPartitionsFor: (totalBytes: number) => number,
   options: object,
 ): RDD<unknown> {
-  const given = new GivenOptions("deltaTable", options);
+  return readTable(context, new GivenOptions("deltaTable", options), minPartitionsFor, (planner) =>
+    readDeltaSnapshot(context, path, log, (rdd) => planner.collect(rdd)),
+  );
+}
+
+/** Implements `VolleyContext.icebergTable`. Call that instead. */
+export function readIceberg(
+  context: VolleyContext,
+  table: string,
+  iceberg: IcebergOptions,
+  minPartitionsFor: (totalBytes: number) => number,
+  options: object,
+): RDD<unknown> {
+  return readTable(context, new GivenOptions("icebergTable", options), minPartitionsFor, (planner) =>
+    readIcebergSnapshot(context, table, iceberg, (rdd) => planner.collect(rdd)),
+  );
+}
+
+function readTable(
+  context: VolleyContext,
+  given: GivenOptions,
+  minPartitionsFor: (totalBytes: number) => number,
+  readSnapshot: (planner: Planner) => Promise<TableSnapshot & { readonly listing?: InputListing }>,
+): RDD<unknown> {
   const settings = readSettings(context, "parquet", given);
   let type: ValueType;
   const plan = async (planner: Planner) => {
-    const { files, columns, listing } = await readDeltaSnapshot(context, path, log, (rdd) => planner.collect(rdd));
-    declareListings(rows, [listing]);
+    const { files, columns, listing } = await readSnapshot(planner);
+    if (listing !== undefined) declareListings(rows, [listing]);
     const minPartitions = minPartitionsFor(files.reduce((sum, { size }) => sum + size, 0));
     type = withColumns(storedTypeOf({ kind: "struct", fields: columns }), settings.columns);
     const packedMin = Math.max(minPartitions, context.defaultParallelism);
     return pack(split(files, minPartitions), files, packedMin).map((ranges) => ({ ranges, columns }));
   };
-  const rows: RDD<unknown> = createSource(context, plan, readDeltaPartition.bind(undefined, settings), {
+  const rows: RDD<unknown> = createSource(context, plan, readTablePartition.bind(undefined, settings), {
     name: given.method,
     prunesFields: true,
   });

@@ -6,7 +6,6 @@ import {
   completeType,
   type DeltaBatch,
   type DeltaCall,
-  type DeltaField,
   type EncodedDeltaRows,
   type Field,
   fieldOf,
@@ -15,6 +14,7 @@ import {
   type Planner,
   requireStorable,
   type StructType,
+  type TableField,
   TypeInference,
   typeOfSchema,
   withCallSite,
@@ -44,7 +44,7 @@ export function checkDeltaSave(method: string, options: SaveDeltaOptions): void 
   const type = typeOfSchema(schema, "out");
   requireStorable(method, type, { name: "Delta Lake", holds: "columns" });
   // A nested field may get further fields from the rows, and is checked when its column is created.
-  const isScalar = (field: DeltaField) => field.type.kind === "primitive";
+  const isScalar = (field: TableField) => field.type.kind === "primitive";
   if (type.kind === "struct") fieldsJson(method, deltaFields(type).filter(isScalar));
   warnOfRepeatedTransforms(schema, "writer", method);
 }
@@ -88,7 +88,7 @@ export async function saveDelta(
   }
 }
 
-function deltaFields({ fields }: StructType): DeltaField[] {
+function deltaFields({ fields }: StructType): TableField[] {
   return fields.map(({ name, type }) => ({ name, physicalName: name, type: deltaTypeOf(type) }));
 }
 
@@ -107,11 +107,11 @@ async function* inferFields(names: readonly string[] | undefined, batches: Async
 /** Implements `DeltaWrites.withEncodedDeltaRows`. */
 export async function withEncodedDeltaRows<R>(
   { site, signal }: DeltaCall,
-  { rdd, columns, otherNames }: { rdd: RDD<unknown>; columns: readonly DeltaField[]; otherNames: readonly string[] },
+  { rdd, columns, otherNames }: { rdd: RDD<unknown>; columns: readonly TableField[]; otherNames: readonly string[] },
   use: (encoded: EncodedDeltaRows) => Promise<R>,
 ): Promise<R> {
   const named = { name: site.operator };
-  const encode = (rows: RDD<unknown>, others: readonly DeltaField[]) => {
+  const encode = (rows: RDD<unknown>, others: readonly TableField[]) => {
     const files = site.attribute(() => mapBatchesAsync(rows, encodeRows.bind(undefined, columns, others), named));
     return use({ files, others });
   };
@@ -134,8 +134,8 @@ function same(row: unknown): unknown {
 }
 
 async function* encodeRows(
-  columns: readonly DeltaField[],
-  others: readonly DeltaField[],
+  columns: readonly TableField[],
+  others: readonly TableField[],
   batches: AsyncIterable<Batch<unknown>>,
 ) {
   const fields = [...columns, ...others].map(rowField);

@@ -6,14 +6,22 @@ import type { ListOptions } from "@volley/engine/compiler/prepare-tools.js";
 import { isCloudUrl, isRemote } from "@volley/engine/lib/locations.js";
 import type { InputListing } from "@volley/engine/lineage/input-listings.js";
 import { throwInvalid } from "@volley/engine/rdd/arguments.js";
-import type { FileSystem, ListFilesOptions, StorageDirectory, TableFile } from "@volley/engine/rdd/file-system.js";
+import type {
+  AwsRequest,
+  FileSystem,
+  ListFilesOptions,
+  StorageDirectory,
+  TableFile,
+  VendedAccess,
+} from "@volley/engine/rdd/file-system.js";
 import type { SaveMode, TableLog } from "@volley/engine/rdd/rdd-context.js";
 import { type InputFile, lengthInFile, objectPath } from "@volley/engine/runtime/stored-files.js";
 import type { FileSplit } from "@volley/engine/runtime/task-io.js";
 import type { StoreId } from "@volley/engine/wire/store-settings.js";
-import { requireUnderRoots } from "./allowed-roots.js";
+import { isUnder, requireUnderRoots } from "./allowed-roots.js";
 import { applicationDirectoryName, createApplicationDirectory } from "./application-directory.js";
 import { parseCloudUrl } from "./cloud/cloud-url.js";
+import { signAwsRequest } from "./cloud/s3-settings.js";
 import { openOutput } from "./commit/open-output.js";
 import type { Output } from "./commit/output.js";
 import { recoverInput } from "./commit/recover-input.js";
@@ -62,14 +70,45 @@ export class DriverFileSystem implements FileSystem {
     return files.map((file) => this.#signed("input", file));
   }
 
-  async describeFiles(
+  describeFiles(
     paths: readonly string[],
     roots: readonly string[],
-    sizes: readonly (number | undefined)[] = [],
+    sizes?: readonly (number | undefined)[],
   ): Promise<InputFile[]> {
-    const allowed = await requireUnderRoots(paths, roots);
-    const files = await describeFiles(allowed, sizes, localFileStore, new CloudListing(this.#stores.cloud));
-    return files.map((file) => this.#signed("input", file));
+    return this.withVendedAccess([]).describeFiles(paths, roots, sizes);
+  }
+
+  withVendedAccess(access: readonly VendedAccess[]): Pick<FileSystem, "describeFiles"> {
+    const vended = access
+      .map((each) => ({ root: absolutePath(each.directory), id: this.#stores.vended?.add(each) }))
+      .filter(({ id }) => id !== undefined)
+      .sort((a, b) => b.root.length - a.root.length);
+    return {
+      describeFiles: async (paths, roots, sizes = []) => {
+        const allowed = await requireUnderRoots(paths, [...new Set([...roots, ...vended.map(({ root }) => root)])]);
+        const ids = allowed.map((path) => vended.find(({ root }) => isUnder(path, root))?.id);
+        const files = new Array<InputFile>(allowed.length);
+        for (const credentialsId of new Set(ids)) {
+          const indexes = ids.flatMap((id, index) => (id === credentialsId ? index : []));
+          const described = await describeFiles(
+            indexes.map((index) => allowed[index]!),
+            indexes.map((index) => sizes[index]),
+            localFileStore,
+            new CloudListing(this.#stores.cloud.withCredentials(credentialsId)),
+          );
+          for (const [at, file] of described.entries())
+            files[indexes[at]!] = this.#signed(
+              "input",
+              credentialsId === undefined ? file : { ...file, credentialsId },
+            );
+        }
+        return files;
+      },
+    };
+  }
+
+  async signAwsRequest(request: AwsRequest): Promise<Record<string, string>> {
+    return signAwsRequest(await this.#stores.settings({ service: "s3" }), request);
   }
 
   /** Lists one of the paths of a listing again, as it is now. */
@@ -132,8 +171,9 @@ export class DriverFileSystem implements FileSystem {
     return removeTableFiles(this.#stores.storeOf(path), path, names);
   }
 
-  #signed<T extends { readonly path: string; readonly version?: string | undefined }>(kind: PathKind, target: T): T {
-    if (isCloudUrl(target.path)) this.#grants?.allowStore(parseCloudUrl(target.path));
+  #signed<T extends Pick<InputFile, "path" | "version" | "credentialsId">>(kind: PathKind, target: T): T {
+    if (isCloudUrl(target.path))
+      this.#grants?.allowStore({ ...parseCloudUrl(target.path), credentialsId: target.credentialsId });
     if (this.#grants === undefined || isRemote(target.path)) return target;
     return { ...target, signature: this.#grants.sign(kind, target.path, target.version) };
   }

@@ -2,6 +2,7 @@ import { isCloudUrl, isHttpUrl } from "@volley/engine/lib/locations.js";
 import type { SettingsSource, StoreOptions } from "@volley/engine/wire/store-settings.js";
 import { CloudStore } from "./cloud/cloud-store.js";
 import { driverSettings } from "./cloud/driver-settings.js";
+import type { VendedCredentials } from "./cloud/vended-credentials.js";
 import { httpStore } from "./http-store.js";
 import { localStore } from "./local-store.js";
 import type { FileReader, ObjectStore } from "./object-store.js";
@@ -9,8 +10,13 @@ import type { FileReader, ObjectStore } from "./object-store.js";
 /** Chooses the storage for a path by its scheme. The driver and each executor have one instance. */
 export class Stores {
   readonly cloud: CloudStore;
+  readonly settings: SettingsSource;
+  /** Only the driver of a context has them. */
+  readonly vended: VendedCredentials | undefined;
 
-  constructor(settings: SettingsSource) {
+  constructor(settings: SettingsSource, vended?: VendedCredentials) {
+    this.settings = settings;
+    this.vended = vended;
     this.cloud = new CloudStore(settings);
   }
 

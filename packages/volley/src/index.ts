@@ -34,6 +34,7 @@ export type {
   ReadColumnsOptions,
   ReadCsvOptions,
   ReadDeltaOptions,
+  ReadIcebergOptions,
   ReadRecordsOptions,
   ReadTextRecordsOptions,
   RowSchema,
@@ -42,6 +43,7 @@ export type {
   SaveParquetOptions,
   SaveRecordsOptions,
 } from "@volley/engine/rdd/file-formats.js";
+export type { IcebergCatalog, IcebergOptions, SigV4Options } from "@volley/engine/rdd/iceberg-options.js";
 export type { Partition } from "@volley/engine/rdd/introspection.js";
 export { type BatchesOf, type BatchOptions, mapBatches } from "@volley/engine/rdd/map-batches.js";
 export type { SortOptions } from "@volley/engine/rdd/ordering.js";

@@ -56,6 +56,7 @@ async function runQuery(query: string, { table: tables = [], limit, master, ...c
 
 /** Chooses the format by the extension of the first file, because the path may be a directory or a glob. */
 async function readTable(vc: VolleyContext, session: SqlSession, path: string, csv: CsvOptions) {
+  if (path.endsWith(".metadata.json")) return session.read.iceberg(path);
   const { fileSystem } = await import("volley/extend");
   let first: InputFile | undefined;
   try {

@@ -119,10 +119,14 @@ export class ContextServices implements RddServices {
     this.importArrow = importArrow;
     this.context = context;
     this.driver = driver;
-    this.fileSystem = new DriverFileSystem(new Stores(driver.storeSettings), driver.config.cluster?.files, {
-      lockTimeoutMs: driver.config.lockTimeoutMs,
-      warn: (message) => this.#post({ kind: "log", level: "warn", message }),
-    });
+    this.fileSystem = new DriverFileSystem(
+      new Stores(driver.storeSettings, driver.vendedCredentials),
+      driver.config.cluster?.files,
+      {
+        lockTimeoutMs: driver.config.lockTimeoutMs,
+        warn: (message) => this.#post({ kind: "log", level: "warn", message }),
+      },
+    );
     this.#isContext = isContext;
     this.defaultParallelism = defaultParallelism;
     this.optimizations = enabledOptimizations(optimize);

@@ -220,9 +220,9 @@ function addRoutes(app: FastifyInstance, services: DriverServices, { storeSettin
   });
   for (const service of Object.keys(SETTINGS_SCHEMAS) as CloudService[])
     app.post(`/v1/${service}`, json, async (request) => {
-      const { account } = parseMessage(StoreRequestSchema, request.body as string);
+      const store = parseMessage(StoreRequestSchema, request.body as string);
       if (storeSettings === undefined) return { unavailable: "this driver has no settings for cloud stores" };
-      return storeSettings({ service, account }).catch((error: Error) => ({ unavailable: error.message }));
+      return storeSettings({ service, ...store }).catch((error: Error) => ({ unavailable: error.message }));
     });
   app.post("/v1/locks", json, (request, reply) => {
     sendJson(reply, services.lock(parseMessage(LockRequestSchema, request.body as string)));

@@ -17,6 +17,7 @@ import type { MapStatus } from "@volley/engine/wire/messages.js";
 import type { SettingsSource, StoreOptions } from "@volley/engine/wire/store-settings.js";
 import type { Tls } from "@volley/engine/wire/tls.js";
 import { driverSettings } from "@volley/storage/cloud/driver-settings.js";
+import { VendedCredentials } from "@volley/storage/cloud/vended-credentials.js";
 import type { ResolvedOptions } from "../config/options.js";
 import type { CachedBlock } from "../core/block-locations.js";
 import type { CoreEvent } from "../core/events.js";
@@ -96,6 +97,7 @@ export class Driver {
   readonly seed: number;
   /** Resolves the settings and credentials for S3, for the driver and for executors. */
   readonly storeSettings: SettingsSource;
+  readonly vendedCredentials: VendedCredentials;
   /** The event log and its subscribers. */
   readonly observers: Observers;
   readonly events: EventLog;
@@ -125,7 +127,8 @@ export class Driver {
     const post = (event: CoreEvent) => this.#loop.post(event);
     const { applicationId } = config;
     this.config = config;
-    this.storeSettings = driverSettings(config.stores ?? {});
+    this.vendedCredentials = new VendedCredentials(config.stores ?? {});
+    this.storeSettings = driverSettings(config.stores ?? {}, this.vendedCredentials);
     this.seed = config.seed ?? randomInt(2 ** 48 - 1);
     this.secrets = config.secrets ?? createSecrets();
     this.observers =

@@ -2,9 +2,9 @@
 
 import type { CallSite } from "../lib/call-site.js";
 import type { InputListing } from "../lineage/input-listings.js";
-import type { DeltaField, DeltaFile, DeltaSnapshot } from "./delta-snapshot.js";
 import type { DeltaCommit, DeltaHistoryEntry, SaveDeltaOptions } from "./file-formats.js";
 import type { ContextOfRdds } from "./rdd-context.js";
+import type { DataFile, DeltaSnapshot, TableField } from "./table-snapshot.js";
 
 /** @internal One call of the user's on one table. */
 export interface DeltaCall {
@@ -29,10 +29,10 @@ export type DeltaOperation =
 /** @internal What tasks must know to write data files. It is plain data. */
 export interface DeltaFileLayout {
   /** The columns that the files store, in order. */
-  readonly stored: readonly DeltaField[];
-  readonly partitionColumns: readonly DeltaField[];
+  readonly stored: readonly TableField[];
+  readonly partitionColumns: readonly TableField[];
   /** The fields that get statistics, each after the structs that contain it. */
-  readonly indexed: readonly (readonly DeltaField[])[];
+  readonly indexed: readonly (readonly TableField[])[];
   /** For each partition column, the only values that rows may have. Undefined allows any. */
   readonly allowed: readonly (readonly (string | null)[] | undefined)[];
 }
@@ -71,11 +71,11 @@ export interface DeltaTransaction {
    * Decides the table's columns, given the fields of the rows. The name of a primitive type that Delta lacks may be any
    * other text, which an error then shows.
    */
-  layoutFor(fields: readonly DeltaField[]): DeltaFileLayout;
+  layoutFor(fields: readonly TableField[]): DeltaFileLayout;
   /** Call it in a task, with the text of a row's partition values. Throws INVALID_DATA if the save cannot store them. */
   readonly partitionOf: (layout: DeltaFileLayout, strings: readonly (string | null)[]) => DeltaPartitionOfFile;
   /** Makes the commit remove files of `snapshot`, which were chosen by reading `listings`. */
-  replace(files: readonly DeltaFile[], listings: readonly InputListing[]): void;
+  replace(files: readonly DataFile[], listings: readonly InputListing[]): void;
   /** Saves an RDD with a function of `saveFiles`, and commits the files that it returns. */
   write(rdd: object, write: (batches: never, output: never) => Promise<WrittenDeltaFile[]>): Promise<DeltaCommit>;
   /** Commits without new files. If nothing changes, it returns the current version. */
@@ -90,7 +90,7 @@ export interface EncodedDeltaRows {
    * The columns after those of the table. They are followed by a string with one character for each of the table's columns,
    * which is "1" if the row has that field.
    */
-  readonly others: readonly DeltaField[];
+  readonly others: readonly TableField[];
 }
 
 /** @internal The Delta operations of `volley/formats`. */
@@ -102,7 +102,7 @@ export interface DeltaWrites {
   /** Checks rows as a save does. Besides the columns, they may have the fields `otherNames`, which are in lower case. */
   withEncodedDeltaRows<R>(
     call: DeltaCall,
-    rows: { readonly rdd: object; readonly columns: readonly DeltaField[]; readonly otherNames: readonly string[] },
+    rows: { readonly rdd: object; readonly columns: readonly TableField[]; readonly otherNames: readonly string[] },
     use: (encoded: EncodedDeltaRows) => Promise<R>,
   ): Promise<R>;
   vacuumDelta(

@@ -9,9 +9,10 @@ import { isPlainObject } from "../lib/plain-object.js";
 import type { InputFile } from "../runtime/stored-files.js";
 import { ticksOfTime } from "../schema/stored-times.js";
 import { throwInvalid } from "./arguments.js";
-import type { DeltaSnapshot } from "./delta-snapshot.js";
 import type { DeltaWrites } from "./delta-writes.js";
+import type { IcebergOptions } from "./iceberg-options.js";
 import type { ContextOfRdds, SaveOptions } from "./rdd-context.js";
+import type { DeltaSnapshot, TableSnapshot } from "./table-snapshot.js";
 
 /** The formats of files of records. */
 export type FileFormat = "csv" | "json" | "parquet" | "arrow";
@@ -148,6 +149,9 @@ export interface DeltaSnapshotOptions extends DeltaLogOptions {
 /** The options of `deltaTable`. */
 export interface ReadDeltaOptions<T> extends ReadColumnsOptions<T>, DeltaLogOptions {}
 
+/** The options of `icebergTable`. */
+export interface ReadIcebergOptions<T> extends ReadColumnsOptions<T>, IcebergOptions {}
+
 /** The options of `saveAsJsonFile` and `saveAsArrowFile`, which the other writers also have. */
 export interface SaveRecordsOptions<Codec = "gzip"> extends SaveOptions {
   /** Validates the rows, and determines the columns and their types. Without it, the first rows determine them. */
@@ -251,6 +255,19 @@ export interface Formats extends DeltaWrites {
     log: DeltaSnapshotOptions,
     collect: (actions: never) => Promise<unknown[]>,
   ): Promise<DeltaSnapshot>;
+  readIceberg(
+    context: ContextOfRdds,
+    table: string,
+    iceberg: IcebergOptions,
+    minPartitionsFor: (totalBytes: number) => number,
+    options: object,
+  ): unknown;
+  readIcebergSnapshot(
+    context: ContextOfRdds,
+    table: string,
+    options: IcebergOptions & { readonly withStatistics?: boolean; readonly signal?: AbortSignal | undefined },
+    collect: (entries: never) => Promise<unknown[]>,
+  ): Promise<TableSnapshot>;
   saveRecords(rdd: object, format: FileFormat, path: string, options: SaveOptions): Promise<void>;
   checkSave(format: FileFormat, method: string, options: object): void;
   tableBuilder(

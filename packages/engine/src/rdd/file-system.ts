@@ -36,6 +36,27 @@ export interface TableFile extends StoredObject {
   readonly saveActiveMs: number | undefined;
 }
 
+/** @internal What a catalog says about access to one directory of a table. */
+export interface VendedAccess {
+  /** The URL of the directory in a cloud store. */
+  readonly directory: string;
+  /** Identifies the catalog, the user and the table. It may contain secrets, and stays on the driver. */
+  readonly key: string;
+  /** Iceberg's storage properties, such as `s3.access-key-id`. They need not have credentials. */
+  readonly properties: Readonly<Record<string, string>>;
+  /** Asks the catalog for new properties. */
+  renew(): Promise<Readonly<Record<string, string>>>;
+}
+
+/** @internal A GET request to an AWS service. */
+export interface AwsRequest {
+  readonly url: URL;
+  readonly headers: Readonly<Record<string, string>>;
+  readonly service: string;
+  /** The default is the region of the context's S3 settings. */
+  readonly region: string | undefined;
+}
+
 /** Lists and reads input files, and stores small objects. */
 export interface FileSystem {
   /**
@@ -76,6 +97,13 @@ export interface FileSystem {
    * a later application does.
    */
   temporaryDirectory(): StorageDirectory;
+  /**
+   * @internal Returns a `describeFiles` that also allows the directories for which there are vended credentials. Their
+   * files are read only with those credentials, on the driver and in tasks.
+   */
+  withVendedAccess(access: readonly VendedAccess[]): Pick<FileSystem, "describeFiles">;
+  /** @internal Returns the headers of the request, with a signature from the context's AWS credentials. */
+  signAwsRequest(request: AwsRequest): Promise<Record<string, string>>;
   /** @internal Lists all files at any depth, including hidden ones, without following symbolic links. */
   listTableFiles(directory: StorageDirectory): Promise<TableFile[]>;
   /** @internal Removes files that `listTableFiles` has returned. */

@@ -30,6 +30,8 @@ export interface InputFile {
   readonly isSequential?: boolean | undefined;
   /** On a cluster, permits executors to read this local file through the driver. It is valid for one context. */
   readonly signature?: string | undefined;
+  /** @internal Set if the object is read with credentials that a catalog has vended. It is valid for one context. */
+  readonly credentialsId?: string | undefined;
   /**
    * The `key=value` directories between the listed path (or the start of its pattern) and the file, outermost first.
    * `%XX` escapes are decoded, and the value `__HIVE_DEFAULT_PARTITION__` is null.

@@ -26,11 +26,12 @@ export interface FileSplit {
   readonly codec?: InputCodec | undefined;
   /** The file's whole size when the driver listed it, in bytes. */
   readonly fileLength: number;
-  /** This, `url`, `isSequential` and `signature` are those of the listed file; see `InputFile`. */
+  /** This, `url`, `isSequential`, `signature` and `credentialsId` are those of the listed file; see `InputFile`. */
   readonly version?: string | undefined;
   readonly url?: string | undefined;
   readonly isSequential?: boolean | undefined;
   readonly signature?: string | undefined;
+  readonly credentialsId?: string | undefined;
   /** The number of bytes per read. The default suits reading sequentially to the end. */
   readonly chunkBytes?: number | undefined;
 }

@@ -70,7 +70,7 @@ export const SETTINGS_SCHEMAS = { s3: S3SettingsSchema, gcs: GcsSettingsSchema, 
 export type CloudService = keyof typeof SETTINGS_SCHEMAS;
 export type SettingsOf<Service extends CloudService> = z.infer<(typeof SETTINGS_SCHEMAS)[Service]>;
 
-export const StoreRequestSchema = z.strictObject({ account: text.optional() });
+export const StoreRequestSchema = z.strictObject({ account: text.optional(), credentialsId: text.optional() });
 export const StoreUnavailableSchema = z.strictObject({ unavailable: z.string() });
 
 /** A store with credentials of its own. */
@@ -78,6 +78,8 @@ export interface StoreId<Service extends CloudService = CloudService> {
   readonly service: Service;
   /** The host name of an Azure storage account, if the URL has one. */
   readonly account?: string | undefined;
+  /** Names credentials that a catalog has vended for one table, which are used instead of the driver's own. */
+  readonly credentialsId?: string | undefined;
 }
 
 /** Is called when a store is first used, and again when its credentials are about to expire. */

@@ -12,8 +12,8 @@ export class StoredFile implements ChunkSource {
   readonly chunks: AsyncGenerator<Uint8Array>;
 
   constructor(reader: FileReader, split: FileSplit) {
-    const { path, url, fileLength, version, isSequential, signature, start, length } = split;
-    const file = { path, url, size: fileLength, version, isSequential, signature };
+    const { path, url, fileLength, version, isSequential, signature, credentialsId, start, length } = split;
+    const file = { path, url, size: fileLength, version, isSequential, signature, credentialsId };
     this.chunks = reader.stream({ file, start, expectedLength: length, signal: this.#closed.signal });
   }
 

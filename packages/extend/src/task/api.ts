@@ -54,9 +54,11 @@ export {
 } from "@volley/engine/schema/values.js";
 export { checkedPayload, withChecksum } from "@volley/storage/checksum.js";
 export { requirePeer } from "@volley/storage/require-peer.js";
+export { avroDecoder, avroEncoder, signedInteger } from "./avro.js";
+export { parseAvro } from "./avro-schema.js";
+export { fieldsOfFile, requireColumnMapping } from "./column-mapping.js";
 export { csvCharacters } from "./csv-characters.js";
 export { CsvQuotes } from "./csv-quotes.js";
-export { requireColumnMapping } from "./delta-mapping.js";
 export { parseDuration } from "./duration.js";
 export { localPathOf, readFile, readFileRange, readObject, writeObject } from "./files.js";
 export { legacyCalendarError, legacyCalendarLimit } from "./legacy-calendar.js";

@@ -96,8 +96,8 @@ export function writeObject(directory: DirectoryHandle, name: string, bytes: Uin
 }
 
 function splitOf(file: InputFile, start: number, length: number): FileSplit {
-  const { path, url, size, version, isSequential, signature } = file;
-  return { path, url, start, length, fileLength: size, version, isSequential, signature };
+  const { path, url, size, version, isSequential, signature, credentialsId } = file;
+  return { path, url, start, length, fileLength: size, version, isSequential, signature, credentialsId };
 }
 
 function taskIo(caller: string): TaskIo {

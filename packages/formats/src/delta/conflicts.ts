@@ -5,7 +5,7 @@
 
 import { realpath } from "node:fs/promises";
 import { VolleyError } from "volley";
-import type { DeltaField, DeltaRead, InputListing } from "volley/extend";
+import type { DeltaRead, InputListing, TableField } from "volley/extend";
 import { decoding } from "../read/random-access.js";
 import type { Action, FileAction } from "./log-actions.js";
 import { partitionTexts } from "./snapshot.js";
@@ -14,7 +14,7 @@ import { resolveUri, type TableDefinition } from "./table-log.js";
 /** What a commit depends on. */
 export interface Footprint {
   readonly path: string;
-  readonly partitionColumns: readonly DeltaField[];
+  readonly partitionColumns: readonly TableField[];
   /** What the job has read of this table. */
   readonly reads: readonly DeltaRead[];
   /** The absolute paths of the files that the commit removes. */

@@ -4,26 +4,26 @@ import { VolleyError } from "volley";
 import {
   type Batch,
   childPath,
-  type DeltaField,
   type DeltaFileLayout,
   type DeltaPartitionOfFile,
-  type DeltaType,
   entriesOf,
   type Field,
   fieldOf,
   isRecord,
+  type TableField,
+  type TableType,
   type TaskOutput,
   type ValueType,
   type WrittenDeltaFile,
 } from "volley/extend";
 import { parquetWriter } from "../parquet/parquet-writer.js";
+import { storedTypeOf } from "../table/table-types.js";
 import type { FormatWriter } from "../write/format-writer.js";
 import { PartFile, PartitionedFiles } from "../write/part-files.js";
 import { unsavableRow } from "../write/row-mismatch.js";
 import { statisticsOfFooter } from "./file-statistics.js";
 import { lacksColumn } from "./new-columns.js";
 import { partitionOf, textOfValue } from "./partition-values.js";
-import { storedTypeOf } from "./table-schema.js";
 
 /** `validate` applies the user's schema to a row. */
 export async function writeDataFiles(
@@ -83,16 +83,16 @@ export async function writeDataFiles(
 }
 
 /** Returns a column as rows have it. */
-export function rowField({ name, type }: DeltaField): Field {
+export function rowField({ name, type }: TableField): Field {
   return { name, type: storedTypeOf(type) };
 }
 
 /** Returns a column as files have it, with the physical names and the ids of column mapping. */
-function fileField({ physicalName, fieldId, type }: DeltaField): Field {
+function fileField({ physicalName, fieldId, type }: TableField): Field {
   return { name: physicalName, fieldId, type: fileType(type) };
 }
 
-function fileType(type: DeltaType): ValueType {
+function fileType(type: TableType): ValueType {
   if (type.kind === "struct") return { kind: "struct", fields: type.fields.map(fileField) };
   if (type.kind === "array") return { kind: "list", item: fileType(type.element) };
   return type.kind === "map"
@@ -101,7 +101,7 @@ function fileType(type: DeltaType): ValueType {
 }
 
 /** The encoder's own advice for a field without a column is that for plain files. */
-export function explainingUnknownFields(encode: (row: unknown) => unknown[], fields: readonly DeltaField[]) {
+export function explainingUnknownFields(encode: (row: unknown) => unknown[], fields: readonly TableField[]) {
   return (row: unknown): unknown[] => {
     try {
       return encode(row);
@@ -114,8 +114,8 @@ export function explainingUnknownFields(encode: (row: unknown) => unknown[], fie
   };
 }
 
-function unknownField(value: unknown, type: DeltaType, path: string): string | undefined {
-  const firstIn = (values: unknown[], of: DeltaType, at: string) =>
+function unknownField(value: unknown, type: TableType, path: string): string | undefined {
+  const firstIn = (values: unknown[], of: TableType, at: string) =>
     values.map((item) => unknownField(item, of, at)).find((name) => name !== undefined);
   if (type.kind === "array" && Array.isArray(value)) return firstIn(value, type.element, `${path}[]`);
   if (type.kind === "map")
@@ -133,7 +133,7 @@ function unknownField(value: unknown, type: DeltaType, path: string): string | u
 type Check = (value: unknown) => void;
 
 /** Returns the check of NOT NULL for an encoded value, or undefined if no part of it has that constraint. */
-function nullCheck({ type, forbidsNull }: Pick<DeltaField, "type" | "forbidsNull">, path: string): Check | undefined {
+function nullCheck({ type, forbidsNull }: Pick<TableField, "type" | "forbidsNull">, path: string): Check | undefined {
   const checks = innerChecks(type, path);
   if (checks.length === 0 && forbidsNull !== true) return undefined;
   return (value) => {
@@ -142,7 +142,7 @@ function nullCheck({ type, forbidsNull }: Pick<DeltaField, "type" | "forbidsNull
   };
 }
 
-function innerChecks(type: DeltaType, path: string): Check[] {
+function innerChecks(type: TableType, path: string): Check[] {
   const forEach = (check: Check | undefined, select: (item: never) => unknown): Check[] =>
     check === undefined
       ? []

@@ -1,5 +1,6 @@
 import { expect, it } from "vitest";
-import { decodeZ85, deletedRows, relativeVectorPath } from "./deletion-vectors.js";
+import { deletedRows } from "../table/deleted-rows.js";
+import { decodeZ85, relativeVectorPath } from "./deletion-vectors.js";
 
 it("decodes the test vector of ZeroMQ's RFC 32", () => {
   expect(decodeZ85("HelloWorld").toString("hex")).toBe("864fd26fb559f75b");

@@ -5,17 +5,17 @@
 
 import type { FileMetaData, Statistics } from "hyparquet";
 import {
-  type DeltaField,
   type DeltaFileLayout,
-  type DeltaType,
   type FieldStatistics,
+  type TableField,
+  type TableType,
   ticksOfTime,
   type WrittenDeltaFile,
 } from "volley/extend";
+import { typeName } from "../table/table-types.js";
 import { textOfStored } from "./partition-values.js";
 import type { TableDefinition } from "./table-log.js";
 import { integerProperty, propertyOf } from "./table-properties.js";
-import { typeName } from "./table-schema.js";
 
 const INDEXED_FIELDS_DEFAULT = 32;
 /** Some readers pass decimals through a double, which keeps this many digits. */
@@ -25,13 +25,13 @@ const STRING_LENGTH_MAX = 256;
 const HAS_BOUNDS = /^(byte|short|integer|long|decimal.*|date|timestamp.*|string)$/;
 
 /** Returns the scalar fields that get statistics, as the table's properties choose them. */
-export function indexedFields(table: TableDefinition, stored: readonly DeltaField[]): DeltaFileLayout["indexed"] {
-  const leavesOf = (field: DeltaField): DeltaField[][] =>
+export function indexedFields(table: TableDefinition, stored: readonly TableField[]): DeltaFileLayout["indexed"] {
+  const leavesOf = (field: TableField): TableField[][] =>
     field.type.kind === "struct" ? field.type.fields.flatMap(leavesOf).map((path) => [field, ...path]) : [[field]];
   const leaves = stored.flatMap(leavesOf);
   const named = propertyOf(table, "delta.dataSkippingStatsColumns")?.toLowerCase().replaceAll("`", "").split(",");
   const count = integerProperty(table, "delta.dataSkippingNumIndexedCols", INDEXED_FIELDS_DEFAULT);
-  const isChosen = (path: DeltaField[], index: number) => {
+  const isChosen = (path: TableField[], index: number) => {
     const dotted = `${path.map(({ name }) => name.toLowerCase()).join(".")}.`;
     return named?.some((name) => dotted.startsWith(`${name.trim()}.`)) ?? (count < 0 || index < count);
   };
@@ -89,7 +89,7 @@ function objectJson(entries: readonly (readonly [path: readonly string[], json: 
   return `{${members.join(",")}}`;
 }
 
-function boundJson(type: DeltaType, text: string | undefined, isMax: boolean): string | undefined {
+function boundJson(type: TableType, text: string | undefined, isMax: boolean): string | undefined {
   const name = typeName(type);
   if (text === undefined || !HAS_BOUNDS.test(name)) return undefined;
   // U+FFFD may stand for a character that truncation has cut.

@@ -1,19 +1,19 @@
 /** Reads the actions of commits and checkpoints in tasks. See "Actions" in Delta's PROTOCOL.md. */
 
 import {
-  type DeltaField,
-  type DeltaType,
   entriesOf,
   type Field,
   type InputFile,
   isRecord,
+  type TableField,
+  type TableType,
   type ValueType,
 } from "volley/extend";
 import { jsonReader } from "../json/json-reader.js";
 import { readParquet } from "../parquet/parquet-reader.js";
 import { BadRecords } from "../read/bad-records.js";
 import { damagedFile } from "../read/random-access.js";
-import { mapMetadata } from "./column-mapping.js";
+import { mapMetadata } from "../table/column-mapping.js";
 import type { Protocol } from "./protocol.js";
 
 export type StringMap = Readonly<Record<string, string | null>>;
@@ -169,8 +169,8 @@ function stateActions(line: unknown, columns: readonly Field[]): Action[] {
   return columns.flatMap(({ name, type }) => (line[name] ? [{ [name]: asJson(line[name], type) }] : []));
 }
 
-function storedField({ name, type }: Field): DeltaField {
-  const stored: DeltaType =
+function storedField({ name, type }: Field): TableField {
+  const stored: TableType =
     type.kind === "struct"
       ? { kind: "struct", fields: type.fields.map(storedField) }
       : { kind: "primitive", name: "any" };

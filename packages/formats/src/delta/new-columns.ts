@@ -2,12 +2,13 @@
 
 import { randomUUID } from "node:crypto";
 import { VolleyError } from "volley";
-import { childPath, type DeltaField, type DeltaType, type ScalarKind, type ValueType } from "volley/extend";
+import { childPath, type ScalarKind, type TableField, type TableType, type ValueType } from "volley/extend";
+import { typeName } from "../table/table-types.js";
 import type { Metadata } from "./log-actions.js";
 import type { Protocol } from "./protocol.js";
 import { defineTable, mappingMode, type TableDefinition } from "./table-log.js";
 import { integerProperty } from "./table-properties.js";
-import { type FieldJson, isPrimitive, isSameName, type StructJson, type TypeJson, typeName } from "./table-schema.js";
+import { type FieldJson, isPrimitive, isSameName, type StructJson, type TypeJson } from "./table-schema.js";
 
 const MAX_ID_PROPERTY = "delta.columnMapping.maxColumnId";
 
@@ -38,7 +39,7 @@ const NAMES_OF_STORED: Readonly<Record<string, string>> = {
 };
 
 /** Returns the type of a new column for these values. A type that Delta lacks keeps its own name. */
-export function deltaTypeOf(type: ValueType): DeltaType {
+export function deltaTypeOf(type: ValueType): TableType {
   switch (type.kind) {
     case "struct":
       return {
@@ -62,10 +63,10 @@ export function deltaTypeOf(type: ValueType): DeltaType {
 type Annotate = () => Record<string, unknown>;
 
 /** Throws INVALID_ARGUMENT for a type or a name that Delta cannot store. */
-export function fieldsJson(method: string, fields: readonly DeltaField[], path = "", annotate: Annotate = () => ({})) {
+export function fieldsJson(method: string, fields: readonly TableField[], path = "", annotate: Annotate = () => ({})) {
   const invalid = (at: string, problem: string) =>
     new VolleyError("INVALID_ARGUMENT", `${method}: Delta Lake cannot store the field "${at}", ${problem}`);
-  const typeJson = (type: DeltaType, at: string): TypeJson => {
+  const typeJson = (type: TableType, at: string): TypeJson => {
     if (type.kind === "array")
       return { type: "array", elementType: typeJson(type.element, `${at}[]`), containsNull: true };
     if (type.kind === "map") {
@@ -98,7 +99,7 @@ export function fieldsJson(method: string, fields: readonly DeltaField[], path =
 export function createTable(
   method: string,
   path: string,
-  fields: readonly DeltaField[],
+  fields: readonly TableField[],
   partitionBy: readonly string[],
 ): TableDefinition {
   const invalid = (problem: string) => new VolleyError("INVALID_ARGUMENT", `${method}: ${problem}`);
@@ -142,7 +143,7 @@ export function withNewFields(
   method: string,
   path: string,
   table: TableDefinition,
-  fields: readonly DeltaField[],
+  fields: readonly TableField[],
   mergeSchema: boolean,
 ): TableDefinition {
   const isMapped = mappingMode(table) !== "none";
@@ -151,7 +152,7 @@ export function withNewFields(
     isMapped ? { "delta.columnMapping.id": ++maxId, "delta.columnMapping.physicalName": `col-${randomUUID()}` } : {};
   let hasChanged = false;
 
-  const merge = (json: TypeJson, type: DeltaType, at: string): void => {
+  const merge = (json: TypeJson, type: TableType, at: string): void => {
     if (typeof json === "string") return;
     if (json.type === "array" && type.kind === "array") merge(json.elementType, type.element, `${at}[]`);
     if (json.type === "map" && type.kind === "map") {
@@ -186,23 +187,23 @@ export function withNewFields(
   return defineTable(path, table.protocol, metadata);
 }
 
-export function lacksColumn(name: string, columns: readonly DeltaField[]): string {
+export function lacksColumn(name: string, columns: readonly TableField[]): string {
   return (
     `the table has no column "${name}". Its columns are ${columns.map((column) => column.name).join(", ")}. ` +
     "To add one, save with mergeSchema: true, and with a schema if the first rows lack the field"
   );
 }
 
-function partsOf(type: DeltaType): readonly DeltaType[] {
+function partsOf(type: TableType): readonly TableType[] {
   if (type.kind === "struct") return type.fields.map((field) => field.type);
   return type.kind === "array" ? [type.element] : type.kind === "map" ? [type.key, type.value] : [];
 }
 
-function hasLocalTimestamp(type: DeltaType): boolean {
+function hasLocalTimestamp(type: TableType): boolean {
   return typeName(type) === "timestamp_ntz" || partsOf(type).some(hasLocalTimestamp);
 }
 
-function idsIn({ fieldId = 0, type }: Pick<DeltaField, "fieldId" | "type">): number[] {
+function idsIn({ fieldId = 0, type }: Pick<TableField, "fieldId" | "type">): number[] {
   const parts = type.kind === "struct" ? type.fields : partsOf(type).map((part) => ({ type: part }));
   return [fieldId, ...parts.flatMap(idsIn)];
 }

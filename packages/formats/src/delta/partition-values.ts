@@ -5,22 +5,23 @@
 
 import { type ErrorCode, type PartitionSelection, VolleyError } from "volley";
 import {
-  type DeltaField,
   type DeltaFileLayout,
   type DeltaPartitionOfFile,
-  type DeltaType,
   decimalText,
   formatScalar,
   partitionDirectory,
   showValue,
+  type TableField,
+  type TableType,
   tickOf,
   timeReader,
 } from "volley/extend";
 import { damagedFile } from "../read/random-access.js";
+import { storedTypeOf, typeName } from "../table/table-types.js";
 import { presentValueEncoder } from "../write/column-values.js";
 import { unsavableRow } from "../write/row-mismatch.js";
 import type { FileAction } from "./log-actions.js";
-import { isSameName, storedTypeOf, typeName } from "./table-schema.js";
+import { isSameName } from "./table-schema.js";
 
 /** For each partition column, the canonical strings of the selected values. Undefined selects any. */
 export type Selection = DeltaFileLayout["allowed"];
@@ -28,7 +29,7 @@ export type Selection = DeltaFileLayout["allowed"];
 const NUMBER = /^[+-]?(?:(?:\d+\.?\d*|\.\d+)(?:e[+-]?\d+)?|inf(?:inity)?|nan)$/i;
 
 /** Returns the text of a value of a Parquet column's physical type, or undefined for a year that has no four digits. */
-export function textOfStored(type: DeltaType, value: unknown): string | undefined {
+export function textOfStored(type: TableType, value: unknown): string | undefined {
   if (type.kind === "decimal") return decimalText(value as bigint, type.scale);
   const name = typeName(type);
   if (name !== "date" && !name.startsWith("timestamp")) return formatScalar(value);
@@ -38,7 +39,7 @@ export function textOfStored(type: DeltaType, value: unknown): string | undefine
 }
 
 /** Returns the canonical text of a row's value, or undefined if the column cannot hold it exactly. */
-export function textOfValue(type: DeltaType, value: unknown): string | null | undefined {
+export function textOfValue(type: TableType, value: unknown): string | null | undefined {
   if (value === null || value === undefined) return null;
   // Every reader takes the empty string for null.
   if (value === "") return undefined;
@@ -48,7 +49,7 @@ export function textOfValue(type: DeltaType, value: unknown): string | null | un
 }
 
 /** Like `textOfValue`, for text from a log, from DuckDB or from the user. */
-function canonicalText(type: DeltaType, text: string | null): string | null | undefined {
+function canonicalText(type: TableType, text: string | null): string | null | undefined {
   return textOfValue(type, text === null ? null : parse(typeName(type), text));
 }
 
@@ -62,7 +63,7 @@ function parse(name: string, text: string): unknown {
 }
 
 /** Returns the partition values of a file as its writer spelled them. An empty string is null for every type. */
-export function loggedValues(columns: readonly DeltaField[], { partitionValues }: FileAction): (string | null)[] {
+export function loggedValues(columns: readonly TableField[], { partitionValues }: FileAction): (string | null)[] {
   const values = new Map(Object.entries(partitionValues ?? {}));
   return columns.map(({ name, physicalName, unusedPhysicalName }) => {
     const key = values.has(physicalName)
@@ -75,7 +76,7 @@ export function loggedValues(columns: readonly DeltaField[], { partitionValues }
 }
 
 /** Like `canonicalText`, but throws FILE_DAMAGED for invalid text. */
-export function canonicalLogged(table: string, { name, type }: DeltaField, text: string | null): string | null {
+export function canonicalLogged(table: string, { name, type }: TableField, text: string | null): string | null {
   const canonical = canonicalText(type, text);
   if (canonical !== undefined) return canonical;
   throw damagedFile(table, `the partition value ${name}=${text} in its log is not of the column's type`);
@@ -85,7 +86,7 @@ export function canonicalLogged(table: string, { name, type }: DeltaField, text:
 export function parseSelection(
   option: string,
   given: PartitionSelection | undefined,
-  columns: readonly DeltaField[],
+  columns: readonly TableField[],
   code: ErrorCode,
 ): Selection {
   const selection: (string | null)[][] = [];
@@ -112,7 +113,7 @@ export function parseSelection(
 /** Whether the partition with these values from a log is selected. */
 export function selectsLogged(
   table: string,
-  columns: readonly DeltaField[],
+  columns: readonly TableField[],
   selection: Selection,
   strings: readonly (string | null)[],
 ): boolean {
@@ -128,7 +129,7 @@ export function partitionOfStrings(layout: DeltaFileLayout, strings: readonly (s
 export function partitionOf<V>(
   { partitionColumns, allowed }: DeltaFileLayout,
   given: readonly V[],
-  toText: (type: DeltaType, value: V) => string | null | undefined,
+  toText: (type: TableType, value: V) => string | null | undefined,
 ): DeltaPartitionOfFile {
   const values = partitionColumns.map((column, index) => {
     const text = toText(column.type, given[index]!);
@@ -144,7 +145,7 @@ export function partitionOf<V>(
   return { directory, values };
 }
 
-function cannotHold({ name, type }: DeltaField, value: unknown): string {
+function cannotHold({ name, type }: TableField, value: unknown): string {
   if (value === "")
     return `the partition column "${name}" cannot hold the empty string, which Delta reads as null. Replace it with null or other text`;
   const hint = typeName(type) === "date" ? ". A Date must be at midnight UTC" : "";

@@ -3,15 +3,16 @@
 import type { RDD, VolleyContext } from "volley";
 import {
   type DeletionVector,
-  type DeltaField,
   type DeltaRead,
   type DeltaSnapshot,
   type DeltaSnapshotOptions,
   fileSystem,
+  type TableField,
 } from "volley/extend";
 import { decoding } from "../read/random-access.js";
+import { deletedRows } from "../table/deleted-rows.js";
 import { versionAt } from "./commit-times.js";
-import { decodeZ85, deletedRows, relativeVectorPath } from "./deletion-vectors.js";
+import { decodeZ85, relativeVectorPath } from "./deletion-vectors.js";
 import type { FileAction, VectorDescriptor } from "./log-actions.js";
 import { loggedValues, parseSelection, selectsLogged } from "./partition-values.js";
 import {
@@ -81,6 +82,7 @@ export async function snapshotOf(
   };
   return {
     path,
+    label: `Delta version ${version}`,
     version,
     columns,
     partitionColumns: partitionColumns.map(({ name }) => name),
@@ -119,7 +121,7 @@ export function locateVector(
 }
 
 /** Older writers leave out the zone of a timestamp, which is taken as UTC. */
-export function partitionTexts(table: string, columns: readonly DeltaField[], action: FileAction) {
+export function partitionTexts(table: string, columns: readonly TableField[], action: FileAction) {
   return loggedValues(columns, action).map((text, index) => {
     const { name, type } = columns[index]!;
     const lacksZone = type.kind === "primitive" && type.name === "timestamp" && /^\S+ [\d:.]+$/.test(text ?? "");

@@ -5,11 +5,11 @@ import { type RDD, type VolleyContext, VolleyError } from "volley";
 import {
   createSource,
   type DeltaCall,
-  type DeltaField,
   fileSystem,
   type InputFile,
   packRanges,
   parseJson,
+  type TableField,
 } from "volley/extend";
 import { damagedFile, decoding, unsupportedFile } from "../read/random-access.js";
 import {
@@ -45,8 +45,8 @@ export interface TableAccess {
 export interface TableDefinition {
   readonly protocol: Protocol;
   readonly metadata: Metadata;
-  readonly columns: readonly DeltaField[];
-  readonly partitionColumns: readonly DeltaField[];
+  readonly columns: readonly TableField[];
+  readonly partitionColumns: readonly TableField[];
 }
 
 export interface TableState extends TableDefinition {

@@ -1,13 +1,6 @@
 /** Parses the schema in a table's metadata. See "Schema Serialization Format" in Delta's PROTOCOL.md. */
 
-import {
-  type DeltaField,
-  type DeltaType,
-  type ScalarKind,
-  typeOfStored,
-  UNKNOWN_TYPE,
-  type ValueType,
-} from "volley/extend";
+import type { TableField, TableType } from "volley/extend";
 
 export interface FieldJson {
   name: string;
@@ -42,47 +35,19 @@ const WIDER_TYPES: Readonly<Record<string, readonly string[]>> = {
   date: ["timestamp_ntz"],
 };
 
-/** The primitive types, with the types that the Parquet reader reports for them (see `ColumnInfo.type`). */
-const PRIMITIVE_TYPES: Readonly<Record<string, string>> = {
-  string: "string",
-  byte: "number",
-  short: "number",
-  integer: "number",
-  long: "bigint",
-  float: "number",
-  double: "number",
-  boolean: "boolean",
-  binary: "Uint8Array",
-  date: "Date",
-  timestamp: "Date",
-  timestamp_ntz: "Date",
-  variant: "variant",
-  void: "null",
-};
-
-/** The primitive types that writers store differently from the name of their JavaScript type. */
-const STORED_TYPES: Readonly<Record<string, ValueType>> = {
-  byte: typeOfStored("int8"),
-  short: typeOfStored("int16"),
-  integer: { kind: "int32" },
-  float: typeOfStored("float32"),
-  binary: { kind: "bytes" },
-  date: typeOfStored("date"),
-  timestamp: typeOfStored("timestamp_us"),
-  timestamp_ntz: typeOfStored("local_timestamp_us"),
-  variant: { kind: "unknown", opaque: "VARIANT" },
-  void: UNKNOWN_TYPE,
-};
+const PRIMITIVES = new Set(
+  "string byte short integer long float double boolean binary date timestamp timestamp_ntz variant void".split(" "),
+);
 
 /** `mappingMode` is the property `delta.columnMapping.mode`. Throws an Error if the schema is invalid or unsupported. */
-export function parseColumns(schemaString: string, mappingMode: string): readonly DeltaField[] {
+export function parseColumns(schemaString: string, mappingMode: string): readonly TableField[] {
   if (!["none", "name", "id"].includes(mappingMode)) throw new Error(`unsupported column mapping mode ${mappingMode}`);
   const type = parseType(JSON.parse(schemaString) as TypeJson, mappingMode);
   if (type.kind !== "struct") throw new Error("the schema of the table is not a struct");
   return type.fields;
 }
 
-function parseType(json: TypeJson, mode: string): DeltaType {
+function parseType(json: TypeJson, mode: string): TableType {
   if (typeof json === "string") {
     const [, precision, scale] = /^decimal\((\d+), *(\d+)\)$/.exec(json) ?? [];
     if (precision !== undefined) return { kind: "decimal", precision: Number(precision), scale: Number(scale) };
@@ -136,13 +101,7 @@ function constraint(isNullable: boolean | undefined): { forbidsNull?: true } {
 }
 
 export function isPrimitive(name: string): boolean {
-  return Object.hasOwn(PRIMITIVE_TYPES, name);
-}
-
-/** Returns the name of a scalar type as a schema has it, or the kind of a nested type. */
-export function typeName(type: DeltaType): string {
-  if (type.kind === "decimal") return `decimal(${type.precision},${type.scale})`;
-  return type.kind === "primitive" ? type.name : type.kind;
+  return PRIMITIVES.has(name);
 }
 
 /** The names of columns and fields are not case-sensitive. */
@@ -155,38 +114,4 @@ function isWidening(fromType: string, toType: string): boolean {
   if (to.kind !== "decimal") return WIDER_TYPES[fromType]?.includes(toType) === true;
   if (from.kind !== "decimal") return ["byte", "short", "integer", "long"].includes(fromType);
   return to.scale >= from.scale && to.precision - to.scale >= from.precision - from.scale;
-}
-
-/** Returns the type that the Parquet reader reports for the values of a column (see `ColumnInfo.type`). */
-export function describeType(type: DeltaType): string {
-  switch (type.kind) {
-    case "primitive":
-      return PRIMITIVE_TYPES[type.name]!;
-    case "decimal":
-      return "decimal";
-    case "array":
-      return `list<${describeType(type.element)}>`;
-    case "map":
-      return `map<${describeType(type.key)}, ${describeType(type.value)}>`;
-    case "struct": {
-      const fields = type.fields.map((field) => `${field.name}: ${describeType(field.type)}`);
-      return `struct<${fields.sort().join(", ")}>`;
-    }
-  }
-}
-
-/** Returns the type with which a writer reproduces a column. */
-export function storedTypeOf(type: DeltaType): ValueType {
-  switch (type.kind) {
-    case "primitive":
-      return STORED_TYPES[type.name] ?? { kind: PRIMITIVE_TYPES[type.name] as ScalarKind };
-    case "decimal":
-      return type;
-    case "array":
-      return { kind: "list", item: storedTypeOf(type.element) };
-    case "map":
-      return { kind: "map", key: storedTypeOf(type.key), value: storedTypeOf(type.value) };
-    case "struct":
-      return { kind: "struct", fields: type.fields.map(({ name, type }) => ({ name, type: storedTypeOf(type) })) };
-  }
 }

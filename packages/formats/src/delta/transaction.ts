@@ -8,10 +8,9 @@ import { randomUUID } from "node:crypto";
 import { setTimeout as delay } from "node:timers/promises";
 import { type DeltaCommit, type RDD, type SaveDeltaOptions, VolleyError } from "volley";
 import {
+  type DataFile,
   type DeltaBatch,
   type DeltaCall,
-  type DeltaField,
-  type DeltaFile,
   type DeltaFileLayout,
   type DeltaOperation,
   type DeltaRead,
@@ -23,6 +22,7 @@ import {
   type Planner,
   postEvent,
   saveFiles,
+  type TableField,
   type WrittenDeltaFile,
 } from "volley/extend";
 import { decoding } from "../read/random-access.js";
@@ -93,7 +93,7 @@ export class Transaction implements DeltaTransaction {
   #state: TableState | undefined;
   /** The table as the data files are written for it. */
   #planned: { readonly definition: TableDefinition; readonly layout: DeltaFileLayout } | undefined;
-  #replaced: readonly DeltaFile[] = [];
+  #replaced: readonly DataFile[] = [];
   #listings: readonly InputListing[] = [];
   #committed: { readonly version: number; readonly definition: TableDefinition } | undefined;
 
@@ -151,7 +151,7 @@ export class Transaction implements DeltaTransaction {
     return snapshotOf(this.#table, this.#state!);
   }
 
-  layoutFor(fields: readonly DeltaField[]): DeltaFileLayout {
+  layoutFor(fields: readonly TableField[]): DeltaFileLayout {
     const [method, { path }] = [this.#call.site.operator, this.#table];
     const { mode, partitionBy = [], replaceWhere, mergeSchema = false } = this.#options;
     const definition =
@@ -168,7 +168,7 @@ export class Transaction implements DeltaTransaction {
     return layout;
   }
 
-  replace(files: readonly DeltaFile[], listings: readonly InputListing[]): void {
+  replace(files: readonly DataFile[], listings: readonly InputListing[]): void {
     this.#replaced = files;
     this.#listings = listings;
   }

@@ -4,9 +4,10 @@
  */
 
 import { VolleyError } from "volley";
+import { typeName } from "../table/table-types.js";
 import type { TableDefinition } from "./table-log.js";
 import { isEnabled, propertyOf } from "./table-properties.js";
-import { type StructJson, type TypeJson, typeName } from "./table-schema.js";
+import type { StructJson, TypeJson } from "./table-schema.js";
 
 const WRITER_VERSION_MAX = 7;
 

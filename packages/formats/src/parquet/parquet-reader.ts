@@ -1,5 +1,5 @@
 import { type FileMetaData, parquetSchema, type RowGroup } from "hyparquet";
-import { converterTo, type FileRange, mergeRanges, type ValueType } from "volley/extend";
+import { converterTo, type FileRange, mergeRanges, type RowRange, type ValueType } from "volley/extend";
 import { rowText } from "../read/bad-records.js";
 import type { Column, FormatReader, ReadContext } from "../read/format-reader.js";
 import { decoding, isInRange, type RandomAccess } from "../read/random-access.js";
@@ -17,14 +17,16 @@ export interface ParquetView {
   readonly mapMetadata?: (stored: FileMetaData) => FileMetaData;
   /** Returns the columns of the rows. */
   readonly mapColumns?: (stored: Column<undefined>[]) => Column<undefined>[];
-  /** It is called with ascending row indexes. */
-  readonly isDeleted?: ((row: number) => boolean) | undefined;
+  /** Leaves out the row groups that have none of these rows. */
+  readonly rows?: RowRange | undefined;
+  /** Is given the rows that will be read, and returns a test that is called with their indexes in ascending order. */
+  readonly deletionTest?: ((rows: RowRange) => ((row: number) => boolean) | undefined) | undefined;
 }
 
 export const parquetReader: FormatReader<undefined> = {
   read(range, context) {
     const wanted = range.file.onlyRows && new Set(range.file.onlyRows);
-    return readParquet(range, context, { isDeleted: wanted && ((row) => !wanted.has(row)) });
+    return readParquet(range, context, { deletionTest: () => wanted && ((row) => !wanted.has(row)) });
   },
 
   describe(file) {
@@ -38,7 +40,7 @@ export const parquetReader: FormatReader<undefined> = {
 };
 
 export function* readParquet(range: FileRange, context: ReadContext, view: ParquetView): Generator<unknown> {
-  const { mapMetadata = (same) => same, mapColumns = (same) => same, isDeleted } = view;
+  const { mapMetadata = (same) => same, mapColumns = (same) => same, rows, deletionTest } = view;
   const input = openParquet(range.file);
   try {
     const metadata = decoding(input.path, () => mapMetadata(readFooter(input)));
@@ -47,7 +49,9 @@ export function* readParquet(range: FileRange, context: ReadContext, view: Parqu
     // An empty RDD that was saved without a schema has no columns, and is compatible with any other file.
     if (columns.length === 0) return;
     const build = rowBuilder(range.file, columns, context);
-    const groups = rowGroupsOf(metadata, range);
+    const groups = rowGroupsOf(metadata, range).filter(({ start, end }) => !rows || (start < rows[1] && end > rows[0]));
+    if (groups.length === 0) return;
+    const isDeleted = deletionTest?.([groups[0]!.start, groups.at(-1)!.end]);
     const chunks = groups.flatMap(({ group }) => cursors.flatMap((one) => one.wholeChunks(group)));
     const merging = { ...input, read: mergeRanges(chunks, input.read) };
     for (const { group, start, end } of groups) {

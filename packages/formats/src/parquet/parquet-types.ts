@@ -38,6 +38,8 @@ export interface ValueDecoder {
 /** A field of a file whose table may have a wider type for it. The kind "date" stands for a timestamp. */
 export interface TableElement extends SchemaElement {
   readonly widensTo?: ValueType;
+  /** The fields of a struct that the file lacks, and that have a default. */
+  readonly defaults?: readonly { readonly name: string; create(requested: ValueType): unknown }[];
 }
 
 /** What decoders need to know about their file. */
@@ -163,7 +165,8 @@ function mapDecoder(key: ValueDecoder, value: ValueDecoder): ValueDecoder {
   };
 }
 
-function structDecoder({ children }: SchemaTree, file: DecodedFile, requested: ValueType): ValueDecoder {
+function structDecoder({ children, element }: SchemaTree, file: DecodedFile, requested: ValueType): ValueDecoder {
+  const { defaults = [] } = element as TableElement;
   const fields = children.map(
     (child) => [child.element.name, decoderOf(child, file, typeOfPart(requested, child.element))] as const,
   );
@@ -173,6 +176,7 @@ function structDecoder({ children }: SchemaTree, file: DecodedFile, requested: V
     stored: { kind: "struct", fields: fields.map(([name, { stored }]) => ({ name, type: stored })) },
     convert(struct: Record<string, unknown>) {
       for (const [name, decoder] of fields) struct[name] = decodeValue(decoder, struct[name]);
+      for (const field of defaults) struct[field.name] = field.create(typeOfPart(requested, field));
       return struct;
     },
   };

@@ -1,8 +1,9 @@
-import { type BadRecordsOption, type ReadCsvOptions, type RowSchema, VolleyError } from "volley";
+import { type BadRecordsOption, type IcebergOptions, type ReadCsvOptions, type RowSchema, VolleyError } from "volley";
 import {
   CallSite,
   canonicalEncoding,
   checkDeltaLogOptions,
+  checkedIcebergOptions,
   checkOptions,
   csvCharacters,
   type DeltaLogOptions,
@@ -13,6 +14,7 @@ import {
 import { deltaTable } from "../sources/delta-table.js";
 import type { FileFormat } from "../sources/file-format.js";
 import { FileSource } from "../sources/file-table.js";
+import { icebergTable } from "../sources/iceberg-table.js";
 import { MERGED_PARQUET, PARQUET } from "../sources/parquet-format.js";
 import { recordTable } from "../sources/record-table.js";
 import type { Action, Table } from "../sources/table.js";
@@ -195,6 +197,25 @@ export class DataFrameReader {
       site: new CallSite(method),
       origin: describeRead(method, [location]),
       build: async (builder) => builder.table(await deltaTable(location, log, builder.action)),
+    });
+  }
+
+  /**
+   * Reads an Apache Iceberg table, by its name in `catalog` or from the path of a metadata file. Every action reads the
+   * metadata, and sees the current snapshot unless `snapshotId` selects another. Filters skip files by their partitions
+   * and statistics. The type argument is not checked. Actions fail like those of `vc.icebergTable`.
+   *
+   * @example session.read.iceberg("shop.orders", { catalog: { uri: "https://catalog.example.com" } })
+   * @see docs/guide/iceberg.md
+   */
+  iceberg<T = Row>(table: string | URL, options: IcebergOptions = {}): DataFrame<T> {
+    const method = "read.iceberg";
+    const checked = checkedIcebergOptions(options, method);
+    const name = tablePath(table, method);
+    return new DataFrame(this.#session, {
+      site: new CallSite(method),
+      origin: describeRead(method, [name]),
+      build: async (builder) => builder.table(await icebergTable(name, checked, builder.action)),
     });
   }
 

@@ -5,13 +5,13 @@
 
 import { type DeltaCommit, type RDD, VolleyError } from "volley";
 import type {
-  DeltaField,
-  DeltaFile,
+  DataFile,
   DeltaFileLayout,
   DeltaSnapshot,
   DeltaTransaction,
   EncodedDeltaRows,
   InputListing,
+  TableField,
 } from "volley/extend";
 import { quoteName, withTables } from "../base/sql-text.js";
 import { findAll, isExpression } from "../logical/syntax-tree.js";
@@ -19,7 +19,7 @@ import { snapshotTable } from "../sources/delta-table.js";
 import { piecesTable } from "../sources/pieces-table.js";
 import type { Action, Table } from "../sources/table.js";
 import type { Piece } from "../task/pieces.js";
-import { deltaFieldsOf, deltaSqlType } from "../types/delta-types.js";
+import { deltaFieldsOf, tableSqlType } from "../types/delta-types.js";
 import { scalarType } from "../types/sql-type.js";
 import { BoundQuery } from "./bound-query.js";
 import { convertedColumn, writeFiles } from "./delta-save.js";
@@ -123,7 +123,7 @@ async function deleteMarkedRows(change: Change, condition: string, queryOf: Quer
 
 export async function compactFiles(change: Change): Promise<DeltaCommit> {
   const { action, transaction, snapshot } = change;
-  const partitionToGroups = new Map<string, { files: DeltaFile[]; bytes: number }[]>();
+  const partitionToGroups = new Map<string, { files: DataFile[]; bytes: number }[]>();
   for (const file of snapshot.files) {
     if (file.size >= COMPACTED_BYTES && file.deletionVector === undefined) continue;
     const key = JSON.stringify(file.partitionValues);
@@ -157,7 +157,7 @@ export function encodedRows(
   { files, others }: EncodedDeltaRows,
   names: readonly string[],
 ): QueryNode {
-  const fields = [...snapshot.columns, ...others].map(({ name, type }) => ({ name, type: deltaSqlType(type) }));
+  const fields = [...snapshot.columns, ...others].map(({ name, type }) => ({ name, type: tableSqlType(type) }));
   const columns = [...fields, { name: GIVEN, type: scalarType("VARCHAR") }];
   const absent = names.filter((name) => !others.some((other) => isSameName(other.name, name)));
   return {
@@ -179,7 +179,7 @@ export function encodedRows(
 
 export interface Upsert {
   readonly rows: QueryNode;
-  readonly keys: readonly DeltaField[];
+  readonly keys: readonly TableField[];
   readonly deleteWhere: string | undefined;
   /** The result of `otherNames`. */
   readonly otherNames: readonly string[];
@@ -245,7 +245,7 @@ async function storeSource(
   return query.store([
     ...snapshot.columns.map(({ name, type }, index) => ({
       name,
-      type: deltaSqlType(type),
+      type: tableSqlType(type),
       sql: values[index] ?? nullOf(type),
     })),
     { name: GIVEN, type: scalarType("VARCHAR"), sql: given },
@@ -257,10 +257,10 @@ async function storeSource(
  * Throws INVALID_DATA for a null or repeated key. Returns the function that writes a condition which the matching rows of
  * the table pass, and by which files can be skipped.
  */
-async function checkKeys({ action }: Change, given: QueryNode, keys: readonly DeltaField[]) {
+async function checkKeys({ action }: Change, given: QueryNode, keys: readonly TableField[]) {
   const names = keys.map(({ name }) => quoteName(name));
   const aliases = names.map((_, index) => `k${index}`);
-  const forms = keys.map(({ type }) => boundForm(deltaSqlType(type)));
+  const forms = keys.map(({ type }) => boundForm(tableSqlType(type)));
   const bounds = forms.flatMap((form, index) =>
     form ? [form.toText(`min(k${index})`), form.toText(`max(k${index})`)] : ["NULL", "NULL"],
   );
@@ -308,7 +308,7 @@ function boundForm({ id, sql }: { id: string; sql: string }) {
 
 /** Returns the table with the further column FILE. */
 function numberedFiles({ action, snapshot }: Change): QueryNode {
-  const column: DeltaField = { name: FILE, physicalName: FILE, type: { kind: "primitive", name: "integer" } };
+  const column: TableField = { name: FILE, physicalName: FILE, type: { kind: "primitive", name: "integer" } };
   const files = snapshot.files.map((file, index) => ({
     ...file,
     partitionValues: [...(file.partitionValues ?? []), [FILE, String(index)] as const],
@@ -335,8 +335,8 @@ async function findFiles({ action, snapshot }: Change, search: QueryNode): Promi
 /** Writes a query that has the table's columns in order, and commits. */
 async function rewrite({ action, transaction, snapshot }: Change, node: QueryNode, reason?: string) {
   const layout: DeltaFileLayout = transaction.layoutFor([]);
-  const valueOf = ({ name, type }: DeltaField) =>
-    `CAST(fragment.c${snapshot.columns.findIndex((column) => column.name === name)} AS ${deltaSqlType(type).sql})`;
+  const valueOf = ({ name, type }: TableField) =>
+    `CAST(fragment.c${snapshot.columns.findIndex((column) => column.name === name)} AS ${tableSqlType(type).sql})`;
   return writeFiles(await BoundQuery.of(node, action), transaction, layout, valueOf, reason);
 }
 

@@ -1,7 +1,7 @@
 /** Saves the result of a query to a Delta table. */
 
 import type { DeltaCommit, RDD } from "volley";
-import type { DeltaField, DeltaFileLayout, DeltaTransaction } from "volley/extend";
+import type { DeltaFileLayout, DeltaTransaction, TableField } from "volley/extend";
 import { type DeltaPiece, saveDeltaPieces } from "../task/delta-output.js";
 import { deltaFieldsOf } from "../types/delta-types.js";
 import type { BoundQuery } from "./bound-query.js";
@@ -23,7 +23,7 @@ export async function saveToDelta(query: BoundQuery, transaction: DeltaTransacti
 }
 
 /** Returns the query's column of the same name in the table's type, or undefined if it has none. */
-export function convertedColumn({ columns }: BoundQuery, { name, type }: DeltaField): string | undefined {
+export function convertedColumn({ columns }: BoundQuery, { name, type }: TableField): string | undefined {
   const index = columns.findIndex((column) => isSameName(column.name, name));
   return index < 0 ? undefined : tableValue(`fragment.c${index}`, columns[index]!.type, type, name);
 }
@@ -33,7 +33,7 @@ export function writeFiles(
   query: BoundQuery,
   transaction: DeltaTransaction,
   layout: DeltaFileLayout,
-  valueOf: (column: DeltaField) => string,
+  valueOf: (column: TableField) => string,
   reason?: string,
 ): Promise<DeltaCommit> {
   const output = { kind: "delta", layout, partitionBy: partitionNames(layout) } as const;

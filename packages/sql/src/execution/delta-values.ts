@@ -1,10 +1,10 @@
 /** Writes the SQL that converts the values of a query to those of a Delta table. No value is rounded or dropped. */
 
-import { childPath, type DeltaField, type DeltaFileLayout, type DeltaType } from "volley/extend";
+import { childPath, type DeltaFileLayout, type TableField, type TableType } from "volley/extend";
 import { INVALID_DATA_MARK } from "../base/duckdb.js";
 import { GENERATED_PREFIX, quoteName, quoteString } from "../base/sql-text.js";
 import { isDateOrTimestamp, isMisread } from "../types/changed-values.js";
-import { deltaSqlType } from "../types/delta-types.js";
+import { tableSqlType } from "../types/delta-types.js";
 import { childType, type SqlType } from "../types/sql-type.js";
 import { exactCast, isSameName } from "./saved-columns.js";
 
@@ -12,8 +12,8 @@ const CANNOT_SAVE = `${INVALID_DATA_MARK}cannot save a row`;
 const INSTANT = "^\\d{4}-\\d\\d-\\d\\d[T ]\\d\\d:\\d\\d:\\d\\d(\\.\\d{1,6})?(Z|[+-]\\d\\d(:\\d\\d)?)$";
 
 /** Returns a value of the table's type, which has the names that users see. Its fields must all be in that type. */
-export function tableValue(sql: string, from: SqlType, type: DeltaType, path: string, depth = 0): string {
-  const to = deltaSqlType(type);
+export function tableValue(sql: string, from: SqlType, type: TableType, path: string, depth = 0): string {
+  const to = tableSqlType(type);
   if (from.sql === to.sql && !hasTimes(to)) return sql;
   if (type.kind === "struct" && from.id === "STRUCT") {
     const items = type.fields.map((field) => {
@@ -55,8 +55,8 @@ export function tableValue(sql: string, from: SqlType, type: DeltaType, path: st
     : cast;
 }
 
-export function nullOf(type: DeltaType): string {
-  return `CAST(NULL AS ${deltaSqlType(type).sql})`;
+export function nullOf(type: TableType): string {
+  return `CAST(NULL AS ${tableSqlType(type).sql})`;
 }
 
 /** The names under which a query returns the text of the partition values. */
@@ -65,12 +65,12 @@ export function partitionNames({ partitionColumns }: DeltaFileLayout): string[] 
 }
 
 /** Returns the select list of the data files. `valueOf` returns a column in the table's type. */
-export function fileColumns(layout: DeltaFileLayout, valueOf: (column: DeltaField) => string): string[] {
+export function fileColumns(layout: DeltaFileLayout, valueOf: (column: TableField) => string): string[] {
   const stored = layout.stored.map(
     (column) => `${storedValue(valueOf(column), column, column.name, 0)} AS ${quoteName(column.physicalName)}`,
   );
   const strings = layout.partitionColumns.map((column, index) => {
-    const isInstant = deltaSqlType(column.type).id === "TIMESTAMP_TZ";
+    const isInstant = tableSqlType(column.type).id === "TIMESTAMP_TZ";
     return `CAST(${isInstant ? `timezone('UTC', ${valueOf(column)})` : valueOf(column)} AS VARCHAR) AS ${partitionNames(layout)[index]}`;
   });
   return [...stored, ...strings];
@@ -79,7 +79,7 @@ export function fileColumns(layout: DeltaFileLayout, valueOf: (column: DeltaFiel
 /** Checks NOT NULL at any depth, and gives the fields of structs their physical names. */
 function storedValue(
   sql: string,
-  { type, forbidsNull }: Pick<DeltaField, "type" | "forbidsNull">,
+  { type, forbidsNull }: Pick<TableField, "type" | "forbidsNull">,
   path: string,
   depth: number,
 ): string {
@@ -88,7 +88,7 @@ function storedValue(
   return `coalesce(${value}, error(${quoteString(`${CANNOT_SAVE}: the column "${path}" is NOT NULL, but it is null or missing`)}))`;
 }
 
-function storedParts(sql: string, type: DeltaType, path: string, depth: number): string {
+function storedParts(sql: string, type: TableType, path: string, depth: number): string {
   const item = `stored${depth}`;
   if (type.kind === "array")
     return list(
@@ -113,7 +113,7 @@ function storedParts(sql: string, type: DeltaType, path: string, depth: number):
   return struct(sql, items);
 }
 
-function isStoredAsItIs(type: DeltaType): boolean {
+function isStoredAsItIs(type: TableType): boolean {
   if (type.kind === "array") return !type.forbidsNull && isStoredAsItIs(type.element);
   if (type.kind === "map") return !type.forbidsNull && isStoredAsItIs(type.key) && isStoredAsItIs(type.value);
   if (type.kind !== "struct") return true;

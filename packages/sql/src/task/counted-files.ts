@@ -1,13 +1,13 @@
-/** Answers a scan from the row counts in a Delta table's log, if it reads no column that the files store. */
+/** Answers a scan from the row counts in a table's metadata, if it reads no column that the files store. */
 
-import type { DeltaFile } from "volley/extend";
+import type { DataFile } from "volley/extend";
 import { selectList } from "../base/sql-text.js";
 import type { FileScanSpec, SplitPart } from "./file-scan.js";
 import { partitionValue } from "./scan-query.js";
 
 /** Returns undefined if the files have to be read. */
 export function countedQuery({ selected }: FileScanSpec, parts: readonly SplitPart[]): string | undefined {
-  const files: DeltaFile[] = parts.map(({ file }) => file);
+  const files: DataFile[] = parts.map(({ file }) => file);
   if (parts.length === 0 || selected.some(({ isStored, isUnused }) => isStored && isUnused !== true)) return undefined;
   if (parts.some(({ run }) => run !== undefined) || !files.every(({ rowCount }) => Number.isSafeInteger(rowCount)))
     return undefined;

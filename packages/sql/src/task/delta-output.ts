@@ -3,12 +3,12 @@
 import type { DuckDBMapValue, DuckDBValue } from "@duckdb/node-api";
 import type {
   Batch,
-  DeltaField,
   DeltaFileLayout,
   DeltaTransaction,
-  DeltaType,
   FieldStatistics,
   OutputWriter,
+  TableField,
+  TableType,
   TaskOutput,
   WrittenDeltaFile,
 } from "volley/extend";
@@ -32,12 +32,12 @@ export function deltaCopyOptions({ stored }: DeltaFileLayout): string {
   return `, FILE_SIZE_BYTES ${FILE_BYTES}${hasIds ? `, FIELD_IDS {${stored.map(fieldIds).join(", ")}}` : ""}`;
 }
 
-function fieldIds({ physicalName, fieldId, type }: DeltaField): string {
+function fieldIds({ physicalName, fieldId, type }: TableField): string {
   return `${quoteName(physicalName)}: {${[`__duckdb_field_id: ${Number(fieldId)}`, ...innerIds(type)].join(", ")}}`;
 }
 
-function innerIds(type: DeltaType): string[] {
-  const part = (name: string, of: DeltaType) => {
+function innerIds(type: TableType): string[] {
+  const part = (name: string, of: TableType) => {
     const ids = innerIds(of);
     return ids.length === 0 ? [] : [`"${name}": {${ids.join(", ")}}`];
   };

@@ -8,7 +8,7 @@ import { allOf } from "../logical/range-tests.js";
 import { structType, type TableColumn } from "../types/sql-type.js";
 import { countedQuery } from "./counted-files.js";
 import type { Quoting } from "./csv-scanner.js";
-import type { DeltaLayout, FileView } from "./delta-file.js";
+import type { FileView, TableLayout } from "./data-file.js";
 import { type KernelConnection, newScratchDirectory } from "./kernel.js";
 import { rejectLegacyDates } from "./legacy-calendar.js";
 import { rejectLegacyLists } from "./legacy-lists.js";
@@ -24,8 +24,8 @@ export type FileLayout =
       readonly format: "parquet";
       /** Whether a file may lack columns of the table, which are then null. */
       readonly mergesSchemas?: boolean;
-      /** Set if the files belong to a Delta table. */
-      readonly delta?: DeltaLayout;
+      /** Set if the files belong to a Delta or Iceberg table. */
+      readonly table?: TableLayout;
     }
   | { readonly format: "json"; readonly isInferred: boolean }
   | {
@@ -197,13 +197,13 @@ export async function stageParts(
   // The queries tell which file is damaged, if one of the steps below fails.
   setQueries();
   if (layout.format === "parquet") {
-    if (spec.hasSeveralFiles && layout.delta === undefined) {
+    if (spec.hasSeveralFiles && layout.table === undefined) {
       scans = await splitByTypes(spec, scans, connection, layout.mergesSchemas === true);
       setQueries();
     }
     const files = scans.flatMap((scan) => scan.files);
     const used = spec.selected.filter(({ isUnused }) => isUnused !== true);
-    await rejectLegacyLists(files, used, connection, layout.delta !== undefined);
+    await rejectLegacyLists(files, used, connection, layout.table !== undefined);
     await rejectLegacyDates(files, used, connection);
   }
   return scans.map((scan) => scanQuery(spec, scan, extra)).join(" UNION ALL ");

@@ -4,7 +4,7 @@ import { readFileRange } from "volley/extend";
 import { fileList, NO_HIVE_PARTITIONING } from "../base/sql-text.js";
 import type { RangeOperand } from "../logical/nodes.js";
 import { fieldType, structType } from "../types/sql-type.js";
-import { type FileView, viewOfDeltaFile } from "./delta-file.js";
+import { type FileView, viewOfDataFile } from "./data-file.js";
 import type { Reader, SelectedColumn, Staging } from "./file-scan.js";
 import { stageColumns, stageFooter } from "./parquet-file.js";
 import { writeChunks } from "./pieces.js";
@@ -24,8 +24,8 @@ export async function stageParquet(staging: Staging): Promise<Reader> {
   if (isCopiedWhole) writeChunks(path, readExactRange({ file, start: 0, length: file.size }));
   const footerStart = isInPlace || isCopiedWhole ? undefined : await stageFooter(file, path, read);
 
-  const delta = spec.layout.format === "parquet" ? spec.layout.delta : undefined;
-  const view = delta && (await viewOfDeltaFile(delta, file, path, connection));
+  const table = spec.layout.format === "parquet" ? spec.layout.table : undefined;
+  const view = table && (await viewOfDataFile(table, part, path, connection));
   const stored = storedColumns(spec.selected, view);
   // The footer counts deleted rows too.
   const rowLimit = view?.condition === undefined ? staging.rowLimit : undefined;

@@ -13,6 +13,8 @@ export interface Bounds {
   readonly hasValues: string;
   /** Whether a floating-point field has NaN, which is greater than all numbers, and is not part of `max`. */
   readonly hasNan: string;
+  /** Returns a further condition for a value to equal a constant, which is given as SQL. */
+  mayEqual?(constant: string): string;
 }
 
 /** Returns a condition that is false for the sets of rows that cannot pass. `boundsOf` is called for each field. */
@@ -64,6 +66,11 @@ function mayCompare({ operator, value }: RangeTest & { kind: "compare" }, bounds
   const nanPasses = operator === "=" ? `isnan(${constant})` : hasNan;
   const above = `(${max} ${operator === ">" ? ">" : ">="} ${constant}${isFloat(type) ? ` OR ${nanPasses}` : ""})`;
   const below = `${min} ${operator === "<" ? "<" : "<="} ${constant}`;
-  const inRange = operator === "=" ? `${below} AND ${above}` : operator.startsWith("<") ? below : above;
+  const inRange =
+    operator === "="
+      ? `${below} AND ${above} AND ${bounds.mayEqual?.(value.sql) ?? "TRUE"}`
+      : operator.startsWith("<")
+        ? below
+        : above;
   return `(${constant} IS NOT NULL AND ${hasValues} AND ${inRange})`;
 }

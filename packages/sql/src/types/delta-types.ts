@@ -1,4 +1,4 @@
-import type { DeltaField, DeltaType } from "volley/extend";
+import type { TableField, TableType } from "volley/extend";
 import { childType, type Field, listType, mapType, type SqlType, scalarType, structType } from "./sql-type.js";
 
 const PRIMITIVES: Readonly<Record<string, string>> = {
@@ -18,25 +18,33 @@ const PRIMITIVES: Readonly<Record<string, string>> = {
   void: "INTEGER",
 };
 
-/** Returns the SQL type of a column of a Delta table. */
-export function deltaSqlType(type: DeltaType): SqlType {
+/** The types that only Iceberg has. */
+const ICEBERG_TYPES: Readonly<Record<string, SqlType>> = {
+  time: scalarType("TIME"),
+  uuid: scalarType("UUID"),
+  timestamp_ns: scalarType("TIMESTAMP_TZ_NS", "TIMESTAMPTZ_NS"),
+  timestamp_ntz_ns: scalarType("TIMESTAMP_NS"),
+};
+
+/** Returns the SQL type of a column of a Delta or Iceberg table. */
+export function tableSqlType(type: TableType): SqlType {
   switch (type.kind) {
     case "primitive":
       if (type.name === "timestamp") return scalarType("TIMESTAMP_TZ", "TIMESTAMP WITH TIME ZONE");
-      return scalarType(PRIMITIVES[type.name]!);
+      return ICEBERG_TYPES[type.name] ?? scalarType(PRIMITIVES[type.name]!);
     case "decimal":
       return scalarType("DECIMAL", `DECIMAL(${type.precision},${type.scale})`);
     case "array":
-      return listType(deltaSqlType(type.element));
+      return listType(tableSqlType(type.element));
     case "map":
-      return mapType(deltaSqlType(type.key), deltaSqlType(type.value));
+      return mapType(tableSqlType(type.key), tableSqlType(type.value));
     case "struct":
-      return structType(type.fields.map(({ name, type }) => ({ name, type: deltaSqlType(type) })));
+      return structType(type.fields.map(({ name, type }) => ({ name, type: tableSqlType(type) })));
   }
 }
 
 /** The types that Delta stores as another one. As in Parquet files, a 128-bit integer is a decimal. */
-const STORED_AS: Readonly<Record<string, DeltaType>> = {
+const STORED_AS: Readonly<Record<string, TableType>> = {
   HUGEINT: { kind: "decimal", precision: 38, scale: 0 },
   TIMESTAMP_TZ: { kind: "primitive", name: "timestamp" },
   TIMESTAMP_S: { kind: "primitive", name: "timestamp_ntz" },
@@ -48,11 +56,11 @@ const STORED_AS: Readonly<Record<string, DeltaType>> = {
 };
 
 /** Returns the new columns that would store these. A type that Delta lacks keeps its SQL name. */
-export function deltaFieldsOf(fields: readonly Field[]): DeltaField[] {
+export function deltaFieldsOf(fields: readonly Field[]): TableField[] {
   return fields.map(({ name, type }) => ({ name, physicalName: name, type: deltaTypeOf(type) }));
 }
 
-function deltaTypeOf(type: SqlType): DeltaType {
+function deltaTypeOf(type: SqlType): TableType {
   const { id, sql } = type;
   if (id === "STRUCT") return { kind: "struct", fields: deltaFieldsOf(type.children) };
   if (id === "LIST" || id === "ARRAY") return { kind: "array", element: deltaTypeOf(childType(type)) };

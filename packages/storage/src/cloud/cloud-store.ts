@@ -24,6 +24,7 @@ const CLIENTS: Record<CloudService, (settings: SettingsSource, account: StoreId[
 export class CloudStore implements ObjectStore {
   readonly #settings: SettingsSource;
   readonly #keyToClient = new Map<string, CloudClient>();
+  readonly #credentialsIdToStore = new Map<string, CloudStore>();
 
   constructor(settings: SettingsSource) {
     this.#settings = settings;
@@ -36,8 +37,17 @@ export class CloudStore implements ObjectStore {
     return client;
   }
 
+  /** Returns the store that uses these vended credentials. */
+  withCredentials(credentialsId: string | undefined): CloudStore {
+    if (credentialsId === undefined) return this;
+    const store =
+      this.#credentialsIdToStore.get(credentialsId) ?? new CloudStore((id) => this.#settings({ ...id, credentialsId }));
+    this.#credentialsIdToStore.set(credentialsId, store);
+    return store;
+  }
+
   readRange(file: InputFile, start: number, length: number, signal?: AbortSignal): Promise<Uint8Array> {
-    return this.clientOf(file.path).readRange(file, start, length, signal);
+    return this.withCredentials(file.credentialsId).clientOf(file.path).readRange(file, start, length, signal);
   }
 
   stream(request: StreamRequest): AsyncGenerator<Uint8Array> {
@@ -130,5 +140,6 @@ export class CloudStore implements ObjectStore {
 
   close(): void {
     for (const client of this.#keyToClient.values()) client.close();
+    for (const store of this.#credentialsIdToStore.values()) store.close();
   }
 }

@@ -57,6 +57,6 @@ export function normalizeCloudUrl(url: string): string {
 }
 
 /** Returns a text that is equal for the URLs that share credentials. */
-export function storeKey({ service, account = "" }: StoreId): string {
-  return `${service} ${account}`;
+export function storeKey({ service, account = "", credentialsId = "" }: StoreId): string {
+  return JSON.stringify([service, account, credentialsId]);
 }

@@ -12,13 +12,18 @@ export function loadGcsSdk(): typeof import("@google-cloud/storage") {
   return requirePeer(GCS_PACKAGE, "Reading and writing gs:// URLs", `${GCS_PACKAGE}@7`);
 }
 
+/** Returns undefined for Google's own endpoint. */
+export function gcsEndpoint({ endpoint }: GcsOptions = {}): string | undefined {
+  return endpoint ?? (process.env[EMULATOR_VARIABLE] || undefined)?.replace(/^(?!https?:)/, "http://");
+}
+
 /** Returns a function that gets an access token from Application Default Credentials. The SDK caches and renews it. */
 export function gcsSettingsResolver({ endpoint, projectId }: GcsOptions = {}): () => Promise<GcsSettings> {
   let auth: Storage["authClient"] | undefined;
   return async () => {
     auth ??= new (loadGcsSdk().Storage)(projectId === undefined ? {} : { projectId }).authClient;
     const { env } = process;
-    const url = endpoint ?? (env[EMULATOR_VARIABLE] || undefined)?.replace(/^(?!https?:)/, "http://");
+    const url = gcsEndpoint({ endpoint });
     const namesCredentials = Boolean(env["GOOGLE_APPLICATION_CREDENTIALS"] || env["GCE_METADATA_HOST"]);
     // An endpoint without TLS is an emulator, which must not get a developer's own token.
     if (url !== undefined && !url.startsWith("https:") && !namesCredentials) return { endpoint: url, headers: {} };

@@ -2,6 +2,7 @@
 
 import type { S3, S3ClientConfig } from "@aws-sdk/client-s3";
 import { VolleyError } from "@volley/engine/lib/errors.js";
+import type { AwsRequest } from "@volley/engine/rdd/file-system.js";
 import type { S3Options, S3Settings } from "@volley/engine/wire/store-settings.js";
 import { requirePeer } from "../require-peer.js";
 
@@ -47,6 +48,20 @@ export function s3SettingsResolver(options: S3Options = {}): () => Promise<S3Set
       credentials: options.credentials ?? (await findCredentials(defaults)),
     };
   };
+}
+
+/** Implements `FileSystem.signAwsRequest`. Services other than S3 escape the path once more for the signature. */
+export async function signAwsRequest(
+  settings: S3Settings,
+  { url, headers, service, region = settings.region }: AwsRequest,
+) {
+  const { accessKeyId, secretAccessKey, sessionToken } = settings.credentials;
+  const credentials = { accessKeyId, secretAccessKey, ...(sessionToken === undefined ? {} : { sessionToken }) };
+  const signer = await createClient({ region, credentials, signingEscapePath: true }).config.signer();
+  const { protocol, hostname, host, pathname: path } = url;
+  const query = Object.fromEntries(url.searchParams);
+  const request = { method: "GET", protocol, hostname, path, query, headers: { ...headers, host } };
+  return (await signer.sign(request, { signingService: service, signingRegion: region })).headers;
 }
 
 async function findCredentials(config: S3["config"]): Promise<S3Settings["credentials"]> {

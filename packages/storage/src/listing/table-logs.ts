@@ -47,7 +47,9 @@ export async function rejectLoggedInput(path: string, names: readonly string[], 
   const advice =
     table === DELTA
       ? ". Read it with vc.deltaTable(path) or session.read.delta(path)"
-      : ", and Volley does not read that log. Export the table as plain files with the engine that wrote it";
+      : table === ICEBERG
+        ? ". Read it with vc.icebergTable or session.read.iceberg, through its catalog or from its current metadata file"
+        : ", and Volley does not read that log. Export the table as plain files with the engine that wrote it";
   throw new VolleyError("FILE_UNSUPPORTED", `${path} is ${table}. Only its log says which files are current${advice}`, {
     details: { path },
   });

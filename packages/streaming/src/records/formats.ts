@@ -3,12 +3,15 @@
 import { isUtf8 } from "node:buffer";
 import { type RowSchema, VolleyError } from "volley";
 import {
+  avroDecoder,
+  avroEncoder,
   checkOptions,
   converterTo,
   describeIssue,
   describeValueAt,
   isUnicode,
   isZodSchema,
+  parseAvro,
   parseJson,
   showValue,
   toJsonValue,
@@ -18,8 +21,7 @@ import {
   type ZodSchema,
 } from "volley/extend";
 import { invalidArgument, requireOneOf } from "../core/arguments.js";
-import { avroDecoder, avroEncoder } from "./avro.js";
-import { deriveAvro, parseAvro } from "./avro-schema.js";
+import { deriveAvro } from "./avro-schema.js";
 import { protobufDecoder } from "./protobuf.js";
 import {
   askRegistry,

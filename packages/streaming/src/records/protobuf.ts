@@ -5,8 +5,7 @@
  */
 
 import type * as Protobuf from "protobufjs";
-import { decimalText, requirePeer, timeReader, typeOfPart, type ValueType } from "volley/extend";
-import { signedInteger } from "./avro.js";
+import { decimalText, requirePeer, signedInteger, timeReader, typeOfPart, type ValueType } from "volley/extend";
 import type { ResolvedSchema } from "./schema-registry.js";
 
 type Convert = (value: never) => unknown;

@@ -57,9 +57,11 @@ import {
   type ReadColumnsOptions,
   type ReadCsvOptions,
   type ReadDeltaOptions,
+  type ReadIcebergOptions,
   type ReadRecordsOptions,
   type ReadTextRecordsOptions,
 } from "@volley/engine/rdd/file-formats.js";
+import { checkedIcebergOptions, ICEBERG_OPTIONS } from "@volley/engine/rdd/iceberg-options.js";
 import { RDD } from "@volley/engine/rdd/rdd.js";
 import type { ActionOptions } from "@volley/engine/rdd/rdd-context.js";
 import type { Row } from "@volley/engine/rdd/row-types.js";
@@ -348,6 +350,30 @@ export class VolleyContext {
     const location: unknown = path instanceof URL ? path.href : path;
     if (typeof location !== "string" || location === "") throwInvalid(`${method} takes the path of one table`);
     return this.services.formats().readDelta(this, location, log, minPartitions, options) as RDD<T>;
+  }
+
+  /**
+   * Returns the rows of an Apache Iceberg table, with the values of `parquetFile`. With `catalog`, `table` is a name such
+   * as "shop.orders". Otherwise it is the path of a metadata file. The first action reads the metadata, and later actions
+   * of this RDD see the same snapshot. It needs the package `avsc`. See docs/guide/iceberg.md.
+   *
+   * @example vc.icebergTable("orders/metadata/v1.metadata.json", { columns: ["id", "day"] })
+   * @throws FILE_NOT_FOUND from the action, if the table, the snapshot or one of its files does not exist
+   * @throws UNAUTHORIZED from the action, if the catalog or the storage denies access
+   * @throws PATH_NOT_ALLOWED from the action, if the metadata names a file outside the table and `allowedRoots`
+   * @throws FILE_UNSUPPORTED from the action, if the table uses a feature that Volley does not have
+   * @throws FILE_DAMAGED from the action, if the metadata is not valid
+   * @see Spark's `read.format("iceberg")`, and the Iceberg Table Spec
+   */
+  icebergTable<T = Record<string, unknown>>(table: string | URL, options: ReadIcebergOptions<T> = {}): RDD<T> {
+    const method = "icebergTable";
+    checkOptions(options, method, [...FORMAT_OPTIONS.read.parquet, ...ICEBERG_OPTIONS, "minPartitions"]);
+    const { catalog, snapshotId, allowedRoots } = options;
+    const iceberg = checkedIcebergOptions({ catalog, snapshotId, allowedRoots }, method);
+    const minPartitions = this.#minPartitionsFor(options.minPartitions, method);
+    const name: unknown = table instanceof URL ? table.href : table;
+    if (typeof name !== "string" || name === "") throwInvalid(`${method} takes the name or the path of one table`);
+    return this.services.formats().readIceberg(this, name, iceberg, minPartitions, options) as RDD<T>;
   }
 
   #minPartitions(given: number | undefined, method: string): MinPartitions {

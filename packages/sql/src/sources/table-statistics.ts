@@ -1,20 +1,20 @@
-/** Skips the files of a Delta table by the statistics in its log. See "Per-file Statistics" in Delta's PROTOCOL.md. */
+/** Skips the files of a Delta or Iceberg table by their statistics. See "Per-file Statistics" in Delta's PROTOCOL.md. */
 
 import {
-  type DeltaField,
-  type DeltaSnapshot,
-  type DeltaType,
   fieldOf,
   type InputFile,
   isRecord,
   isUnicode,
+  type TableField,
+  type TableSnapshot,
+  type TableType,
 } from "volley/extend";
 import { quoteString } from "../base/sql-text.js";
-import type { FieldReference } from "../logical/nodes.js";
+import type { FieldReference, RangeTest } from "../logical/nodes.js";
 import { allOf } from "../logical/range-tests.js";
 import type { ScanRequest } from "../logical/scan-requests.js";
-import { type Bounds, statisticsFilter } from "../task/statistics.js";
-import { deltaSqlType } from "../types/delta-types.js";
+import { type Bounds, leavesOf, statisticsFilter } from "../task/statistics.js";
+import { tableSqlType } from "../types/delta-types.js";
 import { describeType } from "../types/sql-type.js";
 import type { Action } from "./table.js";
 
@@ -36,6 +36,8 @@ const BOUND_FORMS: Readonly<Record<string, RegExp>> = {
   date: /^\d{4}-\d\d-\d\d$/,
   timestamp: /^\d{4}-.*Z$|^(19[89]|2\d\d)\d-.*T.*[+-]\d\d:\d\d$/,
   timestamp_ntz: /^\d{4}-\d\d-\d\d([T ][\d:.]+Z?)?$/,
+  timestamp_ns: /^\d{4}-.*Z$/,
+  timestamp_ntz_ns: /^\d{4}-/,
   string: /^[^\0]*$/,
 };
 
@@ -44,7 +46,7 @@ type Statistic = (statistics: unknown) => string | undefined;
 
 /** Returns the files that may have rows which pass the conditions of the scan. */
 export async function skipByStatistics(
-  snapshot: DeltaSnapshot,
+  snapshot: TableSnapshot,
   files: readonly InputFile[],
   { bindings, conditions }: ScanRequest,
   { analyzer }: Action,
@@ -56,13 +58,19 @@ export async function skipByStatistics(
       const result = await connection.run(`FROM (${sql}) LIMIT 0`);
       return result.columnNames().map((name, index) => ({ name, type: describeType(result.columnType(index)) }));
     });
+  const hashOf = await constantHashes(snapshot, test, analyzer);
   const fieldToBounds = new Map<string, Bounds | undefined>();
   const used: Statistic[] = [];
   const findBounds = ({ column: alias, path }: FieldReference) => {
     // A filter can also test a computed column.
     const column = snapshot.columns[bindings.find(({ name }) => name === alias)?.index ?? -1];
     if (column === undefined || snapshot.partitionColumns.includes(column.name)) return undefined;
-    return boundsOf(column, path, (statistic) => `s${used.push(statistic) - 1}`);
+    return boundsOf(
+      column,
+      path,
+      { hashOf, isExact: snapshot.hasExactBounds === true },
+      (statistic) => `s${used.push(statistic) - 1}`,
+    );
   };
   const condition = (await statisticsFilter(test, { columnsOf }))((field) => {
     const key = JSON.stringify([field.column, field.path]);
@@ -87,10 +95,33 @@ export async function skipByStatistics(
   return kept;
 }
 
+type HashOf = (type: TableType, constant: string) => number | undefined;
+
+/** Evaluates the constants that a test compares for equality, if the table has buckets. */
+async function constantHashes(
+  { bucketHash }: TableSnapshot,
+  test: RangeTest,
+  analyzer: Action["analyzer"],
+): Promise<HashOf> {
+  const constants = leavesOf(test).flatMap((leaf) =>
+    leaf.kind === "compare" && leaf.operator === "=" ? leaf.value.sql : [],
+  );
+  if (bucketHash === undefined || constants.length === 0) return () => undefined;
+  const items = constants.map((sql, index) => `(${index}, typeof(${sql}), TRY(CAST((${sql}) AS VARCHAR)))`);
+  const rows = await analyzer.query(`FROM (VALUES ${items.join(", ")})`);
+  const constantToRow = new Map(rows.map((row) => [constants[Number(row[0])], row]));
+  return (type, constant) => {
+    const [, typeName, text] = constantToRow.get(constant) ?? [];
+    // Values of another type may be equal without having the same hash.
+    return typeName === tableSqlType(type).sql && typeof text === "string" ? bucketHash(type, text) : undefined;
+  };
+}
+
 /** `select` returns the name of a VARCHAR column that has a statistic of each file. */
 function boundsOf(
-  column: DeltaField,
+  column: TableField,
   path: readonly string[],
+  { hashOf, isExact }: { readonly hashOf: HashOf; readonly isExact: boolean },
   select: (statistic: Statistic) => string,
 ): Bounds | undefined {
   const names = [column.physicalName];
@@ -101,9 +132,9 @@ function boundsOf(
     names.push(field.physicalName);
     type = field.type;
   }
-  const sqlType = deltaSqlType(type);
+  const sqlType = tableSqlType(type);
   if (sqlType.children.length > 0 || sqlType.id === "VARIANT") return undefined;
-  const form = boundForm(type);
+  const form = boundForm(type, isExact);
   const bound = (kind: string, adjust = (text: string) => text) => {
     const name = select((statistics) => {
       const text = textAt(statistics, [kind, ...names]);
@@ -116,7 +147,14 @@ function boundsOf(
   // A string may be cut to a prefix, to which some writers add U+FFFD. Timestamps are cut to milliseconds.
   const afterPrefix = (text: string) => `${text.replace(/\ufffd$/, "")}\u{10ffff}\u{10ffff}`;
   const margin = (sign: string) => (sqlType.id.startsWith("TIMESTAMP") ? ` ${sign} INTERVAL 1 MILLISECOND` : "");
+  let bucket: { count: string; index: string } | undefined;
   return {
+    mayEqual(constant) {
+      const hash = hashOf(type, constant);
+      if (hash === undefined) return "TRUE";
+      bucket ??= { count: count("bucketCount", ...names), index: count("bucket", ...names) };
+      return `${hash} % ${bucket.count} = ${bucket.index}`;
+    },
     type: sqlType,
     min: `(${bound("minValues")}${margin("-")})`,
     max: `(${bound("maxValues", sqlType.id === "VARCHAR" ? afterPrefix : undefined)}${margin("+")})`,
@@ -127,8 +165,9 @@ function boundsOf(
   };
 }
 
-function boundForm(type: DeltaType): RegExp | undefined {
-  if (type.kind === "decimal") return type.precision <= EXACT_DIGITS_MAX ? /^-?\d/ : undefined;
+function boundForm(type: TableType, isExact: boolean): RegExp | undefined {
+  if (isExact && type.kind === "primitive" && /^(float|double|boolean|time)$/.test(type.name)) return /./;
+  if (type.kind === "decimal") return isExact || type.precision <= EXACT_DIGITS_MAX ? /^-?\d/ : undefined;
   return type.kind === "primitive" ? BOUND_FORMS[type.name] : undefined;
 }
 

@@ -5,26 +5,22 @@
  * rejects no name or default that other libraries accept, and no map key can collide with a property of objects.
  */
 
-import type * as Avsc from "avsc";
-import { VolleyError } from "volley";
+import { VolleyError } from "@volley/engine/lib/errors.js";
+import { decimalText, unscaledDecimal } from "@volley/engine/schema/decimal.js";
+import { tickOf, ticksOfTime, timeReader } from "@volley/engine/schema/stored-times.js";
+import { typeOfPart, type ValueType } from "@volley/engine/schema/type.js";
 import {
   bytesOf,
   childPath,
-  decimalText,
   describeValueAt,
   entriesOf,
   fieldOf,
   isRecord,
   isUnicode,
   kindOf,
-  requirePeer,
-  tickOf,
-  ticksOfTime,
-  timeReader,
-  typeOfPart,
-  unscaledDecimal,
-  type ValueType,
-} from "volley/extend";
+} from "@volley/engine/schema/values.js";
+import { requirePeer } from "@volley/storage/require-peer.js";
+import type * as Avsc from "avsc";
 import type { AvroType } from "./avro-schema.js";
 
 type Convert = (value: never) => unknown;
@@ -58,7 +54,11 @@ export function avroEncoder(type: AvroType, subject: string): (value: unknown) =
 }
 
 function compile(root: AvroType) {
-  const avsc = requirePeer<typeof Avsc>("avsc", "Avro in volley/streaming", "avsc@5");
+  const avsc = requirePeer<typeof Avsc>(
+    "avsc",
+    "Avro, in Kafka records and in the manifests of Iceberg tables,",
+    "avsc@5",
+  );
   const long = avsc.types.LongType.__with({
     fromBuffer: (bytes: Buffer) => bytes.readBigInt64LE(),
     toBuffer: (value: bigint) => Buffer.from(BigInt64Array.of(value).buffer),

@@ -1,0 +1,115 @@
+/** One version of a Delta Lake or Iceberg table, as plain data. The scans of RDDs and of `volley/sql` read it. */
+
+import type { InputListing } from "../lineage/input-listings.js";
+import type { InputFile } from "../runtime/stored-files.js";
+
+/**
+ * The type of a column. A primitive type has its name in Delta's protocol, such as "long" or "timestamp_ntz". Only Iceberg
+ * has "time", "uuid", "timestamp_ns" and "timestamp_ntz_ns".
+ */
+export type TableType =
+  | { readonly kind: "primitive"; readonly name: string }
+  | { readonly kind: "decimal"; readonly precision: number; readonly scale: number }
+  | { readonly kind: "array"; readonly element: TableType; readonly forbidsNull?: boolean }
+  | { readonly kind: "map"; readonly key: TableType; readonly value: TableType; readonly forbidsNull?: boolean }
+  | { readonly kind: "struct"; readonly fields: readonly TableField[] };
+
+/**
+ * A constant of a `TableType`. A scalar is text, in which times are in ISO 8601 and bytes are hexadecimal. A struct is the
+ * array of the values of its fields, and a map is an array of pairs.
+ */
+export type TableValue = string | null | readonly TableValue[];
+
+/** A column of a table, or a field of a struct in it. */
+export interface TableField {
+  /** The name that users see. */
+  readonly name: string;
+  /** The name in data files and in the log. It differs from `name` only with column mapping. */
+  readonly physicalName: string;
+  /** The physical name in the schema of a table that does not map columns. No file should use it. */
+  readonly unusedPhysicalName?: string | undefined;
+  /** The Parquet field id, if the table maps columns by id. It then identifies the field instead of `physicalName`. */
+  readonly id?: number | undefined;
+  /** The Parquet field id that writers store, if the table maps columns in any way. */
+  readonly fieldId?: number | undefined;
+  /** Whether the field is NOT NULL. In a type, the same property concerns the elements of an array or the values of a map. */
+  readonly forbidsNull?: boolean | undefined;
+  /** The names that the field may have in a file without field ids, if the table has a name mapping. */
+  readonly mappedNames?: readonly string[] | undefined;
+  /** The value in the rows of a file that lacks the field. The default is null. */
+  readonly initialDefault?: TableValue | undefined;
+  /** The type of the values. */
+  readonly type: TableType;
+}
+
+/** The position of the bitmap of a data file's deleted rows. */
+export interface DeletionVector {
+  /** The file that has the bitmap, or the bitmap itself. */
+  readonly source: InputFile | Uint8Array;
+  /** The byte offset in the file. */
+  readonly offset: number;
+  /** The size of the bitmap in bytes. */
+  readonly size: number;
+  /** The number of deleted rows. */
+  readonly cardinality: number;
+}
+
+/** A Parquet file with the values of some fields. It deletes the rows that have the same values. */
+export interface EqualityDeletes {
+  readonly file: InputFile;
+  /** The table's columns, reduced to the fields that are compared. */
+  readonly columns: readonly TableField[];
+}
+
+/** A data file. Its `partitionValues` come from the log, by the names that users see, and timestamps end in `Z`. */
+export interface DataFile extends InputFile {
+  /** A bitmap of deleted rows. */
+  readonly deletionVector?: DeletionVector | undefined;
+  /** Parquet files with the paths and indexes of deleted rows, and the path by which they name this file. */
+  readonly positionDeletes?: { readonly files: readonly InputFile[]; readonly dataPath: string } | undefined;
+  /** Files that delete rows by their values. */
+  readonly equalityDeletes?: readonly EqualityDeletes[] | undefined;
+  /** By field id, the partition values that replace `initialDefault` for this file. */
+  readonly defaults?: Readonly<Record<number, TableValue>> | undefined;
+  /** The number of rows that are not deleted, if the log has it. */
+  readonly rowCount?: number | undefined;
+}
+
+/** The schema and the data files of one version of a table. */
+export interface TableSnapshot {
+  /** The absolute path or the URL of the table. */
+  readonly path: string;
+  /** Names the version in a plan, as in "Delta version 4". */
+  readonly label: string;
+  /** All columns, in order. */
+  readonly columns: readonly TableField[];
+  /** The names of the columns whose values are in the `partitionValues` of all files. */
+  readonly partitionColumns: readonly string[];
+  /** The data files, sorted by path. */
+  readonly files: readonly DataFile[];
+  /**
+   * The statistics of the files that have any, by path, as JSON text in the form of Delta's log. It is empty unless they
+   * were requested. For a field that is partitioned by its hash, `bucketCount` and `bucket` are nested like `minValues`.
+   */
+  readonly statistics: ReadonlyMap<string, string>;
+  /** Whether the bounds of floats, booleans and long decimals can be trusted, as those in a Delta log cannot. */
+  readonly hasExactBounds?: boolean | undefined;
+  /** Returns the hash, between 0 and 2^31, whose remainder is the bucket of a value. Returns undefined if it is unknown. */
+  readonly bucketHash?: ((type: TableType, text: string) => number | undefined) | undefined;
+  /**
+   * Yields the deleted rows of a file as ascending ranges of row indexes, each without its end. Call it in a task. It
+   * throws FILE_DAMAGED if a bitmap or a delete file is damaged. With `rows`, it may leave out the rows outside that range.
+   */
+  readonly deletedRows: (file: DataFile, rows?: RowRange) => Iterable<RowRange>;
+}
+
+/** The indexes of consecutive rows of a file, without the end. */
+export type RowRange = readonly [start: number, end: number];
+
+/** One version of a Delta table. */
+export interface DeltaSnapshot extends TableSnapshot {
+  /** The number of the last commit. */
+  readonly version: number;
+  /** Says that all of `files` are read. A save to the same table learns from it which version to start from. */
+  readonly listing: InputListing;
+}

@@ -1,0 +1,51 @@
+/** Reads the data files of a Delta or Iceberg table in tasks. */
+
+import type { BadRecordsOption } from "volley";
+import type { DataFile, FileRange, RowRange, TableField } from "volley/extend";
+import { readParquet } from "../parquet/parquet-reader.js";
+import { BadRecords } from "../read/bad-records.js";
+import type { RowOptions } from "../read/format-reader.js";
+import { deletedRows } from "./deleted-rows.js";
+import { tableView } from "./table-view.js";
+
+export interface TableSettings extends RowOptions {
+  readonly badRecords: BadRecordsOption;
+}
+
+export interface TablePartition {
+  /** Their files are `DataFile`s. */
+  readonly ranges: readonly FileRange[];
+  readonly columns: readonly TableField[];
+}
+
+export function* readTablePartition(
+  settings: TableSettings,
+  { ranges, columns }: TablePartition,
+  _partition: number,
+  usedFields?: readonly string[],
+): Generator<unknown> {
+  const context = { ...settings, usedFields, reference: undefined, badRecords: new BadRecords(settings.badRecords) };
+  const onlyCounts = usedFields?.length === 0 && settings.type === undefined && settings.columns === undefined;
+  for (const range of ranges) {
+    const file: DataFile = range.file;
+    // Only the footer tells which rows belong to a part of a file.
+    if (onlyCounts && file.rowCount !== undefined && range.length === file.size) {
+      for (let row = 0; row < file.rowCount; row++) yield {};
+      continue;
+    }
+    yield* readParquet(range, context, {
+      ...tableView(file, columns),
+      deletionTest: (rows) => deletionTest(file, rows),
+    });
+  }
+}
+
+function deletionTest(file: DataFile, rows: RowRange): ((row: number) => boolean) | undefined {
+  const runs = deletedRows(file, rows);
+  let run = runs.next();
+  if (run.done === true) return undefined;
+  return (row) => {
+    while (run.done !== true && run.value[1] <= row) run = runs.next();
+    return run.done !== true && run.value[0] <= row;
+  };
+}

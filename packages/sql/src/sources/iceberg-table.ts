@@ -1,0 +1,31 @@
+/** The table of `session.read.iceberg`. */
+
+import { type IcebergOptions, VolleyError } from "volley";
+import { readIcebergSnapshot, type TableType } from "volley/extend";
+import { scanSnapshot, snapshotOfAction } from "./snapshot-table.js";
+import type { Action, Table } from "./table.js";
+
+export async function icebergTable(name: string, options: IcebergOptions, action: Action): Promise<Table> {
+  const read = () => readIcebergSnapshot(action.context, name, options, action);
+  const snapshot = await snapshotOfAction(action, ["iceberg", name, options], read);
+  requireDistinctNames(name, { kind: "struct", fields: snapshot.columns });
+  return (await scanSnapshot(snapshot, action)).table;
+}
+
+/** Iceberg's names are case-sensitive, and those of SQL are not. */
+function requireDistinctNames(table: string, type: TableType): void {
+  if (type.kind === "array") requireDistinctNames(table, type.element);
+  if (type.kind === "map") for (const part of [type.key, type.value]) requireDistinctNames(table, part);
+  if (type.kind !== "struct") return;
+  const lowerCaseToName = new Map<string, string>();
+  for (const { name, type: inner } of type.fields) {
+    const other = lowerCaseToName.get(name.toLowerCase());
+    if (other !== undefined)
+      throw new VolleyError(
+        "FILE_UNSUPPORTED",
+        `SQL cannot read ${table}, because the names of its columns "${other}" and "${name}" differ only in case. Use vc.icebergTable`,
+      );
+    lowerCaseToName.set(name.toLowerCase(), name);
+    requireDistinctNames(table, inner);
+  }
+}
