@@ -16,7 +16,9 @@ const vc = await VolleyContext.create({ appName: "Iceberg query" });
 const temporary = mkdtempSync(join(tmpdir(), "iceberg-"));
 const [
   table = await writeAirportsTable(vc, temporary),
-  query = process.argv.length > 2 ? "from t" : "select state, count(*) as airports from t group by 1 order by 2 desc, 1",
+  query = process.argv.length > 2
+    ? "from t"
+    : "select state, count(*) as airports from t group by 1 order by 2 desc, 1",
   uri,
 ] = process.argv.slice(2);
 const catalog = uri === undefined ? undefined : { uri, token: process.env["CATALOG_TOKEN"] };

@@ -20,7 +20,9 @@ const SECTIONS = {
   ].map((name) => `recipes/${name}`),
   "Write functions": ["closures", "tasks", "calls", "servers", "testing"].map((name) => `guide/${name}`),
   "Read and write data": [
-    ...["files", "formats", "tables", "delta-lake", "schemas", "storage", "arrow"].map((name) => `guide/${name}`),
+    ...["files", "formats", "tables", "delta-lake", "iceberg", "schemas", "storage", "arrow"].map(
+      (name) => `guide/${name}`,
+    ),
     "libraries/postgres",
   ],
   Libraries: ["sql", "streaming", "ml", "graph", "mapreduce", "consensus"].map((name) => `libraries/${name}`),

@@ -9,7 +9,11 @@ import { datasetFile } from "./vega.ts";
 
 /** Returns the schema of an Avro record, given the types of its fields. */
 export function avroRecord(name: string, types: Record<string, unknown>): object {
-  const fields = Object.entries(types).map(([name, type]) => ({ name, type, ...(Array.isArray(type) && { default: null }) }));
+  const fields = Object.entries(types).map(([name, type]) => ({
+    name,
+    type,
+    ...(Array.isArray(type) && { default: null }),
+  }));
   return { type: "record", name, fields };
 }
 

@@ -11,7 +11,10 @@ import { freePort } from "../kit/free-port.ts";
 import { installConda, installPython } from "../kit/install.ts";
 
 const START_TIMEOUT_MS = 90_000;
-const PORT_FLAGS = ["master", "volume", "filer", "s3", "admin"].flatMap((name) => [`${name}.port`, `${name}.port.grpc`]);
+const PORT_FLAGS = ["master", "volume", "filer", "s3", "admin"].flatMap((name) => [
+  `${name}.port`,
+  `${name}.port.grpc`,
+]);
 
 export type Catalog = Awaited<ReturnType<typeof startCatalog>>;
 
@@ -41,7 +44,12 @@ export async function startCatalog() {
   const uri = `http://127.0.0.1:${ports.get("s3.port.iceberg")}`;
   try {
     const deadline = Date.now() + START_TIMEOUT_MS;
-    while (!(await fetch(`${uri}/v1/config`).then(({ ok }) => ok, () => false))) {
+    while (
+      !(await fetch(`${uri}/v1/config`).then(
+        ({ ok }) => ok,
+        () => false,
+      ))
+    ) {
       if (Date.now() > deadline) throw new Error("SeaweedFS did not start");
       await delay(200);
     }

@@ -29,7 +29,9 @@ process.chdir(checkout);
 const paths = globSync("data/persistent/**/*.metadata.json").sort();
 if (paths.length === 0) throw new Error(`${checkout} has no tables in data/persistent`);
 
-const oracle = spawn(installPyiceberg(), ["-B", join(ROOT, "test/iceberg/iceberg_rows.py")], { stdio: ["pipe", "pipe", "ignore"] });
+const oracle = spawn(installPyiceberg(), ["-B", join(ROOT, "test/iceberg/iceberg_rows.py")], {
+  stdio: ["pipe", "pipe", "ignore"],
+});
 oracle.stdin.end(`${paths.join("\n")}\n`);
 const answers = createInterface({ input: oracle.stdout })[Symbol.asyncIterator]();
 const vc = await VolleyContext.create({ master: "local[1]", logLevel: "silent", progress: false });
@@ -40,7 +42,10 @@ for (const path of paths) report(path, await checkTable(path, parseRows((await a
 for (const test of globSync("test/sql/local/**/*.test").sort())
   for (const [, query, result] of readFileSync(test, "utf8").matchAll(QUERY))
     if (query!.match(SCAN) !== null && !/^\s*explain|iceberg_(?!scan)\w+\(/i.test(query!))
-      report(`${test}: ${query!.replace(SCAN, "t").replace(/\s+/g, " ")}`, await checkQuery(query!, result!).catch(outcomeOfError));
+      report(
+        `${test}: ${query!.replace(SCAN, "t").replace(/\s+/g, " ")}`,
+        await checkQuery(query!, result!).catch(outcomeOfError),
+      );
 await vc.stop();
 for (const [outcome, count] of counts) console.log(`${String(count).padStart(5)} ${outcome}`);
 
@@ -59,7 +64,9 @@ function outcomeOfError({ code, message }: VolleyError): Outcome {
 
 function difference(found: readonly string[], expected: readonly string[]): string | undefined {
   const at = found.length === expected.length ? found.findIndex((row, index) => row !== expected[index]) : 0;
-  return at < 0 ? undefined : `${found.length} rows with ${found[at]}, instead of ${expected.length} with ${expected[at]}`;
+  return at < 0
+    ? undefined
+    : `${found.length} rows with ${found[at]}, instead of ${expected.length} with ${expected[at]}`;
 }
 
 async function checkTable(path: string, answer: { rows?: unknown[]; error?: string }): Promise<Outcome> {
@@ -71,7 +78,9 @@ async function checkTable(path: string, answer: { rows?: unknown[]; error?: stri
     const trimmed = (some: string[]) => some.map((row) => row.replace(/(\.\d*[1-9])0+"|\.0+"/g, '$1"')).sort();
     const fromSql = difference(trimmed(plainRows(await session.read.iceberg(path).collect())), trimmed(rows));
     if (fromSql !== undefined) return ["WRONG VALUE", `SQL compared with the RDD: ${fromSql}`];
-    return answer.rows ? ["tables agree with pyiceberg"] : ["tables that pyiceberg rejects agree by both routes", answer.error!];
+    return answer.rows
+      ? ["tables agree with pyiceberg"]
+      : ["tables that pyiceberg rejects agree by both routes", answer.error!];
   } catch (error) {
     return outcomeOfError(error as VolleyError);
   }
@@ -80,22 +89,38 @@ async function checkTable(path: string, answer: { rows?: unknown[]; error?: stri
 async function checkQuery(query: string, result: string): Promise<Outcome> {
   let views = 0;
   let isUnderstood = true;
-  const sql = query.trim().replace(/;$/, "").replace(SCAN, (_, table: string, options: string) => {
-    const version = /version\s*=\s*'?([\w.-]+)/.exec(options)?.[1];
-    const own = paths.filter((path) => path.startsWith(`${table.replace(/\/$/, "")}/metadata/`));
-    const named = own.find((path) => [`v${version}`, version].some((stem) => path.endsWith(`/${stem}.metadata.json`)));
-    const hasHint = globSync(`${table}/metadata/version-hint.text`).length > 0;
-    isUnderstood &&= !/timestamp|version_name_format/.test(options) && (version === undefined || named !== undefined);
-    const path = named ?? (hasHint ? table : (own.at(-1) ?? table));
-    session.read.iceberg(path, { snapshotId: /snapshot_from_id\s*=\s*'?(\d+)/.exec(options)?.[1] }).createOrReplaceTempView(`scan${views}`);
-    return `scan${views++}`;
-  });
+  const sql = query
+    .trim()
+    .replace(/;$/, "")
+    .replace(SCAN, (_, table: string, options: string) => {
+      const version = /version\s*=\s*'?([\w.-]+)/.exec(options)?.[1];
+      const own = paths.filter((path) => path.startsWith(`${table.replace(/\/$/, "")}/metadata/`));
+      const named = own.find((path) =>
+        [`v${version}`, version].some((stem) => path.endsWith(`/${stem}.metadata.json`)),
+      );
+      const hasHint = globSync(`${table}/metadata/version-hint.text`).length > 0;
+      isUnderstood &&= !/timestamp|version_name_format/.test(options) && (version === undefined || named !== undefined);
+      const path = named ?? (hasHint ? table : (own.at(-1) ?? table));
+      session.read
+        .iceberg(path, { snapshotId: /snapshot_from_id\s*=\s*'?(\d+)/.exec(options)?.[1] })
+        .createOrReplaceTempView(`scan${views}`);
+      return `scan${views++}`;
+    });
   if (!isUnderstood || /values hashing|<REGEX>/.test(result)) return ["queries that are not compared", ""];
   const rows = await session.sql(`select cast(columns(*) as varchar) from (${sql})`).collect();
   // The tests write booleans and numbers in several ways.
-  const cell = (text: string) => ({ true: "1", false: "0", "": "(empty)" })[text.toLowerCase()] ?? text.replace(/^(-?\d+)\.0+$|^(-?\d+\.\d*[1-9])0+$/, "$1$2");
-  const found = rows.map((row) => Object.values(row).map((value) => cell(String(value ?? "NULL"))).join("\t"));
-  const expected = result.split("\n").filter((line) => line !== "").map((line) => line.split(/\t+/).map(cell).join("\t"));
+  const cell = (text: string) =>
+    ({ true: "1", false: "0", "": "(empty)" })[text.toLowerCase()] ??
+    text.replace(/^(-?\d+)\.0+$|^(-?\d+\.\d*[1-9])0+$/, "$1$2");
+  const found = rows.map((row) =>
+    Object.values(row)
+      .map((value) => cell(String(value ?? "NULL")))
+      .join("\t"),
+  );
+  const expected = result
+    .split("\n")
+    .filter((line) => line !== "")
+    .map((line) => line.split(/\t+/).map(cell).join("\t"));
   const problem = difference(found.sort(), expected.sort());
   return problem === undefined ? ["queries give their recorded results"] : ["WRONG VALUE", problem];
 }

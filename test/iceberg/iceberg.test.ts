@@ -59,9 +59,15 @@ describe("deletes", () => {
   it("by value apply only to older rows of their partition, or of all if they have none", async () => {
     const table = newTable();
     const data = (part: number, keys: string) => table.parquet(`select unnest([${keys}]) k`, "k: 2", { part });
-    const deletes = (key: string, more = {}) => table.parquet(`select ${key}::text k`, "k: 2", { content: 2, equality_ids: [2], ...more });
+    const deletes = (key: string, more = {}) =>
+      table.parquet(`select ${key}::text k`, "k: 2", { content: 2, equality_ids: [2], ...more });
     await table.commit(await data(0, "'a', 'b', null, ''"), await data(1, "'a', 'b', 'c'"));
-    await table.commit(await deletes("'a'", { part: 0 }), await deletes("'b'"), await deletes("null"), await data(1, "'b'"));
+    await table.commit(
+      await deletes("'a'", { part: 0 }),
+      await deletes("'b'"),
+      await deletes("null"),
+      await data(1, "'b'"),
+    );
     const rows = [{ part: 0, k: "" }, ...["a", "b", "c"].map((k) => ({ part: 1, k }))];
     await expectRows(await table.metadata([[field(1, "part", "int"), field(2, "k", "string")]]), rows);
   });
@@ -80,7 +86,12 @@ describe("deletes", () => {
 describe("columns", () => {
   it("that a file lacks have their defaults, also in structs and with a schema", async () => {
     const table = newTable();
-    await table.commit(await table.parquet("select [{a: 1}, null] l", "l: {__duckdb_field_id: 1, element: {__duckdb_field_id: 2, a: 3}}"));
+    await table.commit(
+      await table.parquet(
+        "select [{a: 1}, null] l",
+        "l: {__duckdb_field_id: 1, element: {__duckdb_field_id: 2, a: 3}}",
+      ),
+    );
     const item = { type: "struct", fields: [field(3, "b", "long"), field(4, "a", "date", "2020-01-02")] };
     const path = await table.metadata([
       [
@@ -100,7 +111,9 @@ describe("columns", () => {
     const table = newTable();
     await table.commit(await table.parquet("select 1 old, 2 n", undefined));
     const schema = [field(2, "renamed", "int"), field(3, "n", "int")];
-    const properties = { "schema.name-mapping.default": '[{"field-id":2,"names":["old"]},{"field-id":9,"names":["n"]}]' };
+    const properties = {
+      "schema.name-mapping.default": '[{"field-id":2,"names":["old"]},{"field-id":9,"names":["n"]}]',
+    };
     await expectRows(await table.metadata([schema], { properties }), [{ renamed: 1, n: null }]);
     await expectFailure(await table.metadata([schema]), "FILE_DAMAGED", "no name mapping");
   });
@@ -176,5 +189,7 @@ it("reports damaged metadata, manifests and delete files", async () => {
 
 it("rejects a rounded snapshot id, and does not show the options of a catalog", () => {
   expect(() => vc.icebergTable("a.b", { snapshotId: 2 ** 60 })).toThrow("bigint");
-  expect(() => session.read.iceberg("a.b", { catalog: { uri: "https://user:secret@host" } })).toThrow(/without a user or a query$/m);
+  expect(() => session.read.iceberg("a.b", { catalog: { uri: "https://user:secret@host" } })).toThrow(
+    /without a user or a query$/m,
+  );
 });

@@ -59,13 +59,18 @@ export class TestTable {
   async parquet(query: string, ids: string | undefined, more: Partial<TestFile> = {}): Promise<TestFile> {
     const path = this.#newPath("data", "parquet");
     const options = `row_group_size 2048${ids === undefined ? "" : `, field_ids {${ids}}`}`;
-    const [[count]] = (await (await this.#connection.run(`copy (${query}) to '${path}' (${options})`)).getRows()) as [[bigint]];
+    const [[count]] = (await (await this.#connection.run(`copy (${query}) to '${path}' (${options})`)).getRows()) as [
+      [bigint],
+    ];
     return { file_path: path, record_count: Number(count), file_size_in_bytes: statSync(path).size, ...more };
   }
 
   positionDeletes({ file_path: path, part }: TestFile, rows: readonly number[]): Promise<TestFile> {
     const query = `select '${path}' file_path, unnest([${rows}])::bigint pos`;
-    return this.parquet(query, "file_path: 2147483546, pos: 2147483545", { content: 1, ...(part !== undefined && { part }) });
+    return this.parquet(query, "file_path: 2147483546, pos: 2147483545", {
+      content: 1,
+      ...(part !== undefined && { part }),
+    });
   }
 
   /** The rows must be below 65,536. The Puffin file has no footer, which readers do not need. */
@@ -144,8 +149,11 @@ function plainValue(value: unknown): unknown {
   if (value instanceof Date) return value.toISOString();
   if (value instanceof Uint8Array) return Buffer.from(value).toString("hex");
   if (value instanceof Map || Array.isArray(value)) return Array.from(value as Iterable<unknown>, plainValue);
-  if (typeof value === "object") return Object.fromEntries(Object.entries(value).map(([key, item]) => [key, plainValue(item)]));
+  if (typeof value === "object")
+    return Object.fromEntries(Object.entries(value).map(([key, item]) => [key, plainValue(item)]));
   // SQL returns a time as text.
   const [, time, fraction = ""] = /^(\d\d:\d\d:\d\d)(?:\.(\d+))?$/.exec(String(value)) ?? [];
-  return time === undefined ? String(value) : String(Date.parse(`1970-01-01T${time}Z`) * 1000 + Number(fraction.padEnd(6, "0")));
+  return time === undefined
+    ? String(value)
+    : String(Date.parse(`1970-01-01T${time}Z`) * 1000 + Number(fraction.padEnd(6, "0")));
 }

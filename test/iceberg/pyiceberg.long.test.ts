@@ -39,7 +39,10 @@ afterAll(async () => {
 });
 
 /** `answer` returns a status and a body, or undefined to pass the request on. `edit` changes the JSON of a table. */
-async function gateway(answer: (request: IncomingMessage, body: string) => [number, object] | undefined, edit = (json: string) => json) {
+async function gateway(
+  answer: (request: IncomingMessage, body: string) => [number, object] | undefined,
+  edit = (json: string) => json,
+) {
   const proxy = createServer(async (request, response) => {
     const own = answer(request, await text(request));
     if (own !== undefined) return response.writeHead(own[0]).end(JSON.stringify(own[1]));
@@ -53,13 +56,17 @@ async function gateway(answer: (request: IncomingMessage, body: string) => [numb
 }
 
 /** Adds members to a JSON object without rounding its snapshot ids. The later of two equal keys counts. */
-const withMembers = (json: string, members: object) => `${json.trim().slice(0, -1)},${JSON.stringify(members).slice(1)}`;
+const withMembers = (json: string, members: object) =>
+  `${json.trim().slice(0, -1)},${JSON.stringify(members).slice(1)}`;
 const countOrders = (options: IcebergCatalog) => vc.icebergTable("shop.orders", { catalog: options }).count();
 
 it("reads every snapshot as pyiceberg does", async () => {
   expect(expected.length).toBeGreaterThan(8);
   for (const { name, path, snapshotId, rows } of expected) {
-    const tables = [vc.icebergTable(name, { catalog, snapshotId }), session.read.iceberg(name, { catalog, snapshotId })];
+    const tables = [
+      vc.icebergTable(name, { catalog, snapshotId }),
+      session.read.iceberg(name, { catalog, snapshotId }),
+    ];
     for (const table of [...tables, vc.icebergTable(path, { snapshotId })])
       expect(plainRows(await table.collect()), `${name} ${snapshotId}`).toEqual(plainRows(rows));
   }
@@ -88,7 +95,9 @@ it.each([
 
 it("reports a missing table and a missing snapshot", async () => {
   expect((await failureOf(vc.icebergTable("shop.nothing", { catalog }).count())).code).toBe("FILE_NOT_FOUND");
-  expect((await failureOf(vc.icebergTable("shop.orders", { catalog, snapshotId: 7n }).count())).message).toContain("no snapshot 7");
+  expect((await failureOf(vc.icebergTable("shop.orders", { catalog, snapshotId: 7n }).count())).message).toContain(
+    "no snapshot 7",
+  );
 });
 
 it("sends a token, replaces an expired one, and shows neither in errors", async () => {
@@ -98,7 +107,9 @@ it("sends a token, replaces an expired one, and shows neither in errors", async 
       return body === "grant_type=client_credentials&client_id=me&client_secret=s%3A1&scope=catalog"
         ? [200, { access_token: valid }]
         : [400, { error: "invalid_client" }];
-    return headers.authorization === `Bearer ${valid}` ? undefined : [401, { error: { message: `bad ${headers.authorization}` } }];
+    return headers.authorization === `Bearer ${valid}`
+      ? undefined
+      : [401, { error: { message: `bad ${headers.authorization}` } }];
   });
   expect(await countOrders({ ...secured, token: valid })).toBe(3);
   const orders = session.read.iceberg("shop.orders", { catalog: { ...secured, credential: "me:s:1" } });
@@ -115,7 +126,9 @@ it("sends a token, replaces an expired one, and shows neither in errors", async 
 it("signs requests with Signature Version 4", async () => {
   const sha256 = (data: string) => createHash("sha256").update(data).digest("hex");
   const secured = await gateway(({ url = "", headers }) => {
-    const [, scope = "", names = "", signature] = /Credential=[^/]+\/(.*), SignedHeaders=(.*), Signature=(.*)/.exec(headers.authorization!)!;
+    const [, scope = "", names = "", signature] = /Credential=[^/]+\/(.*), SignedHeaders=(.*), Signature=(.*)/.exec(
+      headers.authorization!,
+    )!;
     const [path = "", query = ""] = url.split("?");
     const signed = names.split(";").map((name) => `${name}:${headers[name]}\n`);
     const request = ["GET", path.replaceAll("%", "%25"), query, signed.join(""), names, sha256("")].join("\n");
@@ -124,7 +137,12 @@ it("signs requests with Signature Version 4", async () => {
     for (const part of parts) key = createHmac("sha256", key).update(part).digest();
     return key.toString("hex") === signature && scope.includes("/eu-west-1/glue/") ? undefined : [403, {}];
   });
-  const options = { ...secured, warehouse: "arn:a/b", prefix: "wareh%6Fuse", sigv4: { region: "eu-west-1", service: "glue" } };
+  const options = {
+    ...secured,
+    warehouse: "arn:a/b",
+    prefix: "wareh%6Fuse",
+    sigv4: { region: "eu-west-1", service: "glue" },
+  };
   expect(await countOrders(options)).toBe(3);
 });
 
@@ -137,7 +155,10 @@ it("a cluster without credentials reads with vended ones, which are renewed and 
       loads++;
       const keys = { "s3.access-key-id": accessKeyId, "s3.secret-access-key": secretAccessKey };
       const config = { ...keys, "s3.session-token-expires-at-ms": String(Date.now()) };
-      return withMembers(json, { config: { "s3.endpoint": server.s3.endpoint }, "storage-credentials": [{ prefix: "s3://warehouse", config }] });
+      return withMembers(json, {
+        config: { "s3.endpoint": server.s3.endpoint },
+        "storage-credentials": [{ prefix: "s3://warehouse", config }],
+      });
     },
   );
   const secret = "s".repeat(32);
@@ -161,7 +182,9 @@ it("neither a location nor an endpoint from the catalog gets the driver's own ac
   expect(await countOrders(elsewhere)).toBe(3);
   const local = await edited((json) => json.replaceAll("s3://warehouse", directory));
   const widened = await edited((json) =>
-    json.replace(/"location":"[^"]*"/, '"location":"s3://warehouse"').replace(/"manifest-list":"[^"]*"/g, '"manifest-list":"s3://warehouse/a.avro"'),
+    json
+      .replace(/"location":"[^"]*"/, '"location":"s3://warehouse"')
+      .replace(/"manifest-list":"[^"]*"/g, '"manifest-list":"s3://warehouse/a.avro"'),
   );
   for (const options of [local, widened]) expect((await failureOf(countOrders(options))).code).toBe("PATH_NOT_ALLOWED");
 });

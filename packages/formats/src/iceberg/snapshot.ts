@@ -101,7 +101,9 @@ async function readEntries(
     idToSpec,
     statisticsOf: withStatistics ? current : undefined,
   });
-  const splits = packRanges(ranges, PARTITION_BYTES, OPEN_COST_BYTES).map((packed) => packed.map(({ file }) => ({ file, info: fileToInfo.get(file)! })));
+  const splits = packRanges(ranges, PARTITION_BYTES, OPEN_COST_BYTES).map((packed) =>
+    packed.map(({ file }) => ({ file, info: fileToInfo.get(file)! })),
+  );
   return collect(createSource(context, splits, read, { name: "readIcebergManifests" }));
 }
 
