@@ -26,6 +26,7 @@ const [checkout] = process.argv.slice(2).filter((argument) => argument !== "--ve
 if (checkout === undefined) throw new Error("pass the path of a checkout of duckdb/duckdb-iceberg");
 // The tables have relative locations.
 process.chdir(checkout);
+const allowedRoots = ["data/persistent"];
 const paths = globSync("data/persistent/**/*.metadata.json").sort();
 if (paths.length === 0) throw new Error(`${checkout} has no tables in data/persistent`);
 
@@ -71,12 +72,15 @@ function difference(found: readonly string[], expected: readonly string[]): stri
 
 async function checkTable(path: string, answer: { rows?: unknown[]; error?: string }): Promise<Outcome> {
   try {
-    const rows = plainRows(await vc.icebergTable(path).collect());
+    const rows = plainRows(await vc.icebergTable(path, { allowedRoots }).collect());
     const fromOracle = answer.rows && difference(rows, plainRows(answer.rows));
     if (fromOracle !== undefined) return ["WRONG VALUE", `compared with pyiceberg: ${fromOracle}`];
     // SQL returns decimals as numbers where those are exact.
     const trimmed = (some: string[]) => some.map((row) => row.replace(/(\.\d*[1-9])0+"|\.0+"/g, '$1"')).sort();
-    const fromSql = difference(trimmed(plainRows(await session.read.iceberg(path).collect())), trimmed(rows));
+    const fromSql = difference(
+      trimmed(plainRows(await session.read.iceberg(path, { allowedRoots }).collect({ bigints: true }))),
+      trimmed(rows),
+    );
     if (fromSql !== undefined) return ["WRONG VALUE", `SQL compared with the RDD: ${fromSql}`];
     return answer.rows
       ? ["tables agree with pyiceberg"]
@@ -102,7 +106,7 @@ async function checkQuery(query: string, result: string): Promise<Outcome> {
       isUnderstood &&= !/timestamp|version_name_format/.test(options) && (version === undefined || named !== undefined);
       const path = named ?? (hasHint ? table : (own.at(-1) ?? table));
       session.read
-        .iceberg(path, { snapshotId: /snapshot_from_id\s*=\s*'?(\d+)/.exec(options)?.[1] })
+        .iceberg(path, { allowedRoots, snapshotId: /snapshot_from_id\s*=\s*'?(\d+)/.exec(options)?.[1] })
         .createOrReplaceTempView(`scan${views}`);
       return `scan${views++}`;
     });

@@ -64,11 +64,11 @@ it("reads every snapshot as pyiceberg does", async () => {
   expect(expected.length).toBeGreaterThan(8);
   for (const { name, path, snapshotId, rows } of expected) {
     const tables = [
-      vc.icebergTable(name, { catalog, snapshotId }),
-      session.read.iceberg(name, { catalog, snapshotId }),
+      await vc.icebergTable(name, { catalog, snapshotId }).collect(),
+      await vc.icebergTable(path, { snapshotId }).collect(),
+      await session.read.iceberg(name, { catalog, snapshotId }).collect({ bigints: true }),
     ];
-    for (const table of [...tables, vc.icebergTable(path, { snapshotId })])
-      expect(plainRows(await table.collect()), `${name} ${snapshotId}`).toEqual(plainRows(rows));
+    for (const table of tables) expect(plainRows(table), `${name} ${snapshotId}`).toEqual(plainRows(rows));
   }
 });
 

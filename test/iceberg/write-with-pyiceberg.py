@@ -3,6 +3,7 @@
 import datetime as dt, decimal, json, os, sys, uuid
 import pyarrow as pa
 from pyiceberg.catalog.rest import RestCatalog
+from pyiceberg.table.locations import LocationProvider
 from pyiceberg.transforms import BucketTransform, DayTransform, IdentityTransform, MonthTransform, TruncateTransform
 from pyiceberg.types import DecimalType, DoubleType, LongType, StringType
 from iceberg_rows import rows_of
@@ -36,8 +37,19 @@ def append(table, ids, change=lambda row: row):
     table.append(pa.Table.from_pylist(rows, table.schema().as_arrow()))
 
 
+class FlatLocations(LocationProvider):
+    """A table bucket of SeaweedFS refuses the directories of some partition values."""
+
+    def new_data_location(self, name, partition_key=None):
+        return f"{self.data_path}/{name}"
+
+
 def create(name, version, *partitions):
-    table = catalog.create_table(f"shop.{name}", SCHEMA, properties={"format-version": version, "write.metadata.metrics.default": "none" if name == "hidden" else "truncate(2)"})
+    table = catalog.create_table(f"shop.{name}", SCHEMA, properties={
+        "format-version": version,
+        "write.metadata.metrics.default": "none" if name == "hidden" else "truncate(2)",
+        "write.py-location-provider.impl": "__main__.FlatLocations",
+    })
     with table.update_spec() as spec:
         for column, transform in partitions:
             spec.add_field(column, transform)
