@@ -40,8 +40,8 @@ def append(table, ids, change=lambda row: row):
 class FlatLocations(LocationProvider):
     """A table bucket of SeaweedFS refuses the directories of some partition values."""
 
-    def new_data_location(self, name, partition_key=None):
-        return f"{self.data_path}/{name}"
+    def new_data_location(self, data_file_name, partition_key=None):
+        return f"{self.data_path}/{data_file_name}"
 
 
 def create(name, version, *partitions):
@@ -67,7 +67,7 @@ with evolved.update_schema() as schema:
 with evolved.update_spec() as spec:
     spec.remove_field("name").add_field("day", MonthTransform())
 append(evolved, range(8, 14), lambda row: {**row, "large": row["big"], "ok": "yes", "address": {"town": "t", "street": "s"}})
-evolved.delete("id = 3 or id = 9")
+evolved.delete(f"large = {2**53 + 3} or large = {2**53 + 9}")
 
 append(create("identity", "1", *((name, IdentityTransform()) for name in ["at", "day", "price", "big", "ok", "bytes", "time", "local"])), range(3))
 append(create("hidden", "2", ("id", BucketTransform(4)), ("at", DayTransform()), ("name", TruncateTransform(1))), range(12))
