@@ -75,11 +75,12 @@ async function checkTable(path: string, answer: { rows?: unknown[]; error?: stri
     const rows = plainRows(await vc.icebergTable(path, { allowedRoots }).collect());
     const fromOracle = answer.rows && difference(rows, plainRows(answer.rows));
     if (fromOracle !== undefined) return ["WRONG VALUE", `compared with pyiceberg: ${fromOracle}`];
-    // SQL returns decimals as numbers where those are exact.
-    const trimmed = (some: string[]) => some.map((row) => row.replace(/(\.\d*[1-9])0+"|\.0+"/g, '$1"')).sort();
+    // SQL returns a decimal as the nearest number. The recorded queries compare all of its digits.
+    const rounded = (some: string[]) =>
+      some.map((row) => row.replace(/"(-?\d+\.\d+)"/g, (_, digits) => `"${Number(digits)}"`)).sort();
     const fromSql = difference(
-      trimmed(plainRows(await session.read.iceberg(path, { allowedRoots }).collect({ bigints: true }))),
-      trimmed(rows),
+      rounded(plainRows(await session.read.iceberg(path, { allowedRoots }).collect({ bigints: true }))),
+      rounded(rows),
     );
     if (fromSql !== undefined) return ["WRONG VALUE", `SQL compared with the RDD: ${fromSql}`];
     return answer.rows

@@ -1,7 +1,7 @@
 /**
  * Finds a table's metadata, and decides which files it may name.
  *
- * Whoever can write to a table controls its metadata, including `location`. The driver's own access is therefore limited
+ * Each writer of a table controls its metadata, including `location`. The driver's own access is therefore limited
  * to the directory in which the user or the catalog has found the metadata file, and to `allowedRoots`.
  */
 
