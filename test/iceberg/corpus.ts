@@ -113,10 +113,15 @@ async function checkQuery(query: string, result: string): Promise<Outcome> {
     });
   if (!isUnderstood || /values hashing|<REGEX>/.test(result)) return ["queries that are not compared", ""];
   const rows = await session.sql(`select cast(columns(*) as varchar) from (${sql})`).collect();
-  // The tests write booleans and numbers in several ways.
+  // The tests write booleans, numbers and time zones in several ways.
   const cell = (text: string) =>
     ({ true: "1", false: "0", "": "(empty)" })[text.toLowerCase()] ??
-    text.replace(/^(-?\d+)\.0+$|^(-?\d+\.\d*[1-9])0+$/, "$1$2");
+    text
+      .replace(
+        /(\d{4}-\d\d-\d\d) ([\d:]{8})(\.\d+)?([+-]\d\d)\b/g,
+        (_, day, time, fraction = "", zone) => `${Date.parse(`${day}T${time}${zone}:00`)}${fraction}`,
+      )
+      .replace(/^(-?\d+)\.0+$|^(-?\d+\.\d*[1-9])0+$/, "$1$2");
   const found = rows.map((row) =>
     Object.values(row)
       .map((value) => cell(String(value ?? "NULL")))

@@ -16,7 +16,7 @@ import { indexDeletes } from "./delete-index.js";
 import { type ManifestEntry, type ManifestInfo, parseManifestList, readManifests } from "./manifests.js";
 import { type OpenTable, openTable } from "./open-table.js";
 import { bucketHash } from "./stored-values.js";
-import { parseMetadata, type SnapshotMetadata } from "./table-metadata.js";
+import { type FieldPath, parseMetadata, type SnapshotMetadata } from "./table-metadata.js";
 
 /** A task reads about this many bytes of manifests, which are compressed, counting each as at least `OPEN_COST_BYTES`. */
 const PARTITION_BYTES = 2 << 20;
@@ -95,7 +95,10 @@ async function readEntries(
   const fileToInfo = new Map(files.map((file, index) => [file, infos[index]!]));
   const ranges = files.map((file) => ({ file, start: 0, length: file.size }));
   const { idToPath, idToSpec, columns } = metadata;
-  const current = new Map([...idToPath].filter(([, [column]]) => columns.includes(column!)));
+  // A field that has been removed from the name mapping is null in files without ids, whatever their statistics say.
+  const isReliable = (path: FieldPath) =>
+    columns.includes(path[0]!) && path.every(({ mappedNames }) => mappedNames?.length !== 0);
+  const current = new Map([...idToPath].filter(([, path]) => isReliable(path)));
   const read = readManifests.bind(undefined, {
     idToPath,
     idToSpec,
