@@ -112,6 +112,8 @@ async function checkQuery(query: string, result: string): Promise<Outcome> {
       return `scan${views++}`;
     });
   if (!isUnderstood || /values hashing|<REGEX>/.test(result)) return ["queries that are not compared", ""];
+  const types = await session.sql(`select typeof(columns(*)) from (${sql}) limit 1`).collect();
+  const isApproximate = types.some((row) => Object.values(row).includes("FLOAT"));
   const rows = await session.sql(`select cast(columns(*) as varchar) from (${sql})`).collect();
   // The tests write booleans, numbers and time zones in several ways.
   const cell = (text: string) =>
@@ -131,6 +133,14 @@ async function checkQuery(query: string, result: string): Promise<Outcome> {
     .split("\n")
     .filter((line) => line !== "")
     .map((line) => line.split(/\t+/).map(cell).join("\t"));
-  const problem = difference(found.sort(), expected.sort());
+  // Versions of DuckDB quote the bytes in a struct differently.
+  const unquoted = (lines: string[]) =>
+    lines.map((line) => line.replace(/'((?:\\\\x\w\w)+)'/g, "$1").replaceAll("\\\\", "\\")).sort();
+  // The tests compare floats approximately.
+  const rounded = (lines: string[]) =>
+    isApproximate
+      ? lines.map((line) => line.replace(/\d+\.\d+/g, (digits) => String(Math.fround(Number(digits)))))
+      : lines;
+  const problem = difference(unquoted(rounded(found)), unquoted(rounded(expected)));
   return problem === undefined ? ["queries give their recorded results"] : ["WRONG VALUE", problem];
 }
