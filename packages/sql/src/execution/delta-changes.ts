@@ -92,7 +92,7 @@ async function rejectColumnsExpression({ action }: Change, condition: string): P
  */
 async function deleteMarkedRows(change: Change, condition: string, queryOf: QueryOf, search: FoundFiles) {
   const { action, transaction, snapshot } = change;
-  const mark = async (files: readonly DeltaFile[]) => {
+  const mark = async (files: readonly DataFile[]) => {
     const some = { ...change, snapshot: { ...snapshot, files } };
     const text = `SELECT *, CASE WHEN ${enclosed(condition)} THEN TRUE ELSE FALSE END AS ${DELETES} FROM ${ROWS}`;
     const query = await BoundQuery.of(queryOf(text, ROWS, numberedFiles(some)), action);
@@ -321,7 +321,7 @@ function numberedFiles({ action, snapshot }: Change): QueryNode {
 
 interface FoundFiles {
   /** The number of matching rows of each file that has any. */
-  readonly matches: ReadonlyMap<DeltaFile, number>;
+  readonly matches: ReadonlyMap<DataFile, number>;
   readonly listings: readonly InputListing[];
 }
 
