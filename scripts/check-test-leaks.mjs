@@ -10,16 +10,19 @@ import { join } from "node:path";
 const GRACE_PERIOD_MS = 3_000;
 
 /** The compile caches of tsx and Node are not leaks. */
-const TOOL_CACHES = /^(tsx-\d+|node-compile-cache)(\/|$)/;
+const TOOL_CACHES = /^(tsx-[^\\/]+|node-compile-cache)([\\/]|$)/;
+
+/** The variable that `os.tmpdir()` reads first. */
+const VARIABLE = process.platform === "win32" ? "TEMP" : "TMPDIR";
 
 export default function setup() {
-  const before = process.env.TMPDIR;
+  const before = process.env[VARIABLE];
   removeAbandonedDirectories(tmpdir());
   const directory = mkdtempSync(join(tmpdir(), `volley-tests-${process.pid}-`));
-  process.env.TMPDIR = directory;
+  process.env[VARIABLE] = directory;
   return async () => {
-    if (before === undefined) delete process.env.TMPDIR;
-    else process.env.TMPDIR = before;
+    if (before === undefined) delete process.env[VARIABLE];
+    else process.env[VARIABLE] = before;
     const processes = await leakedProcesses(directory);
     const files = readdirSync(directory, { recursive: true, encoding: "utf8" }).filter(
       (path) => !TOOL_CACHES.test(path),

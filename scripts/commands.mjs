@@ -57,6 +57,7 @@ export const COMMANDS = {
     corpus: command("third-party functions passed to operators", "run-source test/corpus/run.ts"),
     coverage: command("the library functions that no test runs, also in tasks", "run test/coverage/run.ts"),
     backends: command("a real Kubernetes, Spark and Slurm", "run test/cluster/backends/run.ts"),
+    platforms: command("the packed package under Wine, on exFAT and as an unknown user", "run test/platforms/run.ts"),
     "consensus-sim": command("the Raft and Paxos simulator", "run-source test/consensus/sim/run.ts"),
     "consensus-histories": command("linearizability of real replicas", "run test/consensus/histories/run.ts"),
     "consensus-tables": command("etcd's test tables", "run-source test/consensus/etcd-tables.ts"),

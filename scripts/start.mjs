@@ -3,6 +3,7 @@
  */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
+import { pathToFileURL } from "node:url";
 import { ensureReady } from "./setup.mjs";
 import { ROOT } from "./workspace.mjs";
 
@@ -25,4 +26,4 @@ if (!process.features.typescript) {
   process.setSourceMapsEnabled(true);
 }
 process.argv.splice(1, 2, script);
-await import(script);
+await import(pathToFileURL(script).href);

@@ -27,6 +27,8 @@ export async function runScript(script: string, args: readonly string[], env: No
     env: { ...process.env, ...env },
   });
   const forward = (signal: NodeJS.Signals) => {
+    // On Windows these are events of the console, which the script gets too, and `kill` would end it at once.
+    if (process.platform === "win32") return;
     // A terminal sends Ctrl-C to the script too, and a second one would make it skip its cleanup.
     if (signal !== "SIGINT" || ![0, 1, 2].some(isatty)) child.kill(signal);
   };

@@ -220,7 +220,12 @@ export class Executor {
     const threadsEnded = await Promise.race([threads, limit]);
     await Promise.race([closed, limit]);
     // Synchronous, so that no pending write creates the directory again before the process exits.
-    rmSync(this.#config.localDir, { recursive: true, force: true, maxRetries: 2 });
+    try {
+      rmSync(this.#config.localDir, { recursive: true, force: true, maxRetries: 2 });
+    } catch (error) {
+      // On Windows, files that DuckDB has open stay locked until this process exits. The driver then removes them.
+      if (process.platform !== "win32") throw error;
+    }
     try {
       rmdirSync(this.#config.applicationDir);
     } catch {

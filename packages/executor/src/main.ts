@@ -38,6 +38,7 @@ let started = false;
 process.on("message", (message) => {
   const { type, config, timeoutMs } = message as { type?: unknown; config?: unknown; timeoutMs?: unknown };
   if (type === "stop") return typeof timeoutMs === "number" ? void stopAfterPendingWork(timeoutMs) : stopNow();
+  if (type === "leave") return leave();
   if (type !== "config" || started) return;
   started = true;
   clearTimeout(configTimeout);
@@ -47,7 +48,7 @@ const configTimeout = setTimeout(() => exitEarly(1), CONFIG_LIMIT_MS);
 
 // The IPC channel closes within milliseconds of the driver's exit, however the driver died.
 process.on("disconnect", stopNow);
-process.on("SIGTERM", () => (executor === undefined ? exitEarly(0) : executor.leave()));
+process.on("SIGTERM", leave);
 process.on("SIGHUP", stopNow);
 // The driver handles Ctrl-C and stops its executors itself.
 process.on("SIGINT", () => undefined);
@@ -115,6 +116,11 @@ async function stopAfterPendingWork(timeoutMs: number): Promise<void> {
 /** A failure to send is ignored: it means that the parent is gone, which ends this process anyway. */
 function notifyParent(message: FromExecutor): Promise<void> {
   return new Promise((resolve) => process.send?.(message, undefined, undefined, () => resolve()));
+}
+
+function leave(): void {
+  if (executor === undefined) exitEarly(0);
+  else executor.leave();
 }
 
 function stopNow(): void {

@@ -133,5 +133,5 @@ async function listTable(context: ContextOfRdds, directory: string, pattern: str
 }
 
 function isIn(directory: string, { path }: InputFile): boolean {
-  return path.startsWith(directory) && /[\\/]/.test(path[directory.length] ?? "");
+  return path.startsWith(`${directory}/`);
 }

@@ -15,6 +15,10 @@ export { type BatchesOf, type BatchOptions, mapBatches, mapBatchesAsync } from "
 export type { LibraryEvent, QueryOperator, QueryStage } from "@volley/engine/rdd/rdd-context.js";
 export type { Batch } from "@volley/engine/runtime/batch-functions.js";
 export type { DirectoryHandle, InputCodec, InputFile } from "@volley/engine/runtime/stored-files.js";
+/** @internal */
+export { isRemote } from "@volley/engine/lib/locations.js";
+/** @internal */
+export { join as joinPath, pathOfFileUrl } from "@volley/storage/paths.js";
 export { type ComputationOptions, runComputation } from "./computation.js";
 export { alignCsvRanges, packRanges, splitFiles } from "./file-ranges.js";
 export { fileSystem } from "./file-system.js";

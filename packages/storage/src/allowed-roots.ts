@@ -5,7 +5,7 @@
  */
 
 import { realpath } from "node:fs/promises";
-import { isAbsolute, relative, sep } from "node:path";
+import { internalPath, isInside } from "./paths.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { isRemote, withoutSecrets } from "@volley/engine/lib/locations.js";
 import { LOOKUPS_MAX, mapBounded } from "./bounded-concurrency.js";
@@ -39,11 +39,10 @@ export function isUnder(location: string, root: string): boolean {
   if (isRemote(location) || isRemote(root))
     // Some servers and proxies resolve dot segments in an object's key.
     return location.startsWith(`${root}/`) && !location.slice(root.length).split(/[/\\]/).includes("..");
-  const path = relative(root, location);
-  return path.split(sep)[0] !== ".." && !isAbsolute(path);
+  return isInside(location, root);
 }
 
 export async function resolveLinks(location: string): Promise<string> {
   // If the path cannot be resolved, it cannot be opened either, and that attempt reports the reason.
-  return isRemote(location) ? location : realpath(location).catch(() => location);
+  return isRemote(location) ? location : realpath(location).then(internalPath, () => location);
 }

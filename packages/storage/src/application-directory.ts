@@ -5,7 +5,7 @@
 
 import { randomBytes } from "node:crypto";
 import { lstatSync, mkdirSync, readdirSync, rmSync } from "node:fs";
-import { join } from "node:path";
+import { join } from "./paths.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { isProcessAlive, processStart } from "./process-identity.js";
 
@@ -30,7 +30,8 @@ export function createApplicationDirectory(path: string): void {
 }
 
 export function removeApplicationDirectory(path: string): void {
-  rmSync(path, { recursive: true, force: true, maxRetries: 2 });
+  // On Windows, the files of an executor that has just been killed stay locked until it has exited.
+  rmSync(path, { recursive: true, force: true, maxRetries: process.platform === "win32" ? 8 : 2 });
 }
 
 /** Removes the current user's application directories whose process has exited. Returns their paths. */
@@ -41,8 +42,12 @@ export function removeStaleDirectories(parent: string): readonly string[] {
     if (found === null || isProcessAlive(Number(found[1]), found[2]!)) continue;
     const path = join(parent, name);
     if (!isOwnDirectory(path)) continue;
-    removeApplicationDirectory(path);
-    removed.push(path);
+    try {
+      rmSync(path, { recursive: true, force: true });
+      removed.push(path);
+    } catch {
+      // Another program has one of its files open, or another application is removing it too. The next one tries again.
+    }
   }
   return removed;
 }

@@ -1,7 +1,7 @@
 /** The driver's implementation of `FileSystem`, which every reader, writer and checkpoint goes through. */
 
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { join } from "./paths.js";
 import type { ListOptions } from "@volley/engine/compiler/prepare-tools.js";
 import { isCloudUrl, isRemote } from "@volley/engine/lib/locations.js";
 import type { InputListing } from "@volley/engine/lineage/input-listings.js";

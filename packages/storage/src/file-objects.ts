@@ -1,7 +1,9 @@
 /** Small objects on a file system, such as the log entries of a checkpoint. Writes are atomic and durable. */
 
-import { randomBytes } from "node:crypto";
-import { dirname, join } from "node:path";
+import { createHash, randomBytes } from "node:crypto";
+import { setTimeout as delay } from "node:timers/promises";
+import { renameIfPresent } from "./commit/staging.js";
+import { basename, dirname, join } from "./paths.js";
 import { LOOKUPS_MAX, mapBounded } from "./bounded-concurrency.js";
 import { createDirectories } from "./commit/create-directories.js";
 import { removeTree } from "./commit/remove-tree.js";
@@ -10,6 +12,8 @@ import { errorCode, type FileStore } from "./file-store.js";
 import type { FileReader, ObjectStore } from "./object-store.js";
 
 const DRAFT_PREFIX = ".volley-draft-";
+/** Writers that have fenced each other try again after a random part of this time. */
+const CREATE_RETRY_MS = 100;
 
 /** Returns the operations of an `ObjectStore` on whole objects, implemented with those of a file system. */
 export function fileObjects(store: FileStore): Required<Omit<ObjectStore, keyof FileReader | "lock" | "listDeep">> {
@@ -17,7 +21,7 @@ export function fileObjects(store: FileStore): Required<Omit<ObjectStore, keyof 
   function publish(path: string, bytes: Uint8Array, move: (draft: string) => Promise<boolean>): Promise<boolean> {
     return writing(path, async () => {
       const directory = dirname(path);
-      const draft = join(directory, DRAFT_PREFIX + randomBytes(8).toString("hex"));
+      const draft = uniquePath(directory, DRAFT_PREFIX);
       await createDirectories(directory, store);
       let isPublished: boolean;
       try {
@@ -48,6 +52,7 @@ export function fileObjects(store: FileStore): Required<Omit<ObjectStore, keyof 
           return true;
         } catch (error) {
           if (errorCode(error) === "EEXIST") return false;
+          if (errorCode(error) === "ENOTSUP") return createWithoutLink(path, bytes, store);
           throw error;
         }
       }),
@@ -69,6 +74,46 @@ export function fileObjects(store: FileStore): Required<Omit<ObjectStore, keyof 
         await store.syncDirectory(dirname(to));
       }),
   };
+}
+
+function uniquePath(directory: string, prefix: string): string {
+  return join(directory, prefix + randomBytes(8).toString("hex"));
+}
+
+/**
+ * Creates an object unless it exists, on a file system without hard links, such as exFAT. A writer puts its draft in a
+ * directory that is named after the object, removes the directories of all other writers, checks that the object is
+ * missing, and renames its draft. Of two writers, at least one sees the other's directory. The other has then either
+ * renamed its draft, which the check finds, or it no longer can. There is no lock that a killed writer could leave.
+ */
+async function createWithoutLink(path: string, bytes: Uint8Array, store: FileStore): Promise<boolean> {
+  const directory = dirname(path);
+  const prefix = `${DRAFT_PREFIX}${createHash("sha256").update(basename(path)).digest("hex").slice(0, 16)}-`;
+  const fence = async (other: string) => {
+    // Windows deletes a file through a handle, so deleting the draft in place could delete the object that it becomes.
+    const fenced = uniquePath(directory, prefix);
+    if (await renameIfPresent(other, fenced, store)) await removeTree(fenced, store);
+  };
+  for (;;) {
+    const own = uniquePath(directory, prefix);
+    const draft = join(own, "object");
+    await store.mkdir(own);
+    try {
+      await store.createExclusive(draft, bytes);
+      await store.syncFile(draft);
+      const others = (await store.list(directory)).filter((name) => name.startsWith(prefix) && name !== basename(own));
+      for (const name of others) await fence(join(directory, name));
+      if (await store.occupied(path)) return false;
+      // Only a writer that had no rival goes on, because a third one may still be removing a rival's draft.
+      if (others.length === 0 && (await renameIfPresent(draft, path, store))) return true;
+    } catch (error) {
+      // This writer has been fenced.
+      if (errorCode(error) !== "ENOENT") throw error;
+    } finally {
+      await removeTree(own, store);
+    }
+    await delay(Math.random() * CREATE_RETRY_MS);
+  }
 }
 
 async function writing<T>(path: string, write: () => Promise<T>): Promise<T> {

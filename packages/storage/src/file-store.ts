@@ -3,7 +3,8 @@
  * substitute an implementation that injects faults.
  *
  * Operations reject with errors that carry Node's `code` (ENOENT, EEXIST, EACCES, ENOTEMPTY, ...), which callers
- * compare. Nothing is durable until `syncFile` or `syncDirectory` has resolved. Paths are absolute.
+ * compare. Nothing is durable until `syncFile` or `syncDirectory` has resolved. Paths are absolute, in the form of
+ * paths.ts.
  */
 
 export interface FileStat {
@@ -53,7 +54,10 @@ export interface FileStore extends ListingStore {
   renameInSequence(renames: readonly (readonly [from: string, to: string])[]): Promise<void>;
   /** Gives a file or symbolic link a second name, or copies it if that is impossible. Rejects with EISDIR for a directory. */
   linkOrCopy(from: string, to: string): Promise<void>;
-  /** Gives a file a second name, atomically. Rejects with EEXIST if the name is taken. */
+  /**
+   * Gives a file a second name, atomically. Rejects with EEXIST if the name is taken, and with ENOTSUP if the file system
+   * has no hard links.
+   */
   link(from: string, to: string): Promise<void>;
   /** Gives a directory the mode of another, and its owner and group where that is permitted. */
   copyPermissions(from: string, to: string): Promise<void>;

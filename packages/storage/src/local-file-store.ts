@@ -18,6 +18,8 @@ import {
   stat,
   unlink,
 } from "node:fs/promises";
+import { setTimeout as delay } from "node:timers/promises";
+import { internalPath } from "./paths.js";
 import { decodeFileName, systemPath } from "@volley/engine/lib/file-names.js";
 import { errorCode, type FileStat, type FileStore, fileError } from "./file-store.js";
 
@@ -25,6 +27,13 @@ const READ_BY_ALL = constants.S_IRUSR | constants.S_IRGRP | constants.S_IROTH;
 
 /** Error codes that mean that the file system or its policy does not allow an operation. */
 const UNSUPPORTED_CODES: readonly (string | undefined)[] = ["EPERM", "ENOTSUP", "ENOSYS", "EMLINK", "EINVAL"];
+/** Node reports a hard link on a Windows volume that has none, such as exFAT, as EISDIR. */
+const NO_LINK_CODES = [...UNSUPPORTED_CODES, "EISDIR"];
+
+const IS_WINDOWS = process.platform === "win32";
+/** Virus scanners and indexers keep a new file open for up to a few seconds. */
+const IN_USE_WAIT_MS = 10_000;
+const IN_USE_PAUSE_MS = 50;
 
 /** Returns undefined for an empty file, because virtual files report a size of 0 and an arbitrary time. */
 export function localVersion({ size, mtimeMs }: Stats): string | undefined {
@@ -46,7 +55,7 @@ export const localFileStore: FileStore = {
     };
   },
   occupied: async (path) => (await unlessMissing(lstat(systemPath(path)))) !== undefined,
-  realPath: async (path) => decodeFileName(await realpath(systemPath(path), "buffer")),
+  realPath: async (path) => internalPath(decodeFileName(await realpath(systemPath(path), "buffer"))),
   checkReadable: (path) => access(systemPath(path), constants.R_OK),
   async list(directory) {
     const names = await readdir(systemPath(directory));
@@ -71,21 +80,32 @@ export const localFileStore: FileStore = {
     }
   },
   mkdir: (path) => mkdir(path),
-  rename: (from, to) => rename(from, to),
+  rename: (from, to) => retryWhileInUse(() => rename(from, to), (code) => isRenameBlocked(code, to)),
   async renameInSequence(renames) {
     // Synchronous, so that the user's code cannot run between the renames.
-    for (const [from, to] of renames) renameSync(from, to);
+    for (const [from, to] of renames) {
+      try {
+        renameSync(from, to);
+      } catch (error) {
+        if (!IS_WINDOWS) throw error;
+        await localFileStore.rename(from, to);
+      }
+    }
   },
-  link: (from, to) => link(from, to),
+  link: (from, to) =>
+    link(from, to).catch((error: unknown) => {
+      throw NO_LINK_CODES.includes(errorCode(error)) ? fileError("ENOTSUP", "link", to) : error;
+    }),
   async linkOrCopy(from, to) {
     try {
       await link(systemPath(from), systemPath(to));
     } catch (error) {
       const found = await lstat(systemPath(from));
       if (found.isDirectory()) throw fileError("EISDIR", "link", from);
-      if (!UNSUPPORTED_CODES.includes(errorCode(error))) throw error;
+      if (!NO_LINK_CODES.includes(errorCode(error))) throw error;
       await cp(from, to, { preserveTimestamps: true, verbatimSymlinks: true });
-      if (found.isFile()) await sync(to, "r");
+      // Windows flushes only files that are open for writing.
+      if (found.isFile()) await sync(to, IS_WINDOWS ? "r+" : "r");
     }
   },
   async copyPermissions(from, to) {
@@ -94,16 +114,42 @@ export const localFileStore: FileStore = {
     await chown(to, process.getuid?.() === 0 ? uid : -1, gid).catch((error: unknown) => {
       if (!UNSUPPORTED_CODES.includes(errorCode(error))) throw error;
     });
-    await chmod(to, mode);
+    // File systems without permissions give all directories the same mode, and may reject the call.
+    if ((await stat(to)).mode !== mode) await chmod(to, mode);
   },
-  removeFile: (path) => unlink(path),
-  removeDirectory: (path) => rmdir(path),
+  removeFile: (path) => retryWhileInUse(() => unlink(path), (code) => code === "EBUSY"),
+  removeDirectory: (path) => retryWhileInUse(() => rmdir(path), (code) => code === "EBUSY"),
   syncFile: (path) => sync(path, "r+"),
   async syncDirectory(path) {
     // Windows cannot flush a directory handle, but its file system journals renames.
-    if (process.platform !== "win32") await sync(path, "r");
+    if (!IS_WINDOWS) await sync(path, "r");
   },
 };
+
+/** Windows cannot rename a directory while a file in it is open, and most programs also lock the files that they open. */
+async function retryWhileInUse(
+  step: () => Promise<void>,
+  isInUse: (code: string | undefined) => boolean | Promise<boolean>,
+): Promise<void> {
+  const deadline = performance.now() + IN_USE_WAIT_MS;
+  for (;;) {
+    try {
+      return await step();
+    } catch (error) {
+      if (!IS_WINDOWS || !(await isInUse(errorCode(error)))) throw error;
+      if (performance.now() > deadline) {
+        (error as Error).message += ". If another program has one of these files open, close it and try again";
+        throw error;
+      }
+    }
+    await delay(IN_USE_PAUSE_MS);
+  }
+}
+
+/** Windows reports the same codes if the new name belongs to a directory, which no wait would change. */
+async function isRenameBlocked(code: string | undefined, to: string): Promise<boolean> {
+  return ["EPERM", "EACCES", "EBUSY"].includes(code ?? "") && (await localFileStore.stat(to))?.kind !== "directory";
+}
 
 async function sync(path: string, flags: string): Promise<void> {
   const file = await open(path, flags);

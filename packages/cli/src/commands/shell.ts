@@ -1,9 +1,9 @@
 import { once } from "node:events";
-import { homedir } from "node:os";
 import { join } from "node:path";
 import { createInterface, type Key } from "node:readline";
 import type { REPLEval, REPLServer } from "node:repl";
 import { PassThrough } from "node:stream";
+import { homeDirectory } from "@volley/storage/home-directory.js";
 import { Command } from "commander";
 import { VolleyContext } from "volley";
 import { masterOption } from "../options.js";
@@ -33,8 +33,9 @@ async function shell(options: { master?: string }): Promise<void> {
     process.stdin.on("keypress", (_text, key?: Key) => key?.ctrl === true && key.name === "c" && cancel());
     const repl = start({ prompt: "volley> ", useGlobal: true, breakEvalOnSigint: true });
     await acceptTypeScript(repl);
+    const home = homeDirectory();
     // The REPL itself reports a history file that it cannot open, and continues without it.
-    repl.setupHistory(join(homedir(), ".volley_history"), () => {});
+    if (home !== undefined) repl.setupHistory(join(home, ".volley_history"), () => {});
     await once(repl, "exit");
   } else {
     const input = new PassThrough();

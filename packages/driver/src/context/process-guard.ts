@@ -13,6 +13,7 @@
  * Nothing runs here after SIGKILL. Executors detect it through their IPC channel.
  */
 
+import { constants } from "node:os";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { writeStderr } from "../observe/write-stderr.js";
 import { handleSignalsByDefault } from "./default-signal-handler.js";
@@ -95,5 +96,7 @@ function raise(signal: NodeJS.Signals): void {
   uninstall();
   stoppingForSignal = false;
   process.off("uncaughtException", onUncaught);
+  // Windows cannot raise a signal, so the process exits with the status that a shell would report.
+  if (process.platform === "win32") process.exit(128 + constants.signals[signal]);
   process.kill(process.pid, signal);
 }

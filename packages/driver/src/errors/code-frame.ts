@@ -1,4 +1,5 @@
 import { readFileSync } from "node:fs";
+import { isFilePath } from "@volley/engine/lib/call-site.js";
 import { isProgramFile } from "../capture/inspector/source-position.js";
 
 /** Longer lines are truncated, because minified code would fill the terminal. */
@@ -48,7 +49,7 @@ export function maskSecrets(line: string): string {
 }
 
 function linesOf(file: string): readonly string[] | undefined {
-  if (!file.startsWith("/") || !isProgramFile(file)) return undefined;
+  if (!isFilePath(file) || !isProgramFile(file)) return undefined;
   try {
     const text = readFileSync(file, "utf8");
     return text.length > FILE_BYTES_MAX ? undefined : text.split("\n").map((line) => line.replace(/\r$/, ""));

@@ -3,7 +3,7 @@
  * states what failed, starting with the user's own error message, at which line of user code, and on which record.
  */
 
-import { isOwnFile, locationOfFrame, locationTextOf } from "@volley/engine/lib/call-site.js";
+import { fileNameOf, isFilePath, isOwnFile, locationOfFrame, locationTextOf } from "@volley/engine/lib/call-site.js";
 import { type ErrorDetails, type Failure, type UserPlace, VolleyError } from "@volley/engine/lib/errors.js";
 import { stacksAreMapped } from "../capture/inspector/source-position.js";
 import { codeFrame } from "./code-frame.js";
@@ -74,7 +74,7 @@ function locationOf(
   const isUsers = failure.details.site !== undefined || failure.code === "SLOT_LOST";
   for (const line of isUsers ? framesOf(failure.cause) : []) {
     const place = locationOfFrame(line);
-    if (place?.file.startsWith("/") && !place.file.includes("/node_modules/") && !isOwnFile(place.file))
+    if (place !== undefined && isFilePath(place.file) && !/[\\/]node_modules[\\/]/.test(place.file) && !isOwnFile(place.file))
       return mapLocation(place);
   }
   return site === undefined || site.file === "" ? undefined : mapSite(site);
@@ -117,13 +117,9 @@ function headOf(failure: Failure, details: ErrorDetails): string {
 function listed(suspects: readonly { readonly operator: string; readonly place: UserPlace }[]): string {
   const shown = suspects
     .slice(0, SUSPECTS_MAX)
-    .map(({ operator, place }) => `${operator} at ${nameOf(place.file)}:${place.line}`);
+    .map(({ operator, place }) => `${operator} at ${fileNameOf(place.file)}:${place.line}`);
   const more = suspects.length - shown.length;
   return shown.join(", ") + (more > 0 ? ` and ${more} more` : "");
-}
-
-function nameOf(path: string): string {
-  return path.slice(path.lastIndexOf("/") + 1);
 }
 
 function where(details: ErrorDetails, context: ReportContext): readonly string[] {

@@ -4,7 +4,7 @@
  * the cached partitions themselves.
  */
 
-import { dirname } from "node:path";
+import { dirname } from "@volley/storage/paths.js";
 import { parentsFirst } from "@volley/engine/compiler/lineage-traversal.js";
 import { assert } from "@volley/engine/lib/assert.js";
 import { CallSite } from "@volley/engine/lib/call-site.js";

@@ -1,4 +1,4 @@
-import { basename, dirname } from "node:path";
+import { basename, dirname } from "@volley/storage/paths.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { partsOf } from "./event-log-parts.js";
 import { EventSchema, type VolleyEvent } from "./events.js";

@@ -12,6 +12,10 @@ it.each([
   ["at f (file:///Dropbox%20(Personal)/job.mjs:3:7)", "/Dropbox (Personal)/job.mjs"],
   ["at total (net) [as f] (/a (1)/job.js:3:7)", "/a (1)/job.js"],
   ["at f (C:\\Program Files (x86)\\job.js:3:7)", "C:\\Program Files (x86)\\job.js"],
+  ["at f (file:///C:/Program%20Files%20(x86)/job.js:3:7)", "C:\\Program Files (x86)\\job.js"],
+  ["at C:/app/job.ts:3:7", "C:\\app\\job.ts"],
+  ["at file://server/share/job.js:3:7", "\\\\server\\share\\job.js"],
+  ["at file:///c%23/job.js:3:7", "/c#/job.js"],
   ["at f (eval at g (/a (1)/job.js:1:2), <anonymous>:3:7)", "<anonymous>"],
   ["at f (job.js:3:7)", "job.js"],
 ])("finds the location in the frame %s", (frame, file) => {

@@ -4,7 +4,7 @@
  */
 
 export interface SourceLocation {
-  /** A path or a file: URL's path; "" when unknown. */
+  /** A path as the system writes it; "" when unknown. */
   readonly file: string;
   /** 1-based; 0 when unknown. */
   readonly line: number;
@@ -24,7 +24,7 @@ const OWN_ROOTS = ownRoots(import.meta.url);
 declare const __libraries: string | undefined;
 
 function ownRoots(url: string): readonly string[] {
-  const path = stripScheme(url);
+  const path = comparable(stripScheme(url));
   const inCheckout = path.lastIndexOf("/packages/engine/src/");
   if (inCheckout >= 0) return [`${path.slice(0, inCheckout)}/packages/`];
   const dist = path.slice(0, path.lastIndexOf("/") + 1);
@@ -33,8 +33,32 @@ function ownRoots(url: string): readonly string[] {
   return [dist, ...["engine", "driver", "volley", ...libraries].map((name) => `${packages}${name}/src/`)];
 }
 
+/** A frame on Windows names its file as `file:///C:/a.js`, `C:\a.js` or, under Vite, `C:/a.js`. All become `C:\a.js`. */
 function stripScheme(file: string): string {
-  return file.startsWith("file://") ? decodeURI(file.slice(7)) : file;
+  const isUrl = file.startsWith("file://");
+  const path = isUrl ? decodeURIComponent(file.slice(7)).replace(/^\/(?=[a-z]:\/)/i, "") : file;
+  if (isWindowsPath(path)) return path.replaceAll("/", "\\");
+  // The URL of a file on a network share has a host.
+  return isUrl && !path.startsWith("/") ? `\\\\${path.replaceAll("/", "\\")}` : path;
+}
+
+function isWindowsPath(file: string): boolean {
+  return /^(?:[a-z]:[\\/]|\\\\)/i.test(file);
+}
+
+/** Tools on Windows disagree on the case of drive letters, and the file system ignores case. */
+function comparable(file: string): string {
+  return isWindowsPath(file) ? file.replaceAll("\\", "/").toLowerCase() : file;
+}
+
+/** Whether the file of a location is an absolute path, and not a name such as `node:fs` or `<anonymous>`. */
+export function isFilePath(file: string): boolean {
+  return file.startsWith("/") || isWindowsPath(file);
+}
+
+/** Returns the file of a location without its directory. */
+export function fileNameOf(file: string): string {
+  return file.slice(file.search(isWindowsPath(file) ? /[^\\/]*$/ : /[^/]*$/));
 }
 
 /** Parses one line of a V8 stack trace. Returns undefined if the line has no source location. */
@@ -58,7 +82,8 @@ export function locationTextOf(frame: string): string {
 
 /** True for a file of Volley itself (not its tests). */
 export function isOwnFile(file: string): boolean {
-  return OWN_ROOTS.some((root) => file.startsWith(root)) && !file.includes(".test.");
+  const path = comparable(file);
+  return OWN_ROOTS.some((root) => path.startsWith(root)) && !file.includes(".test.");
 }
 
 function isForeign(file: string): boolean {
@@ -119,7 +144,7 @@ export class CallSite {
   /** Formats the call site as Spark does: `reduceByKey at words.ts:12`. */
   toString(): string {
     const { file, line } = this.place;
-    return file === "" ? this.operator : `${this.operator} at ${file.slice(file.lastIndexOf("/") + 1)}:${line}`;
+    return file === "" ? this.operator : `${this.operator} at ${fileNameOf(file)}:${line}`;
   }
 }
 

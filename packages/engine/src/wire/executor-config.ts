@@ -6,6 +6,7 @@
  * - `{ type: "config", config }`: the first message. The executor then starts its server.
  * - `{ type: "stop", reason, timeoutMs }`: shut down cleanly, after waiting at most `timeoutMs` for work that tasks
  *   left pending.
+ * - `{ type: "leave" }`: decommission, as on SIGTERM, which on Windows would end the process at once.
  *
  * Child to parent:
  * - `{ type: "failed", code, message }`: the executor cannot start or continue, and is about to exit.
@@ -89,6 +90,7 @@ export type ExecutorConfig = z.infer<typeof ExecutorConfigSchema>;
 export const ToExecutorSchema = z.discriminatedUnion("type", [
   z.strictObject({ type: z.literal("config"), config: ExecutorConfigSchema }),
   z.strictObject({ type: z.literal("stop"), reason: z.string().max(4096), timeoutMs: z.number().min(0).optional() }),
+  z.strictObject({ type: z.literal("leave") }),
 ]);
 export type ToExecutor = z.infer<typeof ToExecutorSchema>;
 

@@ -88,7 +88,9 @@ function importFrom(path: string, loader: string): Import {
     importModuleDynamically,
   } as ConstructorParameters<typeof Script>[1]).runInThisContext() as Import;
   return async (given, options) => {
-    const specifier = String(given).startsWith("/") ? vitePath(String(given), path, existsSync) : String(given);
+    const found = String(given).startsWith("/") ? vitePath(String(given), path, existsSync) : String(given);
+    // `import` would take the drive letter of a Windows path for the scheme of a URL.
+    const specifier = isAbsolute(found) && !found.startsWith("/") ? pathToFileURL(found).href : found;
     try {
       await typeScriptFiles.prepareImport(specifier, path, loader);
       return await load(specifier, options);

@@ -31,7 +31,9 @@ function escapeValue(value: string | null): string {
   if (value === "") warnOnce(EMPTY_VALUE_WARNING);
   if (value === null || value === "") return NULL_VALUE;
   if (value === NULL_VALUE || value.toUpperCase() === "NULL") return value.replace(/^./, percentEncode);
-  return value.replace(ESCAPED, percentEncode);
+  const escaped = value.replace(ESCAPED, percentEncode);
+  // Most programs on Windows, DuckDB among them, drop a dot or a space from the end of a name.
+  return process.platform === "win32" ? escaped.replace(/[. ]$/, percentEncode) : escaped;
 }
 
 function percentEncode(character: string): string {

@@ -1,6 +1,6 @@
 /** Finds the version of a table at a time. See "In-Commit Timestamps" in Delta's PROTOCOL.md. */
 
-import { basename } from "node:path";
+import { basename } from "node:path/posix";
 import { VolleyError } from "volley";
 import { type FileSystem, ticksOfTime } from "volley/extend";
 import { COMMIT } from "./log-segment.js";

@@ -1,14 +1,16 @@
 /** Replays a table's log on the driver, from actions that tasks have read. See "Action Reconciliation" in PROTOCOL.md. */
 
-import { isAbsolute, join } from "node:path";
 import { type RDD, type VolleyContext, VolleyError } from "volley";
 import {
   createSource,
   type DeltaCall,
   fileSystem,
   type InputFile,
+  isRemote,
+  joinPath,
   packRanges,
   parseJson,
+  pathOfFileUrl,
   type TableField,
 } from "volley/extend";
 import { damagedFile, decoding, unsupportedFile } from "../read/random-access.js";
@@ -166,15 +168,15 @@ export function vectorId({ deletionVector: vector }: FileAction): string {
 
 /** A shallow clone refers to the files of another table by absolute URIs. */
 export function resolveUri(table: string, uri: string, base = table): string {
-  const isLocal = isAbsolute(table);
+  const isLocal = !isRemote(table);
   const [, scheme, rest = uri] = /^([a-z][a-z\d+.-]*):(\/.*)$/is.exec(uri) ?? [];
   const path = decodeURIComponent(rest);
-  if (scheme === undefined && !path.startsWith("/")) return isLocal ? join(base, path) : `${base}/${path}`;
+  if (scheme === undefined && !path.startsWith("/")) return isLocal ? joinPath(base, path) : `${base}/${path}`;
   // Hadoop has its own names for this scheme.
   if (/^s3[an]?$/i.test(scheme ?? "")) return `s3:${path}`;
   if (!isLocal && table.startsWith(`${scheme}:`)) return `${scheme}:${path}`;
   // A user who can write to a bucket must not be able to make the driver read its local files.
-  if (isLocal && /^(?:file)?$/i.test(scheme ?? "")) return join(path.replace(/^\/\/(?:localhost)?(?=\/)/, ""));
+  if (isLocal && /^(?:file)?$/i.test(scheme ?? "")) return joinPath(pathOfFileUrl("", path.replace(/^\/\/(?:localhost)?(?=\/)/, ""))!);
   throw unsupportedFile(table, `its log refers to ${uri}, which is in another kind of storage`);
 }
 

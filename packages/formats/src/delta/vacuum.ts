@@ -7,7 +7,6 @@
  * - A file that the log does not mention is deleted only if its name and its directory are like those of a data file.
  */
 
-import { isAbsolute, sep } from "node:path";
 import { VolleyError } from "volley";
 import { type DeltaCall, fileSystem, type TableFile } from "volley/extend";
 import { decoding, unsupportedFile } from "../read/random-access.js";
@@ -124,13 +123,12 @@ async function recentActions(table: TableAccess, state: TableState, listed: read
 /** Returns the absolute paths of an action's data file and deletion vector. */
 function pathsOf(table: string, { path, deletionVector }: FileAction): string[] {
   const source = deletionVector && locateVector(table, deletionVector).source;
-  const paths = [resolveUri(table, path), ...(typeof source === "string" ? [source] : [])];
-  return isAbsolute(table) ? paths.map((each) => each.replaceAll(sep, "/")) : paths;
+  return [resolveUri(table, path), ...(typeof source === "string" ? [source] : [])];
 }
 
 /** Returns the part of a path after the table's directory, or undefined if it is elsewhere. */
 function nameIn(table: string, path: string): string | undefined {
-  const prefix = `${isAbsolute(table) ? table.replaceAll(sep, "/") : table}/`;
+  const prefix = `${table}/`;
   return path.startsWith(prefix) ? path.slice(prefix.length) : undefined;
 }
 

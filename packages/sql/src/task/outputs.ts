@@ -1,5 +1,6 @@
 /** The ways in which a task hands on the result of its query. */
 
+import { existsSync } from "node:fs";
 import { join, relative, sep } from "node:path";
 import type { DuckDBDataChunk, DuckDBValue } from "@duckdb/node-api";
 import {
@@ -116,22 +117,30 @@ export async function copyToFiles(
 ): Promise<WrittenFile[]> {
   const target = join(newScratchDirectory(), "output");
   const partitioning = partitionBy.length === 0 ? "" : `, PARTITION_BY (${partitionBy.map(quoteName).join(", ")})`;
-  const copy = `COPY (${sql}) TO ${quoteString(target)} (${COPY_OPTIONS[format]}${partitioning}${options}`;
+  // Where the temporary directory ignores case, `US` and `us` share a directory, and one file would replace the other.
+  const naming = partitionBy.length === 0 || format === "exchange" ? "" : ", FILENAME_PATTERN 'data_{i}_{uuid}'";
+  const copy = `COPY (${sql}) TO ${quoteString(target)} (${COPY_OPTIONS[format]}${partitioning}${naming}${options}`;
   let written: Omit<WrittenFile, "directory">[];
   if (format === "csv" || format === "json") {
     // DuckDB reports the rows of each file only for Parquet.
     const [[, paths]] = (await (await connection.run(`${copy}, RETURN_FILES)`)).getRowsJS()) as [[bigint, string[]]];
-    written = paths.map((path) => ({ path, rows: countRows(path, format) }));
+    written = paths.map((path) => ({ path, rows: countRows(storedPath(path), format) }));
   } else {
     const rows = await (await connection.run(`${copy}, RETURN_STATS)`)).getRows();
     written = rows.map(([path, count, , , statistics]) => ({ path: String(path), rows: Number(count), statistics }));
   }
   const files = written.map((file) => ({
     ...file,
+    path: storedPath(file.path),
     directory: relative(target, file.path).split(sep).slice(0, -1).join("/"),
   }));
   // A partition may have several files, which DuckDB numbers in the order of their rows.
   return files.sort((a, b) => a.path.length - b.path.length || (a.path < b.path ? -1 : 1));
+}
+
+/** Windows drops the final dots of a directory's name when DuckDB creates it, but not when Node opens it. */
+function storedPath(path: string): string {
+  return process.platform !== "win32" || existsSync(path) ? path : path.replace(/(=[^\\/]*?)\.+(?=[\\/])/g, "$1");
 }
 
 function countRows(path: string, format: "csv" | "json"): number {
@@ -224,7 +233,7 @@ export async function savePieces(
       if (first) {
         file?.close();
         checkDirectory(directory, keys);
-        file = output.create({ directory: withoutEmptyValues(directory), extension: `.${format}` });
+        file = output.create({ directory: portableDirectory(directory), extension: `.${format}` });
       }
       file?.write(bytes, rows);
     }
@@ -239,7 +248,9 @@ function checkDirectory(directory: string, keys: readonly SavedKey[]): void {
   }
 }
 
-/** DuckDB writes the empty string as `key=`, which Spark cannot read. */
-function withoutEmptyValues(directory: string): string {
-  return directory.replace(/=(?=\/|$)/g, () => partitionDirectory([["", ""]]));
+/** DuckDB writes the empty string as `key=`, which Spark cannot read, and never escapes a final dot. */
+function portableDirectory(directory: string): string {
+  return directory
+    .replace(/=(?=\/|$)/g, () => partitionDirectory([["", ""]]))
+    .replace(/\.(?=\/|$)/g, () => partitionDirectory([["", "."]]).slice(1));
 }

@@ -12,7 +12,7 @@
  * its owner name, and the next job must be able to take it over.
  */
 
-import { dirname, join } from "node:path";
+import { dirname, join } from "../paths.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { errorCode, type FileStore } from "../file-store.js";
 import { createDirectories } from "./create-directories.js";

@@ -3,7 +3,7 @@
  * save commits to it, or to one of its partition directories, in the meantime.
  */
 
-import { join } from "node:path";
+import { join } from "../paths.js";
 import { errorCode } from "../file-store.js";
 import { leaseLost, renewLeases } from "./lease.js";
 import type { Output } from "./output.js";

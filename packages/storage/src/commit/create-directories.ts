@@ -1,5 +1,5 @@
-import { dirname } from "node:path";
-import { errorCode, type FileStore } from "../file-store.js";
+import { dirname } from "../paths.js";
+import { errorCode, type FileStore, fileError } from "../file-store.js";
 
 /**
  * Durably creates a directory and its missing ancestors. Those that this call creates are added to `created`, outermost
@@ -7,8 +7,11 @@ import { errorCode, type FileStore } from "../file-store.js";
  */
 export async function createDirectories(path: string, store: FileStore, created: string[] = []): Promise<void> {
   const missing: string[] = [];
-  for (let directory = path; !(await store.occupied(directory)); directory = dirname(directory))
+  for (let directory = path; !(await store.occupied(directory)); directory = dirname(directory)) {
+    // On Windows even the root, which is a drive or a share, can be missing.
+    if (directory === dirname(directory)) throw fileError("ENOENT", "mkdir", directory);
     missing.unshift(directory);
+  }
   for (const directory of missing) {
     try {
       await store.mkdir(directory);

@@ -7,7 +7,7 @@
  */
 
 import { utimes } from "node:fs/promises";
-import { join } from "node:path";
+import { join } from "../paths.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { errorCode } from "../file-store.js";
 import { localFileStore as store } from "../local-file-store.js";

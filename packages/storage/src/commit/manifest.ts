@@ -4,7 +4,7 @@
  * The file is written last, so its presence means that the save completed.
  */
 
-import { basename } from "node:path";
+import { basename } from "../paths.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { isPartitionDirectory, partitionOf } from "../listing/partition-directories.js";
 

@@ -1,6 +1,5 @@
 import { realpathSync } from "node:fs";
-import { homedir } from "node:os";
-import { dirname, join } from "node:path";
+import { dirname, internalPath } from "../paths.js";
 import { isRemote } from "@volley/engine/lib/locations.js";
 import { throwInvalid } from "@volley/engine/rdd/arguments.js";
 import type { SaveMode } from "@volley/engine/rdd/rdd-context.js";
@@ -11,6 +10,10 @@ import { rejectTargetInLog, tableRoot } from "../listing/table-logs.js";
 import { localFileStore } from "../local-file-store.js";
 import { CloudOutputJob } from "./cloud-output-job.js";
 import { withSharedLocks } from "./commit-lock.js";
+import { isUnder } from "../allowed-roots.js";
+import { homeDirectory } from "../home-directory.js";
+import { requireExactPartition } from "./exact-names.js";
+import { outputStep } from "./part-files.js";
 import { isOwnerAlive, withLeases } from "./lease.js";
 import type { Output } from "./output.js";
 import { OutputJob, type OutputJobOptions } from "./output-job.js";
@@ -58,28 +61,20 @@ export function openOutput(path: string, mode: SaveMode, { cloud, singleFile, ..
       ancestors,
       options,
     );
-    return withLeases(output, directory, [jobDirectory(directory, options.owner), ...stagings], waitTools);
+    const leased = withLeases(output, directory, [jobDirectory(directory, options.owner), ...stagings], waitTools);
+    const begin = async () => {
+      await outputStep(target, () => requireExactPartition(target, localFileStore));
+      await leased.begin();
+    };
+    return { ...leased, begin };
   };
   if (mode === "errorIfExists" || mode === "ignore") return inTable(target, (job) => new OutputJob(job));
   const realTarget = followLinks(target);
-  if (
-    [absolutePath("."), ...homeDirectories()].some((directory) =>
-      join(directory, "/").startsWith(join(realTarget, "/")),
-    )
-  )
+  if ([".", homeDirectory() ?? "."].some((directory) => isUnder(followLinks(absolutePath(directory)), realTarget)))
     throwInvalid(
       `cannot ${mode} ${target}, which contains the working or home directory; save to a directory of its own`,
     );
   return inTable(realTarget, (job) => new ReplaceJob({ ...job, mode }));
-}
-
-function homeDirectories(): string[] {
-  try {
-    return [homedir()];
-  } catch {
-    // A container may run as a user without a home, which leaves none to protect.
-    return [];
-  }
 }
 
 /** Returns "table" and "table/year=1" for "table/year=1/day=3", and nothing unless the path is a partition directory. */
@@ -90,7 +85,8 @@ function tableAncestors(path: string): string[] {
 /** The directory that a link refers to is replaced, not the link. */
 function followLinks(path: string): string {
   try {
-    return realpathSync(path);
+    // Only the native function also returns the stored case of each name, and expands the short names of Windows.
+    return internalPath(realpathSync.native(path));
   } catch {
     // The path does not exist yet. The save reports any other problem with it.
     return path;

@@ -7,7 +7,7 @@
  * `_SUCCESS` atomically. Until then, the owner's directory in `_temporary` marks the target as incomplete.
  */
 
-import { basename, join } from "node:path";
+import { basename, join } from "../paths.js";
 import { assert } from "@volley/engine/lib/assert.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { rejectLoggedTarget, tableRoot } from "../listing/table-logs.js";

@@ -1,8 +1,11 @@
 /** Names in and beside a target directory. */
 
-import { basename, dirname, join } from "node:path";
+import { basename, dirname, join } from "../paths.js";
 import { SUCCESS_NAME, TEMPORARY_NAME } from "./manifest.js";
 import { type Owner, type OwnerName, parseOwnerName } from "./owner.js";
+
+/** Separates the name of the target from that of the owner in the name of a hidden sibling. */
+export const SIBLING_MARK = ".volley-";
 
 /** Returns the directory that tasks write to: `<target>/_temporary/<owner>`. */
 export function jobDirectory(target: string, owner: OwnerName): string {
@@ -21,7 +24,7 @@ export function ownerOfSibling(target: string, name: string): Owner | undefined 
 }
 
 function siblingPrefix(target: string): string {
-  return `.${basename(target)}.volley-`;
+  return `.${basename(target)}${SIBLING_MARK}`;
 }
 
 /** Returns whether a save could have created this name in its target. `key=value` is a partition directory. */

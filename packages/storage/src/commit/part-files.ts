@@ -1,19 +1,27 @@
 /** The steps of a commit that all local saves share. */
 
-import { join } from "node:path";
+import { join } from "../paths.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { mapBounded } from "../bounded-concurrency.js";
 import { errorCode, type FileStore } from "../file-store.js";
+import { requireExactNames } from "./exact-names.js";
 import type { PartFile } from "./output.js";
 
 /** The limit on concurrent file operations. */
 export const OPERATIONS_MAX = 16;
 
 /** Moves the files from the job's directory to their names in `destination`, and syncs the subdirectories that it creates. */
-export async function moveParts(files: readonly PartFile[], directory: string, destination: string, store: FileStore) {
+export async function moveParts(files: readonly PartFile[], directory: string, destination: string, store: FileStore, target = destination) {
   await mapBounded(files, OPERATIONS_MAX, (file) => checkSize(join(directory, file.file), file.bytes, store));
   const subdirectories = subdirectoriesOf(files).map((name) => join(destination, name));
-  for (const subdirectory of subdirectories) await store.mkdir(subdirectory);
+  for (const subdirectory of subdirectories) {
+    await store.mkdir(subdirectory).catch(async (error: unknown) => {
+      if (errorCode(error) === "EEXIST") await requireExactNames([subdirectory], target, store);
+      throw error;
+    });
+  }
+  // A file system may also store a name in another form than it was given.
+  await requireExactNames(subdirectories, target, store);
   await mapBounded(files, OPERATIONS_MAX, ({ file, name }) =>
     store.rename(join(directory, file), join(destination, name)),
   );

@@ -1,6 +1,6 @@
 /** Lets a reader see a consistent state of a directory whose overwrite or append was interrupted, or is just committing. */
 
-import { dirname } from "node:path";
+import { dirname } from "../paths.js";
 import { setTimeout as delay } from "node:timers/promises";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { isCloudUrl, isHttpUrl } from "@volley/engine/lib/locations.js";
@@ -30,7 +30,7 @@ export async function recoverInput(error: unknown, cloud: CloudStore, warn: Wait
 
 async function restoreMissing(path: string, warn: WaitTools["warn"]): Promise<boolean> {
   let missing = path;
-  while (!(await store.occupied(dirname(missing)))) missing = dirname(missing);
+  while (missing !== dirname(missing) && !(await store.occupied(dirname(missing)))) missing = dirname(missing);
   await awaitUnknownOwners(missing, { warn, checkCancelled() {}, lockTimeoutMs: 2 * LEASE_MS });
   for (const staging of await stagingDirectories(missing, store)) {
     if (await isOwnerAlive(staging.owner, staging.path)) await delay(RENAME_WAIT_MS);

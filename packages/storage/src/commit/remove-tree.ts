@@ -1,4 +1,4 @@
-import { join } from "node:path";
+import { join } from "../paths.js";
 import { errorCode, type FileStore } from "../file-store.js";
 
 /**

@@ -4,7 +4,7 @@
  * hard links to the existing files that stay.
  */
 
-import { dirname, join, resolve } from "node:path";
+import { dirname, join, resolve } from "../paths.js";
 import { appendDirectoryName } from "@volley/engine/runtime/output-name.js";
 import { mapBounded } from "../bounded-concurrency.js";
 import { errorCode } from "../file-store.js";
@@ -12,6 +12,7 @@ import { rejectLoggedTarget, rejectTablesBelow } from "../listing/table-logs.js"
 import { deadOwner, outputExists, removeDirectories } from "./claim-target.js";
 import { acquireLock, EXCLUSIVE_LOCK } from "./commit-lock.js";
 import { createDirectories } from "./create-directories.js";
+import { requireExactNames } from "./exact-names.js";
 import { SUCCESS_NAME, TEMPORARY_NAME } from "./manifest.js";
 import { type CheckReplaced, newJobTag, type Output, type PartFile } from "./output.js";
 import type { OutputJobOptions } from "./output-job.js";
@@ -85,7 +86,7 @@ export class ReplaceJob implements Output {
     const { target, store, mode } = this.#options;
     const next = join(this.#work, NEW_NAME);
     await store.mkdir(next);
-    await moveParts(files, this.directory, next, store);
+    await moveParts(files, this.directory, next, store, target);
     await acquireLock(target, EXCLUSIVE_LOCK, this.#options);
     const names = await this.#existingNames();
     const { removed, success } = await planTableChange(mode, files, { target, list: () => this.#listDeep(), check });
@@ -145,7 +146,7 @@ export class ReplaceJob implements Output {
 
   /** Links the named entries of a directory into another, recursively, and syncs the directories that it changes. */
   async #linkEntries(from: string, names: readonly string[], to: string, skipped: ReadonlySet<string>): Promise<void> {
-    const { store } = this.#options;
+    const { store, target } = this.#options;
     const kept = names.filter((name) => !skipped.has(join(from, name)));
     const directories: string[] = [];
     await mapBounded(kept, OPERATIONS_MAX, (name) =>
@@ -154,6 +155,7 @@ export class ReplaceJob implements Output {
         directories.push(name);
       }),
     );
+    await requireExactNames(directories.map((name) => join(to, name)), target, store);
     for (const name of directories) {
       const [source, copy] = [join(from, name), join(to, name)];
       if (!(await store.occupied(copy))) await store.mkdir(copy);

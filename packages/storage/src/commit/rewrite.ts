@@ -3,7 +3,7 @@
  * was listed, so the input is listed again at the commit, when no other save can change the target.
  */
 
-import { basename, dirname, sep } from "node:path";
+import { basename, dirname } from "../paths.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { isRemote } from "@volley/engine/lib/locations.js";
 import type { InputListing } from "@volley/engine/lineage/input-listings.js";
@@ -114,7 +114,7 @@ export class Rewrite {
     const nameToFile = new Map<string, File>();
     for (const file of files) {
       const path = await this.#realPath(file.path);
-      if (isUnder(path, this.#target)) nameToFile.set(path.slice(this.#target.length + 1).replaceAll(sep, "/"), file);
+      if (isUnder(path, this.#target)) nameToFile.set(path.slice(this.#target.length + 1), file);
     }
     return nameToFile;
   }

@@ -1,6 +1,6 @@
 /** A save of one ordinary file. Its task writes next to the target, and one rename or one completed upload publishes it. */
 
-import { dirname, join } from "node:path";
+import { dirname, join } from "../paths.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { isCloudUrl } from "@volley/engine/lib/locations.js";
 import { throwInvalid } from "@volley/engine/rdd/arguments.js";

@@ -6,10 +6,11 @@
  * `work` to `fenced`, after which an owner that was only paused can do neither.
  */
 
-import { dirname, join } from "node:path";
+import { basename, dirname, join } from "../paths.js";
 import { errorCode, type FileStore } from "../file-store.js";
-import { ownerOfSibling } from "./output-names.js";
-import type { Owner } from "./owner.js";
+import { looseName } from "./exact-names.js";
+import { hiddenSibling, SIBLING_MARK } from "./output-names.js";
+import { type Owner, parseOwnerName } from "./owner.js";
 import { removeTree } from "./remove-tree.js";
 
 export const WORK_NAME = "work";
@@ -27,10 +28,18 @@ export interface ClaimTools {
 export async function stagingDirectories(target: string, store: FileStore): Promise<{ path: string; owner: Owner }[]> {
   const parent = dirname(target);
   if ((await store.stat(parent))?.kind !== "directory") return [];
-  return (await store.list(parent)).flatMap((name) => {
-    const owner = ownerOfSibling(target, name);
-    return owner === undefined ? [] : [{ path: join(parent, name), owner }];
-  });
+  const names = await store.list(parent);
+  const found = new Map<string, Owner>();
+  for (const name of names) {
+    const ownerName = name.slice(name.lastIndexOf(SIBLING_MARK) + SIBLING_MARK.length);
+    const owner = parseOwnerName(ownerName);
+    if (owner === undefined) continue;
+    const path = hiddenSibling(target, ownerName);
+    // Where case is ignored, a save that spells the target differently must still be seen.
+    const isAlias = async () => looseName(name) === looseName(basename(path)) && (await store.occupied(path));
+    if (name === basename(path) || (await isAlias())) found.set(path, owner);
+  }
+  return Array.from(found, ([path, owner]) => ({ path, owner }));
 }
 
 /** Undoes the unfinished saves of dead processes, and returns the staging directories of the saves that are running. */

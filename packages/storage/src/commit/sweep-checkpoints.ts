@@ -4,7 +4,7 @@
  * does so. Complete checkpoints are kept, as in Spark.
  */
 
-import { dirname, join } from "node:path";
+import { dirname, join } from "../paths.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { errorCode } from "../file-store.js";
 import { localFileStore } from "../local-file-store.js";

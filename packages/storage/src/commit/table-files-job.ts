@@ -6,7 +6,7 @@
  * table-files.ts tells the files of an unfinished save from any others.
  */
 
-import { basename, dirname } from "node:path";
+import { basename, dirname } from "../paths.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { isRemote } from "@volley/engine/lib/locations.js";
 import type { TableLog } from "@volley/engine/rdd/rdd-context.js";
@@ -23,6 +23,7 @@ import { localFileStore } from "../local-file-store.js";
 import type { ObjectStore } from "../object-store.js";
 import type { Stores } from "../stores.js";
 import { createDirectories } from "./create-directories.js";
+import { requireExactNames } from "./exact-names.js";
 import { newJobTag, type Output, type PartFile } from "./output.js";
 import { checkSize, OPERATIONS_MAX, outputStep } from "./part-files.js";
 import { tagOfDataFile } from "./table-files.js";
@@ -133,12 +134,15 @@ function renames({ target, directory }: Job, objects: ObjectStore): Placement {
       outputStep(target, async () => {
         const parentOf = ({ name }: PartFile) => dirname(joinPath(target, name));
         const parents = [...new Set(files.map(parentOf))];
-        await requireUnderRoots([...new Set(parents.flatMap((parent) => ancestorsBelow(target, parent)))], [target]);
+        const directories = [...new Set(parents.flatMap((parent) => ancestorsBelow(target, parent)))];
+        await requireUnderRoots(directories, [target]);
         await mapBounded(files, OPERATIONS_MAX, async (file) => {
           const path = joinPath(directory, file.file);
           await checkSize(path, file.bytes, store);
           await inDirectory(parentOf(file), () => store.rename(path, joinPath(target, file.name)));
         });
+        // A log that names a directory by another spelling breaks when the table is copied to other storage.
+        await requireExactNames(directories, target, store);
         await mapBounded(parents, OPERATIONS_MAX, (parent) => store.syncDirectory(parent));
       }),
     async close() {

@@ -1,6 +1,5 @@
 /** Chooses a file's compression codec by the extension of its name, as Hadoop does. */
 
-import { extname } from "node:path";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import type { FileSplit } from "@volley/engine/runtime/task-io.js";
 
@@ -45,5 +44,5 @@ export function requireUncompressed(path: string): void {
 }
 
 function extensionOf(path: string): string {
-  return extname(path).slice(1).toLowerCase();
+  return /[^/]\.([^./]*)$/.exec(path)?.[1]!.toLowerCase() ?? "";
 }

@@ -1,6 +1,6 @@
 /** Finds the paths that match a glob in a file store. */
 
-import { isAbsolute, sep } from "node:path";
+import { splitAtRoot } from "../paths.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { LOOKUPS_MAX, mapBounded } from "../bounded-concurrency.js";
 import { errorCode, type FoundPath, type ListingStore } from "../file-store.js";
@@ -22,10 +22,10 @@ export function isHidden(name: string): boolean {
 export async function walkGlob(pattern: string, cwd: string, store: ListingStore): Promise<FoundPath[]> {
   const found = new Map<string, FoundPath>();
   for (const alternative of expandBraces(pattern)) {
-    const names = alternative.split("/").filter((name) => name !== "" && name !== ".");
+    const { root = cwd, rest } = splitAtRoot(alternative);
+    const names = rest.split("/").filter((name) => name !== "" && name !== ".");
     for (const name of names) rejectPartialGlobstar(name, pattern);
     if (names.at(-1) === ANY_DEPTH) names.push("*");
-    const root = isAbsolute(alternative) ? sep : cwd;
     // Such a pattern matches the files in each directory directly, so the directories add nothing.
     const skipsDirectories = names.at(-2) === ANY_DEPTH && names.at(-1) === "*";
     for (const each of await matches(root, names, store)) {
@@ -101,7 +101,7 @@ async function directoryTree(root: string, store: ListingStore): Promise<string[
     });
     for (const child of children.flat()) {
       if (child.realPath === joinPath(parent.realPath, child.name)) direct.push(child);
-      else if (!realRoot.startsWith(joinPath(child.realPath, sep))) linked.push(child);
+      else if (!realRoot.startsWith(joinPath(child.realPath, "/"))) linked.push(child);
     }
   }
   return [...realPathToPath.values()];

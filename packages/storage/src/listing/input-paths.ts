@@ -1,6 +1,6 @@
 /** Parses input locations: paths, file URLs, and comma-separated lists of them. */
 
-import { join, resolve } from "node:path";
+import { internalPath, join, pathOfFileUrl, resolve } from "../paths.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { isCloudUrl, withoutSecrets } from "@volley/engine/lib/locations.js";
 import { normalizeCloudUrl } from "../cloud/cloud-url.js";
@@ -11,7 +11,7 @@ export function startsWithTilde(path: string): boolean {
   return /^~(?:[/\\]|$)/.test(path);
 }
 
-/** Converts a `file:` URL to a file system path or pattern. Paths and the URLs of cloud stores are returned unchanged. */
+/** Converts a `file:` URL or a local path to a path or pattern in the internal form. A cloud URL is returned unchanged. */
 export function plainPath(path: string): string {
   if (isCloudUrl(path)) return path;
   if (/^(?:s3a?|gs|az|abfss?|hdfs|dbfs):[/\\](?!\/)/i.test(path))
@@ -20,7 +20,7 @@ export function plainPath(path: string): string {
       `${path} is neither a supported URL nor a local path. Do not build a URL with path.join, which drops a slash after the scheme`,
     );
   const scheme = /^([A-Za-z][A-Za-z0-9+.-]+):/.exec(path)?.[1]?.toLowerCase();
-  if (scheme === undefined || (scheme !== "file" && !path.startsWith("//", scheme.length + 1))) return path;
+  if (scheme === undefined || (scheme !== "file" && !path.startsWith("//", scheme.length + 1))) return internalPath(path);
   if (scheme !== "file") {
     throw new VolleyError(
       "INVALID_ARGUMENT",
@@ -28,14 +28,15 @@ export function plainPath(path: string): string {
     );
   }
   // `new URL` is not used, because `?` in a pattern is a wildcard and not the start of a query.
-  const [, host, rest] = /^file:(?:\/\/([^/]*))?(\/.*)$/is.exec(path) ?? [];
-  if (rest === undefined || (host !== undefined && host !== "" && host !== "localhost")) {
+  const [, host = "", rest] = /^file:(?:\/\/([^/]*))?(\/.*)$/is.exec(internalPath(path)) ?? [];
+  const local = rest === undefined ? undefined : pathOfFileUrl(host, decodePercent(rest, path));
+  if (local === undefined) {
     throw new VolleyError(
       "INVALID_ARGUMENT",
       `${path} is not the URL of a file on this machine; write file:///path/to/file`,
     );
   }
-  return decodePercent(rest, path);
+  return local;
 }
 
 /** Like `plainPath`, but resolves the result to an absolute path or a normalized URL. */
@@ -51,12 +52,7 @@ export function absolutePath(path: string): string {
   }
 }
 
-/** Like `join` of node:path, which would merge the slashes after the scheme of a URL. */
-export function joinPath(directory: string, name: string): string {
-  if (!directory.includes("://")) return join(directory, name);
-  const base = directory.replace(/\/+$/, "");
-  return name === "" ? base : `${base}/${name.replace(/^\//, "")}`;
-}
+export { join as joinPath };
 
 function decodePercent(text: string, url: string): string {
   try {

@@ -7,7 +7,7 @@
  * characters, and a hidden file (`_x`, `.x`) is read when it is named explicitly.
  */
 
-import { basename, isAbsolute, sep } from "node:path";
+import { basename, splitAtRoot } from "../paths.js";
 import type { ListOptions } from "@volley/engine/compiler/prepare-tools.js";
 import { defaultSplitCount } from "@volley/engine/lib/default-splits.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
@@ -178,7 +178,10 @@ async function splitAtPattern(written: string, store: ListingStore): Promise<{ d
 }
 
 function splitRoot(path: string): { root: string; names: string[] } {
-  if (!isCloudUrl(path)) return { root: isAbsolute(path) ? sep : absolutePath("."), names: path.split("/") };
+  if (!isCloudUrl(path)) {
+    const { root = absolutePath("."), rest } = splitAtRoot(path);
+    return { root, names: rest.split("/") };
+  }
   const { root, key } = parseCloudUrl(path);
   return { root, names: key.split("/") };
 }

@@ -32,6 +32,11 @@ export async function startCluster({
   core,
   mapLocation,
 }: StartClusterOptions): Promise<StartedDriver> {
+  if (process.platform === "win32")
+    throw new VolleyError(
+      "INVALID_MASTER",
+      "the driver of a cluster cannot run on Windows, because its hosts must use the same paths. Run it in WSL or a container, or use the master local or local-cluster",
+    );
   const applicationId = newApplicationId();
   const secret = master.kind === "external" ? givenSecret(options) : randomSecret();
   const tls = tlsOf(options, secret);

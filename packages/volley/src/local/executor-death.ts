@@ -8,6 +8,8 @@ import { machineBytes } from "@volley/storage/machine-memory.js";
 
 /** The signals with which V8 and Node end a process that is out of memory: an abort or a trap instruction. */
 const FATAL_SIGNALS: ReadonlySet<NodeJS.Signals> = new Set(["SIGABRT", "SIGTRAP", "SIGILL"]);
+/** Windows reports the same as exit codes: Node's own for an abort, a breakpoint, an illegal instruction and a fast fail. */
+const FATAL_WINDOWS_CODES: ReadonlySet<number | null> = new Set([134, 0x80000003, 0xc000001d, 0xc0000409]);
 /**
  * A killed process that used at least this share of the machine's memory is assumed to be a victim of the OOM killer.
  */
@@ -20,15 +22,13 @@ export function executorDeath(
   localDir: string | undefined,
 ): ExecutorExit {
   const crashReport = localDir === undefined ? undefined : readCrashReport(localDir);
-  if (signal === null) return { detail: `exit code ${code}`, isOutOfMemory: false, crashReport };
-  if (FATAL_SIGNALS.has(signal)) {
-    const detail = `signal ${signal}: it ran out of memory, or user code aborted it`;
-    return { detail, isOutOfMemory: true, crashReport };
-  }
+  const status = signal === null ? `exit code ${code}` : `signal ${signal}`;
+  if (signal === null ? process.platform === "win32" && FATAL_WINDOWS_CODES.has(code) : FATAL_SIGNALS.has(signal))
+    return { detail: `${status}: it ran out of memory, or user code aborted it`, isOutOfMemory: true, crashReport };
   const isOutOfMemory = signal === "SIGKILL" && (crashReport?.rssBytes ?? 0) >= KERNEL_KILL_SHARE * machineBytes();
   const detail = isOutOfMemory
     ? "signal SIGKILL: most likely killed by the kernel because the machine ran out of memory"
-    : `signal ${signal}`;
+    : status;
   return { detail, isOutOfMemory, crashReport };
 }
 

@@ -1,6 +1,9 @@
 /**
  * A local executor process. It leads its own process group, so Ctrl-C in the terminal reaches only the driver, which
  * stops its executors gracefully, and any processes that user code started die with the group.
+ *
+ * Windows has neither process groups nor signals that a process can handle. There the executor shares the driver's
+ * console and ignores Ctrl-C, and Node ends the children of any process that exits.
  */
 
 import { type ChildProcess, spawn } from "node:child_process";
@@ -10,6 +13,8 @@ import { type ExecutorConfig, FromExecutorSchema, type ToExecutor } from "@volle
 import { executorDeath } from "./executor-death.js";
 import { executorEnvironment, executorNodeFlags } from "./node-flags.js";
 import { nodeProgram } from "./other-runtimes.js";
+
+const HAS_PROCESS_GROUPS = process.platform !== "win32";
 
 /** Larger memory budgets can absorb the fragmentation caused by freed buffers. */
 const SMALL_BUDGET_MIB = 512;
@@ -36,7 +41,7 @@ function allocatorSettings(memoryMiB: number): Readonly<Record<string, string>> 
 function startNode(args: readonly string[], memoryMiB: number, variables: NodeJS.ProcessEnv): ChildProcess {
   try {
     return spawn(nodeProgram(), [...executorNodeFlags(), ...args], {
-      detached: true,
+      detached: HAS_PROCESS_GROUPS,
       // Anything that user code prints goes to stderr, to keep it out of the script's own output.
       stdio: ["ignore", 2, 2, "ipc"],
       serialization: "json",
@@ -111,9 +116,9 @@ export class ExecutorProcess {
     this.#send({ type: "stop", reason, timeoutMs });
   }
 
-  /** Signals only the executor, not its group, so processes started by its tasks keep running until the tasks end. */
+  /** Decommissions the executor. Processes started by its tasks keep running until the tasks end. */
   leave(): void {
-    this.#child.kill("SIGTERM");
+    this.#send({ type: "leave" });
   }
 
   terminate(): void {
@@ -155,6 +160,7 @@ export class ExecutorProcess {
   #signalGroup(signal: NodeJS.Signals): void {
     const { pid } = this.#child;
     if (pid === undefined) return;
+    if (!HAS_PROCESS_GROUPS) return void this.#child.kill(signal);
     try {
       process.kill(-pid, signal);
     } catch (error) {

@@ -3,6 +3,7 @@
  * trusted. The driver opens such a path only if it is a script that this process has loaded.
  */
 
+import { pathToFileURL } from "node:url";
 import { parsedScripts, withInspector } from "./inspector.js";
 import { scriptByUrl, scriptPath } from "./scripts.js";
 
@@ -11,7 +12,7 @@ let listedCount = 0;
 
 /** `path` is absolute. */
 export function isLoadedScript(path: string): boolean {
-  if (pathToUrl.has(path) || (scriptByUrl(path) ?? scriptByUrl(`file://${path}`)) !== undefined) return true;
+  if (pathToUrl.has(path) || (scriptByUrl(path) ?? scriptByUrl(pathToFileURL(path).href)) !== undefined) return true;
   return loadedScripts().has(path);
 }
 

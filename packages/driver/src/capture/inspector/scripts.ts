@@ -5,6 +5,8 @@
 
 import { existsSync, readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
+import { sep } from "node:path";
+import { isFilePath } from "@volley/engine/lib/call-site.js";
 import { memoizePerCapture } from "../capture-memo.js";
 import { NamedFunctions } from "../functions/named-functions.js";
 import { ScriptVariables } from "../functions/script-variables.js";
@@ -103,7 +105,10 @@ export class Script {
 
 export function scriptPath(url: string): string {
   if (url.startsWith("file:")) return fileURLToPath(url.replace(/[?#].*$/, ""));
-  return url.startsWith("/") || /^[a-zA-Z]:[\\/]/.test(url) ? url.replace(/\?.*$/, "") : "";
+  if (!isFilePath(url)) return "";
+  const path = url.replace(/\?.*$/, "");
+  // Vite writes the paths of Windows with slashes.
+  return path.startsWith("/") ? path : path.replaceAll("/", sep);
 }
 
 const urls = new Map<string, string>();

@@ -5,8 +5,8 @@
 
 import { readFileSync } from "node:fs";
 import { findSourceMap, SourceMap } from "node:module";
-import { dirname, isAbsolute, resolve } from "node:path";
-import { fileURLToPath } from "node:url";
+import { dirname, resolve } from "node:path";
+import { fileURLToPath, pathToFileURL } from "node:url";
 import { isLoadedScript, loadedScripts } from "./loaded-scripts.js";
 import { scriptByUrl, scriptPath, sourceMapLink } from "./scripts.js";
 
@@ -55,7 +55,7 @@ export function stacksAreMapped(): boolean {
 /** Rewrites the frames of a stack that came from an executor, where the user's loader did not run. */
 export function mapStack(stack: string): string {
   return stack.replace(
-    /((?:file:\/\/)?\/[^\s():]+):(\d+):(\d+)/g,
+    /((?:(?:file:\/\/)?\/(?:[a-zA-Z]:)?|\b[a-zA-Z]:[\\/])[^\s():]+):(\d+):(\d+)/g,
     (whole, file: string, line: string, column: string) => {
       if (mapOf(file) === undefined) return whole;
       const mapped = mapPosition(file, Number(line), Number(column));
@@ -88,7 +88,7 @@ function loadMap(file: string): LoadedMap | undefined {
   const baseDirectory = dirname(path);
   const known = findSourceMap(file) ?? findSourceMap(path);
   if (known !== undefined) return { map: known, baseDirectory };
-  const script = scriptByUrl(file) ?? scriptByUrl(path) ?? scriptByUrl(`file://${path}`);
+  const script = scriptByUrl(file) ?? scriptByUrl(path) ?? scriptByUrl(pathToFileURL(path).href);
   const link =
     script === undefined ? sourceMapLink(readText(path) ?? "") : script.sourceMapURL || sourceMapLink(script.source);
   if (link === "") return undefined;
@@ -126,5 +126,5 @@ function readText(path: string): string | undefined {
 
 function sourceFile(source: string, baseDirectory: string): string {
   if (source.startsWith("file:")) return fileURLToPath(source);
-  return isAbsolute(source) ? source : resolve(baseDirectory, source);
+  return resolve(baseDirectory, source);
 }

@@ -6,7 +6,7 @@
 
 import { existsSync, readFileSync, realpathSync } from "node:fs";
 import { createRequire, isBuiltin, Module } from "node:module";
-import { dirname, isAbsolute, join } from "node:path";
+import { dirname, isAbsolute, join, sep } from "node:path";
 import { promisify } from "node:util";
 import { vitePath } from "@volley/engine/closure/vite-path.js";
 import { memoizePerCapture } from "../capture-memo.js";
@@ -305,7 +305,7 @@ export function packageRoot(file: string): string {
 function findRoot(file: string): string {
   const at = file.lastIndexOf("node_modules");
   const [scope = "", name = ""] = file.slice(at + "node_modules".length + 1).split(/[\\/]/);
-  return join(file.slice(0, at), "node_modules", scope.startsWith("@") ? join(scope, name) : scope) + "/";
+  return join(file.slice(0, at), "node_modules", scope.startsWith("@") ? join(scope, name) : scope) + sep;
 }
 
 const packages = new Map<string, Record<string, unknown> | undefined>();
