@@ -9,7 +9,15 @@ const PAGES = join(import.meta.dirname, "pages");
 const METHOD_ROW = /^\| `([\w.]+)` \| (.*) \|$/gm;
 
 const SECTIONS = {
-  Start: ["overview", "guide/getting-started", "guide/from-spark", "guide/cli", "guide/notebooks", "examples/README"],
+  Start: [
+    "overview",
+    "guide/getting-started",
+    "guide/from-spark",
+    "guide/platforms",
+    "guide/cli",
+    "guide/notebooks",
+    "examples/README",
+  ],
   Recipes: [
     "daily-table",
     "log-analysis",

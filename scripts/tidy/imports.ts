@@ -26,7 +26,13 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   "packages/extend": ["@volley/engine", "@volley/storage"],
   "packages/cluster": ["@volley/engine", "@volley/driver", "volley"],
   examples: ["volley"],
-  "packages/cli": ["@volley/engine", "@volley/driver", "volley", ...LIBRARIES.map((name) => `@volley/${name}`)],
+  "packages/cli": [
+    "@volley/engine",
+    "@volley/storage",
+    "@volley/driver",
+    "volley",
+    ...LIBRARIES.map((name) => `@volley/${name}`),
+  ],
   test: [
     "@volley/storage",
     "@volley/engine",

@@ -5,11 +5,11 @@
  */
 
 import { realpath } from "node:fs/promises";
-import { internalPath, isInside } from "./paths.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { isRemote, withoutSecrets } from "@volley/engine/lib/locations.js";
 import { LOOKUPS_MAX, mapBounded } from "./bounded-concurrency.js";
 import { absolutePath } from "./listing/input-paths.js";
+import { internalPath, isInside } from "./paths.js";
 
 /**
  * Returns the locations as absolute paths or normalized URLs. A local file must be under a root both as it is written

@@ -5,8 +5,8 @@
 
 import { randomBytes } from "node:crypto";
 import { lstatSync, mkdirSync, readdirSync, rmSync } from "node:fs";
-import { join } from "./paths.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
+import { join } from "./paths.js";
 import { isProcessAlive, processStart } from "./process-identity.js";
 
 const NAME = /^volley-(\d{1,10})-([0-9a-f]{1,24})-[0-9a-f]{12}$/;

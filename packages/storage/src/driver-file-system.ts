@@ -1,7 +1,6 @@
 /** The driver's implementation of `FileSystem`, which every reader, writer and checkpoint goes through. */
 
 import { tmpdir } from "node:os";
-import { join } from "./paths.js";
 import type { ListOptions } from "@volley/engine/compiler/prepare-tools.js";
 import { isCloudUrl, isRemote } from "@volley/engine/lib/locations.js";
 import type { InputListing } from "@volley/engine/lineage/input-listings.js";
@@ -32,6 +31,7 @@ import { CloudListing } from "./listing/cloud-listing.js";
 import { absolutePath, startsWithTilde, TILDE_HINT } from "./listing/input-paths.js";
 import { describeFiles, findFiles, listFiles } from "./listing/list-files.js";
 import { localFileStore } from "./local-file-store.js";
+import { join } from "./paths.js";
 import type { Stores } from "./stores.js";
 
 /** Each attempt to list can repair one directory. */

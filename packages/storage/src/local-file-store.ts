@@ -19,9 +19,9 @@ import {
   unlink,
 } from "node:fs/promises";
 import { setTimeout as delay } from "node:timers/promises";
-import { internalPath } from "./paths.js";
 import { decodeFileName, systemPath } from "@volley/engine/lib/file-names.js";
 import { errorCode, type FileStat, type FileStore, fileError } from "./file-store.js";
+import { internalPath } from "./paths.js";
 
 const READ_BY_ALL = constants.S_IRUSR | constants.S_IRGRP | constants.S_IROTH;
 
@@ -80,7 +80,11 @@ export const localFileStore: FileStore = {
     }
   },
   mkdir: (path) => mkdir(path),
-  rename: (from, to) => retryWhileInUse(() => rename(from, to), (code) => isRenameBlocked(code, to)),
+  rename: (from, to) =>
+    retryWhileInUse(
+      () => rename(from, to),
+      (code) => isRenameBlocked(code, to),
+    ),
   async renameInSequence(renames) {
     // Synchronous, so that the user's code cannot run between the renames.
     for (const [from, to] of renames) {
@@ -117,8 +121,16 @@ export const localFileStore: FileStore = {
     // File systems without permissions give all directories the same mode, and may reject the call.
     if ((await stat(to)).mode !== mode) await chmod(to, mode);
   },
-  removeFile: (path) => retryWhileInUse(() => unlink(path), (code) => code === "EBUSY"),
-  removeDirectory: (path) => retryWhileInUse(() => rmdir(path), (code) => code === "EBUSY"),
+  removeFile: (path) =>
+    retryWhileInUse(
+      () => unlink(path),
+      (code) => code === "EBUSY",
+    ),
+  removeDirectory: (path) =>
+    retryWhileInUse(
+      () => rmdir(path),
+      (code) => code === "EBUSY",
+    ),
   syncFile: (path) => sync(path, "r+"),
   async syncDirectory(path) {
     // Windows cannot flush a directory handle, but its file system journals renames.

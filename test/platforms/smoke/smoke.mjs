@@ -7,6 +7,7 @@ import assert from "node:assert/strict";
 import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import fs from "node:fs";
+import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { dirname, join, parse, resolve } from "node:path";
 import { after, before, describe, it } from "node:test";
@@ -32,7 +33,7 @@ const { bucket } = parseArgs({ options: { bucket: { type: "string" } } }).values
 const THIS_FILE = fileURLToPath(import.meta.url);
 const PROJECT = dirname(THIS_FILE);
 const IS_WINDOWS = process.platform === "win32";
-const SECRET = "the secret of the smoke test";
+const SECRET = "the secret that all parts of the smoke test share";
 
 const Sale = z.object({ id: z.number(), country: z.string() });
 const sales = (...countries) => countries.map((country, id) => ({ id, country }));
@@ -69,6 +70,14 @@ function isRunning(pid) {
 
 async function until(condition) {
   while (!(await condition())) await delay(50);
+}
+
+async function freePort() {
+  const server = createServer();
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  const { port } = server.address();
+  await once(server.close(), "close");
+  return port;
 }
 
 function volley(args, input = "") {
@@ -110,7 +119,7 @@ describe("on one context", () => {
       });
       assert.throws(
         () => rdd([1]).map(5),
-        ({ message }) => message.includes(`at ${THIS_FILE}:`),
+        ({ stack }) => /^ +at .*smoke\.mjs:/.test(stack.split("\n")[1]),
       );
     });
 
@@ -233,7 +242,7 @@ describe("on one context", () => {
   describe(`partition values that differ only in case, which this file system ${IGNORES_CASE ? "ignores" : "respects"}`, () => {
     const upper = sales("US");
     const lower = [{ id: 5, country: "us" }];
-    const frame = async (rows) => (await session()).createDataFrame(rdd(rows), { schema: Sale });
+    const frame = async (rows) => (await session()).createDataFrame(rdd(rows), Sale);
 
     /** Checks that the save keeps both values apart, or that it fails and leaves `before`. */
     async function assertApart(save, read, before) {
@@ -249,7 +258,7 @@ describe("on one context", () => {
     });
 
     it("in one SQL query", async () => {
-      const rows = (await frame([...upper, ...lower])).coalesce(1);
+      const rows = (await frame([...upper, ...lower])).repartition(1);
       await assertApart(rows.write.parquet("case-sql", { partitionBy: ["country"] }), ifSaved("case-sql", parquet), []);
     });
 
@@ -269,7 +278,11 @@ describe("on one context", () => {
 
     it("in a Delta table", async () => {
       await rdd(upper).saveAsDeltaTable("case-delta", BY_COUNTRY);
-      await assertApart(rdd(lower).saveAsDeltaTable("case-delta", { mode: "append" }), () => delta("case-delta"), upper);
+      await assertApart(
+        rdd(lower).saveAsDeltaTable("case-delta", { mode: "append" }),
+        () => delta("case-delta"),
+        upper,
+      );
       assert.equal(fs.readdirSync("case-delta/country=US").length, 1);
     });
 
@@ -312,9 +325,11 @@ describe("on one context", () => {
     it("a cloud store", { skip: bucket === undefined && "there is no --bucket" }, async () => {
       const rows = sales("US", "us");
       await rdd(rows).saveAsParquetFile(`${bucket}/plain`, BY_COUNTRY);
-      await shared.vc.parquetFile(`${bucket}/plain`).saveAsParquetFile(`${bucket}/plain`, { ...BY_COUNTRY, mode: "overwrite" });
+      await shared.vc
+        .parquetFile(`${bucket}/plain`)
+        .saveAsParquetFile(`${bucket}/plain`, { ...BY_COUNTRY, mode: "overwrite" });
       assertRows(await parquet(`${bucket}/plain/*`), rows);
-      const frame = (await session()).read.parquet(`${bucket}/plain`).coalesce(1);
+      const frame = (await session()).read.parquet(`${bucket}/plain`).repartition(1);
       await frame.write.parquet(`${bucket}/sql`, { partitionBy: ["country"] });
       assertRows(await parquet(`${bucket}/sql`), rows);
       await rdd(rows).saveAsCsvFile(`${bucket}/one.csv`, { singleFile: true });
@@ -333,7 +348,10 @@ describe("on one context", () => {
           { id: 2, country: "fr" },
           { id: 1, country: "Acme Inc." },
         ]);
-        await own.read.parquet(path).where("id > 0").write.parquet(path, { mode: "overwrite" });
+        await own.read
+          .parquet(path)
+          .where((c) => c.id.gt(0))
+          .write.parquet(path, { mode: "overwrite" });
         assert.equal(await own.read.parquet(path).count(), 2);
       });
     }
@@ -391,7 +409,12 @@ describe("on one context", () => {
 describe("processes", () => {
   it("spills, replaces a killed executor, decommissions one, and stops a busy one", async () => {
     const localDir = fs.mkdtempSync(join(tmpdir(), "smoke-"));
-    const options = { master: "local-cluster[2,1,32]", localDir, reportFile: resolve("report.html"), logLevel: "error" };
+    const options = {
+      master: "local-cluster[2,1,32]",
+      localDir,
+      reportFile: resolve("report.html"),
+      logLevel: "error",
+    };
     const vc = await VolleyContext.create({ ...options, eventLogDir: resolve("event logs") });
     const pids = new Set();
     try {
@@ -427,13 +450,14 @@ describe("processes", () => {
 
   it("volley/consensus, which recovers its log and locks its directory", async () => {
     const stateMachine = { initial: () => 0, apply: (total, add) => ({ state: total + add, result: total + add }) };
-    const start = () =>
-      startReplica({ id: "a", peers: { a: "http://127.0.0.1:17391" }, dir: "replica", secret: SECRET, stateMachine });
+    const start = (port) =>
+      startReplica({ id: "a", peers: { a: `http://127.0.0.1:${port}` }, dir: "replica", secret: SECRET, stateMachine });
+    const port = await freePort();
     for (const total of [3, 6]) {
-      const replica = await start();
+      const replica = await start(port);
       try {
         assert.equal(await replica.propose(3), total);
-        await assert.rejects(start(), { code: "DATA_DIR_IN_USE" });
+        await assert.rejects(start(await freePort()), { code: "DATA_DIR_IN_USE" });
       } finally {
         await replica.close();
       }
@@ -443,7 +467,10 @@ describe("processes", () => {
   it("volley/cluster starts a master", async () => {
     const master = await startMaster({ secret: SECRET, dir: "master", host: "127.0.0.1", port: 0, uiPort: 0 });
     try {
-      const status = await clusterStatus({ master: `volley://${master.address.replace(/^\w+:\/\//, "")}`, secret: SECRET });
+      const status = await clusterStatus({
+        master: `volley://${master.address.replace(/^\w+:\/\//, "")}`,
+        secret: SECRET,
+      });
       assert.deepEqual(status.workers, []);
     } finally {
       await master.close();

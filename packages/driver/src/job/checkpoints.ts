@@ -4,7 +4,6 @@
  * the cached partitions themselves.
  */
 
-import { dirname } from "@volley/storage/paths.js";
 import { parentsFirst } from "@volley/engine/compiler/lineage-traversal.js";
 import { assert } from "@volley/engine/lib/assert.js";
 import { CallSite } from "@volley/engine/lib/call-site.js";
@@ -15,6 +14,7 @@ import { cachedOnly } from "@volley/engine/operators/narrow/cached-only.js";
 import { checkpointFile } from "@volley/engine/operators/sources/files.js";
 import type { JobRequest, RddSettings, SaveRequest } from "@volley/engine/rdd/rdd-context.js";
 import { joinPath } from "@volley/storage/listing/input-paths.js";
+import { dirname } from "@volley/storage/paths.js";
 import type { LineageTruncator } from "./lineage-truncator.js";
 
 export interface CheckpointHost {

@@ -1,5 +1,5 @@
-import { basename, dirname } from "@volley/storage/paths.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
+import { basename, dirname } from "@volley/storage/paths.js";
 import { partsOf } from "./event-log-parts.js";
 import { EventSchema, type VolleyEvent } from "./events.js";
 import { type LogFile, logFilesIn } from "./log-files.js";

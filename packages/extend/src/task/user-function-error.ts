@@ -31,5 +31,7 @@ function firstUserFrame(thrown: unknown): UserPlace | undefined {
   return lines
     .filter((line) => /^\s+at /.test(line))
     .map(locationOfFrame)
-    .find((place) => place !== undefined && !/^node:|[\\/]node_modules[\\/]/.test(place.file) && !isOwnFile(place.file));
+    .find(
+      (place) => place !== undefined && !/^node:|[\\/]node_modules[\\/]/.test(place.file) && !isOwnFile(place.file),
+    );
 }

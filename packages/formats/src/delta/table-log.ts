@@ -176,7 +176,8 @@ export function resolveUri(table: string, uri: string, base = table): string {
   if (/^s3[an]?$/i.test(scheme ?? "")) return `s3:${path}`;
   if (!isLocal && table.startsWith(`${scheme}:`)) return `${scheme}:${path}`;
   // A user who can write to a bucket must not be able to make the driver read its local files.
-  if (isLocal && /^(?:file)?$/i.test(scheme ?? "")) return joinPath(pathOfFileUrl("", path.replace(/^\/\/(?:localhost)?(?=\/)/, ""))!);
+  if (isLocal && /^(?:file)?$/i.test(scheme ?? ""))
+    return joinPath(pathOfFileUrl("", path.replace(/^\/\/(?:localhost)?(?=\/)/, ""))!);
   throw unsupportedFile(table, `its log refers to ${uri}, which is in another kind of storage`);
 }
 

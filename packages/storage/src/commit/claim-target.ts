@@ -12,9 +12,9 @@
  * its owner name, and the next job must be able to take it over.
  */
 
-import { dirname, join } from "../paths.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { errorCode, type FileStore } from "../file-store.js";
+import { dirname, join } from "../paths.js";
 import { createDirectories } from "./create-directories.js";
 import { SUCCESS_NAME, TEMPORARY_NAME } from "./manifest.js";
 import { hiddenSibling, isOutputName, jobDirectory } from "./output-names.js";

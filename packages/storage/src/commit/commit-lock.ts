@@ -3,8 +3,8 @@
  * save commits to it, or to one of its partition directories, in the meantime.
  */
 
-import { join } from "../paths.js";
 import { errorCode } from "../file-store.js";
+import { join } from "../paths.js";
 import { leaseLost, renewLeases } from "./lease.js";
 import type { Output } from "./output.js";
 import { hiddenSibling } from "./output-names.js";

@@ -1,5 +1,5 @@
-import { dirname } from "../paths.js";
 import { errorCode, type FileStore, fileError } from "../file-store.js";
+import { dirname } from "../paths.js";
 
 /**
  * Durably creates a directory and its missing ancestors. Those that this call creates are added to `created`, outermost

@@ -4,9 +4,9 @@
  * The file is written last, so its presence means that the save completed.
  */
 
-import { basename } from "../paths.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { isPartitionDirectory, partitionOf } from "../listing/partition-directories.js";
+import { basename } from "../paths.js";
 
 export const SUCCESS_NAME = "_SUCCESS";
 export const TEMPORARY_NAME = "_temporary";

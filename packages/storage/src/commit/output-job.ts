@@ -7,10 +7,10 @@
  * `_SUCCESS` atomically. Until then, the owner's directory in `_temporary` marks the target as incomplete.
  */
 
-import { basename, join } from "../paths.js";
 import { assert } from "@volley/engine/lib/assert.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { rejectLoggedTarget, tableRoot } from "../listing/table-logs.js";
+import { basename, join } from "../paths.js";
 import { claimTarget, releaseTarget } from "./claim-target.js";
 import { SUCCESS_NAME, successContents, TEMPORARY_NAME } from "./manifest.js";
 import type { Output, PartFile } from "./output.js";

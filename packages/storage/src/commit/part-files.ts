@@ -1,9 +1,9 @@
 /** The steps of a commit that all local saves share. */
 
-import { join } from "../paths.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { mapBounded } from "../bounded-concurrency.js";
 import { errorCode, type FileStore } from "../file-store.js";
+import { join } from "../paths.js";
 import { requireExactNames } from "./exact-names.js";
 import type { PartFile } from "./output.js";
 
@@ -11,7 +11,13 @@ import type { PartFile } from "./output.js";
 export const OPERATIONS_MAX = 16;
 
 /** Moves the files from the job's directory to their names in `destination`, and syncs the subdirectories that it creates. */
-export async function moveParts(files: readonly PartFile[], directory: string, destination: string, store: FileStore, target = destination) {
+export async function moveParts(
+  files: readonly PartFile[],
+  directory: string,
+  destination: string,
+  store: FileStore,
+  target = destination,
+) {
   await mapBounded(files, OPERATIONS_MAX, (file) => checkSize(join(directory, file.file), file.bytes, store));
   const subdirectories = subdirectoriesOf(files).map((name) => join(destination, name));
   for (const subdirectory of subdirectories) {

@@ -1,11 +1,11 @@
 /** Lets a reader see a consistent state of a directory whose overwrite or append was interrupted, or is just committing. */
 
-import { dirname } from "../paths.js";
 import { setTimeout as delay } from "node:timers/promises";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { isCloudUrl, isHttpUrl } from "@volley/engine/lib/locations.js";
 import type { CloudStore } from "../cloud/cloud-store.js";
 import { localFileStore as store } from "../local-file-store.js";
+import { dirname } from "../paths.js";
 import { journalPath } from "./cloud-commit.js";
 import { recoverCloudTarget } from "./cloud-output-job.js";
 import { awaitUnknownOwners, isOwnerAlive, LEASE_MS } from "./lease.js";

@@ -1,5 +1,5 @@
-import { join } from "../paths.js";
 import { errorCode, type FileStore } from "../file-store.js";
+import { join } from "../paths.js";
 
 /**
  * The maximum number of attempts to empty a directory that keeps refilling, for example from a task that is being killed.

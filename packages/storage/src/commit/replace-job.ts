@@ -4,11 +4,11 @@
  * hard links to the existing files that stay.
  */
 
-import { dirname, join, resolve } from "../paths.js";
 import { appendDirectoryName } from "@volley/engine/runtime/output-name.js";
 import { mapBounded } from "../bounded-concurrency.js";
 import { errorCode } from "../file-store.js";
 import { rejectLoggedTarget, rejectTablesBelow } from "../listing/table-logs.js";
+import { dirname, join, resolve } from "../paths.js";
 import { deadOwner, outputExists, removeDirectories } from "./claim-target.js";
 import { acquireLock, EXCLUSIVE_LOCK } from "./commit-lock.js";
 import { createDirectories } from "./create-directories.js";
@@ -155,7 +155,11 @@ export class ReplaceJob implements Output {
         directories.push(name);
       }),
     );
-    await requireExactNames(directories.map((name) => join(to, name)), target, store);
+    await requireExactNames(
+      directories.map((name) => join(to, name)),
+      target,
+      store,
+    );
     for (const name of directories) {
       const [source, copy] = [join(from, name), join(to, name)];
       if (!(await store.occupied(copy))) await store.mkdir(copy);

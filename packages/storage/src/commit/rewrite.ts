@@ -3,7 +3,6 @@
  * was listed, so the input is listed again at the commit, when no other save can change the target.
  */
 
-import { basename, dirname } from "../paths.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { isRemote } from "@volley/engine/lib/locations.js";
 import type { InputListing } from "@volley/engine/lineage/input-listings.js";
@@ -12,6 +11,7 @@ import { isUnder, resolveLinks } from "../allowed-roots.js";
 import { absolutePath, joinPath } from "../listing/input-paths.js";
 import { partitionOf } from "../listing/partition-directories.js";
 import { tableRoot } from "../listing/table-logs.js";
+import { basename, dirname } from "../paths.js";
 import type { PartFile } from "./output.js";
 
 export type ListAgain = (path: string, listing: InputListing) => Promise<InputFile[]>;

@@ -1,6 +1,5 @@
 /** A save of one ordinary file. Its task writes next to the target, and one rename or one completed upload publishes it. */
 
-import { dirname, join } from "../paths.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { isCloudUrl } from "@volley/engine/lib/locations.js";
 import { throwInvalid } from "@volley/engine/rdd/arguments.js";
@@ -12,6 +11,7 @@ import type { ListingStore } from "../file-store.js";
 import { CloudListing } from "../listing/cloud-listing.js";
 import { rejectLoggedTarget } from "../listing/table-logs.js";
 import { localFileStore as store } from "../local-file-store.js";
+import { dirname, join } from "../paths.js";
 import { removeDirectories } from "./claim-target.js";
 import { createDirectories } from "./create-directories.js";
 import { isOwnerAlive, withLeases } from "./lease.js";

@@ -6,8 +6,8 @@
  * `work` to `fenced`, after which an owner that was only paused can do neither.
  */
 
-import { basename, dirname, join } from "../paths.js";
 import { errorCode, type FileStore } from "../file-store.js";
+import { basename, dirname, join } from "../paths.js";
 import { looseName } from "./exact-names.js";
 import { hiddenSibling, SIBLING_MARK } from "./output-names.js";
 import { type Owner, parseOwnerName } from "./owner.js";

@@ -4,10 +4,10 @@
  * does so. Complete checkpoints are kept, as in Spark.
  */
 
-import { dirname, join } from "../paths.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { errorCode } from "../file-store.js";
 import { localFileStore } from "../local-file-store.js";
+import { dirname, join } from "../paths.js";
 import { isOwnerAlive } from "./lease.js";
 import { OutputJob } from "./output-job.js";
 import { ownerOfSibling } from "./output-names.js";

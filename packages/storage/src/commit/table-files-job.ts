@@ -6,7 +6,6 @@
  * table-files.ts tells the files of an unfinished save from any others.
  */
 
-import { basename, dirname } from "../paths.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { isRemote } from "@volley/engine/lib/locations.js";
 import type { TableLog } from "@volley/engine/rdd/rdd-context.js";
@@ -21,6 +20,7 @@ import { joinPath } from "../listing/input-paths.js";
 import { rejectLoggedTarget, rejectTargetInLog, tableRoot } from "../listing/table-logs.js";
 import { localFileStore } from "../local-file-store.js";
 import type { ObjectStore } from "../object-store.js";
+import { basename, dirname } from "../paths.js";
 import type { Stores } from "../stores.js";
 import { createDirectories } from "./create-directories.js";
 import { requireExactNames } from "./exact-names.js";

@@ -1,9 +1,9 @@
 /** Finds the paths that match a glob in a file store. */
 
-import { splitAtRoot } from "../paths.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { LOOKUPS_MAX, mapBounded } from "../bounded-concurrency.js";
 import { errorCode, type FoundPath, type ListingStore } from "../file-store.js";
+import { splitAtRoot } from "../paths.js";
 import { expandBraces, type NamePattern, namePattern } from "./glob.js";
 import { joinPath } from "./input-paths.js";
 import { isDirectoryMarker } from "./partition-directories.js";

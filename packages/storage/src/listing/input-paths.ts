@@ -1,9 +1,9 @@
 /** Parses input locations: paths, file URLs, and comma-separated lists of them. */
 
-import { internalPath, join, pathOfFileUrl, resolve } from "../paths.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { isCloudUrl, withoutSecrets } from "@volley/engine/lib/locations.js";
 import { normalizeCloudUrl } from "../cloud/cloud-url.js";
+import { internalPath, join, pathOfFileUrl, resolve } from "../paths.js";
 
 export const TILDE_HINT = "only shells expand ~ to your home directory: use homedir() from node:os";
 
@@ -20,7 +20,8 @@ export function plainPath(path: string): string {
       `${path} is neither a supported URL nor a local path. Do not build a URL with path.join, which drops a slash after the scheme`,
     );
   const scheme = /^([A-Za-z][A-Za-z0-9+.-]+):/.exec(path)?.[1]?.toLowerCase();
-  if (scheme === undefined || (scheme !== "file" && !path.startsWith("//", scheme.length + 1))) return internalPath(path);
+  if (scheme === undefined || (scheme !== "file" && !path.startsWith("//", scheme.length + 1)))
+    return internalPath(path);
   if (scheme !== "file") {
     throw new VolleyError(
       "INVALID_ARGUMENT",

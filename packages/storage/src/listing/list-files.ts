@@ -7,7 +7,6 @@
  * characters, and a hidden file (`_x`, `.x`) is read when it is named explicitly.
  */
 
-import { basename, splitAtRoot } from "../paths.js";
 import type { ListOptions } from "@volley/engine/compiler/prepare-tools.js";
 import { defaultSplitCount } from "@volley/engine/lib/default-splits.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
@@ -19,6 +18,7 @@ import { parseCloudUrl } from "../cloud/cloud-url.js";
 import { errorCode, type FileStat, type FoundPath, type ListingStore } from "../file-store.js";
 import { describeHttpFile } from "../http-store.js";
 import { localFileStore } from "../local-file-store.js";
+import { basename, splitAtRoot } from "../paths.js";
 import { findBatches, withoutUncommittedBatches } from "./batch-directories.js";
 import { checkComplete } from "./check-complete.js";
 import { codecOf, requireUncompressed } from "./codecs.js";

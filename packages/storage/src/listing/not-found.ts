@@ -1,9 +1,9 @@
 /** Builds the error for missing input, which names the path, the nearest existing directory and similar names in it. */
 
-import { basename, dirname } from "../paths.js";
 import { editDistance } from "@volley/engine/lib/edit-distance.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import type { ListingStore } from "../file-store.js";
+import { basename, dirname } from "../paths.js";
 import { expandBraces, isGlob, namePattern } from "./glob.js";
 import { isHidden } from "./glob-walk.js";
 import { joinPath, TILDE_HINT } from "./input-paths.js";

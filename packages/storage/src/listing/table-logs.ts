@@ -3,9 +3,9 @@
  * every file would give a wrong answer, and adding or replacing files would bypass the log.
  */
 
-import { basename, dirname } from "../paths.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { errorCode, type ListingStore } from "../file-store.js";
+import { basename, dirname } from "../paths.js";
 import { joinPath } from "./input-paths.js";
 import { isPartitionDirectory } from "./partition-directories.js";
 

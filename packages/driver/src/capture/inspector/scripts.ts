@@ -4,8 +4,8 @@
  */
 
 import { existsSync, readFileSync } from "node:fs";
-import { fileURLToPath } from "node:url";
 import { sep } from "node:path";
+import { fileURLToPath } from "node:url";
 import { isFilePath } from "@volley/engine/lib/call-site.js";
 import { memoizePerCapture } from "../capture-memo.js";
 import { NamedFunctions } from "../functions/named-functions.js";
