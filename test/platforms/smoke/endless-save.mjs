@@ -8,6 +8,6 @@ const vc = await VolleyContext.create({ master: "local[1]" });
 const rows = vc.parallelize([0], 1).map(() => {
   writeFileSync(`${target}.new`, String(process.pid));
   renameSync(`${target}.new`, `${target}.pid`);
-  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);
+  return Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);
 });
 await rows.saveAsTextFile(target);

@@ -44,5 +44,5 @@ export function requireUncompressed(path: string): void {
 }
 
 function extensionOf(path: string): string {
-  return /[^/]\.([^./]*)$/.exec(path)?.[1]!.toLowerCase() ?? "";
+  return /[^/]\.([^./]*)$/.exec(path)?.[1]?.toLowerCase() ?? "";
 }
