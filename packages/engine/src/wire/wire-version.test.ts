@@ -44,6 +44,7 @@ const VERSION_TO_HASH: Readonly<Record<number, string>> = {
   31: "c59eb91550abf087",
   32: "b37783ffc7b04acc",
   33: "989904e0b145798c",
+  34: "1bf9d9cae158f6ae",
 };
 
 /**

@@ -1,9 +1,8 @@
-import { resolve } from "node:path";
 import type { SaveDeltaOptions } from "volley";
 import { CallSite, checkOptions, DELTA_SAVE_OPTIONS, deltaWrites } from "volley/extend";
 import { requirePath } from "../core/arguments.js";
 import { currentQuery } from "./current-query.js";
-import { type AttachableSink, CHECK, DESTINATION, type Sink } from "./sink.js";
+import { type AttachableSink, CHECK, DESTINATION, destinationOfPath, type Sink } from "./sink.js";
 
 /** The options of `deltaSink`. They mean the same as in `saveAsDeltaTable`. */
 export interface DeltaSinkOptions<T = unknown> extends Pick<SaveDeltaOptions, "partitionBy" | "mergeSchema"> {
@@ -33,7 +32,7 @@ export function deltaSink<T = unknown>(path: string | URL, options: DeltaSinkOpt
   const saveOptions = { ...options, mode: "append" } as SaveDeltaOptions;
   const site = new CallSite(method);
   const sink: Sink<T> & AttachableSink = {
-    [DESTINATION]: resolve(String(path)),
+    [DESTINATION]: destinationOfPath(path),
     [CHECK]: (context) => deltaWrites(context).checkDeltaSave(method, saveOptions),
     async addBatch(rdd, batchId) {
       const { context } = rdd;

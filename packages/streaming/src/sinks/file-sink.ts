@@ -1,10 +1,9 @@
 import { randomUUID } from "node:crypto";
-import { resolve } from "node:path";
 import { type RDD, type SaveCsvOptions, type SaveParquetOptions, type SaveRecordsOptions, VolleyError } from "volley";
 import { checkSaveOptions, FORMAT_OPTIONS, fileSystem, type StorageDirectory } from "volley/extend";
 import { checkFileOptions, requirePath } from "../core/arguments.js";
 import { currentQuery } from "./current-query.js";
-import { type AttachableSink, CHECK, DESTINATION, type Sink } from "./sink.js";
+import { type AttachableSink, CHECK, DESTINATION, destinationOfPath, type Sink } from "./sink.js";
 
 type WriterOptions<O> = Omit<O, "schema" | "mode" | "signal">;
 
@@ -57,7 +56,7 @@ export function fileSink<T = unknown>(path: string | URL, options?: FileSinkOpti
   }
 
   const sink: Sink<T> & AttachableSink = {
-    [DESTINATION]: resolve(String(path)),
+    [DESTINATION]: destinationOfPath(path),
     [CHECK](context) {
       if (format !== undefined) checkSaveOptions(context, format, "fileSink", writerOptions);
     },

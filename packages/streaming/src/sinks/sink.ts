@@ -1,5 +1,6 @@
+import { resolve } from "node:path";
 import type { RDD, VolleyContext } from "volley";
-import { requireAnyFunction } from "volley/extend";
+import { isRemote, requireAnyFunction } from "volley/extend";
 import type { BadKafkaRecord } from "../sources/bad-records.js";
 
 /** Describes the query that calls a sink. */
@@ -51,6 +52,12 @@ export const ATTACH = Symbol("attach");
 
 /** The key of an optional property that identifies where a sink records the batches that it has written. */
 export const DESTINATION = Symbol("destination");
+
+/** Returns the `DESTINATION` of a sink that writes to a directory. */
+export function destinationOfPath(path: string | URL): string {
+  const text = String(path);
+  return isRemote(text) ? text.replace(/\/+$/, "") : resolve(text);
+}
 
 export interface AttachedQuery {
   awaitTermination(): Promise<void>;
