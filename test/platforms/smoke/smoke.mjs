@@ -55,8 +55,8 @@ const IGNORES_CASE = ignoresCase(".");
 
 /** Compares without regard to the order of the rows or of their fields. */
 function assertRows(actual, expected) {
-  const texts = (rows) => rows.map((row) => JSON.stringify(row, Object.keys(row).sort())).sort();
-  assert.deepEqual(texts(actual), texts(expected));
+  const strings = (rows) => rows.map((row) => JSON.stringify(row, Object.keys(row).sort())).sort();
+  assert.deepEqual(strings(actual), strings(expected));
 }
 
 function isRunning(pid) {
