@@ -13,17 +13,19 @@ export type Unlock = () => Promise<void>;
 
 /** The flag with which `open` takes an exclusive `flock` on macOS and the BSDs. */
 const O_EXLOCK = 0x20;
+/** libuv's flag that opens a file on Windows without sharing it. */
+const UV_FS_O_EXLOCK = 0x1000_0000;
 
 /** Locks an existing directory. Returns undefined if the lock is held, by this process or by another. */
 export async function lockDirectory(dir: string): Promise<Unlock | undefined> {
   try {
     if (process.platform === "linux") return await holdSocket(`\0${await lockName(dir)}`);
-    if (process.platform === "win32") return await holdSocket(`\\\\.\\pipe\\${await lockName(dir)}`);
-    const file = await open(join(dir, "lock"), constants.O_CREAT | constants.O_RDWR | constants.O_NONBLOCK | O_EXLOCK);
+    const exclusive = process.platform === "win32" ? UV_FS_O_EXLOCK : constants.O_NONBLOCK | O_EXLOCK;
+    const file = await open(join(dir, "lock"), constants.O_CREAT | constants.O_RDWR | exclusive);
     return () => file.close();
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
-    if (code !== "EADDRINUSE" && code !== "EAGAIN") throw error;
+    if (code !== "EADDRINUSE" && code !== "EAGAIN" && code !== "EBUSY") throw error;
     return undefined;
   }
 }
@@ -33,7 +35,7 @@ async function lockName(dir: string): Promise<string> {
   return `volley-lock-${createHash("sha256").update(identity).digest("hex")}`;
 }
 
-/** Listens on an abstract Unix socket or a named pipe. Only one listener can have a given name. */
+/** Listens on an abstract Unix socket. Only one listener can have a given name. */
 async function holdSocket(path: string): Promise<Unlock> {
   const server = createServer((socket) => socket.destroy()).unref();
   await once(server.listen({ path, exclusive: true }), "listening");

@@ -457,7 +457,8 @@ describe("processes", () => {
       const replica = await start(port);
       try {
         assert.equal(await replica.propose(3), total);
-        await assert.rejects(start(await freePort()), { code: "DATA_DIR_IN_USE" });
+        const second = start(await freePort()).then((other) => other.close());
+        await assert.rejects(second, { code: "DATA_DIR_IN_USE" });
       } finally {
         await replica.close();
       }
