@@ -5,7 +5,7 @@
  * to the directory in which the user or the catalog has found the metadata file, and to `allowedRoots`.
  */
 
-import { isAbsolute, posix, resolve } from "node:path";
+import { isAbsolute, resolve } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { type IcebergCatalog, type IcebergOptions, type VolleyContext, VolleyError } from "volley";
 import {
@@ -13,7 +13,9 @@ import {
   fileSystem,
   type InputFile,
   isCloudUrl,
+  joinPath,
   parseJson,
+  pathOfFileUrl,
   type VendedAccess,
   withoutSecrets,
 } from "volley/extend";
@@ -107,7 +109,7 @@ async function openInCatalog(
   const warehouse = plainLocation(options.warehouse ?? "");
   const isTrusted =
     isCloudUrl(directory) ||
-    (isAbsolute(warehouse) && isAbsolute(directory) && isWithin(resolve(directory), warehouse));
+    (isAbsolute(warehouse) && isAbsolute(directory) && isWithin(plainLocation(resolve(directory)), warehouse));
 
   const own = [directory, location].filter(isCloudUrl);
   const prefixes = credentials.map(({ prefix }) => plainLocation(prefix));
@@ -176,7 +178,7 @@ function tableDirectory(metadataPath: string): string {
 /** Returns a path or a URL in one spelling, without a trailing slash. Iceberg's locations have no percent escapes. */
 function plainLocation(location: string): string {
   const plain = withUsualScheme(location).replace(/^file:(\/\/(localhost(?=\/))?)?/i, "");
-  return (plain.includes("://") ? plain : posix.normalize(plain)).replace(/(?<=[^/])\/+$/, "");
+  return (plain.includes("://") ? plain : joinPath(pathOfFileUrl("", plain)!)).replace(/(?<=[^/])\/+$/, "");
 }
 
 function withUsualScheme(location: string): string {
