@@ -36,7 +36,7 @@ function nextStage(state: CoreState): Stage | undefined {
 }
 
 function canRun(state: CoreState, stage: Stage, executor: Executor): boolean {
-  return acceptsTasks(state, executor) && stage.tasks?.unfit.has(executor) !== true;
+  return acceptsTasks(state, executor) && stage.tasks?.incompatible.has(executor) !== true;
 }
 
 function leastLoaded(state: CoreState, stage: Stage): Executor | undefined {

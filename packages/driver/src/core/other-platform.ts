@@ -15,7 +15,7 @@ const JOIN_GRACE_MS = 5_000;
 /** Records that the executor of a failed attempt can run no task of its stage. */
 export function avoidExecutor(state: CoreState, { stage, executor }: Attempt, failure: Failure): void {
   const tasks = tasksOf(stage);
-  tasks.unfit.set(executor, failure);
+  tasks.incompatible.set(executor, failure);
   tasks.pending.evict(executor, true);
   state.needsFullScan = true;
   if (executor.isOtherPlatform) return;
@@ -29,11 +29,11 @@ export function failUnrunnableStages(state: CoreState, graph: StageGraph, areExe
   const { executors, limits, now } = state;
   for (const stage of [...graph.stages]) {
     const { tasks } = stage;
-    if (tasks === undefined || tasks.unfit.size === 0) continue;
-    const isUnrunnable = executors.count > 0 && executors.all.every((executor) => tasks.unfit.has(executor));
+    if (tasks === undefined || tasks.incompatible.size === 0) continue;
+    const isUnrunnable = executors.count > 0 && executors.all.every((executor) => tasks.incompatible.has(executor));
     tasks.unrunnableSince = isUnrunnable ? (tasks.unrunnableSince ?? now) : undefined;
     const waitMs = areExecutorsStarting ? limits.noExecutorsMs : JOIN_GRACE_MS;
     if (tasks.unrunnableSince !== undefined && now - tasks.unrunnableSince >= waitMs)
-      graph.failStage(stage, tasks.unfit.get(executors.all[0]!)!);
+      graph.failStage(stage, tasks.incompatible.get(executors.all[0]!)!);
   }
 }

@@ -115,7 +115,7 @@ function assignTask(state: CoreState, executor: Executor, held: Stage | undefine
 
 function assignTaskOfStage(state: CoreState, stage: Stage, executor: Executor, reach: LocalityLevel): boolean {
   const tasks = tasksOf(stage);
-  if (tasks.unfit.has(executor)) return false;
+  if (tasks.incompatible.has(executor)) return false;
   if (tasks.pendingCount > 0) {
     const index = tasks.pending.take(executor, state.now, reach, state.executors.activeCount === 1);
     if (index >= 0) {

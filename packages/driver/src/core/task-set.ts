@@ -54,8 +54,8 @@ export class TaskSet {
   /** The executors on which each failed partition has failed. */
   readonly failedOn = new Map<number, Executor[]>();
   /** The executors that cannot load the stage's native addons, with their errors. */
-  readonly unfit = new Map<Executor, Failure>();
-  /** Since when all executors have been unfit. */
+  readonly incompatible = new Map<Executor, Failure>();
+  /** Since when all executors have been incompatible. */
   unrunnableSince: number | undefined;
   /** The number of executor losses per partition that did not count as failures. */
   readonly #losses = new Map<number, number>();

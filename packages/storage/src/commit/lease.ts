@@ -3,7 +3,7 @@
  * renews the modification time of its directories, and others may take over those that have not been renewed in time.
  *
  * A lease can expire while its owner is only paused, or because clocks differ. Safety therefore never depends on the
- * time: whoever takes over first renames the directory that the old owner would commit from.
+ * time: the save that takes over first renames the directory that the old owner would commit from.
  */
 
 import { utimes } from "node:fs/promises";
