@@ -46,6 +46,18 @@ it.each<[string, string, z.ZodType]>([
   expect(sorted(inSql.value)).toEqual(sorted(inRdd.value));
 });
 
+it.each([
+  ["1, 2, 'nan', 1e300", z.int32(), "x > 1"],
+  ["1, 2, -1", z.number().positive(), "ln(x) > 0"],
+])("evaluates no condition on the skipped values of %s", async (values, x, condition) => {
+  const path = await fileWith("DOUBLE", values);
+  const schema = z.object({ x: x.nullable() });
+  for (const one of [session, await SqlSession.create(vc)]) {
+    one.read.parquet(path, { schema, badRecords: "skip" }).createOrReplaceTempView("checked");
+    expect(await one.sql(`SELECT count(*)::INT AS n FROM checked WHERE ${condition}`).collect()).toEqual([{ n: 5 }]);
+  }
+});
+
 it("skips the rows that fail, or reports them as the reader of RDDs does", async () => {
   const path = await fileWith("VARCHAR", "'a', 'a', 'a', 'a', 'a', 'a', 'a', 'a', 'b'");
   const schema = z.object({ id: z.int().min(0), x: z.enum(["a"]) });

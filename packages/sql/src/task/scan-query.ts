@@ -22,7 +22,9 @@ export function scanQuery(
   const kept = skipped === undefined ? reader.view?.condition : `file_row_number NOT IN (${skipped.join(", ")})`;
   const inRun = ({ firstRow, endRow }: RowGroupRun) =>
     `${query} WHERE file_row_number >= ${firstRow} AND file_row_number < ${endRow}${kept ? ` AND ${kept}` : ""}`;
-  return reader.runs?.map(inRun).join(" UNION ALL ") ?? (kept ? `${query} WHERE ${kept}` : query);
+  const rows = reader.runs?.map(inRun).join(" UNION ALL ") ?? (kept ? `${query} WHERE ${kept}` : query);
+  // OFFSET keeps DuckDB from moving the query's conditions into the scan, where a skipped value could make them fail.
+  return skipped === undefined ? rows : `SELECT * FROM (${rows} OFFSET 0)`;
 }
 
 function columnValue(
