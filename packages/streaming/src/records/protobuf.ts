@@ -58,7 +58,8 @@ export function protobufDecoder({ text, references }: ResolvedSchema, requested:
       const { keyType } = field as Protobuf.MapField;
       const read = valueReader(field, typeOfPart(wanted, "value"));
       const readKey = (key: string) => {
-        if (keyType.endsWith("64")) return toBigInt(protobuf.util.longFromHash(key), keyType);
+        // A 64-bit key arrives as its eight bytes, or as "0" if the writer has left that default out.
+        if (keyType.endsWith("64")) return key === "0" ? 0n : toBigInt(protobuf.util.longFromHash(key), keyType);
         return keyType === "string" ? key : keyType === "bool" ? key === "true" : Number(key);
       };
       return (message) =>
