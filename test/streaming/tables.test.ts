@@ -1,6 +1,6 @@
 /** Joins with tables that change. */
 
-import { rmSync } from "node:fs";
+import { readFileSync, rmSync } from "node:fs";
 import { Prng } from "@volley/engine/lib/prng.js";
 import { expect, it } from "vitest";
 import {
@@ -147,4 +147,61 @@ it("warns from the first batch if transform uses files that are listed only once
     await (await lines.writeStream({ sink: memorySink(), trigger: AVAILABLE_NOW })).awaitTermination();
   }
   expect(warnings).toEqual([expect.stringMatching(/listed only once.*tableOf/)]);
+});
+
+const rowsOf = <T>(...rows: T[]) => {
+  const source = memorySource<T>();
+  source.addData(rows);
+  return readStream(context(), source);
+};
+
+it.each<[unknown, unknown, string | undefined]>([
+  ["a", Buffer.from("a"), "type string with keys of the type bytes"],
+  [1, 1n, "type number with keys of the type bigint"],
+  [{ id: [1] }, { id: [1n] }, "type { id: [number] } with keys of the type { id: [bigint] }"],
+  [{ a: 1, b: "x" }, { b: "y", a: 2 }, undefined],
+  [[1, null], [1, "x"], undefined],
+])("joins of the keys %o and %o warn if their types differ", async (left, right, message) => {
+  const warnings = warningsOf(context());
+  const key = (row: unknown) => row;
+  const timed = (row: unknown) => rowsOf(row).withWatermark(() => 0, 0);
+  const joins = [
+    rowsOf(left).join(rowsOf(right).toTable(key, key), { key }),
+    rowsOf(left).join(
+      tableOf(() => context().parallelize([right]), { key }),
+      { key },
+    ),
+    timed(left).join(timed(right), { leftKey: key, rightKey: key, before: 1, after: 1 }),
+  ];
+  for (const join of joins)
+    await (await join.writeStream({ sink: memorySink(), trigger: AVAILABLE_NOW })).awaitTermination();
+  expect(warnings).toEqual(message === undefined ? [] : joins.map(() => expect.stringContaining(message)));
+});
+
+it("warns if skipBatch or an added join leaves a table incomplete", async () => {
+  const [warnings, checkpointLocation] = [warningsOf(context()), newDirectory()];
+  const changes = memorySource<Change>();
+  changes.addData([[1, { n: 1 }]]);
+  const table = tableFrom(changes);
+  const joined = rowsOf(1).name("rows").join(table, { key: Number }).name("first");
+  const options = { sink: memorySink<unknown>(), checkpointLocation, trigger: AVAILABLE_NOW };
+  const crashing = await joined.writeStream({
+    ...options,
+    sink: foreachBatch(() => Promise.reject(new Error("crash"))),
+  });
+  await expect(crashing.awaitTermination()).rejects.toThrow("crash");
+  await (await joined.writeStream({ ...options, skipBatch: 0 })).awaitTermination();
+  expect(warnings.splice(0).at(-1)).toContain('also skips changes of the table from its memorySource named "table"');
+  const twice = joined.join(table, { key: ([row]) => row }).name("second");
+  await (await twice.writeStream({ ...options, allowChanges: ["operators"] })).awaitTermination();
+  expect(warnings).toEqual([expect.stringContaining("lacks the keys that were read before")]);
+});
+
+it("names the line of toTable for an invalid key", async () => {
+  const table = rowsOf(1).toTable((row) => new Set([row]), Number);
+  const query = await table.writeStream({ sink: memorySink() });
+  const line = Number(
+    /tables\.test\.ts:(\d+)/.exec(await query.awaitTermination().catch((error) => error.message))![1],
+  );
+  expect(readFileSync(new URL(import.meta.url), "utf8").split("\n")[line - 1]).toContain("new Set([row])");
 });

@@ -38,6 +38,8 @@ export class StreamTable<K, V> {
   /** @internal Its rows are `[key, value]`, in the order of the changes. */
   readonly node: StreamNode;
 
+  readonly #site = new CallSite("toTable");
+
   /** @internal */
   constructor(context: VolleyContext, node: StreamNode) {
     this.context = context;
@@ -59,10 +61,9 @@ export class StreamTable<K, V> {
     const settings = parseWriteOptions({ outputMode: "update", ...options } as WriteStreamOptions<unknown>);
     if (settings.outputMode === "complete")
       throw invalidArgument('a table writes only its changes, so it cannot run in outputMode "complete"');
-    const site = new CallSite("writeStream");
     const partitioner = new HashPartitioner(settings.numPartitions ?? this.context.defaultParallelism);
     const apply = (pairs: RDD<unknown>) =>
-      site.attribute(() => lastValues(pairs as never, partitioner).map(([key, value]) => ({ key, value })));
+      this.#site.attribute(() => lastValues(pairs as never, partitioner).map(([key, value]) => ({ key, value })));
     const output = {
       kind: "stateless",
       keepsPartitions: false,

@@ -37,7 +37,9 @@ export function intervalJoin(leftKey: RowFunction, rightKey: RowFunction, settin
       const keyed = (rows: unknown, key: RowFunction) => keyTimedRows(dropLateRows(rows as RDD<unknown>, tools), key);
       // Rows without a key match nothing, so only those that an outer join emits are shuffled.
       const lefts = settings.joinType === "inner" ? keyed(left, leftKey).filter(hasKey) : keyed(left, leftKey);
-      return lefts.cogroup(keyed(right, rightKey).filter(hasKey), tools.partitioner) as RDD<[unknown, unknown]>;
+      const [leftKeys, rightKeys] = tools.keySamples();
+      const rights = rightKeys.watch(keyed(right, rightKey).filter(hasKey));
+      return leftKeys.watch(lefts).cogroup(rights, tools.partitioner) as RDD<[unknown, unknown]>;
     },
     updater: (batch) => joinUpdater.bind(undefined, settings, batch),
   };

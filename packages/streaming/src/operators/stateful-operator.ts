@@ -2,6 +2,7 @@ import type { Partitioner, RDD } from "volley";
 import type { Expiry } from "../state/keyed-updater.js";
 import type { Meters } from "../state/meters.js";
 import type { StateUpdater } from "../state/state-tasks.js";
+import type { KeySample } from "./key-sample.js";
 
 /**
  * The totals that an aggregation emits in a batch: windows once, when they close ("append"), the totals that received
@@ -27,6 +28,8 @@ export interface ShuffleTools {
   readonly meters: Meters;
   /** The batch's RDDs whose event time comes from a window or a session. */
   readonly windowed: ReadonlySet<RDD<unknown>>;
+  /** Returns the samples through which a join passes the keys of its two sides. */
+  keySamples(): readonly [KeySample, KeySample];
   /** Declares which rows the operator drops as late. Returns the rows that it must read in place of `rows`. */
   watchLateRows(rows: RDD<[time: number, row: unknown]>, isLate: (time: number) => boolean): RDD<[number, unknown]>;
 }

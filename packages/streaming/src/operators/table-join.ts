@@ -54,8 +54,11 @@ export function tableJoin(join: TableJoin): StatefulOperator {
     needsEventTime: false,
     joinsTable: true,
     outputModes: ["append", "update", "complete"],
-    shuffle: ([rows, changes], { partitioner }) =>
-      keyRows(rows!, join).cogroup(lastValues(changes as Pairs, partitioner), partitioner) as Pairs,
+    shuffle([rows, changes], { partitioner, keySamples }) {
+      const [rowKeys, tableKeys] = keySamples();
+      const values = lastValues(tableKeys.watch(changes as Pairs), partitioner);
+      return rowKeys.watch(keyRows(rows!, join)).cogroup(values, partitioner) as Pairs;
+    },
     updater: (batch) => keyedUpdater.bind(undefined, joinLogic.bind(undefined, join.isOuter, join.hasEventTime), batch),
   };
 }

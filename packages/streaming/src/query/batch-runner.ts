@@ -8,13 +8,14 @@ import {
   type VolleyContext,
   VolleyError,
 } from "volley";
-import { listingsOfRdd, withCallSite, withoutSecrets } from "volley/extend";
+import { type CallSite, listingsOfRdd, withCallSite, withoutSecrets } from "volley/extend";
 import type { Checkpoint } from "../checkpoint/checkpoint.js";
 import { describePart, liveIds } from "../checkpoint/match-parts.js";
 import type { InputReading } from "../core/input-watermarks.js";
 import { type BatchCommit, type BatchPlan, type OperatorState, sameOffset } from "../core/log-records.js";
 import type { BatchOutcome } from "../core/query-machine.js";
 import { assignEventTime, type LateRow, selectLateRows, type Timed } from "../operators/event-time.js";
+import { KeySample } from "../operators/key-sample.js";
 import { type BadKafkaRecord, dropBadRecords, isBadRecord, ONLY_BAD_RECORDS_MIN } from "../sources/bad-records.js";
 import type { SourceReader } from "../sources/source.js";
 import { type Meter, Meters, report } from "../state/meters.js";
@@ -78,6 +79,8 @@ export class BatchRunner {
   readonly #operatorIds: readonly number[];
   readonly #tables = new Map<TableLoader, LoadedTable>();
   readonly #warnedTransforms = new Set<StreamNode>();
+  readonly #siteToKeySamples = new Map<CallSite, readonly [KeySample, KeySample]>();
+  readonly #comparedJoins = new Set<CallSite>();
   #hasWarnedOfSeconds = false;
   #lastRun = { batchId: -1, repeats: 0 };
 
@@ -89,7 +92,10 @@ export class BatchRunner {
     this.#stores = this.#operatorIds.map((id) => new StateStore(context, checkpoint.directory, id));
     for (const node of stream.nodes)
       if (node.kind === "lookup")
-        this.#tables.set(node.table, new LoadedTable(node.table, { numPartitions, signal, warn }));
+        this.#tables.set(
+          node.table,
+          new LoadedTable(node.table, { numPartitions, signal, warn }, new KeySample(context)),
+        );
   }
 
   /** Computes the whole batch and writes its state, whatever the sink later does with the output. */
@@ -128,6 +134,7 @@ export class BatchRunner {
 
     this.#warnOfSeconds(meters);
     this.#warnOfOldListings(rdds);
+    this.#warnOfKeyTypes();
     const badRecords = this.#badRecordsOf(running);
     const numRowsDroppedByWatermark = meters.sum("lateRows");
     const hasLateRows = numRowsDroppedByWatermark > 0 && running.lateRows.length > 0;
@@ -182,8 +189,30 @@ export class BatchRunner {
           // The shuffle finds an invalid key after the user's function has returned it.
           throw VolleyError.is(error, "UNSUPPORTED_KEY") ? withCallSite(error, node.site) : error;
         });
-      case "lookup":
-        return node.site.attribute(() => this.#tables.get(node.table)!.join(parents[0]!, node.join));
+      case "lookup": {
+        const table = this.#tables.get(node.table)!;
+        const [rowKeys] = this.#keySamplesOf(node.site, table.keys);
+        return node.site.attribute(() => table.join(parents[0]!, node.join, rowKeys));
+      }
+    }
+  }
+
+  #keySamplesOf(join: CallSite, right?: KeySample): readonly [KeySample, KeySample] {
+    const { context } = this.#parts;
+    if (!this.#siteToKeySamples.has(join))
+      this.#siteToKeySamples.set(join, [new KeySample(context), right ?? new KeySample(context)]);
+    return this.#siteToKeySamples.get(join)!;
+  }
+
+  #warnOfKeyTypes(): void {
+    for (const [site, [{ types: left }, { types: right }]] of this.#siteToKeySamples) {
+      if (this.#comparedJoins.has(site) || left.length === 0 || right.length === 0) continue;
+      this.#comparedJoins.add(site);
+      if (left.some((type) => right.includes(type))) continue;
+      this.#parts.warn(
+        `compares keys of the type ${left[0]} with keys of the type ${right[0]} in ${site}, and those never match. ` +
+          "Convert the keys of one side. A Kafka key is bytes unless it has a format, and a 64-bit integer is a bigint",
+      );
     }
   }
 
@@ -298,12 +327,13 @@ export class BatchRunner {
       return cached;
     };
     const partitioner = new HashPartitioner(numPartitions);
+    const keySamples = () => this.#keySamplesOf(node.site);
     const keepsAllWindows = operator.isAggregation && settings.outputMode === "complete";
     const pending = this.#stores[index]!.update({
       name: operator.name,
       signature: operator.signature,
       input: node.site.attribute(() =>
-        operator.shuffle(parents, { batch, partitioner, meters, windowed, watchLateRows }),
+        operator.shuffle(parents, { batch, partitioner, meters, windowed, watchLateRows, keySamples }),
       ),
       createUpdater: operator.updater(batch),
       numPartitions,

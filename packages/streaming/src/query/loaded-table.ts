@@ -2,6 +2,7 @@
 
 import { HashPartitioner, type RDD, StorageLevel } from "volley";
 import { mapBatches, userFunctionError, warnOnce } from "volley/extend";
+import type { KeySample } from "../operators/key-sample.js";
 import { keyRows, lastValues, lookupUpdater, type TableJoin } from "../operators/table-join.js";
 import { returnedRdd } from "../sources/returned-rdd.js";
 import { createEntry, hashOf } from "../state/entry.js";
@@ -20,12 +21,14 @@ interface QueryTools {
 }
 
 export class LoadedTable {
+  readonly keys: KeySample;
   readonly #loader: TableLoader;
   readonly #query: QueryTools;
   #current: { readonly rows: RDD<unknown>; readonly pages: RDD<Page>; readonly isEmpty: boolean } | undefined;
   #refreshAtMs = Number.NEGATIVE_INFINITY;
 
-  constructor(loader: TableLoader, query: QueryTools) {
+  constructor(loader: TableLoader, query: QueryTools, keys: KeySample) {
+    this.keys = keys;
     this.#loader = loader;
     this.#query = query;
   }
@@ -49,8 +52,8 @@ export class LoadedTable {
     this.#refreshAtMs = Number.NEGATIVE_INFINITY;
   }
 
-  join(rows: RDD<unknown>, join: TableJoin): RDD<unknown> {
-    const groups = keyRows(rows, join).groupByKey(new HashPartitioner(this.#query.numPartitions));
+  join(rows: RDD<unknown>, join: TableJoin, rowKeys: KeySample): RDD<unknown> {
+    const groups = rowKeys.watch(keyRows(rows, join)).groupByKey(new HashPartitioner(this.#query.numPartitions));
     const read = readPartition.bind(undefined, lookupUpdater.bind(undefined, join.isOuter, join.hasEventTime));
     return mapBatches([groups.mapValues((group) => [group, []]), this.#current!.pages], read as never, {
       name: "join",
@@ -72,7 +75,7 @@ export class LoadedTable {
     }
     const rows = await returnedRdd(result, "the function given to tableOf");
     const pages = site.attribute(() => {
-      const pairs = rows.keyBy(key as never) as RDD<[unknown, unknown]>;
+      const pairs = this.keys.watch(rows.keyBy(key as never) as RDD<[unknown, unknown]>);
       const values = lastValues(pairs, new HashPartitioner(numPartitions), warnOfRepeatedKey);
       const entries = values.map((pair) => createEntry(hashOf(pair[0]), pair[0], pair[1]));
       return toSegment(entries, numPartitions).persist(StorageLevel.MEMORY_AND_DISK);

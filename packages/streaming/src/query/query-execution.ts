@@ -106,6 +106,7 @@ export class QueryExecution {
   async run(recovered: QueryEvent): Promise<void> {
     this.#openReaders();
     this.#warnOfMixedPartitions();
+    if (recovered.kind === "recovered") this.#warnOfPartialTables(recovered.commit);
     if (this.#isDraining) this.drain();
     for (let command = this.#machine.step(recovered); command.kind !== "end"; ) {
       // A batch that the sink has finished is committed even if the query is stopping, so that it is not repeated.
@@ -126,13 +127,42 @@ export class QueryExecution {
 
   /** The properties apply to the query's async context, and so to the jobs of the sink too. */
   #beginBatch(plan: BatchPlan): void {
-    const { context, settings, checkpoint, warn } = this.#parts;
+    const { context, stream, settings, checkpoint, warn } = this.#parts;
     const { queryId } = checkpoint.metadata;
     this.#openPlan = plan;
     setCurrentQuery(context, { queryId, numPartitions: plan.numPartitions, batchTimeMs: plan.clockMs });
     const name = settings.queryName ?? queryId.slice(0, 8);
     context.setLocalProperty("spark.job.description", `streaming query ${name}, batch ${plan.batchId}`);
-    if (plan.batchId === settings.skipBatch) warn(`skips the input of batch ${plan.batchId}, as skipBatch asks`);
+    if (plan.batchId !== settings.skipBatch) return;
+    warn(`skips the input of batch ${plan.batchId}, as skipBatch asks`);
+    const tables = settings.isTable ? [...stream.sources.keys()] : tableJoinsOf(stream).flatMap(({ table }) => table);
+    for (const index of new Set(tables)) {
+      if (sameOffset(plan.start[index], plan.end[index])) continue;
+      warn(
+        `also skips changes of the table from its ${this.#describeSource(index)}, so those keys are missing or keep ` +
+          "their old values until they change again",
+      );
+    }
+  }
+
+  #describeSource(index: number): string {
+    const { stream, checkpoint } = this.#parts;
+    return describePart(checkpoint.metadata.sources[stream.sourceIds[index]!]!);
+  }
+
+  /** A join that `allowChanges` has added starts empty, and a source that the query already had does not start again. */
+  #warnOfPartialTables(commit: BatchCommit | undefined): void {
+    const { stream, layout, warn } = this.#parts;
+    for (const [at, { operator, parents, site }] of stream.stateful.entries()) {
+      if (commit === undefined || !operator.joinsTable || commit.states[at] !== undefined) continue;
+      for (const index of sourcesOf(stream, parents[1]!)) {
+        if (sameOffset(commit.end[index], layout.initialOffsets[index])) continue;
+        warn(
+          `starts the table of ${site} empty, but continues its ${this.#describeSource(index)}, so the table lacks the ` +
+            'keys that were read before. To read them again, give that source a new name, with allowChanges: ["sources"]',
+        );
+      }
+    }
   }
 
   #openReaders(): void {
@@ -148,10 +178,10 @@ export class QueryExecution {
   }
 
   #warnOfMixedPartitions(): void {
-    const { stream, checkpoint, warn } = this.#parts;
+    const { stream, warn } = this.#parts;
     for (const index of mixedSources(stream)) {
       warn(
-        `has no watermark per partition for its ${describePart(checkpoint.metadata.sources[stream.sourceIds[index]!]!)}, so it will drop ` +
+        `has no watermark per partition for its ${this.#describeSource(index)}, so it will drop ` +
           "the records of a partition that is behind the others as late. Also call withWatermark on that source's " +
           "stream before any transform, stateful operator or union with another kind of source",
       );
