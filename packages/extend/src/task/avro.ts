@@ -5,6 +5,7 @@
  * rejects no name or default that other libraries accept, and no map key can collide with a property of objects.
  */
 
+import { isUtf8 } from "node:buffer";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { decimalText, unscaledDecimal } from "@volley/engine/schema/decimal.js";
 import { tickOf, ticksOfTime, timeReader } from "@volley/engine/schema/stored-times.js";
@@ -91,11 +92,14 @@ function compile(root: AvroType) {
         return long;
       case "enum":
         return "int";
+      case "string":
+        // avsc would replace bytes that are not UTF-8.
+        return "bytes";
       case "fixed":
         return { type: "fixed", name: `r${names++}`, size: type.size };
       case "array":
       case "map": {
-        const fields = { ...(type.kind === "map" && { key: "string" }), item: layoutOf(type.item) };
+        const fields = { ...(type.kind === "map" && { key: "bytes" }), item: layoutOf(type.item) };
         return { type: "array", items: record({ ...fields, count: { type: "null", logicalType: "counted" } }) };
       }
       case "union":
@@ -137,9 +141,18 @@ function isDecimal({ kind, logicalType }: AvroType): boolean {
 
 function readerOf(type: AvroType, requested: ValueType): Convert {
   const tick = tickOfType(type);
-  if (tick !== undefined) return timeReader(tick, requested);
+  if (tick !== undefined) {
+    const read = timeReader(tick, requested);
+    return (ticks) => {
+      const time = read(ticks);
+      if (time instanceof Date && Number.isNaN(time.getTime())) throw new Error(`a Date cannot hold the time ${ticks}`);
+      return time;
+    };
+  }
   if (isDecimal(type)) return (bytes: Buffer) => decimalText(signedInteger(bytes), type.scale!);
   switch (type.kind) {
+    case "string":
+      return textOf;
     case "fixed":
       if (type.logicalType !== "uuid" || type.size !== 16) return (bytes) => bytes;
       return (bytes: Buffer) => bytes.toString("hex").replace(/^(.{8})(.{4})(.{4})(.{4})/, "$1-$2-$3-$4-");
@@ -154,7 +167,8 @@ function readerOf(type: AvroType, requested: ValueType): Convert {
     }
     case "map": {
       const read = readerOf(type.item, typeOfPart(requested, "value"));
-      return (items: Laid[]) => new Map(items.map((laid) => [laid["key"], read(laid["item"] as never)]));
+      return (items: Laid[]) =>
+        new Map(items.map((laid) => [textOf(laid["key"] as Buffer), read(laid["item"] as never)]));
     }
     case "union": {
       const readers = type.branches.map((branch, at) => [`b${at}`, readerOf(branch, requested)] as const);
@@ -182,6 +196,12 @@ function readerOf(type: AvroType, requested: ValueType): Convert {
     default:
       return (value) => value;
   }
+}
+
+function textOf(bytes: Buffer): string {
+  const text = bytes.toString();
+  if (text.includes("\ufffd") && !isUtf8(bytes)) throw new Error("a string is not valid UTF-8");
+  return text;
 }
 
 /** Reads a big-endian integer in two's complement. */
@@ -237,7 +257,9 @@ function lay(type: AvroType, value: unknown, path: string): unknown {
   const entries = type.kind === "map" ? entriesOf(value) : undefined;
   if (type.kind === "map" && entries?.every(([key]) => isUnicode(key))) {
     const parts = entries.map(([key, item]) => lay(type.item, item, childPath(path, key as string)));
-    return all(parts, () => parts.map((item, at) => ({ key: entries[at]![0], item, count: null })));
+    return all(parts, () =>
+      parts.map((item, at) => ({ key: Buffer.from(entries[at]![0] as string), item, count: null })),
+    );
   }
   const scalar = layScalar(type, value);
   return scalar === undefined
@@ -267,10 +289,13 @@ function layScalar(type: AvroType, value: unknown): unknown {
     case "boolean":
       return typeof value === "boolean" ? value : undefined;
     case "float":
+      return typeof value === "number" && Number.isFinite(value) === Number.isFinite(Math.fround(value))
+        ? value
+        : undefined;
     case "double":
       return typeof value === "number" ? value : undefined;
     case "string":
-      return isUnicode(value) ? value : undefined;
+      return isUnicode(value) ? Buffer.from(value as string) : undefined;
     case "enum":
       return type.symbols.includes(value as string) ? type.symbols.indexOf(value as string) : undefined;
     case "int":
