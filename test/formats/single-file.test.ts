@@ -1,4 +1,4 @@
-import { appendFileSync, existsSync, mkdirSync, readdirSync, readFileSync } from "node:fs";
+import { appendFileSync, existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { DuckDBConnection } from "@duckdb/node-api";
@@ -59,6 +59,27 @@ it("replaces a file only if asked to and only with a whole result, and never a d
   const directory = newPath();
   mkdirSync(directory);
   await expect(rows.saveAsJsonFile(directory, { singleFile, mode: "overwrite" })).rejects.toThrow("is not a file");
+});
+
+it("keeps the permissions of the file that it replaces", async () => {
+  const path = newPath(".csv");
+  writeFileSync(path, "private", { mode: 0o600 });
+  const { mode } = statSync(path);
+  await vc.parallelize([{ a: 1 }]).saveAsCsvFile(path, { singleFile, mode: "overwrite" });
+  expect([readFileSync(path, "utf8"), statSync(path).mode]).toEqual(["a\n1\n", mode]);
+});
+
+it("lets only one of several concurrent saves create a file", async () => {
+  for (let round = 0; round < 8; round++) {
+    const path = join(newPath(), "out.json");
+    mkdirSync(dirname(path));
+    const save = (a: number) => vc.parallelize([{ a }], 1).saveAsJsonFile(path, { singleFile });
+    const results = await Promise.allSettled(range(4).map(save));
+    const { a: winner } = JSON.parse(readFileSync(path, "utf8"));
+    const codes = results.map((result) => (result.status === "rejected" ? result.reason.code : undefined));
+    expect(codes).toEqual(range(4).map((a) => (a === winner ? undefined : "OUTPUT_EXISTS")));
+    expect(readdirSync(dirname(path))).toEqual(["out.json"]);
+  }
 });
 
 it("replaces its own input, unless the file has changed since it was read", async () => {

@@ -1,4 +1,4 @@
-/** A save of one ordinary file. Its task writes next to the target, and one rename or one completed upload publishes it. */
+/** A save of one ordinary file. Its task writes next to the target, and one link, rename or completed upload publishes it. */
 
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { isCloudUrl } from "@volley/engine/lib/locations.js";
@@ -7,7 +7,7 @@ import type { SaveMode } from "@volley/engine/rdd/rdd-context.js";
 import type { CloudStore } from "../cloud/cloud-store.js";
 import { parseCloudUrl } from "../cloud/cloud-url.js";
 import { completeUpload, JOB_OPEN, readUpload, singleFileDirectory } from "../cloud/uploads.js";
-import type { ListingStore } from "../file-store.js";
+import { errorCode, type ListingStore } from "../file-store.js";
 import { CloudListing } from "../listing/cloud-listing.js";
 import { rejectLoggedTarget } from "../listing/table-logs.js";
 import { localFileStore as store } from "../local-file-store.js";
@@ -53,7 +53,7 @@ function localFile(target: string, mode: SaveMode, tools: WaitTools): Output {
         await checkSize(join(directory, file), bytes, store);
         await checkTarget(target, mode, store);
         await check?.(() => true);
-        await store.rename(join(directory, file), target);
+        await publish(join(directory, file), target, mode);
         await store.syncDirectory(dirname(target));
       });
       return leftoverOf(removeTree(directory, store));
@@ -61,6 +61,25 @@ function localFile(target: string, mode: SaveMode, tools: WaitTools): Output {
     abort,
   };
   return withLeases(output, target, [directory], tools);
+}
+
+async function publish(draft: string, target: string, mode: SaveMode): Promise<void> {
+  if (mode === "overwrite") {
+    await store.copyPermissions(target, draft).catch(unlessMissing);
+    return store.rename(draft, target);
+  }
+  try {
+    // A rename would replace a file that another save has published since the check.
+    await store.link(draft, target);
+  } catch (error) {
+    if (errorCode(error) === "EEXIST") await checkTarget(target, mode, store);
+    if (errorCode(error) !== "ENOTSUP") throw error;
+    await store.rename(draft, target);
+  }
+}
+
+function unlessMissing(error: unknown): void {
+  if (errorCode(error) !== "ENOENT") throw error;
 }
 
 function cloudFile(target: string, mode: SaveMode, cloud: CloudStore): Output {
