@@ -9,6 +9,7 @@ import { Stores } from "@volley/storage/stores.js";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { TaskContext, VolleyContext } from "volley";
 import { SqlSession } from "volley/sql";
+import { fileSink, fileSource, readStream } from "volley/streaming";
 import { CLOUD_SERVERS, type CloudServer } from "../kit/cloud-servers.ts";
 import { signIn, startHistory } from "../kit/history-server.ts";
 import { INSTALL_TIMEOUT_MS } from "../kit/install.ts";
@@ -209,6 +210,25 @@ describe.each(Object.entries(CLOUD_SERVERS))("%s", (_, start) => {
       const expected = Array.from({ length: 20_000 }, (_, i) => `${line(i)}\n`).join("");
       expect(digestOf(await server.get(`${keyOf(target)}/part-00000`))).toBe(digestOf(expected));
       expect(await vc.textFile(target, 3).count()).toBe(20_000);
+    });
+
+    it("read a list that starts with a bucket, or that has a local file", async () => {
+      const path = newTarget();
+      await server.put(keyOf(path), "1\n");
+      const named = await vc.wholeTextFiles(`${server.root},${path}`).keys().collect();
+      expect(named).toContain(path);
+      expect((await vc.textFile(`${import.meta.filename},${path}`).collect()).at(-1)).toBe("1");
+    });
+
+    it("stream from a directory that has no object yet", async () => {
+      const base = newTarget();
+      await using query = await readStream(vc, fileSource(`${base}/in`)).writeStream({
+        sink: fileSink(`${base}/out`),
+        checkpointLocation: `${base}/checkpoint`,
+      });
+      await server.put(`${keyOf(base)}/in/a b.txt`, "1\n");
+      await query.processAllAvailable();
+      expect(await vc.textFile(`${base}/out/*`).collect()).toEqual(["1"]);
     });
 
     it("save one ordinary file", async () => {

@@ -10,7 +10,7 @@
 import type { ListOptions } from "@volley/engine/compiler/prepare-tools.js";
 import { defaultSplitCount } from "@volley/engine/lib/default-splits.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
-import { isCloudUrl, isHttpUrl } from "@volley/engine/lib/locations.js";
+import { isCloudUrl, isHttpUrl, isRemote } from "@volley/engine/lib/locations.js";
 import type { InputFile } from "@volley/engine/runtime/stored-files.js";
 import type { FileSplit } from "@volley/engine/runtime/task-io.js";
 import { LOOKUPS_MAX, mapBounded } from "../bounded-concurrency.js";
@@ -93,7 +93,11 @@ export function describeFiles(
 
 /** A comma before a URL separates two inputs, unless it is in the query of an HTTP URL. */
 function splitBeforeUrls(written: string): string[] {
-  return isHttpUrl(written) && written.includes("?") ? [written] : written.split(/,(?=(?:s3a?|https?):\/\/)/i);
+  if (isHttpUrl(written) && written.includes("?")) return [written];
+  const pieces: string[] = [];
+  for (const part of written.split(","))
+    pieces.push(pieces.length === 0 || isRemote(part) ? part : `${pieces.pop()},${part}`);
+  return pieces;
 }
 
 /** Splits one user-supplied string into its paths and patterns. */

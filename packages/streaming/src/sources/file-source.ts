@@ -9,7 +9,7 @@ import {
   type VolleyContext,
   VolleyError,
 } from "volley";
-import { FORMAT_OPTIONS, fileSystem, type InputFile, readRecordFiles } from "volley/extend";
+import { FORMAT_OPTIONS, fileSystem, type InputFile, isCloudUrl, readRecordFiles } from "volley/extend";
 import { encodeRecord, readRecord } from "../checkpoint/checksum.js";
 import { removeOldEntries, sequenceOf } from "../checkpoint/retention.js";
 import { checkFileOptions, requireCount, requireOneOf, requirePath } from "../core/arguments.js";
@@ -112,7 +112,7 @@ class FileSource extends BuiltInSource<unknown> {
 
   override async initialOffset(context: VolleyContext): Promise<Offset> {
     // A glob may match files later, and a directory in an object store exists only once it has an object.
-    const mayBeMissing = /[*?[{]|^s3a?:/.test(this.#settings.path);
+    const mayBeMissing = /[*?[{]/.test(this.#settings.path) || isCloudUrl(this.#settings.path);
     await listDirectory(context, this.#settings, mayBeMissing);
     return null;
   }
