@@ -3,7 +3,7 @@
 import { cpSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { DuckDBInstance } from "@duckdb/node-api";
-import { afterAll, describe, expect, it } from "vitest";
+import { afterAll, describe, expect, it, onTestFinished, vi } from "vitest";
 import type { IcebergOptions } from "volley";
 import { SqlSession } from "volley/sql";
 import { z } from "zod";
@@ -185,6 +185,18 @@ it("reports damaged metadata, manifests and delete files", async () => {
   await expectFailure(path, "FILE_DAMAGED", path);
   await table.commit(await table.parquet("select 1 x", "x: 7", { content: 2, equality_ids: [1] }));
   await expectFailure(await table.metadata([N]), "FILE_DAMAGED", "lacks the column");
+});
+
+it.each(["data", "delete"])("warns if a snapshot has fewer %s files than its summary says", async (kind) => {
+  const { table, path } = await tableOfOneRow();
+  const [snapshot] = JSON.parse(readFileSync(path, "utf8")).snapshots;
+  const snapshots = [{ ...snapshot, summary: { [`total-${kind}-files`]: "2" } }];
+  const warn = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
+  onTestFinished(() => warn.mockRestore());
+  await vc.icebergTable(await table.metadata([N], { snapshots })).count();
+  expect(warn.mock.calls).toEqual([
+    [expect.stringContaining(`${kind} files, but its summary says 2`), "VolleyWarning"],
+  ]);
 });
 
 it("rejects a rounded snapshot id, and does not show the options of a catalog", () => {

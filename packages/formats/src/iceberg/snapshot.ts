@@ -43,12 +43,8 @@ export async function readIcebergSnapshot(
   const described = await table.describe(entries);
   const entryToFile = new Map(entries.map((entry, index) => [entry, described[index]!]));
   const data = entries.filter(({ content }) => content === "data").sort((a, b) => (a.path < b.path ? -1 : 1));
-  // Nothing else tells that a manifest list is cut off after a block, but the summary is only informative.
-  if (data.length < metadata.dataFileCount)
-    process.emitWarning(
-      `the snapshot of the Iceberg table ${table.name} has ${data.length} data files, but its summary says ${metadata.dataFileCount}. Its metadata may be damaged`,
-      "VolleyWarning",
-    );
+  warnOfMissingFiles(table, "data", data.length, metadata.dataFileCount);
+  warnOfMissingFiles(table, "delete", entries.length - data.length, metadata.deleteFileCount);
 
   const identities = data.map((entry) => identityValues(entry, metadata));
   // The text of bytes has another form in `partitionValues`, and SQL has no literal with a NUL character.
@@ -80,6 +76,15 @@ export async function readIcebergSnapshot(
     bucketHash: hasBuckets ? bucketHash : undefined,
     deletedRows,
   };
+}
+
+/** Nothing else tells that a manifest list is cut off after a block, but the summary is only informative. */
+function warnOfMissingFiles({ name }: OpenTable, kind: "data" | "delete", found: number, expected: number): void {
+  if (found < expected)
+    process.emitWarning(
+      `the snapshot of the Iceberg table ${name} has ${found} ${kind} files, but its summary says ${expected}. Its metadata may be damaged`,
+      "VolleyWarning",
+    );
 }
 
 async function readEntries(

@@ -58,6 +58,8 @@ export interface SnapshotMetadata {
   readonly manifests: readonly string[];
   /** The number of data files according to the snapshot's summary, or NaN. */
   readonly dataFileCount: number;
+  /** The same for delete files and deletion vectors. */
+  readonly deleteFileCount: number;
 }
 
 /** Throws an Error if the metadata is invalid or unsupported. `table` is the name in messages. */
@@ -83,6 +85,7 @@ export function parseMetadata(table: string, json: unknown, wantedId: bigint | u
   const specs = hasOneSpec
     ? [{ "spec-id": 0, fields: metadata["partition-spec"] }]
     : objects(metadata, "partition-specs");
+  const summary = snapshot?.["summary"] as Json | undefined;
   const hasOwnList = version === 1 && snapshot?.["manifest-list"] == null && snapshot?.["manifests"] != null;
   return {
     snapshotId: snapshot && String(snapshot["snapshot-id"]),
@@ -93,7 +96,8 @@ export function parseMetadata(table: string, json: unknown, wantedId: bigint | u
     ),
     manifestList: snapshot === undefined || hasOwnList ? undefined : text(snapshot, "manifest-list"),
     manifests: hasOwnList ? array(snapshot, "manifests").map(String) : [],
-    dataFileCount: Number((snapshot?.["summary"] as Json | undefined)?.["total-data-files"] ?? Number.NaN),
+    dataFileCount: Number(summary?.["total-data-files"] ?? Number.NaN),
+    deleteFileCount: Number(summary?.["total-delete-files"] ?? Number.NaN),
   };
 }
 
