@@ -238,6 +238,17 @@ describe.each(Object.entries(CLOUD_SERVERS))("%s", (_, start) => {
       expect([await filesOf(base), textOf(await server.get(`${keyOf(base)}/a.csv`))]).toEqual([["a.csv"], "n\n2\n"]);
     });
 
+    it("let one of several saves create an ordinary file", async () => {
+      const base = newTarget();
+      const saves = [0, 1, 2].map((n) =>
+        vc.parallelize([{ n }], 1).saveAsCsvFile(`${base}/a.csv`, { singleFile: true }),
+      );
+      const winners = (await Promise.allSettled(saves)).flatMap(({ status }, n) =>
+        status === "fulfilled" ? `n\n${n}\n` : [],
+      );
+      expect([await filesOf(base), winners]).toEqual([["a.csv"], [textOf(await server.get(`${keyOf(base)}/a.csv`))]]);
+    });
+
     it("query partitioned Parquet files with SQL", async () => {
       const [table, result] = [newTarget(), newTarget()];
       await vc

@@ -13,6 +13,7 @@ import { rejectLoggedTarget } from "../listing/table-logs.js";
 import { localFileStore as store } from "../local-file-store.js";
 import { dirname, join } from "../paths.js";
 import { removeDirectories } from "./claim-target.js";
+import { CloudClaim } from "./cloud-claim.js";
 import { createDirectories } from "./create-directories.js";
 import { isOwnerAlive, withLeases } from "./lease.js";
 import { newJobTag, type Output, type PartFile } from "./output.js";
@@ -21,13 +22,15 @@ import { newOwnerName } from "./owner.js";
 import { checkSize, outputStep } from "./part-files.js";
 import { removeTree } from "./remove-tree.js";
 import { recoverTarget } from "./staging.js";
-import type { WaitTools } from "./wait.js";
+import { startWait, type WaitTools } from "./wait.js";
+
+const CLAIM_RETRY_MS = 250;
 
 /** `target` is an absolute path or a normalized URL. Throws INVALID_ARGUMENT for a mode that needs a directory. */
 export function openSingleFile(target: string, mode: SaveMode, cloud: CloudStore, tools: WaitTools): Output {
   if (mode === "append" || mode === "overwritePartitions")
     throwInvalid(`with singleFile, the mode must be "errorIfExists", "overwrite" or "ignore", not "${mode}"`);
-  return isCloudUrl(target) ? cloudFile(target, mode, cloud) : localFile(target, mode, tools);
+  return isCloudUrl(target) ? cloudFile(target, mode, cloud, tools) : localFile(target, mode, tools);
 }
 
 function localFile(target: string, mode: SaveMode, tools: WaitTools): Output {
@@ -82,7 +85,7 @@ function unlessMissing(error: unknown): void {
   if (errorCode(error) !== "ENOENT") throw error;
 }
 
-function cloudFile(target: string, mode: SaveMode, cloud: CloudStore): Output {
+function cloudFile(target: string, mode: SaveMode, cloud: CloudStore, tools: WaitTools): Output {
   if (parseCloudUrl(target).key === "") throwInvalid(`${target} is a bucket; with singleFile, name a file in it`);
   const { root, directory } = singleFileDirectory(target, newJobTag());
   const abort = async () => {
@@ -98,9 +101,17 @@ function cloudFile(target: string, mode: SaveMode, cloud: CloudStore): Output {
     async commit(files, check) {
       const { file, bytes } = onlyFile(target, files);
       const upload = await readUpload(cloud, directory, file, target, bytes);
-      await checkTarget(target, mode, new CloudListing(cloud));
-      await check?.(() => true);
-      await completeUpload(cloud, directory, upload);
+      // Completing an upload is not conditional, so the saves of one file take turns.
+      const claim = new CloudClaim(cloud, singleFileDirectory(target, "claim").root);
+      const pause = startWait(target, "another save to finish its commit, or for its lease to expire", tools);
+      while (!(await claim.tryAcquire())) await pause(CLAIM_RETRY_MS * Math.random());
+      try {
+        await checkTarget(target, mode, new CloudListing(cloud));
+        await check?.(() => true);
+        await completeUpload(cloud, directory, upload);
+      } finally {
+        await claim.release(async () => {});
+      }
       return leftoverOf(abort());
     },
     abort,
