@@ -23,6 +23,6 @@ it("reads an inline deletion vector with rows beyond 2^32, and checks it against
     ...deletedRows({ path: "/t/a", size: 1, deletionVector: { source, offset: 1, size, cardinality } }),
   ];
   expect(rowsOf(2).map(([start]) => start - 2 ** 32)).toEqual([3, 7]);
-  expect(() => rowsOf(3)).toThrow("the log says 3");
+  expect(() => rowsOf(3)).toThrow("the table's metadata says 3");
   expect(() => rowsOf(2, source.length - 2)).toThrow("damaged");
 });
