@@ -139,13 +139,13 @@ describe("input that could be misread", () => {
     ["_delta_log/0.json", "Delta Lake"],
     [".hoodie/hoodie.properties", "Hudi"],
     ["_spark_metadata/0", "Spark"],
-    ["metadata/v1.metadata.json", "vc.icebergTable"],
+    ["metadata/v1.metadata.json", "Iceberg"],
   ])("neither reads nor changes a directory with the log %s", async (log, format) => {
     const [table, rows] = [newPath(""), vc.parallelize([{ id: 1 }], 1)];
     await rows.saveAsParquetFile(table);
     mkdirSync(dirname(join(table, log)));
     appendFileSync(join(table, log), "{}");
-    await expect(vc.parquetFile(table).count()).rejects.toThrow(format);
+    await expect(vc.parquetFile(table).count()).rejects.toThrow(format === "Iceberg" ? "vc.icebergTable" : format);
     for (const mode of ["append", "overwrite"] as const)
       await expect(rows.saveAsParquetFile(table, { mode })).rejects.toThrow(format);
     expect(readFileSync(join(table, log), "utf8")).toBe("{}");

@@ -9,16 +9,12 @@ export {
   type OptionRules,
 } from "@volley/engine/lib/check-options.js";
 export type { ErrorRow as ErrorDefinition } from "@volley/engine/lib/errors.js";
-/** @internal */
-export { isRemote } from "@volley/engine/lib/locations.js";
 export type { DeltaLogOptions } from "@volley/engine/rdd/file-formats.js";
 export type { FileSystem, ListFilesOptions, StorageDirectory } from "@volley/engine/rdd/file-system.js";
 export { type BatchesOf, type BatchOptions, mapBatches, mapBatchesAsync } from "@volley/engine/rdd/map-batches.js";
 export type { LibraryEvent, QueryOperator, QueryStage } from "@volley/engine/rdd/rdd-context.js";
 export type { Batch } from "@volley/engine/runtime/batch-functions.js";
 export type { DirectoryHandle, InputCodec, InputFile } from "@volley/engine/runtime/stored-files.js";
-/** @internal */
-export { join as joinPath, pathOfFileUrl } from "@volley/storage/paths.js";
 export { type ComputationOptions, runComputation } from "./computation.js";
 export { alignCsvRanges, packRanges, splitFiles } from "./file-ranges.js";
 export { fileSystem } from "./file-system.js";
@@ -176,10 +172,12 @@ export {
   INT32_MAX,
   isNumeric,
   isRecord,
+  isRemote,
   isTemporal,
   isUnicode,
   isValidDate,
   isZodSchema,
+  joinPath,
   kindOf,
   legacyCalendarError,
   legacyCalendarLimit,
@@ -189,6 +187,7 @@ export {
   parseAvro,
   parseDuration,
   parseJson,
+  pathOfFileUrl,
   reorderedKeys,
   replaceThread,
   requireColumnMapping,

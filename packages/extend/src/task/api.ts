@@ -4,6 +4,7 @@ export { defineErrors } from "@volley/engine/lib/errors.js";
 export { INT32_MAX } from "@volley/engine/lib/int32.js";
 export { KeyMap } from "@volley/engine/lib/key-map.js";
 export { keysEqual } from "@volley/engine/lib/keys-equal.js";
+export { isRemote } from "@volley/engine/lib/locations.js";
 export { compareValues as compareKeys } from "@volley/engine/lib/ordering.js";
 export { withRetries } from "@volley/engine/lib/retry.js";
 export { showValue } from "@volley/engine/lib/show-value.js";
@@ -53,6 +54,7 @@ export {
   reorderedKeys,
 } from "@volley/engine/schema/values.js";
 export { checkedPayload, withChecksum } from "@volley/storage/checksum.js";
+export { join as joinPath, pathOfFileUrl } from "@volley/storage/paths.js";
 export { requirePeer } from "@volley/storage/require-peer.js";
 export { avroDecoder, avroEncoder, signedInteger } from "./avro.js";
 export { parseAvro } from "./avro-schema.js";
