@@ -24,8 +24,15 @@ const READERS: Readonly<Record<string, string>> = {
   "storage/src/cloud/azure-settings.ts": "a signature is valid until a date",
   "storage/src/cloud/connection.ts": "credentials are valid until a date",
   "storage/src/claim-directory.ts": "the start time recorded with an epoch",
+  "formats/src/delta/new-columns.ts": "the creation time of a table",
+  "formats/src/delta/transaction.ts": "the times in a commit",
+  "streaming/src/kafka/record-batch.ts": "the timestamp of a record that has none",
   // These do decide by the wall clock, because they compare times across processes or hosts.
   "cluster/src/kubernetes/cleanup.ts": "the age of an abandoned application's resources",
+  "executor/src/calls/task-calls.ts": "the date in a Retry-After header",
+  "formats/src/delta/checkpoint.ts": "the age of tombstones",
+  "formats/src/delta/vacuum.ts": "the age of removed files",
+  "storage/src/cloud/vended-credentials.ts": "credentials are valid until a date",
   "storage/src/commit/lease.ts": "the lease of another host on an output",
   "streaming/src/query/query-execution.ts": "processing time, which triggers and timeouts are defined by",
 };
