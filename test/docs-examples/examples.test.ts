@@ -16,6 +16,7 @@ import { createWorld, writeFiles } from "./world.ts";
 /** Examples that need something unavailable, and the error code that they fail with. */
 const EXPECTED_ERRORS: Readonly<Record<string, string>> = {
   "VolleyContext.addPackage": "INVALID_ARGUMENT", // sharp is not installed
+  "VolleyContext.icebergTable": "FILE_NOT_FOUND", // the guide's example runs on a table that pyiceberg writes
 };
 /** This example stops the context, so it runs last. */
 const LAST = "VolleyContext.stop";

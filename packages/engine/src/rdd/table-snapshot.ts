@@ -56,6 +56,7 @@ export interface DeletionVector {
 
 /** A Parquet file with the values of some fields. It deletes the rows that have the same values. */
 export interface EqualityDeletes {
+  /** The Parquet file with the values of the deleted rows. */
   readonly file: InputFile;
   /** The table's columns, reduced to the fields that are compared. */
   readonly columns: readonly TableField[];

@@ -86,7 +86,7 @@ export async function describeColumns(
       : `stddev(${value})`;
     const moments = isNumeric(type) ? [`avg(${value})`, deviation] : ["NULL", "NULL"];
     const statistics = [`count(${value})`, ...moments, `min(${value})`, `max(${value})`];
-    return [name, `[${statistics.map((sql) => displayedText(sql)).join(", ")}]`];
+    return [name, `[${statistics.map((sql) => `CAST(${sql} AS VARCHAR)`).join(", ")}]`];
   });
   const row = aggregate(input, [], "", [["summary", "['count', 'mean', 'stddev', 'min', 'max']"], ...lists]);
   return selectFrom(
