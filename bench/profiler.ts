@@ -37,7 +37,5 @@ for (const partitions of [4, 200]) {
   const ratios: number[] = [];
   for (let round = 0; round < rounds; round++)
     ratios.push((await timeJob(true, partitions)) / (await timeJob(false, partitions)));
-  console.log(
-    `${partitions} tasks: profiling takes ${median(ratios).toFixed(2)} times as long (target: less than 1.10)`,
-  );
+  console.log(`${partitions} tasks: profiling takes ${median(ratios).toFixed(2)} times as long`);
 }
