@@ -9,7 +9,7 @@ import { COMMANDS } from "./commands.mjs";
 import { ROOT } from "./workspace.mjs";
 
 /** These suites take a checkout of another project as an argument. */
-const NEED_A_CHECKOUT = ["consensus-tables", "file-corpus", "graphalytics"];
+const NEED_A_CHECKOUT = ["consensus-tables", "file-corpus", "graphalytics", "iceberg-corpus"];
 const SUITES = Object.keys(COMMANDS.stress).filter((name) => name !== "all" && !NEED_A_CHECKOUT.includes(name));
 
 /** The options of a suite in a full and in a quick run. `NAME=value` sets an environment variable. */

@@ -1,3 +1,4 @@
+import { execFileSync } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { describe, expect, it } from "vitest";
@@ -51,6 +52,19 @@ describe("docs", () => {
     );
     const plain = Object.keys(scripts).filter((script) => !["bench", "stress", "record"].includes(script));
     expect(named.sort()).toEqual([...plain, ...commands].sort());
+  });
+
+  it("the nightly workflow runs every stress suite, with a checkout if HACKING.md asks for one", () => {
+    const page = readFileSync(join(ROOT, "docs/internals/HACKING.md"), "utf8");
+    const workflow = readFileSync(join(ROOT, ".github/workflows/nightly.yml"), "utf8");
+    const namesIn = (text: string, pattern: RegExp) => Array.from(text.matchAll(pattern), (match) => match[1]!).sort();
+    const withCheckout = namesIn(page, /^\| `npm run stress ([\w-]+)` .*Pass `-- </gm);
+    expect(namesIn(workflow, /- suite: ([\w-]+)/g)).toEqual(withCheckout);
+
+    const listed = execFileSync(process.execPath, [join(ROOT, "scripts/stress-all.mjs"), "--list"], {
+      encoding: "utf8",
+    });
+    expect(["all", ...JSON.parse(listed), ...withCheckout].sort()).toEqual(Object.keys(COMMANDS.stress).sort());
   });
 
   it("ARCHITECTURE.md names every package, and the READMEs name exactly the directories of code", () => {

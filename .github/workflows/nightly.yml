@@ -65,6 +65,9 @@ jobs:
           - suite: file-corpus
             repositories: apache/parquet-testing apache/arrow-testing
             directories: parquet-testing arrow-testing
+          - suite: iceberg-corpus
+            repositories: duckdb/duckdb-iceberg
+            directories: duckdb-iceberg
           - suite: graphalytics
             repositories: ldbc/ldbc_graphalytics
             directories: ldbc_graphalytics/graphalytics-validation/src/main/resources/validation-graphs
