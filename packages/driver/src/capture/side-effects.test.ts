@@ -3,7 +3,7 @@ import { openEnvelope } from "@volley/engine/closure/deserialize.js";
 import { captureOptions, captureRoundTrip, deserializeHost, envelopeOf } from "@volley/testkit/driver/round-trip.js";
 import { describe, expect, it } from "vitest";
 import { captureEnvelope } from "./capture.js";
-import { mapStack } from "./inspector/source-position.js";
+import { mapPosition } from "./inspector/source-position.js";
 
 class Scale {
   factor = 5;
@@ -119,7 +119,11 @@ describe("deserialization", () => {
     const deserialized = captureRoundTrip(boom);
     const stack = stackOf(deserialized);
     const line = (text: string | undefined) => Number(/side-effects\.test\.ts:(\d+):/.exec(text ?? "")?.[1]);
-    expect(line(mapStack(stack.split("\n")[1] ?? ""))).toBe(line(here) - 2);
+    const [, file = "", row, column] = /((?:file:\/\/)?\/[^\s():]+):(\d+):(\d+)/.exec(stack.split("\n")[1] ?? "") ?? [];
+    expect(mapPosition(file, Number(row), Number(column))).toMatchObject({
+      file: import.meta.filename,
+      line: line(here) - 2,
+    });
     expect(stack).toContain("boom");
   });
 });

@@ -52,18 +52,6 @@ export function stacksAreMapped(): boolean {
   return process.sourceMapsEnabled === true || Error.prepareStackTrace !== undefined;
 }
 
-/** Rewrites the frames of a stack that came from an executor, where the user's loader did not run. */
-export function mapStack(stack: string): string {
-  return stack.replace(
-    /((?:(?:file:\/\/)?\/(?:[a-zA-Z]:)?|\b[a-zA-Z]:[\\/])[^\s():]+):(\d+):(\d+)/g,
-    (whole, file: string, line: string, column: string) => {
-      if (mapOf(file) === undefined) return whole;
-      const mapped = mapPosition(file, Number(line), Number(column));
-      return `${mapped.file}:${mapped.line}:${mapped.column}`;
-    },
-  );
-}
-
 function mapOf(file: string): LoadedMap | undefined {
   if (maps.has(file)) return maps.get(file);
   const path = scriptPath(file);
