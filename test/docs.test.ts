@@ -64,7 +64,7 @@ describe("docs", () => {
     const listed = execFileSync(process.execPath, [join(ROOT, "scripts/stress-all.mjs"), "--list"], {
       encoding: "utf8",
     });
-    expect(["all", ...JSON.parse(listed), ...withCheckout].sort()).toEqual(Object.keys(COMMANDS.stress).sort());
+    expect(["all", ...JSON.parse(listed), ...withCheckout].sort()).toEqual(Object.keys(COMMANDS.stress!).sort());
   });
 
   it("ARCHITECTURE.md names every package, and the READMEs name exactly the directories of code", () => {
