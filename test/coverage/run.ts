@@ -14,7 +14,7 @@ import { parseArgs } from "node:util";
 import { bundledFunctions, linesOfCalledFunctions } from "./functions.ts";
 
 const SOURCES = ["sql/src", "streaming/src", "formats/src", "storage/src/commit"].map((path) => `packages/${path}`);
-const TESTS = ["sql", "streaming", "formats", "storage", "delta", "schema", "oracle/arrow"].map(
+const TESTS = ["sql", "streaming", "formats", "storage", "delta", "iceberg", "postgres", "schema", "oracle/arrow"].map(
   (name) => `test/${name}`,
 );
 

@@ -9,6 +9,42 @@ import { failureOf, startFixture } from "./kit.ts";
 
 const { vc, newPath, put } = await startFixture();
 
+it("saves and reads CSV with a thousand columns", async () => {
+  const wide = [0, 1].map((row) =>
+    Object.fromEntries(Array.from({ length: 1000 }, (_, at) => [`c${at}`, `${row}, ${at}`])),
+  );
+  const out = newPath();
+  await vc.parallelize(wide, 1).saveAsCsvFile(out);
+  expect(await vc.csvFile(out).collect()).toEqual(wide);
+});
+
+it.each(["Parquet", "Arrow"] as const)("saves the tuples of a schema as %s", async (name) => {
+  const schema = z.object({ pair: z.tuple([z.string(), z.number()]) });
+  const rows = [{ pair: ["a", 1.5] }, { pair: ["b", -2] }];
+  const out = newPath();
+  await vc.parallelize(rows, 1)[`saveAs${name}File`](out, { schema });
+  expect(await vc[name === "Arrow" ? "arrowFile" : "parquetFile"](out, { schema }).collect()).toEqual(rows);
+});
+
+it("keeps every row, in order, when the rows that wait for their directory are spilled", async () => {
+  const count = 8000;
+  const out = newPath();
+  // One task has 64 MB of rows, and at most 48 MiB wait in memory.
+  await vc
+    .range(0, count, 1, 1)
+    .map((id) => ({ id, group: `g${id % 3}`, text: String(id).padEnd(8000, "x") }))
+    .saveAsJsonFile(out, { partitionBy: ["group"] });
+  for (const group of [0, 1, 2]) {
+    const lines = readFileSync(join(out, `group=g${group}/part-00000.json`), "utf8")
+      .trimEnd()
+      .split("\n");
+    const ids = lines
+      .map((line) => JSON.parse(line))
+      .map(({ id, text }) => text === String(id).padEnd(8000, "x") && id);
+    expect(ids).toEqual(Array.from({ length: count }, (_, id) => id).filter((id) => id % 3 === group));
+  }
+});
+
 describe.each(["Csv", "Json", "Parquet", "Arrow"] as const)("saveAs%sFile", (name) => {
   const format = name.toLowerCase() as Lowercase<typeof name>;
   const save = (rdd: RDD<unknown>, path: string, options: SaveRecordsOptions = {}) =>

@@ -6,12 +6,17 @@ import {
   collectList,
   count,
   type DataFrame,
+  denseRank,
   explode,
   expr,
   identifier,
   lit,
+  min,
+  rank,
   SqlSession,
+  stddev,
   sum,
+  udf,
   Window,
 } from "volley/sql";
 import { errorOf, startFixture } from "./fixture.ts";
@@ -59,6 +64,75 @@ describe.each(["auto", "always"] as const)("with distribute: %s", (distribute) =
       .pivot("boss", [3, 9])
       .agg((c) => ({ n: count(), pay: sum(c.pay) }));
     expect(await listed.collect()).toEqual([{ "3_n": 1, "3_pay": 50, "9_n": null, "9_pay": null }]);
+  });
+
+  it("describes only the named columns", async () => {
+    expect((await staff.describe("city").collect())[0]).toEqual({ summary: "count", city: "3" });
+  });
+
+  it("groups by every subset of the keys in a cube", async () => {
+    const known = staff.where((c) => c.id.isin(2, 5));
+    const rows = await known.cube("boss", "city").count().orderBy("boss", "city").collect();
+    expect(rows.map(Object.values)).toEqual([
+      [1, "Oslo", 1],
+      [1, null, 1],
+      [3, "Lyon", 1],
+      [3, null, 1],
+      [null, "Lyon", 1],
+      [null, "Oslo", 1],
+      [null, null, 2],
+    ]);
+  });
+
+  it("keeps the smaller number of copies in intersectAll, also of null", async () => {
+    const others = session.createDataFrame(
+      ["Lyon", null, null, null, "Rome"].map((city) => ({ city })),
+      { city: "varchar" },
+    );
+    const rows = await staff.select("city").intersectAll(others).orderBy("city").collect();
+    expect(rows.map(({ city }) => city)).toEqual(["Lyon", null, null]);
+  });
+
+  it("ranks ties with and without gaps, and sorts nulls first", async () => {
+    const rows = await staff
+      .select((c) => ({
+        id: c.id,
+        rank: rank().over(Window.orderBy(c.boss.nullsFirst())),
+        dense: denseRank().over(Window.orderBy(c.boss.desc().asc())),
+      }))
+      .orderBy("id")
+      .collect();
+    expect(rows.map((row) => row.rank)).toEqual([1, 3, 3, 1, 5]);
+    expect(rows.map((row) => row.dense)).toEqual([3, 1, 1, 3, 2]);
+  });
+
+  it("computes the minimum and the sample standard deviation of the rows with a null", async () => {
+    const totals = staff
+      .where((c) => c.boss.isNull())
+      .groupBy()
+      .agg((c) => ({ city: min(c.city), ofTwo: stddev(c.id), ofOne: stddev(c.pay) }));
+    expect(await totals.collect()).toEqual([{ city: "Lyon", ofTwo: expect.closeTo(Math.sqrt(4.5), 12), ofOne: null }]);
+  });
+
+  it("samples the same rows with the same seed, although a column is a double", async () => {
+    const halves = session.sql<{ x: number }>`select range::double / 2 x from range(1000)`;
+    const draw = async () => (await halves.sample(0.3, 7).orderBy("x").collect()).map(({ x }) => x);
+    const drawn = await draw();
+    expect(Math.abs(drawn.length - 300)).toBeLessThan(60);
+    expect(await draw()).toEqual(drawn);
+  });
+
+  it("matches the names of parameters in any case", async () => {
+    expect(await session.sql("select $Total + 1 as n", { tOTAL: 2 }).collect()).toEqual([{ n: 3 }]);
+  });
+
+  it("reports a udf that returns a promise, even if the promise rejects", async () => {
+    const rejecting = udf((() => Promise.reject(new Error("too late"))) as never, {
+      args: ["integer"],
+      returns: "integer",
+    });
+    const error = await errorOf(staff.select((c) => ({ x: rejecting(c.id) })).collect());
+    expect(error.message).toContain("a udf must be synchronous");
   });
 
   it("describes columns", async () => {
