@@ -44,8 +44,12 @@ try {
   const functions = bundledFunctions(counts).filter(({ file }) => values.source.some((path) => file.startsWith(path)));
   const missed = functions.filter(({ file, line, hasRun }) => !hasRun && !calledInUnits.has(`${file}:${line}`));
   missed.sort((a, b) => a.file.localeCompare(b.file) || a.line - b.line);
-  for (const { file, line, name } of missed) console.log(`${file}:${line} ${name || "(anonymous)"}`);
-  console.log(`${missed.length} of ${functions.length} functions never ran`);
+  for (const { file, line, name, mayHaveRunAsText } of missed)
+    console.log(`${file}:${line} ${name || "(anonymous)"}${mayHaveRunAsText ? " (may have run as source text)" : ""}`);
+  const numNeverRun = missed.filter(({ mayHaveRunAsText }) => !mayHaveRunAsText).length;
+  console.log(
+    `${numNeverRun} of ${functions.length} functions never ran, and ${missed.length - numNeverRun} more may have run as source text`,
+  );
   process.exitCode = haveUnitsPassed && haveProgramsPassed && functions.length > 0 ? 0 : 1;
 } finally {
   if (values.keep === undefined) rmSync(directory, { recursive: true });
