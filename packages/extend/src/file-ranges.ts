@@ -60,7 +60,7 @@ export async function alignCsvRanges(
   context: ContextOfRdds,
   ranges: readonly FileRange[],
   { sep, quote, escape: escapeCharacter, allowsSpaces = false }: CsvDialect,
-  planner?: Planner,
+  planner?: Pick<Planner, "collect">,
 ): Promise<FileRange[]> {
   const parts = ranges.filter((range) => !isWholeFile(range));
   if (parts.length === 0) return [...ranges];

@@ -146,10 +146,7 @@ export function csvFormat(dialect: CsvDialect): FileFormat {
       // The scanner that finds the starts of records knows only doubled quotes and one-byte separators.
       const isScannable = dialect.escape === quote && [sep, quote].every((text) => Buffer.byteLength(text) === 1);
       const ranges = splitFiles(files, isScannable ? bytes : Number.POSITIVE_INFINITY);
-      const planner: Planner = {
-        collect: (rdd) => rdd.collect({ signal }),
-        numPartitions: (rdd) => rdd.getNumPartitions(),
-      };
+      const planner: Pick<Planner, "collect"> = { collect: (rdd) => rdd.collect({ signal }) };
       const quoting = { sep, quote, allowsSpaces: true };
       return isDryRun ? ranges : site.attribute(() => alignCsvRanges(context, ranges, quoting, planner));
     },

@@ -16,7 +16,7 @@ import { CloudClaim, claimPath } from "./cloud-claim.js";
 import { commitUploads, resolveCommit } from "./cloud-commit.js";
 import { LEASE_WAIT } from "./lease.js";
 import { SUCCESS_NAME, TEMPORARY_NAME } from "./manifest.js";
-import { type CheckReplaced, newJobTag, type Output, type PartFile } from "./output.js";
+import { type CheckReplaced, leftoverOf, newJobTag, type Output, type PartFile } from "./output.js";
 import { keepsFiles, planTableChange, removesFiles } from "./table-change.js";
 import { startWait, type WaitTools } from "./wait.js";
 
@@ -86,10 +86,7 @@ export class CloudOutputJob implements Output {
       uploads,
       previousManifest: previous && Buffer.from(previous).toString(),
     });
-    return this.abort().then(
-      () => ({ leftover: undefined }),
-      (leftover: unknown) => ({ leftover }),
-    );
+    return leftoverOf(this.abort());
   }
 
   /** Removes what is not committed, including what earlier saves have left. */

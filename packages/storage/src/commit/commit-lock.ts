@@ -6,7 +6,7 @@
 import { errorCode } from "../file-store.js";
 import { join } from "../paths.js";
 import { leaseLost, renewLeases } from "./lease.js";
-import type { Output } from "./output.js";
+import { leftoverOf, type Output } from "./output.js";
 import { hiddenSibling } from "./output-names.js";
 import type { OwnerName } from "./owner.js";
 import { outputStep } from "./part-files.js";
@@ -78,10 +78,8 @@ export function withSharedLocks(
     async commit(files, check) {
       for (const ancestor of ancestors) await outputStep(ancestor, () => lock(ancestor));
       const result = await output.commit(files, check);
-      return unlock().then(
-        () => result,
-        (leftover: unknown) => ({ leftover }),
-      );
+      const unlocked = await leftoverOf(unlock());
+      return unlocked.leftover === undefined ? result : unlocked;
     },
     // Unlocking comes first, because the abort removes the empty directories that the save has created.
     abort: () => unlock().finally(() => output.abort()),

@@ -34,6 +34,14 @@ export interface Output {
   abort(): Promise<void>;
 }
 
+/** Returns the result of a commit whose output is complete, once its temporary files are removed or that has failed. */
+export function leftoverOf(cleanup: Promise<void>): Promise<{ readonly leftover: unknown }> {
+  return cleanup.then(
+    () => ({ leftover: undefined }),
+    (leftover: unknown) => ({ leftover }),
+  );
+}
+
 /** Returns a unique name for a job. Later names sort after earlier ones. */
 export function newJobTag(): string {
   return Date.now().toString(36) + randomBytes(5).toString("hex");

@@ -16,7 +16,7 @@ import { removeDirectories } from "./claim-target.js";
 import { CloudClaim } from "./cloud-claim.js";
 import { createDirectories } from "./create-directories.js";
 import { isOwnerAlive, withLeases } from "./lease.js";
-import { newJobTag, type Output, type PartFile } from "./output.js";
+import { leftoverOf, newJobTag, type Output, type PartFile } from "./output.js";
 import { hiddenSibling } from "./output-names.js";
 import { newOwnerName } from "./owner.js";
 import { checkSize, outputStep } from "./part-files.js";
@@ -137,11 +137,4 @@ function onlyFile(target: string, files: readonly PartFile[]): PartFile {
       ? "there are no rows to take its columns from; pass a schema"
       : `the save wrote ${files.length} files`;
   throw new VolleyError("OUTPUT_FAILED", `cannot write ${target}: ${problem}`, { details: { path: target } });
-}
-
-function leftoverOf(cleanup: Promise<void>): Promise<{ leftover: unknown }> {
-  return cleanup.then(
-    () => ({ leftover: undefined }),
-    (leftover: unknown) => ({ leftover }),
-  );
 }

@@ -24,7 +24,7 @@ import { basename, dirname } from "../paths.js";
 import type { Stores } from "../stores.js";
 import { createDirectories } from "./create-directories.js";
 import { requireExactNames } from "./exact-names.js";
-import { newJobTag, type Output, type PartFile } from "./output.js";
+import { leftoverOf, newJobTag, type Output, type PartFile } from "./output.js";
 import { checkSize, OPERATIONS_MAX, outputStep } from "./part-files.js";
 import { tagOfDataFile } from "./table-files.js";
 
@@ -98,10 +98,7 @@ export class TableFilesJob implements Output {
       this.#mayBeCommitted = !(VolleyError.is(error) && REJECTIONS.includes(error.code));
       throw error;
     }
-    return this.#placement.close().then(
-      () => ({ leftover: undefined }),
-      (leftover: unknown) => ({ leftover }),
-    );
+    return leftoverOf(this.#placement.close());
   }
 
   async abort(): Promise<void> {
