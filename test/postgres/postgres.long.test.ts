@@ -297,7 +297,7 @@ describe("writing", () => {
       url,
       table: "defaults",
     });
-    expect(await sql("TABLE defaults ORDER BY id")).toBe("1|none||4\n8|||\n9|ab||2");
+    expect(await sql("TABLE defaults ORDER BY id")).toBe("8|||\n9|ab||2\n10|none||4");
   });
 
   it.each<[unknown, string]>([
