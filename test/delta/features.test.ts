@@ -3,10 +3,12 @@
 import { mkdirSync, statSync, utimesSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { DuckDBInstance } from "@duckdb/node-api";
-import { afterAll, describe, expect, it } from "vitest";
+import { afterAll, describe, expect, it, onTestFinished, vi } from "vitest";
 import type { DeltaLogOptions } from "volley/extend";
 import { SqlSession } from "volley/sql";
+import { z } from "zod";
 import { startFixture } from "../formats/kit.ts";
+import { actionsOf, writeCommit } from "./kit.ts";
 
 const { vc, newPath } = await startFixture({ master: "local[1]" });
 const session = await SqlSession.create(vc);
@@ -125,6 +127,31 @@ describe.each<[string, (table: string, options?: DeltaLogOptions) => Promise<unk
     await expect(versionAt("yesterday")).rejects.toThrow("ISO 8601");
     await expect(read(table, { version: 0, timestamp: new Date() })).rejects.toThrow("not both");
   });
+});
+
+it("reads a date that was widened to a timestamp as text", async () => {
+  const changes = { "delta.typeChanges": [{ fromType: "date", toType: "timestamp_ntz" }] };
+  const fields = [field("t", "timestamp_ntz", changes)];
+  const table = await writeTable(features("typeWidening"), fields, [{ select: "date '2026-01-05' t" }]);
+  const rows = await vc.deltaTable(table, { schema: z.object({ t: z.string() }) }).collect();
+  expect(rows).toEqual([{ t: expect.stringMatching(/^2026-01-05T00:00:00(\.0+)?Z$/) }]);
+});
+
+it("reads a partition's timestamp without a zone as UTC, with a warning, whatever the case of its key", async () => {
+  const fields = [field("id", "integer"), field("at", "timestamp")];
+  const table = await writeTable(features(), fields, [{ select: "1 id" }]);
+  const [, protocol, { metaData }, { add }] = actionsOf(table, 0) as [object, object, ...Record<string, object>[]];
+  writeCommit(table, 0, [
+    protocol,
+    { metaData: { ...metaData, partitionColumns: ["at"] } },
+    { add: { ...add, partitionValues: { AT: "2026-01-05 10:00:00" } } },
+  ]);
+  const warn = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
+  onTestFinished(() => warn.mockRestore());
+  expect(await vc.deltaTable(table).collect()).toEqual([{ id: 1, at: new Date("2026-01-05T10:00:00Z") }]);
+  expect(warn.mock.calls).toEqual([
+    [expect.stringContaining('no time zone for the partition column "at"'), "VolleyWarning"],
+  ]);
 });
 
 it("skips no file whose statistics are cut, rounded, missing or invalid", async () => {

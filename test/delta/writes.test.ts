@@ -17,6 +17,7 @@ import { DeltaTable, SqlSession } from "volley/sql";
 import { deltaSink, memorySource, readStream } from "volley/streaming";
 import { z } from "zod";
 import { failureOf, startFixture } from "../formats/kit.ts";
+import { warningsOf } from "../kit/warnings.ts";
 import { actionsOf, plainRows, unpackSparkTables, writeCommit } from "./kit.ts";
 
 const { vc, newPath } = await startFixture();
@@ -100,6 +101,81 @@ describe.each([
   });
 });
 
+describe.each([
+  ["saveAsDeltaTable", (path: string, rows: object[]) => save(path, rows, { mode: "append" })],
+  ["write.delta", (path: string, rows: object[]) => saveFrame(path, rows, { mode: "append" })],
+])("%s, in arrays and maps,", (_, append) => {
+  const item = { type: "struct", fields: [{ name: "a", type: "double", nullable: true, metadata: {} }] };
+  const TYPES = {
+    array: { type: "array", elementType: item, containsNull: false },
+    map: { type: "map", keyType: "string", valueType: item, valueContainsNull: false },
+  };
+
+  it.each([
+    ["array", (value: unknown) => [{ a: 1 }, value]],
+    ["map", (value: unknown) => new Map(Object.entries({ x: { a: 1 }, y: value }))],
+  ] as const)("rejects nulls and unknown fields that the %s cannot have", async (kind, containing) => {
+    const path = newPath();
+    await save(path, [], { schema: Row });
+    alter(path, 1, { field: { type: TYPES[kind] } });
+    const rows = (value: unknown) => [{ id: 1, day: "a", n: containing(value) }];
+    await expectRejected(path, "INVALID_DATA", /NOT NULL/, () => append(path, rows(null)));
+    await expectRejected(path, "INVALID_DATA", /no column "n\[\].*extra"/, () =>
+      append(path, rows({ a: 2, extra: 3 })),
+    );
+    await append(path, rows({ a: 2 }));
+    expect(await read(path)).toEqual(plainRows(rows({ a: 2 })));
+  });
+});
+
+it("names the fields if partitionBy has another name, and the columns if a key has", async () => {
+  const error = await failureOf(save(newPath(), [row(1)], { partitionBy: ["month"] }));
+  expect([error.code, error.message]).toEqual(["INVALID_ARGUMENT", expect.stringMatching(/"month".*id, day, n/)]);
+  const path = await newTable();
+  await expectRejected(path, "INVALID_ARGUMENT", /"month" is not a column.*id, day, n/, () =>
+    tableAt(path).upsert(vc.parallelize([row(1)]), { key: "month" }),
+  );
+});
+
+it("warns if overwritePartitions keeps a partition whose rows a filter has removed", async () => {
+  const [path, warnings] = [await newTable(), warningsOf(vc)];
+  const kept = vc.deltaTable<{ id: number }>(path).filter(({ id }) => id === 1);
+  await kept.saveAsDeltaTable(path, { mode: "overwritePartitions" });
+  expect(await read(path)).toEqual(plainRows([row(1), row(3, "b")]));
+  expect(warnings).toEqual([expect.stringContaining("kept the old rows of day=b")]);
+});
+
+it("writes statistics only for the columns that the table names, over all row groups", async () => {
+  const path = await newTable([]);
+  alter(path, 1, { configuration: { "delta.dataSkippingStatsColumns": "`ID`, day" } });
+  const rows = vc.range(0, 300_000, 1, 1).map((index) => {
+    const id = (index + 200_000) % 300_000;
+    return { id, day: `${String(id).padStart(6, "0")}`, n: 0 };
+  });
+  await rows.saveAsDeltaTable(path, { mode: "append" });
+  expect(JSON.parse(actionsOf(path, 2).at(-1)!.add!.stats as string)).toEqual({
+    numRecords: 300_000,
+    minValues: { id: 0, day: "000000" },
+    maxValues: { id: 299_999, day: "299999" },
+    nullCount: { id: 0, day: 0 },
+  });
+});
+
+it("upserts by a timestamp in a session with a time zone", async () => {
+  const [path, zoned] = [newPath(), await SqlSession.create(vc, { timeZone: "Asia/Tokyo" })];
+  const at = (hour: number, n: number) => ({ at: new Date(Date.UTC(2026, 0, 5, hour)), n });
+  for (const hour of [1, 10]) await save(path, [at(hour, 0)], { mode: "append" });
+  await DeltaTable.forPath(zoned, path).upsert(vc.parallelize([at(10, 1)]), { key: "at" });
+  expect(await read(path)).toEqual(plainRows([at(1, 0), at(10, 1)]));
+  expect(actionsOf(path, 2).filter(({ remove }) => remove)).toHaveLength(1);
+});
+
+it("upserts with deleteWhere if no row has its field", async () => {
+  const path = await newTable();
+  await tableAt(path).upsert(vc.parallelize([row(1, "a", 5)]), { key: "id", deleteWhere: "op = 'D'" });
+  expect(await read(path)).toEqual(plainRows([row(1, "a", 5), row(2), row(3, "b")]));
+});
+
 it("rejects the types that Delta lacks", async () => {
   const schema = z.object({ n: z.number().meta({ stored: "uint8" }) });
   expect((await failureOf(save(newPath(), [{ n: 1 }], { schema }))).code).toBe("INVALID_ARGUMENT");
@@ -160,6 +236,16 @@ describe("concurrent writers", () => {
       frame.write.delta(path, { mode: "overwritePartitions" }),
     );
     expect(await read(path)).toEqual(plainRows([row(1), row(2), row(4, "c")]));
+  });
+
+  it("a save conflicts with a change of the table's schema", async () => {
+    const path = await newTable();
+    const ofA = vc.deltaTable(path, { partitions: { day: "a" } });
+    await ofA.count();
+    alter(path, 1, { field: { nullable: false } });
+    await expectRejected(path, "TABLE_CONFLICT", /version 1/, () =>
+      ofA.saveAsDeltaTable(path, { mode: "overwritePartitions" }),
+    );
   });
 
   it("two upserts of one new key never both insert it, and optimize ignores appends", async () => {
@@ -241,6 +327,7 @@ describe("DeltaTable", () => {
       rowTracking: features("rowTracking"),
       checkConstraints: { ...features("checkConstraints"), configuration: { "delta.constraints.n": "n > 0" } },
       generatedColumns: { field: { metadata: { "delta.generationExpression": "id" } } },
+      variantType: { field: { type: "variant" } },
       appendOnly: { configuration: { "delta.appendOnly": "true" } },
       changeDataFeed: { configuration: { "delta.enableChangeDataFeed": "true" } },
     };
@@ -248,7 +335,7 @@ describe("DeltaTable", () => {
       alter(path, index + 1, change);
       await expectRejected(path, "FILE_UNSUPPORTED", new RegExp(name), () => tableAt(path).delete("id = 1"));
     }
-    expect(await save(path, [row(4)], { mode: "append" })).toEqual({ version: 6 });
+    expect(await save(path, [row(4)], { mode: "append" })).toEqual({ version: 7 });
   });
 
   it("keeps the rows of Spark's tables through a vacuum, a compaction and another vacuum", async () => {

@@ -304,3 +304,42 @@ it("reads VARIANT values exactly, whether they are shredded or not", async () =>
     ].map((v) => ({ v })),
   );
 });
+
+it("reads every primitive type of VARIANT", async () => {
+  const cases: [sql: string, value: unknown][] = [
+    ["true", true],
+    ["false", false],
+    ["(-7)::tinyint", -7],
+    ["(-300)::smallint", -300],
+    ["(-70000)::int", -70_000],
+    ["-9007199254740993", -9007199254740993n],
+    ["0.1::double", 0.1],
+    ["0.1::float", Math.fround(0.1)],
+    ["(-1.25)::decimal(9, 2)", "-1.25"],
+    ["(-1234567890123.25)::decimal(18, 2)", "-1234567890123.25"],
+    ["(-12345678901234567890123.25)::decimal(38, 2)", "-12345678901234567890123.25"],
+    ["date '1969-07-20'", new Date("1969-07-20")],
+    ["timestamptz '2026-01-05 10:00:00.123Z'", new Date("2026-01-05T10:00:00.123Z")],
+    ["timestamp '1969-12-31 23:59:59.999'", new Date(-1)],
+    ["timestamp_ns '2026-01-05 10:00:00.123'", new Date("2026-01-05T10:00:00.123Z")],
+    ["time '00:00:01.000002'", 1_000_002n],
+    ["'\\x00\\xFF'::blob", Uint8Array.of(0, 255)],
+    ["repeat('é', 100)", "é".repeat(100)],
+    ["uuid '0123abcd-4567-89ef-0123-456789abcdef'", "0123abcd-4567-89ef-0123-456789abcdef"],
+  ];
+  // DuckDB shreds the most frequent type of a column, so the objects keep the other values in their encoding.
+  const values = [...cases.map(([sql]) => sql), ...cases.map(() => "{'a': 1}")].map((sql) => `((${sql})::variant)`);
+  const rows = await vc.parquetFile(await copy(`from (values ${values}) t(v)`, ".parquet")).collect();
+  expect(rows.slice(0, cases.length)).toEqual(cases.map(([, v]) => ({ v })));
+});
+
+it("reports Arrow fields that have the same name, and text that is not UTF-8", async () => {
+  const twice = new arrow.Struct(["a", "a"].map((name) => new arrow.Field(name, new arrow.Int32())));
+  const ints = arrow.makeData({ type: new arrow.Int32(), length: 1, data: Int32Array.of(1) });
+  const struct = arrow.makeVector(arrow.makeData({ type: twice, length: 1, children: [ints, ints] }));
+  const path = put("twice.arrow", arrow.tableToIPC(new arrow.Table({ struct }), "file"));
+  await expect(vc.arrowFile(path).collect()).rejects.toThrow(/duplicate.*option columns/);
+  const bytes = { length: 1, data: Uint8Array.of(0xff), valueOffsets: Int32Array.of(0, 1) };
+  const text = arrow.makeVector(arrow.makeData({ type: new arrow.Utf8(), ...bytes }));
+  await expect(async () => vc.fromArrow(new arrow.Table({ text })).collect()).rejects.toThrow("not valid UTF-8");
+});

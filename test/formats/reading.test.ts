@@ -37,6 +37,18 @@ describe("csvFile", () => {
     ]);
   });
 
+  it("takes the fields of a schema that a file without a header lacks from its directories", async () => {
+    const table = dirname(dirname(put("no-header/age=7/part.csv", "Ada\n")));
+    expect(await vc.csvFile(table, { header: false, schema: Person }).collect()).toEqual([{ name: "Ada", age: 7 }]);
+  });
+
+  it("keeps the other columns for a loose schema", async () => {
+    const path = put("loose.csv", "city,age,name\nOslo,7,Ada\n");
+    expect(await vc.csvFile(path, { schema: Person.loose() }).collect()).toEqual([
+      { name: "Ada", age: 7, city: "Oslo" },
+    ]);
+  });
+
   it("names the columns of a file without a header", async () => {
     const path = put("plain.tsv.gz", gzipSync("'a\tb'\t1\n\nc\t2"));
     const options = { header: false, sep: "\t", quote: "'" };

@@ -334,3 +334,18 @@ it("the example's backfill completes one day, and leaves the others", async () =
   expect([after, await countsIn(`'${copy}/*.parquet'`)]).toEqual([await countsIn(flights), after]);
   expect(after).not.toEqual(before);
 });
+
+it("appends to a table whose files also store the partition keys", async () => {
+  const path = newPath();
+  await connection.run(
+    `copy (select 1 id, 'a' "day") to '${path}' (format parquet, partition_by "day", write_partition_columns)`,
+  );
+  await vc.parallelize([{ id: 2, day: "b" }]).saveAsParquetFile(path, { mode: "append", partitionBy: ["day"] });
+  const stored = await connection.runAndReadAll(
+    `from read_parquet('${path}/*/*.parquet', hive_partitioning = false) order by id`,
+  );
+  expect(stored.getRowObjectsJS()).toEqual([
+    { id: 1, day: "a" },
+    { id: 2, day: "b" },
+  ]);
+});

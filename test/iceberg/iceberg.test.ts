@@ -107,6 +107,28 @@ describe("columns", () => {
     expect(await vc.icebergTable(path, { schema }).collect()).toEqual([{ l: [{ a: "2020-01-02" }, null] }]);
   });
 
+  it("that a file lacks can have a list as their default", async () => {
+    const { table } = await tableOfOneRow();
+    const path = await table.metadata([[...N, field(2, "l", { type: "list", element: "int" }, [1, 2])]]);
+    await expectRows(path, [{ n: 1, l: [1, 2] }]);
+  });
+
+  it("whose names differ only in case are not confused", async () => {
+    const table = newTable();
+    const file = await table.parquet('select 1 "n", 2 "x"', undefined);
+    // DuckDB cannot write such names. Thrift stores a name as its length and its bytes.
+    writeFileSync(
+      file.file_path,
+      readFileSync(file.file_path, "latin1").replaceAll("\x18\x01x", "\x18\x01N"),
+      "latin1",
+    );
+    await table.commit(file);
+    const properties = { "schema.name-mapping.default": '[{"field-id":2,"names":["N"]}]' };
+    const path = await table.metadata([[field(2, "upper", "int")]], { properties });
+    expect(await vc.icebergTable(path).collect()).toEqual([{ upper: 2 }]);
+    await expect(session.read.iceberg(path).collect()).rejects.toThrow("differs only in case");
+  });
+
   it("of files without field ids follow the name mapping", async () => {
     const table = newTable();
     await table.commit(await table.parquet("select 1 old, 2 n", undefined));

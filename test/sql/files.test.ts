@@ -240,3 +240,25 @@ describe("bad files", () => {
     expect((await errorOf(frame.count())).code).toBe("FILE_NOT_FOUND");
   });
 });
+
+it("writes the same partition directories as an RDD", async () => {
+  const [fromSql, fromRdd] = [join(directory, "keys-of-sql"), join(directory, "keys-of-rdd")];
+  const rows = [
+    { id: 1, name: "" },
+    { id: 2, name: "Inc." },
+  ];
+  await session.createDataFrame(rows).write.parquet(fromSql, { partitionBy: ["name"] });
+  await vc.parallelize(rows).saveAsParquetFile(fromRdd, { partitionBy: ["name"] });
+  expect(readdirSync(fromSql).sort()).toEqual(readdirSync(fromRdd).sort());
+  expect(readdirSync(fromSql)).toContain("name=__HIVE_DEFAULT_PARTITION__");
+});
+
+it("finds the partition values of files that have a column named file_index", async () => {
+  const path = join(directory, "file-index");
+  await duckDb.run(
+    `COPY (SELECT 9 - i AS file_index, 'k' || i AS k FROM range(3) t(i)) TO '${path}' (FORMAT parquet, PARTITION_BY k)`,
+  );
+  expect(await session.read.parquet(path).orderBy("k").collect()).toEqual(
+    [0, 1, 2].map((i) => ({ file_index: 9 - i, k: `k${i}` })),
+  );
+});

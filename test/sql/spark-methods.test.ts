@@ -1,7 +1,8 @@
 /** The methods that users of Spark look for, compared with plain arrays and with SQL in DuckDB. */
 
 import { inspect } from "node:util";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, onTestFinished } from "vitest";
+import type { VolleyListener } from "volley";
 import {
   collectList,
   count,
@@ -283,4 +284,42 @@ it("expands an array in IN, and rejects parameters that would match or sort noth
   expect((await errorOf(auto.sql`from range(5) t(i) where i = ${null}`.count())).message).toContain("isNull");
   expect((await errorOf(auto.sql`from range(5) t(i) order by ${"i"}`.count())).message).toContain("identifier()");
   expect(() => auto.range(1).where((c) => c.id.ne(null))).toThrow("isNotNull");
+});
+
+it("describes the numeric and text columns if it is given no names", async () => {
+  const frame = sessions.auto.sql("select 1 as n, 'a' as s, true as flag, [1] as list");
+  expect(Object.keys((await frame.describe().first())!)).toEqual(["summary", "n", "s"]);
+});
+
+it("finds a parameter whatever the case of its name", async () => {
+  expect(await sessions.auto.sql("select $Limit as n", { LIMIT: 3 }).collect()).toEqual([{ n: 3 }]);
+});
+
+it("rejects a field of a struct in a map that the sampled rows lack", async () => {
+  const rows = vc.range(0, 1001).map((id) => ({ m: new Map([["key", id < 1000 ? { a: 1 } : { a: 1, extra: 2 }]]) }));
+  expect((await errorOf(sessions.auto.createDataFrame(rows).collect())).message).toContain('no field "m[].extra"');
+});
+
+it("runs a query that needs one task inside a query with common tables", async () => {
+  const sql = `with a as (from range(10) t(i)), b as (from a where i > 2)
+    select count(*) as n from (from b order by i limit 50 percent) join a using (i)`;
+  expect(await sessions.always.sql(sql).collect()).toEqual([{ n: 3 }]);
+});
+
+it("cancels a distributed query while its stages run", async () => {
+  const controller = new AbortController();
+  const listener: VolleyListener = { onEvent: ({ kind }) => void (kind === "taskStart" && controller.abort()) };
+  vc.addListener(listener);
+  onTestFinished(() => vc.removeListener(listener));
+  const counts = sessions.always.sql("select range % 1000, count(*) from range(100_000_000_000) group by 1");
+  expect((await errorOf(counts.collect({ signal: controller.signal }))).code).toBe("CANCELLED");
+  expect(await sessions.always.range(3).count()).toBe(3);
+});
+
+it("does not run a udf on the driver for the argument of a table function", async () => {
+  sessions.auto.udf.register(
+    "twice",
+    udf((n) => 2 * n, { args: ["integer"], returns: "integer" }),
+  );
+  expect((await errorOf(sessions.auto.sql`from range(twice(1))`.count())).message).toContain("only on executors");
 });

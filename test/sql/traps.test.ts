@@ -102,6 +102,7 @@ describe("a Date parameter in a session with a time zone", async () => {
     ],
     ["id IN (5, 9)", () => zoned.sql`from visits where seen in (select unnest(${[at5, at9]}))`],
     ["id IN (5, 9)", () => zoned.sql`from visits where seen in (select ${at5} union select ${at9})`],
+    ["id = 5", () => zoned.sql`from visits where seen = (${{ at: at5 }}).at`],
     ["id > 5", () => zoned.sql`from visits where logged > ${at5} and logged <> seen`],
     ["id = 5", () => ((at) => rows.where((c) => c.seen.eq(at).and(c.logged.eq(at))))(lit(at5))],
     ["id = 5", () => zoned.sql("from visits where seen = $at and logged = $at", { at: at5 })],

@@ -109,6 +109,7 @@ it("a sink's error rejects every waiting call, and a restart does not count the 
 it.each<[string, string, Parameters<ReturnType<typeof keyed>["flatMapGroupsWithState"]>[0]]>([
   ["USER_FUNCTION_FAILED", "flatMapGroupsWithState", () => JSON.parse("{")],
   ["NOT_ITERABLE", "returned undefined", () => undefined as never],
+  ["PROMISE_IN_SYNC_FUNCTION", "mapAsync", () => Promise.reject(new Error("later")) as never],
   ["INVALID_ARGUMENT", "withWatermark", (_key, _rows, state) => [state.setTimeoutTimestamp(1)]],
   ["ROW_NOT_TRANSFERABLE", "function", (_key, _rows, state) => [state.update(() => 1)]],
 ])("a faulty state function fails with %s", async (code, message, f) => {

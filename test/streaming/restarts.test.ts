@@ -68,6 +68,16 @@ it("finds sources and state by their names, which can be added later", async () 
   expect(warnings).toEqual([]);
 });
 
+it("a source can get its first name in the run that adds another", async () => {
+  const [web, app] = [newDirectory(), newDirectory()];
+  addFile(web, "1", ["old"]);
+  await run(linesOf(web));
+  addFile(web, "2", ["web"]);
+  addFile(app, "1", ["app"]);
+  const both = linesOf(app).name("app").union(linesOf(web).name("web"));
+  expect(await run(both, { allowChanges: ["sources"] })).toEqual(["app", "web"]);
+});
+
 it.each<[unknown, unknown]>([
   [0, { sum: 0 }],
   [0, 0n],

@@ -17,7 +17,7 @@ import {
   type WriteStreamOptions,
 } from "volley/streaming";
 import { freePort } from "../kit/free-port.ts";
-import { AVAILABLE_NOW, addFile, allRows, feed, sharedContext, sorted, temporaryDirectories } from "./kit.ts";
+import { AVAILABLE_NOW, addFile, allRows, feed, gate, sharedContext, sorted, temporaryDirectories } from "./kit.ts";
 import { loggedQuery, OPEN_BATCH_ID, RECORDED_END, recordedQuery, times } from "./recorded/query.ts";
 
 const context = sharedContext({ taskAttemptsMax: 1 });
@@ -68,6 +68,15 @@ describe("retry", () => {
   });
 });
 
+it("stops a query whose sink never returns", async () => {
+  const called = gate();
+  const sink = foreachBatch(() => new Promise<never>(called.open));
+  const query = await readStream(context(), times(1, 1)).writeStream({ sink });
+  await called.opened;
+  await query.stop();
+  expect([query.isActive, query.lastProgress]).toEqual([false, undefined]);
+});
+
 describe("an open batch", () => {
   const failing = <T>(stream: DataStream<T>) => stream.transform<T>(() => Promise.reject(new Error("crash")));
 
@@ -78,6 +87,17 @@ describe("an open batch", () => {
     await expect(run(failing(lines(5)), { checkpointLocation })).rejects.toThrow("crash");
     await expect(run(lines(3), { checkpointLocation, sink: CRASHING })).rejects.toThrow("crash");
     expect(await run(lines(1), { checkpointLocation })).toEqual([["a", "b", "c"], ["d"], ["e"]]);
+  });
+
+  it("is planned again within the new limit of a custom source", async () => {
+    const checkpointLocation = newDirectory();
+    const rows = (limit: number) =>
+      readStream(context(), {
+        latestOffset: (start: number = 0) => Math.min(start + limit, 5),
+        getBatch: (vc, start: number | undefined, end: number) => vc.range(start ?? 0, end),
+      });
+    await expect(run(failing(rows(5)), { checkpointLocation })).rejects.toThrow("crash");
+    expect(await run(rows(2), { checkpointLocation })).toEqual([[0, 1], [2, 3], [4]]);
   });
 
   it("keeps all logged rows of an iterable, also over several restarts", async () => {

@@ -13,7 +13,7 @@ import {
   memorySource,
   readStream,
 } from "volley/streaming";
-import { AVAILABLE_NOW, addFile, allRows, savedLines, sharedContext, temporaryDirectories } from "./kit.ts";
+import { AVAILABLE_NOW, addFile, allRows, gate, savedLines, sharedContext, temporaryDirectories } from "./kit.ts";
 
 const context = sharedContext();
 const newDirectory = temporaryDirectories();
@@ -131,4 +131,22 @@ it("a union runs when any of its sources has rows, and a sink also gets empty ba
   }
   await query.stop();
   expect([sink.batches.length, allRows(sink)]).toEqual([3, [1, "a"]]);
+});
+
+it("stopping a query does not wait for an iterable's pending row, and ignores a later failure of its cleanup", async () => {
+  const [waiting, released, closed] = [gate(), gate(), gate()];
+  const rows: AsyncIterableIterator<number> = {
+    [Symbol.asyncIterator]: () => rows,
+    next: () => new Promise(waiting.open),
+    async return() {
+      closed.open();
+      await released.opened;
+      throw new Error("disconnected");
+    },
+  };
+  const query = await readStream(context(), iterableSource(rows)).writeStream({ sink: memorySink() });
+  await waiting.opened;
+  await Promise.all([query.stop(), closed.opened]);
+  released.open();
+  await expect(query.awaitTermination()).resolves.not.toBeInstanceOf(Error);
 });

@@ -107,6 +107,30 @@ it("an outer join appends rows, and matches and expires those of old segments", 
   expect(await state.collect()).toEqual([{ key: -1, side: "left", value: { key: -1, at: 100_000 } }]);
 });
 
+it("an outer join does not pad a row that matches in the batch that expires it", async () => {
+  // Odd times are on the right side. The first batch moves the watermark to 100, which the second one applies.
+  const batches = [[10, 20, 100, 101], [13]];
+  const rows = readStream(context(), {
+    latestOffset: (start: number = 0) => Math.min(start + 1, batches.length),
+    getBatch: (vc, _start, end: number) => vc.parallelize(batches[end - 1]!),
+  }).withWatermark(Number, 0);
+  const side = (parity: number) => rows.filter((time) => time % 2 === parity);
+  const joined = side(0).join(side(1), {
+    leftKey: () => 1,
+    rightKey: () => 1,
+    before: 0,
+    after: 5,
+    joinType: "leftOuter",
+  });
+  const sink = memorySink<unknown>();
+  await (await joined.writeStream({ sink, trigger: AVAILABLE_NOW })).awaitTermination();
+  expect(sorted(allRows(sink))).toEqual([
+    [10, 13],
+    [100, 101],
+    [20, undefined],
+  ]);
+});
+
 it("forgets the keys whose time to live has passed, including those from before it was set", async () => {
   const source = memorySource<string>();
   const checkpointLocation = newDirectory();

@@ -4,6 +4,7 @@ import { readFileSync, rmSync } from "node:fs";
 import { Prng } from "@volley/engine/lib/prng.js";
 import { expect, it } from "vitest";
 import {
+  type CustomSource,
   fileSource,
   foreachBatch,
   iterableSource,
@@ -79,6 +80,28 @@ it("a new query loads the whole table first, also after a crash, and keeps event
   await using query = await counts.writeStream({ sink, checkpointLocation });
   await query.processAllAvailable();
   expect(allRows(sink)).toEqual([{ key: "3", window: { start: 0, end: 20 }, value: 2 }]);
+});
+
+it("a new query reads a table from a custom source to its end before it joins", async () => {
+  const keys: CustomSource<number, number> = {
+    latestOffset: (start = 0) => Math.min(start + 2, 5),
+    getBatch: (vc, start, end) => vc.range(start ?? 0, end),
+  };
+  const [table, sink] = [readStream(context(), keys).toTable(Number, String), memorySink<unknown>()];
+  await using query = await rowsOf(4).join(table, { key: Number }).writeStream({ sink });
+  await query.processAllAvailable();
+  expect(allRows(sink)).toEqual([[4, "4"]]);
+});
+
+it("a batch that is retried loads its tableOf again", async () => {
+  let version = 0;
+  const table = tableOf(() => context().parallelize([{ id: 1, version: ++version }]), { key: ({ id }) => id });
+  const sink = memorySink<unknown>();
+  const joined = rowsOf(1)
+    .join(table, { key: Number })
+    .transform((rdd) => (version === 1 ? Promise.reject(new Error("crash")) : rdd));
+  await (await joined.writeStream({ sink, trigger: AVAILABLE_NOW, retry: { minDelayMs: 1 } })).awaitTermination();
+  expect(allRows(sink)).toEqual([[1, { id: 1, version: 2 }]]);
 });
 
 it("the end of a table's iterable does not end the query", async () => {

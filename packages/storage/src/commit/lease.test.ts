@@ -127,3 +127,15 @@ it("a running save renews its lease", async () => {
   await output.abort();
   expect(vi.getTimerCount()).toBe(0);
 });
+
+it("a save whose temporary files were deleted commits nothing, and says that it can be repeated", async () => {
+  const target = newTarget();
+  await save(open(target, "errorIfExists"), "a");
+  const output = open(target, "overwrite");
+  const commit = await prepare(output, "b");
+  rmSync(output.directory, { recursive: true });
+
+  await expect(commit()).rejects.toThrow(/lost its lease.*safe to run it again/);
+  await output.abort();
+  expect(rowsOf(target)).toEqual(["a"]);
+});

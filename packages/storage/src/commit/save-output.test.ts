@@ -6,11 +6,12 @@ import { CallSite } from "@volley/engine/lib/call-site.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import type { RddNode } from "@volley/engine/lineage/node.js";
 import type { JobRequest, SaveRequest } from "@volley/engine/rdd/rdd-context.js";
-import { afterEach, beforeEach, expect, it, vi } from "vitest";
+import { afterEach, beforeEach, expect, it, onTestFinished, vi } from "vitest";
 import { DriverFileSystem } from "../driver-file-system.js";
 import { listFiles } from "../listing/list-files.js";
 import { localFileStore } from "../local-file-store.js";
 import { Stores } from "../stores.js";
+import { leftoverOf, type Output } from "./output.js";
 import { jobDirectory } from "./output-names.js";
 import { newOwnerName } from "./owner.js";
 import { removeTree } from "./remove-tree.js";
@@ -164,3 +165,31 @@ it.each(["index.js", "package.json", "node_modules/pg/index.cjs", "index.js/", "
     expect(await readdir(root)).toEqual([]);
   },
 );
+
+it("reports a failed cleanup as a warning, which changes the outcome of neither a commit nor a failed job", async () => {
+  const warn = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
+  onTestFinished(() => warn.mockRestore());
+  const cleanUp = () => Promise.reject(new Error("busy"));
+  const output: Output = {
+    directory: root,
+    begin: async () => {},
+    commit: () => leftoverOf(cleanUp()),
+    abort: cleanUp,
+  };
+  const tools = { isOnCluster: false, listAgain: fileSystem.listAgain.bind(fileSystem), warn() {} };
+  await saveWith(request(join(root, "out")), tasks("x"), output, tools);
+  const error = new VolleyError("USER_FUNCTION_FAILED", "boom");
+  await expect(saveWith(request(join(root, "out")), () => Promise.reject(error), output, tools)).rejects.toBe(error);
+  expect(warn.mock.calls).toEqual([
+    [expect.stringMatching(/is saved, but .* cannot be removed: busy/)],
+    ["cannot remove the files left by a failed save: busy"],
+  ]);
+});
+
+it("does not append to the partial output of a crashed process", async () => {
+  const out = join(root, "out");
+  await mkdir(jobDirectory(out, newOwnerName().replace(/^\d+/, "4194305")), { recursive: true });
+  await writeFile(join(out, "part-00007"), "of the dead");
+  await saveOutput({ ...request(out), mode: "append" }, tasks("one"));
+  expect((await readdir(out)).sort()).toEqual(["_SUCCESS", expect.stringMatching(/^part-00000/)]);
+});
