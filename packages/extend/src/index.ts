@@ -80,7 +80,6 @@ export {
   FORMAT_OPTIONS,
 } from "@volley/engine/rdd/file-formats.js";
 /** @internal */
-/** @internal */
 export type { TableFile, VendedAccess } from "@volley/engine/rdd/file-system.js";
 /** @internal */
 export { checkedIcebergOptions } from "@volley/engine/rdd/iceberg-options.js";
