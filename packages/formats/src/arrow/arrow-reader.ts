@@ -21,7 +21,7 @@ import { describeType, nameOf, type Origin, type ValueReader, valueReader } from
 interface Cursor {
   readonly column: number;
   readonly type: ValueType;
-  read: ValueReader;
+  read?: ValueReader;
 }
 
 export const arrowReader: FormatReader<undefined> = {
@@ -111,10 +111,10 @@ function columnsOf(schema: Schema, cursors: Cursor[]): Column<number>[] {
     type: describeType(field.type),
     stored: storedTypeOf(field.type),
     reader(type) {
-      const cursor: Cursor = { column, type, read: () => null };
+      const cursor: Cursor = { column, type };
       cursors.push(cursor);
       const convert = converterTo(type, "columnar");
-      return (index) => convert(cursor.read(index));
+      return (index) => convert(cursor.read!(index));
     },
   }));
 }

@@ -36,10 +36,10 @@ export function findLogSegment(table: string, listed: readonly string[], wanted:
   for (; at >= 0 && !checkpoints.has(at) && commits.has(at); at--) later.push(commits.get(at)!);
   if (at < 0 || checkpoints.has(at)) return { version, names: [...(checkpoints.get(at) ?? []), ...later.reverse()] };
 
-  const readable = [...checkpoints.keys()].filter((other) => other > version).sort((a, b) => a - b)[0];
+  const readable = Math.min(...[...checkpoints.keys()].filter((other) => other > version));
   throw notFound(
     `version ${version} of the Delta table ${table} cannot be read, because commit ${at} is missing from its log` +
-      (readable === undefined
+      (readable === Number.POSITIVE_INFINITY
         ? ""
         : `. Old commits are removed regularly, and the next readable version is ${readable}`),
   );

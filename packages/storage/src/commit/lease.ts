@@ -74,7 +74,7 @@ export async function awaitUnknownOwners(target: string, tools: WaitTools): Prom
 
 /** Makes a save renew the leases on `directories` while it runs. */
 export function withLeases(output: Output, target: string, directories: readonly string[], tools: WaitTools): Output {
-  let stopRenewing = () => {};
+  let stopRenewing: (() => void) | undefined;
   return {
     directory: output.directory,
     async begin() {

@@ -29,7 +29,6 @@ function remember(): StateLogic {
       if (state === ABSENT) yield row;
       return true;
     },
-    isDue: () => false,
   };
 }
 

@@ -79,7 +79,6 @@ function joinLogic(isOuter: boolean, hasEventTime: boolean): StateLogic<unknown,
         for (const row of rows) yield hasEventTime ? [(row as Timed)[0], [(row as Timed)[1], match]] : [row, match];
       return value;
     },
-    isDue: () => false,
     isChangedBy: ([, change]) => change.length > 0,
   };
 }

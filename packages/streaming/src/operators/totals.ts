@@ -55,7 +55,6 @@ function keyTotalLogic(merge: Aggregator["merge"], { outputMode }: BatchInfo): S
       yield { key, value };
       return value;
     },
-    isDue: () => false,
     ...(outputMode === "complete" && { unchangedRow: (key, value) => ({ key, value }) }),
   };
 }

@@ -8,8 +8,8 @@ import type { Changes, KeyInput, StateUpdater } from "./state-tasks.js";
 export interface StateLogic<K = unknown, S = unknown, I = unknown> {
   /** Yields the key's output rows, and returns its new state. */
   update(key: K, state: Maybe<S>, input: Maybe<I>): Generator<unknown, Maybe<S>>;
-  /** Whether a key without input needs an update. It may be true only once `eventTimer` or `clockTimer` is reached. */
-  isDue(key: K, state: S): boolean;
+  /** Whether a key without input needs an update. It is false by default, and until `eventTimer` or `clockTimer` is reached. */
+  isDue?(key: K, state: S): boolean;
   /** The watermark from which the key may be due. The default is Infinity. */
   eventTimer?(key: K, state: S): number;
   /** The processing time from which the key may be due. The default is Infinity. */
@@ -42,10 +42,10 @@ export function keyedUpdater(createLogic: () => StateLogic, expiry: Expiry): Sta
     const oldExpiresAt = old === undefined || hasNewTimeToLive ? clockMs + timeToLiveMs : old.expiresAt;
     if (state !== ABSENT && oldExpiresAt < clockMs) {
       // A timeout that ran out while the query was down still fires.
-      if (logic.isDue(key, state)) yield* logic.update(key, state, ABSENT);
+      if (logic.isDue?.(key, state)) yield* logic.update(key, state, ABSENT);
       state = ABSENT;
     }
-    const isUpdated = input !== ABSENT || (state !== ABSENT && logic.isDue(key, state));
+    const isUpdated = input !== ABSENT || (state !== ABSENT && logic.isDue?.(key, state));
     if (isUpdated) state = yield* logic.update(key, state, input);
     else if (state !== ABSENT && logic.unchangedRow !== undefined) yield logic.unchangedRow(key, state);
     changes.addedRows += rowsOf(state);
