@@ -140,9 +140,9 @@ it("reads a date that was widened to a timestamp as text", async () => {
 it("reads a partition's timestamp without a zone as UTC, with a warning, whatever the case of its key", async () => {
   const fields = [field("id", "integer"), field("at", "timestamp")];
   const table = await writeTable(features(), fields, [{ select: "1 id" }]);
-  const [, protocol, { metaData }, { add }] = actionsOf(table, 0) as [object, object, ...Record<string, object>[]];
+  const { protocol, metaData, add } = Object.assign({}, ...actionsOf(table, 0));
   writeCommit(table, 0, [
-    protocol,
+    { protocol },
     { metaData: { ...metaData, partitionColumns: ["at"] } },
     { add: { ...add, partitionValues: { AT: "2026-01-05 10:00:00" } } },
   ]);

@@ -19,7 +19,7 @@ const PORT_FLAGS = ["master", "volume", "filer", "s3", "admin"].flatMap((name) =
 export type Catalog = Awaited<ReturnType<typeof startCatalog>>;
 
 export function installPyiceberg(): string {
-  return join(installPython("pyiceberg", "pyiceberg[pyarrow,pyiceberg-core]==0.12.0"), "python");
+  return join(installPython("pyiceberg-snappy", "pyiceberg[pyarrow,pyiceberg-core,snappy]==0.12.0"), "python");
 }
 
 /** The catalog has the table bucket "warehouse", which is also its default prefix. */

@@ -56,6 +56,31 @@ describe("deletes", () => {
     await expectRows(await table.metadata([N]), rows);
   });
 
+  it("by position apply to their file, whether the bounds of its path are whole or cut", async () => {
+    const table = newTable();
+    const file = await table.parquet("select range n from range(3)", "n: 1");
+    const deletes = async (row: number, path: string) => {
+      const bounds = [{ key: 2147483546, value: Buffer.from(path) }];
+      return { ...(await table.positionDeletes(file, [row])), lower_bounds: bounds, upper_bounds: bounds };
+    };
+    await table.commit(file, await deletes(0, file.file_path), await deletes(2, file.file_path.slice(0, 16)));
+    await expectRows(await table.metadata([N]), [{ n: 1 }]);
+  });
+
+  it("by two values compare the default of a struct that a file lacks", async () => {
+    const table = newTable();
+    await table.commit(await table.parquet("select range n from range(3)", "n: 1"));
+    const query = "from (values (0::bigint, {a: 7}), (1, {a: 8})) t(n, s)";
+    await table.commit(
+      await table.parquet(query, "n: 1, s: {__duckdb_field_id: 2, a: 3}", { content: 2, equality_ids: [3, 1] }),
+    );
+    const schema = [...N, field(2, "s", { type: "struct", fields: [field(3, "a", "int", 7)] }, {})];
+    await expectRows(
+      await table.metadata([schema]),
+      [1, 2].map((n) => ({ n, s: { a: 7 } })),
+    );
+  });
+
   it("by value apply only to older rows of their partition, or of all if they have none", async () => {
     const table = newTable();
     const data = (part: number, keys: string) => table.parquet(`select unnest([${keys}]) k`, "k: 2", { part });
@@ -164,6 +189,12 @@ it("reads a table without a snapshot, and a copy of a table by its version hint"
   await expectFailure(copy, "INVALID_ARGUMENT", basename(path));
   writeFileSync(join(copy, "metadata/version-hint.text"), /\d+/.exec(basename(path))![0]);
   await expectRows(copy, [{ n: 1 }]);
+});
+
+it("suggests the metadata file with the highest number if there is no version hint", async () => {
+  const table = newTable();
+  for (const version of [9, 10]) writeFileSync(join(table.location, `metadata/v${version}.metadata.json`), "{}");
+  await expectFailure(table.location, "INVALID_ARGUMENT", "v10.metadata.json");
 });
 
 it("reads files outside the table only under allowedRoots", async () => {

@@ -4,7 +4,7 @@ import datetime as dt, decimal, json, os, sys, uuid
 import pyarrow as pa
 from pyiceberg.catalog.rest import RestCatalog
 from pyiceberg.table.locations import LocationProvider
-from pyiceberg.transforms import BucketTransform, DayTransform, IdentityTransform, MonthTransform, TruncateTransform
+from pyiceberg.transforms import BucketTransform, DayTransform, HourTransform, IdentityTransform, MonthTransform, TruncateTransform, YearTransform
 from pyiceberg.types import DecimalType, DoubleType, LongType, StringType
 from iceberg_rows import rows_of
 
@@ -44,10 +44,11 @@ class FlatLocations(LocationProvider):
         return f"{self.data_path}/{data_file_name}"
 
 
-def create(name, version, *partitions):
+def create(name, version, *partitions, codec="gzip"):
     table = catalog.create_table(f"shop.{name}", SCHEMA, properties={
         "format-version": version,
-        "write.metadata.metrics.default": "none" if name == "hidden" else "truncate(2)",
+        "write.metadata.metrics.default": "none" if name in ["hidden", "periods"] else "truncate(2)",
+        "write.avro.compression-codec": codec,
         "write.py-location-provider.impl": "__main__.FlatLocations",
     })
     with table.update_spec() as spec:
@@ -71,10 +72,14 @@ evolved.delete(f"large = {2**53 + 3} or large = {2**53 + 9}")
 
 append(create("identity", "1", *((name, IdentityTransform()) for name in ["at", "day", "price", "big", "ok", "bytes", "time", "local"])), range(3))
 append(create("hidden", "2", ("id", BucketTransform(4)), ("at", DayTransform()), ("name", TruncateTransform(1))), range(12))
+periods = [("at", YearTransform()), ("day", MonthTransform()), ("local", HourTransform()), ("big", TruncateTransform(4))]
+append(create("periods", "2", *periods, codec="zstd"), range(6))
+for codec in ["snappy", "null"]:
+    append(create(f"codec_{codec}", "2", codec=codec), range(2))
 create("empty", "2")
 
 expected = []
-for name in ["evolved", "identity", "hidden", "empty"]:
+for name in ["evolved", "identity", "hidden", "periods", "codec_snappy", "codec_null", "empty"]:
     table = catalog.load_table(f"shop.{name}")
     for id in [None, *(snapshot.snapshot_id for snapshot in table.snapshots())]:
         expected.append({"name": f"shop.{name}", "path": table.metadata_location, "rows": rows_of(table.scan(snapshot_id=id)), **({"snapshotId": str(id)} if id else {})})

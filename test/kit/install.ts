@@ -15,7 +15,8 @@ const TOOLS =
 
 /**
  * Runs a shell script that fills the directory `$DIR`, unless an earlier run succeeded, and returns the directory. A file
- * lock keeps concurrent test files from installing the same thing twice.
+ * lock keeps concurrent test files from installing the same thing twice. Only the name identifies an installation, so
+ * change it when you change the packages.
  */
 export function installOnce(name: string, script: string, ...args: string[]): string {
   const directory = join(TOOLS, name);

@@ -64,6 +64,12 @@ it.each(["hot", "nulls"])("lets no task of a join with %s read more than twice t
   expect(Math.max(...reads)).toBeLessThan((2 * reads.reduce((sum, bytes) => sum + bytes)) / reads.length);
 });
 
+it("splits a skewed partition whose rows are shuffled again", async () => {
+  const rows = session.sql<{ k: number; v: number }>("SELECT k, v FROM hot").repartition(6, "k").repartition(3, "v");
+  const values = (await rows.collect()).map(({ v }) => v).sort((a, b) => a - b);
+  expect(values).toEqual(Array.from({ length: 30_000 }, (_, index) => index));
+});
+
 it("names the key of a window that it cannot split", async () => {
   await session.sql("SELECT max(r) FROM (SELECT rank() OVER (PARTITION BY k ORDER BY v) AS r FROM nulls)").collect();
   const advice = vc.summary().advice.at(-1);

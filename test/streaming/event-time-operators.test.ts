@@ -1,7 +1,7 @@
 /** Operators on streams that have event time, compared with arrays. */
 
 import { expect, it } from "vitest";
-import { memorySink, memorySource, readStream } from "volley/streaming";
+import { type LateRow, memorySink, memorySource, readStream } from "volley/streaming";
 import { allRows, feed, sharedContext, sorted } from "./kit.ts";
 
 const context = sharedContext();
@@ -67,4 +67,28 @@ it("merges the counts and the aggregates of a session whose rows arrive out of o
   expect(sorted(allRows(times))).toEqual(
     [0, 1, 2].map((key) => ROWS.filter((row) => row.key === key).map((row) => row.at)),
   );
+});
+
+it("flatMap and mapAsync also work on rows without event time", async () => {
+  const [source, sink] = [memorySource<number>(), memorySink<number>()];
+  await using query = await readStream(context(), source)
+    .flatMap((n) => [n, -n])
+    .mapAsync(async (n) => n * 10)
+    .writeStream({ sink });
+  await feed(query, source, [1, 2]);
+  expect(allRows(sink)).toEqual([10, -10, 20, -20]);
+});
+
+it("gives the rows that are too late for a session to lateRowSink", async () => {
+  const [{ source, stream }, lateRowSink] = [timedStream(), memorySink<LateRow>()];
+  const sessions = stream.groupByKey((row) => row.key).sessionWindow(4);
+  await using query = await sessions.count().writeStream({ sink: memorySink(), lateRowSink });
+  // The watermark is 9,900, and a row keeps its session open for 4 ms.
+  await feed(
+    query,
+    source,
+    [LAST],
+    [9896, 9897].map((at) => ({ key: 1, at })),
+  );
+  expect(allRows(lateRowSink).map(({ eventTime }) => eventTime)).toEqual([9896]);
 });

@@ -216,6 +216,25 @@ describe("typed records", () => {
     expect(allRows(badRecordSink)).toEqual([]);
   });
 
+  it("registers a JSON schema for its rows, and warns while the registry is down", async () => {
+    await create("derived-json");
+    const warnings = warningsOf(context());
+    const value = { format: "json", registry: registry(), schema: z.object({ id: z.number() }) } as const;
+    server.outage = 503;
+    onTestFinished(() => void Object.assign(server, { outage: 0 }));
+    const writing = write(kafkaSink({ ...to("derived-json"), value }), [{ value: { id: 7 } }]);
+    await vi.waitFor(() => expect(warnings).toEqual([expect.stringMatching(/kafkaSink is retrying.*503/)]), PATIENTLY);
+    server.outage = 0;
+    await writing;
+    const headers = { authorization: "Bearer token-7" };
+    const latest = await fetch(`${server.url}/subjects/derived-json-value/versions/latest`, { headers });
+    const { schema, schemaType } = (await latest.json()) as { schema: string; schemaType: string };
+    expect([schemaType, JSON.parse(schema)]).toMatchObject(["JSON", { properties: { id: { type: "number" } } }]);
+
+    const records = await run(readStream(context(), kafkaSource({ ...from("derived-json"), value })));
+    expect(records.map((record) => record.value)).toEqual([{ id: 7 }]);
+  });
+
   it("reads Confluent's Avro as plain data that can be shuffled", async () => {
     const avro = { format: "avro", registry: registry() } as const;
     const records = readStream(context(), kafkaSource({ ...from("avro"), key: avro, value: avro }));

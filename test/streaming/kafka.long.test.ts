@@ -169,6 +169,27 @@ it("starts a new topic at its earliest retained offset, and rejects a misspelled
   expect(numbersOf(allRows(sink)).slice(-20)).toEqual(range(100, 120));
 });
 
+it("reports a topic that is deleted after a batch was planned, and reads the others if it is told to", async () => {
+  for (const [index, topic] of ["kept", "dropped"].entries()) {
+    await broker.run("create", topic);
+    await broker.run("produce", topic, "none", 0, index * 10, index * 10 + 3);
+  }
+  const [sink, warnings] = [memorySink<KafkaRecord>(), warningsOf(context())];
+  const options = { subscribe: "kept,dropped", startingOffsets: "earliest", failOnDataLoss: false } as const;
+  let deletion: Promise<void> | undefined;
+  const deleteTopic = async () => {
+    await broker.run("delete", "dropped");
+    await vi.waitFor(async () => expect(await broker.run("topics")).not.toContain("dropped"), PATIENTLY);
+  };
+  await using query = await readStream(context(), kafkaSource({ bootstrapServers: broker.address, ...options }))
+    .transform((rdd) => (deletion ??= deleteTopic()).then(() => rdd))
+    .writeStream({ sink });
+  await query.processAllAvailable();
+  await broker.run("produce", "kept", "none", 0, 3, 5);
+  await vi.waitFor(() => expect(numbersOf(allRows(sink))).toEqual(range(0, 5)), PATIENTLY);
+  expect(warnings).toContainEqual(expect.stringContaining('the topic "dropped" was deleted'));
+});
+
 it("drops nothing when it replays skewed partitions, and reports their lag", async () => {
   await broker.run("create", "skewed");
   await broker.run("produce", "skewed", "none", 0, 0, 400);

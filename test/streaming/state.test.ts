@@ -3,6 +3,7 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it, vi } from "vitest";
+import { partitionOfKey } from "volley/extend";
 import { foreachBatch, memorySink, memorySource, readState, readStream } from "volley/streaming";
 import { AVAILABLE_NOW, allRows, feed, sharedContext, sorted, temporaryDirectories } from "./kit.ts";
 
@@ -128,6 +129,24 @@ it("an outer join does not pad a row that matches in the batch that expires it",
     [10, 13],
     [100, 101],
     [20, undefined],
+  ]);
+});
+
+it("keeps the totals of two keys with the same hash apart", async () => {
+  const hashToKey = new Map<number, string>();
+  const hashOf = (key: string) => partitionOfKey(key, 2 ** 28);
+  let second = "key 0";
+  for (let index = 1; !hashToKey.has(hashOf(second)); second = `key ${index++}`) hashToKey.set(hashOf(second), second);
+  const first = hashToKey.get(hashOf(second))!;
+  const [source, sink] = [memorySource<string>(), memorySink<{ key: string; value: number }>()];
+  const counts = readStream(context(), source).groupByKey(String).count();
+  await using query = await counts.writeStream({ sink, outputMode: "update" });
+  await feed(query, source, [first, first], [second], [second, first], [second]);
+  expect(sink.batches.map(({ rows }) => Object.fromEntries(rows.map(({ key, value }) => [key, value])))).toEqual([
+    { [first]: 2 },
+    { [second]: 1 },
+    { [first]: 3, [second]: 2 },
+    { [second]: 3 },
   ]);
 });
 
