@@ -4,6 +4,7 @@
  */
 
 import { getHeapStatistics } from "node:v8";
+import { INT32_MAX } from "@volley/engine/lib/int32.js";
 import { CONTROL } from "./slot-messages.js";
 
 const KIB = 1024;
@@ -42,7 +43,7 @@ export class HeapSampler {
   }
 
   #put(cell: number, value: number): void {
-    this.#store(this.#control, cell, Math.min(value, 0x7fffffff));
+    this.#store(this.#control, cell, Math.min(value, INT32_MAX));
   }
 }
 

@@ -1,3 +1,4 @@
+import { INT32_MAX } from "volley/extend";
 import { z } from "zod";
 import { isMissing, type Numeric, readIndex, readPresent, toNumber } from "../data/columns.js";
 import { countIndices, type SparseVector } from "../data/vector.js";
@@ -32,7 +33,7 @@ const PARAMS = {
 };
 
 /** The indices of a sparse vector are 32-bit integers. */
-const MAX_CATEGORIES = 2 ** 31 - 1;
+const MAX_CATEGORIES = INT32_MAX;
 
 /**
  * Encodes a category index as a sparse vector that has a 1 at that index.

@@ -1,5 +1,6 @@
 /** Families of locality-sensitive hash functions, under which nearby vectors tend to have equal values. */
 
+import { INT32_MAX } from "volley/extend";
 import { columnError, readVector } from "../data/columns.js";
 import { forEachNonZero, isSparse, type SparseVector, sizeOf, type Vector } from "../data/vector.js";
 import { createRandom, drawGaussian } from "../math/random.js";
@@ -82,7 +83,7 @@ function minHash({ inputCol, seed }: LshSettings): HashFamily {
       const random = createRandom(seed, "minHash");
       const salts = new Int32Array(count).map(() => random() * 2 ** 32);
       return ({ indices }) => {
-        const minima = new Int32Array(count).fill(2 ** 31 - 1);
+        const minima = new Int32Array(count).fill(INT32_MAX);
         for (const index of indices) {
           const mixed = mix(index);
           for (let h = 0; h < count; h++) minima[h] = Math.min(minima[h]!, mix(mixed ^ salts[h]!));

@@ -7,7 +7,7 @@
  */
 
 import { VolleyError } from "volley";
-import type { FieldChecks, ValueType } from "volley/extend";
+import { type FieldChecks, INT32_MAX, type ValueType } from "volley/extend";
 import { fileList, MAY_HAVE_NAN, NO_HIVE_PARTITIONING, quoteName, quoteString } from "../base/sql-text.js";
 import { isFloat, isInteger, type SqlType, type TableColumn } from "../types/sql-type.js";
 import { type SplitPart, type StagedFile, stageParts } from "./file-scan.js";
@@ -98,7 +98,7 @@ function hasOtherType(value: string, type: SqlType, kind: ValueType["kind"]): st
     boolean: type.id === "BOOLEAN" ? "FALSE" : undefined,
     number: isFloat(type) ? `NOT isfinite(${value})` : unsafe,
     safeint: unsafe,
-    int32: integer(-(2 ** 31), 2 ** 31 - 1),
+    int32: integer(-INT32_MAX - 1, INT32_MAX),
     bigint: isInteger(type) ? outside(-(2n ** 63n), 2n ** 63n - 1n) : undefined,
     date: ["DATE", "TIMESTAMP", "TIMESTAMP_TZ"].includes(type.id)
       ? `${outside(time("1900-01-01 00:00:00"), time("9999-12-31 23:59:59.999"))} OR ${hasMicroseconds}`

@@ -6,6 +6,7 @@
  * no collisions.
  */
 
+import { INT32_MAX } from "../../lib/int32.js";
 import { allocateBuckets } from "../../lib/table-allocation.js";
 
 const BITS_MIN = 6;
@@ -34,7 +35,7 @@ export class Int32Table {
   #shift = 32 - BITS_MIN;
   #hashedCount = 0;
   /** The range of all keys that were hashed on insertion. */
-  #least = 0x7fffffff;
+  #least = INT32_MAX;
   #greatest = -0x80000000;
   #keys = new Int32Array(1 << BITS_MIN);
   #size = 0;
