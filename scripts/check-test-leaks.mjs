@@ -15,7 +15,7 @@ const TOOL_CACHES = /^(tsx-[^\\/]+|node-compile-cache)([\\/]|$)/;
 /** The variable that `os.tmpdir()` reads first. */
 const VARIABLE = process.platform === "win32" ? "TEMP" : "TMPDIR";
 
-export default function setup() {
+export default function setup({ globalConfig }) {
   const before = process.env[VARIABLE];
   removeAbandonedDirectories(tmpdir());
   const directory = mkdtempSync(join(tmpdir(), `volley-tests-${process.pid}-`));
@@ -24,9 +24,10 @@ export default function setup() {
     if (before === undefined) delete process.env[VARIABLE];
     else process.env[VARIABLE] = before;
     const processes = await leakedProcesses(directory);
-    const files = readdirSync(directory, { recursive: true, encoding: "utf8" }).filter(
-      (path) => !TOOL_CACHES.test(path),
-    );
+    // A name filter can skip all tests of a file. Vitest then loads the file, but does not run its cleanup hooks.
+    const isFiltered = globalConfig.testNamePattern !== undefined;
+    const paths = isFiltered ? [] : readdirSync(directory, { recursive: true, encoding: "utf8" });
+    const files = paths.filter((path) => !TOOL_CACHES.test(path));
     rmSync(directory, { recursive: true, force: true });
     if (files.length === 0 && processes.length === 0) return;
     // Vitest prints an error thrown by a teardown, but still exits with status 0.
