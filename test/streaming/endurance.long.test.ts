@@ -55,7 +55,9 @@ it(`resources level off over ${BATCHES} batches`, { timeout: BATCHES * 2000 }, a
   const { files, lineage, persisted } = middle;
   expect(last).toMatchObject({ files, lineage, persisted });
   const bytesPerBatch = (last.heapBytes - middle.heapBytes) / (last.batchId - middle.batchId);
-  expect(bytesPerBatch).toBeLessThan(middle.batchId > HISTORY_BATCHES ? 500 : 20_000);
+  // While V8 collects coverage, it does not free compiled functions, so the heap says nothing about leaks.
+  if (process.env.NODE_V8_COVERAGE === undefined)
+    expect(bytesPerBatch).toBeLessThan(middle.batchId > HISTORY_BATCHES ? 500 : 20_000);
   expect(last.executorBytes).toBeLessThan(middle.executorBytes * 1.3);
   expect(query.recentProgress).toHaveLength(100);
 });
