@@ -40,3 +40,5 @@ jobs:
           node-version: ${{ matrix.node }}
           cache: npm
       - run: npm test
+      # The other job runs as root, to whom no permission is denied.
+      - run: npm test -- test/errors/files

@@ -1,6 +1,7 @@
 import { join } from "node:path";
 import { captureEnvelope } from "@volley/driver/internal/capture/capture.js";
 import { beforeAll, describe, expect, it } from "vitest";
+import { INSTALL_TIMEOUT_MS } from "../kit/install.js";
 import { captureAll } from "./fixtures/capture-all.js";
 import { cases } from "./fixtures/cases.js";
 import { deepCases } from "./fixtures/deep-cases.js";
@@ -16,14 +17,14 @@ const [FIRST = 1, LAST = FIRST] = (process.env["CLOSURES"] ?? "1-30").split("-")
 describe("a deserialized function returns the same result as the original", () => {
   beforeAll(buildTools);
   for (const runner of RUNNERS) {
-    it.skipIf(runner.isSkipped === true)(
+    it(
       `captured under: ${runner.name}`,
       async () => {
         const outcomes = await runCases(runner);
         expect(outcomes.length).toBeGreaterThanOrEqual(runner.isPlain === true ? 20 : Object.keys(cases).length);
         expect(outcomes.filter(({ ok }) => !ok)).toEqual([]);
       },
-      60_000,
+      runner.nodeVersion === undefined ? 60_000 : INSTALL_TIMEOUT_MS,
     );
   }
   it("captured under: vitest", async () => {

@@ -7,6 +7,7 @@ import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { type BuildOptions, build, transformSync } from "esbuild";
 import { build as buildWithVite } from "vite";
+import { installNode } from "../kit/install.js";
 
 const here = dirname(fileURLToPath(import.meta.url));
 const fixtures = join(here, "fixtures");
@@ -23,8 +24,8 @@ export interface Runner {
   readonly name: string;
   /** The runner uses its own cases, in plain-cases.cjs. */
   readonly isPlain?: boolean;
-  /** This Node version does not support the runner, or a very similar runner covers it in a quick run. */
-  readonly isSkipped?: boolean;
+  /** The major version of Node that runs the program, if the current one may not support it. */
+  readonly nodeVersion?: number;
   /** Builds the program and returns Node's arguments. */
   prepare(): Promise<readonly string[]> | readonly string[];
 }
@@ -60,7 +61,8 @@ export async function buildTools(): Promise<void> {
 export async function runCases(runner: Runner): Promise<Outcome[]> {
   const args = await runner.prepare();
   const file = join(out, `${runner.name.replace(/\W+/g, "-")}.bin`);
-  const ran = spawnSync(process.execPath, [...args, file, join(out, "capture.mjs")], {
+  const node = runner.nodeVersion === undefined ? process.execPath : installNode(runner.nodeVersion);
+  const ran = spawnSync(node, [...args, file, join(out, "capture.mjs")], {
     encoding: "utf8",
     cwd: here,
     env: cleanEnv(),
@@ -172,9 +174,6 @@ function copied(name: string, type: "module" | "commonjs"): string {
 
 /** Node strips types from 22.18 on; enums and the like need its transform, which newer ones no longer have. */
 const TRANSFORM = "--experimental-transform-types";
-const transformsTypes =
-  Boolean((process.features as { typescript?: unknown }).typescript) &&
-  process.allowedNodeEnvironmentFlags.has(TRANSFORM);
 
 /** Rewrites imports to use the `.ts` extension, and omits decorators, which are not JavaScript yet. */
 function erasable(name: string): string {
@@ -192,7 +191,7 @@ export const RUNNERS: readonly Runner[] = [
   { name: "worker thread", isPlain: true, prepare: () => [join(fixtures, "worker-main.cjs")] },
   {
     name: "type stripping",
-    isSkipped: !transformsTypes,
+    nodeVersion: 22,
     prepare: () => ["--disable-warning=ExperimentalWarning", TRANSFORM, erasable("stripped")],
   },
   { name: "plain ES modules", prepare: () => transpiled("esm", "module", { target: "node20", format: "esm" }) },

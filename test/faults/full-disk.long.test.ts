@@ -8,7 +8,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { afterEach, beforeAll, beforeEach, describe, expect, it } from "vitest";
 import { PACKAGE_ENTRY } from "../kit/script-process.js";
 
 /** A private namespace, so the mounts disappear with the process. Not every machine lets users create one. */
@@ -49,7 +49,11 @@ ${body}`;
     .map((line) => JSON.parse(line) as unknown);
 }
 
-describe.runIf(canMount)("a full disk", () => {
+describe("a full disk", () => {
+  beforeAll(() => {
+    if (!canMount) throw new Error("These tests mount a tmpfs, which needs root or user namespaces.");
+  });
+
   it("evicts cached partitions so that a job can spill, fails a job that still cannot, and lets other jobs continue", async () => {
     const output = await onDisks(
       { local: "size=40m" },
