@@ -2,7 +2,7 @@
 
 import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
-import { createServer, type RequestListener, request } from "node:http";
+import { createServer, type RequestListener } from "node:http";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -12,6 +12,7 @@ import { afterAll, afterEach, beforeAll, expect, it, onTestFinished, vi } from "
 import { VolleyContext } from "volley";
 import { boot } from "../cluster/boot-process.ts";
 import { CLOUD_SERVERS, type CloudServer } from "../kit/cloud-servers.ts";
+import { forwardRequest } from "../kit/forward-request.ts";
 import { INSTALL_TIMEOUT_MS } from "../kit/install.ts";
 
 let gcs: CloudServer;
@@ -42,13 +43,8 @@ it("a host without SDKs or credentials uses both stores, with Google tokens that
   });
   const seen = new Set<string | undefined>();
   const proxy = await listen((incoming, response) => {
-    const { method, headers, url } = incoming;
-    seen.add(headers.authorization);
-    incoming.pipe(
-      request(gcs.endpoint + url, { method, headers }, (reply) =>
-        reply.pipe(response.writeHead(reply.statusCode!, reply.headers)),
-      ),
-    );
+    seen.add(incoming.headers.authorization);
+    forwardRequest(gcs.endpoint, incoming, response);
   });
   const dir = mkdtempSync(join(tmpdir(), "cloud-credentials-"));
   for (const [name, value] of Object.entries({ GCE_METADATA_HOST: metadata, HOME: dir, ...azure.env }))

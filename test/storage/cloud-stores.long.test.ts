@@ -2,7 +2,7 @@
 
 import { createHash } from "node:crypto";
 import { once } from "node:events";
-import { createServer, type IncomingMessage, request, type ServerResponse } from "node:http";
+import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { gzipSync } from "node:zlib";
 import { Stores } from "@volley/storage/stores.js";
@@ -11,6 +11,7 @@ import { TaskContext, VolleyContext } from "volley";
 import { SqlSession } from "volley/sql";
 import { fileSink, fileSource, readStream } from "volley/streaming";
 import { CLOUD_SERVERS, type CloudServer } from "../kit/cloud-servers.ts";
+import { forwardRequest } from "../kit/forward-request.ts";
 import { signIn, startHistory } from "../kit/history-server.ts";
 import { INSTALL_TIMEOUT_MS } from "../kit/install.ts";
 import { testSaveModes } from "./save-modes.ts";
@@ -28,15 +29,13 @@ async function faultyEndpoint(endpoint: string, faults: Fault[]): Promise<string
     const fault = faults.shift();
     if (fault === "throttle" || fault === "deny")
       return void incoming.resume().on("end", () => response.writeHead(fault === "deny" ? 403 : 503).end());
-    const { method, headers } = incoming;
-    const forwarded = request(origin + incoming.url, { method, headers }, (reply) => {
+    forwardRequest(origin, incoming, response, (reply) => {
       if (fault === "loseResponse") return void reply.resume().on("end", () => response.destroy());
       response.writeHead(reply.statusCode!, reply.headers);
       if (fault === "cut")
         reply.once("data", (bytes) => response.write(bytes.subarray(0, 2), () => response.destroy()));
       else reply.pipe(response);
     });
-    incoming.pipe(forwarded);
   });
   await once(proxy.listen(0, "127.0.0.1"), "listening");
   onTestFinished(() => proxy.close().closeAllConnections());

@@ -3,7 +3,7 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { createHash } from "node:crypto";
 import { once } from "node:events";
 import { readFileSync, writeFileSync } from "node:fs";
-import { createServer, request } from "node:http";
+import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -14,6 +14,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished } 
 import { type SaveMode, TaskContext, VolleyContext } from "volley";
 import { fileSystem, readObject, writeObject } from "volley/extend";
 import { expectedRows, plainRows, unpackSparkTables } from "../delta/kit.ts";
+import { forwardRequest } from "../kit/forward-request.ts";
 import { INSTALL_TIMEOUT_MS } from "../kit/install.ts";
 import { appears, blockUntil, temporaryDirectory } from "../kit/marker-files.ts";
 import { type Minio, startMinio } from "../kit/minio.ts";
@@ -53,15 +54,16 @@ describe("reading", () => {
     const base = newTarget();
     await vc.range(0, 4000, 1, 2).saveAsTextFile(base);
     const urlToCount = new Map<string, number>();
-    const proxy = createServer(({ method, url = "", headers }, response) => {
+    const proxy = createServer((incoming, response) => {
+      const { method, url = "" } = incoming;
       const count = urlToCount.set(url, (urlToCount.get(url) ?? 0) + 1).get(url)!;
       if (method === "GET" && count <= 4)
         return void response.writeHead(503).end("<Error><Code>SlowDown</Code></Error>");
-      request(`${minio.options.endpoint}${url}`, { method, headers }, (reply) => {
+      forwardRequest(minio.options.endpoint, incoming, response, (reply) => {
         response.writeHead(reply.statusCode!, reply.headers);
         if (count > 5 || !url.includes("part-")) reply.pipe(response);
         else reply.once("data", (bytes) => response.write(bytes.subarray(0, 9), () => response.destroy()));
-      }).end();
+      });
     });
     await once(proxy.listen(0, "127.0.0.1"), "listening");
     const endpoint = `http://127.0.0.1:${(proxy.address() as AddressInfo).port}`;
@@ -184,12 +186,9 @@ describe("a driver that is killed", () => {
     const script = join(directory, "victim.mjs");
     await bundleScript(fileURLToPath(new URL("fixtures/save-victim.ts", import.meta.url)), script);
     const proxy = createServer((incoming, response) => {
-      const { method, url, headers } = incoming;
+      const { method, url } = incoming;
       if (fatalRequest.test(`${method} ${url}`)) return void victim.kill("SIGKILL");
-      const forwarded = request(`${minio.options.endpoint}${url}`, { method, headers }, (reply) =>
-        reply.pipe(response.writeHead(reply.statusCode as number, reply.headers)),
-      );
-      incoming.pipe(forwarded).on("error", () => response.destroy());
+      forwardRequest(minio.options.endpoint, incoming, response);
     });
     await once(proxy.listen(0, "127.0.0.1"), "listening");
     const AWS_ENDPOINT_URL = `http://127.0.0.1:${(proxy.address() as AddressInfo).port}`;
