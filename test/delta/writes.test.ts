@@ -11,13 +11,14 @@ import {
   writeFileSync,
 } from "node:fs";
 import { dirname, join } from "node:path";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, onTestFinished } from "vitest";
 import type { SaveDeltaOptions } from "volley";
 import { DeltaTable, SqlSession } from "volley/sql";
 import { deltaSink, memorySource, readStream } from "volley/streaming";
 import { z } from "zod";
 import { failureOf, startFixture } from "../formats/kit.ts";
 import { warningsOf } from "../kit/warnings.ts";
+import { openDuckDb } from "../sql/oracle.ts";
 import { actionsOf, plainRows, unpackSparkTables, writeCommit } from "./kit.ts";
 
 const { vc, newPath } = await startFixture();
@@ -148,12 +149,18 @@ it("warns if overwritePartitions keeps a partition whose rows a filter has remov
 it("writes statistics only for the columns that the table names, over all row groups", async () => {
   const path = await newTable([]);
   alter(path, 1, { configuration: { "delta.dataSkippingStatsColumns": "`ID`, day" } });
+  // Row groups are limited in bytes, so the rows must be wide.
   const rows = vc.range(0, 300_000, 1, 1).map((index) => {
     const id = (index + 200_000) % 300_000;
-    return { id, day: `${String(id).padStart(6, "0")}`, n: 0 };
+    return { id, day: `${String(id).padStart(6, "0")}`, n: 0, body: String(id).padEnd(300, "x") };
   });
-  await rows.saveAsDeltaTable(path, { mode: "append" });
-  expect(JSON.parse(actionsOf(path, 2).at(-1)!.add!.stats as string)).toEqual({
+  await rows.saveAsDeltaTable(path, { mode: "append", mergeSchema: true });
+  const file = actionsOf(path, 2).at(-1)!.add!;
+  const duckDb = await openDuckDb();
+  onTestFinished(() => duckDb.closeSync());
+  const footer = `select num_row_groups from parquet_file_metadata('${join(path, file.path as string)}')`;
+  expect((await duckDb.runAndReadAll(footer)).getRows()[0]![0]).toBeGreaterThan(1);
+  expect(JSON.parse(file.stats as string)).toEqual({
     numRecords: 300_000,
     minValues: { id: 0, day: "000000" },
     maxValues: { id: 299_999, day: "299999" },
@@ -403,4 +410,35 @@ it("deltaSink skips a batch that the log has, and detects a restored checkpoint"
   expect(await read(path)).toEqual(plainRows([1, 2, 3].map((id) => ({ id, note: id === 3 ? "x" : null }))));
   source.addData([{ id: 4 }]);
   expect((await failureOf(started.awaitTermination())).message).toMatch(/restore/);
+});
+
+it("enforces NOT NULL inside a struct", async () => {
+  const path = await newTable();
+  const type = { type: "struct", fields: [{ name: "x", type: "double", nullable: false, metadata: {} }] };
+  const { metaData } = actionsOf(path, 0).find((action) => action.metaData)!;
+  const { fields } = JSON.parse(metaData!.schemaString as string);
+  const schema = { type: "struct", fields: [...fields, { name: "point", type, nullable: true, metadata: {} }] };
+  writeCommit(path, 1, [{ metaData: { ...metaData, schemaString: JSON.stringify(schema) } }]);
+  const append = (point: object | null) => save(path, [{ ...row(4), point }], { mode: "append" });
+  await expectRejected(path, "INVALID_DATA", /"point.x" is NOT NULL/, () => append({ x: null }));
+  expect([await append({ x: 1 }), await append(null)]).toEqual([{ version: 2 }, { version: 3 }]);
+});
+
+it("write.delta converts the values of a map to the table's type", async () => {
+  const path = newPath();
+  await session.sql("select map {'a': 1::bigint} as counts").write.delta(path);
+  await session.sql("select map {'b': 2::tinyint} as counts").write.delta(path, { mode: "append" });
+  expect(await read(path)).toEqual(plainRows([{ counts: [["a", 1]] }, { counts: [["b", 2]] }]));
+});
+
+it("a save conflicts with a change of the protocol that is committed while it runs", async () => {
+  const path = await newTable();
+  const commit = join(path, "_delta_log", `${"1".padStart(20, "0")}.json`);
+  const rows = vc.parallelize([row(4)], 1).map((each) => {
+    writeFileSync(commit, JSON.stringify({ protocol: { minReaderVersion: 1, minWriterVersion: 3 } }));
+    return each;
+  });
+  const { code, message } = await failureOf(rows.saveAsDeltaTable(path, { mode: "append", schema: Row }));
+  expect([code, message]).toEqual(["TABLE_CONFLICT", expect.stringContaining("changed the table's protocol")]);
+  expect(await read(path)).toEqual(plainRows([row(1), row(2), row(3, "b")]));
 });

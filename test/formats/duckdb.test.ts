@@ -343,3 +343,16 @@ it("reports Arrow fields that have the same name, and text that is not UTF-8", a
   const text = arrow.makeVector(arrow.makeData({ type: new arrow.Utf8(), ...bytes }));
   await expect(async () => vc.fromArrow(new arrow.Table({ text })).collect()).rejects.toThrow("not valid UTF-8");
 });
+
+it("reads the fields of a VARIANT object that are not shredded", async () => {
+  const values = `({'a': 1, 'b': 'x'}::variant), ({'c': true}::variant)`;
+  const path = await copy(`from (values ${values}) t(v)`, ".parquet", "(shredding {v: 'struct(a integer)'})");
+  expect(await vc.parquetFile(path).collect()).toEqual([{ v: { a: 1, b: "x" } }, { v: { c: true } }]);
+});
+
+it("saves no rows with a schema that leaves a type open", async () => {
+  const [path, schema] = [newPath(), z.object({ id: z.int32(), note: z.unknown() })];
+  const rows = vc.parallelize([{ id: 1, note: "a" }], 2).filter(() => false);
+  await rows.saveAsParquetFile(path, { schema });
+  expect(await query(`from '${path}/*.parquet'`)).toEqual([]);
+});

@@ -117,6 +117,7 @@ it("sends a token, replaces an expired one, and shows neither in errors", async 
       : [401, { error: { message: `bad ${headers.authorization}` } }];
   });
   expect(await countOrders({ ...secured, token: valid })).toBe(3);
+  expect(await countOrders({ ...secured, headers: { Authorization: `Bearer ${valid}` } })).toBe(3);
   const orders = session.read.iceberg("shop.orders", { catalog: { ...secured, credential: "me:s:1" } });
   expect(await orders.count()).toBe(3);
   valid = "second-token";
@@ -162,7 +163,11 @@ it("a cluster without credentials reads with vended ones, which are renewed and 
       const config = { ...keys, "s3.session-token-expires-at-ms": String(Date.now()) };
       return withMembers(json, {
         config: { "s3.endpoint": server.s3.endpoint },
-        "storage-credentials": [{ prefix: "s3://warehouse", config }],
+        "storage-credentials": [
+          // The longest matching prefix applies.
+          { prefix: "s3://", config: { ...config, "s3.secret-access-key": "wrong" } },
+          { prefix: "s3://warehouse", config },
+        ],
       });
     },
   );

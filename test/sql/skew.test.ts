@@ -76,3 +76,15 @@ it("names the key of a window that it cannot split", async () => {
   expect(advice).toMatchObject({ rule: "skewed-key", site: expect.stringContaining("skew.test.ts") });
   expect(advice?.message).toMatch(/^The key k = NULL has about \d\d% of 30,000 shuffled rows/);
 });
+
+it("joins a small table with computed columns in one task", async () => {
+  const auto = await SqlSession.create(vc);
+  const path = join(directory, "large.parquet");
+  await duckDb.run(`COPY (SELECT i AS k, hash(i) AS v FROM range(400000) t(i)) TO '${path}'`);
+  const doubled = auto.sql`SELECT k * 2 + 1 AS k FROM ${auto.read.parquet(join(directory, "small"))}`;
+  const sql = (large: string, small: string) => `SELECT sum(k)::DOUBLE AS n FROM ${large} JOIN ${small} USING (k)`;
+  doubled.createOrReplaceTempView("doubled");
+  auto.read.parquet(path).createOrReplaceTempView("large");
+  const expected = await duckDb.runAndReadAll(sql(`'${path}'`, "(SELECT k * 2 + 1 AS k FROM small)"));
+  expect(await auto.sql(sql("large", "doubled")).collect()).toEqual(expected.getRowObjectsJS());
+});

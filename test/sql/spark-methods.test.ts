@@ -20,6 +20,7 @@ import {
   udf,
   Window,
 } from "volley/sql";
+import { z } from "zod";
 import { errorOf, startFixture } from "./fixture.ts";
 
 const { vc } = await startFixture();
@@ -322,4 +323,19 @@ it("does not run a udf on the driver for the argument of a table function", asyn
     udf((n) => 2 * n, { args: ["integer"], returns: "integer" }),
   );
   expect((await errorOf(sessions.auto.sql`from range(twice(1))`.count())).message).toContain("only on executors");
+});
+
+it("cancels the map stage of a shuffle", async () => {
+  const controller = new AbortController();
+  const listener: VolleyListener = { onEvent: ({ kind }) => void (kind === "taskStart" && controller.abort()) };
+  vc.addListener(listener);
+  onTestFinished(() => vc.removeListener(listener));
+  const counts = sessions.always.range(0, 100_000_000_000).groupBy("id").count();
+  expect((await errorOf(counts.collect({ signal: controller.signal }))).code).toBe("CANCELLED");
+});
+
+it("keeps the zod type of a field that getField selects", async () => {
+  const schema = z.object({ order: z.object({ id: z.bigint() }) });
+  const orders = sessions.auto.createDataFrame([{ order: { id: 7n } }], schema);
+  expect(await orders.select((c) => ({ id: c.order.getField("id") })).collect()).toEqual([{ id: 7n }]);
 });

@@ -106,6 +106,7 @@ describe("a Date parameter in a session with a time zone", async () => {
     ["id > 5", () => zoned.sql`from visits where logged > ${at5} and logged <> seen`],
     ["id = 5", () => ((at) => rows.where((c) => c.seen.eq(at).and(c.logged.eq(at))))(lit(at5))],
     ["id = 5", () => zoned.sql("from visits where seen = $at and logged = $at", { at: at5 })],
+    ["id = 5", () => zoned.sql`from visits where seen = ${at5} and logged <> seen + interval 1 day`],
   ])("selects the rows with %s (%#)", (condition, build) => expectIds(build() as DataFrame, condition));
 
   it.each<() => { collect(): Promise<unknown> }>([

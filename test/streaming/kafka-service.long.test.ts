@@ -368,6 +368,7 @@ it("a record that is too large goes to badRecordSink, also if the query crashes 
   const rows = range(0, 40).map((n) => ({
     key: "k",
     value: n % 20 === 7 ? "x".repeat(3000 + n) : String(n).padEnd(100, "."),
+    headers: { row: String(n) },
   }));
   await vi.waitFor(() => expect(write(kafkaSink(to("small")), [rows[7]!])).rejects.toThrow("too large"), PATIENTLY);
   const before = (await broker.run("read", "small", "read_committed")).length;
@@ -380,6 +381,7 @@ it("a record that is too large goes to badRecordSink, also if the query crashes 
   const badRecordSink = memorySink<BadKafkaRecord>();
   await run(readStream(context(), source), { ...options, badRecordSink });
   expect(allRows(badRecordSink).map(({ value }) => String(value))).toEqual([rows[7]!.value, rows[27]!.value]);
+  expect(allRows(badRecordSink)[0]!.headers.map(({ key, value }) => `${key}=${value}`)).toContain("row=7");
   const written = (await broker.run("read", "small", "read_committed")).slice(before).map((line) => line.split(" ")[2]);
   expect(written).toEqual(rows.map(({ value }) => value).filter((value) => value.length === 100));
 });

@@ -89,3 +89,10 @@ it("keeps the files of all concurrent appends", async () => {
   await Promise.all([2, 3, 4].map((label) => save(store, "append", label)));
   expect(await contents(store)).toEqual([1, 2, 3, 4].flatMap((label) => [`${label}.0`, `${label}.1`]));
 });
+
+it("appends to a complete output whose temporary directory was not removed", async () => {
+  const store = await savedOnce();
+  await store.mkdir(`${TARGET}/_temporary`);
+  await save(store, "append", 2);
+  expect(await contents(store)).toEqual([...OLD, "2.0", "2.1"]);
+});

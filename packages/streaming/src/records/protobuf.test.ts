@@ -13,3 +13,20 @@ it("reads a 64-bit key of a map as 0 if the writer has left it out", () => {
     ]),
   });
 });
+
+it("reads a map that is declared as its repeated entries", () => {
+  const entry = "message NamesEntry { option map_entry = true; int32 key = 1; string value = 2; }";
+  const text = `syntax = "proto3"; message Names { repeated NamesEntry names = 1; ${entry} }`;
+  const decode = protobufDecoder({ type: "PROTOBUF", text, references: [] }, UNKNOWN_TYPE);
+  expect(decode(Buffer.from("000a050830120162", "hex"))).toEqual({ names: new Map([[48, "b"]]) });
+});
+
+it("reads Confluent's decimal type as exact text", () => {
+  const name = "confluent/type/decimal.proto";
+  const decimal =
+    'syntax = "proto3"; package confluent.type; message Decimal { bytes value = 1; uint32 precision = 2; int32 scale = 3; }';
+  const text = `syntax = "proto3"; import "${name}"; message Order { confluent.type.Decimal price = 1; }`;
+  const decode = protobufDecoder({ type: "PROTOBUF", text, references: [{ name, text: decimal }] }, UNKNOWN_TYPE);
+  // 0xfb2e is -1234 in two's complement.
+  expect(decode(Buffer.from("000a060a02fb2e1802", "hex"))).toEqual({ price: "-12.34" });
+});
