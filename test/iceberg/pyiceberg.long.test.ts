@@ -186,6 +186,27 @@ it("a cluster without credentials reads with vended ones, which are renewed and 
   expect((await failureOf(cluster.icebergTable(path).count())).code).toBe("UNAUTHORIZED");
 });
 
+it("uses vended credentials outside the table's directory only under allowedRoots", async () => {
+  const { accessKeyId, secretAccessKey } = server.s3.credentials;
+  const keys = { "s3.access-key-id": accessKeyId, "s3.secret-access-key": secretAccessKey };
+  const moved = await gateway(
+    () => undefined,
+    (json) =>
+      withMembers(json.replace(/"location":"[^"]*"/, '"location":"s3://warehouse/moved"'), {
+        "metadata-location": "s3://warehouse/moved/metadata/v1.metadata.json",
+        "storage-credentials": [{ prefix: "s3://warehouse", config: { ...keys, "s3.endpoint": server.s3.endpoint } }],
+      }),
+  );
+  const s3 = { ...server.s3, credentials: { accessKeyId, secretAccessKey: "wrong" } };
+  await using other = await VolleyContext.create({ master: "local[1]", s3, logLevel: "silent" });
+  const { name, path, rows } = expected[0]!;
+  expect((await failureOf(other.icebergTable(name, { catalog: moved }).count())).code).toBe("PATH_NOT_ALLOWED");
+  const allowedRoots = [path.replace(/\/metadata\/[^/]*$/, "")];
+  expect(plainRows(await other.icebergTable(name, { catalog: moved, allowedRoots }).collect())).toEqual(
+    plainRows(rows),
+  );
+});
+
 it("neither a location nor an endpoint from the catalog gets the driver's own access", async () => {
   const edited = (edit: (json: string) => string) => gateway(() => undefined, edit);
   const elsewhere = await edited((json) => withMembers(json, { config: { "s3.endpoint": "http://127.0.0.1:1" } }));

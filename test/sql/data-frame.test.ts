@@ -400,6 +400,11 @@ describe("errors", () => {
     ["SQL_EXECUTION", "Overflow", () => sql`select sum(id * 2147483647) from ${orders}`.collect()],
     ["SQL_EXECUTION", "bad page 1", () => sql`select error('bad page ' || range) from range(1, 2)`.collect()],
     ["INVALID_DATA", "1.5", () => session.createDataFrame([{ id: 1.5 }], { id: "integer" }).collect()],
+    [
+      "SQL_EXECUTION",
+      "order-7",
+      () => session.createDataFrame(vc.parallelize([{ id: "order-7" }]), { id: "uuid" }).collect(),
+    ],
     ["INVALID_DATA", "not null", () => session.createDataFrame([{}], { id: "integer not null" }).collect()],
     ["INVALID_DATA", "result of a udf", () => orders.select((c) => ({ x: fraction(c.id) })).collect()],
     ["USER_FUNCTION_FAILED", "no rate", () => orders.select((c) => ({ x: throwing(c.id) })).collect()],

@@ -1,13 +1,14 @@
-import { existsSync, writeFileSync } from "node:fs";
+import { existsSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { describe, expect, it, vi } from "vitest";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
+import type { VolleyListener } from "volley";
 import { count, expr, SqlSession, sum, udf } from "volley/sql";
 import { pidsOf, removed } from "../kit/local-cluster.ts";
 import { appears, blockUntil, temporaryDirectory } from "../kit/marker-files.ts";
 import { cpuTimeMs } from "../kit/processor-time.ts";
 import { errorOf, startFixture } from "./fixture.ts";
 
-const { vc } = await startFixture({ master: "local-cluster[2,1,512]" });
+const { vc, duckDb } = await startFixture({ master: "local-cluster[2,1,512]" });
 const session = await SqlSession.create(vc, { shufflePartitions: 4 });
 
 /** Returns the identity as a udf, which creates the file `started` and then waits for the file `resume`. */
@@ -83,6 +84,25 @@ describe("memory", () => {
       from (select text, row_number() over (order by text) position from ${wide})`;
     expect(await ranked.first()).toEqual({ n: rows, last: rows, large: true });
     expect(vc.summary().spilledBytes).toBeGreaterThan(10e6);
+  }, 180_000);
+
+  it("that a query spills and reads back does not count as input", async () => {
+    const path = join(temporaryDirectory(), "ids.parquet");
+    await duckDb.run(`COPY (SELECT range AS id FROM range(300000)) TO '${path}'`);
+    const tasks: Readonly<Record<string, number>>[] = [];
+    const listener: VolleyListener = {
+      onEvent: (event) => void (event.kind === "taskEnd" && tasks.push(event.metrics)),
+    };
+    vc.addListener(listener);
+    onTestFinished(() => vc.removeListener(listener));
+    const oneTask = await SqlSession.create(vc);
+    const ranked = oneTask.sql`select max(position) last, sum(length(text)) > 250e6 as large
+      from (select text, row_number() over (order by text) position
+        from (select repeat(hash(id)::varchar, 50) as text from ${oneTask.read.parquet(path)}))`;
+    expect(await ranked.first()).toEqual({ last: 300_000, large: true });
+    const scan = tasks.find(({ rowsRead }) => rowsRead === 300_000)!;
+    expect(scan["spilledBytes"]).toBeGreaterThan(statSync(path).size);
+    expect(scan["bytesRead"]! / statSync(path).size).toBeCloseTo(1, 1);
   }, 180_000);
 
   it("that an aggregate cannot spill is OUT_OF_MEMORY", async () => {

@@ -64,10 +64,21 @@ it.each(["hot", "nulls"])("lets no task of a join with %s read more than twice t
   expect(Math.max(...reads)).toBeLessThan((2 * reads.reduce((sum, bytes) => sum + bytes)) / reads.length);
 });
 
-it("splits a skewed partition whose rows are shuffled again", async () => {
+it("keeps every row of a skewed partition that is repartitioned", async () => {
   const rows = session.sql<{ k: number; v: number }>("SELECT k, v FROM hot").repartition(6, "k").repartition(3, "v");
   const values = (await rows.collect()).map(({ v }) => v).sort((a, b) => a - b);
   expect(values).toEqual(Array.from({ length: 30_000 }, (_, index) => index));
+});
+
+it("splits a skewed partition whose rows are shuffled again", async () => {
+  const ranks = (from: string) =>
+    `SELECT sum(v * r)::DOUBLE AS total FROM (SELECT v, rank() OVER (PARTITION BY w ORDER BY v) AS r FROM ${from})`;
+  const rows = "SELECT k, v, v % 100 AS w FROM hot";
+  session.sql(rows).repartition(6, "k").createOrReplaceTempView("by_key");
+  expect(await session.sql(ranks("by_key")).collect()).toEqual(
+    (await duckDb.runAndReadAll(ranks(`(${rows})`))).getRowObjectsJS(),
+  );
+  expect(Number(/\((\d+) tasks\) -> shuffle by hash of w/.exec(plan)?.[1])).toBeGreaterThan(6);
 });
 
 it("names the key of a window that it cannot split", async () => {

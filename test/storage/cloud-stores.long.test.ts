@@ -237,6 +237,21 @@ describe.each(Object.entries(CLOUD_SERVERS))("%s", (_, start) => {
       expect([await filesOf(base), textOf(await server.get(`${keyOf(base)}/a.csv`))]).toEqual([["a.csv"], "n\n2\n"]);
     });
 
+    it("replace an ordinary file that they read, unless it has changed since", async () => {
+      const path = `${newTarget()}/a.json`;
+      const options = { singleFile: true, mode: "overwrite" } as const;
+      const doubled = () => vc.jsonFile<{ n: number }>(path).map(({ n }) => ({ n: 2 * n }));
+      await server.put(keyOf(path), '{"n":1}\n');
+      await doubled().saveAsJsonFile(path, options);
+      expect(textOf(await server.get(keyOf(path)))).toBe('{"n":2}\n');
+
+      const stale = doubled().cache();
+      await stale.count();
+      await server.put(keyOf(path), '{"n":30}\n');
+      await expect(stale.saveAsJsonFile(path, options)).rejects.toMatchObject({ code: "TABLE_CONFLICT" });
+      expect(textOf(await server.get(keyOf(path)))).toBe('{"n":30}\n');
+    });
+
     it("let one of several saves create an ordinary file", async () => {
       const base = newTarget();
       const saves = [0, 1, 2].map((n) =>

@@ -3,7 +3,7 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { createHash } from "node:crypto";
 import { once } from "node:events";
 import { readFileSync, writeFileSync } from "node:fs";
-import { createServer } from "node:http";
+import { createServer, type IncomingMessage, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -13,7 +13,9 @@ import { globSync } from "tinyglobby";
 import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { type SaveMode, TaskContext, VolleyContext } from "volley";
 import { fileSystem, readObject, writeObject } from "volley/extend";
+import { z } from "zod";
 import { expectedRows, plainRows, unpackSparkTables } from "../delta/kit.ts";
+import { failureOf } from "../formats/kit.ts";
 import { forwardRequest } from "../kit/forward-request.ts";
 import { INSTALL_TIMEOUT_MS } from "../kit/install.ts";
 import { appears, blockUntil, temporaryDirectory } from "../kit/marker-files.ts";
@@ -35,6 +37,15 @@ async function filesOf(target: string): Promise<string[]> {
   const Prefix = `${keyOf(target)}/`;
   const { Contents = [] } = await minio.client.listObjectsV2({ Bucket, Prefix });
   return Contents.map(({ Key = "" }) => Key.slice(Prefix.length)).sort();
+}
+
+/** Starts a proxy and a context that uses it as its endpoint. Both last until the current test ends. */
+async function contextThrough(proxy: Server): Promise<VolleyContext> {
+  await once(proxy.listen(0, "127.0.0.1"), "listening");
+  const endpoint = `http://127.0.0.1:${(proxy.address() as AddressInfo).port}`;
+  const other = await VolleyContext.create({ master: "local[1]", s3: { ...minio.options, endpoint } });
+  onTestFinished(() => other.stop().finally(() => proxy.close().closeAllConnections()));
+  return other;
 }
 
 beforeAll(async () => {
@@ -65,10 +76,7 @@ describe("reading", () => {
         else reply.once("data", (bytes) => response.write(bytes.subarray(0, 9), () => response.destroy()));
       });
     });
-    await once(proxy.listen(0, "127.0.0.1"), "listening");
-    const endpoint = `http://127.0.0.1:${(proxy.address() as AddressInfo).port}`;
-    const other = await VolleyContext.create({ master: "local[1]", s3: { ...minio.options, endpoint } });
-    onTestFinished(() => other.stop().finally(() => proxy.close().closeAllConnections()));
+    const other = await contextThrough(proxy);
     const firstAttempts = other.textFile(base, 1).filter(() => TaskContext.get()!.attemptNumber === 0);
     expect(await firstAttempts.map(Number).sum()).toBe(7_998_000);
   });
@@ -173,6 +181,40 @@ describe("saving", () => {
     expect([await directory.read("copy"), await directory.list()]).toEqual([Uint8Array.of(7), ["copy", "offsets"]]);
     await directory.remove("offsets");
     expect([await directory.read("offsets/0"), await directory.list()]).toEqual([undefined, ["copy"]]);
+  });
+});
+
+describe("a Delta save that fails", () => {
+  const schema = z.object({ n: z.number() });
+
+  it("aborts the uploads of the tasks that had finished", async () => {
+    const [target, markers] = [newTarget(), temporaryDirectory()];
+    const rows = vc.parallelize([0, 1], 2).map((n) => {
+      if (n === 0) return { n };
+      blockUntil(join(markers, "fail"));
+      throw new Error("no such customer");
+    });
+    const failure = failureOf(rows.saveAsDeltaTable(target, { schema }));
+    await expect.poll(openUploads, { timeout: 20_000 }).toHaveLength(1);
+    writeFileSync(join(markers, "fail"), "");
+    expect((await failure).message).toContain("no such customer");
+    expect([await openUploads(), await filesOf(target)]).toEqual([[], []]);
+  });
+
+  it("keeps its files if the store may have accepted the commit", async () => {
+    const target = newTarget();
+    const proxy = createServer((incoming, response) => {
+      const isCommit = incoming.method === "PUT" && incoming.url!.includes("/_delta_log/");
+      const deny = (reply: IncomingMessage) => reply.resume().on("end", () => response.writeHead(403).end());
+      forwardRequest(minio.options.endpoint, incoming, response, isCommit ? deny : undefined);
+    });
+    const other = await contextThrough(proxy);
+    const error = await failureOf(other.parallelize([{ n: 1 }], 1).saveAsDeltaTable(target, { schema }));
+    expect([error.code, error.message]).toEqual([
+      "UNAUTHORIZED",
+      expect.stringContaining("Version 0 may or may not have been committed"),
+    ]);
+    expect(await vc.deltaTable(target).collect()).toEqual([{ n: 1 }]);
   });
 });
 

@@ -2,6 +2,7 @@
 
 import { execFile } from "node:child_process";
 import { once } from "node:events";
+import { writeFileSync } from "node:fs";
 import { createServer } from "node:net";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -26,8 +27,10 @@ import {
 } from "volley/streaming";
 import { z } from "zod";
 import { mirrorCustomers } from "../../examples/debezium-to-postgres.ts";
+import { KafkaClient } from "../../packages/streaming/src/kafka/client.ts";
 import { INSTALL_TIMEOUT_MS, installPython } from "../kit/install.ts";
 import { startPostgres } from "../kit/postgres.ts";
+import { PACKAGE_ENTRY, ScriptProcess } from "../kit/script-process.ts";
 import { warningsOf } from "../kit/warnings.ts";
 import { type Broker, startBroker } from "./kafka/broker.ts";
 import { REGISTRY_LOGIN, startRegistry } from "./kafka/registry.ts";
@@ -88,6 +91,29 @@ describe("the client", () => {
     await broker.run("deny", acl);
     await create(topic);
     await expect(write(kafkaSink(to(topic)), [{ value: "a" }])).rejects.toThrow(message);
+  });
+
+  it("closes a connection that has been idle for nine minutes, and opens another one when needed", async () => {
+    vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
+    const client = new KafkaClient({ servers: [broker.address], tls: undefined, sasl: undefined, retryTimeoutMs: 0 });
+    onTestFinished(() => {
+      client.close();
+      vi.useRealTimers();
+    });
+    const request = () =>
+      client.send(broker.address, {}, async (connection, { metadataV12 }) => {
+        await metadataV12.api.async(connection, [], false, false);
+        return connection.socket;
+      });
+    const waitMinutes = (minutes: number) => vi.advanceTimersByTime(minutes * 60_000);
+    const socket = await request();
+    waitMinutes(8);
+    expect(await request()).toBe(socket);
+    waitMinutes(8);
+    expect(socket.destroyed).toBe(false);
+    waitMinutes(1);
+    expect(socket.destroyed).toBe(true);
+    expect((await request()).destroyed).toBe(false);
   });
 
   it("creates no topic", async () => {
@@ -214,6 +240,52 @@ describe("typed records", () => {
     server.outage = 0;
     expect(await waiting).toHaveLength(3);
     expect(allRows(badRecordSink)).toEqual([]);
+  });
+
+  it("prints a warning while a task waits for the registry", async () => {
+    const directory = newDirectory();
+    const path = join(directory, "query.mjs");
+    writeFileSync(
+      path,
+      `import { VolleyContext } from ${JSON.stringify(PACKAGE_ENTRY)};
+      import * as streaming from ${JSON.stringify(join(PACKAGE_ENTRY, "../libraries/streaming.js"))};
+      const vc = await VolleyContext.create({ master: "local[1]" });
+      const registry = streaming.schemaRegistry(${JSON.stringify({ url: server.url, ...REGISTRY_LOGIN })});
+      const source = streaming.kafkaSource({ ...${JSON.stringify(from("avro"))}, value: { format: "avro", registry } });
+      const options = { sink: streaming.memorySink(), trigger: ${JSON.stringify(AVAILABLE_NOW)} };
+      await (await streaming.readStream(vc, source).writeStream(options)).awaitTermination();
+      await vc.stop();`,
+    );
+    server.outage = 503;
+    onTestFinished(() => void Object.assign(server, { outage: 0 }));
+    const script = new ScriptProcess(path, [], directory, 60_000, () => {});
+    script.child.stderr!.on("data", (text) => {
+      if (String(text).includes("is retrying")) server.outage = 0;
+    });
+    expect(await script.ended).toMatchObject({
+      code: 0,
+      stderr: expect.stringMatching(/kafkaSource is retrying.*503/),
+    });
+  });
+
+  it("keeps a registered schema that has every field of the zod schema, and otherwise registers a version", async () => {
+    await create("evolving");
+    const versionAfter = async (shape: z.ZodRawShape, row: Record<string, unknown>) => {
+      const value = { format: "avro", registry: registry(), schema: z.object(shape) } as const;
+      await write(kafkaSink({ ...to("evolving"), value }), [{ value: row }]);
+      const headers = { authorization: "Bearer token-7" };
+      const latest = await fetch(`${server.url}/subjects/evolving-value/versions/latest`, { headers });
+      return ((await latest.json()) as { version: number }).version;
+    };
+    const [id, text] = [z.int32(), z.string().optional()];
+    expect(await versionAfter({ id, note: text }, { id: 1, note: "a" })).toBe(1);
+    expect(await versionAfter({ id }, { id: 2 })).toBe(1);
+    expect(await versionAfter({ id, city: text }, { id: 3, city: "Oslo" })).toBe(2);
+    expect((await python("read", "evolving", "3")).trim().split("\n").sort()).toEqual([
+      '{"id": 1, "note": "a"}',
+      '{"id": 2, "note": null}',
+      '{"id": 3, "city": "Oslo"}',
+    ]);
   });
 
   it("registers a JSON schema for its rows, and warns while the registry is down", async () => {
