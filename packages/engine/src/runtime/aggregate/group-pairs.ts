@@ -28,15 +28,17 @@ export function* groupPairs(
   const table = new PairTable(io, site, true, true);
   let spilled: SpilledPairs | undefined;
   const spill = (): void => {
-    table.close();
-    const { keys, values } = table;
-    spilled ??= new SpilledPairs(io, classes);
-    spilled.add({
-      count: keys.size,
-      keyAt: (groupId) => keys.keyAt(groupId),
-      valueAt: (groupId) => values.at(groupId),
-      table: keys,
-    });
+    const { keys } = table;
+    const target = (spilled ??= new SpilledPairs(io, classes));
+    table.drain((values) =>
+      target.add({
+        count: keys.size,
+        keyAt: (groupId) => keys.keyAt(groupId),
+        valueAt: (groupId) => values.at(groupId),
+        has: (groupId) => values.countOf(groupId) > 0,
+        table: keys,
+      }),
+    );
     table.clear();
   };
   for (const batch of pairs) {

@@ -89,3 +89,22 @@ it("materializes the values from their input columns one group at a time", () =>
     );
   }
 });
+
+it("decodes a large table for a spill in several parts, which keep the order of each key's values", () => {
+  const classes: ClassRegistry = { idOf: () => undefined, classOf: () => undefined } as never;
+  const io = localTaskIo(new LocalStore(), { jobId: 0, stageId: 0, partition: 0, attempt: 0 } as never, () => []);
+  const table = new PairTable(io, 1, true, true);
+  const [rows, keys] = [24_000, 5000];
+  const pairs = Array.from({ length: rows }, (_, i) => [i % keys, String(i).padStart(1000)] as const);
+  for (let from = 0; from < rows; from += 1000) {
+    for (const batch of readBatches(encodeRows(pairs.slice(from, from + 1000), classes), classes)) table.add(batch);
+    table.mustSpill();
+  }
+  const groups = Array.from({ length: keys }, (): number[] => []);
+  table.drain((part) => {
+    expect(part.rows).toBeLessThan(rows / 2);
+    for (const [groupId, group] of groups.entries()) group.push(...part.at(groupId).map(Number));
+  });
+  const valuesOfKey = (key: number) => Array.from({ length: Math.ceil((rows - key) / keys) }, (_, i) => key + i * keys);
+  expect(groups).toEqual(groups.map((_, key) => valuesOfKey(key)));
+});

@@ -75,6 +75,24 @@ export class GroupedValues {
     return () => values.take(this.#counts[groupId++]!);
   }
 
+  /** Whether some values are still in their batches, so that `close` would make a second copy of them. */
+  get hasBatches(): boolean {
+    return this.#values.some(isBatch);
+  }
+
+  /**
+   * Removes the oldest batches, until they have at least `rows` values, and returns them as a closed instance. After
+   * that, only `rows` and this method may be used.
+   */
+  takeOldest(rows: number, size: number): GroupedValues {
+    const oldest = new GroupedValues();
+    while (oldest.rows < rows && this.#values.length > 0)
+      oldest.add(this.#groupIds.shift()!, this.#values.shift()!, size);
+    this.#rows -= oldest.rows;
+    oldest.close(size);
+    return oldest;
+  }
+
   /** Returns the start offset of each group's values in the grouped order. */
   #starts(size: number): Int32Array<ArrayBuffer> {
     const starts = new Int32Array(size);

@@ -21,6 +21,10 @@ const VALUE_BYTES = 8;
 const BUFFERED_ROW_BYTES = VALUE_BYTES + 4;
 /** Keys up to this size are found soon enough by sampling the table. */
 const LARGE_KEY_BYTES = 256;
+/** A smaller table is spilled in one part. */
+const DRAIN_PART_BYTES = 8 << 20;
+/** Each part costs a pass over all keys. */
+const DRAIN_PARTS_MAX = 8;
 
 /** Column kinds that need no heap memory: they are read as typed arrays, or their values are V8 singletons. */
 const HEAPLESS: ReadonlySet<ColumnType["kind"]> = new Set(["null", "int32", "float64", "bool"]);
@@ -34,7 +38,7 @@ export class PairTable {
   /** The encoded size of the batches. Unlike a sample, it does not miss a few large values. */
   #encodedBytes = 0;
 
-  /** `site` is the operator's site index. `keepsColumns` defers materializing the values until `valuesInOrder`. */
+  /** `site` is the operator's site index. `keepsColumns` defers materializing the values until they are read. */
   constructor(io: TaskIo, site: number, hasValues = true, keepsColumns = false) {
     this.#hasValues = hasValues;
     this.#keepsColumns = keepsColumns;
@@ -99,6 +103,24 @@ export class PairTable {
     this.close();
     let groupId = 0;
     return () => this.#values.at(groupId++);
+  }
+
+  /**
+   * An alternative to `close` for a spill. Passes the values to `write` in parts, in input order, and frees each part
+   * before it decodes the next. Decoding all at once would double the table's size just when memory has run out.
+   */
+  drain(write: (part: GroupedValues) => void): void {
+    const [values, { bytes }] = [this.#values, this.#watch];
+    const parts = Math.min(DRAIN_PARTS_MAX, Math.ceil(bytes / DRAIN_PART_BYTES));
+    if (parts <= 1 || !values.hasBatches) {
+      this.close();
+      write(values);
+      return;
+    }
+    for (const rows = Math.ceil(values.rows / parts); values.rows > 0; ) {
+      write(values.takeOldest(rows, this.#keys.size));
+      this.#watch.replace(Math.floor(bytes / parts), 0);
+    }
   }
 
   clear(): void {

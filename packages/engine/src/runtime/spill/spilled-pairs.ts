@@ -20,6 +20,8 @@ const BUCKET_BITS = 6;
 export interface Pairs extends IndexedPairs {
   /** The table that holds these keys, if any. Pair i corresponds to slot i. */
   readonly table?: KeyIndex | undefined;
+  /** Selects the pairs to write. By default, all are written. */
+  readonly has?: (index: number) => boolean;
 }
 
 export class SpilledPairs {
@@ -49,7 +51,9 @@ export class SpilledPairs {
     const { slots, ends } = sortByPartition(buckets, this.bucketCount);
     let from = 0;
     for (const [bucket, until] of ends.entries()) {
-      if (from < until) this.#write(bucket, pairs, slots.subarray(from, until));
+      const all = slots.subarray(from, until);
+      const indices = pairs.has === undefined ? all : all.filter(pairs.has);
+      if (indices.length > 0) this.#write(bucket, pairs, indices);
       from = until;
     }
     this.#io.checkCancelled();
