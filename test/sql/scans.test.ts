@@ -5,6 +5,7 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
+import { VolleyContext } from "volley";
 import type { QueryStage } from "volley/extend";
 import { SqlSession, udf } from "volley/sql";
 import { z } from "zod";
@@ -102,6 +103,19 @@ it("skips row groups by join keys of another type", async () => {
     );
     expect(bytes).toBeLessThan(statSync(pathOf("t.parquet")).size / 4);
   }
+});
+
+it("skips row groups by computed join keys if one task reads both tables", async () => {
+  const path = pathOf("few-keys.parquet");
+  await duckDb.run(`COPY (SELECT range AS k FROM range(3500, 3502)) TO '${path}'`);
+  await using oneSlot = await VolleyContext.create({ master: "local[1]" });
+  const session = await SqlSession.create(oneSlot, { distribute: "always" });
+  session.read.parquet(pathOf("t.parquet")).createOrReplaceTempView("t");
+  session.read.parquet(path).createOrReplaceTempView("keys");
+  expect(
+    comparable(await actualRows(session, "select t.* from t join (select 2 * k as k from keys) on id = k"), false),
+  ).toEqual(comparable(await expectedRows(duckDb, "from t where id in (7000, 7002)"), false));
+  expect(oneSlot.summary().bytesRead).toBeLessThan(statSync(pathOf("t.parquet")).size / 4);
 });
 
 it("reads further splits until a limit has its rows", async () => {

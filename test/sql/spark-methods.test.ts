@@ -327,10 +327,16 @@ it("does not run a udf on the driver for the argument of a table function", asyn
 
 it("cancels the map stage of a shuffle", async () => {
   const controller = new AbortController();
-  const listener: VolleyListener = { onEvent: ({ kind }) => void (kind === "taskStart" && controller.abort()) };
+  let isPlanned = false;
+  const listener: VolleyListener = {
+    onEvent({ kind }) {
+      isPlanned ||= kind === "queryPlan";
+      if (isPlanned && kind === "taskStart") controller.abort();
+    },
+  };
   vc.addListener(listener);
   onTestFinished(() => vc.removeListener(listener));
-  const counts = sessions.always.range(0, 100_000_000_000).groupBy("id").count();
+  const counts = sessions.always.range(0, 100_000_000_000).repartition(2).groupBy("id").count();
   expect((await errorOf(counts.collect({ signal: controller.signal }))).code).toBe("CANCELLED");
 });
 
