@@ -110,7 +110,10 @@ const COMMON = {
   hookTimeout: 120_000,
   // A flaky test is a defect, so failures are not retried.
   retry: 0,
-  setupFiles: process.env.VOLLEY_COVERAGE_DIR === undefined ? [] : ["test/coverage/take-coverage.ts"],
+  setupFiles: [
+    "scripts/offline/each-test.ts",
+    ...(process.env.VOLLEY_COVERAGE_DIR === undefined ? [] : ["test/coverage/take-coverage.ts"]),
+  ],
 };
 
 /**
@@ -137,7 +140,7 @@ function backendsProject(): TestProjectInlineConfiguration {
   const { vite, server } = GROUPS.find(({ name }) => name === "programs")!;
   const timeouts = { testTimeout: 600_000, hookTimeout: 600_000 };
   const include = ["test/cluster/backends/*.backend.ts"];
-  return { ...vite, test: { ...COMMON, ...timeouts, name: "backends", include, server: server! } };
+  return { ...vite, test: { ...COMMON, ...timeouts, setupFiles: [], name: "backends", include, server: server! } };
 }
 
 function findFiles(patterns: readonly string[], exclude: readonly string[]): string[] {
@@ -152,7 +155,12 @@ const testsBackends = String(options.project) === "backends";
 
 export default defineConfig({
   test: {
-    globalSetup: ["scripts/bundle-for-tests.mjs", "scripts/check-test-leaks.mjs"],
+    globalSetup: [
+      "scripts/bundle-for-tests.mjs",
+      "scripts/check-test-leaks.mjs",
+      // The backends run in a network namespace that has no route to another machine.
+      ...(testsBackends ? [] : ["scripts/offline/environment.mjs"]),
+    ],
     pool: "forks",
     // Vitest's default keeps one core free, which would halve the speed of a two-core machine.
     maxWorkers: availableParallelism(),

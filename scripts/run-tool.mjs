@@ -6,6 +6,7 @@
 import { spawn } from "node:child_process";
 import { join } from "node:path";
 import { COMMANDS, DEFAULTS } from "./commands.mjs";
+import { hideCloudCredentials } from "./offline/environment.mjs";
 import { ensureReady } from "./setup.mjs";
 import { LIBRARIES, ROOT, readJson } from "./workspace.mjs";
 
@@ -49,6 +50,7 @@ async function runCommands(script, [name, ...args]) {
     for (const [known, { about }] of Object.entries(commands)) console.error(`  ${known.padEnd(22)}${about}`);
     return name === undefined ? 0 : 2;
   }
+  if (script === "stress") hideCloudCredentials();
   let status = 0;
   for (const { argv, env } of names.map((each) => commands[each]))
     status = (await runTool([...argv, ...args], env)) || status;

@@ -47,8 +47,8 @@ it("a host without SDKs or credentials uses both stores, with Google tokens that
     forwardRequest(gcs.endpoint, incoming, response);
   });
   const dir = mkdtempSync(join(tmpdir(), "cloud-credentials-"));
-  for (const [name, value] of Object.entries({ GCE_METADATA_HOST: metadata, HOME: dir, ...azure.env }))
-    vi.stubEnv(name, value);
+  const variables = { GCE_METADATA_HOST: metadata, METADATA_SERVER_DETECTION: "assume-present", HOME: dir };
+  for (const [name, value] of Object.entries({ ...variables, ...azure.env })) vi.stubEnv(name, value);
   const secret = "s".repeat(32);
   const vc = await VolleyContext.create({
     master: "external",

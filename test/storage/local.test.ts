@@ -84,7 +84,13 @@ it.each([
 
 it("creates no directory named ~ or s3:", async () => {
   await expect(vc.range(0, 3).saveAsTextFile("~/results")).rejects.toThrow("use homedir() from node:os");
-  for (const options of [{ eventLogDir: "s3://logs/volley" }, { localDir: "~/tmp" }, { reportFile: "gs://a/b.html" }])
+  for (const options of [
+    { localDir: "s3://logs/volley" },
+    { localDir: "gs://a/b" },
+    { localDir: "~/tmp" },
+    { eventLogDir: "~/logs" },
+    { reportFile: "~/b.html" },
+  ])
     await expect(VolleyContext.create(options)).rejects.toMatchObject({ code: "INVALID_OPTION" });
   expect(readdirSync(".").filter((name) => /^(~|s3:|gs:)$/.test(name))).toEqual([]);
 });

@@ -1,0 +1,2 @@
+export function recordSeparately(): void;
+export function requireNoRefusals(): void;
