@@ -115,7 +115,7 @@ async function bundleLibrary(out, name, libraries, taskCode) {
   // The entry requires these rather than the bundle, so that a test runner's module registry (jest) is respected.
   const shared = code.imports.flatMap((id) => {
     if (CORE_MODULE.test(id)) return `"${id}": require("../index.cjs")[${CORE_MODULES_KEY}]["${id}"]`;
-    return id.startsWith("volley/") ? `"${id}": require("./${id.slice("volley/".length)}.cjs")` : [];
+    return id.startsWith("volley/") ? sharedModule(id, `require("./${id.slice("volley/".length)}.cjs")`) : [];
   });
   await writePublicEntries(out, `libraries/${name}`, code, code.exports, { shared: `{ ${shared.join(", ")} }` });
   // The task code of `volley/extend` is part of the slot's own bundle.
@@ -123,14 +123,20 @@ async function bundleLibrary(out, name, libraries, taskCode) {
   return code;
 }
 
+/** Returns the property that gives a bundle the module `id`. Many programs of SQL and streaming need no file format. */
+function sharedModule(id, expression) {
+  return id === "volley/formats" ? `"${id}": lazyModule(() => ${expression})` : `"${id}": ${expression}`;
+}
+
 /** Writes the entry through which `packages/extend/src/task/load-library.ts` loads a library with the slot's modules. */
 function writeSlotEntry(out, { name, hash, imports }) {
   const shared = imports
     .filter((id) => id === REGISTRY || /^volley($|\/)/.test(id))
-    .map((id) => `"${id}": resolve("${id}")`);
+    .map((id) => sharedModule(id, `resolve("${id}")`));
   return writeEntry(join(out, `entries/library-${name}.cjs`), "cjs", [
     `import { entryMeta } from "./scripts/loader/entry-meta.ts";`,
     `import { isolateZod } from "./scripts/loader/isolate-zod.ts";`,
+    `import { lazyModule } from "./scripts/loader/lazy-module.ts";`,
     `import { loadCode } from "./scripts/loader/load-code.ts";`,
     "export function load(resolve) {",
     `const shared = { ${shared.join(", ")} };`,
@@ -296,6 +302,7 @@ async function writePublicEntries(out, entry, code, names, { shared = "undefined
     [
       `import { pathToFileURL } from "node:url";`,
       `import { isolateZod } from "./scripts/loader/isolate-zod.ts";`,
+      `import { lazyModule } from "./scripts/loader/lazy-module.ts";`,
       `import { loadCode } from "./scripts/loader/load-code.ts";`,
       `const shared = ${shared};`,
       `const code = isolateZod(() => loadCode({ url: pathToFileURL(__filename).href }, "${path}", "${code.hash}", shared));`,

@@ -46,6 +46,8 @@ export class DeclarationFile {
     // `declare global`, `declare module` and `export {}` take effect without being referred to.
     if (node.type === "TSModuleDeclaration" && (node.global || node.id.type === "Literal")) return true;
     if (statement.type === "ExportNamedDeclaration" && !statement.declaration) return true;
+    // So does `import "./error-codes.js"`.
+    if (statement.type === "ImportDeclaration") return true;
     if (name === ALL) return statement.type === "ExportNamedDeclaration" && !this.#isInternal(statement);
     return (node.declarations ?? [node]).some(({ id }) => id?.name === name);
   }
@@ -64,6 +66,7 @@ export class DeclarationFile {
   /** Collects the names that a node refers to. */
   #follow(node, names, imports) {
     if (node.type === "Identifier" && !node.typeAnnotation) names.push(node.name);
+    if (node.type === "ImportDeclaration") imports.push([node.source.value, ""]);
     if (node.type === "TSImportType") imports.push([node.source.value, firstName(node.qualifier)]);
     for (const [field, value] of Object.entries(node)) {
       if (field === "qualifier" || (field === "key" && !node.computed)) continue;

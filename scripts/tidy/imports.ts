@@ -46,7 +46,11 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** Libraries import `volley` and `volley/extend`. This lists the other libraries that some of them may import. */
-const MAY_IMPORT_LIBRARY: Readonly<Record<string, readonly string[]>> = { "packages/cluster": ["volley/consensus"] };
+const MAY_IMPORT_LIBRARY: Readonly<Record<string, readonly string[]>> = {
+  "packages/cluster": ["volley/consensus"],
+  "packages/sql": ["volley/formats"],
+  "packages/streaming": ["volley/formats"],
+};
 
 export interface Manifest {
   readonly name: string;

@@ -91,7 +91,7 @@ describe("volley submit", () => {
 
   it.each([
     [["--master", "local", "missing.js"], 1, /FILE_NOT_FOUND/],
-    [["--master", "mesos://a:1", "main.js"], 1, /INVALID_MASTER/],
+    [["--master", "mesos://a:1", "main.js"], 1, /INVALID_OPTION/],
     [["--master", "local", "--executors", "0", "main.js"], 2, /positive integer/],
   ])("rejects %j", async (args, status, message) => {
     expect(await runVolley(["submit", ...args])).toMatchObject({ status, stderr: expect.stringMatching(message) });

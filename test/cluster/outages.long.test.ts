@@ -19,7 +19,7 @@ const LONG = { timeout: 120_000 };
 /** Shuffles between three executors, and prints the total and the executors' hosts. It allows no retry. */
 const SHUFFLE_SCRIPT = `import { setTimeout as sleep } from "node:timers/promises";
   import { VolleyContext } from ${JSON.stringify(PACKAGE_ENTRY)};
-  const vc = await VolleyContext.create({ executorMemoryMiB: 256, stageAttemptsMax: 1, taskAttemptsMax: 1 });
+  const vc = await VolleyContext.create({ executorMemoryMiB: 256, maxStageAttempts: 1, maxTaskAttempts: 1 });
   for (let waits = 0; waits < 500 && vc.statusTracker.getExecutorInfos().length < 3; waits++) await sleep(100);
   const total = await vc.range(0, 600, 1, 12).map((n) => [n % 50, 1]).reduceByKey((a, b) => a + b, 12).values().sum();
   console.log(total, vc.statusTracker.getExecutorInfos().map(({ host }) => host).sort().join(" "));

@@ -100,8 +100,8 @@ it("rejects another major version of Node, unless that is allowed", { timeout: I
 it.each([false, true])("reaches a driver and an executor behind a NAT (insecure: %s)", async (insecure) => {
   const [driverPort, port] = [await freePort(), await freePort()];
   const [driverNat, executorNat] = [await translate(driverPort), await translate(port)];
-  const addresses = { driverHost: "127.0.0.2", driverBindHost: "127.0.0.1", driverAdvertisedPort: driverNat.port };
-  await using vc = await create({ ...addresses, driverPort, insecure, stageAttemptsMax: 1 });
+  const addresses = { driverHost: "127.0.0.2", driverBindHost: "127.0.0.1", driverAdvertisePort: driverNat.port };
+  await using vc = await create({ ...addresses, driverPort, insecure, maxStageAttempts: 1 });
   expect(vc.driverAddress).toBe(`127.0.0.2:${driverNat.port}`);
   const common = ["--host", "127.0.0.1", ...(insecure ? ["--insecure"] : [])];
   const advertised = ["--advertise-host", "127.0.0.2", "--advertise-port", String(executorNat.port)];

@@ -4,7 +4,7 @@ import { mkdirSync, statSync, utimesSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { DuckDBInstance } from "@duckdb/node-api";
 import { afterAll, describe, expect, it, onTestFinished, vi } from "vitest";
-import type { DeltaLogOptions } from "volley/extend";
+import type { DeltaLogOptions } from "volley";
 import { SqlSession } from "volley/sql";
 import { z } from "zod";
 import { startFixture } from "../formats/kit.ts";

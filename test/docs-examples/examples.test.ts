@@ -89,7 +89,7 @@ it("every export and each of its members has a summary", () => {
   // A type and a constant with the same name share one comment.
   const documented = new Set(items.filter(({ summary }) => summary !== "").map(({ name }) => name));
   // An error code is documented by its `doc` field, from which docs/guide/ERRORS.md is generated.
-  const needsSummary = items.filter(({ name, kind }) => kind !== "constructor" && !name.startsWith("ERROR_CODES."));
+  const needsSummary = items.filter(({ name, kind }) => kind !== "constructor");
   const missing = needsSummary.filter(({ name }) => !documented.has(name));
   expect(missing.map(({ name }) => name)).toEqual([]);
 });

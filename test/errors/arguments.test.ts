@@ -301,9 +301,9 @@ errorSuite(
       vc.range(0, 9).setName(wrong(3)),
     );
     rejects(
-      "saveAsTextFile with an unknown codec",
-      { code: "INVALID_ARGUMENT", says: /codec must be "gzip" or omitted, not zip/ },
-      (vc) => vc.range(0, 9).saveAsTextFile("x", { codec: wrong("zip") }),
+      "saveAsTextFile with an unknown compression",
+      { code: "INVALID_ARGUMENT", says: /compression must be "gzip" or omitted, not zip/ },
+      (vc) => vc.range(0, 9).saveAsTextFile("x", { compression: wrong("zip") }),
     );
     rejects("saveAsTextFile without a path", { code: "INVALID_ARGUMENT", says: /path of a directory/ }, (vc) =>
       vc.range(0, 9).saveAsTextFile(""),

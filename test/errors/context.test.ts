@@ -23,19 +23,19 @@ describe("create rejects", () => {
   });
 
   const cases: readonly (readonly [string, Record<string, unknown>, ExpectedError])[] = [
-    ["an unknown master", { master: "mesos://host" }, { code: "INVALID_MASTER", says: /mesos.*local\[n\]/s }],
-    ["a misspelled master", { master: "locl[2]" }, { code: "INVALID_MASTER", says: /did you mean local\[2\]\?/ }],
-    ["no slots", { master: "local[0]" }, { code: "INVALID_MASTER", says: /local\[0\]/ }],
-    ["a fractional slot count", { master: "local[1.5]" }, { code: "INVALID_MASTER", says: /local\[1.5\]/ }],
+    ["an unknown master", { master: "mesos://host" }, { code: "INVALID_OPTION", says: /mesos.*local\[n\]/s }],
+    ["a misspelled master", { master: "locl[2]" }, { code: "INVALID_OPTION", says: /did you mean local\[2\]\?/ }],
+    ["no slots", { master: "local[0]" }, { code: "INVALID_OPTION", says: /local\[0\]/ }],
+    ["a fractional slot count", { master: "local[1.5]" }, { code: "INVALID_OPTION", says: /local\[1.5\]/ }],
     [
       "a cluster without executors",
       { master: "local-cluster[0,1,512]" },
-      { code: "INVALID_MASTER", says: /local-cluster\[0,1,512\]/ },
+      { code: "INVALID_OPTION", says: /local-cluster\[0,1,512\]/ },
     ],
     [
       "a local-cluster with only two numbers",
       { master: "local-cluster[2,1]" },
-      { code: "INVALID_MASTER", says: /local-cluster\[executors,coresEach,memoryMiBEach\]/ },
+      { code: "INVALID_OPTION", says: /local-cluster\[executors,coresEach,memoryMiBEach\]/ },
     ],
     ["external executors without a secret", { master: "external" }, { code: "INVALID_OPTION", says: /needs a secret/ }],
     ["a master that is a number", { master: 4 }, { code: "INVALID_OPTION", says: /master/ }],

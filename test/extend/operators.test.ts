@@ -170,7 +170,7 @@ describe("saveFiles", () => {
           output.create({ directory: `attempt=${attempt}/a b`, extension: ".txt" }).write(Buffer.from(`${row}`), 1);
       }
       const reused = Buffer.from("x");
-      const compressed = output.create({ codec: "gzip" });
+      const compressed = output.create({ compression: "gzip" });
       compressed.write(reused);
       compressed.write(reused.fill("y"));
       compressed.close();

@@ -130,7 +130,7 @@ describe("an executor that gets SIGTERM", () => {
 
   it("is removed after the timeout, without counting a failure against its task", async () => {
     const vc = await startCluster({
-      ...{ decommissionTimeoutMs: 1_000, taskAttemptsMax: 1, heartbeatIntervalMs: 100 },
+      ...{ decommissionTimeoutMs: 1_000, maxTaskAttempts: 1, heartbeatIntervalMs: 100 },
       speculation: false,
     });
     const { pid, executorId } = vc.driver.executors()[0] as { pid: number; executorId: string };

@@ -92,14 +92,14 @@ server.close(); last.close();`;
   const ended = await run("fails", script);
   expect(ended).toMatchObject({ code: 0, stderr: "", left: [], hung: false });
   expect(ended.lines).toEqual([
-    "INVALID_MASTER",
-    "INVALID_MASTER",
+    "INVALID_OPTION",
+    "INVALID_OPTION",
+    "LISTEN_FAILED",
     "INVALID_OPTION",
     "INVALID_OPTION",
     "INVALID_OPTION",
     "INVALID_OPTION",
-    "INVALID_OPTION",
-    "NO_EXECUTORS",
+    "LISTEN_FAILED",
     "INVALID_OPTION",
   ]);
 }, 60_000);

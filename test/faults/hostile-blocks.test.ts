@@ -26,7 +26,7 @@ let vc: VolleyContext;
 let cached: RDD<{ index: number; text: string; list: number[]; any: unknown }>;
 let lost = 0;
 beforeAll(async () => {
-  vc = await VolleyContext.create({ master: "local-cluster[1,1,256]", progress: false, taskAttemptsMax: 1 });
+  vc = await VolleyContext.create({ master: "local-cluster[1,1,256]", progress: false, maxTaskAttempts: 1 });
   vc.addListener({ onExecutorRemoved: () => lost++ });
   expect(await vc.range(0, 10, 1, 2).count()).toBe(10);
   cached = vc

@@ -20,7 +20,7 @@ const root = mkdtempSync(join(tmpdir(), "volley-hostile-data-"));
 const metricsPort = await freePort();
 const vc = await VolleyContext.create({
   master: "local[1]",
-  taskAttemptsMax: 1,
+  maxTaskAttempts: 1,
   logLevel: "warn",
   metricsPort,
   metricsHost: "127.0.0.1",

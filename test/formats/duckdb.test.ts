@@ -103,10 +103,13 @@ const FLAT_COLUMNS = `id: 'int', text: 'varchar', big: 'bigint', ratio: 'double'
   day: 'date', moment: 'timestamp', bytes: 'varchar'`;
 
 describe("Parquet", () => {
-  it.each(["snappy", "gzip", "zstd", "brotli", "lz4", "uncompressed"])("reads DuckDB's %s files", async (codec) => {
-    const path = await copy("from samples", ".parquet", `(compression ${codec})`);
-    expect(await vc.parquetFile(path).collect()).toEqual(SAMPLES);
-  });
+  it.each(["snappy", "gzip", "zstd", "brotli", "lz4", "uncompressed"])(
+    "reads DuckDB's %s files",
+    async (compression) => {
+      const path = await copy("from samples", ".parquet", `(compression ${compression})`);
+      expect(await vc.parquetFile(path).collect()).toEqual(SAMPLES);
+    },
+  );
 
   it("reads the remaining types", async () => {
     const path = await copy(
@@ -146,14 +149,14 @@ describe("Parquet", () => {
     expect(await vc.parquetFile(path, { columns: ["other", "n"] }).collect()).toEqual([{ other: "x", n: 5n }]);
   });
 
-  it.each(["snappy", "gzip", "none"] as const)("writes %s files that DuckDB reads", async (codec) => {
+  it.each(["snappy", "gzip", "zstd", "none"] as const)("writes %s files that DuckDB reads", async (compression) => {
     const out = newPath();
-    await vc.parallelize(SAMPLES.toReversed(), 4).saveAsParquetFile(out, { codec });
+    await vc.parallelize(SAMPLES.toReversed(), 4).saveAsParquetFile(out, { compression });
     const types = "price::decimal(30, 3) as price, day::timestamp as day, moment::timestamp as moment";
     await connection.run("set timezone = 'UTC'");
     await expectSameRows(`select * replace (${types}) from '${out}/*.parquet'`, "from samples");
     expect(await query(`select distinct lower(compression) c from parquet_metadata('${out}/*.parquet')`)).toEqual([
-      { c: codec === "none" ? "uncompressed" : codec },
+      { c: compression === "none" ? "uncompressed" : compression },
     ]);
     expect(await vc.parquetFile(out).collect()).toEqual(SAMPLES.toReversed());
   });
@@ -195,7 +198,7 @@ describe("CSV", () => {
 
   it("writes files that DuckDB reads", async () => {
     const out = newPath();
-    await vc.parallelize(FLAT_SAMPLES, 2).saveAsCsvFile(out, { codec: "gzip", sep: ";" });
+    await vc.parallelize(FLAT_SAMPLES, 2).saveAsCsvFile(out, { compression: "gzip", sep: ";" });
     const options = `columns = {${FLAT_COLUMNS}}, delim = ';', header = true, allow_quoted_nulls = false`;
     await expectSameRows(`from read_csv('${out}/*.csv.gz', ${options})`, FLAT_AS_TEXT);
   });
@@ -261,7 +264,7 @@ describe("Arrow", () => {
 
   it("writes and reads gzip files", async () => {
     const out = newPath();
-    await vc.parallelize(SAMPLES, 4).saveAsArrowFile(out, { codec: "gzip" });
+    await vc.parallelize(SAMPLES, 4).saveAsArrowFile(out, { compression: "gzip" });
     expect(readdirSync(out)).toContain("part-00003.arrow.gz");
     expect(await vc.arrowFile(out).collect()).toEqual(SAMPLES);
   });

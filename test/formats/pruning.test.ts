@@ -21,7 +21,7 @@ beforeAll(async () => {
   const rows = vc.parallelize(ROWS, 1);
   await rows.saveAsCsvFile(join(directory, "csv"), { schema: STORED });
   await rows.saveAsJsonFile(join(directory, "json"), { schema: STORED });
-  await rows.saveAsParquetFile(join(directory, "parquet"), { schema: STORED, codec: "none" });
+  await rows.saveAsParquetFile(join(directory, "parquet"), { schema: STORED, compression: "none" });
   await rows.saveAsArrowFile(join(directory, "arrow"), { schema: STORED });
 });
 

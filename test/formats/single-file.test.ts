@@ -95,7 +95,7 @@ it("replaces its own input, unless the file has changed since it was read", asyn
   expect([readFileSync(path, "utf8"), readdirSync(dirname(path))]).toEqual(['{"a":1}\n{"a":2}\n', ["rows.json"]]);
 });
 
-it.each([{ mode: "append" }, { partitionBy: ["a"] }, { codec: "gzip" }] as const)(
+it.each([{ mode: "append" }, { partitionBy: ["a"] }, { compression: "gzip" }] as const)(
   "rejects singleFile with %j",
   async (options) => {
     const path = newPath();

@@ -261,12 +261,12 @@ it.each<[code: string, text: string, run: (graph: Path) => Promise<unknown>]>([
   ["INVALID_ARGUMENT", "2.5", (graph) => graph.labelPropagation(2.5)],
   ["INVALID_DATA", "-2.5", (graph) => graph.sssp(2, (edge) => (edge.srcId === 0 ? -2.5 : 1))],
   ["INVALID_DATA", "NaN", (graph) => graph.sssp(0, () => Number.NaN)],
-  ["INVALID_OPTION", "1.5", (graph) => graph.staticPageRank(1, { resetProb: 1.5 })],
-  ["INVALID_OPTION", "damping", (graph) => graph.staticPageRank(1, { damping: 1 } as never)],
-  ["INVALID_OPTION", '"up"', (graph) => graph.pregel({ ...PROGRAM, activeDirection: "up" as never })],
-  ["INVALID_OPTION", "maxIterations", (graph) => graph.pregel({ ...PROGRAM, maxIterations: -1 })],
+  ["INVALID_ARGUMENT", "1.5", (graph) => graph.staticPageRank(1, { resetProb: 1.5 })],
+  ["INVALID_ARGUMENT", "damping", (graph) => graph.staticPageRank(1, { damping: 1 } as never)],
+  ["INVALID_ARGUMENT", '"up"', (graph) => graph.pregel({ ...PROGRAM, activeDirection: "up" as never })],
+  ["INVALID_ARGUMENT", "maxIterations", (graph) => graph.pregel({ ...PROGRAM, maxIterations: -1 })],
   ["PROMISE_IN_SYNC_FUNCTION", "sendMsg", (graph) => graph.pregel({ ...PROGRAM, sendMsg: async () => {} })],
-  ["INVALID_OPTION", "vprog", (graph) => graph.pregel({ ...PROGRAM, vprog: undefined as never })],
+  ["INVALID_ARGUMENT", "vprog", (graph) => graph.pregel({ ...PROGRAM, vprog: undefined as never })],
 ])("rejects with %s, naming %s", async (code, text, run) => {
   await expect(run(pathGraph(vc, 2, 1))).rejects.toMatchObject({ code, message: expect.stringContaining(text) });
 });

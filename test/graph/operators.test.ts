@@ -209,9 +209,9 @@ it.each<[text: string, vertices: unknown[], edges: unknown[]]>([
 });
 
 it.each<[code: string, text: string, call: (graph: Graph<number, number, number>) => unknown]>([
-  ["INVALID_OPTION", "partitions", (graph) => Graph.fromEdges(graph.edges, 0, { partitions: 2 } as never)],
-  ["INVALID_OPTION", "numPartitions", (graph) => Graph.fromEdges(graph.edges, 0, { numPartitions: 0 })],
-  ["INVALID_OPTION", "pred", (graph) => graph.subgraph({ pred: () => true } as never)],
+  ["INVALID_ARGUMENT", "partitions", (graph) => Graph.fromEdges(graph.edges, 0, { partitions: 2 } as never)],
+  ["INVALID_ARGUMENT", "numPartitions", (graph) => Graph.fromEdges(graph.edges, 0, { numPartitions: 0 })],
+  ["INVALID_ARGUMENT", "pred", (graph) => graph.subgraph({ pred: () => true } as never)],
   ["INVALID_ARGUMENT", "an RDD", () => Graph.fromEdges([] as never, 0)],
   ["INVALID_ARGUMENT", '"both"', (graph) => graph.collectNeighborIds("both" as never)],
 ])("throws %s at once, naming %s", (code, text, call) => {

@@ -50,6 +50,7 @@ it("predicts and recommends by dot products, before and after saving", async () 
   const path = join(directory, "model");
   await fitted.save(path);
   await expect(fitted.save(path)).rejects.toEqual(errorWith("OUTPUT_EXISTS"));
+  await fitted.save(path, { mode: "overwrite" });
   const [users, items] = [byId(await fitted.userFactors.collect()), byId(await fitted.itemFactors.collect())];
   expectTypeOf(items).toEqualTypeOf<Map<string, number[]>>();
   const best = (own: number[], others: Map<unknown, number[]>, n: number) =>

@@ -97,7 +97,7 @@ describe.each([...DETERMINISTIC, ...RANDOMIZED])("$stage", (question) => {
 
   it("rejects an unknown parameter and, unless it is a model already, an empty RDD", async () => {
     expect(() => create({ ...question, params: { ...question.params, colour: 1 } })).toThrow(
-      errorWith("INVALID_OPTION", question.stage, "colour") as Error,
+      errorWith("INVALID_ARGUMENT", question.stage, "colour") as Error,
     );
     if ("transform" in create(question)) return;
     for (const empty of [context().emptyRDD<Row>(), context().parallelize<Row>([], 2)])

@@ -33,13 +33,13 @@ it("finds the neighbors that faiss and numpy find", { timeout: INSTALL_TIMEOUT_M
   const [queries, items] = [side(peers.vectors.slice(0, 300)), side(peers.vectors.slice(300))];
   const sorted = (pairs: number[][]) => pairs.sort((a, b) => a[0]! - b[0]! || a[1]! - b[1]!);
   for (const params of [
-    { metric: "euclidean", k: 5 },
-    { metric: "cosine", maxDistance: 0.75 },
+    { distanceMeasure: "euclidean", k: 5 },
+    { distanceMeasure: "cosine", maxDistance: 0.75 },
   ] as const) {
     const found = await nearestNeighborsJoin(queries, items, { inputCol: "v", ...params }).collect();
     const pairs = found.map(({ datasetA, datasetB, distCol }) => [datasetA.id, datasetB.id, distCol]);
     expect(pairs.length).toBeGreaterThan(1000);
-    expect(differences(sorted(pairs), sorted(peers[params.metric]), 1e-6)).toEqual([]);
+    expect(differences(sorted(pairs), sorted(peers[params.distanceMeasure]), 1e-6)).toEqual([]);
   }
 });
 
@@ -49,7 +49,7 @@ it("joins sides that are larger than the executor's memory", { timeout: 300_000 
     // The strings of each side are 160 MB.
     const side = (shift: number) =>
       vc.range(0, 4000, 1, 2).map((id) => ({ id, v: [id + shift, 1], text: String(id).padEnd(40_000, "x") }));
-    const pairs = nearestNeighborsJoin(side(0.25), side(0), { inputCol: "v", metric: "euclidean", k: 1 });
+    const pairs = nearestNeighborsJoin(side(0.25), side(0), { inputCol: "v", distanceMeasure: "euclidean", k: 1 });
     const isRight = pairs.map(({ datasetA, datasetB, distCol }) => datasetA.text === datasetB.text && distCol === 0.25);
     expect(await isRight.collect()).toEqual(new Array(4000).fill(true));
   } finally {

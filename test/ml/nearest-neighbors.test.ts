@@ -17,18 +17,18 @@ it.each([
   ["cosine", 3, undefined],
   ["euclidean", 4, 0.5],
   ["cosine", undefined, 0.02],
-] as const)("agrees with a search in arrays: %s, k = %s, maxDistance = %s", async (metric, k, maxDistance) => {
+] as const)("agrees with a search in arrays: %s, k = %s, maxDistance = %s", async (distanceMeasure, k, maxDistance) => {
   const queries = rows.slice(0, 300);
   const expected = queries.flatMap((a) =>
     rows
-      .map((b) => ({ pair: `${a.id} ${b.id}`, distance: DISTANCES[metric](a.v, b.v) }))
+      .map((b) => ({ pair: `${a.id} ${b.id}`, distance: DISTANCES[distanceMeasure](a.v, b.v) }))
       .filter(({ distance }) => distance <= (maxDistance ?? Infinity))
       .sort((x, y) => x.distance - y.distance)
       .slice(0, k),
   );
   const found = await nearestNeighborsJoin(context().parallelize(queries, 1), context().parallelize(rows, 2), {
     inputCol: "v",
-    metric,
+    distanceMeasure,
     k,
     maxDistance,
   }).collect();
@@ -47,7 +47,7 @@ it.each([[[0, 0]], [[1, Number.NaN]], [[1, 2, 3]]])("names the row with the vect
 it("keeps the earlier of equally distant items, and tells apart what float32 cannot", async () => {
   const items = Array.from({ length: 900 }, (_, id) => ({ id, v: [1e9 + (id === 700 ? 1e-6 : 2e-6), id % 2] }));
   const queries = context().parallelize([{ v: [1e9, 0] }]);
-  const params = { inputCol: "v", metric: "euclidean", k: 3 } as const;
+  const params = { inputCol: "v", distanceMeasure: "euclidean", k: 3 } as const;
   const found = await nearestNeighborsJoin(queries, context().parallelize(items, 3), params).collect();
   expect(found.map(({ datasetB }) => datasetB.id).sort()).toEqual([0, 2, 700]);
 });

@@ -85,6 +85,6 @@ it("rejects empty sets, vectors of different sizes and a wrong threshold", async
     errorWith("INVALID_DATA", "size 1", "size 2"),
   );
   expect(() => model.approxSimilarityJoin(of([1]), of([1]), -1)).toThrow(
-    errorWith("INVALID_OPTION", "threshold") as Error,
+    errorWith("INVALID_ARGUMENT", "threshold") as Error,
   );
 });

@@ -62,7 +62,7 @@ describe("bad input", () => {
     ["regressionEvaluator", { metricName: "f1" }, "metricName"],
     ["crossValidator", {}, "estimator"],
   ])("%s rejects the parameters %j", (stage, params, text) => {
-    expect(() => create({ stage, params })).toThrow(errorWith("INVALID_OPTION", stage, text) as Error);
+    expect(() => create({ stage, params })).toThrow(errorWith("INVALID_ARGUMENT", stage, text) as Error);
   });
 });
 

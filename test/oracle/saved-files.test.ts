@@ -15,7 +15,7 @@ onEveryMaster("saved files", (context) => {
   it("are read by URL", async () => {
     const rows = context().range(0, 9, 1, 3);
     const name = rows.context.applicationId;
-    await rows.saveAsTextFile(at(`${name} text`), { codec: "gzip" });
+    await rows.saveAsTextFile(at(`${name} text`), { compression: "gzip" });
     await rows.saveAsObjectFile(at(`${name} objects`));
     expect(
       await context()

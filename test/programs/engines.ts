@@ -109,7 +109,7 @@ export async function onMaster(master: string, optimize: OptimizeOption): Promis
     master,
     optimize,
     logLevel: "silent",
-    taskAttemptsMax: 1,
+    maxTaskAttempts: 1,
     speculation: false,
   });
   const root = mkdtempSync(join(tmpdir(), "volley-programs-"));

@@ -426,7 +426,7 @@ describe("errors", () => {
     expect(() => orders.limit(-1)).toThrow(/limit/);
     expect(() => orders.where((() => true) as never)).toThrow(/takes a column/);
     expect(() => orders.join(countries, "country", "outer" as never)).toThrow(/inner, left/);
-    expect((await errorOf(f.SqlSession.create(vc, { timeZone: "Mars/Base" }))).code).toBe("INVALID_OPTION");
-    expect((await errorOf(f.SqlSession.create(vc, { shufflePartitions: 0 }))).code).toBe("INVALID_OPTION");
+    expect((await errorOf(f.SqlSession.create(vc, { timeZone: "Mars/Base" }))).code).toBe("INVALID_ARGUMENT");
+    expect((await errorOf(f.SqlSession.create(vc, { shufflePartitions: 0 }))).code).toBe("INVALID_ARGUMENT");
   });
 });

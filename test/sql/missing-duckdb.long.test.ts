@@ -1,7 +1,7 @@
 import { execFileSync } from "node:child_process";
 import { expect, it } from "vitest";
 
-it("a missing DuckDB is SQL_KERNEL_MISSING, with the install command", () => {
+it("a missing DuckDB is PACKAGE_UNAVAILABLE, with the install command", () => {
   const input = `
     import Module from "node:module";
     import { VolleyContext } from "volley";
@@ -12,5 +12,5 @@ it("a missing DuckDB is SQL_KERNEL_MISSING, with the install command", () => {
     await SqlSession.create(vc).catch((error) => console.log(error.code, error.message));
     await vc.stop();`;
   const output = String(execFileSync(process.execPath, ["--input-type=module"], { input }));
-  expect(output).toMatch(/^SQL_KERNEL_MISSING .*npm install --save-exact @duckdb\/node-api@2\.0\.0-r\.1/);
+  expect(output).toMatch(/^PACKAGE_UNAVAILABLE .*npm install --save-exact @duckdb\/node-api@2\.0\.0-r\.1/);
 });

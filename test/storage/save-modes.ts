@@ -18,7 +18,7 @@ export function testSaveModes({ context, newTarget, filesOf }: Targets): void {
 
   it.each(["errorIfExists", "overwrite", "append", "ignore"] as const)("%s creates a missing target", async (mode) => {
     const target = newTarget();
-    await lines("a", "b").saveAsTextFile(target, { mode, codec: "gzip" });
+    await lines("a", "b").saveAsTextFile(target, { mode, compression: "gzip" });
     expect(await read(target)).toEqual(["a", "b"]);
     expect(await filesOf(target)).toHaveLength(3);
   });

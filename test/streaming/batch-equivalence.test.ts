@@ -79,7 +79,7 @@ const LAWS: Record<string, Law> = {
             rightKey: (row) => [row.key],
             before: 1000,
             after: 3000,
-            joinType: "leftOuter",
+            joinType: "left",
           },
         )
         .map(([left, right]) => [left.id, right?.id]),

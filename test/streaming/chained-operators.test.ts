@@ -45,7 +45,7 @@ async function runOnEvents<T>(seed: number, build: (inputs: DataStream<Event>[])
 it("a window after an outer join counts matched and unmatched rows", async () => {
   const { events, rows } = await runOnEvents(1, ([left, right]) =>
     left!
-      .join(right!, { ...JOIN, joinType: "leftOuter" })
+      .join(right!, { ...JOIN, joinType: "left" })
       .withWatermark(([row]) => row.at, 0)
       .groupByKey(([, match]) => match !== undefined)
       .window(WINDOW)
@@ -59,10 +59,10 @@ it("a window after an outer join counts matched and unmatched rows", async () =>
 it("a second join matches the rows that the first one emits late", async () => {
   const { events, rows } = await runOnEvents(2, ([a, b, c]) =>
     a!
-      .join(b!, { ...JOIN, joinType: "leftOuter" })
+      .join(b!, { ...JOIN, joinType: "left" })
       .map(([row]) => row)
       .withWatermark((row) => row.at, 0)
-      .join(c!, { ...JOIN, joinType: "leftOuter" }),
+      .join(c!, { ...JOIN, joinType: "left" }),
   );
   const first = leftOuterJoin(events[0], events[1]).map(([row]) => row);
   expect(sorted(rows.filter(([row]) => row.id >= 0))).toEqual(sorted(leftOuterJoin(first, events[2])));

@@ -35,7 +35,7 @@ async function makesProgress(query: StreamingQuery): Promise<void> {
 }
 
 describe("a secured cluster", { timeout: 600_000 }, () => {
-  const context = sharedContext({ taskAttemptsMax: 1 });
+  const context = sharedContext({ maxTaskAttempts: 1 });
   const events: string[] = [];
   let cluster: Awaited<ReturnType<typeof startCluster>>;
   beforeAll(async () => {

@@ -36,7 +36,7 @@ import { type Broker, startBroker } from "./kafka/broker.ts";
 import { REGISTRY_LOGIN, startRegistry } from "./kafka/registry.ts";
 import { AVAILABLE_NOW, allRows, feed, sharedContext, sorted, temporaryDirectories } from "./kit.ts";
 
-const context = sharedContext({ taskAttemptsMax: 1 });
+const context = sharedContext({ maxTaskAttempts: 1 });
 const newDirectory = temporaryDirectories();
 const PATIENTLY = { timeout: 50_000, interval: 100 };
 let broker: Broker;

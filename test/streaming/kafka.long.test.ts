@@ -21,7 +21,7 @@ import { type Broker, startBroker } from "./kafka/broker.ts";
 import { expectExactlyOnce, KILLS, KILLS_TIMEOUT_MS } from "./kills/kill-loop.ts";
 import { AVAILABLE_NOW, allRows, gate, sharedContext, sorted, temporaryDirectories } from "./kit.ts";
 
-const context = sharedContext({ taskAttemptsMax: 1 });
+const context = sharedContext({ maxTaskAttempts: 1 });
 const newDirectory = temporaryDirectories();
 const PATIENTLY = { timeout: 50_000, interval: 100 };
 let broker: Broker;

@@ -6,7 +6,7 @@ import { INSTALL_TIMEOUT_MS } from "../kit/install.ts";
 import { type Broker, startBroker } from "./kafka/broker.ts";
 import { AVAILABLE_NOW, sharedContext } from "./kit.ts";
 
-const context = sharedContext({ taskAttemptsMax: 1 });
+const context = sharedContext({ maxTaskAttempts: 1 });
 let broker: Broker;
 beforeAll(async () => {
   broker = await startBroker();

@@ -63,7 +63,7 @@ describe.each(["csv", "json", "parquet", "arrow"] as const)("the batches of a %s
 
 it("an empty batch without a schema leaves the table readable by SQL", async () => {
   const output = newDirectory();
-  await writeBatches(fileSink(output, { format: "parquet", codec: "gzip" }));
+  await writeBatches(fileSink(output, { format: "parquet", compression: "gzip" }));
   expect(readdirSync(join(output, "batch-00000001"))).toEqual(["_SUCCESS"]);
   const { read } = await SqlSession.create(context());
   expect(byId(await read.parquet<Order>(output).collect())).toEqual(orders);
@@ -116,7 +116,7 @@ it.each<[string, object, object | undefined]>([
   ['fileSource has no option "sep"', { format: "json", sep: ";" }, undefined],
   ["fileSource: sep must be", { format: "csv", sep: ";;" }, undefined],
   ['fileSink has no option "mode"', {}, { format: "csv", mode: "overwrite" }],
-  ["fileSink: codec must be", {}, { format: "csv", codec: "snappy" }],
+  ["fileSink: compression must be", {}, { format: "csv", compression: "snappy" }],
   ['fileSink: partitionBy names "town"', {}, { format: "csv", schema: Order, partitionBy: ["town"] }],
 ])("invalid options are rejected before any file arrives: %s", async (message, source, sink) => {
   const start = async () =>

@@ -125,7 +125,7 @@ it.each([1, 2])("fileSink rejects a checkpoint that was restored to %i batches e
 
 it.each([
   ["inner", ["ada-ada"]],
-  ["leftOuter", ["ada-ada", "null-none", "undefined-none"]],
+  ["left", ["ada-ada", "null-none", "undefined-none"]],
 ] as const)("rows without a key match nothing in a join of type %s", async (joinType, expected) => {
   type Event = { user: string | null | undefined; time: number };
   const [views, orders] = [memorySource<Event>(), memorySource<Event>()];

@@ -20,7 +20,7 @@ import { freePort } from "../kit/free-port.ts";
 import { AVAILABLE_NOW, addFile, allRows, feed, gate, sharedContext, sorted, temporaryDirectories } from "./kit.ts";
 import { loggedQuery, OPEN_BATCH_ID, RECORDED_END, recordedQuery, times } from "./recorded/query.ts";
 
-const context = sharedContext({ taskAttemptsMax: 1 });
+const context = sharedContext({ maxTaskAttempts: 1 });
 const newDirectory = temporaryDirectories();
 const CRASHING = foreachBatch(() => Promise.reject(new Error("crash")));
 

@@ -86,7 +86,7 @@ it("an outer join appends rows, and matches and expires those of old segments", 
   const checkpointLocation = newDirectory();
   await using query = await rows
     .filter((row) => !isRight(row))
-    .join(rows.filter(isRight), { leftKey: key, rightKey: key, before: 10, after: 30, joinType: "leftOuter" })
+    .join(rows.filter(isRight), { leftKey: key, rightKey: key, before: 10, after: 30, joinType: "left" })
     .map(([left, right]) => `${left.key} ${left.at} ${right?.at}`)
     .writeStream({ sink, checkpointLocation });
   await feed(query, source, timedBatches[0]!, [{ key: 1, at: 5001 }]);
@@ -121,7 +121,7 @@ it("an outer join does not pad a row that matches in the batch that expires it",
     rightKey: () => 1,
     before: 0,
     after: 5,
-    joinType: "leftOuter",
+    joinType: "left",
   });
   const sink = memorySink<unknown>();
   await (await joined.writeStream({ sink, trigger: AVAILABLE_NOW })).awaitTermination();

@@ -17,7 +17,7 @@ import {
 import { warningsOf } from "../kit/warnings.ts";
 import { AVAILABLE_NOW, addFile, allRows, feed, sharedContext, sorted, temporaryDirectories } from "./kit.ts";
 
-const context = sharedContext({ taskAttemptsMax: 1 });
+const context = sharedContext({ maxTaskAttempts: 1 });
 const newDirectory = temporaryDirectories();
 
 type Change = [key: number | null, value: { n: number } | null];
@@ -29,36 +29,31 @@ const tableFrom = (source: ReturnType<typeof memorySource<Change>>) =>
       ([, value]) => value,
     );
 
-it.each(["inner", "leftOuter"] as const)(
-  "a join of type %s equals lookups in a Map, across restarts",
-  async (joinType) => {
-    const random = new Prng(55);
-    const [changes, rows] = [memorySource<Change>(), memorySource<number | null>()];
-    const joined = readStream(context(), rows)
-      .name("rows")
-      .join(tableFrom(changes), { key: (key) => key, joinType });
-    const checkpointLocation = newDirectory();
-    const map = new Map<number | null, object | null>();
-    const someKeys = () => Array.from({ length: 12 }, () => random.nextInt(8) || null);
-    for (let round = 0; round < 5; round++) {
-      const batch = someKeys().map(
-        (key): Change => [key, random.nextInt(3) === 0 ? null : { n: random.nextInt(1000) }],
-      );
-      for (const [key, value] of batch) if (key !== null) map.set(key, value);
-      const keys = someKeys();
-      changes.addData(batch);
-      rows.addData(keys);
-      const sink = memorySink<unknown>();
-      const query = await joined.writeStream({ sink, checkpointLocation, trigger: AVAILABLE_NOW });
-      await query.awaitTermination();
-      const expected = keys
-        .map((key) => [key, map.get(key) ?? undefined])
-        .filter(([, value]) => value || joinType !== "inner");
-      expect(sorted(allRows(sink))).toEqual(sorted(expected));
-      expect(query.lastProgress?.numStateRows).toBe([...map.values()].filter(Boolean).length);
-    }
-  },
-);
+it.each(["inner", "left"] as const)("a join of type %s equals lookups in a Map, across restarts", async (joinType) => {
+  const random = new Prng(55);
+  const [changes, rows] = [memorySource<Change>(), memorySource<number | null>()];
+  const joined = readStream(context(), rows)
+    .name("rows")
+    .join(tableFrom(changes), { key: (key) => key, joinType });
+  const checkpointLocation = newDirectory();
+  const map = new Map<number | null, object | null>();
+  const someKeys = () => Array.from({ length: 12 }, () => random.nextInt(8) || null);
+  for (let round = 0; round < 5; round++) {
+    const batch = someKeys().map((key): Change => [key, random.nextInt(3) === 0 ? null : { n: random.nextInt(1000) }]);
+    for (const [key, value] of batch) if (key !== null) map.set(key, value);
+    const keys = someKeys();
+    changes.addData(batch);
+    rows.addData(keys);
+    const sink = memorySink<unknown>();
+    const query = await joined.writeStream({ sink, checkpointLocation, trigger: AVAILABLE_NOW });
+    await query.awaitTermination();
+    const expected = keys
+      .map((key) => [key, map.get(key) ?? undefined])
+      .filter(([, value]) => value || joinType !== "inner");
+    expect(sorted(allRows(sink))).toEqual(sorted(expected));
+    expect(query.lastProgress?.numStateRows).toBe([...map.values()].filter(Boolean).length);
+  }
+});
 
 it("a new query loads the whole table first, also after a crash, and keeps event time", async () => {
   const [files, checkpointLocation] = [newDirectory(), newDirectory()];
@@ -142,7 +137,7 @@ it("tableOf gets new files, and keeps its rows if a refresh fails", async () => 
   );
   const [orders, sink] = [memorySource<string | null>(), memorySink<string>()];
   const query = await readStream(context(), orders)
-    .join(customers, { key: (name) => name, joinType: "leftOuter" })
+    .join(customers, { key: (name) => name, joinType: "left" })
     .transform((rdd) => rdd.map(([name, customer]) => `${name} ${customer?.[1]}`))
     .writeStream({ sink });
   await feed(query, orders, ["ada", "grace", null]);

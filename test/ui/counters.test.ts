@@ -52,7 +52,7 @@ it("counts no more bytes than Parquet files have", async () => {
   await vc
     .range(0, ROWS, 1, 1)
     .map((id) => ({ id, random: Math.random() }))
-    .saveAsParquetFile(path, { codec: "none" });
+    .saveAsParquetFile(path, { compression: "none" });
   const { size } = statSync(globSync("*.parquet", { cwd: path, absolute: true })[0]!);
   const { rows, bytes } = await readBy(vc.parquetFile(path, { minPartitions: 1 }));
   expect(rows).toBe(ROWS);

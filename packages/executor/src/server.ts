@@ -120,7 +120,7 @@ export async function startServer(services: ExecutorServices, options: ServerOpt
   addBlockRoutes(app, services);
   addIncomingRoutes(app, services.incomingBlocks);
   await app.listen({ host, port }).catch((cause: Error) => {
-    throw new VolleyError("INVALID_OPTION", `the executor cannot listen on ${host}:${port}: ${cause.message}`, {
+    throw new VolleyError("LISTEN_FAILED", `the executor cannot listen on ${host}:${port}: ${cause.message}`, {
       cause,
     });
   });

@@ -9,7 +9,6 @@ export {
   type OptionRules,
 } from "@volley/engine/lib/check-options.js";
 export type { ErrorRow as ErrorDefinition } from "@volley/engine/lib/errors.js";
-export type { DeltaLogOptions } from "@volley/engine/rdd/file-formats.js";
 export type { FileSystem, ListFilesOptions, StorageDirectory } from "@volley/engine/rdd/file-system.js";
 export { type BatchesOf, type BatchOptions, mapBatches, mapBatchesAsync } from "@volley/engine/rdd/map-batches.js";
 export type { LibraryEvent, QueryOperator, QueryStage } from "@volley/engine/rdd/rdd-context.js";
@@ -61,40 +60,7 @@ export type { DeltaRead, InputListing } from "@volley/engine/lineage/input-listi
 /** @internal */
 export { requireActionOptions, requireAnyFunction, requireInteger, requireRdd } from "@volley/engine/rdd/arguments.js";
 /** @internal */
-export type {
-  DeltaBatch,
-  DeltaCall,
-  DeltaFileLayout,
-  DeltaOperation,
-  DeltaPartitionOfFile,
-  DeltaTransaction,
-  EncodedDeltaRows,
-  FieldStatistics,
-  WrittenDeltaFile,
-} from "@volley/engine/rdd/delta-writes.js";
-/** @internal */
-export {
-  checkDeltaLogOptions,
-  DELTA_SAVE_OPTIONS,
-  type DeltaSnapshotOptions,
-  FORMAT_OPTIONS,
-} from "@volley/engine/rdd/file-formats.js";
-/** @internal */
 export type { TableFile, VendedAccess } from "@volley/engine/rdd/file-system.js";
-/** @internal */
-export { checkedIcebergOptions } from "@volley/engine/rdd/iceberg-options.js";
-/** @internal */
-export type {
-  DataFile,
-  DeletionVector,
-  DeltaSnapshot,
-  EqualityDeletes,
-  RowRange,
-  TableField,
-  TableSnapshot,
-  TableType,
-  TableValue,
-} from "@volley/engine/rdd/table-snapshot.js";
 /** @internal */
 export type { ZodSchema } from "@volley/engine/schema/from-zod.js";
 /** @internal */
@@ -110,9 +76,11 @@ export type { DecimalType, Field, ScalarKind, StructType, ValueType } from "@vol
 /** @internal */
 export { claimDirectory, type DirectoryClaim, lastEntry } from "@volley/storage/claim-directory.js";
 /** @internal */
-export { requestText } from "@volley/storage/request-text.js";
+export { partitionValuesOf } from "@volley/storage/listing/partition-directories.js";
 /** @internal */
-export { type ExistingTable, findExistingTable } from "./existing-table.js";
+export { tableRoot } from "@volley/storage/listing/table-logs.js";
+/** @internal */
+export { requestText } from "@volley/storage/request-text.js";
 /** @internal */
 export { declareListings, listingsOfRdd } from "./input-listings.js";
 /** @internal */
@@ -121,15 +89,6 @@ export { withLinePositions } from "./line-positions.js";
 export { checkAsyncOptions, mapValuesAsync, parseRetryOptions } from "./map-values-async.js";
 /** @internal */
 export { isOptimized } from "./optimizations.js";
-/** @internal */
-export {
-  checkSaveOptions,
-  deltaWrites,
-  readDeltaSnapshot,
-  readIcebergSnapshot,
-  readRecordFiles,
-  type SnapshotOptions,
-} from "./record-files.js";
 /** @internal */
 export { onBlockLost, refillCheckpoint } from "./recovery.js";
 /** @internal */
@@ -141,19 +100,15 @@ export type { ShuffleSlice } from "./shuffle-blocks.js";
 /** @internal */
 export {
   addTaskMetrics,
-  avroDecoder,
-  avroEncoder,
   bytesOf,
   CsvQuotes,
   canonicalEncoding,
   checkedPayload,
-  checkPartitionValue,
   childPath,
   combineTypes,
   completeType,
   containsKind,
   converterTo,
-  csvCharacters,
   decimalColumnType,
   decimalText,
   deferTermination,
@@ -165,7 +120,6 @@ export {
   estimateSize,
   fieldOf,
   fieldSchema,
-  fieldsOfFile,
   formatRow,
   formatScalar,
   INT32_MAX,
@@ -178,24 +132,19 @@ export {
   isZodSchema,
   joinPath,
   kindOf,
-  legacyCalendarError,
-  legacyCalendarLimit,
-  mergeRanges,
   nullValueHint,
   onlyStatesTypes,
-  parseAvro,
   parseDuration,
+  parseIsoDate,
   parseJson,
   pathOfFileUrl,
   reorderedKeys,
   replaceThread,
-  requireColumnMapping,
   requireStorable,
   requireText,
   retryOutages,
   separatorHint,
   showValue,
-  signedInteger,
   simpleChecks,
   singleByteDecoder,
   TypeInference,
@@ -213,9 +162,3 @@ export {
   withChecksum,
   withRetries,
 } from "./task/api.js";
-/** @internal */
-export type { AvroType } from "./task/avro-schema.js";
-/** @internal */
-export type { ByteRange } from "./task/merged-ranges.js";
-/** @internal */
-export type { PartitionKey } from "./task/partition-keys.js";

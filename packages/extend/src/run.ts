@@ -1,6 +1,6 @@
 import { CallSite, optionsToCallSite } from "@volley/engine/lib/call-site.js";
 import { checkOptions, SIGNAL_RULE } from "@volley/engine/lib/check-options.js";
-import { type ErrorCode, VolleyError } from "@volley/engine/lib/errors.js";
+import { VolleyError } from "@volley/engine/lib/errors.js";
 import type { RDD } from "@volley/engine/rdd/rdd.js";
 import type { ActionOptions, ContextOfRdds } from "@volley/engine/rdd/rdd-context.js";
 import { runComputation } from "./computation.js";
@@ -14,8 +14,6 @@ export interface RunSettings {
   readonly callback: string;
   /** The names of the other options, which the caller checks. */
   readonly otherOptions?: readonly string[];
-  /** The code of the error for an invalid option. The default is INVALID_ARGUMENT. */
-  readonly code?: ErrorCode;
 }
 
 /**
@@ -39,17 +37,13 @@ export class Run<Report = never> {
   #post: ((metrics: Record<string, number>) => void) | undefined;
 
   /** Validates the user's options. */
-  constructor(
-    name: string,
-    options: ActionOptions,
-    { callback, otherOptions = [], code = "INVALID_ARGUMENT" }: RunSettings,
-  ) {
+  constructor(name: string, options: ActionOptions, { callback, otherOptions = [] }: RunSettings) {
     const rules = {
       ...Object.fromEntries(otherOptions.map((option) => [option, undefined])),
       signal: SIGNAL_RULE,
       [callback]: [(value: unknown) => typeof value === "function", "a function"] as const,
     };
-    checkOptions(options, name, rules, { code });
+    checkOptions(options, name, rules);
     this.name = name;
     this.action = options.signal === undefined ? {} : { signal: options.signal };
     optionsToCallSite.set(this.action, new CallSite(name));

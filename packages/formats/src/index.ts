@@ -1,22 +1,63 @@
-/** The implementation of the CSV, JSON, Parquet, Arrow, Delta Lake and Iceberg methods, which the core loads on first use. */
+/**
+ * CSV, JSON, Parquet, Arrow, Avro, Delta Lake and Iceberg, for the core, `volley/sql` and `volley/streaming`. It is not
+ * published as an entry point. The bundle is loaded when an export is first used, so do not use one at the top level.
+ */
 
 /** @internal */
 export { tableBuilder } from "./arrow/from-rows.js";
 /** @internal */
 export { tableRows } from "./arrow/to-rows.js";
 /** @internal */
+export { avroDecoder, avroEncoder, signedInteger } from "./avro/avro.js";
+/** @internal */
+export { parseAvro } from "./avro/avro-schema.js";
+/** @internal */
+export { csvCharacters } from "./csv/csv-characters.js";
+/** @internal */
 export { deltaHistory } from "./delta/history.js";
+/** @internal */
+export { checkDeltaLogOptions, DELTA_SAVE_OPTIONS } from "./delta/options.js";
 /** @internal */
 export { readDeltaSnapshot } from "./delta/snapshot.js";
 /** @internal */
-export { deltaTransaction } from "./delta/transaction.js";
+export { type DeltaTransaction, deltaTransaction } from "./delta/transaction.js";
+/** @internal */
+export type {
+  DeltaCall,
+  DeltaFileLayout,
+  DeltaOperation,
+  EncodedDeltaRows,
+  FieldStatistics,
+  WrittenDeltaFile,
+} from "./delta/transaction-types.js";
 /** @internal */
 export { vacuumDelta } from "./delta/vacuum.js";
 /** @internal */
+export { type ExistingTable, findExistingTable } from "./existing-table.js";
+/** @internal */
+export { checkedIcebergOptions } from "./iceberg/options.js";
+/** @internal */
 export { readIcebergSnapshot } from "./iceberg/snapshot.js";
 /** @internal */
-export { readDelta, readIceberg, readRecords } from "./read-records.js";
+export { FORMAT_OPTIONS } from "./options.js";
 /** @internal */
-export { checkDeltaSave, saveDelta, withEncodedDeltaRows } from "./save-delta.js";
+export { legacyCalendarError, legacyCalendarLimit } from "./parquet/calendar-limit.js";
 /** @internal */
-export { checkSave, saveRecords } from "./save-records.js";
+export { readDelta, readIceberg, readRecordFiles, readRecords } from "./read-records.js";
+/** @internal */
+export { checkDeltaSave, saveAsDeltaTable, saveDelta, withEncodedDeltaRows } from "./save-delta.js";
+/** @internal */
+export { checkSaveOptions, saveRecords } from "./save-records.js";
+/** @internal */
+export { fieldsOfFile, requireColumnMapping } from "./table/fields-of-file.js";
+/** @internal */
+export type {
+  DataFile,
+  DeltaSnapshot,
+  TableField,
+  TableSnapshot,
+  TableType,
+  TableValue,
+} from "./table/table-snapshot.js";
+/** @internal */
+export { checkPartitionValue, type PartitionKey } from "./write/partition-keys.js";

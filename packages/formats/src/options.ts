@@ -1,7 +1,27 @@
-/** Validates the options of the formats. The core has already rejected unknown options. */
+/** Validates the options of the formats. */
 
-import { Accumulator, type BadRecordsOption, VolleyError } from "volley";
-import { canonicalEncoding, csvCharacters, isZodSchema, showValue, type ZodSchema } from "volley/extend";
+import { Accumulator, type BadRecordsOption, type FileFormat, VolleyError } from "volley";
+import { canonicalEncoding, isZodSchema, showValue, type ZodSchema } from "volley/extend";
+import { csvCharacters } from "./csv/csv-characters.js";
+
+const READ_OPTIONS = ["schema", "badRecords"];
+const SAVE_OPTIONS = ["schema", "partitionBy", "compression"];
+
+/** The names of each format's options, apart from `minPartitions`, `mode` and `signal`. */
+export const FORMAT_OPTIONS: Readonly<Record<"read" | "save", Readonly<Record<FileFormat, readonly string[]>>>> = {
+  read: {
+    csv: [...READ_OPTIONS, "encoding", "header", "sep", "quote", "escape", "nullValue", "multiLine"],
+    json: [...READ_OPTIONS, "encoding"],
+    parquet: [...READ_OPTIONS, "columns"],
+    arrow: [...READ_OPTIONS, "columns"],
+  },
+  save: {
+    csv: [...SAVE_OPTIONS, "header", "sep", "nullValue"],
+    json: SAVE_OPTIONS,
+    parquet: SAVE_OPTIONS,
+    arrow: SAVE_OPTIONS,
+  },
+};
 
 /** The options that the user passed to `method`. */
 export class GivenOptions {
@@ -45,9 +65,9 @@ export class GivenOptions {
     return this.#get<readonly string[] | undefined>(name, undefined, isValid, "an array of distinct names")?.slice();
   }
 
-  codec<C extends string>(allowed: readonly C[]): C | undefined {
+  compression<C extends string>(allowed: readonly C[]): C | undefined {
     const isValid = (value: unknown) => value === undefined || allowed.includes(value as C);
-    return this.#get("codec", undefined, isValid, allowed.map((codec) => `"${codec}"`).join(" or "));
+    return this.#get("compression", undefined, isValid, allowed.map((compression) => `"${compression}"`).join(" or "));
   }
 
   csvCharacters(): { sep: string; quote: string; escape: string; nullValue: string } {

@@ -1,10 +1,18 @@
 /** Creates the RDD of a file source, and plans its partitions on the driver. */
 
-import { type FileFormat, type IcebergOptions, type RDD, type VolleyContext, VolleyError } from "volley";
+import {
+  type DeltaLogOptions,
+  type FileFormat,
+  type IcebergOptions,
+  type RDD,
+  type ReadCsvOptions,
+  type VolleyContext,
+  VolleyError,
+} from "volley";
 import {
   alignCsvRanges,
+  checkOptions,
   createSource,
-  type DeltaLogOptions,
   declareListings,
   declareRowType,
   type FileRange,
@@ -18,17 +26,19 @@ import {
   reorderedKeys,
   singleByteDecoder,
   splitFiles,
-  type TableSnapshot,
   typeOfSchema,
   type ValueType,
 } from "volley/extend";
+import { checkDeltaLogOptions, DELTA_LOG_OPTIONS } from "./delta/options.js";
 import { readDeltaSnapshot } from "./delta/snapshot.js";
+import { checkedIcebergOptions, ICEBERG_OPTIONS } from "./iceberg/options.js";
 import { readIcebergSnapshot } from "./iceberg/snapshot.js";
-import { GivenOptions } from "./options.js";
+import { FORMAT_OPTIONS, GivenOptions } from "./options.js";
 import { findReference, type InputPartition, type ReadSettings, readPartition } from "./read-task.js";
 import { warnOfRepeatedTransforms } from "./repeated-transforms.js";
 import { storedRowType, withColumns } from "./stored-row-type.js";
 import { readTablePartition } from "./table/table-reader.js";
+import type { TableSnapshot } from "./table/table-snapshot.js";
 import { storedTypeOf } from "./table/table-types.js";
 
 /** The largest range, as in `textFile`. */
@@ -36,8 +46,36 @@ const PARTITION_BYTES_MAX = 32 << 20;
 /** Opening a file costs about as much as reading this many bytes. It limits a task to 128 files. */
 const OPEN_COST_BYTES = 256 << 10;
 
-/** Implements `VolleyContext.csvFile`, its siblings and `readRecordFiles`. Call those instead. */
+/** Implements `VolleyContext.csvFile` and its siblings. Call those instead. */
 export function readRecords(
+  context: VolleyContext,
+  format: FileFormat,
+  paths: readonly string[],
+  minPartitionsFor: (totalBytes: number) => number,
+  options: object,
+): RDD<unknown> {
+  checkOptions(options, `${format}File`, [...FORMAT_OPTIONS.read[format], "minPartitions"]);
+  return recordSource(context, format, paths, minPartitionsFor, options);
+}
+
+/**
+ * Reads files that the caller has listed, exactly as `csvFile`, `jsonFile`, `parquetFile` and `arrowFile` do.
+ *
+ * @param method the function that the user called
+ * @throws INVALID_ARGUMENT for an invalid option
+ * @example readRecordFiles(vc, "csv", await fileSystem(vc).listFiles("orders"), "readOrders", { schema: Order })
+ */
+export function readRecordFiles<T>(
+  context: VolleyContext,
+  format: FileFormat,
+  files: readonly InputFile[],
+  method: string,
+  options: ReadCsvOptions<T>,
+): RDD<T> {
+  return recordSource(context, format, { files, method }, () => options.minPartitions ?? 1, options) as RDD<T>;
+}
+
+function recordSource(
   context: VolleyContext,
   format: FileFormat,
   input: readonly string[] | { readonly files: readonly InputFile[]; readonly method: string },
@@ -74,10 +112,17 @@ export function readRecords(
 export function readDelta(
   context: VolleyContext,
   path: string,
-  log: DeltaLogOptions,
   minPartitionsFor: (totalBytes: number) => number,
-  options: object,
+  options: DeltaLogOptions,
 ): RDD<unknown> {
+  checkOptions(options, "deltaTable", [
+    ...FORMAT_OPTIONS.read.parquet,
+    ...Object.keys(DELTA_LOG_OPTIONS),
+    "minPartitions",
+  ]);
+  const { version, timestamp, allowedRoots, partitions } = options;
+  const log = { version, timestamp, allowedRoots, partitions };
+  checkDeltaLogOptions(log, "deltaTable");
   return readTable(context, new GivenOptions("deltaTable", options), minPartitionsFor, (planner) =>
     readDeltaSnapshot(context, path, log, (rdd) => planner.collect(rdd)),
   );
@@ -87,10 +132,12 @@ export function readDelta(
 export function readIceberg(
   context: VolleyContext,
   table: string,
-  iceberg: IcebergOptions,
   minPartitionsFor: (totalBytes: number) => number,
-  options: object,
+  options: IcebergOptions,
 ): RDD<unknown> {
+  checkOptions(options, "icebergTable", [...FORMAT_OPTIONS.read.parquet, ...ICEBERG_OPTIONS, "minPartitions"]);
+  const { catalog, snapshotId, allowedRoots } = options;
+  const iceberg = checkedIcebergOptions({ catalog, snapshotId, allowedRoots }, "icebergTable");
   return readTable(context, new GivenOptions("icebergTable", options), minPartitionsFor, (planner) =>
     readIcebergSnapshot(context, table, iceberg, (rdd) => planner.collect(rdd)),
   );

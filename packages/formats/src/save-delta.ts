@@ -3,10 +3,9 @@
 import { type DeltaCommit, type RDD, type SaveDeltaOptions, StorageLevel } from "volley";
 import {
   type Batch,
+  CallSite,
+  checkOptions,
   completeType,
-  type DeltaBatch,
-  type DeltaCall,
-  type EncodedDeltaRows,
   type Field,
   fieldOf,
   isRecord,
@@ -14,19 +13,21 @@ import {
   type Planner,
   requireStorable,
   type StructType,
-  type TableField,
   TypeInference,
   typeOfSchema,
   withCallSite,
 } from "volley/extend";
 import { explainingUnknownFields, rowField, writeDataFiles } from "./delta/data-files.js";
 import { deltaTypeOf, fieldsJson } from "./delta/new-columns.js";
-import { Transaction } from "./delta/transaction.js";
+import { DELTA_SAVE_OPTIONS } from "./delta/options.js";
+import { DeltaTransaction } from "./delta/transaction.js";
+import type { DeltaBatch, DeltaCall, EncodedDeltaRows } from "./delta/transaction-types.js";
 import { GivenOptions } from "./options.js";
 import { parquetWriter } from "./parquet/parquet-writer.js";
 import { warnOfRepeatedTransforms } from "./repeated-transforms.js";
 import { rowTypeFinder } from "./save-records.js";
 import { validated } from "./save-task.js";
+import type { TableField } from "./table/table-snapshot.js";
 import { columnValuesEncoder } from "./write/column-values.js";
 import { encodeInMemory } from "./write/part-files.js";
 
@@ -35,7 +36,7 @@ const NO_FIELDS: StructType = { kind: "struct", fields: [] };
 /** The rows of an upsert are passed to SQL as files of about this size. */
 const FILE_BYTES = 4 << 20;
 
-/** Implements `DeltaWrites.checkDeltaSave`. */
+/** Throws INVALID_ARGUMENT for an invalid option, or a schema that Delta cannot store. */
 export function checkDeltaSave(method: string, options: SaveDeltaOptions): void {
   const given = new GivenOptions(method, options);
   given.names("partitionBy");
@@ -49,7 +50,14 @@ export function checkDeltaSave(method: string, options: SaveDeltaOptions): void 
   warnOfRepeatedTransforms(schema, "writer", method);
 }
 
-/** Implements `RDD.saveAsDeltaTable` and `deltaSink`. Call those instead. */
+/** Implements `RDD.saveAsDeltaTable`. Call that instead. */
+export function saveAsDeltaTable(rdd: RDD<unknown>, path: string, options: SaveDeltaOptions): Promise<DeltaCommit> {
+  const method = "saveAsDeltaTable";
+  checkOptions(options, method, { schema: undefined, ...DELTA_SAVE_OPTIONS });
+  return saveDelta({ context: rdd.context, path, site: new CallSite(method), signal: options.signal }, rdd, options);
+}
+
+/** Saves rows in one commit. With `batch`, it does nothing if the table already has that batch of a streaming query. */
 export async function saveDelta(
   call: DeltaCall,
   rdd: RDD<unknown>,
@@ -60,7 +68,7 @@ export async function saveDelta(
   const method = site.operator;
   if (batch === undefined) checkDeltaSave(method, options);
   const schema = new GivenOptions(method, options).schema();
-  const transaction = new Transaction(call, { name: "WRITE", options, batch });
+  const transaction = new DeltaTransaction(call, { name: "WRITE", options, batch });
   const findRowType = rowTypeFinder(rdd, { format: "parquet", schema }, method);
   // A batch is cached, so all of its rows can be examined. A field that the first ones lack would stop the query for good.
   const allTypes = batch && !schema && mapBatchesAsync(rdd, inferFields.bind(undefined, undefined), { name: method });
@@ -104,7 +112,7 @@ async function* inferFields(names: readonly string[] | undefined, batches: Async
   if (type.kind === "struct") yield type;
 }
 
-/** Implements `DeltaWrites.withEncodedDeltaRows`. */
+/** Checks rows as a save does. Besides the columns, they may have the fields `otherNames`, which are in lower case. */
 export async function withEncodedDeltaRows<R>(
   { site, signal }: DeltaCall,
   { rdd, columns, otherNames }: { rdd: RDD<unknown>; columns: readonly TableField[]; otherNames: readonly string[] },
@@ -142,7 +150,7 @@ async function* encodeRows(
   const encode = explainingUnknownFields(columnValuesEncoder(fields, []), [...columns, ...others]);
   const types = [...fields.map(({ type }) => type), { kind: "string" } as const];
   const stored = types.map((type, index): Field => ({ name: `c${index}`, type }));
-  const format = await parquetWriter({ columns: stored, partitionBy: [], codec: undefined });
+  const format = await parquetWriter({ columns: stored, partitionBy: [], compression: undefined });
   let file = encodeInMemory(format);
   let rows = 0;
   for await (const batch of batches) {

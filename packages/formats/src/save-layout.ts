@@ -1,18 +1,12 @@
 /** Derives the columns and the partition keys of a save from the type of its rows and from the existing table. */
 
 import { VolleyError } from "volley";
-import {
-  type Field,
-  type InputFile,
-  type PartitionKey,
-  type StructType,
-  typeOfPart,
-  type ValueType,
-} from "volley/extend";
+import { type Field, type InputFile, type StructType, typeOfPart, type ValueType } from "volley/extend";
 import type { ReferenceColumns } from "./read/format-reader.js";
 import { isTyped, type SaveLayout, type SaveSettings } from "./save-task.js";
 import { adoptColumns } from "./table-columns.js";
 import { dateStyleOf } from "./write/column-text.js";
+import type { PartitionKey } from "./write/partition-keys.js";
 
 /** What a save has found at its target. */
 export interface SaveTarget {

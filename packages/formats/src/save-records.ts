@@ -2,14 +2,15 @@
 
 import type { FileFormat, RDD, SaveMode, SaveOptions, VolleyContext } from "volley";
 import {
+  checkOptions,
   completeType,
   containsKind,
   createSource,
   type Destination,
   type Field,
-  findExistingTable,
   mapBatchesAsync,
   type Planner,
+  requireActionOptions,
   requireStorable,
   rowTypeOf,
   type StructType,
@@ -18,7 +19,8 @@ import {
   type ValueType,
 } from "volley/extend";
 import { ARROW } from "./arrow/arrow-types.js";
-import { GivenOptions } from "./options.js";
+import { findExistingTable } from "./existing-table.js";
+import { FORMAT_OPTIONS, GivenOptions } from "./options.js";
 import { warnOfRepeatedTransforms } from "./repeated-transforms.js";
 import { saveLayout, storedColumns } from "./save-layout.js";
 import { inferAndWritePartition, type PendingLayout } from "./save-single.js";
@@ -53,6 +55,8 @@ export async function saveRecords(
   path: string,
   options: SaveOptions,
 ): Promise<void> {
+  checkOptions(options, METHODS[format], [...FORMAT_OPTIONS.save[format], "singleFile", "mode", "signal"]);
+  requireActionOptions({ signal: options.signal }, METHODS[format]);
   const given = new GivenOptions(METHODS[format], options);
   const singleFile = given.flag("singleFile", false);
   const settings = singleFile
@@ -69,8 +73,12 @@ export async function saveRecords(
   });
 }
 
-/** Implements `checkSaveOptions` of `volley/extend`. */
-export function checkSave(format: FileFormat, method: string, options: object): void {
+/**
+ * Checks the values of the options of `saveAsCsvFile` or a sibling, for a library that calls it later.
+ *
+ * @throws INVALID_ARGUMENT for an invalid option, or a schema that the format cannot store
+ */
+export function checkSaveOptions(format: FileFormat, method: string, options: object): void {
   saveSettings(format, new GivenOptions(method, options));
 }
 
@@ -80,7 +88,7 @@ function saveSettings(format: FileFormat, given: GivenOptions): SaveSettings {
     format,
     schema: given.schema(),
     partitionBy: given.names("partitionBy") ?? [],
-    codec: given.codec(format === "parquet" ? ["snappy", "gzip", "none"] : ["gzip"]),
+    compression: given.compression(format === "parquet" ? ["snappy", "gzip", "zstd", "none"] : ["gzip"]),
     header: given.flag("header"),
     sep,
     nullValue,
@@ -91,14 +99,15 @@ function saveSettings(format: FileFormat, given: GivenOptions): SaveSettings {
   return settings;
 }
 
-/** Readers tell a compressed text file by its name, so the name decides the codec. */
+/** Readers tell a compressed text file by its name, so the name decides the compression. */
 function singleFileSettings(settings: SaveSettings, path: string, given: GivenOptions): SaveSettings {
   if (settings.partitionBy.length > 0) throw given.invalid("singleFile cannot be combined with partitionBy");
   if (settings.format === "parquet") return settings;
   if (/\.(?:bz2|zst)$/i.test(path))
     throw given.invalid(`${path} names a compression that Volley cannot write; use .gz`);
-  if (/\.gz$/i.test(path)) return { ...settings, codec: "gzip" };
-  if (settings.codec !== undefined) throw given.invalid("with singleFile and a codec, the path must end in .gz");
+  if (/\.gz$/i.test(path)) return { ...settings, compression: "gzip" };
+  if (settings.compression !== undefined)
+    throw given.invalid("with singleFile and compression, the path must end in .gz");
   return settings;
 }
 

@@ -3,14 +3,12 @@
 import type { FileFormat } from "volley";
 import {
   type Batch,
-  checkPartitionValue,
   completeType,
   containsKind,
   describeIssue,
   discardAccumulatorUpdates,
   type Field,
   fieldOf,
-  type PartitionKey,
   partitionDirectory,
   type StructType,
   type TaskOutput,
@@ -24,6 +22,7 @@ import { parquetWriter } from "./parquet/parquet-writer.js";
 import { type DateStyle, formatPartitionValue } from "./write/column-text.js";
 import type { FormatWriter, WriteSettings } from "./write/format-writer.js";
 import { PartFile, PartitionedFiles } from "./write/part-files.js";
+import { checkPartitionValue, type PartitionKey } from "./write/partition-keys.js";
 import { requireRecord, rowMismatch, unsavableRow } from "./write/row-mismatch.js";
 
 export interface SaveSettings extends Omit<WriteSettings, "columns"> {

@@ -63,7 +63,7 @@ export class Graph<Id extends VertexId, V, E> {
    * id is listed more than once, one of its attributes is used.
    *
    * @example Graph.from(vc.parallelize([[1, "Ada"]]), vc.parallelize([{ srcId: 1, dstId: 2, attr: 0.5 }]), "unknown")
-   * @throws INVALID_OPTION; INVALID_DATA from the action, unless the ids are all safe integers, all bigints or all strings
+   * @throws INVALID_ARGUMENT; INVALID_DATA from the action, unless the ids are all safe integers, all bigints or all strings
    */
   static from<Id extends VertexId, V, E>(
     vertices: RDD<[Id, V]> | RDD<readonly [Id, V]>,
@@ -215,7 +215,7 @@ export class Graph<Id extends VertexId, V, E> {
    * Keeps the vertices that satisfy `vpred`, and the edges between them that satisfy `epred`.
    *
    * @example graph.subgraph({ vpred: (id, name) => name !== "unknown", epred: (triplet) => triplet.attr > 0.1 })
-   * @throws INVALID_OPTION
+   * @throws INVALID_ARGUMENT
    */
   subgraph(options: SubgraphOptions<Id, V, E> = {}): Graph<Id, V, E> {
     requireKnownOptions(options, "subgraph", ["epred", "vpred"]);
@@ -331,7 +331,7 @@ export class Graph<Id extends VertexId, V, E> {
    *   sendMsg: (edge) => { if (edge.srcAttr > edge.dstAttr) edge.sendToDst(edge.srcAttr); },
    *   mergeMsg: Math.max,
    * });
-   * @throws INVALID_OPTION
+   * @throws INVALID_ARGUMENT
    * @see GraphX's Pregel
    */
   async pregel<M>(program: PregelOptions<Id, V, E, M>, options: AlgorithmOptions = {}): Promise<Graph<Id, V, E>> {
@@ -345,7 +345,7 @@ export class Graph<Id extends VertexId, V, E> {
    * vertices. With `sourceId`, only that vertex starts at 1 and gets `resetProb`, and the final sum is 1.
    *
    * @example await graph.staticPageRank(10, { sourceId: 1 })
-   * @throws INVALID_OPTION; INVALID_ARGUMENT if `sourceId` is not a vertex
+   * @throws INVALID_ARGUMENT for an invalid option, or if `sourceId` is not a vertex
    */
   async staticPageRank(numIter: number, options: StaticPageRankOptions<Id> = {}): Promise<Graph<Id, number, E>> {
     requireArgument(Number.isInteger(numIter) && numIter > 0, "numIter", "a positive integer", numIter);

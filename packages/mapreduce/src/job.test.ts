@@ -39,6 +39,6 @@ it.each<[name: string, options: object]>([
   ["reducer", { numReduceTasks: 0, reducer: () => [] }],
 ])("mapReduce rejects the option %s", (name, options) => {
   expect(() => mapReduce({ mapper, ...options })).toThrow(
-    expect.objectContaining({ code: "INVALID_OPTION", message: expect.stringContaining(name) }),
+    expect.objectContaining({ code: "INVALID_ARGUMENT", message: expect.stringContaining(name) }),
   );
 });

@@ -1,5 +1,13 @@
-import { type ActionOptions, type RDD, VolleyError } from "volley";
-import { compareKeys, type RddLike, requireRdd, showValue, userFunctionError, withRdd } from "volley/extend";
+import { type ActionOptions, type RDD, type SaveOptions, VolleyError } from "volley";
+import {
+  checkOptions,
+  compareKeys,
+  type RddLike,
+  requireRdd,
+  showValue,
+  userFunctionError,
+  withRdd,
+} from "volley/extend";
 import { type Counters, type TaskReport, totalCounters } from "./counters.js";
 import type { Compare } from "./groups.js";
 import { type JobDefinition, type JobOptions, type Pair, validateOptions } from "./options.js";
@@ -30,12 +38,12 @@ export interface Job<KIn, VIn, KOut, VOut> {
    * files and `_SUCCESS`, or not at all.
    *
    * @example const { counters } = await job.save(textInput(vc, "books/*.txt"), "out")
-   * @throws OUTPUT_EXISTS
+   * @throws OUTPUT_EXISTS if `path` exists and `mode` is "errorIfExists", the default
    */
   save<K extends KIn, V extends VIn>(
     input: JobInput<K, V>,
-    path: string,
-    options?: ActionOptions,
+    path: string | URL,
+    options?: SaveOptions,
   ): Promise<Pick<JobResult<KOut, VOut>, "counters">>;
   /**
    * Returns the output as a lazy RDD, which can be the input of another job. Counters are not reported.
@@ -59,7 +67,7 @@ export interface Job<KIn, VIn, KOut, VOut> {
  *   mapper: (_position: unknown, line: string) => line.split(" ").map((word) => [word, 1]),
  *   reducer: (word, ones) => [[word, [...ones].length]],
  * });
- * @throws INVALID_OPTION for an unknown or invalid option
+ * @throws INVALID_ARGUMENT for an unknown or invalid option
  * @see Hadoop's org.apache.hadoop.mapreduce.Job
  */
 export function mapReduce<KIn, VIn, K, V, KOut = K, VOut = V>(
@@ -73,12 +81,14 @@ export function mapReduce<KIn, VIn, K, V, KOut = K, VOut = V>(
         const rows = await plan<KOut, VOut>(job, pairs, reports).collect(actionOptions);
         return { rows, counters: totalCounters(reports.value) };
       }),
-    save: (input, path, actionOptions) =>
-      withRdd(input as RddLike<Pair>, "save", actionOptions, async (pairs) => {
+    save: async (input, path, saveOptions = {}) => {
+      checkOptions(saveOptions, "save", ["mode", "signal"]);
+      return withRdd(input as RddLike<Pair>, "save", { signal: saveOptions.signal }, async (pairs) => {
         const reports = pairs.context.collectionAccumulator<TaskReport>();
-        await plan(job, pairs, reports).flatMap(formatPair).saveAsTextFile(path, actionOptions);
+        await plan(job, pairs, reports).flatMap(formatPair).saveAsTextFile(path, saveOptions);
         return { counters: totalCounters(reports.value) };
-      }),
+      });
+    },
     transform(input) {
       requireRdd(input, "transform");
       return plan(job, input as RDD<unknown> as RDD<Pair>, undefined);

@@ -56,11 +56,11 @@ const RULES: Record<string, OptionRule> = {
 };
 
 export function validateOptions(options: Partial<JobDefinition>): JobDefinition {
-  checkOptions(options, "mapReduce", RULES, { code: "INVALID_OPTION", required: ["mapper"] });
+  checkOptions(options, "mapReduce", RULES, { required: ["mapper"] });
   const { numReduceTasks = 1 } = options;
   if (numReduceTasks === 0 && options.reducer !== undefined) {
     const problem = "the option reducer cannot be used with numReduceTasks: 0, which runs only the mapper";
-    throw new VolleyError("INVALID_OPTION", `mapReduce: ${problem}`);
+    throw new VolleyError("INVALID_ARGUMENT", `mapReduce: ${problem}`);
   }
   return { ...options, numReduceTasks } as JobDefinition;
 }

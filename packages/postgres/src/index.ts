@@ -2,8 +2,9 @@
 
 import { defineErrors } from "volley/extend";
 import { ERROR_CODES } from "./error-codes.js";
+// The declarations keep only this form of import, and need it for the library's members of `ErrorCode`.
+import "./error-codes.js";
 
-export type { ERROR_CODES } from "./error-codes.js";
 export type {
   PostgresQueryOptions,
   PostgresRow,

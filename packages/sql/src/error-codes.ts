@@ -1,3 +1,4 @@
+import type { ErrorCode } from "volley";
 import type { ErrorDefinition } from "volley/extend";
 
 /** The error codes that `volley/sql` adds to those of the core. */
@@ -23,17 +24,10 @@ export const ERROR_CODES = {
     retry: false,
     doc: "A result has an integer that a number cannot hold exactly. Pass { bigints: true }, or cast the column.",
   },
-  SQL_NEEDS_PARTITIONS: {
-    blame: "environment",
-    retry: false,
-    doc: "A query that ran as one DuckDB query ran out of memory. Only that job fails; the action runs the query again in stages.",
-  },
-  SQL_KERNEL_MISSING: {
-    blame: "environment",
-    retry: false,
-    doc: "volley/sql cannot load the required version of DuckDB. The message has the install command.",
-  },
 } as const satisfies Record<string, ErrorDefinition>;
+
+/** @internal Only a job fails with this code. The action then runs the query again, in stages. */
+export const MUST_DISTRIBUTE = "SQL_NEEDS_PARTITIONS" as ErrorCode;
 
 declare global {
   interface VolleyLibraryErrorCodes extends Record<keyof typeof ERROR_CODES, true> {}

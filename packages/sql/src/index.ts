@@ -2,6 +2,8 @@
 
 import { defineErrors } from "volley/extend";
 import { ERROR_CODES } from "./error-codes.js";
+// The declarations keep only this form of import, and need it for the library's members of `ErrorCode`.
+import "./error-codes.js";
 
 export {
   Column,
@@ -85,6 +87,5 @@ export { type SqlOptions, SqlSession } from "./api/session.js";
 export type { PivotValue } from "./api/summaries.js";
 export { type Udf, type UdfResult, udf } from "./api/udf.js";
 export { DataFrameWriter, type WriteDeltaOptions, type WriteOptions } from "./api/writer.js";
-export type { ERROR_CODES } from "./error-codes.js";
 
 defineErrors(ERROR_CODES);

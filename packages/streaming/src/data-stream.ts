@@ -35,16 +35,16 @@ export interface JoinOptions<L, R, K> {
   readonly before: Duration;
   /** How much later than the left row a matching right row may be, inclusive. */
   readonly after: Duration;
-  /** "leftOuter" also emits `[left, undefined]` for a left row that can no longer match. The default is "inner". */
-  readonly joinType?: "inner" | "leftOuter" | undefined;
+  /** "left" also emits `[left, undefined]` for a left row that can no longer match. The default is "inner". */
+  readonly joinType?: "inner" | "left" | undefined;
 }
 
 /** The options of the join of a stream with a table. */
 export interface TableJoinOptions<T, K> {
   /** Returns the key that a row looks up. */
   readonly key: (row: T) => K | null | undefined;
-  /** "leftOuter" also emits `[row, undefined]` if the table does not have the key. The default is "inner". */
-  readonly joinType?: "inner" | "leftOuter" | undefined;
+  /** "left" also emits `[row, undefined]` if the table does not have the key. The default is "inner". */
+  readonly joinType?: "inner" | "left" | undefined;
 }
 
 /** The options of `withWatermark`. */
@@ -296,7 +296,7 @@ export class DataStream<T> {
    * changes, and then looks its rows up. A new query reads the table's source up to its end first. The result keeps the
    * row's event time. A key that is null or undefined matches nothing.
    *
-   * @example orders.join(customers, { key: (order) => order.customerId, joinType: "leftOuter" })
+   * @example orders.join(customers, { key: (order) => order.customerId, joinType: "left" })
    * @see Kafka Streams' KStream-KTable join
    */
   join<K, V>(
@@ -332,7 +332,7 @@ export class DataStream<T> {
     const { leftKey, rightKey, before, after, joinType = "inner" } = options;
     requireAnyFunction(leftKey, "join: leftKey");
     requireAnyFunction(rightKey, "join: rightKey");
-    requireOneOf(joinType, "join: joinType", ["inner", "leftOuter"]);
+    requireOneOf(joinType, "join: joinType", ["inner", "left"]);
     const operator = intervalJoin(leftKey as RowFunction, rightKey as RowFunction, {
       beforeMs: parseDuration(before, "join: before"),
       afterMs: parseDuration(after, "join: after"),
@@ -378,10 +378,10 @@ export class DataStream<T> {
     checkOptions(options, "join with a table", ["key", "joinType"]);
     const { key, joinType = "inner" } = options;
     requireAnyFunction(key, "join: key");
-    requireOneOf(joinType, "join: joinType", ["inner", "leftOuter"]);
+    requireOneOf(joinType, "join: joinType", ["inner", "left"]);
     const { delayMs } = this.#node;
     const site = new CallSite("join");
-    const join = { key: key as RowFunction, isOuter: joinType === "leftOuter", hasEventTime: delayMs !== undefined };
+    const join = { key: key as RowFunction, isOuter: joinType === "left", hasEventTime: delayMs !== undefined };
     if (table instanceof LookupTable)
       return this.#derive({ kind: "lookup", site, parents: [this.#node], delayMs, table: table.loader, join });
     if (table.context !== this.#context) throw invalidArgument("join: the table belongs to another context");

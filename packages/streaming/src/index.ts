@@ -2,6 +2,8 @@
 
 import { defineErrors } from "volley/extend";
 import { ERROR_CODES } from "./error-codes.js";
+// The declarations keep only this form of import, and need it for the library's members of `ErrorCode`.
+import "./error-codes.js";
 
 export type { Duration } from "./core/duration.js";
 export {
@@ -11,11 +13,11 @@ export {
   type TableJoinOptions,
   type WatermarkOptions,
 } from "./data-stream.js";
-export type { ERROR_CODES } from "./error-codes.js";
 export type { KafkaConnectionOptions, KafkaTlsOptions } from "./kafka/connection-options.js";
 export { type KafkaMessage, type KafkaSinkOptions, kafkaSink } from "./kafka/kafka-sink.js";
 export { type KafkaSourceOptions, kafkaSource } from "./kafka/kafka-source.js";
 export type { KafkaHeader, KafkaRecord } from "./kafka/read-range.js";
+export type { StartingOffsets } from "./kafka/starting-offsets.js";
 export type { GroupedStream, KeyedStream, StateOptions, Total } from "./keyed-stream.js";
 export type { LateRow } from "./operators/event-time.js";
 export type { GroupState } from "./operators/group-state.js";

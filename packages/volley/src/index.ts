@@ -2,9 +2,11 @@
 
 export type { VolleyOptions } from "@volley/driver/config/volley-options.js";
 export type { Advice } from "@volley/driver/observe/advice/advice.js";
+export type { VolleyEvent } from "@volley/driver/observe/events.js";
 export type { VolleyListener } from "@volley/driver/observe/listener-bus.js";
+export type { LogLevel } from "@volley/driver/observe/observers.js";
 export type { RunSummary } from "@volley/driver/observe/run-summary.js";
-export type { StatusTracker } from "@volley/driver/observe/status-tracker.js";
+export type { ExecutorInfo, JobInfo, StageInfo, StatusTracker } from "@volley/driver/observe/status-tracker.js";
 export type { ErrorCode, ErrorDetails } from "@volley/engine/lib/errors.js";
 export { VolleyError } from "@volley/engine/lib/errors.js";
 export {
@@ -28,6 +30,7 @@ export type {
   BadRecordsOption,
   DeltaCommit,
   DeltaHistoryEntry,
+  DeltaLogOptions,
   FileFormat,
   PartitionSelection,
   PartitionValue,
@@ -57,5 +60,5 @@ export type { Batch } from "@volley/engine/runtime/batch-functions.js";
 export type { Resource } from "@volley/engine/runtime/resource.js";
 export { TaskContext } from "@volley/engine/runtime/task-context.js";
 export type { VectorBlock } from "@volley/engine/runtime/vector-packer.js";
-export type { TextFileOptions } from "./context/source-arguments.js";
+export type { Paths, TextFileOptions } from "./context/source-arguments.js";
 export { VolleyContext } from "./context/volley-context.js";

@@ -1,10 +1,9 @@
 import type { RDD } from "volley";
 import { defineErrors, mapBatches } from "volley/extend";
 import { ERROR_CODES } from "./error-codes.js";
+// The declarations keep only this form of import, and need it for the library's members of `ErrorCode`.
+import "./error-codes.js";
 import { pack, subtract, sum } from "./tasks.js";
-
-// An export keeps the declaration of the error codes in the published types.
-export type { ERROR_CODES } from "./error-codes.js";
 
 defineErrors(ERROR_CODES);
 

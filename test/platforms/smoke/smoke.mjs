@@ -479,7 +479,7 @@ describe("processes", () => {
   });
 
   it("rejects a cluster master on Windows", { skip: !IS_WINDOWS }, async () => {
-    await assert.rejects(VolleyContext.create({ master: "external", secret: SECRET }), { code: "INVALID_MASTER" });
+    await assert.rejects(VolleyContext.create({ master: "external", secret: SECRET }), { code: "INVALID_OPTION" });
   });
 
   it("volley run maps an error to its line in a TypeScript file", () => {

@@ -256,7 +256,7 @@ program(
   "saveAsTextFile with gzip and read again",
   `sc.parallelize(Seq("a", "ü", "c"), 2).saveAsTextFile(t.path("out"), classOf[org.apache.hadoop.io.compress.GzipCodec]); Seq(t.list(t.path("out")), t.list(t.path("out")).filter(_.startsWith("part")).map(n => t.gunzip(t.path("out/" + n))), sc.textFile(t.path("out")).collect().toSeq.sorted)`,
   async (vc, t) => {
-    await vc.parallelize(["a", "ü", "c"], 2).saveAsTextFile(t.path("out"), { codec: "gzip" });
+    await vc.parallelize(["a", "ü", "c"], 2).saveAsTextFile(t.path("out"), { compression: "gzip" });
     const names = t.list(t.path("out"));
     return [
       names,

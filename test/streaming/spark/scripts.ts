@@ -24,7 +24,7 @@ const side = (events: DataStream<Event>, name: string, delay: string) =>
     events.filter((event) => event.side === name),
     delay,
   );
-const join = (joinType: "inner" | "leftOuter"): Script => ({
+const join = (joinType: "inner" | "left"): Script => ({
   outputMode: "append",
   hasTwoWatermarks: true,
   countsLateRows: true,
@@ -104,7 +104,7 @@ export const SCRIPTS: Readonly<Record<string, Script>> = {
         .map(flat),
   },
   innerJoin: join("inner"),
-  leftOuterJoin: join("leftOuter"),
+  leftOuterJoin: join("left"),
   stateTimeoutEdges: { ...stateful("append", expire), steps: EDGE_STEPS },
   stateTimeoutSetByTimeout: { ...stateful("append", remind), steps: EDGE_STEPS },
   stateExpiresAppend: stateful("append", expire),

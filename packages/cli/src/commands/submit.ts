@@ -64,7 +64,7 @@ async function submit(script: string, args: string[], flags: Flags): Promise<voi
     VOLLEY_DRIVER_PORT: flags.port,
     VOLLEY_DRIVER_HOST: flags.advertiseHost,
     VOLLEY_DRIVER_BIND_HOST: flags.advertiseHost && (process.env["VOLLEY_DRIVER_BIND_HOST"] ?? "0.0.0.0"),
-    VOLLEY_DRIVER_ADVERTISED_PORT: flags.advertisePort,
+    VOLLEY_DRIVER_ADVERTISE_PORT: flags.advertisePort,
     VOLLEY_KUBERNETES_IMAGE: flags.image,
     VOLLEY_KUBERNETES_NAMESPACE: flags.namespace,
     VOLLEY_KUBERNETES_SERVICE_ACCOUNT: flags.serviceAccount,

@@ -18,7 +18,7 @@ export interface ClusterConnection {
 
 /**
  * Returns the workers and applications of a standalone cluster, as `volley status --json` prints them. Rejects with
- * INVALID_MASTER, TLS_REFUSED if the secret is wrong, or MASTER_UNREACHABLE.
+ * INVALID_OPTION, TLS_REFUSED if the secret is wrong, or MASTER_UNREACHABLE.
  */
 export function clusterStatus(connection: ClusterConnection): Promise<ClusterStatus> {
   return callOnce(connection, "status", {});

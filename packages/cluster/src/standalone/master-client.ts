@@ -22,11 +22,11 @@ export interface CallOptions {
   readonly isBackground?: boolean;
 }
 
-/** Returns the addresses in a `volley://` URL, or throws INVALID_MASTER. */
+/** Returns the addresses in a `volley://` URL, or throws INVALID_OPTION. */
 export function standaloneAddresses(url: string): readonly Address[] {
   const master = url.startsWith("volley://") ? parseMaster(url) : undefined;
   if (master?.kind === "standalone") return master.addresses;
-  throw new VolleyError("INVALID_MASTER", `the master must have the form volley://host:port[,host2:port2], not ${url}`);
+  throw new VolleyError("INVALID_OPTION", `the master must have the form volley://host:port[,host2:port2], not ${url}`);
 }
 
 export class MasterClient {

@@ -56,7 +56,7 @@ export interface RunningWorker {
 
 /**
  * Starts a worker of a standalone cluster in this process, as `volley worker` does. Resolves once the master has
- * accepted it; from then on it outlasts any outage of the masters. Rejects with INVALID_OPTION, INVALID_MASTER,
+ * accepted it; from then on it outlasts any outage of the masters. Rejects with INVALID_OPTION,
  * TLS_REFUSED if the secret is wrong, or MASTER_UNREACHABLE.
  */
 export async function startWorker(options: WorkerOptions): Promise<RunningWorker> {

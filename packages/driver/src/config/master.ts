@@ -43,7 +43,7 @@ export function isLocalMaster(master: Master): master is LocalMaster {
   return master.kind === "local" || master.kind === "local-cluster";
 }
 
-/** Parses a master string, or throws INVALID_MASTER. `local` has one slot, and `local[*]` has as many as fit. */
+/** Parses a master string, or throws INVALID_OPTION. `local` has one slot, and `local[*]` has as many as fit. */
 export function parseMaster(text: string): Master {
   if (text === "local") return { kind: "local", slots: 1 };
   const local = /^local\[\s*(\*|\d+)\s*\]$/.exec(text);
@@ -106,7 +106,7 @@ function hint(text: string): string {
 
 function invalid(text: string, why: string): VolleyError {
   return new VolleyError(
-    "INVALID_MASTER",
+    "INVALID_OPTION",
     `the master ${JSON.stringify(text.slice(0, TEXT_MAX))} is not one of local, local[n], local[*], local-cluster[executors,coresEach,memoryMiBEach], external, k8s, k8s://https://host:port, spark://host:port, yarn, volley://host:port[,host2:port2]${why}`,
   );
 }

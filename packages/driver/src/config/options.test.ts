@@ -9,22 +9,22 @@ describe("options", () => {
     expect(resolveOptions({}, {})).toMatchObject({
       master: "local[*]",
       appName: "volley",
-      taskAttemptsMax: 4,
+      maxTaskAttempts: 4,
       secret: undefined,
     });
   });
 
   it("prefers explicit options to environment variables", () => {
-    const env = { VOLLEY_MASTER: "local[3]", VOLLEY_TASK_ATTEMPTS_MAX: "7", VOLLEY_SPECULATION: "false" };
+    const env = { VOLLEY_MASTER: "local[3]", VOLLEY_MAX_TASK_ATTEMPTS: "7", VOLLEY_SPECULATION: "false" };
     expect(resolveOptions({ master: "local" }, env)).toMatchObject({
       master: "local",
-      taskAttemptsMax: 7,
+      maxTaskAttempts: 7,
       speculation: false,
     });
     const sources = Object.fromEntries(
       explainOptions({ master: "local" }, env).map(({ name, source }) => [name, source]),
     );
-    expect(sources).toMatchObject({ master: "call", taskAttemptsMax: "environment", appName: "default" });
+    expect(sources).toMatchObject({ master: "call", maxTaskAttempts: "environment", appName: "default" });
   });
 
   it("suggests the closest option name", () => {
@@ -35,9 +35,9 @@ describe("options", () => {
   });
 
   it.each<[VolleyOptions, Record<string, string>, RegExp]>([
-    [{ taskAttemptsMax: 0 }, {}, /the option taskAttemptsMax is not valid/],
+    [{ maxTaskAttempts: 0 }, {}, /the option maxTaskAttempts is not valid/],
     [{ master: 3 as unknown as string }, {}, /the option master is not valid/],
-    [{}, { VOLLEY_TASK_ATTEMPTS_MAX: "many" }, /the environment variable VOLLEY_TASK_ATTEMPTS_MAX is not valid/],
+    [{}, { VOLLEY_MAX_TASK_ATTEMPTS: "many" }, /the environment variable VOLLEY_MAX_TASK_ATTEMPTS is not valid/],
     [{}, { VOLLEY_SPECULATION: "maybe" }, /VOLLEY_SPECULATION/],
     [[] as VolleyOptions, {}, /must be an object/],
   ])("rejects %j", (given, env, message) => {
@@ -95,6 +95,6 @@ describe("masters", () => {
     "k8s://ftp://host",
     "mesos://a:1",
   ])("rejects %j", (text) => {
-    expect(() => parseMaster(text)).toThrow(expect.objectContaining({ code: "INVALID_MASTER" }));
+    expect(() => parseMaster(text)).toThrow(expect.objectContaining({ code: "INVALID_OPTION" }));
   });
 });

@@ -157,16 +157,16 @@ export const OPTIONS = {
     "VOLLEY_LOCAL_DIR",
     "Where the application creates its temporary directory for spills and on-disk blocks. Defaults to the system's temporary directory.",
   ),
-  taskAttemptsMax: row(
+  maxTaskAttempts: row(
     count(100),
     4,
-    "VOLLEY_TASK_ATTEMPTS_MAX",
+    "VOLLEY_MAX_TASK_ATTEMPTS",
     "How many times a task is attempted before its job fails.",
   ),
-  stageAttemptsMax: row(
+  maxStageAttempts: row(
     count(100).optional(),
     undefined,
-    "VOLLEY_STAGE_ATTEMPTS_MAX",
+    "VOLLEY_MAX_STAGE_ATTEMPTS",
     "How many consecutive attempts of a stage may fail because of lost inputs before its jobs fail. Defaults to 4, or to the number of local executors plus one if that is higher.",
   ),
   heartbeatIntervalMs: row(
@@ -249,10 +249,10 @@ export const OPTIONS = {
     "VOLLEY_DRIVER_PORT",
     "The port that the driver listens on. 0 picks a free port.",
   ),
-  driverAdvertisedPort: row(
+  driverAdvertisePort: row(
     count(65535).optional(),
     undefined,
-    "VOLLEY_DRIVER_ADVERTISED_PORT",
+    "VOLLEY_DRIVER_ADVERTISE_PORT",
     "The port at which the executors of a cluster reach the driver, if a NAT translates `driverPort`.",
   ),
   metricsPort: row(

@@ -31,9 +31,9 @@ export interface VolleyOptions {
   /** Where the application creates its temporary directory for spills and on-disk blocks. Defaults to the system's temporary directory. */
   readonly localDir?: string | undefined;
   /** How many times a task is attempted before its job fails. Default: `4`. */
-  readonly taskAttemptsMax?: number | undefined;
+  readonly maxTaskAttempts?: number | undefined;
   /** How many consecutive attempts of a stage may fail because of lost inputs before its jobs fail. Defaults to 4, or to the number of local executors plus one if that is higher. */
-  readonly stageAttemptsMax?: number | undefined;
+  readonly maxStageAttempts?: number | undefined;
   /** The interval between an executor's heartbeats, in milliseconds. Default: `1000`. */
   readonly heartbeatIntervalMs?: number | undefined;
   /** How long an executor may be silent before it is considered lost, in milliseconds. Time during which the application blocks the driver does not count. Default: `15000`. */
@@ -61,7 +61,7 @@ export interface VolleyOptions {
   /** The port that the driver listens on. 0 picks a free port. Default: `0`. */
   readonly driverPort?: number | undefined;
   /** The port at which the executors of a cluster reach the driver, if a NAT translates `driverPort`. */
-  readonly driverAdvertisedPort?: number | undefined;
+  readonly driverAdvertisePort?: number | undefined;
   /** A port on which the driver serves only the Prometheus endpoint `/metrics`, over plain HTTP, to other machines. If `uiSecretFile` is set, requests need that bearer token. */
   readonly metricsPort?: number | undefined;
   /** The address on which `metricsPort` is opened. Default: `"0.0.0.0"`. */

@@ -47,7 +47,7 @@ export interface Listening {
   readonly port: number;
 }
 
-/** Rejects with NO_EXECUTORS, whose `cause` is Node's error. */
+/** Rejects with LISTEN_FAILED, whose `cause` is Node's error. */
 export async function listen(
   app: FastifyInstance,
   host: string,
@@ -61,7 +61,7 @@ export async function listen(
     await app.listen({ host, port, exclusive: true });
   } catch (error) {
     const why = (error as NodeJS.ErrnoException).code === "EADDRINUSE" ? "the port is in use" : String(error);
-    throw new VolleyError("NO_EXECUTORS", `the driver cannot listen on ${host}:${port}: ${why}`, { cause: error });
+    throw new VolleyError("LISTEN_FAILED", `the driver cannot listen on ${host}:${port}: ${why}`, { cause: error });
   }
   app.server.unref();
   const address = app.server.address();

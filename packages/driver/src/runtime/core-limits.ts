@@ -23,10 +23,10 @@ export function coreLimits(options: ResolvedOptions, master: Master): Partial<Co
   const executors = initialExecutors(options, master);
   return {
     queueTargetMs: QUEUE_TARGET_MS,
-    taskFailuresMax: options.taskAttemptsMax,
+    taskFailuresMax: options.maxTaskAttempts,
     // A run reveals the losses of one executor, and a deleted temporary directory affects all local executors.
     stageFetchFailuresMax:
-      options.stageAttemptsMax ?? Math.max(DEFAULT_LIMITS.stageFetchFailuresMax, isLocal ? executors + 1 : 0),
+      options.maxStageAttempts ?? Math.max(DEFAULT_LIMITS.stageFetchFailuresMax, isLocal ? executors + 1 : 0),
     heartbeatTimeoutMs: options.executorLossTimeoutMs,
     noExecutorsMs: options.noExecutorsTimeoutMs ?? DEFAULT_LIMITS.noExecutorsMs,
     pendingExecutorsMs: options.noExecutorsTimeoutMs ?? (canAddNodes ? ADD_NODES_MS : undefined),

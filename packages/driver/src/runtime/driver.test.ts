@@ -485,7 +485,7 @@ describe("a port in use", () => {
     const { driver } = await startDriver();
     const port = Number(new URL(driver.url).port);
     await expect(Driver.start({ ...config(new FifoCore()), port })).rejects.toMatchObject({
-      code: "NO_EXECUTORS",
+      code: "LISTEN_FAILED",
       message: `the driver cannot listen on 127.0.0.1:${port}: the port is in use`,
     });
   });

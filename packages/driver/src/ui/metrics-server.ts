@@ -20,7 +20,7 @@ export interface MetricsServerOptions {
   readonly observers: Observers;
 }
 
-/** Rejects with INVALID_OPTION if it cannot listen. */
+/** Rejects with LISTEN_FAILED if it cannot listen. */
 export async function startMetricsServer(options: MetricsServerOptions): Promise<{ close(): Promise<void> }> {
   const { host, port, token, allowedHosts, observers } = options;
   const { app } = createHttpServer(undefined, new AnonymousConnections(CONNECTIONS_MAX));
@@ -35,7 +35,7 @@ export async function startMetricsServer(options: MetricsServerOptions): Promise
   });
   addMetricsRoute(app, observers);
   await listen(app, host, port, false).catch((cause: Error) => {
-    throw new VolleyError("INVALID_OPTION", `metricsPort: ${cause.message}`, { cause });
+    throw new VolleyError("LISTEN_FAILED", `metricsPort: ${cause.message}`, { cause });
   });
   return { close: () => app.close() };
 }

@@ -116,7 +116,7 @@ async function serve(
       if (isTaken && tried < lastPort) continue;
       const ports = tried === options.port ? tried : `${options.port} to ${tried}`;
       const message = `uiPort: ${ports}: ${(cause as Error).message}; use 0 to pick a free port`;
-      throw new VolleyError("INVALID_OPTION", message, { cause });
+      throw new VolleyError("LISTEN_FAILED", message, { cause });
     }
   }
 }

@@ -22,7 +22,7 @@ export interface CheckOptionsSettings {
  * Throws unless `options` is a plain object that has only known options with valid values.
  *
  * @param method the function that the user called
- * @example checkOptions(options, "sample", { seed: [Number.isInteger, "an integer"] }, { code: "INVALID_OPTION" })
+ * @example checkOptions(options, "sample", { seed: [Number.isInteger, "an integer"] })
  */
 export function checkOptions(
   options: unknown,

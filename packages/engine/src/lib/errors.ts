@@ -83,12 +83,15 @@ export const ERRORS = {
     retry: false,
     doc: "Zipped RDDs differ in their number of partitions, or in the number of rows in a partition.",
   },
-  INVALID_ARGUMENT: { blame: "user", retry: false, doc: "A method was called with an invalid argument." },
-  INVALID_OPTION: { blame: "user", retry: false, doc: "A context option is unknown or has an invalid value." },
-  INVALID_MASTER: {
+  INVALID_ARGUMENT: {
     blame: "user",
     retry: false,
-    doc: "The master URL is not local, local[n], local[*], local-cluster[e,c,m] or volley://host:port.",
+    doc: "A function or method was called with an invalid argument or option.",
+  },
+  INVALID_OPTION: {
+    blame: "user",
+    retry: false,
+    doc: "An option for starting a context, master, worker or replica is unknown or invalid. That includes the master URL.",
   },
   INVALID_PARTITIONER: {
     blame: "user",
@@ -204,7 +207,11 @@ export const ERRORS = {
     doc: "A replica's request timed out, usually because no majority is reachable. A command may still take effect.",
   },
   REPLICA_CLOSED: { blame: "user", retry: false, doc: "The replica has been closed." },
-  LISTEN_FAILED: { blame: "environment", retry: false, doc: "A replica cannot listen on its own address." },
+  LISTEN_FAILED: {
+    blame: "environment",
+    retry: false,
+    doc: "A driver, executor, master, worker or replica cannot listen on its address, usually because the port is in use.",
+  },
   DATA_DIR_IN_USE: { blame: "environment", retry: false, doc: "Another replica has locked the data directory." },
   DATA_DIR_MISMATCH: {
     blame: "user",
@@ -278,7 +285,7 @@ export interface ErrorDetails {
   readonly place?: UserPlace | undefined;
   /** The method whose function failed, or that was called incorrectly. */
   readonly operator?: string | undefined;
-  /** Which user function of the stage failed: an index that `PlannedStage.site` resolves on the driver. */
+  /** @internal Which user function of the stage failed: an index that `PlannedStage.site` resolves on the driver. */
   readonly site?: number | undefined;
   /** The stage of the failed task. */
   readonly stageId?: number | undefined;
@@ -300,9 +307,9 @@ export interface ErrorDetails {
   readonly version?: number | undefined;
   /** For TABLE_CONFLICT in a Delta table, the other writer's operation, such as "WRITE" or "MERGE". */
   readonly operation?: string | undefined;
-  /** True if a retry cannot succeed, although errors with this code are normally retried. */
+  /** @internal True if a retry cannot succeed, although errors with this code are normally retried. */
   readonly isPermanent?: boolean | undefined;
-  /** True if a native addon was built for another platform than the executor's, so that another executor may succeed. */
+  /** @internal True if a native addon was built for another platform than the executor's, so that another executor may succeed. */
   readonly isOtherPlatform?: boolean | undefined;
 }
 

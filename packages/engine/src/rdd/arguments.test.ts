@@ -98,7 +98,7 @@ describe("actions reject", () => {
     ["INVALID_ARGUMENT", "an invalid signal", () => numbers.collect({ signal: wrong("now") })],
     ["INVALID_ARGUMENT", "an unknown option", () => numbers.count(wrong({ timeout: 1 }))],
     ["INVALID_ARGUMENT", "no path", () => numbers.saveAsTextFile("")],
-    ["INVALID_ARGUMENT", "an unknown codec", () => numbers.saveAsTextFile("x", wrong({ codec: "zip" }))],
+    ["INVALID_ARGUMENT", "an unknown compression", () => numbers.saveAsTextFile("x", wrong({ compression: "zip" }))],
     ["EMPTY_COLLECTION", "reduce of an empty RDD", () => vc.parallelize([] as number[], 2).reduce((a) => a)],
     ["EMPTY_COLLECTION", "treeReduce of an empty RDD", () => vc.parallelize([] as number[], 2).treeReduce((a) => a)],
     ["EMPTY_COLLECTION", "histogram of an empty RDD", () => vc.parallelize([] as number[], 2).histogram(2)],

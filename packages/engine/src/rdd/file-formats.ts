@@ -4,15 +4,8 @@
  */
 
 import type * as Arrow from "apache-arrow";
-import { checkOptions, type OptionRules, SIGNAL_RULE } from "../lib/check-options.js";
-import { isPlainObject } from "../lib/plain-object.js";
-import type { InputFile } from "../runtime/stored-files.js";
-import { ticksOfTime } from "../schema/stored-times.js";
-import { throwInvalid } from "./arguments.js";
-import type { DeltaWrites } from "./delta-writes.js";
 import type { IcebergOptions } from "./iceberg-options.js";
 import type { ContextOfRdds, SaveOptions } from "./rdd-context.js";
-import type { DeltaSnapshot, TableSnapshot } from "./table-snapshot.js";
 
 /** The formats of files of records. */
 export type FileFormat = "csv" | "json" | "parquet" | "arrow";
@@ -103,49 +96,6 @@ export interface DeltaLogOptions {
   readonly partitions?: PartitionSelection | undefined;
 }
 
-const isLocation = (value: unknown) => value instanceof URL || (typeof value === "string" && value !== "");
-
-const isPartitionValue = (value: unknown) =>
-  value === null || value instanceof Date || ["string", "number", "bigint", "boolean"].includes(typeof value);
-
-function isSelection(value: unknown): value is PartitionSelection {
-  if (typeof value !== "object" || value === null || !isPlainObject(value)) return false;
-  return Object.values(value).flat().every(isPartitionValue);
-}
-
-const SELECTION = 'an object with the values of partition columns, such as { day: "2026-01-05" }';
-const SAVE_MODES: readonly unknown[] = ["errorIfExists", "overwrite", "overwritePartitions", "append", "ignore"];
-
-/** The options of all saves to a Delta table. Their callers check those without a rule. */
-export const DELTA_SAVE_OPTIONS = {
-  mode: [(value) => SAVE_MODES.includes(value), `one of ${SAVE_MODES.map((mode) => `"${mode}"`).join(", ")}`],
-  partitionBy: undefined,
-  // Without a column, it would select the whole table.
-  replaceWhere: [(value) => isSelection(value) && Object.keys(value).length > 0, SELECTION],
-  mergeSchema: [(value) => typeof value === "boolean", "true or false"],
-  signal: SIGNAL_RULE,
-} satisfies OptionRules;
-
-export const DELTA_LOG_OPTIONS = {
-  partitions: [isSelection, SELECTION],
-  version: [(value) => Number.isSafeInteger(value) && (value as number) >= 0, "an integer of at least 0"],
-  timestamp: [(value) => ticksOfTime(value, 1n) !== undefined, "a Date or text in ISO 8601"],
-  allowedRoots: [(value) => Array.isArray(value) && value.every(isLocation), "an array of paths or URLs"],
-} satisfies OptionRules;
-
-/** Throws INVALID_ARGUMENT unless the options are valid. */
-export function checkDeltaLogOptions(options: DeltaLogOptions, method: string): void {
-  checkOptions(options, method, DELTA_LOG_OPTIONS);
-  if (options.version !== undefined && options.timestamp !== undefined)
-    throwInvalid(`${method} takes either version or timestamp, not both`);
-}
-
-/** What a reader needs of a table's log. */
-export interface DeltaSnapshotOptions extends DeltaLogOptions {
-  /** Whether to read the statistics of the data files. */
-  readonly withStatistics?: boolean | undefined;
-}
-
 /** The options of `deltaTable`. */
 export interface ReadDeltaOptions<T> extends ReadColumnsOptions<T>, DeltaLogOptions {}
 
@@ -153,13 +103,13 @@ export interface ReadDeltaOptions<T> extends ReadColumnsOptions<T>, DeltaLogOpti
 export interface ReadIcebergOptions<T> extends ReadColumnsOptions<T>, IcebergOptions {}
 
 /** The options of `saveAsJsonFile` and `saveAsArrowFile`, which the other writers also have. */
-export interface SaveRecordsOptions<Codec = "gzip"> extends SaveOptions {
+export interface SaveRecordsOptions<Compression = "gzip"> extends SaveOptions {
   /** Validates the rows, and determines the columns and their types. Without it, the first rows determine them. */
   readonly schema?: RowSchema | undefined;
   /** The fields that are stored as `key=value` directories instead of in the files, outermost first. */
   readonly partitionBy?: readonly string[] | undefined;
   /** The compression. Parquet compresses its pages, by default with "snappy". Other files get the extension `.gz`. */
-  readonly codec?: Codec | undefined;
+  readonly compression?: Compression | undefined;
   /**
    * Saves one ordinary file at the path, instead of a directory of parts. The rows are computed in parallel and keep their
    * order, and one task writes them. It cannot be combined with `partitionBy` or with the modes that keep existing rows.
@@ -168,7 +118,7 @@ export interface SaveRecordsOptions<Codec = "gzip"> extends SaveOptions {
 }
 
 /** The options of `saveAsParquetFile`. */
-export type SaveParquetOptions = SaveRecordsOptions<"snappy" | "gzip" | "none">;
+export type SaveParquetOptions = SaveRecordsOptions<"snappy" | "gzip" | "zstd" | "none">;
 
 /** The options of `saveAsDeltaTable`. */
 export interface SaveDeltaOptions extends SaveOptions {
@@ -214,62 +164,29 @@ export interface SaveCsvOptions extends SaveRecordsOptions {
   readonly nullValue?: string | undefined;
 }
 
-const READ_OPTIONS = ["schema", "badRecords"];
-const SAVE_OPTIONS = ["schema", "partitionBy", "codec"];
-
-/** The names of each format's options, apart from `minPartitions`, `mode` and `signal`. */
-export const FORMAT_OPTIONS: Readonly<Record<"read" | "save", Readonly<Record<FileFormat, readonly string[]>>>> = {
-  read: {
-    csv: [...READ_OPTIONS, "encoding", "header", "sep", "quote", "escape", "nullValue", "multiLine"],
-    json: [...READ_OPTIONS, "encoding"],
-    parquet: [...READ_OPTIONS, "columns"],
-    arrow: [...READ_OPTIONS, "columns"],
-  },
-  save: {
-    csv: [...SAVE_OPTIONS, "header", "sep", "nullValue"],
-    json: SAVE_OPTIONS,
-    parquet: SAVE_OPTIONS,
-    arrow: SAVE_OPTIONS,
-  },
-};
-
-/** @internal The exports of `volley/formats`. */
-export interface Formats extends DeltaWrites {
+/** @internal The exports of `volley/formats` that implement the methods of contexts and RDDs. They check the options. */
+export interface Formats {
   readRecords(
     context: ContextOfRdds,
     format: FileFormat,
-    input: readonly string[] | { readonly files: readonly InputFile[]; readonly method: string },
+    paths: readonly string[],
     minPartitionsFor: (totalBytes: number) => number,
     options: object,
   ): unknown;
   readDelta(
     context: ContextOfRdds,
     path: string,
-    log: DeltaLogOptions,
     minPartitionsFor: (totalBytes: number) => number,
     options: object,
   ): unknown;
-  readDeltaSnapshot(
-    context: ContextOfRdds,
-    path: string,
-    log: DeltaSnapshotOptions,
-    collect: (actions: never) => Promise<unknown[]>,
-  ): Promise<DeltaSnapshot>;
   readIceberg(
     context: ContextOfRdds,
     table: string,
-    iceberg: IcebergOptions,
     minPartitionsFor: (totalBytes: number) => number,
     options: object,
   ): unknown;
-  readIcebergSnapshot(
-    context: ContextOfRdds,
-    table: string,
-    options: IcebergOptions & { readonly withStatistics?: boolean; readonly signal?: AbortSignal | undefined },
-    collect: (entries: never) => Promise<unknown[]>,
-  ): Promise<TableSnapshot>;
   saveRecords(rdd: object, format: FileFormat, path: string, options: SaveOptions): Promise<void>;
-  checkSave(format: FileFormat, method: string, options: object): void;
+  saveAsDeltaTable(rdd: object, path: string, options: SaveDeltaOptions): Promise<DeltaCommit>;
   tableBuilder(
     schema: unknown,
     importArrow: () => Promise<typeof Arrow> | undefined,

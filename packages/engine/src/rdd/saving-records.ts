@@ -1,17 +1,13 @@
 /** Actions that write CSV, JSON, Parquet and Arrow files, and Delta tables. See docs/guide/formats.md. */
 
-import { CallSite } from "../lib/call-site.js";
-import { checkOptions } from "../lib/check-options.js";
-import { requireActionOptions, throwInvalid } from "./arguments.js";
-import {
-  DELTA_SAVE_OPTIONS,
-  type DeltaCommit,
-  type FileFormat,
-  FORMAT_OPTIONS,
-  type SaveCsvOptions,
-  type SaveDeltaOptions,
-  type SaveParquetOptions,
-  type SaveRecordsOptions,
+import { throwInvalid } from "./arguments.js";
+import type {
+  DeltaCommit,
+  FileFormat,
+  SaveCsvOptions,
+  SaveDeltaOptions,
+  SaveParquetOptions,
+  SaveRecordsOptions,
 } from "./file-formats.js";
 import { RddBase } from "./rdd-base.js";
 import type { SaveOptions } from "./rdd-context.js";
@@ -19,8 +15,6 @@ import type { SaveOptions } from "./rdd-context.js";
 function save(rdd: RddBase, method: string, format: FileFormat, path: string | URL, options: SaveOptions) {
   const target: unknown = path instanceof URL ? path.href : path;
   if (typeof target !== "string" || target === "") throwInvalid(`${method} takes the path of a directory`);
-  checkOptions(options, method, [...FORMAT_OPTIONS.save[format], "singleFile", "mode", "signal"]);
-  requireActionOptions({ signal: options.signal }, method);
   return rdd.services.formats().saveRecords(rdd, format, target, options);
 }
 
@@ -42,7 +36,7 @@ export abstract class SavingRecords extends RddBase {
    * Writes one JSON value per line (part-00000.json, ...) in the directory `path`. Bigints, Dates, bytes (base64) and
    * numbers that are not finite become strings. See docs/guide/formats.md.
    *
-   * @example await vc.parallelize([{ id: 1n, tags: ["a"] }]).saveAsJsonFile("out/events", { codec: "gzip" })
+   * @example await vc.parallelize([{ id: 1n, tags: ["a"] }]).saveAsJsonFile("out/events", { compression: "gzip" })
    * @throws OUTPUT_EXISTS if `path` exists and `mode` is "errorIfExists"
    * @throws INVALID_DATA if a row does not fit the schema or has a value such as a function; nothing is left
    * @see Spark's DataFrameWriter.json
@@ -93,8 +87,6 @@ export abstract class SavingRecords extends RddBase {
     const method = "saveAsDeltaTable";
     const target: unknown = path instanceof URL ? path.href : path;
     if (typeof target !== "string" || target === "") throwInvalid(`${method} takes the path of a table`);
-    checkOptions(options, method, { schema: undefined, ...DELTA_SAVE_OPTIONS });
-    const call = { context: this.services.context, path: target, site: new CallSite(method), signal: options.signal };
-    return this.services.formats().saveDelta(call, this, options);
+    return this.services.formats().saveAsDeltaTable(this, target, options);
   }
 }

@@ -11,7 +11,7 @@ import type { SaveOptions } from "./rdd-context.js";
 /** Options for `saveAsTextFile`. */
 export interface SaveTextOptions extends SaveOptions {
   /** Compresses each file. Compressed files have names such as part-00000.gz. */
-  readonly codec?: "gzip" | undefined;
+  readonly compression?: "gzip" | undefined;
 }
 
 function directoryPath(path: string | URL, method: string): string {
@@ -27,24 +27,24 @@ export abstract class Saving extends RddBase {
    * strings; arrays and objects become JSON. Sets, Maps (as `[key, value]` pairs) and typed arrays become JSON arrays.
    * See docs/guide/files.md for all conversions, and docs/guide/storage.md for `s3://` URLs and save modes.
    *
-   * @example await counts.saveAsTextFile("out/strings", { codec: "gzip" })
+   * @example await counts.saveAsTextFile("out/strings", { compression: "gzip" })
    * @throws OUTPUT_EXISTS when the directory exists and `mode` is "errorIfExists", the default
    * @throws ROW_NOT_TRANSFERABLE when a row contains a value that JSON would lose, such as a function
    * @see Spark's RDD.saveAsTextFile
    */
   async saveAsTextFile(path: string | URL, options: SaveTextOptions = {}): Promise<void> {
     const directory = directoryPath(path, "saveAsTextFile");
-    checkOptions(options, "saveAsTextFile", ["codec", "mode", "signal"]);
-    const { codec, mode, signal } = options;
+    checkOptions(options, "saveAsTextFile", ["compression", "mode", "signal"]);
+    const { compression, mode, signal } = options;
     requireActionOptions({ signal }, "saveAsTextFile");
-    if (codec !== undefined && codec !== "gzip")
-      throwInvalid(`saveAsTextFile: codec must be "gzip" or omitted, not ${String(codec)}`);
+    if (compression !== undefined && compression !== "gzip")
+      throwInvalid(`saveAsTextFile: compression must be "gzip" or omitted, not ${String(compression)}`);
     const site = new CallSite("saveAsTextFile");
     await this.services.saveOutput({
       node: this.node,
       path: directory,
       mode,
-      sink: (output) => saveText(output, codec),
+      sink: (output) => saveText(output, compression),
       site,
       options: { signal },
     });

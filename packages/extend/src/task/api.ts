@@ -24,6 +24,7 @@ export {
   typeOfSchema,
 } from "@volley/engine/schema/from-zod.js";
 export { TypeInference } from "@volley/engine/schema/infer.js";
+export { parseIsoDate } from "@volley/engine/schema/iso-date.js";
 export { toJsonValue } from "@volley/engine/schema/json-values.js";
 export { parseJson } from "@volley/engine/schema/parse-json.js";
 export { simpleChecks } from "@volley/engine/schema/simple-checks.js";
@@ -56,18 +57,11 @@ export {
 export { checkedPayload, withChecksum } from "@volley/storage/checksum.js";
 export { join as joinPath, pathOfFileUrl } from "@volley/storage/paths.js";
 export { requirePeer } from "@volley/storage/require-peer.js";
-export { avroDecoder, avroEncoder, signedInteger } from "./avro.js";
-export { parseAvro } from "./avro-schema.js";
-export { fieldsOfFile, requireColumnMapping } from "./column-mapping.js";
-export { csvCharacters } from "./csv-characters.js";
 export { CsvQuotes } from "./csv-quotes.js";
 export { parseDuration } from "./duration.js";
 export { localPathOf, readFile, readFileRange, readObject, writeObject } from "./files.js";
-export { legacyCalendarError, legacyCalendarLimit } from "./legacy-calendar.js";
-export { mergeRanges } from "./merged-ranges.js";
 export { addTaskMetrics, deferTermination, replaceThread } from "./native-code.js";
 export { partitionDirectory } from "./partition-directory.js";
-export { checkPartitionValue } from "./partition-keys.js";
 export { discardAccumulatorUpdates } from "./preview.js";
 export { retryOutages } from "./retry-outages.js";
 export { userFunctionError } from "./user-function-error.js";

@@ -15,7 +15,7 @@ export interface OutputFileOptions {
   /** The end of the file's name, in lower case, such as ".snappy.parquet". */
   readonly extension?: string | undefined;
   /** Compresses the bytes, and appends ".gz" to the name. */
-  readonly codec?: "gzip" | undefined;
+  readonly compression?: "gzip" | undefined;
 }
 
 /** Writes one output file sequentially. */
@@ -85,7 +85,7 @@ class AttemptFiles implements TaskOutput {
     this.#jobDirectory = jobDirectory;
   }
 
-  create({ directory = "", extension = "", codec }: OutputFileOptions = {}): OutputWriter {
+  create({ directory = "", extension = "", compression }: OutputFileOptions = {}): OutputWriter {
     if (!/^(\.[a-z][a-z0-9]*)*$/.test(extension))
       throw new VolleyError("INVALID_ARGUMENT", `"${extension}" is not a file extension such as ".csv"`);
     if (directory !== "" && !directory.split("/").every(isDirectoryName)) {
@@ -98,14 +98,14 @@ class AttemptFiles implements TaskOutput {
     const count = this.#countByDirectory.get(directory) ?? 0;
     this.#countByDirectory.set(directory, count + 1);
     const part = partName(this.partition);
-    const base = `${part}${count === 0 ? "" : `.${count}`}${extension}${codec === "gzip" ? ".gz" : ""}`;
+    const base = `${part}${count === 0 ? "" : `.${count}`}${extension}${compression === "gzip" ? ".gz" : ""}`;
     // Attempts write to one flat directory. Only the commit creates subdirectories, so a failed attempt leaves none.
     const temporary = `${part}.${this.writers.length}`;
     const name = directory === "" ? base : `${directory}/${base}`;
     const writer = new FileWriter(
       committedName(this.#jobDirectory, name),
       attemptOutputName(temporary, this.#io.taskId),
-      this.#io.createOutput(this.#jobDirectory, temporary, codec, name),
+      this.#io.createOutput(this.#jobDirectory, temporary, compression, name),
     );
     this.writers.push(writer);
     return writer;

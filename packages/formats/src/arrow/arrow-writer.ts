@@ -6,14 +6,14 @@ import { arrowLeafTypes, arrowSchema } from "./arrow-types.js";
 import { batchBuilder } from "./build-batch.js";
 import { loadArrow } from "./load-arrow.js";
 
-export function arrowWriter({ columns, partitionBy, codec }: WriteSettings): FormatWriter<unknown[]> {
+export function arrowWriter({ columns, partitionBy, compression }: WriteSettings): FormatWriter<unknown[]> {
   const arrow = loadArrow();
   const { AsyncByteQueue, RecordBatchFileWriter, Utf8 } = arrow;
   const schema = arrowSchema(arrow, columns, arrowLeafTypes(arrow, new Utf8()));
   const build = batchBuilder(arrow, schema);
   return {
     extension: ".arrow",
-    codec: codec === "gzip" ? codec : undefined,
+    compression: compression === "gzip" ? compression : undefined,
     batchBytes: COLUMNAR_BATCH_BYTES / 4,
     encode: columnValuesEncoder(columns, partitionBy),
     open(file) {

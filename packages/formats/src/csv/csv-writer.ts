@@ -6,7 +6,7 @@ import { LONE_SURROGATE, requireFields, rowMismatch } from "../write/row-mismatc
 export function csvWriter({
   columns,
   partitionBy,
-  codec,
+  compression,
   header,
   sep,
   nullValue,
@@ -28,7 +28,7 @@ export function csvWriter({
 
   return {
     extension: ".csv",
-    codec: codec === "gzip" ? codec : undefined,
+    compression: compression === "gzip" ? compression : undefined,
     batchBytes: TEXT_BATCH_BYTES,
     encode(row) {
       const record = requireFields(row, allowedNames, "");

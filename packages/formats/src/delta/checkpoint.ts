@@ -73,7 +73,7 @@ async function encodeState({ path, sources, expiredMs }: CheckpointSpec) {
   const actions = [...keyToAction.values()].filter(
     ({ remove, domainMetadata }) => !((remove?.deletionTimestamp ?? expiredMs) < expiredMs || domainMetadata?.removed),
   );
-  const format = await parquetWriter({ columns: STATE_COLUMNS, partitionBy: [], codec: undefined });
+  const format = await parquetWriter({ columns: STATE_COLUMNS, partitionBy: [], compression: undefined });
   const file = encodeInMemory(format);
   for (const action of actions) file.add(format.encode(action));
   return [{ bytes: file.finish(), rows: actions.length }];

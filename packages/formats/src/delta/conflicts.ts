@@ -5,8 +5,9 @@
 
 import { realpath } from "node:fs/promises";
 import { VolleyError } from "volley";
-import type { DeltaRead, InputListing, TableField } from "volley/extend";
+import type { DeltaRead, InputListing } from "volley/extend";
 import { decoding } from "../read/random-access.js";
+import type { TableField } from "../table/table-snapshot.js";
 import type { Action, FileAction } from "./log-actions.js";
 import { partitionTexts } from "./snapshot.js";
 import { resolveUri, type TableDefinition } from "./table-log.js";

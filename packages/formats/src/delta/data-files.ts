@@ -4,19 +4,15 @@ import { VolleyError } from "volley";
 import {
   type Batch,
   childPath,
-  type DeltaFileLayout,
-  type DeltaPartitionOfFile,
   entriesOf,
   type Field,
   fieldOf,
   isRecord,
-  type TableField,
-  type TableType,
   type TaskOutput,
   type ValueType,
-  type WrittenDeltaFile,
 } from "volley/extend";
 import { parquetWriter } from "../parquet/parquet-writer.js";
+import type { TableField, TableType } from "../table/table-snapshot.js";
 import { storedTypeOf } from "../table/table-types.js";
 import type { FormatWriter } from "../write/format-writer.js";
 import { PartFile, PartitionedFiles } from "../write/part-files.js";
@@ -24,6 +20,7 @@ import { unsavableRow } from "../write/row-mismatch.js";
 import { statisticsOfFooter } from "./file-statistics.js";
 import { lacksColumn } from "./new-columns.js";
 import { partitionOf, textOfValue } from "./partition-values.js";
+import type { DeltaFileLayout, DeltaPartitionOfFile, WrittenDeltaFile } from "./transaction-types.js";
 
 /** `validate` applies the user's schema to a row. */
 export async function writeDataFiles(
@@ -34,7 +31,7 @@ export async function writeDataFiles(
 ): Promise<WrittenDeltaFile[]> {
   const { stored, partitionColumns } = layout;
   const parquet = await parquetWriter(
-    { columns: stored.map(rowField), partitionBy: partitionColumns.map(({ name }) => name), codec: undefined },
+    { columns: stored.map(rowField), partitionBy: partitionColumns.map(({ name }) => name), compression: undefined },
     stored.map(fileField),
   );
   const written: WrittenDeltaFile[] = [];

@@ -4,18 +4,13 @@
  */
 
 import type { FileMetaData, Statistics } from "hyparquet";
-import {
-  type DeltaFileLayout,
-  type FieldStatistics,
-  type TableField,
-  type TableType,
-  ticksOfTime,
-  type WrittenDeltaFile,
-} from "volley/extend";
+import { ticksOfTime } from "volley/extend";
+import type { TableField, TableType } from "../table/table-snapshot.js";
 import { typeName } from "../table/table-types.js";
 import { textOfStored } from "./partition-values.js";
 import type { TableDefinition } from "./table-log.js";
 import { integerProperty, propertyOf } from "./table-properties.js";
+import type { DeltaFileLayout, FieldStatistics, WrittenDeltaFile } from "./transaction-types.js";
 
 const INDEXED_FIELDS_DEFAULT = 32;
 /** Some readers pass decimals through a double, which keeps this many digits. */

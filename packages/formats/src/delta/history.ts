@@ -1,12 +1,13 @@
 /** Lists the commits that a table's log still has. See "Commit Provenance Information" in Delta's PROTOCOL.md. */
 
 import type { DeltaHistoryEntry } from "volley";
-import { type DeltaCall, fileSystem, type InputFile, isRecord } from "volley/extend";
+import { fileSystem, type InputFile, isRecord } from "volley/extend";
 import { type Action, readLines } from "./log-actions.js";
 import { COMMIT, findLogSegment } from "./log-segment.js";
 import { accessOf, describeTableFiles, LOG_DIRECTORY, readLogFiles } from "./table-log.js";
+import type { DeltaCall } from "./transaction-types.js";
 
-/** Implements `DeltaWrites.deltaHistory`. The latest commit comes first. */
+/** Returns the commits that the log still has, the latest first. */
 export async function deltaHistory(call: DeltaCall): Promise<DeltaHistoryEntry[]> {
   const table = accessOf(call);
   const files = fileSystem(table.context);

@@ -1,19 +1,12 @@
 /** Reads the actions of commits and checkpoints in tasks. See "Actions" in Delta's PROTOCOL.md. */
 
-import {
-  entriesOf,
-  type Field,
-  type InputFile,
-  isRecord,
-  type TableField,
-  type TableType,
-  type ValueType,
-} from "volley/extend";
+import { entriesOf, type Field, type InputFile, isRecord, type ValueType } from "volley/extend";
 import { jsonReader } from "../json/json-reader.js";
 import { readParquet } from "../parquet/parquet-reader.js";
 import { BadRecords } from "../read/bad-records.js";
 import { damagedFile } from "../read/random-access.js";
 import { mapMetadata } from "../table/column-mapping.js";
+import type { TableField, TableType } from "../table/table-snapshot.js";
 import type { Protocol } from "./protocol.js";
 
 export type StringMap = Readonly<Record<string, string | null>>;

@@ -4,24 +4,15 @@
  */
 
 import { type ErrorCode, type PartitionSelection, VolleyError } from "volley";
-import {
-  type DeltaFileLayout,
-  type DeltaPartitionOfFile,
-  decimalText,
-  formatScalar,
-  partitionDirectory,
-  showValue,
-  type TableField,
-  type TableType,
-  tickOf,
-  timeReader,
-} from "volley/extend";
+import { decimalText, formatScalar, partitionDirectory, showValue, tickOf, timeReader } from "volley/extend";
 import { damagedFile } from "../read/random-access.js";
+import type { TableField, TableType } from "../table/table-snapshot.js";
 import { storedTypeOf, typeName } from "../table/table-types.js";
 import { presentValueEncoder } from "../write/column-values.js";
 import { unsavableRow } from "../write/row-mismatch.js";
 import type { FileAction } from "./log-actions.js";
 import { isSameName } from "./table-schema.js";
+import type { DeltaFileLayout, DeltaPartitionOfFile } from "./transaction-types.js";
 
 /** For each partition column, the canonical strings of the selected values. Undefined selects any. */
 export type Selection = DeltaFileLayout["allowed"];

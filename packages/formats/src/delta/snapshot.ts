@@ -1,19 +1,14 @@
 /** Turns the state of a table into the files that a scan reads. */
 
 import type { RDD, VolleyContext } from "volley";
-import {
-  type DeletionVector,
-  type DeltaRead,
-  type DeltaSnapshot,
-  type DeltaSnapshotOptions,
-  fileSystem,
-  type TableField,
-} from "volley/extend";
+import { type DeltaRead, fileSystem } from "volley/extend";
 import { decoding } from "../read/random-access.js";
 import { deletedRows } from "../table/deleted-rows.js";
+import type { DeletionVector, DeltaSnapshot, TableField } from "../table/table-snapshot.js";
 import { versionAt } from "./commit-times.js";
 import { decodeZ85, relativeVectorPath } from "./deletion-vectors.js";
 import type { FileAction, VectorDescriptor } from "./log-actions.js";
+import type { DeltaSnapshotOptions } from "./options.js";
 import { loggedValues, parseSelection, selectsLogged } from "./partition-values.js";
 import {
   currentFiles,
@@ -25,7 +20,7 @@ import {
   type TableState,
 } from "./table-log.js";
 
-/** Implements `readDeltaSnapshot` of `volley/extend`. Call that instead. */
+/** Reads the log in a job that `collect` runs, and returns the schema and the files of a version, by default the latest. */
 export async function readDeltaSnapshot(
   context: VolleyContext,
   location: string,

@@ -3,7 +3,6 @@
 import { type RDD, type VolleyContext, VolleyError } from "volley";
 import {
   createSource,
-  type DeltaCall,
   fileSystem,
   type InputFile,
   isRemote,
@@ -11,9 +10,9 @@ import {
   packRanges,
   parseJson,
   pathOfFileUrl,
-  type TableField,
 } from "volley/extend";
 import { damagedFile, decoding, unsupportedFile } from "../read/random-access.js";
+import type { TableField } from "../table/table-snapshot.js";
 import {
   type Action,
   actionsOfLine,
@@ -25,6 +24,7 @@ import {
 import { findLogSegment } from "./log-segment.js";
 import { mapsColumns, type Protocol, requireReadable } from "./protocol.js";
 import { isSameName, parseColumns } from "./table-schema.js";
+import type { DeltaCall } from "./transaction-types.js";
 
 export const LOG_DIRECTORY = "_delta_log";
 

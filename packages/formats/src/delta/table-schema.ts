@@ -1,6 +1,6 @@
 /** Parses the schema in a table's metadata. See "Schema Serialization Format" in Delta's PROTOCOL.md. */
 
-import type { TableField, TableType } from "volley/extend";
+import type { TableField, TableType } from "../table/table-snapshot.js";
 
 export interface FieldJson {
   name: string;

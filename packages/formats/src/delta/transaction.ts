@@ -8,24 +8,18 @@ import { randomUUID } from "node:crypto";
 import { setTimeout as delay } from "node:timers/promises";
 import { type DeltaCommit, type RDD, type SaveDeltaOptions, VolleyError } from "volley";
 import {
-  type DataFile,
-  type DeltaBatch,
-  type DeltaCall,
-  type DeltaFileLayout,
-  type DeltaOperation,
+  type Batch,
   type DeltaRead,
-  type DeltaSnapshot,
-  type DeltaTransaction,
   fileSystem,
   type InputListing,
   listingsOfRdd,
   type Planner,
   postEvent,
   saveFiles,
-  type TableField,
-  type WrittenDeltaFile,
+  type TaskOutput,
 } from "volley/extend";
 import { decoding } from "../read/random-access.js";
+import type { DataFile, DeltaSnapshot, TableField } from "../table/table-snapshot.js";
 import { checkpointIfDue } from "./checkpoint.js";
 import {
   conflictError,
@@ -63,6 +57,7 @@ import {
 import { isEnabled } from "./table-properties.js";
 import { isSameName } from "./table-schema.js";
 import { listLogOfTarget } from "./target-directory.js";
+import type { DeltaBatch, DeltaCall, DeltaFileLayout, DeltaOperation, WrittenDeltaFile } from "./transaction-types.js";
 import { type Change, requireWritable } from "./writer-features.js";
 
 /** An object store may reject both of two simultaneous writes, so that a version stays free although creating it failed. */
@@ -73,12 +68,14 @@ const NAMED_PARTITIONS_MAX = 5;
 
 type NewFile = WrittenDeltaFile & { readonly bytes: number };
 
-/** Implements `DeltaWrites.deltaTransaction`. */
-export function deltaTransaction(call: DeltaCall, operation: DeltaOperation): Transaction {
-  return new Transaction(call, operation);
+/** Starts a change to a table. Nothing is read yet. */
+export function deltaTransaction(call: DeltaCall, operation: DeltaOperation): DeltaTransaction {
+  return new DeltaTransaction(call, operation);
 }
 
-export class Transaction implements DeltaTransaction {
+/** One commit in preparation. Call `begin`, then `layoutFor` if there are rows, and then `write` or `commit`. */
+export class DeltaTransaction {
+  /** Call it in a task, with the text of a row's partition values. Throws INVALID_DATA if the save cannot store them. */
   readonly partitionOf = partitionOfStrings;
   readonly #call: DeltaCall;
   readonly #table: TableAccess;
@@ -116,6 +113,7 @@ export class Transaction implements DeltaTransaction {
     return this.#state !== undefined;
   }
 
+  /** Reads the log, once. Resolves with false if the save has nothing to do, because of its mode or its batch. */
   begin(): Promise<boolean> {
     this.#begun ??= this.#begin();
     return this.#begun;
@@ -146,11 +144,16 @@ export class Transaction implements DeltaTransaction {
     return !this.#hasBatch(state);
   }
 
+  /** The version that the transaction starts from, with statistics. Not for "WRITE". */
   async snapshot(): Promise<DeltaSnapshot> {
     await this.begin();
     return snapshotOf(this.#table, this.#state!);
   }
 
+  /**
+   * Decides the table's columns, given the fields of the rows. The name of a primitive type that Delta lacks may be any
+   * other text, which an error then shows.
+   */
   layoutFor(fields: readonly TableField[]): DeltaFileLayout {
     const [method, { path }] = [this.#call.site.operator, this.#table];
     const { mode, partitionBy = [], replaceWhere, mergeSchema = false } = this.#options;
@@ -168,18 +171,21 @@ export class Transaction implements DeltaTransaction {
     return layout;
   }
 
+  /** Makes the commit remove files of `snapshot`, which were chosen by reading `listings`. */
   replace(files: readonly DataFile[], listings: readonly InputListing[]): void {
     this.#replaced = files;
     this.#listings = listings;
   }
 
-  /** It submits the job at once, so that captured variables are read now. `prepare` may call `layoutFor`. */
-  async write(
-    rows: object,
-    write: (batches: never, output: never, layout: never) => Promise<WrittenDeltaFile[]>,
-    prepare?: (planner: Planner) => Promise<DeltaFileLayout>,
+  /**
+   * Saves an RDD, and commits the files that `write` returns. It submits the job at once, so that captured variables are
+   * read now. `prepare` may call `layoutFor`.
+   */
+  async write<T, Prepared = undefined>(
+    rdd: RDD<T>,
+    write: (batches: AsyncIterable<Batch<T>>, output: TaskOutput, prepared: Prepared) => Promise<WrittenDeltaFile[]>,
+    prepare?: (planner: Planner) => Promise<Prepared>,
   ): Promise<DeltaCommit> {
-    const rdd = rows as RDD<unknown>;
     const { site, signal } = this.#call;
     const begin = async () => {
       if (!(await this.begin())) throw this.#exists();
@@ -192,7 +198,7 @@ export class Transaction implements DeltaTransaction {
     };
     try {
       const options = { name: site.operator, signal, prepare, log: { begin, commit } };
-      await saveFiles(rdd, this.#table.path, write as never, options);
+      await saveFiles(rdd, this.#table.path, write, options);
     } catch (error) {
       if (this.#options.mode !== "ignore" || !VolleyError.is(error, "OUTPUT_EXISTS")) throw error;
       // The table may have been created while the tasks ran. A directory without a log is an error in every mode.
@@ -203,6 +209,7 @@ export class Transaction implements DeltaTransaction {
     return this.#finish();
   }
 
+  /** Commits without new files. If nothing changes, it returns the current version. */
   async commit(): Promise<DeltaCommit> {
     if (this.#replaced.length > 0) {
       this.layoutFor([]);

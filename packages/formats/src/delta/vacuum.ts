@@ -8,7 +8,7 @@
  */
 
 import { VolleyError } from "volley";
-import { type DeltaCall, fileSystem, type TableFile } from "volley/extend";
+import { fileSystem, type TableFile } from "volley/extend";
 import { decoding, unsupportedFile } from "../read/random-access.js";
 import { type Action, type FileAction, readActions } from "./log-actions.js";
 import { COMMIT } from "./log-segment.js";
@@ -27,6 +27,7 @@ import {
 } from "./table-log.js";
 import { propertyOf, RETENTION_PROPERTY, retentionMs } from "./table-properties.js";
 import { isSameName } from "./table-schema.js";
+import type { DeltaCall } from "./transaction-types.js";
 import { requireWritable } from "./writer-features.js";
 
 const HOUR_MS = 3_600_000;
@@ -46,7 +47,7 @@ interface VacuumOptions {
   readonly force: boolean;
 }
 
-/** Implements `DeltaWrites.vacuumDelta`. Returns the sorted names of the files, relative to the table. */
+/** Implements `DeltaTable.vacuum`. Returns the sorted names of the files, relative to the table. */
 export async function vacuumDelta(call: DeltaCall, options: VacuumOptions): Promise<string[]> {
   const table = accessOf(call);
   const files = fileSystem(table.context);

@@ -3,7 +3,9 @@
 import { crc32, inflateRawSync } from "node:zlib";
 import { snappyUncompress } from "hyparquet";
 import { decompressZstd } from "hyparquet-compressors";
-import { type AvroType, avroDecoder, parseAvro, UNKNOWN_TYPE } from "volley/extend";
+import { UNKNOWN_TYPE } from "volley/extend";
+import { avroDecoder } from "../avro/avro.js";
+import { type AvroType, parseAvro } from "../avro/avro-schema.js";
 import { hasMagic } from "../read/random-access.js";
 
 const MAGIC = "Obj\x01";

@@ -1,6 +1,7 @@
 /** Decides which delete files apply to a data file. See "Scan Planning" in the Iceberg Table Spec. */
 
-import type { DataFile, EqualityDeletes, InputFile, TableField } from "volley/extend";
+import type { InputFile } from "volley/extend";
+import type { DataFile, EqualityDeletes, TableField } from "../table/table-snapshot.js";
 import type { ManifestEntry } from "./manifests.js";
 import type { FieldPath, SnapshotMetadata } from "./table-metadata.js";
 

@@ -1,6 +1,6 @@
 /** Converts what a manifest says about the values in a data file to the form of `TableSnapshot.statistics`. */
 
-import type { TableType } from "volley/extend";
+import type { TableType } from "../table/table-snapshot.js";
 import { describeType, typeName } from "../table/table-types.js";
 import { type StoredValue, textOfBound, textOfStored, textOfTime } from "./stored-values.js";
 import type { FieldPath, PartitionField } from "./table-metadata.js";

@@ -1,6 +1,7 @@
 /** Decodes manifest lists and manifests. See the sections of those names in the Iceberg Table Spec. */
 
-import { type AvroType, type InputFile, readFileRange } from "volley/extend";
+import { type InputFile, readFileRange } from "volley/extend";
+import type { AvroType } from "../avro/avro-schema.js";
 import { decoding } from "../read/random-access.js";
 import { openAvroFile } from "./avro-file.js";
 import { fileStatistics, type Metrics } from "./file-statistics.js";

@@ -1,16 +1,10 @@
 /** Turns a snapshot of an Iceberg table into the files that a scan reads. Tasks decode the manifests. */
 
 import type { IcebergOptions, RDD, VolleyContext } from "volley";
-import {
-  createSource,
-  type DataFile,
-  fileSystem,
-  packRanges,
-  type TableField,
-  type TableSnapshot,
-} from "volley/extend";
+import { createSource, fileSystem, packRanges } from "volley/extend";
 import { decoding } from "../read/random-access.js";
 import { deletedRows } from "../table/deleted-rows.js";
+import type { DataFile, TableField, TableSnapshot } from "../table/table-snapshot.js";
 import { typeName } from "../table/table-types.js";
 import { indexDeletes } from "./delete-index.js";
 import { type ManifestEntry, type ManifestInfo, parseManifestList, readManifests } from "./manifests.js";
@@ -29,7 +23,7 @@ interface SnapshotOptions extends IcebergOptions {
 
 type Collect = <T>(rdd: RDD<T>) => Promise<T[]>;
 
-/** Implements `readIcebergSnapshot` of `volley/extend`. Call that instead. */
+/** Reads the metadata in a job that `collect` runs, and returns the schema and the files of a snapshot. */
 export async function readIcebergSnapshot(
   context: VolleyContext,
   name: string,

@@ -2,15 +2,9 @@
 
 import { isUtf8 } from "node:buffer";
 import murmurhash from "murmurhash";
-import {
-  decimalText,
-  signedInteger,
-  type TableType,
-  tickOf,
-  ticksOfTime,
-  timeReader,
-  unscaledDecimal,
-} from "volley/extend";
+import { decimalText, tickOf, ticksOfTime, timeReader, unscaledDecimal } from "volley/extend";
+import { signedInteger } from "../avro/avro.js";
+import type { TableType } from "../table/table-snapshot.js";
 import { describeType, storedTimeOf, typeName } from "../table/table-types.js";
 
 /** A value as Avro stores it. */

@@ -1,7 +1,8 @@
 /** Parses a table's metadata file. See "Table Metadata" and "JSON serialization" in the Iceberg Table Spec. */
 
 import { VolleyError } from "volley";
-import { isRecord, parseJson, type TableField, type TableType, type TableValue } from "volley/extend";
+import { isRecord, parseJson } from "volley/extend";
+import type { TableField, TableType, TableValue } from "../table/table-snapshot.js";
 import { rowValue } from "../table/table-values.js";
 
 const FORMAT_VERSION_MAX = 3;

@@ -3,8 +3,8 @@
 import type { DecodedArray, RowGroup, SchemaTree } from "hyparquet";
 import { assembleNested } from "hyparquet/src/assemble.js";
 import { DEFAULT_PARSERS } from "hyparquet/src/convert.js";
-import type { ByteRange } from "volley/extend";
 import { VALUES_MAX } from "../read/memory-limits.js";
+import type { ByteRange } from "../read/merged-ranges.js";
 import { damagedFile, decoding, type RandomAccess, unsupportedFile } from "../read/random-access.js";
 import { ColumnPages, chunkStart } from "./column-pages.js";
 

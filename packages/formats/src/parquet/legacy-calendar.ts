@@ -1,7 +1,7 @@
 /** Rejects the old dates and timestamps of a file that Spark wrote in the Julian calendar. */
 
 import type { FileMetaData, SchemaTree } from "hyparquet";
-import { legacyCalendarError, legacyCalendarLimit } from "volley/extend";
+import { legacyCalendarError, legacyCalendarLimit } from "./calendar-limit.js";
 
 type TimeReader = (ticks: number | bigint) => unknown;
 

@@ -1,9 +1,11 @@
 import { type FileMetaData, parquetSchema, type RowGroup } from "hyparquet";
-import { converterTo, type FileRange, mergeRanges, type RowRange, type ValueType } from "volley/extend";
+import { converterTo, type FileRange, type ValueType } from "volley/extend";
 import { rowText } from "../read/bad-records.js";
 import type { Column, FormatReader, ReadContext } from "../read/format-reader.js";
+import { mergeRanges } from "../read/merged-ranges.js";
 import { decoding, isInRange, type RandomAccess } from "../read/random-access.js";
 import { RejectedRow, rowBuilder } from "../read/row-builder.js";
+import type { RowRange } from "../table/table-snapshot.js";
 import { ColumnCursor, isFlat } from "./column-cursor.js";
 import { chunkStart } from "./column-pages.js";
 import { calendarCheck } from "./legacy-calendar.js";

@@ -20,7 +20,7 @@ let fileCount = 0;
 
 /** Writes one row group per element of `groups`. In a query, `$file` is the file's path. */
 async function write(columns: readonly Field[], groups: readonly object[][]) {
-  const format = await parquetWriter({ columns, partitionBy: [], codec: "snappy" });
+  const format = await parquetWriter({ columns, partitionBy: [], compression: "snappy" });
   const pieces: Buffer[] = [];
   const writer = format.open({ name: "", write: (bytes) => void pieces.push(Buffer.from(bytes)), close() {} });
   for (const rows of groups) writer.write(rows.map(format.encode));

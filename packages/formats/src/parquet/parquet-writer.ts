@@ -38,15 +38,15 @@ export interface ParquetFileWriter extends PartWriter<unknown[]> {
 
 /** `inFile` are the same columns with the names and ids that the file has, if a table format renames them. */
 export async function parquetWriter(
-  { columns, partitionBy, codec = "snappy" }: Pick<WriteSettings, "columns" | "partitionBy" | "codec">,
+  { columns, partitionBy, compression = "snappy" }: Pick<WriteSettings, "columns" | "partitionBy" | "compression">,
   inFile = columns,
 ): Promise<ParquetWriter> {
   const schema = schemaElements(inFile);
   const paths = leafPaths(parquetSchema({ schema }));
-  const encodeRowGroup = await rowGroupEncoder(columns, codec);
+  const encodeRowGroup = await rowGroupEncoder(columns, compression);
   return {
     extension: ".parquet",
-    codec: undefined,
+    compression: undefined,
     batchBytes: COLUMNAR_BATCH_BYTES,
     encode: columnValuesEncoder(columns, partitionBy),
     open(file) {

@@ -24,7 +24,7 @@ export interface EncodedRowGroup {
   readonly chunks: readonly ColumnMetaData[];
 }
 
-const CODECS = { snappy: "SNAPPY", gzip: "GZIP", none: "UNCOMPRESSED" } as const;
+const CODECS = { snappy: "SNAPPY", gzip: "GZIP", zstd: "ZSTD", none: "UNCOMPRESSED" } as const;
 
 /** The library's default size of a page, which it checks after each mini-batch of values. */
 const PAGE_BYTES = 1 << 20;
@@ -43,7 +43,7 @@ export interface RowGroupEncoder {
 /** The returned function creates the encoder of one file. */
 export async function rowGroupEncoder(
   columns: readonly Field[],
-  codec: NonNullable<WriteSettings["codec"]>,
+  compression: NonNullable<WriteSettings["compression"]>,
 ): Promise<() => RowGroupEncoder> {
   // V8 shares the compiled code among the slots of an executor. Each slot has its own WebAssembly memory.
   const wasm = await import("parquet-wasm/node");
@@ -53,7 +53,7 @@ export async function rowGroupEncoder(
   let reservedBytes = 0;
   const encode = (batches: RecordBatch[]): EncodedRowGroup => {
     const table = new arrow.Table(batches);
-    const bytes = writeFile(wasm, arrow.tableToIPC(table, "stream"), table.numRows, codec);
+    const bytes = writeFile(wasm, arrow.tableToIPC(table, "stream"), table.numRows, compression);
     // WebAssembly memory never shrinks. It is already allocated, so the reservation only makes other consumers yield.
     const grown = wasm.wasmMemory().buffer.byteLength - reservedBytes;
     if (grown > 0 && TaskContext.get()?.memory.reserve(grown) === true) reservedBytes += grown;
@@ -87,12 +87,12 @@ function physicalType(arrow: Arrow, element: Element): DataType {
   }
 }
 
-function writeFile(wasm: typeof ParquetWasm, ipc: Uint8Array, rowCount: number, codec: keyof typeof CODECS) {
+function writeFile(wasm: typeof ParquetWasm, ipc: Uint8Array, rowCount: number, compression: keyof typeof CODECS) {
   const rowsPerPage = Math.ceil((PAGE_BYTES * rowCount) / ipc.length);
   try {
     // Each of these calls frees the WebAssembly objects that it is given.
     const properties = new wasm.WriterPropertiesBuilder()
-      .setCompression(wasm.Compression[CODECS[codec]])
+      .setCompression(wasm.Compression[CODECS[compression]])
       .setStatisticsEnabled(wasm.EnabledStatistics.Chunk)
       .setMaxRowGroupSize(rowCount)
       .setWriteBatchSize(Math.min(MINI_BATCH_VALUES_MAX, rowsPerPage))

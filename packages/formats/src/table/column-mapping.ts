@@ -5,8 +5,9 @@
  */
 
 import { type FileMetaData, parquetSchema, type SchemaTree } from "hyparquet";
-import type { TableField, TableType, ValueType } from "volley/extend";
+import type { ValueType } from "volley/extend";
 import type { TableElement } from "../parquet/parquet-types.js";
+import type { TableField, TableType } from "./table-snapshot.js";
 import { rowValue } from "./table-values.js";
 
 /** A struct whose stored fields have all been dropped keeps one under this name, which tells whether it is null. */

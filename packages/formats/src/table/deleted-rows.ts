@@ -3,20 +3,12 @@
  * Iceberg Table Spec.
  */
 
-import {
-  type DataFile,
-  type EqualityDeletes,
-  type InputFile,
-  type RowRange,
-  type TableField,
-  type TableType,
-  UNKNOWN_TYPE,
-  type ValueType,
-} from "volley/extend";
+import { type InputFile, UNKNOWN_TYPE, type ValueType } from "volley/extend";
 import { type ParquetView, readParquet } from "../parquet/parquet-reader.js";
 import { BadRecords } from "../read/bad-records.js";
 import { damagedFile } from "../read/random-access.js";
 import { vectorRows } from "./deletion-vector.js";
+import type { DataFile, EqualityDeletes, RowRange, TableField, TableType } from "./table-snapshot.js";
 import { describeType } from "./table-types.js";
 import { tableView } from "./table-view.js";
 

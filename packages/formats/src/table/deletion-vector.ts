@@ -1,9 +1,10 @@
 /** Reads a bitmap of deleted rows. Delta's files of deletion vectors and Iceberg's Puffin files store it in the same way. */
 
 import { crc32 } from "node:zlib";
-import { type DataFile, readFileRange } from "volley/extend";
+import { readFileRange } from "volley/extend";
 import { damagedFile, decoding } from "../read/random-access.js";
 import { type Run, roaringRuns } from "./roaring-bitmap.js";
+import type { DataFile } from "./table-snapshot.js";
 
 /** It precedes a 64-bit Roaring bitmap in the portable format. */
 const MAGIC = 1681511377;

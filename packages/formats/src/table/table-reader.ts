@@ -1,11 +1,12 @@
 /** Reads the data files of a Delta or Iceberg table in tasks. */
 
 import type { BadRecordsOption } from "volley";
-import type { DataFile, FileRange, RowRange, TableField } from "volley/extend";
+import type { FileRange } from "volley/extend";
 import { readParquet } from "../parquet/parquet-reader.js";
 import { BadRecords } from "../read/bad-records.js";
 import type { RowOptions } from "../read/format-reader.js";
 import { deletedRows } from "./deleted-rows.js";
+import type { DataFile, RowRange, TableField } from "./table-snapshot.js";
 import { tableView } from "./table-view.js";
 
 export interface TableSettings extends RowOptions {

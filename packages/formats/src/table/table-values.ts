@@ -1,15 +1,7 @@
 /** Converts the constants in a table's metadata, which are partition values and defaults, to the values of rows. */
 
-import {
-  converterTo,
-  type TableType,
-  type TableValue,
-  tickOf,
-  ticksOfTime,
-  timeReader,
-  typeOfPart,
-  type ValueType,
-} from "volley/extend";
+import { converterTo, tickOf, ticksOfTime, timeReader, typeOfPart, type ValueType } from "volley/extend";
+import type { TableType, TableValue } from "./table-snapshot.js";
 import { describeType, storedTimeOf, typeName } from "./table-types.js";
 
 /** Returns a new copy of the value, as the Parquet reader would decode it. Throws an Error if it is not of the type. */

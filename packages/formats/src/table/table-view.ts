@@ -1,18 +1,13 @@
 /** Presents a Parquet file with the columns of its table. */
 
 import { parquetSchema } from "hyparquet";
-import {
-  converterTo,
-  type DataFile,
-  fieldsOfFile,
-  requireColumnMapping,
-  type TableField,
-  type ValueType,
-} from "volley/extend";
+import { converterTo, type ValueType } from "volley/extend";
 import type { ParquetView } from "../parquet/parquet-reader.js";
 import type { Column } from "../read/format-reader.js";
 import { damagedFile, decoding } from "../read/random-access.js";
 import { mapMetadata, withAllFields } from "./column-mapping.js";
+import { fieldsOfFile, requireColumnMapping } from "./fields-of-file.js";
+import type { DataFile, TableField } from "./table-snapshot.js";
 import { describeType, typeName } from "./table-types.js";
 import { rowValue, scalarValue } from "./table-values.js";
 

@@ -19,7 +19,7 @@ export interface PartWriter<E> {
 export interface FormatWriter<E> {
   readonly extension: string;
   /** Compresses the whole file. */
-  readonly codec: "gzip" | undefined;
+  readonly compression: "gzip" | undefined;
   /** The estimated memory, in bytes, of the rows that should be passed to one `write`. */
   readonly batchBytes: number;
   /** Throws INVALID_DATA if the row cannot be stored. */
@@ -31,7 +31,7 @@ export interface WriteSettings {
   /** The stored columns. They do not include the fields of `partitionBy`, and JSON has none. */
   readonly columns: readonly Field[];
   readonly partitionBy: readonly string[];
-  readonly codec: "gzip" | "snappy" | "none" | undefined;
+  readonly compression: "gzip" | "snappy" | "zstd" | "none" | undefined;
   /** These three apply to CSV. */
   readonly header: boolean;
   readonly sep: string;

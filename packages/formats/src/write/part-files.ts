@@ -22,7 +22,7 @@ export class PartFile<E> {
   #bytes = 0;
 
   constructor(format: FormatWriter<E>, output: Pick<TaskOutput, "create">, directory?: string) {
-    const file = output.create({ directory, extension: format.extension, codec: format.codec });
+    const file = output.create({ directory, extension: format.extension, compression: format.compression });
     this.#writer = format.open(file);
     this.#close = () => file.close();
     this.#batchBytes = withinSlotMemory(format.batchBytes);

@@ -75,7 +75,7 @@ export class Supersteps {
 
   /** `ownOptions` names the options that the algorithm has in addition to the common ones. */
   constructor(name: string, options: AlgorithmOptions, ownOptions: readonly string[] = []) {
-    this.#run = new Run(name, options, { callback: "onSuperstep", otherOptions: ownOptions, code: "INVALID_OPTION" });
+    this.#run = new Run(name, options, { callback: "onSuperstep", otherOptions: ownOptions });
   }
 
   /** The method that the user called. */

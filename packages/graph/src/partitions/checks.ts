@@ -11,7 +11,7 @@ export function requireArgument(isValid: boolean, name: string, expected: string
 
 export function requireOption(isValid: boolean, name: string, expected: string, value: unknown): void {
   if (!isValid)
-    throw new VolleyError("INVALID_OPTION", `the option ${name} must be ${expected}, not ${showValue(value)}`);
+    throw new VolleyError("INVALID_ARGUMENT", `the option ${name} must be ${expected}, not ${showValue(value)}`);
 }
 
 /** Requires a synchronous function. Messages that an asynchronous function sent after an `await` would be lost without an error. */
@@ -21,7 +21,7 @@ export function requireSynchronous(f: unknown, name: string): void {
 }
 
 export function requireKnownOptions(options: object, method: string, known: readonly string[]): void {
-  checkOptions(options, method, known, { code: "INVALID_OPTION" });
+  checkOptions(options, method, known);
 }
 
 export function isVertexId(value: unknown): value is VertexId {

@@ -1,6 +1,6 @@
 /** The objects that users hold: models, and stages that fit them. Their public types are in `types.ts`. */
 
-import { type RDD, type VolleyContext, VolleyError } from "volley";
+import { type RDD, type SaveOptions, type VolleyContext, VolleyError } from "volley";
 import { type RddLike, requireRdd, showValue } from "volley/extend";
 import { type FitOptions, type FitRun, startRun } from "../tasks/run.js";
 import { readModel, writeModel } from "./directory.js";
@@ -30,8 +30,8 @@ class FittedModel {
     return transformRows(this.modelData, rows);
   }
 
-  save(path: string | URL): Promise<void> {
-    return writeModel(this.modelData, path, contexts.get(this));
+  save(path: string | URL, options: SaveOptions = {}): Promise<void> {
+    return writeModel(this.modelData, path, options, contexts.get(this));
   }
 }
 

@@ -41,7 +41,7 @@ export const matrix = z
 /** The parts of a composite model, which `parseModelData` validates by their own kinds. */
 export const nestedModels = z.array(z.custom<ModelData>());
 
-/** Applies the defaults. Throws INVALID_OPTION, with its name, for an unknown or wrong parameter. */
+/** Applies the defaults. Throws INVALID_ARGUMENT, with its name, for an unknown or wrong parameter. */
 export function parseParams<Shape extends z.ZodRawShape>(
   stage: string,
   params: unknown,
@@ -64,5 +64,5 @@ export function parseParams<Shape extends z.ZodRawShape>(
 }
 
 export function invalidOption(stage: string, problem: string): VolleyError {
-  return new VolleyError("INVALID_OPTION", `${stage}: ${problem}`);
+  return new VolleyError("INVALID_ARGUMENT", `${stage}: ${problem}`);
 }

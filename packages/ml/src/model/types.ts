@@ -1,6 +1,6 @@
 /** The public types of stages and models, through which the compiler checks columns. */
 
-import type { RDD } from "volley";
+import type { RDD, SaveOptions } from "volley";
 import type { RddLike } from "volley/extend";
 import type { Numeric } from "../data/columns.js";
 import type { VectorLike } from "../data/vector.js";
@@ -81,13 +81,13 @@ export interface DistributedModel<C extends ModelColumns = ModelColumns> {
    */
   transform<Row extends C["input"]>(rdd: RDD<Row>): RDD<WithColumns<Row, C["output"]>>;
   /**
-   * Saves the model in a new directory, from which `loadModel` reads it.
+   * Saves the model in a directory, from which `loadModel` reads it. `mode` is "errorIfExists", "overwrite" or "ignore".
    *
-   * @throws OUTPUT_EXISTS if `path` exists
-   * @example await model.save("models/churn")
+   * @throws OUTPUT_EXISTS if `path` exists and `mode` is "errorIfExists", the default
+   * @example await model.save("models/churn", { mode: "overwrite" })
    * @see Spark's MLWritable.save
    */
-  save(path: string | URL): Promise<void>;
+  save(path: string | URL, options?: SaveOptions): Promise<void>;
 }
 
 /** A fitted model: plain data and a function of one row. */

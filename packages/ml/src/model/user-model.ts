@@ -49,7 +49,7 @@ export const userModel = defineModel(
 export function attachCode(root: ModelData, method: string, options: { readonly stages?: unknown }): ModelData {
   const isCode = (value: unknown) => typeof Object(value).compute === "function";
   const isList = (value: unknown) => Array.isArray(value) && value.every(isCode);
-  checkOptions(options, method, { stages: [isList, "an array of results of defineStage"] }, { code: "INVALID_OPTION" });
+  checkOptions(options, method, { stages: [isList, "an array of results of defineStage"] });
   const known = (options.stages ?? []) as readonly NamedCode[];
   const attach = (data: ModelData & Partial<NamedCode>): ModelData & Partial<NamedCode> => {
     if (data.stages !== undefined) return { ...data, stages: data.stages.map(attach) };

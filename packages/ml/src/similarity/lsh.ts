@@ -46,7 +46,7 @@ export interface LshModel<In extends string, Out extends string> extends Feature
    * distance is exact. Joining an RDD with itself returns each pair in both orders, and each row with itself. The inputs
    * are read three times, so cache them if they are expensive to compute. They need not be transformed first.
    *
-   * @throws INVALID_OPTION for a wrong argument; INVALID_DATA from the action if a row is invalid
+   * @throws INVALID_ARGUMENT for a wrong argument; INVALID_DATA from the action if a row is invalid
    * @example model.approxSimilarityJoin(texts, texts, 0.2).filter(({ datasetA, datasetB }) => datasetA.id < datasetB.id)
    * @see Spark's LSHModel.approxSimilarityJoin
    */
@@ -64,7 +64,7 @@ export interface LshModel<In extends string, Out extends string> extends Feature
    * Resolves with the rows that are nearest to `key`, the nearest first and each with its distance. Measuring a row costs
    * less than hashing it, so every row is measured and the result is exact.
    *
-   * @throws INVALID_OPTION for a wrong argument; INVALID_DATA if a row is invalid
+   * @throws INVALID_ARGUMENT for a wrong argument; INVALID_DATA if a row is invalid
    * @example await model.approxNearestNeighbors(texts, query.features, 10)
    * @see Spark's LSHModel.approxNearestNeighbors
    */

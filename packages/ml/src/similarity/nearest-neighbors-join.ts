@@ -18,7 +18,7 @@ export interface NearestNeighborsParams<Input extends string> {
   /** The largest distance of a pair, inclusive. */
   readonly maxDistance?: number | undefined;
   /** The cosine distance is 1 minus the cosine similarity, from 0 to 2. Default: "cosine". */
-  readonly metric?: "cosine" | "euclidean" | undefined;
+  readonly distanceMeasure?: "cosine" | "euclidean" | undefined;
 }
 
 const NAME = "nearestNeighborsJoin";
@@ -26,7 +26,7 @@ const PARAMS = {
   inputCol: column,
   k: z.int().min(1).optional(),
   maxDistance: z.number().min(0).optional(),
-  metric: z.enum(["cosine", "euclidean"]).default("cosine"),
+  distanceMeasure: z.enum(["cosine", "euclidean"]).default("cosine"),
 };
 type Settings = z.output<z.ZodObject<typeof PARAMS>>;
 
@@ -75,7 +75,7 @@ export function nearestNeighborsJoin<
   if (!(queries instanceof RDD && items instanceof RDD))
     throw new VolleyError("INVALID_ARGUMENT", `${NAME} takes two RDDs`);
   if (settings.k === undefined && settings.maxDistance === undefined)
-    throw new VolleyError("INVALID_OPTION", `${NAME} needs k, maxDistance or both`);
+    throw new VolleyError("INVALID_ARGUMENT", `${NAME} needs k, maxDistance or both`);
   // Every task reads all items. After a shuffle, that does not compute the embeddings again.
   const taskCount = queries.context.defaultParallelism;
   const tilesOf = (rows: RDD<unknown>) => applyKernel(NAME, rows, packRowTiles, settings).repartition(taskCount);
@@ -114,13 +114,13 @@ async function* joinTiles(
 }
 
 function* search(tiles: readonly RowTile[], items: TileStore, settings: Settings): Generator<object> {
-  const { inputCol, metric, k, maxDistance = Infinity } = settings;
+  const { inputCol, distanceMeasure, k, maxDistance = Infinity } = settings;
   const { signal } = TaskContext.get()!;
   const first = tiles[0]!;
   for (const tile of tiles) requireSameSize(first, tile, inputCol);
   const origin = meanOf(first.values, first.size);
   // The margin covers rounding. Each pair is checked against `maxDistance` itself.
-  const limit = (metric === "cosine" ? 2 * maxDistance : maxDistance ** 2) * (1 + 1e-9);
+  const limit = (distanceMeasure === "cosine" ? 2 * maxDistance : maxDistance ** 2) * (1 + 1e-9);
   const group = tiles.map(
     (tile): Queries => ({
       tile,
@@ -175,8 +175,8 @@ function compare(
 }
 
 /** The cosine distance of unit vectors is half of their squared distance, which is exactly 0 if they are equal. */
-function distanceOf(squared: number, { metric }: Settings): number {
-  return metric === "cosine" ? Math.min(2, squared / 2) : Math.sqrt(squared);
+function distanceOf(squared: number, { distanceMeasure }: Settings): number {
+  return distanceMeasure === "cosine" ? Math.min(2, squared / 2) : Math.sqrt(squared);
 }
 
 function toPair({ queries, query, item, squared }: Neighbor, itemRows: readonly unknown[], settings: Settings): object {

@@ -30,7 +30,11 @@ const MIN_ROWS = 16;
 const MAX_ELEMENT = 1e150;
 
 export function packRowTiles(
-  { inputCol, metric, k = 1 }: { inputCol: string; metric: "cosine" | "euclidean"; k?: number | undefined },
+  {
+    inputCol,
+    distanceMeasure,
+    k = 1,
+  }: { inputCol: string; distanceMeasure: "cosine" | "euclidean"; k?: number | undefined },
   emit: (tile: RowTile) => void,
   partition: number,
 ): Consumer<unknown> {
@@ -61,7 +65,7 @@ export function packRowTiles(
       const vector = readVector(row, inputCol, size);
       size = sizeOf(vector);
       if (size === 0) throw columnError(inputCol, "has an empty vector", row, "drop such rows with filter");
-      vectors.push(metric === "cosine" ? directionOf(vector, inputCol, row) : vector);
+      vectors.push(distanceMeasure === "cosine" ? directionOf(vector, inputCol, row) : vector);
       bytes += estimateSize(row);
       if (rows.push(row) >= Math.min(rowsPerTile(size), maxRows) || bytes >= MAX_ROW_BYTES) flush();
     },

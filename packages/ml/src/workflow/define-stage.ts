@@ -75,7 +75,7 @@ const RULES: Record<string, OptionRule> = {
  * columns follow from those of `transform`. The state is saved with the model, so it must be plain data, which includes
  * Maps, Sets, Dates and bigints but not typed arrays. To load such a model, pass the definition in `stages`.
  *
- * @throws INVALID_OPTION if the definition is invalid; INVALID_ARGUMENT from the stage if its state cannot be saved
+ * @throws INVALID_ARGUMENT if the definition is invalid, and from the stage if its state cannot be saved
  * @example
  * const center = defineStage({
  *   name: "center",
@@ -92,7 +92,7 @@ export function defineStage<Value, Result, Params = unknown>(
   definition: TransformerDefinition<Value, Result, Params>,
 ): TransformerFactory<Value, Result, Params>;
 export function defineStage(definition: object): unknown {
-  checkOptions(definition, "defineStage", RULES, { code: "INVALID_OPTION", required: ["name", "transform"] });
+  checkOptions(definition, "defineStage", RULES, { required: ["name", "transform"] });
   const { name: stageName, transform: compute } = definition as { name: string; transform: Compute };
   const { fit } = definition as Partial<EstimatorDefinition<unknown, unknown, unknown, object>>;
   const create = (params: object) => {

@@ -19,7 +19,7 @@ import type { Pipeline } from "./pipeline-types.js";
  */
 export function pipeline<Row extends object>(...none: []): Pipeline<Row> {
   if (none.length > 0)
-    throw new VolleyError("INVALID_OPTION", "pipeline takes no arguments; use pipeline().add(stage)");
+    throw new VolleyError("INVALID_ARGUMENT", "pipeline takes no arguments; use pipeline().add(stage)");
   return pipelineOf([]) as Pipeline<Row>;
 }
 

@@ -1,5 +1,13 @@
 import { type ActionOptions, type DeltaCommit, type DeltaHistoryEntry, RDD, VolleyError } from "volley";
-import { CallSite, checkOptions, type DeltaCall, type DeltaOperation, deltaWrites } from "volley/extend";
+import { CallSite, checkOptions } from "volley/extend";
+import {
+  type DeltaCall,
+  type DeltaOperation,
+  deltaHistory,
+  deltaTransaction,
+  vacuumDelta,
+  withEncodedDeltaRows,
+} from "volley/formats";
 import {
   type Change,
   compactFiles,
@@ -102,10 +110,8 @@ export class DeltaTable {
       const upsert = (given: QueryNode) =>
         upsertRows(change, { rows: given, keys: [...new Set(keys)], deleteWhere, otherNames: others }, queryOf);
       if (node !== undefined) return upsert(node);
-      return deltaWrites(call.context).withEncodedDeltaRows(
-        call,
-        { rdd: rows, columns, otherNames: others },
-        (encoded) => upsert(encodedRows(change, encoded, others)),
+      return withEncodedDeltaRows(call, { rdd: rows as RDD<unknown>, columns, otherNames: others }, (encoded) =>
+        upsert(encodedRows(change, encoded, others)),
       );
     });
   }
@@ -151,14 +157,14 @@ export class DeltaTable {
     });
     const { retainHours, dryRun = false, force = false } = options;
     const call = this.#call("vacuum", options);
-    return this.#perform(call, () => deltaWrites(call.context).vacuumDelta(call, { retainHours, dryRun, force }));
+    return this.#perform(call, () => vacuumDelta(call, { retainHours, dryRun, force }));
   }
 
   /** Returns the commits that the log still has, the latest first. It works for every table, whatever its features. */
   async history(options: ActionOptions = {}): Promise<DeltaHistoryEntry[]> {
     checkOptions(options, "history", ["signal"]);
     const call = this.#call("history", options);
-    return this.#perform(call, () => deltaWrites(call.context).deltaHistory(call));
+    return this.#perform(call, () => deltaHistory(call));
   }
 
   #call(method: string, { signal }: ActionOptions): DeltaCall {
@@ -171,7 +177,7 @@ export class DeltaTable {
 
   #change(call: DeltaCall, operation: DeltaOperation, body: (change: Change) => Promise<DeltaCommit>) {
     return this.#perform(call, async (action) => {
-      const transaction = deltaWrites(call.context).deltaTransaction(call, operation);
+      const transaction = deltaTransaction(call, operation);
       return body({ action, transaction, snapshot: await transaction.snapshot() });
     });
   }

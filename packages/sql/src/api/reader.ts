@@ -1,16 +1,13 @@
-import { type BadRecordsOption, type IcebergOptions, type ReadCsvOptions, type RowSchema, VolleyError } from "volley";
 import {
-  CallSite,
-  canonicalEncoding,
-  checkDeltaLogOptions,
-  checkedIcebergOptions,
-  checkOptions,
-  csvCharacters,
+  type BadRecordsOption,
   type DeltaLogOptions,
-  isZodSchema,
-  readRecordFiles,
-  withoutSecrets,
-} from "volley/extend";
+  type IcebergOptions,
+  type ReadCsvOptions,
+  type RowSchema,
+  VolleyError,
+} from "volley";
+import { CallSite, canonicalEncoding, checkOptions, isZodSchema, withoutSecrets } from "volley/extend";
+import { checkDeltaLogOptions, checkedIcebergOptions, csvCharacters, readRecordFiles } from "volley/formats";
 import { deltaTable } from "../sources/delta-table.js";
 import type { FileFormat } from "../sources/file-format.js";
 import { FileSource } from "../sources/file-table.js";

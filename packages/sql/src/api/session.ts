@@ -90,8 +90,8 @@ export class SqlSession {
   /**
    * Creates a session. It needs no cleanup beyond stopping the context.
    *
-   * @throws SQL_KERNEL_MISSING if `@duckdb/node-api` is not installed in the required version
-   * @throws INVALID_OPTION for an unknown option or an invalid value
+   * @throws PACKAGE_UNAVAILABLE if `@duckdb/node-api` is not installed in the required version
+   * @throws INVALID_ARGUMENT for an unknown option or an invalid value
    */
   static async create(context: VolleyContext, options: SqlOptions = {}): Promise<SqlSession> {
     if (!(context instanceof VolleyContext)) throw invalidArgument("SqlSession.create", "a VolleyContext", context);
@@ -99,8 +99,8 @@ export class SqlSession {
     try {
       await Analyzer.using(settings.timeZone, async () => undefined);
     } catch (error) {
-      if (VolleyError.is(error, "SQL_KERNEL_MISSING") || !VolleyError.is(error)) throw error;
-      throw new VolleyError("INVALID_OPTION", `timeZone: ${error.message}`);
+      if (VolleyError.is(error, "PACKAGE_UNAVAILABLE") || !VolleyError.is(error)) throw error;
+      throw new VolleyError("INVALID_ARGUMENT", `timeZone: ${error.message}`);
     }
     return new SqlSession(new SessionState(context, settings));
   }
@@ -262,29 +262,25 @@ function requireParameter(value: unknown): unknown {
 }
 
 function settingsOf(options: SqlOptions): SessionSettings {
-  try {
-    checkOptions(options, "SqlSession.create", [
-      "distribute",
-      "maxPartitionBytes",
-      "shufflePartitions",
-      "autoBroadcastJoinThreshold",
-      "timeZone",
-    ]);
-    const {
-      distribute = "auto",
-      maxPartitionBytes = 128 * 2 ** 20,
-      autoBroadcastJoinThreshold = 16 * 2 ** 20,
-      shufflePartitions,
-      timeZone = "UTC",
-    } = options;
-    requireInteger(maxPartitionBytes, "SqlSession.create", "maxPartitionBytes", 1);
-    requireInteger(autoBroadcastJoinThreshold, "SqlSession.create", "autoBroadcastJoinThreshold", -1);
-    if (shufflePartitions !== undefined) requireInteger(shufflePartitions, "SqlSession.create", "shufflePartitions", 1);
-    if (typeof timeZone !== "string") throw invalidArgument("SqlSession.create", "a string as timeZone", timeZone);
-    if (distribute !== "auto" && distribute !== "always")
-      throw invalidArgument("SqlSession.create", '"auto" or "always" as distribute', distribute);
-    return { distribute, maxPartitionBytes, autoBroadcastJoinThreshold, shufflePartitions, timeZone };
-  } catch (error) {
-    throw new VolleyError("INVALID_OPTION", (error as Error).message);
-  }
+  checkOptions(options, "SqlSession.create", [
+    "distribute",
+    "maxPartitionBytes",
+    "shufflePartitions",
+    "autoBroadcastJoinThreshold",
+    "timeZone",
+  ]);
+  const {
+    distribute = "auto",
+    maxPartitionBytes = 128 * 2 ** 20,
+    autoBroadcastJoinThreshold = 16 * 2 ** 20,
+    shufflePartitions,
+    timeZone = "UTC",
+  } = options;
+  requireInteger(maxPartitionBytes, "SqlSession.create", "maxPartitionBytes", 1);
+  requireInteger(autoBroadcastJoinThreshold, "SqlSession.create", "autoBroadcastJoinThreshold", -1);
+  if (shufflePartitions !== undefined) requireInteger(shufflePartitions, "SqlSession.create", "shufflePartitions", 1);
+  if (typeof timeZone !== "string") throw invalidArgument("SqlSession.create", "a string as timeZone", timeZone);
+  if (distribute !== "auto" && distribute !== "always")
+    throw invalidArgument("SqlSession.create", '"auto" or "always" as distribute', distribute);
+  return { distribute, maxPartitionBytes, autoBroadcastJoinThreshold, shufflePartitions, timeZone };
 }

@@ -1,5 +1,6 @@
 import type { DeltaCommit, SaveDeltaOptions, SaveOptions } from "volley";
-import { CallSite, checkOptions, DELTA_SAVE_OPTIONS, deltaWrites } from "volley/extend";
+import { CallSite, checkOptions } from "volley/extend";
+import { DELTA_SAVE_OPTIONS, deltaTransaction } from "volley/formats";
 import { saveToDelta } from "../execution/delta-save.js";
 import type { QueryNode } from "../execution/query-builder.js";
 import type { FileFormat } from "../task/outputs.js";
@@ -19,7 +20,9 @@ export interface WriteOptions<T> extends SaveOptions {
 }
 
 /** The options of `DataFrame.write.delta`. They mean the same as in `saveAsDeltaTable`. */
-export interface WriteDeltaOptions<T> extends WriteOptions<T>, Pick<SaveDeltaOptions, "replaceWhere" | "mergeSchema"> {}
+export interface WriteDeltaOptions<T>
+  extends Omit<WriteOptions<T>, "singleFile">,
+    Pick<SaveDeltaOptions, "replaceWhere" | "mergeSchema"> {}
 
 /**
  * Saves a DataFrame as a Delta table, or as a directory of `part-*` files, followed by `_SUCCESS`. A save that fails leaves nothing. The files
@@ -67,7 +70,7 @@ export class DataFrameWriter<T> {
     requireNames(partitionBy, name);
     const { context } = this.#session;
     const call = { context, path: tablePath(table, name), site: new CallSite(name), signal: options.signal };
-    const transaction = deltaWrites(context).deltaTransaction(call, {
+    const transaction = deltaTransaction(call, {
       name: "WRITE",
       options: { ...options, partitionBy },
     });

@@ -22,7 +22,7 @@ export const INVALID_DATA_MARK = "[INVALID_DATA] ";
 
 let loaded: typeof DuckDB | undefined;
 
-/** @throws SQL_KERNEL_MISSING */
+/** @throws PACKAGE_UNAVAILABLE */
 export function duckdb(): typeof DuckDB {
   loaded ??= load();
   return loaded;
@@ -31,7 +31,7 @@ export function duckdb(): typeof DuckDB {
 function load(): typeof DuckDB {
   const missing = (problem: string, cause?: unknown) =>
     new VolleyError(
-      "SQL_KERNEL_MISSING",
+      "PACKAGE_UNAVAILABLE",
       `volley/sql needs ${PACKAGE} ${VERSION} on the driver and on every executor, but ${problem}. ` +
         `Install it with: npm install --save-exact ${PACKAGE}@${VERSION}`,
       { cause },

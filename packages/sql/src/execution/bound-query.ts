@@ -3,13 +3,14 @@
 import { type RDD, type SaveMode, VolleyError } from "volley";
 import {
   declareListings,
-  findExistingTable,
   type InputListing,
   mapBatchesAsync,
   postEvent,
   saveFiles,
   shuffleBlocks,
 } from "volley/extend";
+import { findExistingTable } from "volley/formats";
+import { MUST_DISTRIBUTE } from "../error-codes.js";
 import { namesOf } from "../logical/nodes.js";
 import { describePlan, explainPlan } from "../planner/explain.js";
 import { type Relation, taskCount } from "../planner/physical.js";
@@ -224,7 +225,7 @@ export class BoundQuery {
       return value;
     } catch (error) {
       // Partitions bound the memory of the operators that DuckDB cannot spill.
-      if (!VolleyError.is(error, "SQL_NEEDS_PARTITIONS")) throw error;
+      if (!VolleyError.is(error, MUST_DISTRIBUTE)) throw error;
       return this.run(output, select, "one DuckDB query ran out of memory", use);
     }
   }

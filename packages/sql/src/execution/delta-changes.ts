@@ -4,15 +4,15 @@
  */
 
 import { type DeltaCommit, type RDD, VolleyError } from "volley";
+import type { InputListing } from "volley/extend";
 import type {
   DataFile,
   DeltaFileLayout,
   DeltaSnapshot,
   DeltaTransaction,
   EncodedDeltaRows,
-  InputListing,
   TableField,
-} from "volley/extend";
+} from "volley/formats";
 import { quoteName, withTables } from "../base/sql-text.js";
 import { findAll, isExpression } from "../logical/syntax-tree.js";
 import { snapshotTable } from "../sources/delta-table.js";

@@ -1,7 +1,7 @@
 /** Saves the result of a query to a Delta table. */
 
 import type { DeltaCommit, RDD } from "volley";
-import type { DeltaFileLayout, DeltaTransaction, TableField } from "volley/extend";
+import type { DeltaFileLayout, DeltaTransaction, TableField } from "volley/formats";
 import { type DeltaPiece, saveDeltaPieces } from "../task/delta-output.js";
 import { deltaFieldsOf } from "../types/delta-types.js";
 import type { BoundQuery } from "./bound-query.js";

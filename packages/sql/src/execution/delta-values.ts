@@ -1,6 +1,7 @@
 /** Writes the SQL that converts the values of a query to those of a Delta table. No value is rounded or dropped. */
 
-import { childPath, type DeltaFileLayout, type TableField, type TableType } from "volley/extend";
+import { childPath } from "volley/extend";
+import type { DeltaFileLayout, TableField, TableType } from "volley/formats";
 import { INVALID_DATA_MARK } from "../base/duckdb.js";
 import { GENERATED_PREFIX, quoteName, quoteString } from "../base/sql-text.js";
 import { isDateOrTimestamp, isMisread } from "../types/changed-values.js";

@@ -1,7 +1,8 @@
 /** Decides the columns of saved files. An append takes those of the existing table, in its order and with its types. */
 
 import { VolleyError } from "volley";
-import type { ExistingTable, InputFile } from "volley/extend";
+import type { InputFile } from "volley/extend";
+import type { ExistingTable } from "volley/formats";
 import { quoteName, quoteString } from "../base/sql-text.js";
 import { PARQUET } from "../sources/parquet-format.js";
 import type { Action } from "../sources/table.js";

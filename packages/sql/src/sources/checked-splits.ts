@@ -1,7 +1,8 @@
 /** Finds the rows of Parquet files that a zod schema rejects, so that DuckDB can read all the others. */
 
 import type { ReadCsvOptions } from "volley";
-import { createSourceAsync, type InputFile, readRecordFiles } from "volley/extend";
+import { createSourceAsync, type InputFile } from "volley/extend";
+import { readRecordFiles } from "volley/formats";
 import { type CheckSpec, checkTypes, type Suspects } from "../task/check-types.js";
 import type { Split, SplitPart } from "../task/file-scan.js";
 import type { Action } from "./table.js";

@@ -1,13 +1,8 @@
 /** The table of `session.read.delta`. It records what its scans read, so that a save can detect a conflicting commit. */
 
-import {
-  type DataFile,
-  type DeltaLogOptions,
-  type DeltaRead,
-  type DeltaSnapshot,
-  readDeltaSnapshot,
-  type TableType,
-} from "volley/extend";
+import type { DeltaLogOptions } from "volley";
+import type { DeltaRead } from "volley/extend";
+import { type DataFile, type DeltaSnapshot, readDeltaSnapshot, type TableType } from "volley/formats";
 import { Analyzer } from "../analysis/analyzer.js";
 import { filesFor, type Listing } from "./file-table.js";
 import { scanSnapshot, snapshotOfAction } from "./snapshot-table.js";
@@ -18,7 +13,10 @@ export async function deltaTable(path: string, options: DeltaLogOptions, action:
   const { context, site, signal } = action;
   const { version, timestamp, allowedRoots, partitions } = options;
   const key = ["delta", path, version, timestamp, allowedRoots?.map(String), partitions];
-  const read = () => readDeltaSnapshot(context, path, { ...options, withStatistics: true, signal, site });
+  const read = () =>
+    readDeltaSnapshot(context, path, { ...options, withStatistics: true }, (rdd) =>
+      site.attribute(() => rdd.collect({ signal })),
+    );
   return snapshotTable(await snapshotOfAction(action, key, read), action);
 }
 

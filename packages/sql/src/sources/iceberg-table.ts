@@ -1,12 +1,16 @@
 /** The table of `session.read.iceberg`. */
 
 import { type IcebergOptions, VolleyError } from "volley";
-import { readIcebergSnapshot, type TableType } from "volley/extend";
+import { readIcebergSnapshot, type TableType } from "volley/formats";
 import { scanSnapshot, snapshotOfAction } from "./snapshot-table.js";
 import type { Action, Table } from "./table.js";
 
 export async function icebergTable(name: string, options: IcebergOptions, action: Action): Promise<Table> {
-  const read = () => readIcebergSnapshot(action.context, name, options, action);
+  const { context, site, signal } = action;
+  const read = () =>
+    readIcebergSnapshot(context, name, { ...options, withStatistics: true, signal }, (rdd) =>
+      site.attribute(() => rdd.collect({ signal })),
+    );
   const snapshot = await snapshotOfAction(action, ["iceberg", name, options], read);
   requireDistinctNames(name, { kind: "struct", fields: snapshot.columns });
   return (await scanSnapshot(snapshot, action)).table;

@@ -12,11 +12,11 @@ import {
   type InputFile,
   isOptimized,
   mapBatchesAsync,
-  readRecordFiles,
   simpleChecks,
   typeOfSchema,
   type ZodSchema,
 } from "volley/extend";
+import { readRecordFiles } from "volley/formats";
 import { quoteString } from "../base/sql-text.js";
 import type { Expression } from "../logical/nodes.js";
 import { allOf } from "../logical/range-tests.js";

@@ -1,7 +1,7 @@
 /** The scan of Delta and Iceberg tables: a snapshot decides the files and the columns, and the Parquet scan reads them. */
 
 import { inspect } from "node:util";
-import type { DataFile, TableSnapshot } from "volley/extend";
+import type { DataFile, TableSnapshot } from "volley/formats";
 import type { ScanRequest } from "../logical/scan-requests.js";
 import { tableSqlType } from "../types/delta-types.js";
 import { FileSource, type Listing } from "./file-table.js";

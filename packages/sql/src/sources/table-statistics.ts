@@ -1,14 +1,7 @@
 /** Skips the files of a Delta or Iceberg table by their statistics. See "Per-file Statistics" in Delta's PROTOCOL.md. */
 
-import {
-  fieldOf,
-  type InputFile,
-  isRecord,
-  isUnicode,
-  type TableField,
-  type TableSnapshot,
-  type TableType,
-} from "volley/extend";
+import { fieldOf, type InputFile, isRecord, isUnicode } from "volley/extend";
+import type { TableField, TableSnapshot, TableType } from "volley/formats";
 import { quoteString } from "../base/sql-text.js";
 import type { FieldReference, RangeTest } from "../logical/nodes.js";
 import { allOf } from "../logical/range-tests.js";

@@ -1,6 +1,6 @@
 /** Answers a scan from the row counts in a table's metadata, if it reads no column that the files store. */
 
-import type { DataFile } from "volley/extend";
+import type { DataFile } from "volley/formats";
 import { selectList } from "../base/sql-text.js";
 import type { FileScanSpec, SplitPart } from "./file-scan.js";
 import { partitionValue } from "./scan-query.js";

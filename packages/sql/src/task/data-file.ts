@@ -9,7 +9,7 @@ import {
   type TableSnapshot,
   type TableType,
   type TableValue,
-} from "volley/extend";
+} from "volley/formats";
 import { fileList, NO_HIVE_PARTITIONING, quoteName, quoteString } from "../base/sql-text.js";
 import { tableSqlType } from "../types/delta-types.js";
 import { childType, type Field, type SqlType } from "../types/sql-type.js";

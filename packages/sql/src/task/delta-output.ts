@@ -1,17 +1,15 @@
 /** Writes the result of a query as the data files of a Delta table, in tasks. */
 
 import type { DuckDBMapValue, DuckDBValue } from "@duckdb/node-api";
+import type { Batch, OutputWriter, TaskOutput } from "volley/extend";
 import type {
-  Batch,
   DeltaFileLayout,
   DeltaTransaction,
   FieldStatistics,
-  OutputWriter,
   TableField,
   TableType,
-  TaskOutput,
   WrittenDeltaFile,
-} from "volley/extend";
+} from "volley/formats";
 import { fileList, quoteName } from "../base/sql-text.js";
 import type { KernelConnection } from "./kernel.js";
 import type { Piece } from "./pieces.js";

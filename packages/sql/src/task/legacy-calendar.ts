@@ -1,6 +1,6 @@
 /** Rejects the old dates and timestamps of Parquet files in Spark's legacy calendar, which DuckDB would misread. */
 
-import { legacyCalendarError, legacyCalendarLimit } from "volley/extend";
+import { legacyCalendarError, legacyCalendarLimit } from "volley/formats";
 import { fileList, quoteName } from "../base/sql-text.js";
 import type { SqlType } from "../types/sql-type.js";
 import type { SelectedColumn, StagedFile } from "./file-scan.js";

@@ -3,15 +3,8 @@
 import { existsSync } from "node:fs";
 import { join, relative, sep } from "node:path";
 import type { DuckDBDataChunk, DuckDBValue } from "@duckdb/node-api";
-import {
-  type Batch,
-  checkPartitionValue,
-  type DeltaFileLayout,
-  type OutputWriter,
-  type PartitionKey,
-  partitionDirectory,
-  type TaskOutput,
-} from "volley/extend";
+import { type Batch, type OutputWriter, partitionDirectory, type TaskOutput } from "volley/extend";
+import { checkPartitionValue, type DeltaFileLayout, type PartitionKey } from "volley/formats";
 import { quoteName, quoteString } from "../base/sql-text.js";
 import type { ShuffledRows } from "../planner/physical.js";
 import type { Field } from "../types/sql-type.js";

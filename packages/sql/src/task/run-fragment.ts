@@ -5,6 +5,7 @@ import { type CollectionAccumulator, VolleyError } from "volley";
 import { addTaskMetrics, type Batch, type QueryOperator } from "volley/extend";
 import { executionError } from "../base/duckdb.js";
 import { fileList, GENERATED_PREFIX, NO_HIVE_PARTITIONING, UUID_SALT, withTables } from "../base/sql-text.js";
+import { MUST_DISTRIBUTE } from "../error-codes.js";
 import type { RangeTest } from "../logical/nodes.js";
 import type { KeyFilter, ShuffledRows } from "../planner/physical.js";
 import { bindParameters, type QueryParameter } from "../types/parameters.js";
@@ -254,8 +255,5 @@ function canCacheFooters(files: readonly StagedFile[], { kernel: { pathToVersion
 function taskError(cause: unknown, { whole }: FragmentSpec): VolleyError {
   const error = executionError(cause);
   if (whole === undefined || error.code !== "OUT_OF_MEMORY") return error;
-  return new VolleyError(
-    "SQL_NEEDS_PARTITIONS",
-    "one DuckDB query ran out of memory, so the query is distributed instead",
-  );
+  return new VolleyError(MUST_DISTRIBUTE, "one DuckDB query ran out of memory, so the query is distributed instead");
 }

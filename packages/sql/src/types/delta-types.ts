@@ -1,4 +1,4 @@
-import type { TableField, TableType } from "volley/extend";
+import type { TableField, TableType } from "volley/formats";
 import { childType, type Field, listType, mapType, type SqlType, scalarType, structType } from "./sql-type.js";
 
 const PRIMITIVES: Readonly<Record<string, string>> = {

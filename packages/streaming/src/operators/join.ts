@@ -14,7 +14,7 @@ import type { BatchInfo, StatefulOperator } from "./stateful-operator.js";
 export interface JoinSettings {
   readonly beforeMs: number;
   readonly afterMs: number;
-  readonly joinType: "inner" | "leftOuter";
+  readonly joinType: "inner" | "left";
 }
 
 interface Buffered extends Entry {
@@ -27,7 +27,8 @@ const RIGHT = 1;
 export function intervalJoin(leftKey: RowFunction, rightKey: RowFunction, settings: JoinSettings): StatefulOperator {
   return {
     name: "join",
-    signature: `join(${settings.joinType}, ${settings.beforeMs}, ${settings.afterMs})`,
+    // Checkpoints store the signature, so it keeps the word that the first ones have.
+    signature: `join(${settings.joinType === "left" ? "leftOuter" : "inner"}, ${settings.beforeMs}, ${settings.afterMs})`,
     isAggregation: false,
     needsEventTime: true,
     // A row that is exactly at the bound can still be emitted, and must not count as late.
@@ -53,7 +54,7 @@ function joinUpdater({ beforeMs, afterMs, joinType }: JoinSettings, batch: Batch
   const { watermark, lateWatermark, batchId } = batch;
   /** For each side, how long after its own time a row can match. */
   const lifetimesMs = [afterMs, beforeMs] as const;
-  const isOuter = joinType === "leftOuter";
+  const isOuter = joinType === "left";
 
   function toEntries(hash: number, key: unknown, side: 0 | 1, rows: readonly Timed[]): Buffered[] {
     const entries: Buffered[] = [];

@@ -3,15 +3,12 @@
 import { isUtf8 } from "node:buffer";
 import { type RowSchema, VolleyError } from "volley";
 import {
-  avroDecoder,
-  avroEncoder,
   checkOptions,
   converterTo,
   describeIssue,
   describeValueAt,
   isUnicode,
   isZodSchema,
-  parseAvro,
   parseJson,
   showValue,
   toJsonValue,
@@ -20,6 +17,7 @@ import {
   type ValueType,
   type ZodSchema,
 } from "volley/extend";
+import { avroDecoder, avroEncoder, parseAvro } from "volley/formats";
 import { invalidArgument, requireOneOf } from "../core/arguments.js";
 import { deriveAvro } from "./avro-schema.js";
 import { protobufDecoder } from "./protobuf.js";

@@ -5,7 +5,8 @@
  */
 
 import type * as Protobuf from "protobufjs";
-import { decimalText, requirePeer, signedInteger, timeReader, typeOfPart, type ValueType } from "volley/extend";
+import { decimalText, requirePeer, timeReader, typeOfPart, type ValueType } from "volley/extend";
+import { signedInteger } from "volley/formats";
 import type { ResolvedSchema } from "./schema-registry.js";
 
 type Convert = (value: never) => unknown;

@@ -1,5 +1,6 @@
 import type { SaveDeltaOptions } from "volley";
-import { CallSite, checkOptions, DELTA_SAVE_OPTIONS, deltaWrites } from "volley/extend";
+import { CallSite, checkOptions } from "volley/extend";
+import { checkDeltaSave, DELTA_SAVE_OPTIONS, saveDelta } from "volley/formats";
 import { requirePath } from "../core/arguments.js";
 import { currentQuery } from "./current-query.js";
 import { type AttachableSink, CHECK, DESTINATION, destinationOfPath, type Sink } from "./sink.js";
@@ -33,13 +34,13 @@ export function deltaSink<T = unknown>(path: string | URL, options: DeltaSinkOpt
   const site = new CallSite(method);
   const sink: Sink<T> & AttachableSink = {
     [DESTINATION]: destinationOfPath(path),
-    [CHECK]: (context) => deltaWrites(context).checkDeltaSave(method, saveOptions),
+    [CHECK]: () => checkDeltaSave(method, saveOptions),
     async addBatch(rdd, batchId) {
       const { context } = rdd;
       const { queryId, batchTimeMs } = currentQuery(context, method);
       // Stopping the query cancels its jobs.
       const call = { context, path: String(path), site, signal: undefined };
-      await deltaWrites(context).saveDelta(call, rdd, saveOptions, { queryId, batchId, batchTimeMs });
+      await saveDelta(call, rdd, saveOptions, { queryId, batchId, batchTimeMs });
     },
   };
   return sink;

@@ -1,11 +1,12 @@
 import { randomUUID } from "node:crypto";
 import { type RDD, type SaveCsvOptions, type SaveParquetOptions, type SaveRecordsOptions, VolleyError } from "volley";
-import { checkSaveOptions, FORMAT_OPTIONS, fileSystem, type StorageDirectory } from "volley/extend";
+import { fileSystem, type StorageDirectory } from "volley/extend";
+import { checkSaveOptions, FORMAT_OPTIONS } from "volley/formats";
 import { checkFileOptions, requirePath } from "../core/arguments.js";
 import { currentQuery } from "./current-query.js";
 import { type AttachableSink, CHECK, DESTINATION, destinationOfPath, type Sink } from "./sink.js";
 
-type WriterOptions<O> = Omit<O, "schema" | "mode" | "signal">;
+type WriterOptions<O> = Omit<O, "schema" | "mode" | "signal" | "singleFile">;
 
 /** The options of `fileSink`: a format, and the options of its writer, such as `saveAsCsvFile`. */
 export type FileSinkOptions<T = unknown> = {
@@ -57,8 +58,8 @@ export function fileSink<T = unknown>(path: string | URL, options?: FileSinkOpti
 
   const sink: Sink<T> & AttachableSink = {
     [DESTINATION]: destinationOfPath(path),
-    [CHECK](context) {
-      if (format !== undefined) checkSaveOptions(context, format, "fileSink", writerOptions);
+    [CHECK]() {
+      if (format !== undefined) checkSaveOptions(format, "fileSink", writerOptions);
     },
     async addBatch(rdd, batchId) {
       const directory = fileSystem(rdd.context).directory(path);

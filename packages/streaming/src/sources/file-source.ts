@@ -9,7 +9,8 @@ import {
   type VolleyContext,
   VolleyError,
 } from "volley";
-import { FORMAT_OPTIONS, fileSystem, type InputFile, isCloudUrl, readRecordFiles } from "volley/extend";
+import { fileSystem, type InputFile, isCloudUrl } from "volley/extend";
+import { FORMAT_OPTIONS, readRecordFiles } from "volley/formats";
 import { encodeRecord, readRecord } from "../checkpoint/checksum.js";
 import { removeOldEntries, sequenceOf } from "../checkpoint/retention.js";
 import { checkFileOptions, requireCount, requireOneOf, requirePath } from "../core/arguments.js";

@@ -34,7 +34,7 @@ export async function startCluster({
 }: StartClusterOptions): Promise<StartedDriver> {
   if (process.platform === "win32")
     throw new VolleyError(
-      "INVALID_MASTER",
+      "INVALID_OPTION",
       "the driver of a cluster cannot run on Windows, because its hosts must use the same paths. Run it in WSL or a container, or use the master local or local-cluster",
     );
   const applicationId = newApplicationId();
@@ -80,7 +80,7 @@ export async function startCluster({
       applicationId,
       host,
       advertisedHost,
-      advertisedPort: options.driverAdvertisedPort,
+      advertisedPort: options.driverAdvertisePort,
       cluster,
       core,
       source: backend,

@@ -49,19 +49,15 @@ import {
   requireSameContext,
   throwInvalid,
 } from "@volley/engine/rdd/arguments.js";
-import {
-  checkDeltaLogOptions,
-  DELTA_LOG_OPTIONS,
-  type FileFormat,
-  FORMAT_OPTIONS,
-  type ReadColumnsOptions,
-  type ReadCsvOptions,
-  type ReadDeltaOptions,
-  type ReadIcebergOptions,
-  type ReadRecordsOptions,
-  type ReadTextRecordsOptions,
+import type {
+  FileFormat,
+  ReadColumnsOptions,
+  ReadCsvOptions,
+  ReadDeltaOptions,
+  ReadIcebergOptions,
+  ReadRecordsOptions,
+  ReadTextRecordsOptions,
 } from "@volley/engine/rdd/file-formats.js";
-import { checkedIcebergOptions, ICEBERG_OPTIONS } from "@volley/engine/rdd/iceberg-options.js";
 import { RDD } from "@volley/engine/rdd/rdd.js";
 import type { ActionOptions } from "@volley/engine/rdd/rdd-context.js";
 import type { Row } from "@volley/engine/rdd/row-types.js";
@@ -136,7 +132,7 @@ export class VolleyContext {
   /**
    * Starts a driver and its executors. Resolves without waiting for the executors; the first job waits until one is
    * available. The default master is `local[*]`, which is one executor process with one slot per core. Rejects with
-   * INVALID_OPTION, INVALID_MASTER or NO_EXECUTORS.
+   * INVALID_OPTION, LISTEN_FAILED or NO_EXECUTORS.
    *
    * @example await using vc = await VolleyContext.create({ master: "local-cluster[2,1,512]", appName: "words" })
    * @see Spark's SparkContext's constructor
@@ -342,14 +338,10 @@ export class VolleyContext {
    */
   deltaTable<T = Record<string, unknown>>(path: string | URL, options: ReadDeltaOptions<T> = {}): RDD<T> {
     const method = "deltaTable";
-    checkOptions(options, method, [...FORMAT_OPTIONS.read.parquet, ...Object.keys(DELTA_LOG_OPTIONS), "minPartitions"]);
-    const { version, timestamp, allowedRoots, partitions } = options;
-    const log = { version, timestamp, allowedRoots, partitions };
-    checkDeltaLogOptions(log, method);
-    const minPartitions = this.#minPartitionsFor(options.minPartitions, method);
+    const minPartitions = this.#minPartitionsFor(options?.minPartitions, method);
     const location: unknown = path instanceof URL ? path.href : path;
     if (typeof location !== "string" || location === "") throwInvalid(`${method} takes the path of one table`);
-    return this.services.formats().readDelta(this, location, log, minPartitions, options) as RDD<T>;
+    return this.services.formats().readDelta(this, location, minPartitions, options) as RDD<T>;
   }
 
   /**
@@ -367,13 +359,10 @@ export class VolleyContext {
    */
   icebergTable<T = Record<string, unknown>>(table: string | URL, options: ReadIcebergOptions<T> = {}): RDD<T> {
     const method = "icebergTable";
-    checkOptions(options, method, [...FORMAT_OPTIONS.read.parquet, ...ICEBERG_OPTIONS, "minPartitions"]);
-    const { catalog, snapshotId, allowedRoots } = options;
-    const iceberg = checkedIcebergOptions({ catalog, snapshotId, allowedRoots }, method);
-    const minPartitions = this.#minPartitionsFor(options.minPartitions, method);
+    const minPartitions = this.#minPartitionsFor(options?.minPartitions, method);
     const name: unknown = table instanceof URL ? table.href : table;
     if (typeof name !== "string" || name === "") throwInvalid(`${method} takes the name or the path of one table`);
-    return this.services.formats().readIceberg(this, name, iceberg, minPartitions, options) as RDD<T>;
+    return this.services.formats().readIceberg(this, name, minPartitions, options) as RDD<T>;
   }
 
   #minPartitions(given: number | undefined, method: string): MinPartitions {
@@ -389,8 +378,7 @@ export class VolleyContext {
 
   #records<T>(format: FileFormat, paths: Paths, options: ReadRecordsOptions<T>): RDD<T> {
     const method = `${format}File`;
-    checkOptions(options, method, [...FORMAT_OPTIONS.read[format], "minPartitions"]);
-    const minPartitions = this.#minPartitionsFor(options.minPartitions, method);
+    const minPartitions = this.#minPartitionsFor(options?.minPartitions, method);
     return this.services.formats().readRecords(this, format, pathList(paths, method), minPartitions, options) as RDD<T>;
   }
 
@@ -501,8 +489,10 @@ export class VolleyContext {
    * @example vc.fromArrow<{ id: number }>(tableFromArrays({ id: Int32Array.of(1, 2, 3) }), 2).map((row) => row.id)
    * @throws INVALID_ARGUMENT if `table` is not a Table, or has a union or interval column or duplicate field names
    */
-  // biome-ignore lint/suspicious/noExplicitAny: as in apache-arrow, the columns of an untyped table are `any`
-  fromArrow<T extends object = Record<string, any>>(table: Table, numSlices: number = this.defaultParallelism): RDD<T> {
+  fromArrow<T extends object = Record<string, unknown>>(
+    table: Table,
+    numSlices: number = this.defaultParallelism,
+  ): RDD<T> {
     requirePartitions(numSlices, "fromArrow");
     const rows = this.services.formats().tableRows(table);
     return this.#source("fromArrow", (make) => parallelize(make, rows, numSlices, true));

@@ -1,7 +1,6 @@
 /** One version of a Delta Lake or Iceberg table, as plain data. The scans of RDDs and of `volley/sql` read it. */
 
-import type { InputListing } from "../lineage/input-listings.js";
-import type { InputFile } from "../runtime/stored-files.js";
+import type { InputFile, InputListing } from "volley/extend";
 
 /**
  * The type of a column. A primitive type has its name in Delta's protocol, such as "long" or "timestamp_ntz". Only Iceberg

@@ -1,15 +1,10 @@
 /** Finds the files and the partitioning that a save into a table must agree with. */
 
-import { VolleyError } from "@volley/engine/lib/errors.js";
-import { throwInvalid } from "@volley/engine/rdd/arguments.js";
-import type { FileFormat } from "@volley/engine/rdd/file-formats.js";
-import type { ContextOfRdds, SaveMode } from "@volley/engine/rdd/rdd-context.js";
-import type { InputFile } from "@volley/engine/runtime/stored-files.js";
-import { errorCode } from "@volley/storage/file-store.js";
-import { partitionValuesOf } from "@volley/storage/listing/partition-directories.js";
-import { tableRoot } from "@volley/storage/listing/table-logs.js";
-import { fileSystem } from "./file-system.js";
-import { checkPartitionValue, inferPartitionKey, type PartitionKey } from "./task/partition-keys.js";
+import type { FileFormat, SaveMode, VolleyContext } from "volley";
+import { VolleyError } from "volley";
+import type { InputFile } from "volley/extend";
+import { fileSystem, partitionValuesOf, tableRoot } from "volley/extend";
+import { checkPartitionValue, inferPartitionKey, type PartitionKey } from "./write/partition-keys.js";
 
 /** What a save keeps of its target and, if the target is a `key=value` directory, of the table around it. */
 export interface ExistingTable<Columns> {
@@ -45,7 +40,7 @@ const ATTEMPTS_MAX = 4;
  * @example await findExistingTable(vc, "sales", { method: "save", format: "csv", mode: "append", partitionBy: [] }, readHeader)
  */
 export async function findExistingTable<Columns>(
-  context: ContextOfRdds,
+  context: VolleyContext,
   path: string | URL,
   request: SaveRequest,
   describe: (files: readonly InputFile[]) => Promise<Columns>,
@@ -61,7 +56,7 @@ export async function findExistingTable<Columns>(
   }
 }
 
-async function findLayout(context: ContextOfRdds, path: string, { method, format, mode, partitionBy }: SaveRequest) {
+async function findLayout(context: VolleyContext, path: string, { method, format, mode, partitionBy }: SaveRequest) {
   const outer = partitionValuesOf(`${path.slice(tableRoot(path).length)}/`);
   const listed = (await keptFiles(context, path, mode)).filter(({ size }) => size > 0);
   for (const [index, [name, value]] of outer.entries())
@@ -71,7 +66,8 @@ async function findLayout(context: ContextOfRdds, path: string, { method, format
     .sort((a, b) => (b.modifiedMs ?? 0) - (a.modifiedMs ?? 0));
   const formats = new Set(files.map((file) => FORMAT_EXTENSION.exec(file.path)?.[1]));
   if (formats.size > 0 && !formats.has(format) && !formats.has(undefined))
-    throwInvalid(
+    throw new VolleyError(
+      "INVALID_ARGUMENT",
       `${method}: cannot add ${format} files to ${tableRoot(path)}, which has ${[...formats].join(" and ")} files`,
     );
   // Some writers leave a file without rows at the root of a partitioned table.
@@ -79,13 +75,17 @@ async function findLayout(context: ContextOfRdds, path: string, { method, format
   const keys = example === undefined ? partitionBy : example.partitionValues.map(([key]) => key);
   const describe = (names: readonly string[]) => JSON.stringify(names).toLowerCase();
   if (partitionBy.length > 0 && describe(partitionBy) !== describe(keys))
-    throwInvalid(
+    throw new VolleyError(
+      "INVALID_ARGUMENT",
       `${method}: partitionBy is ${JSON.stringify(partitionBy)}, but ${path} is ` +
         `${keys.length === 0 ? "not partitioned" : `partitioned by ${JSON.stringify(keys)}`}. ` +
         "Leave out partitionBy to keep the table's partitioning",
     );
   if (mode === "overwritePartitions" && keys.length === 0)
-    throwInvalid(`${method}: the mode "overwritePartitions" needs partitionBy, or a table that is partitioned`);
+    throw new VolleyError(
+      "INVALID_ARGUMENT",
+      `${method}: the mode "overwritePartitions" needs partitionBy, or a table that is partitioned`,
+    );
   const isTargetEmpty = !files.some((file) => isIn(path, file));
   return { files, isTargetEmpty, keys: keys.map((name, index) => keyOf(name, index, files)) };
 }
@@ -99,7 +99,7 @@ function keyOf(name: string, index: number, files: readonly InputFile[]): Partit
 }
 
 /** Returns the files that stay, with their partition values from the root of the table. */
-async function keptFiles(context: ContextOfRdds, target: string, mode: SaveMode | undefined): Promise<InputFile[]> {
+async function keptFiles(context: VolleyContext, target: string, mode: SaveMode | undefined): Promise<InputFile[]> {
   const keepsTarget = mode === "append" || mode === "overwritePartitions";
   const root = tableRoot(target);
   if (root === target) return keepsTarget ? listTable(context, target, target) : [];
@@ -110,7 +110,7 @@ async function keptFiles(context: ContextOfRdds, target: string, mode: SaveMode 
   const pattern = `${target.slice(0, target.indexOf("=", root.length))}=*`;
   const all = await listTable(context, root, pattern).catch((error: unknown) => {
     // A policy may grant access to only one partition of a table.
-    if (VolleyError.is(error, "UNAUTHORIZED") || errorCode((error as Error).cause) === "EACCES") return [];
+    if (VolleyError.is(error, "UNAUTHORIZED") || Object(Object(error).cause).code === "EACCES") return [];
     throw error;
   });
   const withOuter = (file: InputFile) => ({ ...file, partitionValues: [...outer, ...(file.partitionValues ?? [])] });
@@ -120,7 +120,7 @@ async function keptFiles(context: ContextOfRdds, target: string, mode: SaveMode 
   return files.filter((file) => hasOuterKeys(file) && (keepsTarget || !isIn(target, file)));
 }
 
-async function listTable(context: ContextOfRdds, directory: string, pattern: string): Promise<InputFile[]> {
+async function listTable(context: VolleyContext, directory: string, pattern: string): Promise<InputFile[]> {
   try {
     const files = await fileSystem(context).listFiles(pattern, { subdirectories: "onlyPartitions", isUnchecked: true });
     // A path that does not exist may have been taken for a pattern or a list.

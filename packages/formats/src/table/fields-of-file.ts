@@ -1,7 +1,7 @@
 /** How the scans of RDDs and of SQL find the fields of a table in a data file. */
 
-import { VolleyError } from "@volley/engine/lib/errors.js";
-import type { DataFile, TableField, TableType } from "@volley/engine/rdd/table-snapshot.js";
+import { VolleyError } from "volley";
+import type { DataFile, TableField, TableType } from "./table-snapshot.js";
 
 /**
  * Throws FILE_DAMAGED if the writer of a data file and the table's log disagree on whether columns are mapped. Its columns

@@ -6,22 +6,26 @@
  */
 
 import { isUtf8 } from "node:buffer";
-import { VolleyError } from "@volley/engine/lib/errors.js";
-import { decimalText, unscaledDecimal } from "@volley/engine/schema/decimal.js";
-import { tickOf, ticksOfTime, timeReader } from "@volley/engine/schema/stored-times.js";
-import { typeOfPart, type ValueType } from "@volley/engine/schema/type.js";
+import type * as Avsc from "avsc";
+import { VolleyError } from "volley";
 import {
   bytesOf,
   childPath,
+  decimalText,
   describeValueAt,
   entriesOf,
   fieldOf,
   isRecord,
   isUnicode,
   kindOf,
-} from "@volley/engine/schema/values.js";
-import { requirePeer } from "@volley/storage/require-peer.js";
-import type * as Avsc from "avsc";
+  requirePeer,
+  tickOf,
+  ticksOfTime,
+  timeReader,
+  typeOfPart,
+  unscaledDecimal,
+  type ValueType,
+} from "volley/extend";
 import type { AvroType } from "./avro-schema.js";
 
 type Convert = (value: never) => unknown;

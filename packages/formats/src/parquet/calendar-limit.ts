@@ -3,7 +3,7 @@
  * rules of Java 7. Read as they are, such values are off by minutes or days. See Spark's DataSourceUtils.datetimeRebaseSpec.
  */
 
-import { VolleyError } from "@volley/engine/lib/errors.js";
+import { VolleyError } from "volley";
 
 /**
  * Returns the time before which the dates (INT32) or timestamps (INT64 or INT96) of a Parquet file are shifted, or

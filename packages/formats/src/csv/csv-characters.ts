@@ -1,5 +1,5 @@
-import { VolleyError } from "@volley/engine/lib/errors.js";
-import { showValue } from "@volley/engine/lib/show-value.js";
+import { VolleyError } from "volley";
+import { showValue } from "volley/extend";
 
 type Name = "sep" | "quote" | "escape" | "nullValue";
 

@@ -1,8 +1,7 @@
 /** The types of a table's partition keys. A directory name has no type, so they follow from the existing values. */
 
-import { VolleyError } from "@volley/engine/lib/errors.js";
-import { warnOnce } from "@volley/engine/lib/task-warnings.js";
-import { parseIsoDate } from "@volley/engine/schema/iso-date.js";
+import { VolleyError } from "volley";
+import { parseIsoDate, warnOnce } from "volley/extend";
 
 /** A key of the `key=value` directories of a table. */
 export interface PartitionKey {

@@ -1,0 +1,70 @@
+/** The plain data that a change to a Delta table passes between the driver, its tasks and `volley/sql`. */
+
+import type { RDD, SaveDeltaOptions, VolleyContext } from "volley";
+import type { CallSite } from "volley/extend";
+import type { TableField } from "../table/table-snapshot.js";
+
+/** One call of the user's on one table. */
+export interface DeltaCall {
+  readonly context: VolleyContext;
+  readonly path: string;
+  readonly site: CallSite;
+  readonly signal: AbortSignal | undefined;
+}
+
+/** The batch of a streaming query that a save writes. */
+export interface DeltaBatch {
+  readonly queryId: string;
+  readonly batchId: number;
+  readonly batchTimeMs: number;
+}
+
+/** What a transaction does. The names are those that the table's history shows. */
+export type DeltaOperation =
+  | { readonly name: "WRITE"; readonly options: SaveDeltaOptions; readonly batch?: DeltaBatch | undefined }
+  | { readonly name: "MERGE" | "DELETE" | "OPTIMIZE"; readonly parameters: Readonly<Record<string, string>> };
+
+/** What tasks must know to write data files. It is plain data. */
+export interface DeltaFileLayout {
+  /** The columns that the files store, in order. */
+  readonly stored: readonly TableField[];
+  readonly partitionColumns: readonly TableField[];
+  /** The fields that get statistics, each after the structs that contain it. */
+  readonly indexed: readonly (readonly TableField[])[];
+  /** For each partition column, the only values that rows may have. Undefined allows any. */
+  readonly allowed: readonly (readonly (string | null)[] | undefined)[];
+}
+
+/** The statistics of one field in one file. Bounds are text, with times in ISO 8601. */
+export interface FieldStatistics {
+  readonly nullCount?: number | undefined;
+  readonly min?: string | undefined;
+  readonly max?: string | undefined;
+}
+
+/** The partition of a data file. */
+export interface DeltaPartitionOfFile {
+  readonly directory: string;
+  /** In the order of the partition columns, and in the form that the log has. */
+  readonly values: readonly (string | null)[];
+}
+
+/** A data file, as the task that wrote it describes it. */
+export interface WrittenDeltaFile {
+  /** Relative to the table. */
+  readonly name: string;
+  readonly rowCount: number;
+  readonly partitionValues: DeltaPartitionOfFile["values"];
+  /** One entry for each field of `DeltaFileLayout.indexed`. */
+  readonly statistics: readonly FieldStatistics[];
+}
+
+/** The rows of an RDD as Parquet files, whose columns are `c0`, `c1` and so on. */
+export interface EncodedDeltaRows {
+  readonly files: RDD<{ first: boolean; rows: number; bytes: Uint8Array }>;
+  /**
+   * The columns after those of the table. They are followed by a string with one character for each of the table's columns,
+   * which is "1" if the row has that field.
+   */
+  readonly others: readonly TableField[];
+}
