@@ -10,6 +10,7 @@ import { vi } from "vitest";
 import type { VolleyOptions } from "volley";
 import { freePort } from "./free-port.ts";
 import { installGo, installNpm } from "./install.ts";
+import { startMemoryS3 } from "./memory-s3.ts";
 import { startMinio } from "./minio.ts";
 
 const STARTING = { timeout: 60_000, interval: 200 };
@@ -30,7 +31,7 @@ export interface CloudServer {
   stop(): Promise<void>;
 }
 
-export const CLOUD_SERVERS = { s3: startS3, gcs: startFakeGcs, azure: startAzurite };
+export const CLOUD_SERVERS = { s3: startS3, gcs: startFakeGcs, azure: startAzurite, memory: startMemoryS3 };
 
 async function startS3(): Promise<CloudServer> {
   const { client, options, env, stop } = await startMinio();

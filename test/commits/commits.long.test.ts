@@ -1,0 +1,21 @@
+import { describe } from "vitest";
+import { CLOUD_SERVERS } from "../kit/cloud-servers.ts";
+import { type OperationName, testCommits } from "./interrupt.ts";
+import { OPERATIONS, type Operation } from "./operations.ts";
+import { inCloud, onDisk } from "./places.ts";
+
+const ALL = Object.keys(OPERATIONS) as OperationName[];
+const runsOnDisk = (name: OperationName) => (OPERATIONS[name] as Operation).isCloudOnly !== true;
+
+describe("memory", () => testCommits(async (gate) => inCloud(await CLOUD_SERVERS.memory(), gate), ALL));
+
+describe("disk", () => testCommits(onDisk, ALL.filter(runsOnDisk)));
+
+// A request that arrives late can do harm only if it changes something.
+describe.each(["s3", "gcs", "azure"] as const)("%s", (name) =>
+  testCommits(
+    async (gate) => inCloud(await CLOUD_SERVERS[name](), gate),
+    ["errorIfExists", "overwrite", "errorIfExists of one file"],
+    /^(PUT|POST|DELETE)/,
+  ),
+);

@@ -1,0 +1,122 @@
+/** The operations that the commits test interrupts. To test another one, add an entry to OPERATIONS. */
+
+import type { SaveMode, VolleyContext } from "volley";
+import { DeltaTable, type SqlSession } from "volley/sql";
+import { fileSink, fileSource, readStream } from "volley/streaming";
+import { z } from "zod";
+
+const Row = z.object({ id: z.string(), day: z.string(), writer: z.string() });
+export type Row = z.infer<typeof Row>;
+
+export interface Writer {
+  readonly name: string;
+  readonly vc: VolleyContext;
+  readonly session: SqlSession;
+  /** The rows that this writer brings. */
+  readonly rows: readonly Row[];
+}
+
+export interface Operation {
+  /** Creates the target, and returns its rows. Without it, the target does not exist at first. */
+  prepare?(writer: Writer, target: string): Promise<readonly Row[]>;
+  run(writer: Writer, target: string): Promise<unknown>;
+  /** The model: returns the rows after a successful run, or undefined if the run must fail. */
+  apply(before: readonly Row[], writer: Writer): readonly Row[] | undefined;
+  read(vc: VolleyContext, target: string): Promise<Row[]>;
+  /** What the retry and the save after it do, if that is not this operation again. */
+  readonly retry?: Operation;
+  readonly next?: Operation;
+  readonly isCloudOnly?: boolean;
+}
+
+const rddOf = ({ vc, rows }: Writer) => vc.parallelize([...rows], rows.length);
+const readFiles = (vc: VolleyContext, target: string) => vc.jsonFile<Row>(target).collect();
+
+const MODELS: Record<SaveMode, Operation["apply"]> = {
+  errorIfExists: (before, { rows }) => (before.length === 0 ? rows : undefined),
+  ignore: (before, { rows }) => (before.length === 0 ? rows : before),
+  overwrite: (_, { rows }) => rows,
+  append: (before, { rows }) => [...before, ...rows],
+  overwritePartitions: (before, { rows }) => [...before.filter((old) => rows.every(({ day }) => day !== old.day)), ...rows],
+};
+
+function save(mode: SaveMode, options: { partitionBy?: ["day"]; singleFile?: true } = {}): Operation {
+  const write = (mode: SaveMode): Operation => ({
+    run: (writer, target) => rddOf(writer).saveAsJsonFile(target, { mode, ...options }),
+    apply: MODELS[mode],
+    read: readFiles,
+  });
+  const next = write(options.singleFile ? "overwrite" : "append");
+  if (mode === "errorIfExists" || mode === "ignore") return { ...write(mode), next };
+  // The append leaves `_SUCCESS` empty, and so with a version that a later append restores.
+  return { ...write(mode), next, prepare: (writer, target) => next.run(writer, target).then(() => writer.rows) };
+}
+
+function delta(run: Operation["run"], apply: Operation["apply"]): Operation {
+  const read = (vc: VolleyContext, target: string) => vc.deltaTable(target, { schema: Row }).collect();
+  async function prepare(writer: Writer, target: string) {
+    await saveDelta("append")(writer, target);
+    return writer.rows;
+  }
+  return { prepare, run, apply, read, next: { run: saveDelta("append"), apply: MODELS.append, read } };
+}
+
+function saveDelta(mode: SaveMode): Operation["run"] {
+  return (writer, target) => rddOf(writer).saveAsDeltaTable(target, { schema: Row, mode });
+}
+
+const tableOf = ({ session }: Writer, target: string) => DeltaTable.forPath(session, target);
+const unchanged: Operation["apply"] = (before) => before;
+const deltaOverwrite = delta(saveDelta("overwrite"), MODELS.overwrite);
+const { prepare: _, ...deltaCreate } = delta(saveDelta("errorIfExists"), MODELS.errorIfExists);
+
+/** Each writer continues the same query, which copies two files in two batches. */
+function copyingQuery(): Operation {
+  let input: readonly Row[] = [];
+  return {
+    async prepare(writer, target) {
+      await rddOf(writer).saveAsJsonFile(`${target}/in`);
+      input = writer.rows;
+      return [];
+    },
+    async run({ vc }, target) {
+      await using query = await readStream(vc, fileSource(`${target}/in`, { maxFilesPerTrigger: 2 })).writeStream({
+        sink: fileSink(`${target}/out`),
+        checkpointLocation: `${target}/checkpoint`,
+        trigger: { availableNow: true },
+      });
+      await query.awaitTermination();
+    },
+    apply: () => input,
+    read: async (vc, target) => (await vc.textFile(`${target}/out`).collect()).map((line) => JSON.parse(line)),
+    // On a disk, the lock of the checkpoint keeps the second query from starting.
+    isCloudOnly: true,
+  };
+}
+
+export const OPERATIONS = {
+  errorIfExists: save("errorIfExists"),
+  "errorIfExists with partitions": save("errorIfExists", { partitionBy: ["day"] }),
+  ignore: save("ignore"),
+  overwrite: save("overwrite"),
+  "overwrite, then append": { ...save("overwrite"), retry: save("append") },
+  append: save("append"),
+  "append, then overwrite": { ...save("append"), retry: save("overwrite") },
+  overwritePartitions: save("overwritePartitions", { partitionBy: ["day"] }),
+  "errorIfExists of one file": save("errorIfExists", { singleFile: true }),
+  "overwrite of one file": save("overwrite", { singleFile: true }),
+  fileSink: copyingQuery(),
+  "Delta create": deltaCreate,
+  "Delta append": delta(saveDelta("append"), MODELS.append),
+  "Delta overwrite": deltaOverwrite,
+  "Delta upsert": delta(
+    (writer, target) => tableOf(writer, target).upsert(rddOf(writer), { key: ["id"] }),
+    (before, { rows }) => [...before.filter((old) => rows.every(({ id }) => id !== old.id)), ...rows],
+  ),
+  "Delta delete": delta(
+    (writer, target) => tableOf(writer, target).delete("day = $day", { day: writer.rows.at(-1)!.day }),
+    (before, { rows }) => before.filter(({ day }) => day !== rows.at(-1)!.day),
+  ),
+  "Delta optimize": delta((writer, target) => tableOf(writer, target).optimize(), unchanged),
+  "Delta vacuum": { ...delta((writer, target) => tableOf(writer, target).vacuum(), unchanged), retry: deltaOverwrite },
+} satisfies Record<string, Operation>;
