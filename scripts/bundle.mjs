@@ -87,7 +87,10 @@ export async function bundle({ dist = DIST, libraries = LIBRARY_ENTRIES } = {}) 
     bundles.push(await bundleUi(out));
     for (const file of WASM_FILES) copyFileSync(join(ROOT, "node_modules", file), join(out, "code", basename(file)));
 
-    const packages = bundledPackages(bundles.flatMap(({ files }) => files));
+    const packages = bundledPackages([
+      ...bundles.flatMap(({ files }) => files),
+      ...WASM_FILES.map((file) => `node_modules/${file}`),
+    ]);
     writeFileSync(join(out, "THIRD_PARTY_LICENSES.txt"), licenseTexts(packages));
     writeFileSync(join(out, "sbom.cdx.json"), `${JSON.stringify(sbom(packages), null, 2)}\n`);
     moveIntoPlace(out, dist);

@@ -23,6 +23,18 @@ export function hideCloudCredentials() {
   });
 }
 
+/** A contributor's proxy cannot reach the servers of the tests. Package managers still need it. */
+function bypassProxies() {
+  const { env } = process;
+  const proxies = Object.entries(env).filter(([name]) => /^(https?|all|no)_proxy$/i.test(name));
+  for (const [name] of proxies) delete env[name];
+  for (const [name, value] of proxies) {
+    const setting = { http: "proxy", https: "https_proxy", no: "noproxy" }[name.toLowerCase().split("_")[0]];
+    if (setting !== undefined) env[`npm_config_${setting}`] ??= value;
+  }
+  env.VOLLEY_TEST_PROXIES ??= JSON.stringify(Object.fromEntries(proxies));
+}
+
 function preloadGuard() {
   const { env } = process;
   const configuration = process.platform === "win32" ? (env.APPDATA ?? "") : join(homedir(), ".config");
@@ -58,5 +70,6 @@ export function requireNoRefusals() {
 /** The global setup for Vitest. */
 export default function setup() {
   hideCloudCredentials();
+  bypassProxies();
   preloadGuard();
 }

@@ -8,10 +8,11 @@ import { fileURLToPath } from "node:url";
 /** Describes the changes to each patched package, for the SBOM. */
 export const PATCH_NOTES = {
   undici:
-    "Only Pool and its request methods are bundled. The WebAssembly HTTP parser is compiled with a larger V8 tiering budget.",
+    "Only Pool, EnvHttpProxyAgent and their request methods are bundled. The WebAssembly HTTP parser is compiled with a larger V8 tiering budget.",
 };
 
 const POOL = fileURLToPath(new URL("undici-pool.mjs", import.meta.url));
+const PROXY = fileURLToPath(new URL("undici-proxy.mjs", import.meta.url));
 const WASM_PARSER = fileURLToPath(new URL("wasm-parser.cjs", import.meta.url));
 const COMPILE_CALL = "new WebAssembly.Module(";
 
@@ -19,9 +20,10 @@ const COMPILE_CALL = "new WebAssembly.Module(";
 export const undiciPatches = {
   name: "undici-patches",
   setup(build) {
-    build.onResolve({ filter: /^undici$/ }, ({ importer }) =>
-      /[\\/]node_modules[\\/]/.test(importer) ? undefined : { path: POOL },
-    );
+    build.onResolve({ filter: /^undici$/ }, ({ importer, kind }) => {
+      if (/[\\/]node_modules[\\/]/.test(importer)) return undefined;
+      return { path: kind === "dynamic-import" ? PROXY : POOL };
+    });
     build.onLoad({ filter: /undici[\\/]lib[\\/]dispatcher[\\/]client-h1\.js$/ }, ({ path }) => {
       const source = readFileSync(path, "utf8");
       if (!source.includes(COMPILE_CALL)) throw new Error(`${path} no longer contains ${COMPILE_CALL}`);

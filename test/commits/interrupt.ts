@@ -4,7 +4,7 @@
  * on, unless it was killed. The target must hold a result that the writers' outcomes allow, and accept the next save.
  */
 
-import { afterAll, beforeAll, expect, it } from "vitest";
+import { afterAll, beforeAll, expect, it, vi } from "vitest";
 import { VolleyContext, VolleyError, type VolleyOptions } from "volley";
 import { SqlSession } from "volley/sql";
 import { INSTALL_TIMEOUT_MS } from "../kit/install.ts";
@@ -67,6 +67,8 @@ export function testCommits(open: (gate: Gate) => Promise<Place>, names: readonl
   }
 
   beforeAll(async () => {
+    // A killed writer warns that it cannot clean up.
+    vi.spyOn(process, "emitWarning").mockImplementation(() => {});
     place = await open((request) => interruption.pass(request, points.test(request)));
     a = await startWriter("A", ["mon", "tue"], place.gatedOptions);
     b = await startWriter("B", ["mon", "wed"], place.options);

@@ -37,7 +37,10 @@ const MODELS: Record<SaveMode, Operation["apply"]> = {
   ignore: (before, { rows }) => (before.length === 0 ? rows : before),
   overwrite: (_, { rows }) => rows,
   append: (before, { rows }) => [...before, ...rows],
-  overwritePartitions: (before, { rows }) => [...before.filter((old) => rows.every(({ day }) => day !== old.day)), ...rows],
+  overwritePartitions: (before, { rows }) => [
+    ...before.filter((old) => rows.every(({ day }) => day !== old.day)),
+    ...rows,
+  ],
 };
 
 function save(mode: SaveMode, options: { partitionBy?: ["day"]; singleFile?: true } = {}): Operation {

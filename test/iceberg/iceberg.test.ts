@@ -258,3 +258,27 @@ it("rejects a rounded snapshot id, and does not show the options of a catalog", 
     /without a user or a query$/m,
   );
 });
+
+describe("roots and links", () => {
+  it("reads nothing next to a metadata file that is not in a table's metadata directory", async () => {
+    const { path } = await tableOfOneRow();
+    const [directory, loose] = [join(path, "../.."), join(path, "../../loose.metadata.json")];
+    cpSync(path, loose);
+    await expectFailure(loose, "PATH_NOT_ALLOWED", "allowedRoots");
+    await expectRows(loose, [{ n: 1 }], { allowedRoots: [directory] });
+  });
+
+  it.each(["version-hint.text", "v9.metadata.json"])(
+    "does not follow a link from %s out of the table",
+    async (name) => {
+      const { path } = await tableOfOneRow();
+      const [file, outside] = [join(path, "..", name), newPath()];
+      cpSync(path, join(path, "../v9.metadata.json"));
+      writeFileSync(join(path, "../version-hint.text"), "9");
+      cpSync(file, outside);
+      rmSync(file);
+      symlinkSync(outside, file);
+      await expectFailure(join(path, "../.."), "PATH_NOT_ALLOWED", "symbolic link");
+    },
+  );
+});

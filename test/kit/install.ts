@@ -70,8 +70,14 @@ export function installDebian(...packages: string[]): void {
 }
 
 function runLocked(name: string, script: string, args: string[], env: Record<string, string>): void {
+  // Tests run without the proxy variables (scripts/offline), but package managers need them.
+  const proxies = JSON.parse(process.env.VOLLEY_TEST_PROXIES ?? "{}") as NodeJS.ProcessEnv;
   const command = [join(TOOLS, `${name}.lock`), "sh", "-ec", script, "sh", ...args];
-  const result = spawnSync("flock", command, { env: { ...process.env, ...env }, encoding: "utf8", maxBuffer: 1 << 28 });
+  const result = spawnSync("flock", command, {
+    env: { ...process.env, ...proxies, ...env },
+    encoding: "utf8",
+    maxBuffer: 1 << 28,
+  });
   if (result.status === 0) return;
   const output = result.error?.message ?? `${result.stdout}${result.stderr}`.slice(-2_000);
   throw new Error(`Could not install ${args.join(" ") || name}. See "Tests" in docs/internals/HACKING.md.\n${output}`);

@@ -55,7 +55,8 @@ class Bucket {
       return failure(412, "PreconditionFailed");
     if (query.has("uploadId")) return this.#continueUpload(method, query, body);
     if (method === "PUT") return [200, "", { etag: this.put(key, body, metadata) }];
-    if (method !== "DELETE") return stored === undefined ? failure(404, "NoSuchKey") : contentsOf(stored, headers.range);
+    if (method !== "DELETE")
+      return stored === undefined ? failure(404, "NoSuchKey") : contentsOf(stored, headers.range);
     this.objects.delete(key);
     return [204];
   }
@@ -74,7 +75,9 @@ class Bucket {
   }
 
   #listUploads(): Reply {
-    const uploads = [...this.uploads].map(([UploadId, { key }]) => `<Upload>${fields({ Key: key, UploadId })}</Upload>`);
+    const uploads = [...this.uploads].map(
+      ([UploadId, { key }]) => `<Upload>${fields({ Key: key, UploadId })}</Upload>`,
+    );
     return result(uploads.join(""));
   }
 
@@ -93,7 +96,9 @@ class Bucket {
       const { bytes, etag, modified } = stored;
       return `<Contents>${fields({ Key, Size: bytes.length, ETag: etag, LastModified: modified.toISOString() })}</Contents>`;
     });
-    return result(entries.join("") + (page.length < names.length ? fields({ NextContinuationToken: page.at(-1) }) : ""));
+    return result(
+      entries.join("") + (page.length < names.length ? fields({ NextContinuationToken: page.at(-1) }) : ""),
+    );
   }
 }
 

@@ -2,6 +2,7 @@ import { execFileSync } from "node:child_process";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
+import { bundledPackages } from "../../scripts/third-party.mjs";
 import { DIST, ROOT, readJson } from "../../scripts/workspace.mjs";
 
 const CODE = join(DIST, "code");
@@ -53,6 +54,22 @@ describe("the bundled programs", () => {
     expect(sbom.components.map(label).sort()).toEqual([...bundled].sort());
     const licenses = readFileSync(join(DIST, "THIRD_PARTY_LICENSES.txt"), "utf8");
     expect([...bundled].filter((entry) => !licenses.includes(`\n${entry} (`))).toEqual([]);
+  });
+
+  it("the notices cover the libraries inside WebAssembly, and the build rejects a module that they do not describe", () => {
+    const licenses = readFileSync(join(DIST, "THIRD_PARTY_LICENSES.txt"), "utf8");
+    const sbom = readFileSync(join(DIST, "sbom.cdx.json"), "utf8");
+    for (const name of ["llhttp", "bzip2", "brotli", "zstd-sys"]) {
+      expect(licenses).toMatch(new RegExp(`^${name} .*compiled into`, "m"));
+      expect(sbom).toContain(`"name": "${name}"`);
+    }
+    const collect =
+      (file: string, compiled = {}) =>
+      () =>
+        bundledPackages([`node_modules/${file}`], { authors: {}, compiled });
+    expect(collect("undici/lib/llhttp/llhttp-wasm.js")).toThrow("contains WebAssembly");
+    expect(collect("abstract-logging/index.js")).toThrow("has no license text");
+    expect(collect("undici/index.js", { "gone@1.0.0": [] })).toThrow("is not bundled");
   });
 
   it.each(["before", "after"])("a user's zod, configured %s importing Volley, shares no settings with ours", (when) => {

@@ -66,7 +66,7 @@ it("a host without SDKs or credentials uses both stores, with Google tokens that
 
   await vc.textFile("gs://test/in.txt", 1).saveAsTextFile("az://test/copy");
   await vc.textFile("az://test/copy", 1).saveAsTextFile("gs://test/copy");
-  expect((await gcs.get("copy/part-00000")).toString()).toBe("a\nb\n");
+  expect((await gcs.get((await gcs.keys("copy/part-00000"))[0]!)).toString()).toBe("a\nb\n");
   expect([...seen].filter((header) => !header?.startsWith("Bearer token-"))).toEqual([]);
   expect(seen.size).toBeGreaterThan(2);
 });

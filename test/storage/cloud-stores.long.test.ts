@@ -14,6 +14,7 @@ import { CLOUD_SERVERS, type CloudServer } from "../kit/cloud-servers.ts";
 import { forwardRequest } from "../kit/forward-request.ts";
 import { signIn, startHistory } from "../kit/history-server.ts";
 import { INSTALL_TIMEOUT_MS } from "../kit/install.ts";
+import { withoutTag } from "../kit/part-names.ts";
 import { testSaveModes } from "./save-modes.ts";
 
 type Fault = "throttle" | "cut" | "loseResponse" | "deny";
@@ -205,9 +206,9 @@ describe.each(Object.entries(CLOUD_SERVERS))("%s", (_, start) => {
         return i < 20_000 ? [line(i)] : [];
       });
       await rows.saveAsTextFile(target);
-      expect(await filesOf(target)).toEqual(["_SUCCESS", "part-00000", "part-00001"]);
+      expect((await filesOf(target)).map(withoutTag)).toEqual(["_SUCCESS", "part-00000", "part-00001"]);
       const expected = Array.from({ length: 20_000 }, (_, i) => `${line(i)}\n`).join("");
-      expect(digestOf(await server.get(`${keyOf(target)}/part-00000`))).toBe(digestOf(expected));
+      expect(digestOf(await server.get(`${keyOf(target)}/${(await filesOf(target))[1]}`))).toBe(digestOf(expected));
       expect(await vc.textFile(target, 3).count()).toBe(20_000);
     });
 

@@ -1,5 +1,4 @@
 import { spawnSync } from "node:child_process";
-import { createHash } from "node:crypto";
 import {
   chmodSync,
   lstatSync,
@@ -12,9 +11,10 @@ import {
   symlinkSync,
   writeFileSync,
 } from "node:fs";
-import { hostname, tmpdir } from "node:os";
+import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { gzipSync } from "node:zlib";
+import { hostKey } from "@volley/storage/process-identity.js";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { VolleyContext } from "volley";
 import { testSaveModes } from "./save-modes.ts";
@@ -63,8 +63,7 @@ it("refuses to overwrite the working directory", async () => {
 it("reads the old contents after a process died between the two renames of an overwrite", async () => {
   const target = newTarget();
   await vc.parallelize(["old"], 1).saveAsTextFile(target);
-  const host = createHash("sha256").update(hostname()).digest("hex").slice(0, 8);
-  const staging = join(dirname(target), `.out.volley-${spawnSync("true").pid}-0-${host}-000000000000`);
+  const staging = join(dirname(target), `.out.volley-${spawnSync("true").pid}-0-${hostKey()}-000000000000`);
   mkdirSync(join(staging, "new"), { recursive: true });
   renameSync(target, join(staging, "old"));
   expect(await vc.textFile(`${target}/part-*`).collect()).toEqual(["old"]);

@@ -20,6 +20,7 @@ import { forwardRequest } from "../kit/forward-request.ts";
 import { INSTALL_TIMEOUT_MS } from "../kit/install.ts";
 import { appears, blockUntil, temporaryDirectory } from "../kit/marker-files.ts";
 import { type Minio, startMinio } from "../kit/minio.ts";
+import { withoutTag } from "../kit/part-names.ts";
 import { bundleScript } from "../kit/script-process.ts";
 import { testSaveModes } from "./save-modes.ts";
 
@@ -136,7 +137,10 @@ describe("saving", () => {
       return line(i);
     });
     await rows.saveAsTextFile(target);
-    const { Body, ETag } = await minio.client.getObject({ Bucket, Key: `${keyOf(target)}/part-00000` });
+    const { Body, ETag } = await minio.client.getObject({
+      Bucket,
+      Key: `${keyOf(target)}/${(await filesOf(target))[1]}`,
+    });
     const digest = (data: string | Uint8Array) => createHash("sha1").update(data).digest("hex");
     const expected = Array.from({ length: 20_000 }, (_, i) => `${line(i)}\n`).join("");
     expect([digest(await Body!.transformToByteArray()), ETag?.slice(-3)]).toEqual([digest(expected), '-3"']);
@@ -168,7 +172,11 @@ describe("saving", () => {
     const squares = vc.range(0, 4, 1, 2).map((n) => n * n);
     squares.checkpoint();
     await squares.count();
-    expect(await filesOf(squares.getCheckpointFile() as string)).toEqual(["_SUCCESS", "part-00000", "part-00001"]);
+    expect((await filesOf(squares.getCheckpointFile() as string)).map(withoutTag)).toEqual([
+      "_SUCCESS",
+      "part-00000",
+      "part-00001",
+    ]);
     expect(await squares.collect()).toEqual([0, 1, 4, 9]);
   });
 
@@ -245,16 +253,16 @@ describe("a driver that is killed", () => {
     expect([signal, stderr]).toEqual(["SIGKILL", ""]);
   }
 
-  it.each<[SaveMode, string, RegExp, boolean, string[]]>([
-    ["overwrite", "before its commit", /^PUT .*\/journal/, true, OLD],
-    ["overwrite", "while it completes uploads", /^POST .*part-00001.*uploadId/, false, NEW],
-    ["append", "before it writes _SUCCESS", /^PUT .*_SUCCESS/, false, OLD],
-    ["append", "after its commit", /^DELETE .*\/journal/, true, [...NEW, ...OLD]],
-  ])("during an %s, %s, leaves a whole state", async (mode, _, fatalRequest, hasSuccess, expected) => {
+  it.each<[SaveMode, string, RegExp, string[]]>([
+    ["overwrite", "before its commit", /^GET .*_SUCCESS/, OLD],
+    ["overwrite", "while it completes uploads", /^POST .*part-00001.*uploadId/, OLD],
+    ["overwrite", "while it deletes the old files", /^DELETE .*out\/part-00001/, NEW],
+    ["append", "while it completes uploads", /^POST .*part-00001.*uploadId/, OLD],
+    ["append", "after its commit", /^PUT .*_SUCCESS/, [...NEW, ...OLD]],
+  ])("during an %s, %s, leaves a whole state", async (mode, _, fatalRequest, expected) => {
     const target = newTarget();
     await vc.parallelize(OLD, 4).saveAsTextFile(target);
     await saveUntil(fatalRequest, target, mode);
-    expect((await filesOf(target)).includes("_SUCCESS")).toBe(hasSuccess);
     expect((await vc.textFile(target).collect()).sort()).toEqual(expected);
     await vc.parallelize(["last"], 1).saveAsTextFile(target, { mode: "append" });
     expect(await filesOf(target)).toHaveLength(expected.length + 2);
@@ -262,9 +270,9 @@ describe("a driver that is killed", () => {
 
   it("during the commit of a new directory does not block the next save", async () => {
     const target = newTarget();
-    await saveUntil(/^PUT .*_SUCCESS/, target, "errorIfExists");
+    await saveUntil(/^POST .*part-00001.*uploadId/, target, "errorIfExists");
     await vc.parallelize(["again"], 1).saveAsTextFile(target);
-    expect(await filesOf(target)).toEqual(["_SUCCESS", "part-00000"]);
+    expect((await filesOf(target)).map(withoutTag)).toEqual(["_SUCCESS", "part-00000"]);
   });
 });
 

@@ -2,6 +2,7 @@
 import { expect, it } from "vitest";
 import { type SaveMode, TaskContext, type VolleyContext } from "volley";
 import { fileSystem, saveFiles } from "volley/extend";
+import { withoutTag } from "../kit/part-names.ts";
 import { warningsOf } from "../kit/warnings.ts";
 
 export interface Targets {
@@ -41,7 +42,7 @@ export function testSaveModes({ context, newTarget, filesOf }: Targets): void {
       .map((n) => 2n * n);
     await doubled.coalesce(1).saveAsObjectFile(target, { mode: "overwrite" });
     expect(await context().objectFile(target).collect()).toEqual([2n, 4n, 6n]);
-    expect(await filesOf(target)).toEqual(["_SUCCESS", "part-00000"]);
+    expect((await filesOf(target)).map(withoutTag)).toEqual(["_SUCCESS", "part-00000"]);
   });
 
   it("keeps the rows of concurrent appends", async () => {
@@ -57,7 +58,9 @@ export function testSaveModes({ context, newTarget, filesOf }: Targets): void {
     const failing = lines("1", "{").map((text) => JSON.parse(text));
     await expect(failing.saveAsTextFile(target, { mode })).rejects.toMatchObject({ code: "USER_FUNCTION_FAILED" });
     expect(await read(target)).toEqual(["old"]);
-    await expect.poll(() => filesOf(target), { timeout: 20_000 }).toEqual(["_SUCCESS", "part-00000"]);
+    await expect
+      .poll(async () => (await filesOf(target)).map(withoutTag), { timeout: 20_000 })
+      .toEqual(["_SUCCESS", "part-00000"]);
   });
 
   it.each([

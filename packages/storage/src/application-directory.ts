@@ -1,19 +1,20 @@
 /**
  * The application's local directory: mode 0700, under the temporary directory, with one subdirectory per executor. Its
- * name identifies the owner (process id and start time), so a later application can clean up after a killed one.
+ * name identifies the owner (process id, start time and host), so a later application can clean up after a killed one.
+ * Hosts and containers may share the temporary directory, and each cleans up only after its own processes.
  */
 
 import { randomBytes } from "node:crypto";
 import { lstatSync, mkdirSync, readdirSync, rmSync } from "node:fs";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { join } from "./paths.js";
-import { isProcessAlive, processStart } from "./process-identity.js";
+import { hostKey, isProcessAlive, processStart } from "./process-identity.js";
 
-const NAME = /^volley-(\d{1,10})-([0-9a-f]{1,24})-[0-9a-f]{12}$/;
+const NAME = /^volley-(\d{1,10})-([0-9a-f]{1,24})-([0-9a-f]{8})-[0-9a-f]{12}$/;
 
 /** Returns a unique name for a directory owned by this process. */
 export function applicationDirectoryName(): string {
-  return `volley-${process.pid}-${processStart(process.pid)}-${randomBytes(6).toString("hex")}`;
+  return `volley-${process.pid}-${processStart(process.pid)}-${hostKey()}-${randomBytes(6).toString("hex")}`;
 }
 
 /** Creates the directory, accessible only to the current user. */
@@ -39,7 +40,7 @@ export function removeStaleDirectories(parent: string): readonly string[] {
   const removed: string[] = [];
   for (const name of namesIn(parent)) {
     const found = NAME.exec(name);
-    if (found === null || isProcessAlive(Number(found[1]), found[2]!)) continue;
+    if (found === null || found[3] !== hostKey() || isProcessAlive(Number(found[1]), found[2]!)) continue;
     const path = join(parent, name);
     if (!isOwnDirectory(path)) continue;
     try {

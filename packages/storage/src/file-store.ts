@@ -61,6 +61,11 @@ export interface FileStore extends ListingStore {
   link(from: string, to: string): Promise<void>;
   /** Gives a directory the mode of another, and its owner and group where that is permitted. */
   copyPermissions(from: string, to: string): Promise<void>;
+  /**
+   * Gives a file or directory the access control list of another, and does the same for these subdirectories of both.
+   * Rejects with OUTPUT_FAILED if it finds a list that it cannot copy.
+   */
+  copyAccessLists?(from: string, to: string, subdirectories?: readonly string[]): Promise<void>;
   removeFile(path: string): Promise<void>;
   /** Removes an empty directory; ENOTEMPTY otherwise. */
   removeDirectory(path: string): Promise<void>;

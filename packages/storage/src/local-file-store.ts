@@ -20,6 +20,7 @@ import {
 } from "node:fs/promises";
 import { setTimeout as delay } from "node:timers/promises";
 import { decodeFileName, systemPath } from "@volley/engine/lib/file-names.js";
+import { copyAccessLists } from "./access-lists.js";
 import { errorCode, type FileStat, type FileStore, fileError } from "./file-store.js";
 import { internalPath } from "./paths.js";
 
@@ -121,6 +122,7 @@ export const localFileStore: FileStore = {
     // File systems without permissions give all directories the same mode, and may reject the call.
     if ((await stat(to)).mode !== mode) await chmod(to, mode);
   },
+  copyAccessLists,
   removeFile: (path) =>
     retryWhileInUse(
       () => unlink(path),

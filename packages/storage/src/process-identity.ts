@@ -3,10 +3,29 @@
  * compared too.
  */
 
-import { readFileSync } from "node:fs";
+import { createHash } from "node:crypto";
+import { readFileSync, readlinkSync } from "node:fs";
+import { hostname } from "node:os";
 
 /** The placeholder used when the system does not report a start time. */
 const UNKNOWN_START = "0";
+
+/**
+ * Returns eight hexadecimal digits that are the same for the processes that can see each other's ids. Containers may share
+ * a host name, and so may machines.
+ */
+export function hostKey(): string {
+  return createHash("sha256").update(`${hostname()} ${processNamespace()}`).digest("hex").slice(0, 8);
+}
+
+function processNamespace(): string {
+  try {
+    return `${readFileSync("/proc/sys/kernel/random/boot_id", "latin1")} ${readlinkSync("/proc/self/ns/pid")}`;
+  } catch {
+    // Only Linux has these files, and the host name must then suffice.
+    return "";
+  }
+}
 
 /** Returns the boot id and the process's start time in hexadecimal, or "0" if unavailable (only Linux reports them). */
 export function processStart(pid: number): string {

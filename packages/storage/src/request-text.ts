@@ -2,6 +2,7 @@
 
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { networkReason } from "./file-errors.js";
+import { fetchOutside } from "./http-client.js";
 import { isTemporaryStatus, retryRequest, temporary, unanswered } from "./retry-request.js";
 
 /** A request that takes longer is repeated. */
@@ -32,7 +33,7 @@ export function requestText(url: URL, request: TextRequest): Promise<{ status: n
       TIMEOUT_MS,
     );
     try {
-      const response = await fetch(url, {
+      const response = await fetchOutside(url, {
         headers,
         redirect: "manual",
         signal: AbortSignal.any([limit.signal, signal ?? []].flat()),

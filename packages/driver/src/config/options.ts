@@ -261,7 +261,12 @@ export const OPTIONS = {
     "VOLLEY_METRICS_PORT",
     "A port on which the driver serves only the Prometheus endpoint `/metrics`, over plain HTTP, to other machines. If `uiSecretFile` is set, requests need that bearer token.",
   ),
-  metricsHost: row(nonEmpty, "0.0.0.0", "VOLLEY_METRICS_HOST", "The address on which `metricsPort` is opened."),
+  metricsHost: row(
+    nonEmpty.optional(),
+    undefined,
+    "VOLLEY_METRICS_HOST",
+    "The address on which `metricsPort` is opened. By default it is loopback with a local master, and all IPv4 addresses on a cluster.",
+  ),
   allowedHosts: row(
     z
       .array(z.string().regex(/^[\w.-]+$/, "must be a host name, without a scheme or a port"))
@@ -311,7 +316,7 @@ export const OPTIONS = {
     S3OptionsSchema.optional(),
     undefined,
     undefined,
-    "How to reach `s3://` URLs. Omitted fields come from the AWS SDK's usual sources on the driver, such as the `AWS_*` variables and profiles. With an `endpoint`, `forcePathStyle` defaults to true.",
+    "How to reach `s3://` URLs. Omitted fields come from the AWS SDK's usual sources on the driver, such as the `AWS_*` variables and profiles. With an `endpoint`, `forcePathStyle` defaults to true. `serverSideEncryption` and `sseKmsKeyId` are sent with every object that is written.",
   ),
   gcs: row(
     GcsOptionsSchema.optional(),

@@ -499,6 +499,7 @@ export class ContextServices implements RddServices {
   }
 
   postEvent(event: LibraryEvent): void {
+    if (event.kind === "secrets") return this.driver.observers.log.redactor.hide(event.values);
     if (event.kind === "advice") return this.driver.observers.advise(event);
     const computationId = event.kind === "log" ? undefined : this.#computations.currentId;
     this.#post({ ...event, ...(computationId !== undefined && { computationId }) });

@@ -7,6 +7,7 @@ import {
   removeApplicationDirectory,
   removeStaleDirectories,
 } from "@volley/storage/application-directory.js";
+import { hostKey } from "@volley/storage/process-identity.js";
 import { afterEach, describe, expect, it } from "vitest";
 import { LagFreeClock } from "../runtime/lag-free-clock.js";
 import { onceAborted } from "../runtime/signal-fan-out.js";
@@ -70,13 +71,14 @@ describe("the application directory", () => {
     const alive = join(root, applicationDirectoryName());
     createApplicationDirectory(alive);
     // The same pid with a different start time is a different process.
-    const dead = join(root, `volley-${process.pid}-1-0123456789ab`);
-    const gone = join(root, "volley-999999999-5-0123456789ab");
+    const dead = join(root, `volley-${process.pid}-1-${hostKey()}-0123456789ab`);
+    const gone = join(root, `volley-999999999-5-${hostKey()}-0123456789ab`);
+    const ofOtherHost = join(root, "volley-999999999-5-00000000-0123456789ab");
     const foreign = join(root, "volley-notes");
-    for (const path of [dead, gone, foreign]) mkdirSync(path);
+    for (const path of [dead, gone, foreign, ofOtherHost]) mkdirSync(path);
     const outside = join(parent(), "precious");
     mkdirSync(outside);
-    symlinkSync(outside, join(root, "volley-999999999-6-0123456789ab"));
+    symlinkSync(outside, join(root, `volley-999999999-6-${hostKey()}-0123456789ab`));
     expect([...removeStaleDirectories(root)].sort()).toEqual([dead, gone].sort());
     expect([alive, foreign, outside].map((path) => existsSync(path))).toEqual([true, true, true]);
   });

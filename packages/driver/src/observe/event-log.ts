@@ -1,5 +1,6 @@
 import { assert } from "@volley/engine/lib/assert.js";
 import type { EventBody, VolleyEvent } from "./events.js";
+import { Redactor } from "./redactor.js";
 
 /**
  * The number of events retained for a late reader, such as the web UI, which starts just after the driver. Subscribers
@@ -12,6 +13,7 @@ const EVENTS_RETAINED_MAX = 4096;
  * file must keep its own queue. A subscriber that throws is reported once and unsubscribed, without affecting the job.
  */
 export class EventLog {
+  readonly redactor = new Redactor();
   readonly #ring: VolleyEvent[] = [];
   readonly #retainedMax: number;
   readonly #clock: () => number;
@@ -28,7 +30,7 @@ export class EventLog {
   }
 
   append(body: EventBody): void {
-    const event = body as VolleyEvent;
+    const event = this.redactor.redact(body) as VolleyEvent;
     event.seq = this.#nextSeq++;
     event.timeMs = this.#clock();
     this.#ring[event.seq % this.#retainedMax] = event;

@@ -128,6 +128,8 @@ export interface QueryOperator {
 
 /** An event that a library adds to the application's event log, where listeners and the web UI see it. */
 export type LibraryEvent =
+  /** Is not logged. It hides these values, such as the parameters of a query, in the messages of later events. */
+  | { readonly kind: "secrets"; readonly values: readonly string[] }
   | { readonly kind: "log"; readonly level: "debug" | "info" | "warn" | "error"; readonly message: string }
   | {
       /** A recommendation about performance. It is reported once per rule and site. */

@@ -13,18 +13,30 @@ const endpoint = text.regex(
   "the endpoint must be an http:// or https:// URL without a user or a query",
 );
 
-export const S3OptionsSchema = z.strictObject({
-  endpoint: endpoint.optional(),
-  region: text.optional(),
-  forcePathStyle: z.boolean().optional(),
-  credentials: z.object(credentials).optional(),
-});
+const encryption = {
+  serverSideEncryption: z.enum(["AES256", "aws:kms", "aws:kms:dsse"]).optional(),
+  sseKmsKeyId: text.optional(),
+};
+
+export const S3OptionsSchema = z
+  .strictObject({
+    endpoint: endpoint.optional(),
+    region: text.optional(),
+    forcePathStyle: z.boolean().optional(),
+    credentials: z.object(credentials).optional(),
+    ...encryption,
+  })
+  .refine(
+    (s3) => s3.sseKmsKeyId === undefined || s3.serverSideEncryption !== "AES256",
+    'sseKmsKeyId cannot be used with serverSideEncryption "AES256"',
+  );
 export type S3Options = z.infer<typeof S3OptionsSchema>;
 
 const S3SettingsSchema = z.strictObject({
   endpoint: text.optional(),
   region: text,
   forcePathStyle: z.boolean(),
+  ...encryption,
   /** `expiresAt` is in epoch milliseconds. The settings are requested again shortly before then. */
   credentials: z.strictObject({ ...credentials, expiresAt: z.number().optional() }),
 });

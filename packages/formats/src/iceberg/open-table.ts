@@ -2,7 +2,8 @@
  * Finds a table's metadata, and decides which files it may name.
  *
  * Each writer of a table controls its metadata, including `location`. The driver's own access is therefore limited
- * to the directory in which the user or the catalog has found the metadata file, and to `allowedRoots`.
+ * to the table in whose `metadata` directory the user has found the metadata file, or that the catalog names, and to
+ * `allowedRoots`. No symbolic link is followed out of these.
  */
 
 import { isAbsolute, resolve } from "node:path";
@@ -26,6 +27,8 @@ import { locationOf } from "./table-metadata.js";
 /** Metadata files with many snapshots reach some tens of megabytes. */
 const METADATA_BYTES_MAX = 500 << 20;
 const METADATA_NAME = /\.metadata\.json(\.gz)?$/;
+const HINT_NAME = "version-hint.text";
+const HINT_BYTES_MAX = 1024;
 
 export interface OpenTable {
   /** The name of the table, or the path of its metadata file. */
@@ -53,7 +56,9 @@ async function openFile(files: FileSystem, location: string, allowedRoots: reado
   const isFile = /\.json(\.gz)?$/.test(given);
   const path = isFile ? given : await findByHint(files, location);
   const root = tableDirectory(path);
-  const [file] = await files.describeFiles([path], [path]);
+  // A file in any other directory, such as that of downloads, must not open everything next to it.
+  const roots = /[/\\]metadata[/\\][^/\\]*$/.test(path) ? [root, ...allowedRoots] : allowedRoots;
+  const [file] = await files.describeFiles([path], roots === allowedRoots ? [path] : roots);
   const bytes = await files.readRange(file!, 0, file!.size);
   const metadata = decoding(path, () => {
     const isCompressed = bytes[0] === 0x1f && bytes[1] === 0x8b;
@@ -66,19 +71,20 @@ async function openFile(files: FileSystem, location: string, allowedRoots: reado
   const allowed = [root, ...allowedRoots.map((each) => files.directory(each).path)];
   const isMoved = !allowed.some((directory) => isWithin(old, directory));
   const move = (each: string) => (isMoved && isWithin(each, old) ? root + each.slice(old.length) : each);
-  return { name: path, metadata, describe: describer(path, files, [root, ...allowedRoots], move) };
+  return { name: path, metadata, describe: describer(path, files, roots, move) };
 }
 
 /** Without a catalog, only a table that has a version hint says which metadata file is current. */
 async function findByHint(files: FileSystem, location: string): Promise<string> {
   const directory = files.directory(location);
-  const names = (await directory.list("metadata")).filter((name) => METADATA_NAME.test(name));
+  const listed = await directory.list("metadata");
+  const names = listed.filter((name) => METADATA_NAME.test(name));
   if (names.length === 0)
     throw new VolleyError(
       "FILE_NOT_FOUND",
       `there is no Iceberg table at ${directory.path}. Pass the path of a metadata file, or a table's name and the option catalog`,
     );
-  const hint = new TextDecoder().decode(await directory.read("metadata/version-hint.text")).trim();
+  const hint = listed.includes(HINT_NAME) ? await readHint(files, directory.path) : "";
   const named = (stem: string) => names.find((name) => name.replace(/(\.gz)?\.metadata\.json(\.gz)?$/, "") === stem);
   let name = named(`v${hint}`) ?? (hint === "" ? undefined : named(hint));
   // The hint is written after the commit, so it may be behind.
@@ -91,6 +97,11 @@ async function findByHint(files: FileSystem, location: string): Promise<string> 
     `only the catalog of the Iceberg table ${directory.path} knows which metadata file is current. ` +
       `Pass the table's name and the option catalog, or the path of a file such as ${directory.path}/metadata/${last}`,
   );
+}
+
+async function readHint(files: FileSystem, table: string): Promise<string> {
+  const [file] = await files.describeFiles([`${table}/metadata/${HINT_NAME}`], [table]);
+  return new TextDecoder().decode(await files.readRange(file!, 0, HINT_BYTES_MAX)).trim();
 }
 
 async function openInCatalog(
@@ -110,6 +121,14 @@ async function openInCatalog(
   const isTrusted =
     isCloudUrl(directory) ||
     (isAbsolute(warehouse) && isAbsolute(directory) && isWithin(plainLocation(resolve(directory)), warehouse));
+  if (isTrusted && !isCloudUrl(directory)) {
+    // Only the check for a link that leads out of the warehouse matters here. A directory cannot be described.
+    await fileSystem(context)
+      .describeFiles([directory], [warehouse, ...allowedRoots])
+      .catch((error: unknown) => {
+        if (VolleyError.is(error, "PATH_NOT_ALLOWED")) throw error;
+      });
+  }
 
   const own = [directory, location].filter(isCloudUrl);
   const prefixes = credentials.map(({ prefix }) => plainLocation(prefix));

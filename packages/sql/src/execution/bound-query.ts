@@ -182,7 +182,8 @@ export class BoundQuery {
   /** Adds the plan to the event log, for the web UI. */
   #postPlan(id: string, distribution: Distribution, runner: StageRunner, root: Relation): void {
     const { context, site } = this.#builder.action;
-    const readable = this.#labeler(runner);
+    const [label, hide] = [this.#labeler(runner), this.#builder.parametersHider(this.#sql)];
+    const readable = (text: string) => label(hide(text));
     const stages = describePlan(root, (stageId) => runner.metricsOf(stageId), readable);
     const plan = `${describeDistribution(distribution)}\n${explainPlan(root, readable)}`;
     const operators = runner.operators()?.map((operator) => ({ ...operator, details: operator.details.map(readable) }));

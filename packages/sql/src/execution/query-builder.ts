@@ -5,6 +5,7 @@ import {
   type CallSite,
   containsKind,
   type InputListing,
+  postEvent,
   separatorHint,
   TypeInference,
   type ValueType,
@@ -25,6 +26,7 @@ import { containsVariant, encode } from "../types/exchange-encoding.js";
 import { sqlTypeOf } from "../types/from-value-type.js";
 import { bindParameters, type Parameters, type QueryParameter } from "../types/parameters.js";
 import { describeType, type Field, type SqlType, type TableColumn } from "../types/sql-type.js";
+import { constantsHider, scalarsOf } from "./hidden-parameters.js";
 import { mayVary, type Reuse, reusedNodes } from "./shared-frames.js";
 import type { CompiledQuery } from "./stage-runner.js";
 import type { FunctionDefinition } from "./user-function.js";
@@ -160,6 +162,7 @@ export class QueryBuilder {
     const parameter = { name, label, type, value };
     // Binding checks the value now, while the error can still name the DataFrame.
     bindParameters([parameter]);
+    postEvent(this.action.context, { kind: "secrets", values: scalarsOf(value).map(String) });
     this.#parameters.set(name, parameter);
     this.#labels.set(name, label);
     if (this.action.settings.timeZone !== "UTC" && containsKind(inferred, "date")) this.#dates.set(name, type);
@@ -303,6 +306,12 @@ export class QueryBuilder {
   /** Returns the names of the columns of the table that a scan reads. */
   namesOfTable({ table }: ScanNode): string[] {
     return namesOf(this.#tables.get(table)!.columns);
+  }
+
+  /** Returns a function that hides the values of parameters in the plan of a query. */
+  parametersHider(sql: string): (plan: string) => string {
+    const values = Array.from(this.#parameters.values(), ({ value }) => value);
+    return constantsHider(this.withShared(sql), values);
   }
 
   /** Replaces the generated names of parameters and functions with the user's. */

@@ -9,7 +9,7 @@ import type { BlobItem, BlobServiceClient } from "@azure/storage-blob";
 import type { AzureSettings } from "@volley/engine/wire/store-settings.js";
 import { fileChanged } from "../file-errors.js";
 import { loadAzureSdk } from "./azure-settings.js";
-import { type CloudClient, type CloudEntry, keyPrefix, readBody } from "./cloud-client.js";
+import { type CloudClient, type CloudEntry, keyPrefix, readBody, type VersionCondition } from "./cloud-client.js";
 import { type CloudUrl, parseCloudUrl } from "./cloud-url.js";
 import { Connection, type Failure } from "./connection.js";
 
@@ -23,6 +23,8 @@ const blobOf = (azure: BlobServiceClient, { bucket, key }: CloudUrl) =>
 const isDirectory = (metadata: Record<string, string> | undefined) => metadata?.["hdi_isfolder"] === "true";
 /** Listings leave out the quotes that headers have. */
 const quoted = (etag = "") => (etag.startsWith('"') ? etag : `"${etag}"`);
+const matching = ({ version }: VersionCondition) =>
+  version === undefined ? { ifNoneMatch: "*" } : { ifMatch: version };
 
 export function azureClient(settings: () => Promise<AzureSettings>): CloudClient {
   const connection = new Connection<BlobServiceClient>({
@@ -112,8 +114,7 @@ export function azureClient(settings: () => Promise<AzureSettings>): CloudClient
         isWrite: true,
         isTransfer: true,
         async send(azure, url, abortSignal) {
-          const conditions = condition?.version === undefined ? { ifNoneMatch: "*" } : { ifMatch: condition.version };
-          const conditional = condition && { conditions, metadata: { [TAG]: condition.tag } };
+          const conditional = condition && { conditions: matching(condition), metadata: { [TAG]: condition.tag } };
           return quoted(
             (await blobOf(azure, url).upload(toBuffer(bytes), bytes.length, { ...conditional, abortSignal })).etag,
           );
@@ -165,18 +166,22 @@ export function azureClient(settings: () => Promise<AzureSettings>): CloudClient
       });
     },
 
-    completeUpload: ({ path, uploadId }, directory) =>
+    completeUpload: ({ path, uploadId }, directory, condition) =>
       connection.request({
         path,
         isWrite: true,
         isTransfer: true,
         async send(azure, url, abortSignal) {
           const source = blobOf(azure, parseCloudUrl(`${directory}/${uploadId}`)).url;
-          const copy = await blobOf(azure, url).beginCopyFromURL(source, { abortSignal, intervalInMs: COPY_POLL_MS });
+          const copy = await blobOf(azure, url).beginCopyFromURL(source, {
+            abortSignal,
+            intervalInMs: COPY_POLL_MS,
+            ...(condition && { conditions: matching(condition) }),
+          });
           await copy.pollUntilDone();
           return true;
         },
-        onStatus: { 404: false },
+        onStatus: condition === undefined ? { 404: false } : { 404: false, 409: false, 412: false },
       }),
 
     close: () => connection.close(),

@@ -35,9 +35,12 @@ export interface ListOptions {
   readonly limit?: number | undefined;
 }
 
-export interface WriteCondition {
+export interface VersionCondition {
   /** The version that the object must have, or undefined if it must not exist. */
   readonly version: string | undefined;
+}
+
+export interface WriteCondition extends VersionCondition {
   readonly tag: string;
 }
 
@@ -77,8 +80,8 @@ export interface CloudClient {
   uploadPart(upload: OpenUpload, directory: string, number: number, bytes: Uint8Array): Promise<string>;
   /** Is called by the task after the last part. */
   sealUpload?(upload: PendingUpload, directory: string): Promise<void>;
-  /** Makes the object visible, and can be repeated. Returns false if the parts no longer exist. */
-  completeUpload(upload: PendingUpload, directory: string): Promise<boolean>;
+  /** Makes the object visible, and can be repeated. Returns false if the parts no longer exist or the condition does not hold. */
+  completeUpload(upload: PendingUpload, directory: string, condition?: VersionCondition): Promise<boolean>;
   /** Only a client whose uploads do not disappear with the job's directory has these two. */
   abortUpload?(upload: OpenUpload): Promise<void>;
   listOpenUploads?(directory: string): Promise<OpenUpload[]>;

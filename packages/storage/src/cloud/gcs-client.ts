@@ -1,14 +1,13 @@
 /** Google Cloud Storage. The parts of an upload are objects in the job's directory, which the commit composes. */
 
 import { randomUUID } from "node:crypto";
-import { once } from "node:events";
-import { get as httpGet, type IncomingMessage } from "node:http";
-import { get as httpsGet } from "node:https";
+import { STATUS_CODES } from "node:http";
 import { buffer } from "node:stream/consumers";
 import type { FileMetadata, Storage, StorageOptions } from "@google-cloud/storage";
 import type { GcsSettings } from "@volley/engine/wire/store-settings.js";
 import { fileChanged } from "../file-errors.js";
-import { type CloudClient, keyPrefix, type ObjectInfo, readBody } from "./cloud-client.js";
+import { outsideDispatcher } from "../http-client.js";
+import { type CloudClient, keyPrefix, type ObjectInfo, readBody, type VersionCondition } from "./cloud-client.js";
 import { type CloudUrl, parseCloudUrl } from "./cloud-url.js";
 import { Connection, type Failure } from "./connection.js";
 import { EMULATOR_VARIABLE, loadGcsSdk } from "./gcs-settings.js";
@@ -33,8 +32,8 @@ export function gcsClient(settings: () => Promise<GcsSettings>): CloudClient {
     describe,
   });
 
-  /** Returns false if a source does not exist. */
-  const compose = (sources: readonly string[], path: string): Promise<boolean> =>
+  /** Returns false if a source does not exist, or the condition does not hold. */
+  const compose = (sources: readonly string[], path: string, condition?: VersionCondition): Promise<boolean> =>
     connection.request({
       path,
       isWrite: true,
@@ -43,10 +42,11 @@ export function gcsClient(settings: () => Promise<GcsSettings>): CloudClient {
         await storage.bucket(bucket).combine(
           sources.map((source) => parseCloudUrl(source).key),
           key,
+          condition === undefined ? {} : { ifGenerationMatch: condition.version ?? 0 },
         );
         return true;
       },
-      onStatus: { 404: false },
+      onStatus: { 404: false, 412: false },
     });
 
   const client: CloudClient = {
@@ -83,7 +83,7 @@ export function gcsClient(settings: () => Promise<GcsSettings>): CloudClient {
         signal,
         isTransfer: true,
         async send(gcs, url, aborted) {
-          const body = await download(gcs, url, aborted, version, `bytes=${start}-${start + length - 1}`);
+          const { body } = await download(gcs, url, aborted, version, `bytes=${start}-${start + length - 1}`);
           return (await readBody(body, length)) ?? Promise.reject(fileChanged(path));
         },
         // A generation that has been replaced no longer exists.
@@ -97,9 +97,13 @@ export function gcsClient(settings: () => Promise<GcsSettings>): CloudClient {
         path,
         isTransfer: true,
         async send(gcs, url, aborted) {
-          const body = await download(gcs, url, aborted);
-          const { "x-goog-generation": version, "last-modified": modified } = body.headers;
-          return { bytes: new Uint8Array(await buffer(body)), version: String(version), modifiedMs: timeOf(modified) };
+          const { body, headers } = await download(gcs, url, aborted);
+          const { "x-goog-generation": version, "last-modified": modified } = headers;
+          return {
+            bytes: new Uint8Array(await buffer(body)),
+            version: String(version),
+            modifiedMs: timeOf(modified?.toString()),
+          };
         },
         onStatus: { 404: undefined },
       }),
@@ -139,13 +143,13 @@ export function gcsClient(settings: () => Promise<GcsSettings>): CloudClient {
       return "";
     },
 
-    async completeUpload({ path, uploadId, parts }, directory) {
+    async completeUpload({ path, uploadId, parts }, directory, condition) {
       const sources = parts.map((_, index) => `${directory}/${uploadId}.${index + 1}`);
       for (let round = 1; sources.length > COMPOSED_MAX; round++) {
         const merged = `${directory}/${uploadId}.merged-${round}`;
         if (!(await compose(sources.splice(0, COMPOSED_MAX, merged), merged))) return false;
       }
-      return compose(sources, path);
+      return compose(sources, path, condition);
     },
 
     close: () => connection.close(),
@@ -161,18 +165,15 @@ async function download(
   generation?: string,
   range?: string,
 ) {
-  const { origin, protocol, pathname } = new URL(settings.endpoint ?? ENDPOINT);
+  const { origin, pathname } = new URL(settings.endpoint ?? ENDPOINT);
   const query = new URLSearchParams({ alt: "media", ...(generation !== undefined && { generation }) });
   const path = `${pathname.replace(/\/$/, "")}/storage/v1/b/${bucket}/o/${encodeURIComponent(key)}?${query}`;
   // Without this header, the service would decompress an object that is stored with gzip, and ignore the range.
   const headers = { ...settings.headers, "accept-encoding": "gzip", ...(range !== undefined && { range }) };
-  const request = (protocol === "http:" ? httpGet : httpsGet)(origin, { path, headers, signal });
-  const [response] = (await once(request, "response")) as [IncomingMessage];
-  // A later failure also ends the body with an error.
-  request.on("error", () => {});
-  if (response.statusCode! < 300) return response;
-  response.resume();
-  throw Object.assign(new Error(response.statusMessage), { code: response.statusCode });
+  const response = await (await outsideDispatcher()).request({ method: "GET", origin, path, headers, signal });
+  if (response.statusCode < 300) return response;
+  await response.body.dump();
+  throw Object.assign(new Error(STATUS_CODES[response.statusCode]), { code: response.statusCode });
 }
 
 function connect(settings: GcsSettings) {

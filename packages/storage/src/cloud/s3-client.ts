@@ -1,9 +1,9 @@
 /** Amazon S3 and compatible servers. An upload is a multipart upload to the final key. */
 
-import type { S3 } from "@aws-sdk/client-s3";
+import type { PutObjectRequest, S3 } from "@aws-sdk/client-s3";
 import type { S3Settings } from "@volley/engine/wire/store-settings.js";
 import { fileChanged } from "../file-errors.js";
-import { type CloudClient, keyPrefix, type OpenUpload, readBody } from "./cloud-client.js";
+import { type CloudClient, keyPrefix, type OpenUpload, readBody, type VersionCondition } from "./cloud-client.js";
 import type { CloudUrl } from "./cloud-url.js";
 import { Connection, type Failure } from "./connection.js";
 import { createClient } from "./s3-settings.js";
@@ -13,10 +13,13 @@ const IDLE_TIMEOUT_MS = 120_000;
 const TAG = "volley-write";
 
 const objectOf = ({ bucket, key }: CloudUrl) => ({ Bucket: bucket, Key: key });
+const matching = ({ version }: VersionCondition) =>
+  version === undefined ? { IfNoneMatch: "*" } : { IfMatch: version };
 const jobName = (directory: string) => directory.slice(directory.lastIndexOf("/") + 1);
 
 export function s3Client(settings: () => Promise<S3Settings>): CloudClient {
   let hasCustomEndpoint = false;
+  let encryption: Pick<PutObjectRequest, "ServerSideEncryption" | "SSEKMSKeyId"> = {};
   const connection = new Connection<S3>({
     name: "S3",
     bucketNoun: "bucket",
@@ -24,6 +27,7 @@ export function s3Client(settings: () => Promise<S3Settings>): CloudClient {
     async connect() {
       const resolved = await settings();
       hasCustomEndpoint = resolved.endpoint !== undefined;
+      encryption = { ServerSideEncryption: resolved.serverSideEncryption, SSEKMSKeyId: resolved.sseKmsKeyId };
       return { sdk: connect(resolved, settings) };
     },
     describe,
@@ -86,9 +90,8 @@ export function s3Client(settings: () => Promise<S3Settings>): CloudClient {
         path,
         isWrite: true,
         async send(s3, url) {
-          const match = condition?.version === undefined ? { IfNoneMatch: "*" } : { IfMatch: condition.version };
-          const conditional = condition && { ...match, Metadata: { [TAG]: condition.tag } };
-          return (await s3.putObject({ ...objectOf(url), ...conditional, Body })).ETag ?? "";
+          const conditional = condition && { ...matching(condition), Metadata: { [TAG]: condition.tag } };
+          return (await s3.putObject({ ...objectOf(url), ...conditional, ...encryption, Body })).ETag ?? "";
         },
         onStatus: condition === undefined ? {} : { 404: undefined, 409: undefined, 412: undefined },
       }),
@@ -102,7 +105,7 @@ export function s3Client(settings: () => Promise<S3Settings>): CloudClient {
       const { UploadId = "" } = await connection.request({
         path,
         isWrite: true,
-        send: (s3, url) => s3.createMultipartUpload({ ...objectOf(url), Metadata }),
+        send: (s3, url) => s3.createMultipartUpload({ ...objectOf(url), ...encryption, Metadata }),
       });
       return UploadId;
     },
@@ -116,13 +119,19 @@ export function s3Client(settings: () => Promise<S3Settings>): CloudClient {
       return ETag;
     },
 
-    async completeUpload({ path, uploadId, parts }, directory) {
+    async completeUpload({ path, uploadId, parts }, directory, condition) {
       const MultipartUpload = { Parts: parts.map((ETag, index) => ({ ETag, PartNumber: index + 1 })) };
       const completed = await connection.request({
         path,
         isWrite: true,
-        send: (s3, url) => s3.completeMultipartUpload({ ...objectOf(url), UploadId: uploadId, MultipartUpload }),
-        onStatus: { 404: undefined },
+        send: (s3, url) =>
+          s3.completeMultipartUpload({
+            ...objectOf(url),
+            UploadId: uploadId,
+            MultipartUpload,
+            ...(condition && matching(condition)),
+          }),
+        onStatus: { 404: undefined, 409: undefined, 412: undefined },
       });
       return completed !== undefined || (await client.head(path))?.tag === jobName(directory);
     },
@@ -162,6 +171,8 @@ export function s3Client(settings: () => Promise<S3Settings>): CloudClient {
 function connect({ endpoint, region, forcePathStyle }: S3Settings, settings: () => Promise<S3Settings>): S3 {
   return createClient({
     ...(endpoint === undefined ? {} : { endpoint }),
+    // The driver has resolved the endpoint, and the configuration of an executor's host must not change it.
+    ignoreConfiguredEndpointUrls: true,
     region,
     forcePathStyle,
     async credentials() {

@@ -4,7 +4,9 @@ import type { S3, S3ClientConfig } from "@aws-sdk/client-s3";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import type { AwsRequest } from "@volley/engine/rdd/file-system.js";
 import type { S3Options, S3Settings } from "@volley/engine/wire/store-settings.js";
+import { hasProxy } from "../http-client.js";
 import { requirePeer } from "../require-peer.js";
+import { s3ProxyHandler } from "./s3-proxy-handler.js";
 
 type Sdk = typeof import("@aws-sdk/client-s3");
 
@@ -19,7 +21,8 @@ function loadSdk(): Sdk {
 }
 
 /** Creates a client without the SDK's notice about future Node versions, which every executor would repeat. */
-export function createClient(config: S3ClientConfig): S3 {
+export function createClient(given: S3ClientConfig): S3 {
+  const config = hasProxy() ? { ...given, requestHandler: s3ProxyHandler } : given;
   const { S3 } = loadSdk();
   if (process.env[VERSION_WARNING_DISABLED] !== undefined) return new S3(config);
   process.env[VERSION_WARNING_DISABLED] = "true";
@@ -39,9 +42,13 @@ export function s3SettingsResolver(options: S3Options = {}): () => Promise<S3Set
   return async () => {
     defaults ??= createClient(options.region === undefined ? {} : { region: options.region }).config;
     const { env } = process;
-    const endpoint = options.endpoint ?? (env["AWS_ENDPOINT_URL_S3"] || env["AWS_ENDPOINT_URL"] || undefined);
+    const configured = env["AWS_ENDPOINT_URL_S3"] || env["AWS_ENDPOINT_URL"];
+    const endpoint = options.endpoint ?? (configured || (await defaults.serviceConfiguredEndpoint?.()) || undefined);
+    const { sseKmsKeyId, serverSideEncryption = sseKmsKeyId === undefined ? undefined : "aws:kms" } = options;
     return {
       endpoint,
+      serverSideEncryption,
+      sseKmsKeyId,
       // The SDK rejects if no region is configured.
       region: await defaults.region().catch(() => env["AWS_DEFAULT_REGION"] || DEFAULT_REGION),
       forcePathStyle: options.forcePathStyle ?? endpoint !== undefined,

@@ -5,12 +5,12 @@
 
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { committedName } from "@volley/engine/runtime/output-name.js";
-import type { OpenUpload, PendingUpload } from "./cloud-client.js";
+import type { OpenUpload, PendingUpload, VersionCondition } from "./cloud-client.js";
 import type { CloudStore } from "./cloud-store.js";
 
 /** The directory in a target that holds the state of saves. Each job has a directory in it. */
 export const SAVE_STATE = "_temporary/volley";
-/** The object in a job's directory that exists for as long as the job accepts files. */
+/** The object in a job's directory that exists for as long as the job accepts files. It holds the job's journal. */
 export const JOB_OPEN = "open";
 
 const SINGLE_FILE_ROOT = /\/\.([^/]+)\.volley-file-[a-z0-9]+$/;
@@ -49,9 +49,7 @@ export async function recordUpload(
  */
 export async function removeIfEnded(store: CloudStore, directory: string): Promise<boolean> {
   if ((await store.head(`${directory}/${JOB_OPEN}`)) !== undefined) return false;
-  // The journal of an interrupted commit may still need the parts of the accepted attempts.
-  const state = directory.slice(0, directory.lastIndexOf("/"));
-  if ((await store.head(`${state}/journal`)) === undefined) await store.remove(directory);
+  await store.remove(directory);
   return true;
 }
 
@@ -70,11 +68,20 @@ export async function readUpload(
 }
 
 /** Makes the object visible. It succeeds again if the job that writes to `directory` has already completed the upload. */
-export async function completeUpload(store: CloudStore, directory: string, upload: PendingUpload): Promise<void> {
-  // The id comes from an executor or a journal, and some clients make it a part of the keys that they copy from.
+export async function completeUpload(
+  store: CloudStore,
+  directory: string,
+  upload: PendingUpload,
+  condition?: VersionCondition,
+): Promise<void> {
+  // The id comes from an executor, and some clients make it a part of the keys that they copy from.
   const isPlain = !upload.uploadId.split(/[/\\]/).includes("..");
-  if (isPlain && (await store.clientOf(upload.path).completeUpload(upload, directory))) return;
-  throw new VolleyError("OUTPUT_FAILED", `cannot write ${upload.path}: its upload has been aborted or has expired`);
+  if (isPlain && (await store.clientOf(upload.path).completeUpload(upload, directory, condition))) return;
+  const conflict = condition === undefined ? "" : "another writer has just changed it, or ";
+  throw new VolleyError(
+    "OUTPUT_FAILED",
+    `cannot write ${upload.path}: ${conflict}its upload has been aborted or has expired`,
+  );
 }
 
 export async function abortUpload(store: CloudStore, upload: OpenUpload): Promise<void> {

@@ -15,6 +15,6 @@ it("renews a claim in the background, also after a renewal has failed, until it 
 
   await vi.advanceTimersByTimeAsync(3 * RENEW_INTERVAL_MS);
   expect(replace.mock.calls.map(([, version]) => version)).toEqual([undefined, "v1", "v1", "v2"]);
-  await claim.release(async () => {});
+  await claim.release();
   expect(vi.getTimerCount()).toBe(0);
 });

@@ -1,11 +1,12 @@
 /**
  * Gives one save at a time ownership of a target in a cloud store, through conditional writes of one object. A claim can be taken
  * over if its process has exited or, since that is known only on the same host, if it has not been renewed in time.
+ * It only makes saves take turns. No data depends on it, so it may be removed at any time (see cloud-commit.ts).
  */
 
 import type { CloudStore } from "../cloud/cloud-store.js";
 import { SAVE_STATE } from "../cloud/uploads.js";
-import { holdsLease, leaseLost, RENEW_INTERVAL_MS } from "./lease.js";
+import { holdsLease, RENEW_INTERVAL_MS } from "./lease.js";
 import { newOwnerName, ownerState, parseOwnerName } from "./owner.js";
 
 export function claimPath(target: string): string {
@@ -42,31 +43,17 @@ export class CloudClaim {
     }
     this.#version = await this.#store.replace(path, held?.version, this.#contents());
     if (this.#version === undefined) return false;
-    // A failed renewal needs no handling here, because every change of the target is preceded by `confirm`.
-    this.#timer = setInterval(() => this.#renew().catch(() => {}), RENEW_INTERVAL_MS).unref();
+    // A failed renewal needs no handling here, because the next one tries again.
+    this.#timer = setInterval(() => this.renew().catch(() => {}), RENEW_INTERVAL_MS).unref();
     return true;
   }
 
-  /** Rejects with OUTPUT_FAILED if another save has taken over the target. */
-  async confirm(): Promise<void> {
-    if (!(await this.#renew())) throw leaseLost(this.#target);
-  }
-
-  /** Runs `cleanUp` and removes the claim, unless it has been lost. */
-  async release(cleanUp: () => Promise<void>): Promise<void> {
-    try {
-      if (!(await this.#renew())) return;
-      try {
-        await cleanUp();
-      } finally {
-        clearInterval(this.#timer);
-        await this.#renewing;
-        this.#version = undefined;
-        await this.#store.removeObjects([claimPath(this.#target)]);
-      }
-    } finally {
-      clearInterval(this.#timer);
-    }
+  /** Removes the claim, unless it has been lost. */
+  async release(): Promise<void> {
+    clearInterval(this.#timer);
+    if (!(await this.renew())) return;
+    this.#version = undefined;
+    await this.#store.removeObjects([claimPath(this.#target)]);
   }
 
   /** S3 derives a version from the contents, so they must differ for a renewal to defeat a takeover that has begun. */
@@ -74,8 +61,8 @@ export class CloudClaim {
     return Buffer.from(`${this.#owner} ${this.#renewals++}`);
   }
 
-  /** Renewals run one after another, because each needs the version that the previous one wrote. */
-  #renew(): Promise<boolean> {
+  /** Returns false if the claim is lost. Renewals run in turn, because each needs the version that the last one wrote. */
+  renew(): Promise<boolean> {
     const renewed = this.#renewing.then(async () => {
       this.#version &&= await this.#store.replace(claimPath(this.#target), this.#version, this.#contents());
       return this.#version !== undefined;

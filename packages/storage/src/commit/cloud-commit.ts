@@ -1,64 +1,166 @@
 /**
- * Publishes a save in a cloud store, which cannot change several objects at once. `_SUCCESS` is absent for as long as the target is
- * between two states, and a journal records the change, so that the next owner of the target can resolve an interrupted
- * commit. An overwrite replaces objects, so it is finished. Any other save only adds objects, so it is undone.
+ * Publishes a save in a cloud store, which cannot change several objects at once.
+ *
+ * Each job has a journal, which starts empty and changes only by conditional writes. The job records its plan as
+ * "prepared", completes its uploads, and changes the state to "committed". That one write is the commit. A later job
+ * first changes an uncommitted journal to "aborted", so the two cannot both succeed.
+ *
+ * When changing this, assume that any request arrives after other saves have finished. A late deletion is harmless only
+ * because no two saves use the same name, and `_SUCCESS` is never deleted because they all use that one.
  */
 
+import { VolleyError } from "@volley/engine/lib/errors.js";
 import { requireUnderRoots } from "../allowed-roots.js";
 import { mapBounded } from "../bounded-concurrency.js";
 import type { PendingUpload } from "../cloud/cloud-client.js";
 import { CLOUD_REQUESTS_MAX, type CloudStore } from "../cloud/cloud-store.js";
-import { abortUpload, completeUpload, SAVE_STATE } from "../cloud/uploads.js";
-import { SUCCESS_NAME } from "./manifest.js";
+import { abortUpload, completeUpload, JOB_OPEN, SAVE_STATE } from "../cloud/uploads.js";
+import type { ListingStore } from "../file-store.js";
+import { basename } from "../paths.js";
+import { leaseLost } from "./lease.js";
+import { MANIFEST_BYTES_MAX, SUCCESS_NAME } from "./manifest.js";
 
-export interface CommitJournal {
-  /** The job's directory. */
-  readonly directory: string;
-  readonly isOverwrite: boolean;
+interface CommitPlan {
   readonly uploads: readonly PendingUpload[];
-  /** The objects that the commit deletes. */
-  readonly removed?: readonly string[];
-  /** The contents of `_SUCCESS` after and before the commit. */
+  /** The objects that the commit replaces. */
+  readonly removed: readonly string[];
+  /** The contents of `_SUCCESS` after the commit. */
   readonly manifest: string;
-  readonly previousManifest: string | undefined;
 }
 
-export function journalPath(target: string): string {
-  return `${target}/${SAVE_STATE}/journal`;
+interface Journal extends CommitPlan {
+  readonly state: "prepared" | "committed" | "aborted";
+  /** The version of `_SUCCESS` that the manifest replaces, if there is one. */
+  readonly successVersion?: string | undefined;
 }
 
-/** The caller must own the target, and must call `resolveCommit` afterwards, whatever the outcome. */
-export async function commitUploads(store: CloudStore, target: string, journal: CommitJournal): Promise<void> {
-  await store.write(journalPath(target), Buffer.from(JSON.stringify(journal)));
-  await store.removeObjects([`${target}/${SUCCESS_NAME}`]);
-  await finish(store, target, journal);
+const NO_PLAN: Journal = { state: "prepared", uploads: [], removed: [], manifest: "" };
+
+/** The commit of the job that writes to `directory`, which may be that of another process. */
+export class CloudCommit {
+  readonly #store: CloudStore;
+  readonly #target: string;
+  readonly #directory: string;
+  readonly #path: string;
+  /** The version of the journal that this process has last written. */
+  #version: string | undefined;
+  #progress: "open" | "committed" | "finished" = "open";
+
+  constructor(store: CloudStore, target: string, directory: string) {
+    this.#store = store;
+    this.#target = target;
+    this.#directory = directory;
+    this.#path = `${directory}/${JOB_OPEN}`;
+  }
+
+  async open(): Promise<void> {
+    await this.#write(new Uint8Array(0));
+  }
+
+  /** Whether another save has aborted this job. */
+  async isFenced(): Promise<boolean> {
+    return this.#progress === "open" && (await this.#store.head(this.#path))?.version !== this.#version;
+  }
+
+  /** Rejects with OUTPUT_FAILED if the job has been fenced. The caller must call `settle` afterwards, in any case. */
+  async commit(plan: CommitPlan): Promise<void> {
+    const prepared: Journal = { ...plan, state: "prepared", successVersion: await this.#pinSuccess(plan.manifest) };
+    await this.#write(encode(prepared));
+    await mapBounded(plan.uploads, CLOUD_REQUESTS_MAX, (upload) =>
+      completeUpload(this.#store, this.#directory, upload),
+    );
+    const committed: Journal = { ...prepared, state: "committed" };
+    await this.#write(encode(committed));
+    this.#progress = "committed";
+    await this.#finish(committed).catch((cause: Error) => {
+      throw new VolleyError(
+        "OUTPUT_FAILED",
+        `${cause.message}. The save to ${this.#target} is committed, so do not repeat it: the next save or read finishes it`,
+        { cause, details: { path: this.#target } },
+      );
+    });
+    this.#progress = "finished";
+  }
+
+  /** Finishes the job if it has committed, and otherwise fences and undoes it. Then removes its directory. */
+  async settle(): Promise<void> {
+    const journal = this.#progress === "finished" ? undefined : await this.#decide();
+    if (journal?.state === "committed") await this.#finish(journal);
+    if (journal?.state === "aborted" && journal.uploads.length > 0) await this.#undo(journal);
+    // Without the journal, tasks that are still running record no further uploads.
+    await this.#store.removeObjects([this.#path]);
+    await this.#store.remove(this.#directory);
+  }
+
+  async #write(bytes: Uint8Array): Promise<void> {
+    const version = await this.#store.replace(this.#path, this.#version, bytes);
+    if (version === undefined) throw leaseLost(this.#target);
+    this.#version = version;
+  }
+
+  /**
+   * Returns a version of `_SUCCESS` on which the manifest can depend. S3 derives a version from the contents, so that of
+   * an empty object returns after later saves, and a late request would replace their `_SUCCESS`.
+   */
+  async #pinSuccess(manifest: string): Promise<string | undefined> {
+    const path = `${this.#target}/${SUCCESS_NAME}`;
+    const current = await this.#store.readWithVersion(path);
+    if (current === undefined || manifest === "" || Buffer.from(current.bytes).includes('"crc32"'))
+      return current?.version;
+    const pinned = await this.#store.replace(path, current.version, Buffer.from(`${basename(this.#directory)}\n`));
+    return pinned ?? this.#pinSuccess(manifest);
+  }
+
+  /** Returns the journal in its final state, or undefined if the job has been settled. */
+  async #decide(): Promise<Journal | undefined> {
+    for (;;) {
+      const stored = await this.#store.readWithVersion(this.#path);
+      if (stored === undefined) return undefined;
+      const journal = decode(stored.bytes);
+      // Anyone who can write to the target can plant a journal, and even a reader of the target settles it.
+      await requireUnderRoots([...journal.removed, ...journal.uploads.map(({ path }) => path)], [this.#target]);
+      if (journal.state !== "prepared") return journal;
+      const aborted: Journal = { ...journal, state: "aborted" };
+      if ((await this.#store.replace(this.#path, stored.version, encode(aborted))) !== undefined) return aborted;
+    }
+  }
+
+  async #finish({ removed, manifest, successVersion }: Journal): Promise<void> {
+    await this.#store.removeObjects(removed);
+    // If the condition does not hold, another process has finished this commit.
+    await this.#store.replace(`${this.#target}/${SUCCESS_NAME}`, successVersion, Buffer.from(manifest));
+  }
+
+  async #undo({ uploads }: Journal): Promise<void> {
+    // The parts go first, because a request that completes an upload may still be on its way.
+    await mapBounded(uploads, CLOUD_REQUESTS_MAX, (upload) => abortUpload(this.#store, upload));
+    const parts = (await this.#store.list(this.#directory)).filter((name) => name !== JOB_OPEN);
+    await this.#store.removeObjects(parts.map((name) => `${this.#directory}/${name}`));
+    await this.#store.removeObjects(uploads.map(({ path }) => path));
+  }
 }
 
-/** Finishes or undoes an interrupted commit, if there is one, and removes the journal. */
-export async function resolveCommit(store: CloudStore, target: string): Promise<void> {
-  const bytes = await store.read(journalPath(target));
-  if (bytes === undefined) return;
-  const journal = JSON.parse(Buffer.from(bytes).toString()) as CommitJournal;
-  // Anyone who can write to the target can plant a journal, and even a reader of the target resolves it.
-  const uploaded = journal.uploads.flatMap(({ path }) => [path, journal.directory]);
-  await requireUnderRoots([...(journal.removed ?? []), ...uploaded], [target]);
-  // With `_SUCCESS`, the commit has either not started or ended.
-  if ((await store.head(`${target}/${SUCCESS_NAME}`)) === undefined)
-    await (journal.isOverwrite ? finish : undo)(store, target, journal);
-  await store.removeObjects([journalPath(target)]);
+/** Returns the journals of the jobs that have begun to commit to the target. */
+export async function readJournals(target: string, store: ListingStore): Promise<Journal[]> {
+  const journals: Journal[] = [];
+  for (const name of await store.list(`${target}/${SAVE_STATE}`)) {
+    const path = `${target}/${SAVE_STATE}/${name}/${JOB_OPEN}`;
+    if (((await store.stat(path))?.size ?? 0) > 0) journals.push(decode(await store.read(path, MANIFEST_BYTES_MAX)));
+  }
+  return journals;
 }
 
-async function finish(store: CloudStore, target: string, journal: CommitJournal) {
-  const { directory, uploads, removed = [], manifest } = journal;
-  await mapBounded(uploads, CLOUD_REQUESTS_MAX, (upload) => completeUpload(store, directory, upload));
-  await store.removeObjects(removed);
-  await store.write(`${target}/${SUCCESS_NAME}`, Buffer.from(manifest));
+/** Whether the listed files are neither the state before a commit nor the one after it. */
+export function isMixture(listed: ReadonlySet<string>, { state, uploads, removed }: Journal): boolean {
+  const added = uploads.filter(({ path }) => listed.has(path)).length;
+  if (state !== "committed") return added > 0;
+  return (added > 0 && added < uploads.length) || removed.some((path) => listed.has(path));
 }
 
-async function undo(store: CloudStore, target: string, journal: CommitJournal): Promise<void> {
-  const { uploads, previousManifest } = journal;
-  // Abort first, because a request of the interrupted commit may still be on its way.
-  await mapBounded(uploads, CLOUD_REQUESTS_MAX, (upload) => abortUpload(store, upload));
-  await store.removeObjects(uploads.map(({ path }) => path));
-  if (previousManifest !== undefined) await store.write(`${target}/${SUCCESS_NAME}`, Buffer.from(previousManifest));
+function encode(journal: Journal): Uint8Array {
+  return Buffer.from(JSON.stringify(journal));
+}
+
+function decode(bytes: Uint8Array): Journal {
+  return bytes.length === 0 ? NO_PLAN : (JSON.parse(Buffer.from(bytes).toString()) as Journal);
 }

@@ -1,6 +1,6 @@
 /**
- * A save to a cloud store, in any mode. It owns the target from `begin` to its end (cloud-claim.ts). Tasks upload their
- * files without completing the uploads, so nothing is visible before the commit (cloud-commit.ts).
+ * A save to a cloud store, in any mode. Saves take turns (cloud-claim.ts), and each begins by fencing the earlier ones.
+ * Tasks upload their files without completing the uploads, so nothing is visible before the commit (cloud-commit.ts).
  */
 
 import type { SaveMode } from "@volley/engine/rdd/rdd-context.js";
@@ -8,16 +8,17 @@ import { appendDirectoryName } from "@volley/engine/runtime/output-name.js";
 import { mapBounded } from "../bounded-concurrency.js";
 import { CLOUD_REQUESTS_MAX, type CloudStore } from "../cloud/cloud-store.js";
 import { parseCloudUrl } from "../cloud/cloud-url.js";
-import { abortUpload, JOB_OPEN, listOpenUploads, readUpload, SAVE_STATE } from "../cloud/uploads.js";
+import { abortUpload, listOpenUploads, readUpload, SAVE_STATE } from "../cloud/uploads.js";
 import { CloudListing } from "../listing/cloud-listing.js";
 import { rejectLoggedTarget, rejectTablesBelow, tableRoot } from "../listing/table-logs.js";
+import { basename } from "../paths.js";
 import { outputExists } from "./claim-target.js";
 import { CloudClaim, claimPath } from "./cloud-claim.js";
-import { commitUploads, resolveCommit } from "./cloud-commit.js";
-import { LEASE_WAIT } from "./lease.js";
+import { CloudCommit } from "./cloud-commit.js";
+import { LEASE_WAIT, leaseLost } from "./lease.js";
 import { SUCCESS_NAME, TEMPORARY_NAME } from "./manifest.js";
 import { type CheckReplaced, leftoverOf, newJobTag, type Output, type PartFile } from "./output.js";
-import { keepsFiles, planTableChange, removesFiles } from "./table-change.js";
+import { planTableChange, removesFiles } from "./table-change.js";
 import { startWait, type WaitTools } from "./wait.js";
 
 const CLAIM_RETRY_MS = 250;
@@ -32,12 +33,16 @@ export class CloudOutputJob implements Output {
   readonly directory: string;
   readonly #options: CloudOutputOptions;
   readonly #claim: CloudClaim;
+  readonly #commit: CloudCommit;
+  readonly #tag = newJobTag();
 
   constructor(options: CloudOutputOptions) {
-    const { store, target, mode } = options;
+    const { store, target } = options;
     this.#options = options;
     this.#claim = new CloudClaim(store, target);
-    this.directory = `${target}/${SAVE_STATE}/${keepsFiles(mode) ? appendDirectoryName(newJobTag()) : `job-${newJobTag()}`}`;
+    // In every mode the files get the tag of an append, because the commit relies on names that are never used again.
+    this.directory = `${target}/${SAVE_STATE}/${appendDirectoryName(this.#tag)}`;
+    this.#commit = new CloudCommit(store, target, this.directory);
   }
 
   async begin(): Promise<void> {
@@ -57,9 +62,10 @@ export class CloudOutputJob implements Output {
       await pause(CLAIM_RETRY_MS * (1 + Math.random()));
     }
     try {
-      await resolveCommit(store, target);
+      // Each job announces itself before it looks for others, so two cannot both see none.
+      await this.#commit.open();
+      await settleOthers(store, target, this.#claim, this.directory);
       if (mustBeNew && (await this.#hasContents())) throw outputExists(target);
-      await store.write(`${this.directory}/${JOB_OPEN}`, new Uint8Array(0));
     } catch (error) {
       // The first error is the one to report. The next save repeats a cleanup that fails.
       await Promise.allSettled([this.abort()]);
@@ -72,30 +78,27 @@ export class CloudOutputJob implements Output {
     const uploads = await mapBounded(files, CLOUD_REQUESTS_MAX, ({ file, name, bytes }) =>
       readUpload(store, this.directory, file, `${target}/${name}`, bytes),
     );
-    const previous = await store.read(`${target}/${SUCCESS_NAME}`);
     const change = await planTableChange(mode, files, { target, list: () => this.#listDeep(), check });
     // Only objects that have been listed are deleted, because a save to a partition directory may commit in the meantime.
-    const written = new Set(files.map(({ name }) => name));
-    const removed = change.removed.filter((name) => !written.has(name)).map((name) => `${target}/${name}`);
-    await this.#claim.confirm();
-    await commitUploads(store, target, {
-      manifest: Buffer.from(change.success).toString(),
-      removed: mode === "overwrite" ? [target, ...removed] : removed,
-      directory: this.directory,
-      isOverwrite: removesFiles(mode),
-      uploads,
-      previousManifest: previous && Buffer.from(previous).toString(),
-    });
+    const removed = change.removed.map((name) => `${target}/${name}`);
+    if (mode === "overwrite" && (await isObject(store, target))) removed.push(target);
+    await this.#commit.commit({ uploads, removed, manifest: Buffer.from(change.success).toString() });
     return leftoverOf(this.abort());
   }
 
-  /** Removes what is not committed, including what earlier saves have left. */
-  abort(): Promise<void> {
+  async confirmLease(): Promise<void> {
+    if (await this.#commit.isFenced()) throw leaseLost(this.#options.target);
+  }
+
+  /** Removes what is not committed, including the uploads that earlier saves have left. */
+  async abort(): Promise<void> {
     const { store, target } = this.#options;
-    return this.#claim.release(async () => {
-      await store.removeObjects([`${this.directory}/${JOB_OPEN}`]);
-      await cleanTarget(store, target);
-    });
+    try {
+      await this.#commit.settle();
+      await abortUploads(store, target, this.#claim, this.#tag);
+    } finally {
+      await this.#claim.release();
+    }
   }
 
   async #listDeep(): Promise<string[]> {
@@ -116,17 +119,31 @@ export class CloudOutputJob implements Output {
 export async function recoverCloudTarget(store: CloudStore, target: string): Promise<boolean> {
   const claim = new CloudClaim(store, target);
   if (!(await claim.tryAcquire())) return false;
-  await claim.release(() => cleanTarget(store, target));
+  try {
+    await settleOthers(store, target, claim);
+    await abortUploads(store, target, claim);
+  } finally {
+    await claim.release();
+  }
   return true;
 }
 
-async function cleanTarget(store: CloudStore, target: string): Promise<void> {
-  await resolveCommit(store, target);
+/** The claim is confirmed after the listing, which therefore has no job of a later owner. */
+async function settleOthers(store: CloudStore, target: string, claim: CloudClaim, own?: string): Promise<void> {
   const state = `${target}/${SAVE_STATE}`;
-  const paths = (await store.entries(state, { isDeep: true })).map(({ name }) => `${state}/${name}`);
-  await store.removeObjects(paths.filter((path) => path !== claimPath(target)));
-  await mapBounded(await listOpenUploads(store, target), CLOUD_REQUESTS_MAX, async (upload) => {
-    if (!(await hasOtherOwner(store, upload.path, target))) await abortUpload(store, upload);
+  const paths = (await store.list(state)).map((name) => `${state}/${name}`);
+  const others = paths.filter((path) => path !== own && path !== claimPath(target));
+  if (others.length > 0 && !(await claim.renew())) throw leaseLost(target);
+  for (const directory of others) await new CloudCommit(store, target, directory).settle();
+}
+
+/** Aborts the uploads that have this tag and, if the claim still holds after the listing, those of earlier jobs. */
+async function abortUploads(store: CloudStore, target: string, claim: CloudClaim, tag?: string): Promise<void> {
+  const uploads = await listOpenUploads(store, target);
+  const isOwner = uploads.length > 0 && (await claim.renew());
+  await mapBounded(uploads, CLOUD_REQUESTS_MAX, async (upload) => {
+    const isOwn = tag !== undefined && basename(upload.path).includes(tag);
+    if (isOwn || (isOwner && !(await hasOtherOwner(store, upload.path, target)))) await abortUpload(store, upload);
   });
 }
 

@@ -75,15 +75,19 @@ export async function awaitUnknownOwners(target: string, tools: WaitTools): Prom
 /** Makes a save renew the leases on `directories` while it runs. */
 export function withLeases(output: Output, target: string, directories: readonly string[], tools: WaitTools): Output {
   let stopRenewing: (() => void) | undefined;
+  const confirmLease = async () => {
+    if (!(await store.occupied(output.directory))) throw leaseLost(target);
+  };
   return {
     directory: output.directory,
+    confirmLease,
     async begin() {
       await awaitUnknownOwners(target, tools);
       await output.begin();
       stopRenewing = keepLeases(directories);
     },
     async commit(files, check) {
-      if (!(await store.occupied(output.directory))) throw leaseLost(target);
+      await confirmLease();
       return output.commit(files, check).finally(stopRenewing);
     },
     abort: () => output.abort().finally(stopRenewing),

@@ -30,6 +30,8 @@ export interface Output {
    * output is complete and the error is returned as `leftover`.
    */
   commit(files: readonly PartFile[], check?: CheckReplaced): Promise<{ readonly leftover: unknown }>;
+  /** Rejects if another save has taken over the target, which explains any other failure of this one. */
+  confirmLease?(): Promise<void>;
   /** Removes everything that the save has created. */
   abort(): Promise<void>;
 }

@@ -4,9 +4,8 @@
  * atomically.
  */
 
-import { createHash, randomBytes } from "node:crypto";
-import { hostname } from "node:os";
-import { isProcessAlive, isStartKnown, processStart } from "../process-identity.js";
+import { randomBytes } from "node:crypto";
+import { hostKey, isProcessAlive, isStartKnown, processStart } from "../process-identity.js";
 
 /** Letters, digits and "-" only: `<pid>-<start>-<host>-<nonce>`. */
 export type OwnerName = string;
@@ -43,8 +42,4 @@ export function ownerState({ pid, start, host }: Owner): "alive" | "exited" | "u
 /** Returns another name of the same process. Renaming an owner's directory to it fences that owner. */
 export function fencedName(name: OwnerName): OwnerName {
   return name.replace(/[0-9a-f]+$/, randomBytes(6).toString("hex"));
-}
-
-function hostKey(): string {
-  return createHash("sha256").update(hostname()).digest("hex").slice(0, 8);
 }

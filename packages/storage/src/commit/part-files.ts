@@ -45,7 +45,7 @@ export async function checkSize(path: string, bytes: number, store: FileStore): 
 }
 
 /** Returns the subdirectories that contain the files, each after its parent. */
-function subdirectoriesOf(files: readonly PartFile[]): string[] {
+export function subdirectoriesOf(files: readonly PartFile[]): string[] {
   const subdirectories = new Set<string>();
   for (const { name } of files)
     for (let end = name.indexOf("/"); end >= 0; end = name.indexOf("/", end + 1))

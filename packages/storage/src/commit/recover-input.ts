@@ -4,9 +4,10 @@ import { setTimeout as delay } from "node:timers/promises";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { isCloudUrl, isHttpUrl } from "@volley/engine/lib/locations.js";
 import type { CloudStore } from "../cloud/cloud-store.js";
+import { CloudListing } from "../listing/cloud-listing.js";
 import { localFileStore as store } from "../local-file-store.js";
 import { dirname } from "../paths.js";
-import { journalPath } from "./cloud-commit.js";
+import { readJournals } from "./cloud-commit.js";
 import { recoverCloudTarget } from "./cloud-output-job.js";
 import { awaitUnknownOwners, isOwnerAlive, LEASE_MS } from "./lease.js";
 import { discardStaging, isBetweenRenames, stagingDirectories } from "./staging.js";
@@ -23,7 +24,7 @@ export async function recoverInput(error: unknown, cloud: CloudStore, warn: Wait
   if (!isCloudUrl(path)) return error.code === "FILE_NOT_FOUND" && restoreMissing(path, warn);
   return (
     error.code === "INPUT_INCOMPLETE" &&
-    (await cloud.head(journalPath(path))) !== undefined &&
+    (await readJournals(path, new CloudListing(cloud))).length > 0 &&
     recoverCloudTarget(cloud, path)
   );
 }

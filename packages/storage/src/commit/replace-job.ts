@@ -18,7 +18,7 @@ import { type CheckReplaced, newJobTag, type Output, type PartFile } from "./out
 import type { OutputJobOptions } from "./output-job.js";
 import { hiddenSibling, isOutputName, jobDirectory } from "./output-names.js";
 import { fencedName } from "./owner.js";
-import { moveParts, OPERATIONS_MAX, outputStep } from "./part-files.js";
+import { moveParts, OPERATIONS_MAX, outputStep, subdirectoriesOf } from "./part-files.js";
 import { removeTree } from "./remove-tree.js";
 import { discardStaging, NEW_NAME, OLD_NAME, recoverTarget, renameIfPresent, WORK_NAME } from "./staging.js";
 import { type KeepingMode, keepsFiles, planTableChange, removesFiles } from "./table-change.js";
@@ -53,6 +53,8 @@ export class ReplaceJob implements Output {
         await createDirectories(dirname(target), store, this.#createdParents);
         await store.mkdir(this.#staging);
         await store.mkdir(this.#work);
+        // The staged rows are as private as the target's, and inherit its group and its default access control list.
+        await this.#protect(this.#work, []);
         await store.mkdir(this.directory);
       } catch (error) {
         await this.abort();
@@ -93,14 +95,29 @@ export class ReplaceJob implements Output {
     await store.createExclusive(join(next, SUCCESS_NAME), success);
     await store.syncFile(join(next, SUCCESS_NAME));
     const skipped = new Set([SUCCESS_NAME, ...removed].map((name) => resolve(target, name)));
-    await this.#linkEntries(target, keepsFiles(mode) ? names : [], next, skipped);
-    if ((await store.stat(target))?.kind === "directory") await store.copyPermissions(target, next);
+    const kept = await this.#linkEntries(target, keepsFiles(mode) ? names : [], next, skipped);
+    await this.#protect(next, [...new Set([...kept, ...subdirectoriesOf(files)])]);
     await store.syncDirectory(this.#work);
     await store.syncDirectory(this.#staging);
     await store.syncDirectory(dirname(target));
     const moveAway = (await store.occupied(target)) ? [[target, join(this.#work, OLD_NAME)] as const] : [];
     await this.#options.confirmLocks?.();
     await store.renameInSequence([...moveAway, [next, target]]);
+  }
+
+  /** Gives a directory, and those of its subdirectories that the target has too, the permissions that they have there. */
+  async #protect(directory: string, subdirectories: readonly string[]): Promise<void> {
+    const { target, store } = this.#options;
+    if ((await store.stat(target))?.kind !== "directory") return;
+    const existing: string[] = [];
+    for (const name of subdirectories) {
+      if ((await store.stat(join(target, name)))?.kind !== "directory") continue;
+      await store.copyPermissions(join(target, name), join(directory, name));
+      // Only the mode of a link's destination is copied, because an archive would have the link itself.
+      if ((await store.realPath(join(target, name))) === join(await store.realPath(target), name)) existing.push(name);
+    }
+    await store.copyPermissions(target, directory);
+    await store.copyAccessLists?.(target, directory, existing);
   }
 
   /** Lists the target at any depth. Symbolic links are not followed, because a save removes only the links. */
@@ -144,8 +161,16 @@ export class ReplaceJob implements Output {
     return names.filter((name) => !isOutputName(name));
   }
 
-  /** Links the named entries of a directory into another, recursively, and syncs the directories that it changes. */
-  async #linkEntries(from: string, names: readonly string[], to: string, skipped: ReadonlySet<string>): Promise<void> {
+  /**
+   * Links the named entries of a directory into another, recursively, and syncs the directories that it changes. Returns
+   * the relative paths of the subdirectories.
+   */
+  async #linkEntries(
+    from: string,
+    names: readonly string[],
+    to: string,
+    skipped: ReadonlySet<string>,
+  ): Promise<string[]> {
     const { store, target } = this.#options;
     const kept = names.filter((name) => !skipped.has(join(from, name)));
     const directories: string[] = [];
@@ -160,12 +185,14 @@ export class ReplaceJob implements Output {
       target,
       store,
     );
+    const nested: string[] = [];
     for (const name of directories) {
       const [source, copy] = [join(from, name), join(to, name)];
       if (!(await store.occupied(copy))) await store.mkdir(copy);
-      await this.#linkEntries(source, await store.list(source), copy, skipped);
-      await store.copyPermissions(source, copy);
+      for (const inner of await this.#linkEntries(source, await store.list(source), copy, skipped))
+        nested.push(`${name}/${inner}`);
     }
     await store.syncDirectory(to);
+    return [...directories, ...nested];
   }
 }

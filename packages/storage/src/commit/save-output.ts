@@ -51,10 +51,21 @@ export async function saveOutput(
       process.emitWarning(`${path} is saved, but its ${output.directory} cannot be removed: ${messageOf(leftover)}`);
   } catch (error) {
     const [start] = await Promise.allSettled([begun]);
-    if (start.status === "fulfilled") await undo(output);
-    else if (mode === "ignore" && VolleyError.is(error, "OUTPUT_EXISTS")) return;
-    throw error;
+    if (start.status === "rejected") {
+      if (mode === "ignore" && VolleyError.is(error, "OUTPUT_EXISTS")) return;
+      throw error;
+    }
+    const reason = await reasonOf(error, output);
+    await undo(output);
+    throw reason;
   }
+}
+
+/** A save that has been fenced fails wherever it next touches its files, with an error that does not say why. */
+async function reasonOf(error: unknown, output: Output): Promise<unknown> {
+  if (VolleyError.is(error, "CANCELLED")) return error;
+  const [lease] = await Promise.allSettled([output.confirmLease?.()]);
+  return lease.status === "rejected" && VolleyError.is(lease.reason, "OUTPUT_FAILED") ? lease.reason : error;
 }
 
 /** Aborts the output. The caller already has an error to report, so a cleanup failure becomes a warning. */

@@ -1,5 +1,6 @@
 /** A save of one ordinary file. Its task writes next to the target, and one link, rename or completed upload publishes it. */
 
+import { chmod, stat } from "node:fs/promises";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { isCloudUrl } from "@volley/engine/lib/locations.js";
 import { throwInvalid } from "@volley/engine/rdd/arguments.js";
@@ -49,6 +50,8 @@ function localFile(target: string, mode: SaveMode, tools: WaitTools): Output {
         await checkTarget(target, mode, store);
         await createDirectories(dirname(target), store, created);
         await store.mkdir(directory);
+        // The draft gets the permissions of the file that it replaces only when it is complete.
+        if (await store.occupied(target)) await makePrivate(directory);
       }),
     async commit(files, check) {
       const { file, bytes } = onlyFile(target, files);
@@ -68,7 +71,10 @@ function localFile(target: string, mode: SaveMode, tools: WaitTools): Output {
 
 async function publish(draft: string, target: string, mode: SaveMode): Promise<void> {
   if (mode === "overwrite") {
-    await store.copyPermissions(target, draft).catch(unlessMissing);
+    if (await store.occupied(target)) {
+      await store.copyPermissions(target, draft).catch(unlessMissing);
+      await store.copyAccessLists?.(target, draft);
+    }
     return store.rename(draft, target);
   }
   try {
@@ -79,6 +85,14 @@ async function publish(draft: string, target: string, mode: SaveMode): Promise<v
     if (errorCode(error) !== "ENOTSUP") throw error;
     await store.rename(draft, target);
   }
+}
+
+async function makePrivate(directory: string): Promise<void> {
+  const { mode } = await stat(directory);
+  await chmod(directory, mode & ~0o077).catch((error: unknown) => {
+    // A file system without permissions may reject the call.
+    if (errorCode(error) !== "EPERM" && errorCode(error) !== "ENOTSUP") throw error;
+  });
 }
 
 function unlessMissing(error: unknown): void {
@@ -101,16 +115,18 @@ function cloudFile(target: string, mode: SaveMode, cloud: CloudStore, tools: Wai
     async commit(files, check) {
       const { file, bytes } = onlyFile(target, files);
       const upload = await readUpload(cloud, directory, file, target, bytes);
-      // Completing an upload is not conditional, so the saves of one file take turns.
+      // The saves of one file take turns, so that the condition below fails only for a save that was paused.
       const claim = new CloudClaim(cloud, singleFileDirectory(target, "claim").root);
       const pause = startWait(target, "another save to finish its commit, or for its lease to expire", tools);
       while (!(await claim.tryAcquire())) await pause(CLAIM_RETRY_MS * Math.random());
       try {
-        await checkTarget(target, mode, new CloudListing(cloud));
+        const listing = new CloudListing(cloud);
+        await checkTarget(target, mode, listing);
         await check?.(() => true);
-        await completeUpload(cloud, directory, upload);
+        // The listing still has the version that was checked.
+        await completeUpload(cloud, directory, upload, { version: (await listing.stat(target))?.version });
       } finally {
-        await claim.release(async () => {});
+        await claim.release();
       }
       return leftoverOf(abort());
     },

@@ -4,7 +4,7 @@ import { VolleyError } from "@volley/engine/lib/errors.js";
 import { isCloudUrl } from "@volley/engine/lib/locations.js";
 import type { InputFile } from "@volley/engine/runtime/stored-files.js";
 import { claimPath } from "../commit/cloud-claim.js";
-import { journalPath } from "../commit/cloud-commit.js";
+import { isMixture, readJournals } from "../commit/cloud-commit.js";
 import { isOwnerAlive } from "../commit/lease.js";
 import {
   decodeManifest,
@@ -27,14 +27,14 @@ export async function checkComplete(
   files: readonly InputFile[],
   store: ListingStore,
 ): Promise<void> {
+  const hasSaves = names.includes(TEMPORARY_NAME);
+  if (hasSaves && isCloudUrl(directory)) await rejectUnfinishedInCloud(directory, names, files, store);
   if (names.includes(SUCCESS_NAME)) {
     const manifest = await readManifest(joinPath(directory, SUCCESS_NAME), store);
     // A table may have started without rows, or with a version of Volley that listed its partitions.
     if (manifest !== undefined && !isPartitioned(directory, manifest.files)) compare(directory, manifest, files);
-  } else if (names.includes(TEMPORARY_NAME)) {
-    await (isCloudUrl(directory)
-      ? rejectUnfinishedInCloud(directory, files, store)
-      : rejectUnfinished(directory, store));
+  } else if (hasSaves && !isCloudUrl(directory)) {
+    await rejectUnfinished(directory, store);
   }
 }
 
@@ -73,11 +73,14 @@ function compare(directory: string, manifest: Manifest, files: readonly InputFil
 /** Existing files stay readable while a save runs, until it starts to commit. */
 async function rejectUnfinishedInCloud(
   directory: string,
+  names: readonly string[],
   files: readonly InputFile[],
   store: ListingStore,
 ): Promise<void> {
-  const isCommitting = await store.occupied(journalPath(directory));
-  if (!isCommitting && (files.length > 0 || !(await store.occupied(claimPath(directory))))) return;
+  const listed = new Set(files.map(({ path }) => path));
+  const isCommitting = (await readJournals(directory, store)).some((journal) => isMixture(listed, journal));
+  const isNew = files.length === 0 && !names.includes(SUCCESS_NAME);
+  if (!isCommitting && !(isNew && (await store.occupied(claimPath(directory))))) return;
   throw new VolleyError("INPUT_INCOMPLETE", `${directory} is not finished: its save is running or was interrupted`, {
     details: { path: directory },
   });

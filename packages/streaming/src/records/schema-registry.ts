@@ -1,7 +1,7 @@
 /** A client of Confluent's Schema Registry. No error shows a credential. */
 
 import { VolleyError } from "volley";
-import { checkOptions, retryOutages } from "volley/extend";
+import { checkOptions, fetchOutside, retryOutages } from "volley/extend";
 import { invalidArgument } from "../core/arguments.js";
 
 /** The options of `schemaRegistry`. Credentials are sent to the executors, but are never logged or stored. */
@@ -51,6 +51,8 @@ const REQUEST_TIMEOUT_MS = 10_000;
 const NOT_FOUND_CODES = [40401, 40402, 40403];
 /** The statuses with which the registry rejects a schema as incompatible or invalid. */
 const REJECTED_STATUSES = [409, 422];
+const REDIRECT_STATUSES = [301, 302, 303, 307, 308];
+const REDIRECTS_MAX = 5;
 
 /**
  * Describes a Schema Registry with Confluent's API. Each slot fetches a schema once. While the registry is unreachable or
@@ -94,12 +96,16 @@ export async function askRegistry<T>(registry: SchemaRegistry, path: string, pat
   };
   const attempt = async (): Promise<T | undefined> => {
     const authorization = await registry.authorization();
-    const response = await fetch(`${registry.url}${path}`, {
+    const response = await fetchFromServer(`${registry.url}${path}`, {
       headers: { "content-type": "application/vnd.schemaregistry.v1+json", ...(authorization && { authorization }) },
       signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS),
       ...(body && { method: "POST", body: JSON.stringify(body) }),
     });
     const { status } = response;
+    if (REDIRECT_STATUSES.includes(status)) {
+      await response.body?.cancel();
+      throw registryFailure(describe(new Error("it redirects to another server, or without end. Use its final URL")));
+    }
     // The error page of a proxy is not JSON, and its status then says what is wrong.
     const answer = Object(await response.json().catch(() => undefined));
     if (response.ok && (body ? Number.isInteger(answer.id) : typeof answer.schema === "string")) return answer;
@@ -126,6 +132,16 @@ export async function askRegistry<T>(registry: SchemaRegistry, path: string, pat
       ? error
       : registryFailure(`${describe(error)}. It retried for ${timeoutMs} ms (retryTimeout)`);
   }
+}
+
+/** Follows only redirects within the server, so that a registry cannot send requests to other hosts of the network. */
+async function fetchFromServer(url: string, init: RequestInit, redirects = 0): Promise<Response> {
+  const response = await fetchOutside(url, { ...init, redirect: "manual" });
+  if (!REDIRECT_STATUSES.includes(response.status) || redirects === REDIRECTS_MAX) return response;
+  const next = new URL(response.headers.get("location") ?? "", url);
+  if (next.origin !== new URL(url).origin) return response;
+  await response.body?.cancel();
+  return fetchFromServer(next.href, init, redirects + 1);
 }
 
 /** Adds the schemas that one refers to. */

@@ -1,5 +1,12 @@
 import { randomUUID } from "node:crypto";
-import { type RDD, type SaveCsvOptions, type SaveParquetOptions, type SaveRecordsOptions, VolleyError } from "volley";
+import {
+  type RDD,
+  type SaveCsvOptions,
+  type SaveMode,
+  type SaveParquetOptions,
+  type SaveRecordsOptions,
+  VolleyError,
+} from "volley";
 import { fileSystem, type StorageDirectory } from "volley/extend";
 import { checkSaveOptions, FORMAT_OPTIONS } from "volley/formats";
 import { checkFileOptions, requirePath } from "../core/arguments.js";
@@ -18,10 +25,12 @@ export type FileSinkOptions<T = unknown> = {
   | ({ readonly format: "json" | "arrow" } & WriterOptions<SaveRecordsOptions>)
 );
 
-type Save = (path: string) => Promise<void>;
+type Save = (path: string, mode?: SaveMode) => Promise<void>;
 
 /** The file in a sink's directory that holds the id of its query, and the id and time of the last batch that it began. */
 const OWNER_FILE = "_QUERY";
+/** The object with which a save in a cloud store makes others wait. Removing it endangers no data. */
+const CLAIM_FILE = "_temporary/volley/claim";
 
 const SAVE_METHODS = {
   csv: "saveAsCsvFile",
@@ -49,11 +58,11 @@ export function fileSink<T = unknown>(path: string | URL, options?: FileSinkOpti
   if (options !== undefined) checkFileOptions(options, "fileSink", [], FORMAT_OPTIONS.save);
   const { format, ...writerOptions } = (options ?? {}) as Partial<FileSinkOptions> & SaveRecordsOptions;
 
-  async function save(rdd: RDD<unknown>, target: string): Promise<void> {
-    if (format === undefined) return rdd.saveAsTextFile(target);
+  async function save(rdd: RDD<unknown>, target: string, mode?: SaveMode): Promise<void> {
+    if (format === undefined) return rdd.saveAsTextFile(target, { mode });
     // An empty batch gets no files. Without a schema they would have no columns, which other engines cannot read.
     const rows = (await rdd.isEmpty()) ? rdd.context.emptyRDD() : rdd;
-    await rows[SAVE_METHODS[format]](target, writerOptions);
+    await rows[SAVE_METHODS[format]](target, { ...writerOptions, mode });
   }
 
   const sink: Sink<T> & AttachableSink = {
@@ -73,7 +82,7 @@ export function fileSink<T = unknown>(path: string | URL, options?: FileSinkOpti
       if (isSaved) return directory.remove(stagingName(name));
 
       await directory.write(OWNER_FILE, new TextEncoder().encode(`${queryId} ${batchId} ${batchTimeMs}`));
-      const saveBatch: Save = (target) => save(rdd, target);
+      const saveBatch: Save = (target, mode) => save(rdd, target, mode);
       if (directory.rename === undefined) await saveInPlace(saveBatch, directory, name);
       else await saveAndRename(saveBatch, directory, name, directory.rename);
     },
@@ -133,7 +142,17 @@ async function saveAndRename(
   }
 }
 
+/** The sink deletes no files itself, because a query that has been replaced would delete those of its successor. */
 async function saveInPlace(save: Save, directory: StorageDirectory, name: string): Promise<void> {
-  if ((await directory.list(name)).length > 0) await directory.remove(name);
-  await save(`${directory.path}/${name}`);
+  const names = await directory.list(name);
+  if (names.includes("_SUCCESS")) return;
+  const isInterrupted = names.includes("_temporary");
+  // This query has taken over the checkpoint, so it need not wait for the lease of its predecessor.
+  if (isInterrupted) await directory.remove(`${name}/${CLAIM_FILE}`);
+  try {
+    await save(`${directory.path}/${name}`, names.length > 0 && !isInterrupted ? "overwrite" : "errorIfExists");
+  } catch (error) {
+    // The predecessor may have committed this batch.
+    if (!VolleyError.is(error, "OUTPUT_EXISTS") || !(await isComplete(directory, name))) throw error;
+  }
 }

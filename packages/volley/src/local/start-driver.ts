@@ -66,10 +66,14 @@ export async function startDriver(
     await Promise.all([driver.stop("the web UI or the metrics server did not start"), ui?.close()]);
     throw error;
   }
+  // If a process sends itself a signal that has no listener, Node expects it to end, and shuts down the inspector.
+  const keepInspector = () => {};
+  process.on("SIGCONT", keepInspector);
   return {
     driver,
     ui,
     stop: async (reason) => {
+      process.off("SIGCONT", keepInspector);
       await driver.stop(reason);
       await Promise.all([ui?.close(), metrics?.close()]);
       stopped();
@@ -141,7 +145,8 @@ async function openUi(driver: Driver, options: ResolvedOptions, port: number): P
 }
 
 async function openMetrics(observers: Observers, options: ResolvedOptions, port: number) {
-  const { metricsHost: host, uiSecretFile, allowedHosts = [] } = options;
+  const host = options.metricsHost ?? (options.master.startsWith("local") ? "127.0.0.1" : "0.0.0.0");
+  const { uiSecretFile, allowedHosts = [] } = options;
   const { startMetricsServer } = await import("@volley/driver/ui/metrics-server.js");
   const token = uiSecretFile === undefined ? undefined : readSecretFile(uiSecretFile);
   return startMetricsServer({ host, port, token, allowedHosts, observers });

@@ -35,6 +35,13 @@ export function postSync<T>(session: Session, method: string, params: object = {
     answer = result;
     isAnswered = true;
   });
+  if (failure !== undefined && /Cannot find (default execution )?context/.test(failure.message))
+    throw new VolleyError(
+      "CLOSURE_CAPTURE",
+      "Volley cannot read captured variables, because Node has shut down its inspector. It does so when a process sends " +
+        "itself a signal that has no listener. Add one with process.on, or send the signal from another process",
+      { cause: failure },
+    );
   if (failure !== undefined) throw new Error(`${method}: ${failure.message}`);
   assert(isAnswered, `${method} responds synchronously`);
   return answer as T;

@@ -1,0 +1,1 @@
+export function bundledPackages(files: readonly string[], notices?: object): { name: string; version: string }[];

@@ -1,0 +1,81 @@
+/** A save keeps what protects its target. */
+
+import { execFileSync } from "node:child_process";
+import { chmodSync, mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, join } from "node:path";
+import { afterAll, expect, it } from "vitest";
+import { type SaveMode, VolleyContext } from "volley";
+import { appears, blockUntil } from "../kit/marker-files.ts";
+
+const root = mkdtempSync(join(tmpdir(), "volley-permissions-"));
+const vc = await VolleyContext.create({ master: "local[1]" });
+afterAll(async () => {
+  await vc.stop();
+  rmSync(root, { recursive: true });
+});
+
+const newTarget = () => join(mkdtempSync(join(root, "case-")), "table");
+const modeOf = (path: string) => (statSync(path).mode & 0o7777).toString(8);
+const save = (target: string, mode: SaveMode, ...days: string[]) =>
+  vc
+    .parallelize(
+      days.map((day) => ({ day, n: 1 })),
+      1,
+    )
+    .saveAsJsonFile(target, { mode, partitionBy: ["day"] });
+
+/** Linux stores an ACL as an extended attribute. This one lets user 4242 read, and gives the file's group nothing. */
+const SET_ACL = `import os, struct, sys
+entries = [(1, 7, -1), (2, 5, 4242), (4, 0, -1), (16, 5, -1), (32, 0, -1)]
+os.setxattr(sys.argv[1], "system.posix_acl_" + sys.argv[2], struct.pack("<I", 2) + b"".join(struct.pack("<HHi", *e) for e in entries))`;
+const GET_ACLS = `import os, sys
+print(sorted((name, os.getxattr(sys.argv[1], name).hex()) for name in os.listxattr(sys.argv[1]) if "acl" in name))`;
+const setAcl = (path: string, kind: string) => execFileSync("python3", ["-c", SET_ACL, path, kind]);
+const aclsOf = (path: string) => execFileSync("python3", ["-c", GET_ACLS, path], { encoding: "utf8" });
+
+it.each(["append", "overwrite", "overwritePartitions"] as const)("%s keeps modes and ACLs", async (mode) => {
+  const target = newTarget();
+  await save(target, "errorIfExists", "mon", "tue");
+  const paths = [target, join(target, "day=mon"), join(target, "day=tue")];
+  chmodSync(target, 0o2750);
+  chmodSync(paths[1]!, 0o700);
+  setAcl(target, "access");
+  setAcl(target, "default");
+  setAcl(paths[2]!, "access");
+  const protections = () => paths.map((path) => [modeOf(path), aclsOf(path)]);
+  const before = protections();
+
+  await save(target, mode, "mon", "tue", "wed");
+  expect(protections()).toEqual(before);
+  expect(statSync(join(target, "day=wed")).mode & 0o2007).toBe(0o2000);
+  expect(aclsOf(join(target, "day=wed"))).toContain("posix_acl_default");
+});
+
+it("an overwrite of one file keeps its ACL", async () => {
+  const target = newTarget();
+  writeFileSync(target, "");
+  setAcl(target, "access");
+  const before = aclsOf(target);
+  await vc.parallelize([{ n: 1 }], 1).saveAsJsonFile(target, { singleFile: true, mode: "overwrite" });
+  expect(aclsOf(target)).toBe(before);
+});
+
+it("stages rows in a directory that is as private as their table", async () => {
+  const target = newTarget();
+  const [started, go] = [join(dirname(target), "started"), join(dirname(target), "go")];
+  await vc.parallelize(["old"], 1).saveAsTextFile(target);
+  chmodSync(target, 0o700);
+  const rows = vc.parallelize(["new"], 1).map((row) => {
+    writeFileSync(started, "");
+    blockUntil(go);
+    return row;
+  });
+  const saving = rows.saveAsTextFile(target, { mode: "append" });
+  await appears(started);
+  const staging = join(dirname(target), readdirSync(dirname(target)).find((name) => name.startsWith("."))!);
+  const modes = readdirSync(staging).map((name) => modeOf(join(staging, name)));
+  writeFileSync(go, "");
+  await saving;
+  expect(modes).toEqual(["700"]);
+});
