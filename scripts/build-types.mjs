@@ -11,15 +11,15 @@ import { spawnSync } from "node:child_process";
 import { copyFileSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join, posix } from "node:path";
 import { ALL, DeclarationFile } from "./declaration-file.mjs";
-import { DIST, externalPackages, LIBRARIES, ROOT, readJson } from "./workspace.mjs";
+import { DIST, externalPackages, PUBLIC_LIBRARIES, ROOT, readJson } from "./workspace.mjs";
 
-const ENTRIES = ["volley", ...LIBRARIES].map((owner) => ({ owner, path: "index" }));
+const ENTRIES = ["volley", ...PUBLIC_LIBRARIES].map((owner) => ({ owner, path: "index" }));
 
 /** The directory that tsc writes each workspace's declarations to. */
 const EMITTED = {
   volley: "packages/volley/dist/.tsc",
   ...Object.fromEntries(
-    ["engine", "storage", "driver", "executor", ...LIBRARIES].map((name) => [name, `packages/${name}/dist`]),
+    ["engine", "storage", "driver", "executor", ...PUBLIC_LIBRARIES].map((name) => [name, `packages/${name}/dist`]),
   ),
 };
 /** Bundled packages whose declarations are copied too, in full. The types of events are inferred from zod schemas. */

@@ -1,3 +1,4 @@
+export const PUBLIC_LIBRARIES: readonly string[];
 export const LIBRARIES: readonly string[];
 export const ROOT: string;
 export const DIST: string;

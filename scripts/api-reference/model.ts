@@ -8,7 +8,7 @@ import {
   type ProjectReflection,
   ReflectionKind,
 } from "typedoc";
-import { LIBRARIES, ROOT } from "../workspace.mjs";
+import { PUBLIC_LIBRARIES, ROOT } from "../workspace.mjs";
 
 /** An export, or a member of an exported class or interface, with the comments of all its overloads combined. */
 export interface ApiItem {
@@ -29,7 +29,7 @@ export interface ApiItem {
 export async function convert(): Promise<{ app: Application; project: ProjectReflection }> {
   const app = await Application.bootstrap({
     options: join(ROOT, "scripts/api-reference/typedoc.json"),
-    entryPoints: ["volley", ...LIBRARIES].map((name) => join(ROOT, `packages/${name}/src/index.ts`)),
+    entryPoints: ["volley", ...PUBLIC_LIBRARIES].map((name) => join(ROOT, `packages/${name}/src/index.ts`)),
     // A compiler directive in a doc comment is not documentation.
     blockTags: [...OptionDefaults.blockTags, "@ts-expect-error"],
     excludeTags: [...OptionDefaults.excludeTags, "@ts-expect-error"],

@@ -1,6 +1,6 @@
 /** Builds the package with two sample libraries, and runs a user's script against it. */
 import { execFile } from "node:child_process";
-import { copyFileSync, cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from "node:fs";
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
@@ -19,7 +19,10 @@ const built = join(root, "packages/volley");
 
 beforeAll(async () => {
   await bundle({ dist: join(built, "dist"), libraries });
-  copyFileSync(join(ROOT, "packages/volley/package.json"), join(built, "package.json"));
+  const manifest = JSON.parse(readFileSync(join(ROOT, "packages/volley/package.json"), "utf8"));
+  for (const name of Object.keys(libraries))
+    manifest.exports[`./${name}`] ??= JSON.parse(JSON.stringify(manifest.exports["./sql"]).replaceAll("sql", name));
+  writeFileSync(join(built, "package.json"), JSON.stringify(manifest));
   // Provides the dependencies that are not bundled.
   symlinkSync(join(ROOT, "node_modules"), join(built, "dist/node_modules"));
 });

@@ -8,7 +8,7 @@ import { build } from "esbuild";
 import { publint } from "publint";
 import { formatMessage } from "publint/utils";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { LIBRARIES, ROOT } from "../../scripts/workspace.mjs";
+import { PUBLIC_LIBRARIES, ROOT } from "../../scripts/workspace.mjs";
 import { INSTALL_TIMEOUT_MS, installNode } from "../kit/install.ts";
 
 /** The largest acceptable size of the unpacked package. */
@@ -113,7 +113,7 @@ describe("volley, packed and installed into an empty directory", () => {
 
   it("passes Are the Types Wrong, for every subpath and module resolution", { timeout: 300_000 }, async () => {
     const tarball = createPackageFromTarballData(readFileSync(join(directory, packed.filename)));
-    const entrypoints = [".", ...LIBRARIES.map((name) => `./${name}`)];
+    const entrypoints = [".", ...PUBLIC_LIBRARIES.map((name) => `./${name}`)];
     expect(await checkPackage(tarball, { entrypoints })).toMatchObject({ types: { kind: "included" }, problems: [] });
   });
 
@@ -122,7 +122,7 @@ describe("volley, packed and installed into an empty directory", () => {
     { timeout: INSTALL_TIMEOUT_MS },
     async (major) => {
       const node = installNode(major);
-      const names = JSON.stringify(["volley", ...LIBRARIES.map((name) => `volley/${name}`)]);
+      const names = JSON.stringify(["volley", ...PUBLIC_LIBRARIES.map((name) => `volley/${name}`)]);
       const script = `Promise.all(${names}.map(async (name) => {
       const imported = await import(name);
       return Object.entries(require(name)).every(([key, value]) => imported[key] === value);
@@ -187,7 +187,7 @@ describe("volley, packed and installed into an empty directory", () => {
     expect(stdout.trim()).toBe("false");
   });
 
-  for (const name of LIBRARIES) {
+  for (const name of PUBLIC_LIBRARIES) {
     it(`provides volley/${name} to import and require`, async () => {
       const script = `import("volley/${name}").then((imported) => {
         const entries = Object.entries(require("volley/${name}"));
@@ -241,7 +241,7 @@ describe("volley, packed and installed into an empty directory", () => {
   ])("has types that check without skipLibCheck: $moduleResolution", async ({ file = "typed.ts", ...resolution }) => {
     const options = { ...resolution, target: "es2022", strict: true, noEmit: true, skipLibCheck: false };
     const config = `tsconfig.${resolution.moduleResolution}.json`;
-    const libraries = LIBRARIES.map((name) => `export * as ${name} from "volley/${name}";\n`);
+    const libraries = PUBLIC_LIBRARIES.map((name) => `export * as ${name} from "volley/${name}";\n`);
     writeFileSync(join(project(), file), readFileSync(join(CONSUMERS, "typed.ts"), "utf8") + libraries.join(""));
     writeFileSync(join(project(), config), JSON.stringify({ compilerOptions: options, files: [file] }));
     const checked = await run(process.execPath, [TSC, "-p", config, "--singleThreaded"], { cwd: project() }).catch(

@@ -6,13 +6,13 @@ import { join } from "node:path";
 import { globSync } from "tinyglobby";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { buildTypes } from "../../scripts/build-types.mjs";
-import { LIBRARIES, ROOT } from "../../scripts/workspace.mjs";
+import { PUBLIC_LIBRARIES, ROOT } from "../../scripts/workspace.mjs";
 
 const TIMEOUT_MS = 300_000;
 const MISUSE = `
 import { RDD, type VolleyContext } from "volley";
 import type { DataFrame } from "volley/sql";
-${LIBRARIES.map((name) => `export * as ${name} from "volley/${name}";`).join("\n")}
+${PUBLIC_LIBRARIES.map((name) => `export * as ${name} from "volley/${name}";`).join("\n")}
 // @ts-expect-error
 import { defineOperator } from "volley";
 declare const vc: VolleyContext;

@@ -1,4 +1,3 @@
-import type { ErrorCode } from "volley";
 import type { ErrorDefinition } from "volley/extend";
 
 /** The error codes that `volley/sql` adds to those of the core. */
@@ -25,9 +24,6 @@ export const ERROR_CODES = {
     doc: "A result has an integer that a number cannot hold exactly. Pass { bigints: true }, or cast the column.",
   },
 } as const satisfies Record<string, ErrorDefinition>;
-
-/** @internal Only a job fails with this code. The action then runs the query again, in stages. */
-export const MUST_DISTRIBUTE = "SQL_NEEDS_PARTITIONS" as ErrorCode;
 
 declare global {
   interface VolleyLibraryErrorCodes extends Record<keyof typeof ERROR_CODES, true> {}

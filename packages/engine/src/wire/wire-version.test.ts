@@ -45,6 +45,7 @@ const VERSION_TO_HASH: Readonly<Record<number, string>> = {
   32: "b37783ffc7b04acc",
   33: "989904e0b145798c",
   34: "1bf9d9cae158f6ae",
+  35: "b0d09335f56159ea",
 };
 
 /**

@@ -10,7 +10,7 @@ import {
   shuffleBlocks,
 } from "volley/extend";
 import { findExistingTable } from "volley/formats";
-import { MUST_DISTRIBUTE } from "../error-codes.js";
+import { MUST_DISTRIBUTE } from "../base/must-distribute.js";
 import { namesOf } from "../logical/nodes.js";
 import { describePlan, explainPlan } from "../planner/explain.js";
 import { type Relation, taskCount } from "../planner/physical.js";
