@@ -28,11 +28,13 @@ const save = (target: string, mode: SaveMode, ...days: string[]) =>
 /** Linux stores an ACL as an extended attribute. This one lets user 4242 read, and gives the file's group nothing. */
 const SET_ACL = `import os, struct, sys
 entries = [(1, 7, -1), (2, 5, 4242), (4, 0, -1), (16, 5, -1), (32, 0, -1)]
-os.setxattr(sys.argv[1], "system.posix_acl_" + sys.argv[2], struct.pack("<I", 2) + b"".join(struct.pack("<HHi", *e) for e in entries))`;
+for kind, path in zip(sys.argv[1::2], sys.argv[2::2]):
+    os.setxattr(path, "system.posix_acl_" + kind, struct.pack("<I", 2) + b"".join(struct.pack("<HHi", *e) for e in entries))`;
 const GET_ACLS = `import os, sys
-print(sorted((name, os.getxattr(sys.argv[1], name).hex()) for name in os.listxattr(sys.argv[1]) if "acl" in name))`;
-const setAcl = (path: string, kind: string) => execFileSync("python3", ["-c", SET_ACL, path, kind]);
-const aclsOf = (path: string) => execFileSync("python3", ["-c", GET_ACLS, path], { encoding: "utf8" });
+for path in sys.argv[1:]:
+    print(sorted((name, os.getxattr(path, name).hex()) for name in os.listxattr(path) if "acl" in name))`;
+const setAcls = (...kindsAndPaths: string[]) => execFileSync("python3", ["-Sc", SET_ACL, ...kindsAndPaths]);
+const aclsOf = (...paths: string[]) => execFileSync("python3", ["-Sc", GET_ACLS, ...paths], { encoding: "utf8" });
 
 it.each(["append", "overwrite", "overwritePartitions"] as const)("%s keeps modes and ACLs", async (mode) => {
   const target = newTarget();
@@ -40,10 +42,8 @@ it.each(["append", "overwrite", "overwritePartitions"] as const)("%s keeps modes
   const paths = [target, join(target, "day=mon"), join(target, "day=tue")];
   chmodSync(target, 0o2750);
   chmodSync(paths[1]!, 0o700);
-  setAcl(target, "access");
-  setAcl(target, "default");
-  setAcl(paths[2]!, "access");
-  const protections = () => paths.map((path) => [modeOf(path), aclsOf(path)]);
+  setAcls("access", target, "default", target, "access", paths[2]!);
+  const protections = () => [paths.map(modeOf), aclsOf(...paths)];
   const before = protections();
 
   await save(target, mode, "mon", "tue", "wed");
@@ -55,7 +55,7 @@ it.each(["append", "overwrite", "overwritePartitions"] as const)("%s keeps modes
 it("an overwrite of one file keeps its ACL", async () => {
   const target = newTarget();
   writeFileSync(target, "");
-  setAcl(target, "access");
+  setAcls("access", target);
   const before = aclsOf(target);
   await vc.parallelize([{ n: 1 }], 1).saveAsJsonFile(target, { singleFile: true, mode: "overwrite" });
   expect(aclsOf(target)).toBe(before);

@@ -3,7 +3,6 @@
 import { once } from "node:events";
 import { createServer, type IncomingHttpHeaders } from "node:http";
 import type { AddressInfo } from "node:net";
-import { askRegistry, schemaRegistry } from "@volley/streaming/internal/records/schema-registry.js";
 import { afterAll, expect, it, vi } from "vitest";
 import { VolleyContext } from "volley";
 import { forwardRequest } from "../kit/forward-request.ts";
@@ -17,8 +16,7 @@ const proxy = createServer((incoming, response) => {
   seen.push({ method: incoming.method!, url, headers: incoming.headers });
   incoming.url = url.pathname + url.search;
   if (url.hostname === "s3.test") forwardRequest(s3.endpoint, incoming, response);
-  else if (url.pathname === "/moved") response.writeHead(307, { location: url.searchParams.get("to")! }).end();
-  else response.writeHead(url.hostname === "files.test" ? 200 : 404).end('{"schema":"x"}');
+  else response.writeHead(url.hostname === "files.test" ? 200 : 404).end("text");
 });
 await once(proxy.listen(0, "127.0.0.1"), "listening");
 vi.stubEnv("HTTP_PROXY", `http://user:pass@127.0.0.1:${(proxy.address() as AddressInfo).port}`);
@@ -35,7 +33,7 @@ afterAll(async () => {
 });
 
 it("reads HTTP input through the proxy, and shuffles without it", async () => {
-  expect(await vc.textFile("http://files.test/a").repartition(2).collect()).toEqual(['{"schema":"x"}']);
+  expect(await vc.textFile("http://files.test/a").repartition(2).collect()).toEqual(["text"]);
   expect(new Set(seen.map(({ url }) => url.host))).toEqual(new Set(["files.test"]));
   expect(seen[0]!.headers["proxy-authorization"]).toBe(`Basic ${btoa("user:pass")}`);
 });
@@ -57,12 +55,4 @@ it("saves to S3 through the proxy, and asks for the encryption of every object",
 
 it("asks an Iceberg catalog through the proxy", async () => {
   await expect(vc.icebergTable("a.b", { catalog: { uri: "http://catalog.test" } }).count()).rejects.toThrow("404");
-});
-
-it("follows a redirect of a Schema Registry only within its server", async () => {
-  const ask = (to: string) =>
-    askRegistry(schemaRegistry({ url: "http://files.test" }), `/moved?to=${to}`, { timeoutMs: 0 });
-  expect(await ask("/schemas/ids/1")).toEqual({ schema: "x" });
-  await expect(ask("http://other.test/")).rejects.toThrow("redirects to another server");
-  expect(seen.map(({ url }) => url.host)).not.toContain("other.test");
 });

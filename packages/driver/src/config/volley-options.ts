@@ -64,7 +64,7 @@ export interface VolleyOptions {
   readonly driverAdvertisePort?: number | undefined;
   /** A port on which the driver serves only the Prometheus endpoint `/metrics`, over plain HTTP, to other machines. If `uiSecretFile` is set, requests need that bearer token. */
   readonly metricsPort?: number | undefined;
-  /** The address on which `metricsPort` is opened. Default: `"0.0.0.0"`. */
+  /** The address on which `metricsPort` is opened. By default it is loopback with a local master, and all IPv4 addresses on a cluster. */
   readonly metricsHost?: string | undefined;
   /** More host names by which the web UI and `metricsPort` may be reached, such as that of a proxy. `metricsPort` always allows IP addresses and the names of Kubernetes services (`name`, `name.namespace.svc`). In the variable, separate the names with commas. */
   readonly allowedHosts?: readonly (string)[] | undefined;
@@ -80,8 +80,8 @@ export interface VolleyOptions {
   readonly secret?: string | undefined;
   /** A file that contains the secret, as created by `volley secret`. `external` and `volley://` need it (or `secret`). Other users must not be able to read it. */
   readonly secretFile?: string | undefined;
-  /** How to reach `s3://` URLs. Omitted fields come from the AWS SDK's usual sources on the driver, such as the `AWS_*` variables and profiles. With an `endpoint`, `forcePathStyle` defaults to true. */
-  readonly s3?: { endpoint?: string | undefined; region?: string | undefined; forcePathStyle?: boolean | undefined; credentials?: { accessKeyId: string; secretAccessKey: string; sessionToken?: string | undefined } | undefined } | undefined;
+  /** How to reach `s3://` URLs. Omitted fields come from the AWS SDK's usual sources on the driver, such as the `AWS_*` variables and profiles. With an `endpoint`, `forcePathStyle` defaults to true. `serverSideEncryption` and `sseKmsKeyId` are sent with every object that is written. */
+  readonly s3?: { endpoint?: string | undefined; region?: string | undefined; forcePathStyle?: boolean | undefined; credentials?: { accessKeyId: string; secretAccessKey: string; sessionToken?: string | undefined } | undefined; serverSideEncryption?: "AES256" | "aws:kms" | "aws:kms:dsse" | undefined; sseKmsKeyId?: string | undefined } | undefined;
   /** How to reach `gs://` URLs: another `endpoint`, such as an emulator's, and the `projectId`. The driver uses Application Default Credentials. */
   readonly gcs?: { endpoint?: string | undefined; projectId?: string | undefined } | undefined;
   /** How to reach `abfss://` and `az://` URLs: the storage `account`, its `accountKey` or a `sasToken`, and another `endpoint`. Omitted fields come from the `AZURE_STORAGE_*` variables, and otherwise the driver signs in with Microsoft Entra ID. */

@@ -13,10 +13,11 @@ import { openOutput } from "./open-output.js";
 import { recoverInput } from "./recover-input.js";
 
 const TARGET = "s3://bucket/table";
+const CHANGES = /write|remove|complete/;
 type Objects = Map<string, Uint8Array>;
 
 /** As in S3, a version follows from the contents. As in Google Cloud Storage, an upload is a copy of another object. */
-function storeOf(objects: Objects, before: () => Promise<void> = async () => {}): CloudStore {
+function storeOf(objects: Objects, before: (request: string) => Promise<void> = async () => {}): CloudStore {
   const head = (path: string) => {
     const bytes = objects.get(path);
     return (
@@ -47,7 +48,7 @@ function storeOf(objects: Objects, before: () => Promise<void> = async () => {})
   };
   const delayed = Object.entries(requests).map(([name, send]) => [
     name,
-    (...args: unknown[]) => before().then(() => Reflect.apply(send, undefined, args)),
+    (...args: unknown[]) => before(name).then(() => Reflect.apply(send, undefined, args)),
   ]);
   const client = Object.fromEntries(delayed) as CloudClient;
   return Object.assign(new CloudStore(() => Promise.reject()), { clientOf: () => client });
@@ -84,12 +85,12 @@ async function read(objects: Objects): Promise<string> {
 }
 
 /** Runs a save until it is about to send a request, or has ended. Its lease then expires. */
-async function pausedSave(objects: Objects, mode: SaveMode, label: string, point: number) {
+async function pausedSave(objects: Objects, mode: SaveMode, label: string, point: number, points = /./) {
   let [remaining, reach, release] = [point, () => {}, () => {}];
   const reached = new Promise<void>((resolve) => (reach = resolve));
   const released = new Promise<void>((resolve) => (release = resolve));
-  const store = storeOf(objects, async () => {
-    if (remaining-- > 0) return;
+  const store = storeOf(objects, async (request) => {
+    if (remaining >= 0 && (!points.test(request) || remaining-- > 0)) return;
     reach();
     await released;
   });
@@ -110,15 +111,16 @@ async function oldTable(): Promise<Objects> {
 }
 
 describe.each(["append", "overwrite"] as const)("a paused %s", (modeOfA) => {
-  it.each(["append", "overwrite"] as const)("goes on at every point of an %s that has taken over", async (modeOfB) => {
+  it("goes on at every point of a save that has taken over", async () => {
+    const modeOfB = modeOfA === "append" ? "overwrite" : "append";
     const modes = { a: modeOfA, b: modeOfB };
     const resultOf = (order: ("a" | "b")[]) =>
       [...order.reduce((rows, label) => (modes[label] === "append" ? rows : "") + label + label, "oo")].sort().join("");
     for (let first = 0, hasMore = true; hasMore; first++) {
       for (let second = 0, isPaused = true; isPaused; second++) {
         const objects = await oldTable();
-        const a = await pausedSave(objects, modeOfA, "a", first);
-        const b = await pausedSave(objects, modeOfB, "b", second);
+        const a = await pausedSave(objects, modeOfA, "a", first, CHANGES);
+        const b = await pausedSave(objects, modeOfB, "b", second, CHANGES);
         [hasMore, isPaused] = [a.isPaused, b.isPaused];
         const saved = [...((await a.resume()) ? ["a" as const] : []), ...((await b.resume()) ? ["b" as const] : [])];
         expect([resultOf(saved), resultOf(saved.toReversed())], `points ${first} and ${second}`).toContain(

@@ -83,7 +83,13 @@ export function withLeases(output: Output, target: string, directories: readonly
     confirmLease,
     async begin() {
       await awaitUnknownOwners(target, tools);
-      await output.begin();
+      await output.begin().catch((error: Error) => {
+        // Another save may take over this one's directories while it is still creating them.
+        const { code, path = "" } = (error.cause ?? {}) as NodeJS.ErrnoException;
+        throw code === "ENOENT" && directories.some((directory) => path.startsWith(directory))
+          ? leaseLost(target)
+          : error;
+      });
       stopRenewing = keepLeases(directories);
     },
     async commit(files, check) {
