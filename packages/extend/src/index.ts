@@ -76,11 +76,11 @@ export type { DecimalType, Field, ScalarKind, StructType, ValueType } from "@vol
 /** @internal */
 export { claimDirectory, type DirectoryClaim, lastEntry } from "@volley/storage/claim-directory.js";
 /** @internal */
-export { fetchOutside } from "@volley/storage/http-client.js";
-/** @internal */
 export { partitionValuesOf } from "@volley/storage/listing/partition-directories.js";
 /** @internal */
 export { tableRoot } from "@volley/storage/listing/table-logs.js";
+/** @internal */
+export { outsideClient } from "@volley/storage/outside-client.js";
 /** @internal */
 export { requestText } from "@volley/storage/request-text.js";
 /** @internal */

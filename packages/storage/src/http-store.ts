@@ -6,7 +6,7 @@ import { VolleyError } from "@volley/engine/lib/errors.js";
 import { withoutSecrets } from "@volley/engine/lib/locations.js";
 import type { InputFile } from "@volley/engine/runtime/stored-files.js";
 import { fileChanged, networkReason } from "./file-errors.js";
-import { fetchOutside } from "./http-client.js";
+import { httpClient } from "./http-client.js";
 import type { FileReader, StreamRequest } from "./object-store.js";
 import { readAhead } from "./read-ahead.js";
 import { isTemporaryStatus, retryRequest, temporary, unanswered } from "./retry-request.js";
@@ -136,7 +136,7 @@ async function get(location: string, given: Record<string, string>, signal?: Abo
     );
     [url.username, url.password] = ["", ""];
   }
-  const response = await fetchOutside(url, { headers, signal: signal ?? null }).catch((error: unknown) => {
+  const response = await httpClient.fetch(url, { headers, signal: signal ?? null }).catch((error: unknown) => {
     throw unanswered(unreadable(path, networkReason(error)), error);
   });
   if ([200, 206, 416].includes(response.status)) return response;

@@ -2,7 +2,7 @@
 
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { networkReason } from "./file-errors.js";
-import { fetchOutside } from "./http-client.js";
+import { httpClient } from "./http-client.js";
 import { isTemporaryStatus, retryRequest, temporary, unanswered } from "./retry-request.js";
 
 /** A request that takes longer is repeated. */
@@ -33,7 +33,7 @@ export function requestText(url: URL, request: TextRequest): Promise<{ status: n
       TIMEOUT_MS,
     );
     try {
-      const response = await fetchOutside(url, {
+      const response = await httpClient.fetch(url, {
         headers,
         redirect: "manual",
         signal: AbortSignal.any([limit.signal, signal ?? []].flat()),

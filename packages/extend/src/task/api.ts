@@ -56,7 +56,7 @@ export {
 } from "@volley/engine/schema/values.js";
 export { checkedPayload, withChecksum } from "@volley/storage/checksum.js";
 /** @internal */
-export { fetchOutside } from "@volley/storage/http-client.js";
+export { outsideClient } from "@volley/storage/outside-client.js";
 export { join as joinPath, pathOfFileUrl } from "@volley/storage/paths.js";
 export { requirePeer } from "@volley/storage/require-peer.js";
 export { CsvQuotes } from "./csv-quotes.js";

@@ -6,7 +6,7 @@ import { buffer } from "node:stream/consumers";
 import type { FileMetadata, Storage, StorageOptions } from "@google-cloud/storage";
 import type { GcsSettings } from "@volley/engine/wire/store-settings.js";
 import { fileChanged } from "../file-errors.js";
-import { outsideDispatcher } from "../http-client.js";
+import { httpClient } from "../http-client.js";
 import { type CloudClient, keyPrefix, type ObjectInfo, readBody, type VersionCondition } from "./cloud-client.js";
 import { type CloudUrl, parseCloudUrl } from "./cloud-url.js";
 import { Connection, type Failure } from "./connection.js";
@@ -170,7 +170,7 @@ async function download(
   const path = `${pathname.replace(/\/$/, "")}/storage/v1/b/${bucket}/o/${encodeURIComponent(key)}?${query}`;
   // Without this header, the service would decompress an object that is stored with gzip, and ignore the range.
   const headers = { ...settings.headers, "accept-encoding": "gzip", ...(range !== undefined && { range }) };
-  const response = await (await outsideDispatcher()).request({ method: "GET", origin, path, headers, signal });
+  const response = await (await httpClient.dispatcher()).request({ method: "GET", origin, path, headers, signal });
   if (response.statusCode < 300) return response;
   await response.body.dump();
   throw Object.assign(new Error(STATUS_CODES[response.statusCode]), { code: response.statusCode });

@@ -1,6 +1,6 @@
 /** Sends the requests of the AWS SDK, which ignores the proxy variables, through the client for outside services. */
 
-import { outsideDispatcher } from "../http-client.js";
+import { httpClient } from "../http-client.js";
 
 /** The fields of the SDK's `HttpRequest` that describe a request. */
 interface SdkRequest {
@@ -22,7 +22,7 @@ export const s3ProxyHandler = {
     const search = Object.entries(query).flatMap(([name, values]) =>
       [values].flat().map((value) => `${encodeURIComponent(name)}=${encodeURIComponent(value ?? "")}`),
     );
-    const response = await (await outsideDispatcher()).request({
+    const response = await (await httpClient.dispatcher()).request({
       origin: `${protocol}//${hostname}${port === undefined ? "" : `:${port}`}`,
       path: search.length === 0 ? path : `${path}?${search.join("&")}`,
       method,

@@ -78,7 +78,6 @@ it("a new save does not take the place of a directory that is between the rename
 it.each(Object.entries(JOBS))("%s keeps what a paused save commits just before it is fenced", async (mode, create) => {
   const target = newTarget();
   const paused = new OutputJob(optionsOf(target));
-  await begin(paused);
   const store: FileStore = {
     ...localFileStore,
     rename(from, to) {
@@ -87,9 +86,12 @@ it.each(Object.entries(JOBS))("%s keeps what a paused save commits just before i
       return localFileStore.rename(from, to);
     },
   };
-  writeFileSync(join(target, "part-00000"), "");
   const retry = create({ ...optionsOf(target, store), isAlive: (_, directory) => directory !== paused.directory });
-  const saving = begin(retry).then((files) => retry.commit(files));
+  // An append that has begun first meets the paused save only in its commit.
+  const begun = mode === "append" ? await begin(retry) : undefined;
+  await begin(paused);
+  writeFileSync(join(target, "part-00000"), "");
+  const saving = Promise.resolve(begun ?? begin(retry)).then((files) => retry.commit(files));
   expect(
     await saving.then(
       () => "saved",

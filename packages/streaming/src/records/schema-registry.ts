@@ -1,7 +1,7 @@
 /** A client of Confluent's Schema Registry. No error shows a credential. */
 
 import { VolleyError } from "volley";
-import { checkOptions, fetchOutside, retryOutages } from "volley/extend";
+import { checkOptions, outsideClient, retryOutages } from "volley/extend";
 import { invalidArgument } from "../core/arguments.js";
 
 /** The options of `schemaRegistry`. Credentials are sent to the executors, but are never logged or stored. */
@@ -53,6 +53,8 @@ const NOT_FOUND_CODES = [40401, 40402, 40403];
 const REJECTED_STATUSES = [409, 422];
 const REDIRECT_STATUSES = [301, 302, 303, 307, 308];
 const REDIRECTS_MAX = 5;
+
+const client = outsideClient(() => import("undici"));
 
 /**
  * Describes a Schema Registry with Confluent's API. Each slot fetches a schema once. While the registry is unreachable or
@@ -136,7 +138,7 @@ export async function askRegistry<T>(registry: SchemaRegistry, path: string, pat
 
 /** Follows only redirects within the server, so that a registry cannot send requests to other hosts of the network. */
 async function fetchFromServer(url: string, init: RequestInit, redirects = 0): Promise<Response> {
-  const response = await fetchOutside(url, { ...init, redirect: "manual" });
+  const response = await client.fetch(url, { ...init, redirect: "manual" });
   if (!REDIRECT_STATUSES.includes(response.status) || redirects === REDIRECTS_MAX) return response;
   const next = new URL(response.headers.get("location") ?? "", url);
   if (next.origin !== new URL(url).origin) return response;
