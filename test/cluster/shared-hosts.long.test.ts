@@ -140,7 +140,7 @@ it("serves only the metrics on metricsPort, by any name, and to the holder of th
   const open = await create({ metricsPort });
   expect(await (await get("/metrics")).text()).toContain("volley_jobs_total");
   expect((await get("/")).status).toBe(404);
-  await expect(create({ metricsPort })).rejects.toMatchObject({ code: "INVALID_OPTION" });
+  await expect(create({ metricsPort })).rejects.toMatchObject({ code: "LISTEN_FAILED" });
   await open.stop();
 
   const uiSecretFile = join(directory, "token");

@@ -15,7 +15,8 @@ describe("disk", () => testCommits(onDisk, ALL.filter(runsOnDisk)));
 describe.each(["s3", "gcs", "azure"] as const)("%s", (name) =>
   testCommits(
     async (gate) => inCloud(await CLOUD_SERVERS[name](), gate),
-    ["errorIfExists", "overwrite", "errorIfExists of one file"],
+    // fake-gcs-server ignores the precondition of a compose request, on which the save of one file relies.
+    name === "gcs" ? ["errorIfExists", "overwrite"] : ["errorIfExists", "overwrite", "errorIfExists of one file"],
     /^(PUT|POST|DELETE)/,
   ),
 );

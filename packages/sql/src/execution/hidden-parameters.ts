@@ -2,7 +2,7 @@
 
 const LITERAL = /'(?:[^']|'')*'|"(?:[^"]|"")*"|(?<![\w.#$]|stage |into )\d+(?:\.\d+)?(?![\w.])/g;
 
-/** Returns the texts and numbers in a value, at any depth. */
+/** Returns the strings and numbers in a value, at any depth. */
 export function scalarsOf(value: unknown): (string | number | bigint)[] {
   if (typeof value === "string" || typeof value === "number" || typeof value === "bigint") return [value];
   if (typeof value !== "object" || value === null || ArrayBuffer.isView(value)) return [];
@@ -11,7 +11,7 @@ export function scalarsOf(value: unknown): (string | number | bigint)[] {
 
 /**
  * Returns a function that replaces the constants in a plan that may come from parameters. DuckDB computes constant
- * expressions, such as `upper($key)`, so every text that the query itself lacks is replaced.
+ * expressions, such as `upper($key)`, so every string that the query itself lacks is replaced.
  */
 export function constantsHider(sql: string, parameters: readonly unknown[]): (plan: string) => string {
   if (parameters.length === 0) return (plan) => plan;
