@@ -40,5 +40,5 @@ function proxyOf(name: string): string {
   // As for curl, the scheme is optional.
   const url = value === "" || value.includes("://") ? value : `http://${value}`;
   if (url === "" || URL.canParse(url)) return url;
-  throw new VolleyError("INVALID_OPTION", `${name.toUpperCase()} must be a URL, such as http://proxy.example.com:3128`);
+  throw new VolleyError("INVALID_OPTION", `${name.toUpperCase()} must be a URL, such as http://gateway:3128`);
 }
