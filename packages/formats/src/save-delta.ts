@@ -28,13 +28,15 @@ import { warnOfRepeatedTransforms } from "./repeated-transforms.js";
 import { rowTypeFinder } from "./save-records.js";
 import { validated } from "./save-task.js";
 import type { TableField } from "./table/table-snapshot.js";
-import { columnValuesEncoder } from "./write/column-values.js";
 import { encodeInMemory } from "./write/part-files.js";
+import { requireFields } from "./write/row-mismatch.js";
 
 const NO_FIELDS: StructType = { kind: "struct", fields: [] };
 
 /** The rows of an upsert are passed to SQL as files of about this size. */
 const FILE_BYTES = 4 << 20;
+/** The field that says which columns a row of an upsert has. No column can have this name. */
+const GIVEN = "\0given";
 
 /** Throws INVALID_ARGUMENT for an invalid option, or a schema that Delta cannot store. */
 export function checkDeltaSave(method: string, options: SaveDeltaOptions): void {
@@ -146,20 +148,25 @@ async function* encodeRows(
   others: readonly TableField[],
   batches: AsyncIterable<Batch<unknown>>,
 ) {
-  const fields = [...columns, ...others].map(rowField);
-  const encode = explainingUnknownFields(columnValuesEncoder(fields, []), [...columns, ...others]);
-  const types = [...fields.map(({ type }) => type), { kind: "string" } as const];
-  const stored = types.map((type, index): Field => ({ name: `c${index}`, type }));
-  const format = await parquetWriter({ columns: stored, partitionBy: [], compression: undefined });
+  const fields = [...[...columns, ...others].map(rowField), { name: GIVEN, type: { kind: "string" } } as const];
+  const inFile = fields.map(({ type }, index): Field => ({ name: `c${index}`, type }));
+  const format = await parquetWriter({ columns: fields, partitionBy: [], compression: undefined }, inFile);
+  const names = new Set([...columns, ...others].map(({ name }) => name));
   let file = encodeInMemory(format);
+  const add = explainingUnknownFields(
+    (row) => {
+      const record = requireFields(row, names, "");
+      const given = columns.map(({ name }) => (fieldOf(record, name) === undefined ? "0" : "1"));
+      file.add(
+        Object.fromEntries([...Array.from(names, (name) => [name, fieldOf(record, name)]), [GIVEN, given.join("")]]),
+      );
+    },
+    [...columns, ...others],
+  );
   let rows = 0;
   for await (const batch of batches) {
     for (const row of batch.rows()) {
-      const values = encode(row);
-      const given = columns.map(({ name }) =>
-        fieldOf(row as Record<string, unknown>, name) === undefined ? "0" : "1",
-      );
-      file.add([...values, given.join("")]);
+      add(row);
       rows++;
       if (file.bytes() < FILE_BYTES) continue;
       yield { first: true, rows, bytes: file.finish() };

@@ -105,12 +105,14 @@ export async function writePartition(
 ): Promise<void> {
   const partitionBy = keys.map(({ name }) => name);
   const format = await WRITERS[settings.format]({ ...settings, columns, partitionBy });
-  const open = () => (keys.length > 0 ? new PartitionedFiles(format, output) : new PartFile(format, output));
+  const open = () =>
+    keys.length > 0
+      ? new PartitionedFiles(format, output, (row) => directoryOf(row, keys))
+      : new PartFile(format, output);
   let files = writesEmptyFiles ? open() : undefined;
   const add = (row: unknown) => {
-    const directory = keys.length > 0 ? directoryOf(row, keys) : "";
     files ??= open();
-    files.add(format.encode(row), directory);
+    files.add(row);
   };
   for (const rows of first) for (const row of rows) add(row);
   for await (const batch of batches) for (const row of batch.rows()) add(validated(settings.schema, row));

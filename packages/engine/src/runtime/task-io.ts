@@ -34,6 +34,8 @@ export interface FileSplit {
   readonly credentialsId?: string | undefined;
   /** The number of bytes per read. The default suits reading sequentially to the end. */
   readonly chunkBytes?: number | undefined;
+  /** Whether a chunk may overwrite the one before it. */
+  readonly reusesBuffer?: boolean | undefined;
 }
 
 /** The output of a map task: one segment per reduce partition, concatenated in memory or in a file. */

@@ -22,6 +22,8 @@ interface Flags {
   readonly isNullable?: boolean;
   /** Whether the value may be undefined or missing. */
   readonly isOptional?: boolean;
+  /** @internal Whether a writer must reject null and missing values, as for a NOT NULL column of a table. */
+  readonly forbidsNull?: boolean;
   /** Whether the type is a union that also has a string alternative. */
   readonly allowsString?: boolean;
 }

@@ -11,20 +11,23 @@ export const READ_CHUNK_BYTES = 1 << 20;
 /** Read size past the reported end of the file. The file may have grown, and virtual files report a size of 0. */
 const BEYOND_BYTES = 4 << 10;
 
-/** Reads from byte `start` to the end of the file. Each chunk has its own buffer. */
+/** Reads from byte `start` to the end of the file. Each chunk has its own buffer, unless `reusesBuffer` is set. */
 export function* readPlainFile({
   path,
   start,
   version,
   chunkBytes = READ_CHUNK_BYTES,
-}: Pick<FileSplit, "path" | "start" | "version" | "chunkBytes">): Generator<Uint8Array> {
+  reusesBuffer = false,
+}: Pick<FileSplit, "path" | "start" | "version" | "chunkBytes" | "reusesBuffer">): Generator<Uint8Array> {
   const descriptor = openInput(path);
   try {
     // Allocate only what a small file needs, because allocations trigger GCs even if the memory is unused.
     const { size } = fstatSync(descriptor);
     let position = start;
+    let chunk: Buffer | undefined;
     for (;;) {
-      const chunk = Buffer.allocUnsafeSlow(Math.min(chunkBytes, Math.max(size - position, BEYOND_BYTES)));
+      if (chunk === undefined || !reusesBuffer)
+        chunk = Buffer.allocUnsafeSlow(Math.min(chunkBytes, Math.max(size - position, BEYOND_BYTES)));
       const count = readChunk(descriptor, chunk, position, path);
       // Checking after the read also detects a change during the read.
       if (version !== undefined && localVersion(fstatSync(descriptor)) !== version) throw fileChanged(path);

@@ -18,6 +18,8 @@ export interface ReadFileOptions {
    * It does not end the iteration.
    */
   readonly expectedLength?: number | undefined;
+  /** @internal Allows each chunk to overwrite the one before it. */
+  readonly reusesBuffer?: boolean | undefined;
 }
 
 /**
@@ -28,14 +30,21 @@ export interface ReadFileOptions {
  * @throws FILE_DAMAGED if compressed data is invalid or truncated
  * @example createSource(vc, files, function* (file) { for (const chunk of readFile(file)) yield chunk.length; })
  */
-export function readFile(file: InputFile, { start = 0, expectedLength }: ReadFileOptions = {}): Generator<Uint8Array> {
+export function readFile(file: InputFile, options: ReadFileOptions = {}): Generator<Uint8Array> {
+  const { start = 0, expectedLength } = options;
   if ((file.codec ?? file.encoding) !== undefined && start !== 0)
     throw new VolleyError(
       "INVALID_ARGUMENT",
       `${file.path} is compressed or transcoded, so it can only be read from its start`,
     );
   const length = lengthInFile(file, start, expectedLength ?? file.size);
-  const chunks = countedChunks(taskIo("readFile"), { ...splitOf(file, start, length), codec: file.codec });
+  // Decoders keep the chunks that they have not finished.
+  const reusesBuffer = options.reusesBuffer === true && (file.codec ?? file.encoding) === undefined;
+  const chunks = countedChunks(taskIo("readFile"), {
+    ...splitOf(file, start, length),
+    codec: file.codec,
+    reusesBuffer,
+  });
   return file.encoding === undefined ? chunks : toUtf8(chunks, file.encoding, file.path);
 }
 

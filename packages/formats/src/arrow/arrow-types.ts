@@ -10,12 +10,10 @@ import {
   UNKNOWN_TYPE,
   type ValueType,
 } from "volley/extend";
+import type { LeafType } from "../write/column-values.js";
 import { type Arrow, loadArrow } from "./load-arrow.js";
 
 export const ARROW: Destination = { name: "Arrow", holds: "columns", hasEmptyStructs: true };
-
-/** A type that has no children. */
-export type LeafType = Exclude<ValueType, { kind: "struct" | "list" | "map" }>;
 
 /** All fields are nullable, except the keys of maps. */
 export function arrowSchema(arrow: Arrow, columns: readonly Column[], leafType: (type: LeafType) => DataType): Schema {

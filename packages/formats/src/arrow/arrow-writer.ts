@@ -1,21 +1,20 @@
 /** Writes the Arrow IPC file format. */
 
-import { columnValuesEncoder } from "../write/column-values.js";
+import type { StoredColumn } from "../write/column-buffers.js";
 import { COLUMNAR_BATCH_BYTES, type FormatWriter, type WriteSettings } from "../write/format-writer.js";
 import { arrowLeafTypes, arrowSchema } from "./arrow-types.js";
-import { batchBuilder } from "./build-batch.js";
 import { loadArrow } from "./load-arrow.js";
+import { arrowRowBuffer, recordBatchOf } from "./row-buffer.js";
 
-export function arrowWriter({ columns, partitionBy, compression }: WriteSettings): FormatWriter<unknown[]> {
+export function arrowWriter({ columns, partitionBy, compression }: WriteSettings): FormatWriter<StoredColumn> {
   const arrow = loadArrow();
   const { AsyncByteQueue, RecordBatchFileWriter, Utf8 } = arrow;
   const schema = arrowSchema(arrow, columns, arrowLeafTypes(arrow, new Utf8()));
-  const build = batchBuilder(arrow, schema);
   return {
     extension: ".arrow",
     compression: compression === "gzip" ? compression : undefined,
     batchBytes: COLUMNAR_BATCH_BYTES / 4,
-    encode: columnValuesEncoder(columns, partitionBy),
+    createBuffer: () => arrowRowBuffer(arrow, schema, columns, partitionBy),
     open(file) {
       // Arrow's writer accepts only its own queue as a synchronous sink.
       const sink = new (class extends AsyncByteQueue {
@@ -26,8 +25,8 @@ export function arrowWriter({ columns, partitionBy, compression }: WriteSettings
       const writer = new RecordBatchFileWriter().reset(sink, schema);
       return {
         write(rows) {
-          writer.write(build(rows));
-          file.write(new Uint8Array(0), rows.length);
+          writer.write(recordBatchOf(arrow, schema, rows));
+          file.write(new Uint8Array(0), rows.valid.length);
         },
         finish: () => void writer.finish(),
       };

@@ -1,11 +1,10 @@
 /**
- * Builds record batches, for files and for tables, from values in their stored form: null for a missing value, integers
+ * Builds record batches of any Arrow types for `toArrow`, from values in their stored form: null for a missing value, integers
  * for dates and decimals, objects with all fields for structs, and arrays for lists and for the entries of maps.
  */
 
 import type { Data, DataType, Decimal, Dictionary, RecordBatch, Schema, Struct, Vector } from "apache-arrow";
 import { KeyMap } from "volley/extend";
-import { columnOf } from "../write/column-values.js";
 import type { Arrow } from "./load-arrow.js";
 
 type ColumnBuilder = (values: readonly unknown[]) => Data;
@@ -18,7 +17,7 @@ export function batchBuilder(arrow: Arrow, schema: Schema): (rows: readonly unkn
   const builders = schema.fields.map(({ type }) => columnBuilder(arrow, type));
   const type = new arrow.Struct(schema.fields);
   return (rows) => {
-    const children = builders.map((build, index) => build(columnOf(rows, index)));
+    const children = builders.map((build, index) => build(rows.map((row) => row[index])));
     return new arrow.RecordBatch(schema, arrow.makeData({ type, length: rows.length, nullCount: 0, children }));
   };
 }
@@ -40,11 +39,9 @@ function columnBuilder(arrow: Arrow, type: DataType): ColumnBuilder {
     };
   }
   if (is.isUtf8(type)) return (values) => makeData({ type, ...utf8Buffers(values), ...validityOf(values) });
-  // A UUID is stored as its 16 bytes.
-  const isUuid = (value: unknown): value is string => typeof value === "string" && is.isFixedSizeBinary(type);
   return (values) => {
     const builder = makeBuilder({ type, nullValues: [null] });
-    for (const value of values) builder.append(isUuid(value) ? Buffer.from(value.replaceAll("-", ""), "hex") : value);
+    for (const value of values) builder.append(value);
     return builder.finish().flush();
   };
 }

@@ -1,6 +1,12 @@
 import { type Field, fieldOf, isUnicode } from "volley/extend";
 import { formatColumnValue } from "../write/column-text.js";
-import { type FormatWriter, lineWriter, TEXT_BATCH_BYTES, type WriteSettings } from "../write/format-writer.js";
+import {
+  type FormatWriter,
+  lineBuffer,
+  lineWriter,
+  TEXT_BATCH_BYTES,
+  type WriteSettings,
+} from "../write/format-writer.js";
 import { LONE_SURROGATE, requireFields, rowMismatch } from "../write/row-mismatch.js";
 
 export function csvWriter({
@@ -10,7 +16,7 @@ export function csvWriter({
   header,
   sep,
   nullValue,
-}: WriteSettings): FormatWriter<string> {
+}: WriteSettings): FormatWriter<string[]> {
   const names = columns.map(({ name }) => name);
   const allowedNames = new Set([...names, ...partitionBy]);
   // A reader would drop a byte order mark at the start of a file.
@@ -26,14 +32,16 @@ export function csvWriter({
     throw rowMismatch(name, value, "CSV holds only strings, numbers, bigints, booleans, valid dates and bytes");
   }
 
+  function encode(row: unknown): string {
+    const record = requireFields(row, allowedNames, "");
+    return columns.map((column) => formatField(column, fieldOf(record, column.name))).join(sep);
+  }
+
   return {
     extension: ".csv",
     compression: compression === "gzip" ? compression : undefined,
     batchBytes: TEXT_BATCH_BYTES,
-    encode(row) {
-      const record = requireFields(row, allowedNames, "");
-      return columns.map((column) => formatField(column, fieldOf(record, column.name))).join(sep);
-    },
+    createBuffer: () => lineBuffer(encode),
     open(file) {
       if (header && names.length > 0) file.write(Buffer.from(`${names.map(quoteIfNeeded).join(sep)}\n`));
       return lineWriter(file);

@@ -75,6 +75,6 @@ async function encodeState({ path, sources, expiredMs }: CheckpointSpec) {
   );
   const format = await parquetWriter({ columns: STATE_COLUMNS, partitionBy: [], compression: undefined });
   const file = encodeInMemory(format);
-  for (const action of actions) file.add(format.encode(action));
+  for (const action of actions) file.add(action);
   return [{ bytes: file.finish(), rows: actions.length }];
 }

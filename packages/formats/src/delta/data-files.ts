@@ -14,9 +14,10 @@ import {
 import { parquetWriter } from "../parquet/parquet-writer.js";
 import type { TableField, TableType } from "../table/table-snapshot.js";
 import { storedTypeOf } from "../table/table-types.js";
+import type { StoredColumn } from "../write/column-buffers.js";
 import type { FormatWriter } from "../write/format-writer.js";
 import { PartFile, PartitionedFiles } from "../write/part-files.js";
-import { unsavableRow } from "../write/row-mismatch.js";
+import { requireRecord, unsavableRow } from "../write/row-mismatch.js";
 import { statisticsOfFooter } from "./file-statistics.js";
 import { lacksColumn } from "./new-columns.js";
 import { partitionOf, textOfValue } from "./partition-values.js";
@@ -31,12 +32,16 @@ export async function writeDataFiles(
 ): Promise<WrittenDeltaFile[]> {
   const { stored, partitionColumns } = layout;
   const parquet = await parquetWriter(
-    { columns: stored.map(rowField), partitionBy: partitionColumns.map(({ name }) => name), compression: undefined },
+    {
+      columns: stored.map(checkedField),
+      partitionBy: partitionColumns.map(({ name }) => name),
+      compression: undefined,
+    },
     stored.map(fileField),
   );
   const written: WrittenDeltaFile[] = [];
   const directoryToValues = new Map<string, DeltaPartitionOfFile["values"]>([["", []]]);
-  const format: FormatWriter<unknown[]> = {
+  const format: FormatWriter<StoredColumn> = {
     ...parquet,
     open(file) {
       const writer = parquet.open(file);
@@ -49,32 +54,26 @@ export async function writeDataFiles(
       return { ...writer, finish };
     },
   };
-  const directoryOf = (row: Record<string, unknown>) => {
+  const directoryOf = (row: unknown) => {
+    const record = requireRecord(row, "");
     const { directory, values } = partitionOf(
       layout,
-      partitionColumns.map(({ name }) => fieldOf(row, name)),
+      partitionColumns.map(({ name }) => fieldOf(record, name)),
       textOfValue,
     );
     directoryToValues.set(directory, values);
     return directory;
   };
-  const encode = explainingUnknownFields(parquet.encode, [...stored, ...partitionColumns]);
-  const checks = stored.flatMap((field, index) => {
-    const check = nullCheck(field, field.name);
-    return check === undefined ? [] : [(values: unknown[]) => check(values[index])];
-  });
-
-  const isPartitioned = partitionColumns.length > 0;
-  let files: PartFile<unknown[]> | PartitionedFiles<unknown[]> | undefined;
-  for await (const batch of batches) {
-    for (const given of batch.rows()) {
-      const row = validate(given);
-      const values = encode(row);
-      for (const check of checks) check(values);
-      files ??= isPartitioned ? new PartitionedFiles(format, output) : new PartFile(format, output);
-      files.add(values, isPartitioned ? directoryOf(row as Record<string, unknown>) : "");
-    }
-  }
+  let files: PartFile<StoredColumn> | PartitionedFiles<StoredColumn> | undefined;
+  const add = explainingUnknownFields(
+    (row) => {
+      files ??=
+        partitionColumns.length > 0 ? new PartitionedFiles(format, output, directoryOf) : new PartFile(format, output);
+      files.add(row);
+    },
+    [...stored, ...partitionColumns],
+  );
+  for await (const batch of batches) for (const row of batch.rows()) add(validate(row));
   files?.finish();
   return written;
 }
@@ -82,6 +81,18 @@ export async function writeDataFiles(
 /** Returns a column as rows have it. */
 export function rowField({ name, type }: TableField): Field {
   return { name, type: storedTypeOf(type) };
+}
+
+/** Like `rowField`, with the NOT NULL constraints of the column and of its parts. */
+function checkedField({ name, type, forbidsNull }: TableField): Field {
+  return { name, type: checkedType(type, forbidsNull) };
+}
+
+function checkedType(type: TableType, forbidsNull = false): ValueType {
+  if (type.kind === "struct") return { kind: "struct", fields: type.fields.map(checkedField), forbidsNull };
+  if (type.kind === "array") return { kind: "list", item: checkedType(type.element, type.forbidsNull), forbidsNull };
+  if (type.kind !== "map") return { ...storedTypeOf(type), forbidsNull };
+  return { kind: "map", key: checkedType(type.key), value: checkedType(type.value, type.forbidsNull), forbidsNull };
 }
 
 /** Returns a column as files have it, with the physical names and the ids of column mapping. */
@@ -97,11 +108,11 @@ function fileType(type: TableType): ValueType {
     : storedTypeOf(type);
 }
 
-/** The encoder's own advice for a field without a column is that for plain files. */
-export function explainingUnknownFields(encode: (row: unknown) => unknown[], fields: readonly TableField[]) {
-  return (row: unknown): unknown[] => {
+/** The writer's own advice for a field without a column is that for plain files. */
+export function explainingUnknownFields(add: (row: unknown) => void, fields: readonly TableField[]) {
+  return (row: unknown): void => {
     try {
-      return encode(row);
+      add(row);
     } catch (error) {
       const name = VolleyError.is(error, "INVALID_DATA")
         ? unknownField(row, { kind: "struct", fields }, "")
@@ -125,42 +136,4 @@ function unknownField(value: unknown, type: TableType, path: string): string | u
       return field === undefined ? childPath(path, name) : unknownField(value[name], field.type, childPath(path, name));
     })
     .find((name) => name !== undefined);
-}
-
-type Check = (value: unknown) => void;
-
-/** Returns the check of NOT NULL for an encoded value, or undefined if no part of it has that constraint. */
-function nullCheck({ type, forbidsNull }: Pick<TableField, "type" | "forbidsNull">, path: string): Check | undefined {
-  const checks = innerChecks(type, path);
-  if (checks.length === 0 && forbidsNull !== true) return undefined;
-  return (value) => {
-    if (value !== null) for (const check of checks) check(value);
-    else if (forbidsNull) throw unsavableRow(`the column "${path}" is NOT NULL, but it is null or missing`);
-  };
-}
-
-function innerChecks(type: TableType, path: string): Check[] {
-  const forEach = (check: Check | undefined, select: (item: never) => unknown): Check[] =>
-    check === undefined
-      ? []
-      : [
-          (items) => {
-            for (const item of items as never[]) check(select(item));
-          },
-        ];
-  if (type.kind === "array")
-    return forEach(nullCheck({ type: type.element, forbidsNull: type.forbidsNull }, `${path}[]`), (item) => item);
-  if (type.kind === "map")
-    return [
-      ...forEach(nullCheck({ type: type.key }, `${path}[].key`), ({ key }) => key),
-      ...forEach(
-        nullCheck({ type: type.value, forbidsNull: type.forbidsNull }, `${path}[].value`),
-        ({ value }) => value,
-      ),
-    ];
-  if (type.kind !== "struct") return [];
-  return type.fields.flatMap((field): Check[] => {
-    const check = nullCheck(field, childPath(path, field.name));
-    return check === undefined ? [] : [(value) => check((value as Record<string, unknown>)[field.name])];
-  });
 }

@@ -8,7 +8,7 @@ import { decimalText, formatScalar, partitionDirectory, showValue, tickOf, timeR
 import { damagedFile } from "../read/random-access.js";
 import type { TableField, TableType } from "../table/table-snapshot.js";
 import { storedTypeOf, typeName } from "../table/table-types.js";
-import { presentValueEncoder } from "../write/column-values.js";
+import { type LeafType, scalarEncoder } from "../write/column-values.js";
 import { unsavableRow } from "../write/row-mismatch.js";
 import type { FileAction } from "./log-actions.js";
 import { isSameName } from "./table-schema.js";
@@ -35,7 +35,7 @@ export function textOfValue(type: TableType, value: unknown): string | null | un
   // Every reader takes the empty string for null.
   if (value === "") return undefined;
   if (type.kind === "primitive" && type.name === "binary") return typeof value === "string" ? value : undefined;
-  const stored = presentValueEncoder(storedTypeOf(type), "")(value);
+  const stored = scalarEncoder(storedTypeOf(type) as LeafType)(value);
   return stored === undefined ? undefined : textOfStored(type, stored);
 }
 

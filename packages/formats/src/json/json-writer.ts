@@ -1,15 +1,22 @@
 import { toJsonValue } from "volley/extend";
-import { type FormatWriter, lineWriter, TEXT_BATCH_BYTES, type WriteSettings } from "../write/format-writer.js";
+import {
+  type FormatWriter,
+  lineBuffer,
+  lineWriter,
+  TEXT_BATCH_BYTES,
+  type WriteSettings,
+} from "../write/format-writer.js";
 import { rowMismatch } from "../write/row-mismatch.js";
 
-export function jsonWriter({ partitionBy, compression }: WriteSettings): FormatWriter<string> {
+export function jsonWriter({ partitionBy, compression }: WriteSettings): FormatWriter<string[]> {
   const omitted = Object.fromEntries(partitionBy.map((name) => [name, undefined]));
+  const encode = (row: unknown) =>
+    JSON.stringify(toJsonValue(partitionBy.length > 0 ? { ...(row as object), ...omitted } : row, rowMismatch));
   return {
     extension: ".json",
     compression: compression === "gzip" ? compression : undefined,
     batchBytes: TEXT_BATCH_BYTES,
-    encode: (row) =>
-      JSON.stringify(toJsonValue(partitionBy.length > 0 ? { ...(row as object), ...omitted } : row, rowMismatch)),
+    createBuffer: () => lineBuffer(encode),
     open: lineWriter,
   };
 }

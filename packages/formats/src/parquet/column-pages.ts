@@ -4,7 +4,7 @@
  */
 
 import { crc32 } from "node:zlib";
-import type { ColumnMetaData, CompressionCodec, DecodedArray, ParquetParsers, SchemaTree } from "hyparquet";
+import type { ColumnMetaData, CompressionCodec, DecodedArray, Encoding, ParquetParsers, SchemaTree } from "hyparquet";
 import { parquetHeader, readPage } from "hyparquet/src/column.js";
 import { convert, DEFAULT_PARSERS } from "hyparquet/src/convert.js";
 import { damagedFile, decoding, type RandomAccess } from "../read/random-access.js";
@@ -26,6 +26,12 @@ export function chunkStart(chunk: ColumnMetaData): number {
   return Number(chunk.dictionary_page_offset || chunk.data_page_offset);
 }
 
+/** A data page, without compression. */
+export interface DataPage {
+  readonly header: PageHeader;
+  readonly bytes: Uint8Array;
+}
+
 export class ColumnPages {
   readonly #input: RandomAccess;
   readonly #codec: CompressionCodec;
@@ -39,7 +45,7 @@ export class ColumnPages {
   #valuesLeft: number;
   #dictionary: DecodedArray | undefined;
 
-  /** `schemaPath` leads from the root of the schema to the column. `decodesVectors` is only for a flat column. */
+  /** `schemaPath` leads from the root of the schema to the column. */
   constructor(
     input: RandomAccess,
     chunk: ColumnMetaData,
@@ -63,64 +69,83 @@ export class ColumnPages {
       parsers: PARSERS,
       utf8: false,
     };
-    if (chunk.type !== this.#decoder.element.type) throw this.#damaged("has another type than in the schema");
+    if (chunk.type !== this.#decoder.element.type) throw this.damaged("has another type than in the schema");
   }
 
-  get valuesLeft(): number {
-    return this.#valuesLeft;
+  /** The path of the column, for messages. */
+  get name(): string {
+    return this.#decoder.pathInSchema.join(".");
+  }
+
+  get schemaPath(): readonly SchemaTree[] {
+    return this.#decoder.schemaPath;
+  }
+
+  get dictionary(): DecodedArray {
+    return this.#dictionary ?? [];
   }
 
   get hasNext(): boolean {
     return this.#valuesLeft > 0;
   }
 
-  /** Returns one value per row of the next page. If the values are nested, they are appended to `rows` instead. */
-  next(rows?: unknown[]): DecodedArray {
+  /** Returns one value per row of the next page. The column must not be nested. */
+  next(): DecodedArray {
     return decoding(this.#input.path, () => {
-      for (;;) {
-        if (this.#position >= this.#end || !this.hasNext) throw this.#damaged("has fewer values than its row group");
-        const { header, body } = this.#readPage();
-        if (header.type === "DICTIONARY_PAGE") {
-          const page = this.#contents(header, body);
-          this.#dictionary = this.#decodeVector(header, page) ?? convert(this.#decode(header, page), this.#decoder);
-        }
-        const { num_values: valueCount = 0, encoding = "PLAIN" } = dataHeaderOf(header) ?? {};
-        if (valueCount === 0) continue;
-        if (valueCount > this.#valuesLeft) throw this.#damaged("has more values than its metadata states");
-        this.#valuesLeft -= valueCount;
-        const firstRow = Math.max(0, (rows?.length ?? 0) - 1);
-        const page = this.#contents(header, body);
-        const vector = this.#decodeVector(header, page);
-        if (vector !== undefined) return vector;
-        const values = this.#decode(header, page, rows);
-        if (encoding.endsWith("_DICTIONARY") && hasUndefined(values, firstRow))
-          throw this.#damaged("refers to a value that its dictionary does not have");
-        return values;
-      }
+      const { header, bytes } = this.nextDataPage();
+      return this.#decode(header, bytes, this.#decoder);
     });
   }
 
-  #contents(header: PageHeader, body: Uint8Array): Uint8Array {
-    return pageContents(header, body, this.#codec, this.#decoder.schemaPath);
+  /** Returns the next page that has values, and reads the dictionary on the way. Call it inside `decoding`. */
+  nextDataPage(): DataPage {
+    for (;;) {
+      if (this.#position >= this.#end || !this.hasNext) throw this.damaged("has fewer values than its row group");
+      const { header, body } = this.#readPage();
+      const contents = () => pageContents(header, body, this.#codec, this.#decoder.schemaPath);
+      if (header.type === "DICTIONARY_PAGE") this.#dictionary = this.#decode(header, contents(), this.#decoder);
+      const valueCount = dataHeaderOf(header)?.num_values ?? 0;
+      if (valueCount === 0) continue;
+      if (valueCount > this.#valuesLeft) throw this.damaged("has more values than its metadata states");
+      this.#valuesLeft -= valueCount;
+      return { header, bytes: contents() };
+    }
   }
 
-  #decodeVector(header: PageHeader, page: Uint8Array): DecodedArray | undefined {
-    return this.#decodesVectors ? decodeFlatPage(header, page, this.#decoder, this.#dictionary) : undefined;
+  /** Decodes the part of a page after its levels, as if it were the page of a column without nulls. */
+  decodeValues(bytes: Uint8Array, encoding: Encoding, count: number): DecodedArray {
+    if (count === 0) return [];
+    const [root] = this.#decoder.schemaPath;
+    const element = { ...this.#decoder.element, repetition_type: "REQUIRED" } as const;
+    const schemaPath = [
+      { ...root!, element },
+      { element, children: [], count: 1, path: [element.name] },
+    ];
+    const header = { type: "DATA_PAGE", data_page_header: { num_values: count, encoding } } as PageHeader;
+    const values = this.#decode(header, bytes, { ...this.#decoder, element, schemaPath });
+    if (values.length !== count) throw this.damaged("has a page with fewer values than it states");
+    return values;
   }
 
-  #decode(header: PageHeader, page: Uint8Array, rows?: unknown[]): DecodedArray {
+  #decode(header: PageHeader, page: Uint8Array, decoder: ColumnDecoder): DecodedArray {
+    const vector = this.#decodesVectors ? decodeFlatPage(header, page, decoder, this.#dictionary) : undefined;
+    if (vector !== undefined) return vector;
     const plain = { ...header, compressed_page_size: page.length, uncompressed_page_size: page.length };
     const reader = { view: viewOf(page), offset: 0 };
-    return readPage(reader, plain, this.#decoder, this.#dictionary ?? [], rows, 0).data as DecodedArray;
+    const values = readPage(reader, plain, decoder, this.dictionary, undefined, 0).data as DecodedArray;
+    if (header.type === "DICTIONARY_PAGE") return convert(values, decoder);
+    if (dataHeaderOf(header)!.encoding.endsWith("_DICTIONARY") && Array.prototype.includes.call(values, undefined))
+      throw this.damaged("refers to a value that its dictionary does not have");
+    return values;
   }
 
   #readPage(): { header: PageHeader; body: Uint8Array } {
     const { header, length } = this.#readHeader(HEADER_BYTES);
     const end = length + header.compressed_page_size;
-    if (!(end >= length && this.#position + end <= this.#end)) throw this.#damaged("has a page with an invalid size");
+    if (!(end >= length && this.#position + end <= this.#end)) throw this.damaged("has a page with an invalid size");
     this.#buffer(end);
     const body = this.#buffered.subarray(length, end);
-    if (header.crc !== undefined && crc32(body) !== header.crc >>> 0) throw this.#damaged("fails a page checksum");
+    if (header.crc !== undefined && crc32(body) !== header.crc >>> 0) throw this.damaged("fails a page checksum");
     this.#buffered = this.#buffered.subarray(end);
     this.#position += end;
     return { header, body };
@@ -130,7 +155,7 @@ export class ColumnPages {
     this.#buffer(expectedBytes);
     const length = thriftLength(this.#buffered);
     if (length !== undefined) return { header: parquetHeader({ view: viewOf(this.#buffered), offset: 0 }), length };
-    if (this.#position + this.#buffered.length >= this.#end) throw this.#damaged("ends inside a page header");
+    if (this.#position + this.#buffered.length >= this.#end) throw this.damaged("ends inside a page header");
     return this.#readHeader(2 * this.#buffered.length);
   }
 
@@ -143,17 +168,9 @@ export class ColumnPages {
     this.#buffered = have === 0 ? more : Buffer.concat([this.#buffered, more]);
   }
 
-  #damaged(problem: string): Error {
-    return damagedFile(this.#input.path, `column ${JSON.stringify(this.#decoder.pathInSchema.join("."))} ${problem}`);
+  damaged(problem: string): Error {
+    return damagedFile(this.#input.path, `column ${JSON.stringify(this.name)} ${problem}`);
   }
-}
-
-function hasUndefined(values: ArrayLike<unknown>, from: number): boolean {
-  for (let at = from; at < values.length; at++) {
-    const value = values[at];
-    if (value === undefined || (Array.isArray(value) && hasUndefined(value, 0))) return true;
-  }
-  return false;
 }
 
 function viewOf(bytes: Uint8Array): DataView {

@@ -66,33 +66,54 @@ function decompress(codec: CompressionCodec, input: Uint8Array, length: number):
   throw new Error(`a page has ${output.length} bytes instead of ${length}`);
 }
 
-/** hyparquet expands a run of equal values in full, whatever the size of the page. */
-function checkRuns(header: PageHeader, bytes: Uint8Array, schemaPath: SchemaTree[]): void {
-  const { num_values: count, encoding } = dataHeaderOf(header)!;
-  const v1 = header.type === "DATA_PAGE" ? header.data_page_header : undefined;
+/** The greatest repetition level and definition level of a leaf. */
+export interface LevelsMax {
+  readonly repetition: number;
+  readonly definition: number;
+}
+
+export function levelsMaxOf(schemaPath: readonly SchemaTree[]): LevelsMax {
   const repetitions = schemaPath.slice(1).map(({ element }) => element.repetition_type);
-  const levelsMax = {
+  return {
     repetition: repetitions.filter((type) => type === "REPEATED").length,
     definition: repetitions.filter((type) => type !== "REQUIRED").length,
   };
+}
+
+/** Splits the contents of a data page into its encoded levels and its encoded values. */
+export function pageSections(header: PageHeader, bytes: Uint8Array, levelsMax: LevelsMax) {
+  const v1 = header.type === "DATA_PAGE" ? header.data_page_header : undefined;
   const view = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
   let at = 0;
-  for (const kind of ["repetition", "definition"] as const) {
-    if (v1 !== undefined && levelsMax[kind] === 0) continue;
+  const levels = (kind: keyof LevelsMax) => {
+    if (v1 !== undefined && levelsMax[kind] === 0) return bytes.subarray(0, 0);
     if (v1?.[`${kind}_level_encoding`] === "BIT_PACKED")
       throw new Error("levels in the encoding BIT_PACKED are not supported");
     const start = v1 === undefined ? at : at + 4;
     at = start + (v1 === undefined ? header.data_page_header_v2![`${kind}_levels_byte_length`] : view.readUInt32LE(at));
     if (!(at >= start && at <= bytes.length)) throw new Error("the levels of a page are longer than the page");
-    const cursor = { bytes: bytes.subarray(start, at), at: 0 };
+    return bytes.subarray(start, at);
+  };
+  const [repetition, definition] = [levels("repetition"), levels("definition")];
+  return { repetition, definition, values: bytes.subarray(at) };
+}
+
+/** hyparquet expands a run of equal values in full, whatever the size of the page. */
+function checkRuns(header: PageHeader, page: Uint8Array, schemaPath: SchemaTree[]): void {
+  const { num_values: count, encoding } = dataHeaderOf(header)!;
+  const levelsMax = levelsMaxOf(schemaPath);
+  const sections = pageSections(header, page, levelsMax);
+  for (const kind of ["repetition", "definition"] as const) {
+    const cursor = { bytes: sections[kind], at: 0 };
     if (levelsMax[kind] > 0 && countRuns(cursor, 32 - Math.clz32(levelsMax[kind]), count) < count)
       throw new Error("a page has fewer levels than values");
   }
+  const bytes = sections.values;
   const isBoolean = schemaPath.at(-1)!.element.type === "BOOLEAN";
-  if (encoding === "RLE" && isBoolean) countRuns({ bytes, at: at + 4 }, 1, count);
+  if (encoding === "RLE" && isBoolean) countRuns({ bytes, at: 4 }, 1, count);
   else if (encoding === "RLE" || (isBoolean && encoding?.endsWith("_DICTIONARY")))
     throw new Error(`the encoding ${encoding} is not supported for this type`);
-  else if (encoding?.endsWith("_DICTIONARY")) countRuns({ bytes, at: at + 1 }, bytes[at] ?? 0, count);
+  else if (encoding?.endsWith("_DICTIONARY")) countRuns({ bytes, at: 1 }, bytes[0] ?? 0, count);
 }
 
 /** Returns the number of values in the runs, and stops at `count`. */

@@ -103,7 +103,7 @@ function columnsOf(
     const open = (type: ValueType) => {
       const decode = valueConverter(decoderOf(node, file, type), input.path);
       const convert = type.kind === "unknown" ? undefined : converterTo(type, "columnar");
-      const cursor = new ColumnCursor(input, root, root.children[index]!, isInlined);
+      const cursor = decoding(input.path, () => new ColumnCursor(root, root.children[index]!, isInlined));
       cursors.push(cursor);
       return { cursor, convert: convert === undefined ? decode : (value: unknown) => convert(decode(value)) };
     };

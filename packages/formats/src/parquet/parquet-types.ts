@@ -31,8 +31,6 @@ export interface ValueDecoder {
   readonly stored: ValueType;
   /** Undefined if the values need no conversion. It is not called for nulls. */
   readonly convert?: ((value: never) => unknown) | undefined;
-  /** A repeated field is never null, but hyparquet returns null for one that is empty. */
-  readonly isRepeated?: boolean;
 }
 
 /** A field of a file whose table may have a wider type for it. The kind "date" stands for a timestamp. */
@@ -96,8 +94,8 @@ function isRepeated({ element }: SchemaTree): boolean {
   return element.repetition_type === "REPEATED";
 }
 
-function decodeValue({ convert, isRepeated }: ValueDecoder, value: unknown): unknown {
-  if (value === null || value === undefined) return isRepeated === true ? [] : null;
+function decodeValue({ convert }: ValueDecoder, value: unknown): unknown {
+  if (value === null || value === undefined) return null;
   return convert === undefined ? value : convert(value as never);
 }
 
@@ -115,7 +113,7 @@ export function valueConverter(decoder: ValueDecoder, path: string): (value: unk
 /** `requested` is the type that the user's schema gives the node. It decides whether timestamps are read as text. */
 export function decoderOf(node: SchemaTree, file: DecodedFile, requested = UNKNOWN_TYPE): ValueDecoder {
   if (!isRepeated(node)) return itemDecoder(node, file, requested);
-  return { ...listDecoder(itemDecoder(node, file, typeOfPart(requested, "item"))), isRepeated: true };
+  return listDecoder(itemDecoder(node, file, typeOfPart(requested, "item")));
 }
 
 /** The decoder of one occurrence of a node. */
@@ -127,7 +125,7 @@ function itemDecoder(node: SchemaTree, file: DecodedFile, requested: ValueType):
   if (sibling !== undefined || !isRepeated(repeated)) return structDecoder(node, file, requested);
   const [first, second] = repeated.children;
   if (isThreeLevelList(node)) return listDecoder(decoderOf(first!, file, typeOfPart(requested, "item")));
-  // hyparquet returns other lists, and maps, as a struct with one repeated field.
+  // Other lists, and maps, are assembled as a struct with one repeated field.
   if (annotation === "LIST") return unwrapping(repeated, decoderOf(repeated, file, requested));
   if (!MAP_ANNOTATIONS.has(annotation) || first === undefined) return structDecoder(node, file, requested);
   const part = (of: SchemaTree, name: "item" | "key" | "value") =>
@@ -152,7 +150,8 @@ function listDecoder(item: ValueDecoder): ValueDecoder {
   return {
     type: `list<${item.type}>`,
     stored: { kind: "list", item: item.stored },
-    convert: (items: unknown[]) => items.map((value) => decodeValue(item, value)),
+    convert:
+      item.convert === undefined ? undefined : (items: unknown[]) => items.map((value) => decodeValue(item, value)),
   };
 }
 
@@ -170,15 +169,17 @@ function structDecoder({ children, element }: SchemaTree, file: DecodedFile, req
   const fields = children.map(
     (child) => [child.element.name, decoderOf(child, file, typeOfPart(requested, child.element))] as const,
   );
+  const converted = fields.filter(([, decoder]) => decoder.convert !== undefined);
+  const convert = (struct: Record<string, unknown>) => {
+    for (const [name, decoder] of converted) struct[name] = decodeValue(decoder, struct[name]);
+    for (const field of defaults) struct[field.name] = field.create(typeOfPart(requested, field));
+    return struct;
+  };
   const types = fields.map(([name, { type }]) => `${name}: ${type}`);
   return {
     type: `struct<${types.sort().join(", ")}>`,
     stored: { kind: "struct", fields: fields.map(([name, { stored }]) => ({ name, type: stored })) },
-    convert(struct: Record<string, unknown>) {
-      for (const [name, decoder] of fields) struct[name] = decodeValue(decoder, struct[name]);
-      for (const field of defaults) struct[field.name] = field.create(typeOfPart(requested, field));
-      return struct;
-    },
+    convert: converted.length + defaults.length === 0 ? undefined : convert,
   };
 }
 

@@ -23,7 +23,12 @@ async function write(columns: readonly Field[], groups: readonly object[][]) {
   const format = await parquetWriter({ columns, partitionBy: [], compression: "snappy" });
   const pieces: Buffer[] = [];
   const writer = format.open({ name: "", write: (bytes) => void pieces.push(Buffer.from(bytes)), close() {} });
-  for (const rows of groups) writer.write(rows.map(format.encode));
+  const buffer = format.createBuffer();
+  for (const rows of groups) {
+    for (const row of rows) buffer.add(row);
+    writer.write(buffer.stored());
+    buffer.clear();
+  }
   const footer = writer.finish();
   const path = join(directory, `${fileCount++}.parquet`);
   writeFileSync(path, Buffer.concat(pieces));

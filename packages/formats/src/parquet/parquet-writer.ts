@@ -7,7 +7,7 @@ import { type ColumnChunk, type FileMetaData, parquetSchema, type RowGroup, type
 import { ByteWriter } from "hyparquet-writer";
 import { writeMetadata } from "hyparquet-writer/src/metadata.js";
 import type { OutputWriter } from "volley/extend";
-import { columnValuesEncoder } from "../write/column-values.js";
+import type { StoredColumn } from "../write/column-buffers.js";
 import {
   COLUMNAR_BATCH_BYTES,
   type FormatWriter,
@@ -23,11 +23,11 @@ const MAGIC = Buffer.from("PAR1");
 /** Bounds are already truncated, to 64 bytes, unless their maximum cannot be rounded up. */
 const BOUND_BYTES_MAX = 1 << 10;
 
-export interface ParquetWriter extends FormatWriter<unknown[]> {
+export interface ParquetWriter extends FormatWriter<StoredColumn> {
   open(file: OutputWriter): ParquetFileWriter;
 }
 
-export interface ParquetFileWriter extends PartWriter<unknown[]> {
+export interface ParquetFileWriter extends PartWriter<StoredColumn> {
   /**
    * Writes the footer and returns it. The `statistics` of a column chunk have its `null_count`, and its `min_value` and
    * `max_value` as values of the physical type: bytes for text, and an unscaled bigint for a decimal. Long bounds are
@@ -43,26 +43,21 @@ export async function parquetWriter(
 ): Promise<ParquetWriter> {
   const schema = schemaElements(inFile);
   const paths = leafPaths(parquetSchema({ schema }));
-  const encodeRowGroup = await rowGroupEncoder(columns, compression);
+  const { createBuffer, encode } = await rowGroupEncoder(columns, partitionBy, compression);
   return {
     extension: ".parquet",
     compression: undefined,
     batchBytes: COLUMNAR_BATCH_BYTES,
-    encode: columnValuesEncoder(columns, partitionBy),
+    createBuffer,
     open(file) {
       const groups: RowGroup[] = [];
-      const encoder = encodeRowGroup();
       let offset = MAGIC.length;
       file.write(MAGIC);
       return {
-        prepare(rows) {
-          if (paths.length > 0) encoder.add(rows);
-        },
         write(rows) {
           // Without columns, a row has nothing to store.
           if (paths.length === 0) return;
-          encoder.add(rows);
-          const group = appendRowGroup(file, offset, encoder.finish(), paths);
+          const group = appendRowGroup(file, offset, encode(rows), paths);
           groups.push(group);
           offset += Number(group.total_compressed_size);
         },

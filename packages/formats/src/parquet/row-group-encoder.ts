@@ -10,9 +10,10 @@ import type * as ParquetWasm from "parquet-wasm/node";
 import { TaskContext, VolleyError } from "volley";
 import { type Field, replaceThread } from "volley/extend";
 import { arrowSchema } from "../arrow/arrow-types.js";
-import { batchBuilder } from "../arrow/build-batch.js";
 import { type Arrow, loadArrow } from "../arrow/load-arrow.js";
-import type { WriteSettings } from "../write/format-writer.js";
+import { arrowRowBuffer, recordBatchOf } from "../arrow/row-buffer.js";
+import type { StoredColumn } from "../write/column-buffers.js";
+import type { RowBuffer, WriteSettings } from "../write/format-writer.js";
 import { leafElement } from "./schema-elements.js";
 import type { Element } from "./stored-elements.js";
 
@@ -34,35 +35,31 @@ const MINI_BATCH_VALUES_MAX = 1024;
 const PARSERS = { stringFromBytes: (bytes: Uint8Array) => bytes } as unknown as ParquetParsers;
 
 export interface RowGroupEncoder {
-  /** Converts the values of each row's columns to Arrow, and keeps them for the current row group. */
-  add(rows: readonly unknown[][]): void;
-  /** Encodes the rows that have been added, of which there must be at least one, and starts another row group. */
-  finish(): EncodedRowGroup;
+  createBuffer(): RowBuffer<StoredColumn>;
+  /** There must be at least one row. */
+  encode(rows: StoredColumn): EncodedRowGroup;
 }
 
-/** The returned function creates the encoder of one file. */
 export async function rowGroupEncoder(
   columns: readonly Field[],
+  partitionBy: readonly string[],
   compression: NonNullable<WriteSettings["compression"]>,
-): Promise<() => RowGroupEncoder> {
+): Promise<RowGroupEncoder> {
   // V8 shares the compiled code among the slots of an executor. Each slot has its own WebAssembly memory.
   const wasm = await import("parquet-wasm/node");
   const arrow = loadArrow();
   const schema = arrowSchema(arrow, columns, (type) => physicalType(arrow, leafElement(type)));
-  const build = batchBuilder(arrow, schema);
   let reservedBytes = 0;
-  const encode = (batches: RecordBatch[]): EncodedRowGroup => {
-    const table = new arrow.Table(batches);
+  const encode = (rows: StoredColumn): EncodedRowGroup => {
+    const batch = recordBatchOf(arrow, schema, rows);
+    const table = new arrow.Table(batch);
     const bytes = writeFile(wasm, arrow.tableToIPC(table, "stream"), table.numRows, compression);
     // WebAssembly memory never shrinks. It is already allocated, so the reservation only makes other consumers yield.
     const grown = wasm.wasmMemory().buffer.byteLength - reservedBytes;
     if (grown > 0 && TaskContext.get()?.memory.reserve(grown) === true) reservedBytes += grown;
-    return { bytes, rowCount: table.numRows, chunks: chunksOf(arrow, bytes, batches) };
+    return { bytes, rowCount: table.numRows, chunks: chunksOf(arrow, bytes, batch) };
   };
-  return () => {
-    const batches: RecordBatch[] = [];
-    return { add: (rows) => void batches.push(build(rows)), finish: () => encode(batches.splice(0)) };
-  };
+  return { createBuffer: () => arrowRowBuffer(arrow, schema, columns, partitionBy), encode };
 }
 
 /** Returns an Arrow type that is stored and ordered as `element` is. The annotations are added in the footer. */
@@ -107,18 +104,17 @@ function writeFile(wasm: typeof ParquetWasm, ipc: Uint8Array, rowCount: number, 
   }
 }
 
-function chunksOf(arrow: Arrow, file: Uint8Array, batches: readonly RecordBatch[]): ColumnMetaData[] {
+function chunksOf(arrow: Arrow, file: Uint8Array, batch: RecordBatch): ColumnMetaData[] {
   const { columns } = parquetMetadata(file, { parsers: PARSERS, geoparquet: false }).row_groups[0]!;
-  const leavesByBatch = batches.map(({ data }) => leavesOf(data));
-  return leavesByBatch[0]!.map(({ type }, index) => {
-    const leaves = leavesByBatch.map((all) => all[index]!);
+  return leavesOf(batch.data).map((leaf, index) => {
+    const { type } = leaf;
     const chunk = columns[index]!.meta_data!;
     // The fields `min` and `max` are deprecated.
     const { min: _min, max: _max, ...statistics } = chunk.statistics ?? {};
     // Bounds leave NaN out, so engines that order it above all numbers would skip its row for a filter such as x > 0.
-    if (arrow.DataType.isFloat(type) && leaves.some((leaf) => (leaf.values as Float64Array).includes(Number.NaN)))
+    if (arrow.DataType.isFloat(type) && (leaf.values as Float64Array).includes(Number.NaN))
       return { ...chunk, statistics: { null_count: statistics.null_count ?? 0n } };
-    if (arrow.DataType.isDecimal(type)) return { ...chunk, statistics: { ...statistics, ...decimalBounds(leaves) } };
+    if (arrow.DataType.isDecimal(type)) return { ...chunk, statistics: { ...statistics, ...decimalBounds(leaf) } };
     // A view would keep the whole row group in memory until the footer is written.
     const owned = (bound: unknown) => (bound instanceof Uint8Array ? bound.slice() : bound);
     const bounds = { min_value: owned(statistics.min_value), max_value: owned(statistics.max_value) };
@@ -131,18 +127,16 @@ function leavesOf(data: Data): Data[] {
 }
 
 /** hyparquet rounds the bounds of a decimal to doubles when it reads a footer. */
-function decimalBounds(leaves: readonly Data[]): { min_value?: bigint; max_value?: bigint } {
+function decimalBounds(leaf: Data): { min_value?: bigint; max_value?: bigint } {
   let bounds: { min_value: bigint; max_value: bigint } | undefined;
-  for (const leaf of leaves) {
-    const { buffer, byteOffset } = leaf.values as Uint32Array;
-    const halves = new BigInt64Array(buffer, byteOffset, 2 * leaf.length);
-    for (let at = 0; at < leaf.length; at++) {
-      if (!leaf.getValid(at)) continue;
-      const value = (halves[2 * at + 1]! << 64n) | BigInt.asUintN(64, halves[2 * at]!);
-      bounds ??= { min_value: value, max_value: value };
-      if (value < bounds.min_value) bounds.min_value = value;
-      if (value > bounds.max_value) bounds.max_value = value;
-    }
+  const { buffer, byteOffset } = leaf.values as Uint32Array;
+  const halves = new BigInt64Array(buffer, byteOffset, 2 * leaf.length);
+  for (let at = 0; at < leaf.length; at++) {
+    if (!leaf.getValid(at)) continue;
+    const value = (halves[2 * at + 1]! << 64n) | BigInt.asUintN(64, halves[2 * at]!);
+    bounds ??= { min_value: value, max_value: value };
+    if (value < bounds.min_value) bounds.min_value = value;
+    if (value > bounds.max_value) bounds.max_value = value;
   }
   return bounds ?? {};
 }

@@ -3,7 +3,7 @@
 import type { SchemaElement } from "hyparquet";
 import { VolleyError } from "volley";
 import type { DecimalType, Field, ScalarKind } from "volley/extend";
-import type { LeafType } from "../arrow/arrow-types.js";
+import type { LeafType } from "../write/column-values.js";
 import { type Element, STORED_ELEMENTS } from "./stored-elements.js";
 
 const INT64_DIGITS = 18;

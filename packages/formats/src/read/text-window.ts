@@ -12,6 +12,8 @@ export const CR = 13;
 
 /** Without a limit, an unclosed quote would load the rest of the file into memory. */
 const RECORD_BYTES_MAX = 64 << 20;
+/** V8 allocates the string of a window this small in its young generation, and the window stays in the CPU's cache. */
+const WINDOW_BYTES = 64 << 10;
 const BYTE_ORDER_MARK = Buffer.from("\ufeff");
 
 interface WindowOptions {
@@ -24,6 +26,7 @@ interface WindowOptions {
 }
 
 export class TextWindow {
+  /** `extend` overwrites these bytes, so no row may refer to them. */
   bytes = Buffer.alloc(0);
   /** The index in `bytes` of the next record. The scanner advances it. */
   at = 0;
@@ -38,6 +41,10 @@ export class TextWindow {
   /** One character per byte. It is decoded on demand. */
   #latin1: string | undefined;
   #isAscii = false;
+  #hasCarriageReturn = false;
+  /** The memory of `bytes`, and the part of the last chunk that has not been copied there. */
+  #storage = Buffer.alloc(0);
+  #unread: Uint8Array = new Uint8Array(0);
 
   constructor(
     { file, start, length }: FileRange,
@@ -48,7 +55,8 @@ export class TextWindow {
     // Whether a line begins at `start` depends on the byte before it.
     this.#offset = Math.max(0, start - 1);
     this.#end = length === file.size ? Number.POSITIVE_INFINITY : start + length;
-    const chunks = readFrom?.(this.#offset) ?? readFile(file, { start: this.#offset, expectedLength });
+    const chunks =
+      readFrom?.(this.#offset) ?? readFile(file, { start: this.#offset, expectedLength, reusesBuffer: true });
     this.#chunks = chunks[Symbol.iterator]();
     try {
       if (start === 0) this.#skipByteOrderMark();
@@ -73,18 +81,21 @@ export class TextWindow {
       const reason = `the record is longer than ${RECORD_BYTES_MAX >> 20} MiB. Look for a quote that is never closed`;
       throw invalidRecord(this.positionOf(this.at), reason);
     }
-    const pieces: Uint8Array[] = [rest];
-    const wanted = Math.max(1, Math.min(rest.length, RECORD_BYTES_MAX - rest.length));
-    for (let added = 0; added < wanted && !this.isAtEndOfFile; ) {
-      const chunk = this.#chunks.next();
-      this.isAtEndOfFile = chunk.done === true;
-      if (chunk.done === true) break;
-      pieces.push(chunk.value);
-      added += chunk.value.length;
+    const needed = Math.max(1, Math.min(rest.length, RECORD_BYTES_MAX - rest.length));
+    const room = Math.max(needed, WINDOW_BYTES);
+    if (this.#storage.length < rest.length + room)
+      this.#storage = Buffer.allocUnsafeSlow(rest.length + room + WINDOW_BYTES);
+    let length = rest.copy(this.#storage);
+    while (length < rest.length + needed && this.#hasUnread()) {
+      const piece = this.#unread.subarray(0, rest.length + room - length);
+      this.#storage.set(piece, length);
+      this.#unread = this.#unread.subarray(piece.length);
+      length += piece.length;
     }
     this.#offset += this.at;
     this.at = 0;
-    this.bytes = Buffer.concat(pieces);
+    this.bytes = this.#storage.subarray(0, length);
+    this.#hasCarriageReturn = this.bytes.includes(CR);
     this.#latin1 = undefined;
     this.#isAscii = isAscii(this.bytes);
   }
@@ -103,6 +114,10 @@ export class TextWindow {
   /** Returns the index of the next line terminator, or the length of the window if it has none. */
   findLineEnd(): number {
     const { bytes } = this;
+    if (!this.#hasCarriageReturn) {
+      const found = bytes.indexOf(LF, this.at);
+      return found < 0 ? bytes.length : found;
+    }
     let index = this.at;
     while (index < bytes.length && bytes[index] !== LF && bytes[index] !== CR) index++;
     return index;
@@ -138,6 +153,15 @@ export class TextWindow {
 
   close(): void {
     this.#chunks.return?.();
+  }
+
+  #hasUnread(): boolean {
+    while (this.#unread.length === 0 && !this.isAtEndOfFile) {
+      const chunk = this.#chunks.next();
+      if (chunk.done === true) this.isAtEndOfFile = true;
+      else this.#unread = chunk.value;
+    }
+    return this.#unread.length > 0;
   }
 
   #skipByteOrderMark(): void {

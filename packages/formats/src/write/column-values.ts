@@ -1,19 +1,11 @@
-/**
- * Checks rows against the column types of a Parquet or Arrow file. The result is a copy in a canonical form: null for a
- * missing value, arrays for lists, objects with all fields for structs, and `{ key, value }` entries for maps.
- */
+/** Checks scalars against the column types of a Parquet or Arrow file, and converts them to the form that is stored. */
 
 import {
   bytesOf,
-  childPath,
   describeKind,
-  entriesOf,
-  type Field,
-  fieldOf,
   isTemporal,
   isUnicode,
   isValidDate,
-  kindOf,
   type ScalarKind,
   type StoredType,
   tickOf,
@@ -21,12 +13,12 @@ import {
   unscaledDecimal,
   type ValueType,
 } from "volley/extend";
-import { LONE_SURROGATE, requireFields, rowMismatch } from "./row-mismatch.js";
+import { LONE_SURROGATE, rowMismatch } from "./row-mismatch.js";
 
 type Encoder = (value: unknown) => unknown;
 
-/** V8 represents a substring of at least this length as a slice, which keeps the whole original string in memory. */
-const SLICE_LENGTH_MIN = 13;
+/** A type that has no children. */
+export type LeafType = Exclude<ValueType, { kind: "struct" | "list" | "map" }>;
 
 /** Each function returns undefined for a value that does not fit. A column of an unknown type is stored as text. */
 const SCALAR_ENCODERS: Readonly<Record<ScalarKind, Encoder>> = {
@@ -41,7 +33,7 @@ const SCALAR_ENCODERS: Readonly<Record<ScalarKind, Encoder>> = {
   },
   boolean: (value) => (typeof value === "boolean" ? value : undefined),
   date: (value) => (isValidDate(value) ? BigInt(value.getTime()) : undefined),
-  bytes: (value) => (kindOf(value) === "bytes" ? new Uint8Array(bytesOf(value)!) : undefined),
+  bytes: (value) => bytesOf(value),
 };
 
 const UUID = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/i;
@@ -50,8 +42,7 @@ const UUID = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/i;
 function storedEncoder(stored: StoredType): Encoder | undefined {
   if (stored === "float32")
     return (value) => (typeof value === "number" && Object.is(Math.fround(value), value) ? value : undefined);
-  if (stored === "uuid")
-    return (value) => (typeof value === "string" && UUID.test(value) ? encodeString(value) : undefined);
+  if (stored === "uuid") return (value) => (typeof value === "string" && UUID.test(value) ? value : undefined);
   if (isTemporal(stored)) {
     const [tick, encode] = [tickOf(stored), integerEncoder(stored === "date" ? 32 : 64, true)];
     return (value) => encode(ticksOfTime(value, tick));
@@ -77,33 +68,15 @@ const PROBLEMS: Partial<Record<ValueType["kind"], string>> = {
   decimal: "expected the text of a decimal that fits the precision and scale of its column without rounding",
 };
 
-/** Returns a function that converts a row to the values of its columns. Dates and decimals become bigints. */
-export function columnValuesEncoder(columns: readonly Field[], partitionBy: readonly string[]) {
-  return fieldsEncoder(columns, partitionBy, "");
+/** The returned function returns undefined for a value that does not fit. Dates and decimals become integers. */
+export function scalarEncoder(type: LeafType): Encoder {
+  if (type.kind === "decimal") return (value) => unscaledDecimal(value, type.precision, type.scale);
+  return (type.stored && storedEncoder(type.stored)) ?? SCALAR_ENCODERS[type.kind];
 }
 
-/** Returns the values of one column. */
-export function columnOf(rows: readonly unknown[][], index: number): unknown[] {
-  return rows.map((row) => row[index]);
-}
-
-function fieldsEncoder(fields: readonly Field[], ignored: readonly string[], path: string) {
-  const names = new Set([...fields.map(({ name }) => name), ...ignored]);
-  const encoders = fields.map(({ name, type }) => ({ name, encode: valueEncoder(type, childPath(path, name)) }));
-  return (value: unknown): unknown[] => {
-    const record = requireFields(value, names, path);
-    return encoders.map(({ name, encode }) => encode(fieldOf(record, name)));
-  };
-}
-
-function valueEncoder(type: ValueType, path: string): Encoder {
-  const encode = presentValueEncoder(type, path);
-  return (value) => {
-    if (value === null || value === undefined) return null;
-    const encoded = encode(value);
-    if (encoded !== undefined) return encoded;
-    throw rowMismatch(path, value, problemOf(type, value));
-  };
+/** The INVALID_DATA error of a value that does not fit its column. */
+export function valueMismatch(path: string, type: ValueType, value: unknown): Error {
+  return rowMismatch(path, value, problemOf(type, value));
 }
 
 function problemOf(type: ValueType, value: unknown): string {
@@ -121,48 +94,6 @@ function problemOf(type: ValueType, value: unknown): string {
   return PROBLEMS[type.kind] ?? `expected ${describeKind(type.kind)}, the type of its column`;
 }
 
-/** The returned function returns undefined for a value that does not fit. The value must not be null. */
-export function presentValueEncoder(type: ValueType, path: string): Encoder {
-  switch (type.kind) {
-    case "struct": {
-      const encodeFields = fieldsEncoder(type.fields, [], path);
-      const encode = (value: unknown) =>
-        Object.fromEntries(encodeFields(value).map((field, at) => [type.fields[at]!.name, field]));
-      // A file does not say whether a struct with the fields "0", "1" and so on was a tuple.
-      if (!type.fields.every(({ name }, at) => name === String(at))) return encode;
-      return (value) => {
-        if (Array.isArray(value) && value.length === type.fields.length) return encode({ ...value });
-        return type.isTuple === true ? undefined : encode(value);
-      };
-    }
-    case "list": {
-      const encodeItem = valueEncoder(type.item, `${path}[]`);
-      return (value) => (kindOf(value) === "list" ? Array.from(value as Iterable<unknown>, encodeItem) : undefined);
-    }
-    case "decimal":
-      return (value) => unscaledDecimal(value, type.precision, type.scale);
-    case "map":
-      return mapEncoder(type, path);
-    default:
-      return (type.stored && storedEncoder(type.stored)) ?? SCALAR_ENCODERS[type.kind];
-  }
-}
-
-function mapEncoder(type: ValueType & { kind: "map" }, path: string): Encoder {
-  const [encodeKey, encodeValue] = [
-    valueEncoder(type.key, `${path}[].key`),
-    valueEncoder(type.value, `${path}[].value`),
-  ];
-  return (map) => {
-    return entriesOf(map)?.map(([key, value]) => {
-      if (key === null || key === undefined) throw rowMismatch(path, map, "the key of a map cannot be null");
-      return { key: encodeKey(key), value: encodeValue(value) };
-    });
-  };
-}
-
 function encodeString(value: unknown): string | undefined {
-  if (!isUnicode(value)) return undefined;
-  // Slicing a concatenation flattens it into a new string, so the buffered row does not retain a chunk of the input.
-  return value.length < SLICE_LENGTH_MIN ? value : ` ${value}`.slice(1);
+  return isUnicode(value) ? value : undefined;
 }

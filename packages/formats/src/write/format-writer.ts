@@ -2,29 +2,37 @@
 
 import type { Field, OutputWriter } from "volley/extend";
 
-/** Writes one file. `E` is an encoded row, which must be plain data, because it may be spilled to disk. */
-export interface PartWriter<E> {
-  /** Writes rows as one row group, record batch or block of lines. */
-  write(rows: readonly E[]): void;
-  /**
-   * Converts rows that become the first ones of the next `write`. Rows that are converted soon after they were made are
-   * still in the CPU's cache, and never reach the old generation of the heap.
-   */
-  prepare?(rows: readonly E[]): void;
+/** Holds rows in the form in which a format writes them. `Rows` is plain data, because it may be spilled to disk. */
+export interface RowBuffer<Rows> {
+  length(): number;
+  /** The memory that the rows take. */
+  bytes(): number;
+  /** Throws INVALID_DATA, and stays as it was, if the row cannot be stored. */
+  add(row: unknown): void;
+  /** Appends one of the rows of another buffer of the same writer. */
+  addStored(rows: Rows, index: number): void;
+  /** The result is valid until the buffer changes. */
+  stored(): Rows;
+  clear(): void;
+}
+
+/** Writes one file. */
+export interface PartWriter<Rows> {
+  /** Writes at least one row, as one row group, record batch or block of lines. */
+  write(rows: Rows): void;
   /** Writes the footer, if the format has one. */
   finish?(): void;
 }
 
 /** A format together with its options and the columns of one save. */
-export interface FormatWriter<E> {
+export interface FormatWriter<Rows> {
   readonly extension: string;
   /** Compresses the whole file. */
   readonly compression: "gzip" | undefined;
-  /** The estimated memory, in bytes, of the rows that should be passed to one `write`. */
+  /** The memory, in bytes, of the rows that should be passed to one `write`. */
   readonly batchBytes: number;
-  /** Throws INVALID_DATA if the row cannot be stored. */
-  encode(row: unknown): E;
-  open(file: OutputWriter): PartWriter<E>;
+  createBuffer(): RowBuffer<Rows>;
+  open(file: OutputWriter): PartWriter<Rows>;
 }
 
 export interface WriteSettings {
@@ -38,11 +46,34 @@ export interface WriteSettings {
   readonly nullValue: string;
 }
 
-/** The size that the rows of a row group or record batch would have as JavaScript values. */
-export const COLUMNAR_BATCH_BYTES = 48 << 20;
+/** The size of the Arrow buffers of a row group. */
+export const COLUMNAR_BATCH_BYTES = 24 << 20;
 export const TEXT_BATCH_BYTES = 1 << 20;
 
 /** Writes rows that are encoded as lines. */
-export function lineWriter(file: OutputWriter): PartWriter<string> {
+export function lineWriter(file: OutputWriter): PartWriter<string[]> {
   return { write: (lines) => file.write(Buffer.from(`${lines.join("\n")}\n`), lines.length) };
+}
+
+/** V8 needs this much for a string besides its characters. */
+const STRING_BYTES = 24;
+
+/** `encode` returns the line of a row, or throws INVALID_DATA. */
+export function lineBuffer(encode: (row: unknown) => string): RowBuffer<string[]> {
+  let lines: string[] = [];
+  let bytes = 0;
+  const addLine = (line: string) => {
+    lines.push(line);
+    bytes += STRING_BYTES + line.length;
+  };
+  return {
+    length: () => lines.length,
+    bytes: () => bytes,
+    add: (row) => addLine(encode(row)),
+    addStored: (rows, index) => addLine(rows[index]!),
+    stored: () => lines,
+    clear() {
+      [lines, bytes] = [[], 0];
+    },
+  };
 }

@@ -1,41 +1,48 @@
-/** Distributes the encoded rows of a task to files. Memory is bounded, and only one file is open at a time. */
+/** Distributes the rows of a task to files. Memory is bounded, and only one file is open at a time. */
 
 import { closeSync, openSync, readSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { TaskContext, VolleyError } from "volley";
 import { deserialize, serialize, type TaskOutput } from "volley/extend";
-import type { FormatWriter, PartWriter } from "./format-writer.js";
+import type { FormatWriter, PartWriter, RowBuffer } from "./format-writer.js";
 
 /** Rows that wait for their directory are spilled when they take this much memory. */
-const WAITING_BYTES_MAX = 48 << 20;
-/** A buffer takes at most this fraction of the slot's memory, because encoding it needs several times as much. */
-const SLOT_SHARE_FRACTION = 1 / 6;
-/** Enough rows to amortize the overhead of an Arrow batch per column. */
-const PREPARED_ROWS = 2048;
+const WAITING_BYTES_MAX = 32 << 20;
+/** A waiting row also takes this much for its index. */
+const INDEX_BYTES = 8;
+/** Rows take at most this fraction of the slot's memory, because buffers double, and encoding copies them several times. */
+const SLOT_SHARE_FRACTION = 1 / 10;
 
 /** One file, which is written in batches. */
-export class PartFile<E> {
-  readonly #writer: PartWriter<E>;
+export class PartFile<Rows> {
+  readonly #writer: PartWriter<Rows>;
   readonly #close: () => void;
   readonly #batchBytes: number;
-  #rows: E[] = [];
-  #bytes = 0;
+  readonly #rows: RowBuffer<Rows>;
 
-  constructor(format: FormatWriter<E>, output: Pick<TaskOutput, "create">, directory?: string) {
+  /** `rows` must be empty, and is empty again after `finish`. */
+  constructor(
+    format: FormatWriter<Rows>,
+    output: Pick<TaskOutput, "create">,
+    directory?: string,
+    rows = format.createBuffer(),
+  ) {
     const file = output.create({ directory, extension: format.extension, compression: format.compression });
     this.#writer = format.open(file);
     this.#close = () => file.close();
     this.#batchBytes = withinSlotMemory(format.batchBytes);
+    this.#rows = rows;
   }
 
-  add(row: E): void {
-    if (this.#rows.length === PREPARED_ROWS && this.#writer.prepare !== undefined) {
-      this.#writer.prepare(this.#rows);
-      this.#rows = [];
-    }
-    this.#rows.push(row);
-    this.#bytes += estimateBytes(row);
-    if (this.#bytes >= this.#batchBytes) this.#flush();
+  /** Throws INVALID_DATA if the row cannot be stored. */
+  add(row: unknown): void {
+    this.#rows.add(row);
+    if (this.#rows.bytes() >= this.#batchBytes) this.#flush();
+  }
+
+  addStored(rows: Rows, index: number): void {
+    this.#rows.addStored(rows, index);
+    if (this.#rows.bytes() >= this.#batchBytes) this.#flush();
   }
 
   finish(): void {
@@ -45,14 +52,13 @@ export class PartFile<E> {
   }
 
   #flush(): void {
-    if (this.#rows.length > 0) this.#writer.write(this.#rows);
-    this.#rows = [];
-    this.#bytes = 0;
+    if (this.#rows.length() > 0) this.#writer.write(this.#rows.stored());
+    this.#rows.clear();
   }
 }
 
 /** Returns a file that is kept in memory. `bytes` is the size of the batches that have been encoded so far. */
-export function encodeInMemory<E>(format: FormatWriter<E>) {
+export function encodeInMemory<Rows>(format: FormatWriter<Rows>) {
   const chunks: Uint8Array[] = [];
   let size = 0;
   const write = (bytes: Uint8Array) => {
@@ -61,7 +67,7 @@ export function encodeInMemory<E>(format: FormatWriter<E>) {
   };
   const file = new PartFile(format, { create: () => ({ name: "", write, close() {} }) });
   return {
-    add: (row: E) => file.add(row),
+    add: (row: unknown) => file.add(row),
     bytes: () => size,
     finish(): Uint8Array {
       file.finish();
@@ -70,60 +76,75 @@ export function encodeInMemory<E>(format: FormatWriter<E>) {
   };
 }
 
-interface WaitingRows<E> {
-  rows: E[];
-  /** The locations in the spill file of the rows that came before `rows`. */
-  readonly spilled: { readonly start: number; readonly length: number }[];
+interface WaitingRows {
+  /** The positions of the directory's rows among all waiting rows. */
+  indexes: number[];
+  /** The locations in the spill file of the rows that came before those. */
+  readonly spilled: { readonly start: number; readonly length: number; readonly rowCount: number }[];
 }
 
 /** Groups rows by directory, and writes one file per directory when all rows have been added. */
-export class PartitionedFiles<E> {
-  readonly #format: FormatWriter<E>;
+export class PartitionedFiles<Rows> {
+  readonly #format: FormatWriter<Rows>;
   readonly #output: TaskOutput;
+  readonly #directoryOf: (row: unknown) => string;
   readonly #bytesMax = withinSlotMemory(WAITING_BYTES_MAX);
-  readonly #byDirectory = new Map<string, WaitingRows<E>>();
-  #bytes = 0;
+  readonly #byDirectory = new Map<string, WaitingRows>();
+  readonly #waiting: RowBuffer<Rows>;
+  /** The rows of one directory, while they are spilled or written. */
+  readonly #selected: RowBuffer<Rows>;
   #spillFile: number | undefined;
   #spilledBytes = 0;
 
-  constructor(format: FormatWriter<E>, output: TaskOutput) {
+  constructor(format: FormatWriter<Rows>, output: TaskOutput, directoryOf: (row: unknown) => string) {
     this.#format = format;
     this.#output = output;
+    this.#directoryOf = directoryOf;
+    this.#waiting = format.createBuffer();
+    this.#selected = format.createBuffer();
   }
 
-  add(row: E, directory: string): void {
+  /** Throws INVALID_DATA if the row cannot be stored. */
+  add(row: unknown): void {
+    const index = this.#waiting.length();
+    const directory = this.#directoryOf(row);
+    this.#waiting.add(row);
     const waiting = this.#byDirectory.get(directory);
-    if (waiting === undefined) this.#byDirectory.set(directory, { rows: [row], spilled: [] });
-    else waiting.rows.push(row);
-    this.#bytes += estimateBytes(row);
-    if (this.#bytes >= this.#bytesMax) this.#spill();
+    if (waiting === undefined) this.#byDirectory.set(directory, { indexes: [index], spilled: [] });
+    else waiting.indexes.push(index);
+    if (this.#waiting.bytes() + index * INDEX_BYTES >= this.#bytesMax) this.#spill();
   }
 
   finish(): void {
-    for (const [directory, { rows, spilled }] of this.#byDirectory) {
-      const file = new PartFile(this.#format, this.#output, directory);
-      for (const { start, length } of spilled) {
+    const rows = this.#waiting.stored();
+    for (const [directory, { indexes, spilled }] of this.#byDirectory) {
+      const file = new PartFile(this.#format, this.#output, directory, this.#selected);
+      for (const { start, length, rowCount } of spilled) {
         runningTask().signal.throwIfAborted();
         const bytes = new Uint8Array(length);
         readSync(this.#spillFile as number, bytes, 0, length, start);
-        for (const row of deserialize(bytes) as E[]) file.add(row);
+        const earlier = deserialize(bytes) as Rows;
+        for (let index = 0; index < rowCount; index++) file.addStored(earlier, index);
       }
-      for (const row of rows) file.add(row);
+      for (const index of indexes) file.addStored(rows, index);
       file.finish();
       this.#byDirectory.delete(directory);
     }
   }
 
   #spill(): void {
+    const rows = this.#waiting.stored();
     for (const waiting of this.#byDirectory.values()) {
-      if (waiting.rows.length === 0) continue;
-      const bytes = serialize(waiting.rows);
+      if (waiting.indexes.length === 0) continue;
+      for (const index of waiting.indexes) this.#selected.addStored(rows, index);
+      const bytes = serialize(this.#selected.stored());
+      this.#selected.clear();
       this.#appendToSpillFile(bytes);
-      waiting.spilled.push({ start: this.#spilledBytes, length: bytes.length });
-      waiting.rows = [];
+      waiting.spilled.push({ start: this.#spilledBytes, length: bytes.length, rowCount: waiting.indexes.length });
+      waiting.indexes = [];
       this.#spilledBytes += bytes.length;
     }
-    this.#bytes = 0;
+    this.#waiting.clear();
   }
 
   #appendToSpillFile(bytes: Uint8Array): void {
@@ -150,14 +171,4 @@ function runningTask(): TaskContext {
 
 function withinSlotMemory(bytes: number): number {
   return Math.min(bytes, runningTask().memory.slotShare * SLOT_SHARE_FRACTION);
-}
-
-/** Estimates the memory of an encoded row. */
-function estimateBytes(value: unknown): number {
-  if (typeof value === "string") return 24 + value.length;
-  if (typeof value !== "object" || value === null) return 16;
-  if (value instanceof Uint8Array) return 128 + value.length;
-  let bytes = 32;
-  for (const item of Array.isArray(value) ? value : Object.values(value)) bytes += estimateBytes(item);
-  return bytes;
 }
