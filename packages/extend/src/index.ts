@@ -88,6 +88,8 @@ export { withLinePositions } from "./line-positions.js";
 /** @internal */
 export { checkAsyncOptions, mapValuesAsync, parseRetryOptions } from "./map-values-async.js";
 /** @internal */
+export { mergeSmallPartitions } from "./merge-small-partitions.js";
+/** @internal */
 export { isOptimized } from "./optimizations.js";
 /** @internal */
 export { onBlockLost, refillCheckpoint } from "./recovery.js";
@@ -106,6 +108,7 @@ export {
   checkedPayload,
   childPath,
   combineTypes,
+  compiledSchema,
   completeType,
   containsKind,
   converterTo,

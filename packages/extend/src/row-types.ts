@@ -47,6 +47,7 @@ export function declareRowType<T>(rdd: RDD<T>, find: FindType, schema?: ZodSchem
 function refine(declared: ValueType, column: ValueType): ValueType {
   const { stored } = column as ScalarType;
   if (declared.kind === "string" && isTemporal(stored)) return { kind: "string", stored };
+  if (declared.kind === "string" && (column as ScalarType).isJson === true) return { kind: "string", stored: "json" };
   if (declared.kind === "unknown" || (declared as ScalarType).stored !== undefined) return declared;
   if (declared.kind === "number" && column.kind === "bigint")
     return stored === undefined ? { kind: "safeint" } : declared;

@@ -3,6 +3,7 @@ import type { EmitNext, ExchangeOperator, PartitionOperator } from "@volley/engi
 import { defineOperator } from "@volley/engine/compiler/operator-registry.js";
 import { CallSite } from "@volley/engine/lib/call-site.js";
 import { LateHashPartitioner } from "@volley/engine/lineage/late-hash-partitioner.js";
+import type { NodeFactory, RddNode } from "@volley/engine/lineage/node.js";
 import { HashPartitioner } from "@volley/engine/lineage/partitioner.js";
 import { count } from "@volley/engine/operators/actions/count.js";
 import { preparePartitioning } from "@volley/engine/operators/shuffle/partitioning.js";
@@ -107,6 +108,11 @@ const awaitOperator = defineOperator<object, PartitionOperator<object>>({
   emit: (e) => void e.input(0),
 });
 
+/** Returns a node whose job runs only the map stages that `node` reads. */
+export function awaitMapStage(make: NodeFactory, node: RddNode): RddNode {
+  return make(awaitOperator.kind, [node], {});
+}
+
 /**
  * Sends each block to the partition that is paired with it, without hashing, sorting or combining. A block is any row,
  * typically a `Uint8Array` or an object of typed arrays. Lineage, checksums, spilling and retries work as in every
@@ -132,7 +138,7 @@ export function shuffleBlocks<T>(
     slices: (slices) => derive(shuffled, site, (make, parent) => make(slicesOperator.kind, [parent], { slices })),
     async runMapStage(options) {
       const { services, node: exchange } = baseOf(shuffled);
-      const node = services.nodeFactoryAt(site)(awaitOperator.kind, [exchange], {});
+      const node = awaitMapStage(services.nodeFactoryAt(site), exchange);
       // An executor may be lost between the end of the job and the lookup, in which case the stage must run again.
       for (;;) {
         await services.runJob({

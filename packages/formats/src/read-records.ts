@@ -192,6 +192,7 @@ function readSettings(context: VolleyContext, format: FileFormat, given: GivenOp
     schema: schema === undefined || onlyStatesTypes(schema) ? undefined : schema,
     columns: given.names("columns"),
     isInlined: isOptimized(context, "inlineDecoding"),
+    compilesSchema: isOptimized(context, "zodCompiler"),
     badRecords: given.badRecords(),
     csv:
       format === "csv"

@@ -1,7 +1,7 @@
 /** The part of `readRecords` that runs in tasks. */
 
 import type { BadRecordsOption, FileFormat } from "volley";
-import type { FileRange, InputFile } from "volley/extend";
+import { compiledSchema, type FileRange, type InputFile } from "volley/extend";
 import { arrowReader } from "./arrow/arrow-reader.js";
 import { type CsvReadSettings, csvReader } from "./csv/csv-reader.js";
 import { jsonReader } from "./json/json-reader.js";
@@ -16,6 +16,8 @@ export interface FormatSettings {
 
 export interface ReadSettings extends FormatSettings, RowOptions {
   readonly badRecords: BadRecordsOption;
+  /** The optimization `zodCompiler`. */
+  readonly compilesSchema: boolean;
   /** The encoding of a text format, if it has one byte per character. */
   readonly encoding: string | undefined;
   /** Any other encoding but UTF-8. The files are converted as they are read. */
@@ -33,13 +35,18 @@ export function readerOf({ format }: Pick<FormatSettings, "format">): FormatRead
   return READERS[format];
 }
 
+export function readContext(settings: ReadSettings, usedFields: readonly string[] | undefined) {
+  const schema = settings.compilesSchema ? settings.schema && compiledSchema(settings.schema) : settings.schema;
+  return { ...settings, schema, usedFields, badRecords: new BadRecords(settings.badRecords) };
+}
+
 export function readPartition(
   settings: ReadSettings,
   { ranges, reference }: InputPartition,
   _partition: number,
   usedFields?: readonly string[],
 ): Iterable<unknown> {
-  const context = { ...settings, reference, usedFields, badRecords: new BadRecords(settings.badRecords) };
+  const context = { ...readContext(settings, usedFields), reference };
   const read = (range: FileRange) => readerOf(settings).read(range, context, settings.csv ?? settings);
   function* readAll() {
     for (const range of ranges) yield* read(range);

@@ -10,6 +10,7 @@ import {
   fieldOf,
   isRecord,
   mapBatchesAsync,
+  mergeSmallPartitions,
   type Planner,
   requireStorable,
   type StructType,
@@ -22,6 +23,7 @@ import { deltaTypeOf, fieldsJson } from "./delta/new-columns.js";
 import { DELTA_SAVE_OPTIONS } from "./delta/options.js";
 import { DeltaTransaction } from "./delta/transaction.js";
 import type { DeltaBatch, DeltaCall, EncodedDeltaRows } from "./delta/transaction-types.js";
+import { withoutEmptyStructs } from "./json/json-columns.js";
 import { GivenOptions } from "./options.js";
 import { parquetWriter } from "./parquet/parquet-writer.js";
 import { warnOfRepeatedTransforms } from "./repeated-transforms.js";
@@ -45,7 +47,7 @@ export function checkDeltaSave(method: string, options: SaveDeltaOptions): void 
   const schema = given.schema();
   if (schema === undefined) return;
   const type = typeOfSchema(schema, "out");
-  requireStorable(method, type, { name: "Delta Lake", holds: "columns" });
+  requireStorable(method, type, { name: "Delta Lake", holds: "columns", hasJson: true });
   // A nested field may get further fields from the rows, and is checked when its column is created.
   const isScalar = (field: TableField) => field.type.kind === "primitive";
   if (type.kind === "struct") fieldsJson(method, deltaFields(type).filter(isScalar));
@@ -74,15 +76,19 @@ export async function saveDelta(
   const findRowType = rowTypeFinder(rdd, { format: "parquet", schema }, method);
   // A batch is cached, so all of its rows can be examined. A field that the first ones lack would stop the query for good.
   const allTypes = batch && !schema && mapBatchesAsync(rdd, inferFields.bind(undefined, undefined), { name: method });
+  const layoutFor = (given: StructType) => {
+    const rowType = withoutEmptyStructs(given);
+    return { layout: transaction.layoutFor(deltaFields(rowType)), rowType };
+  };
   const prepare = async (planner: Planner) => {
     // Inference would compute the first rows twice, and the values are checked against the columns anyway.
     if (transaction.exists && options.mergeSchema !== true) {
       const declared = schema && typeOfSchema(schema, "out");
-      return transaction.layoutFor(declared?.kind === "struct" ? deltaFields(declared) : []);
+      return layoutFor(declared?.kind === "struct" ? declared : NO_FIELDS);
     }
     const { type } = await findRowType(planner);
     const others = allTypes ? await planner.collect(allTypes) : [];
-    return transaction.layoutFor(deltaFields(others.reduce(completeType, type)));
+    return layoutFor(others.reduce(completeType, type));
   };
   try {
     if (batch !== undefined) {
@@ -92,7 +98,7 @@ export async function saveDelta(
       if (!isNew || (!createsTable && (await site.attribute(() => rdd.isEmpty())))) return await transaction.commit();
     }
     const write = writeDataFiles.bind(undefined, validated.bind(undefined, schema));
-    return await site.attribute(() => transaction.write(rdd, write, prepare));
+    return await site.attribute(() => transaction.write(mergeSmallPartitions(rdd, method), write, prepare));
   } catch (error) {
     throw withCallSite(error, site);
   }

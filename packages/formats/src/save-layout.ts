@@ -2,6 +2,7 @@
 
 import { VolleyError } from "volley";
 import { type Field, type InputFile, type StructType, typeOfPart, type ValueType } from "volley/extend";
+import { withoutEmptyStructs } from "./json/json-columns.js";
 import type { ReferenceColumns } from "./read/format-reader.js";
 import { isTyped, type SaveLayout, type SaveSettings } from "./save-task.js";
 import { adoptColumns } from "./table-columns.js";
@@ -24,7 +25,12 @@ export interface RowType {
   readonly isComplete: boolean;
 }
 
-export function saveLayout({ type, isComplete }: RowType, target: SaveTarget, settings: SaveSettings): SaveLayout {
+export function saveLayout(
+  { type: given, isComplete }: RowType,
+  target: SaveTarget,
+  settings: SaveSettings,
+): SaveLayout {
+  const type = settings.format === "parquet" ? withoutEmptyStructs(given) : given;
   const { method, keys, files, isTargetEmpty, reference } = target;
   const partitionBy = keys.map(({ name }) => name);
   const fields = isComplete

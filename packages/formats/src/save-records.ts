@@ -9,6 +9,7 @@ import {
   type Destination,
   type Field,
   mapBatchesAsync,
+  mergeSmallPartitions,
   type Planner,
   requireActionOptions,
   requireStorable,
@@ -38,8 +39,8 @@ const METHODS: Readonly<Record<FileFormat, string>> = {
 const DESTINATIONS: Readonly<Record<FileFormat, Destination>> = {
   csv: { name: "CSV", holds: "text" },
   json: { name: "JSON", holds: "json" },
-  parquet: { name: "Parquet", holds: "columns" },
-  arrow: ARROW,
+  parquet: { name: "Parquet", holds: "columns", hasJson: true },
+  arrow: { ...ARROW, hasJson: true },
 };
 const DIRECTORY_NAME: Destination = { name: "partitionBy", holds: "text" };
 
@@ -63,7 +64,7 @@ export async function saveRecords(
     ? singleFileSettings(saveSettings(format, given), path, given)
     : saveSettings(format, given);
   // Without the shuffle, the whole last stage would run in one task.
-  const rdd = singleFile ? rows.coalesce(1, true) : rows;
+  const rdd = singleFile ? rows.coalesce(1, true) : mergeSmallPartitions(rows, given.method);
   await saveFiles(rdd, path, inferAndWritePartition.bind(undefined, settings), {
     name: given.method,
     mode: options.mode,

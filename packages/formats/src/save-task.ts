@@ -3,6 +3,7 @@
 import type { FileFormat } from "volley";
 import {
   type Batch,
+  childPath,
   completeType,
   containsKind,
   describeIssue,
@@ -13,10 +14,14 @@ import {
   type StructType,
   type TaskOutput,
   TypeInference,
+  typeOfPart,
+  type ValueType,
+  warnOnce,
   type ZodSchema,
 } from "volley/extend";
 import { arrowWriter } from "./arrow/arrow-writer.js";
 import { csvWriter } from "./csv/csv-writer.js";
+import { withoutJsonValues } from "./json/json-columns.js";
 import { jsonWriter } from "./json/json-writer.js";
 import { parquetWriter } from "./parquet/parquet-writer.js";
 import { type DateStyle, formatPartitionValue } from "./write/column-text.js";
@@ -35,7 +40,7 @@ export interface SaveLayout {
   /** The stored columns, without the partition keys. */
   readonly columns: readonly Field[];
   readonly keys: readonly (PartitionKey & { readonly dateStyle: DateStyle })[];
-  /** Whether a partition without rows gets a file, from which readers learn the columns. */
+  /** Whether the first partition gets a file even without rows, from which readers learn the columns. */
   readonly writesEmptyFiles: boolean;
 }
 
@@ -51,6 +56,7 @@ const WRITERS: Readonly<Record<FileFormat, CreateWriter>> = {
 /** Inference reads the first rows of a partition, and more of them while some field has only been null. */
 const SAMPLE_ROWS_MIN = 1000;
 const SAMPLE_ROWS_MAX = 100_000;
+const USUAL_COLUMNS_MAX = 1000;
 
 /** Whether the format stores the types of its columns. */
 export function isTyped(format: FileFormat): boolean {
@@ -80,7 +86,7 @@ export async function sampleType(
   const inference = new TypeInference({ subject: "cannot save a row", isRow: true });
   // Only the names of the fields matter to a format without types.
   const sampleOf = (row: Record<string, unknown>) =>
-    isTyped(format) ? row : Object.fromEntries(Object.keys(row).map((name) => [name, null]));
+    isTyped(format) ? withoutJsonValues(row, known) : Object.fromEntries(Object.keys(row).map((name) => [name, null]));
   let type = known;
   let count = 0;
   for await (const batch of batches) {
@@ -92,7 +98,28 @@ export async function sampleType(
     const isComplete = !isTyped(format) || !containsKind(type, "unknown");
     if (count >= (isComplete ? SAMPLE_ROWS_MIN : SAMPLE_ROWS_MAX)) break;
   }
+  if (isTyped(format)) warnOfManyColumns(type, known);
   return count > 0 ? type : undefined;
+}
+
+/** So many inferred columns usually come from an object whose keys are ids. Later rows then have yet other keys. */
+function warnOfManyColumns(type: StructType, known: StructType): void {
+  const parts: [ValueType, ValueType, string][] = [[type, known, ""]];
+  let [columns, widest, widestPath] = [0, 0, ""];
+  for (const [part, declared, path] of parts) {
+    if (part.kind === "list") parts.push([part.item, typeOfPart(declared, "item"), `${path}[]`]);
+    else if (part.kind === "struct") {
+      for (const field of part.fields)
+        parts.push([field.type, typeOfPart(declared, field), childPath(path, field.name)]);
+      if (part.fields.length > widest) [widest, widestPath] = [part.fields.length, path];
+    } else if (declared.kind === "unknown") columns++;
+  }
+  if (columns <= USUAL_COLUMNS_MAX) return;
+  const subject = widestPath === "" ? "the rows" : `field ${JSON.stringify(widestPath)}`;
+  warnOnce(
+    `this save has more than ${USUAL_COLUMNS_MAX} columns, because each key of ${subject} becomes one. If those keys are ids, ` +
+      "pass a schema that declares the object as z.json(), or as a map with z.record(z.string(), ...)",
+  );
 }
 
 /** `first` are batches that precede `batches`, and that have already been validated. */
@@ -109,7 +136,7 @@ export async function writePartition(
     keys.length > 0
       ? new PartitionedFiles(format, output, (row) => directoryOf(row, keys))
       : new PartFile(format, output);
-  let files = writesEmptyFiles ? open() : undefined;
+  let files = writesEmptyFiles && output.partition === 0 ? open() : undefined;
   const add = (row: unknown) => {
     files ??= open();
     files.add(row);

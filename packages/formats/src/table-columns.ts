@@ -10,6 +10,7 @@ import {
   type StructType,
   UNKNOWN_TYPE,
 } from "volley/extend";
+import { isJsonColumn } from "./json/json-columns.js";
 import type { ReferenceColumns } from "./read/format-reader.js";
 import { findReference } from "./read-task.js";
 import type { SaveSettings } from "./save-task.js";
@@ -53,6 +54,9 @@ export function adoptColumns(
     );
   const table = columns.map(({ name, stored = UNKNOWN_TYPE }) => ({ name, type: stored }));
   const adopted = combineTypes({ kind: "struct", fields: table }, { kind: "struct", fields }, (column, field) => {
+    // Arrow files store JSON as plain text, and rows may have the text of a JSON column instead of its values.
+    if (format === "arrow" && column.kind === "string" && isJsonColumn(field)) return field;
+    if (isJsonColumn(column)) return field.kind === "string" && field.stored === "json" ? field : column;
     if (column.kind !== "unknown") return column;
     if (column.opaque !== undefined) throw reject(`Volley cannot write its columns of type ${column.opaque}`);
     return field;

@@ -12,6 +12,8 @@ export const OPTIMIZATION_NAMES = [
   "sharedSortKeys",
   "sqlChecks",
   "skewJoin",
+  "mergeSmallPartitions",
+  "zodCompiler",
 ] as const;
 
 export type OptimizationName = (typeof OPTIMIZATION_NAMES)[number];

@@ -13,14 +13,28 @@ export type Partitioning = number | Partitioner;
 /** A parent's partitioner is reused unless another parent has at least this many times its partitions (as in Spark). */
 const ELIGIBLE_RATIO = 10;
 
+const withDefaultCount = new WeakSet<Partitioner>();
+
+/** Records that the user has not chosen the number of partitions. */
+export function markDefaultCount<P extends Partitioner>(partitioner: P): P {
+  withDefaultCount.add(partitioner);
+  return partitioner;
+}
+
+export function hasDefaultCount(partitioner: Partitioner | undefined): boolean {
+  return partitioner !== undefined && withDefaultCount.has(partitioner);
+}
+
 /** Returns a hash partitioner with as many partitions as the largest of the RDDs. */
 export function hashPartitionerFor(rdds: readonly RddBase[]): HashPartitioner {
   const counts = rdds.map((rdd) => rdd.services.knownPartitions(rdd.node));
   if (counts.every((count) => count !== undefined))
-    return new HashPartitioner(counts.reduce((a, b) => Math.max(a, b), 0));
-  return new LateHashPartitioner(
-    rdds.reduce((most, rdd) => Math.max(most, estimatedPartitions(rdd)), 0),
-    rdds.map((rdd) => rdd.node),
+    return markDefaultCount(new HashPartitioner(counts.reduce((a, b) => Math.max(a, b), 0)));
+  return markDefaultCount(
+    new LateHashPartitioner(
+      rdds.reduce((most, rdd) => Math.max(most, estimatedPartitions(rdd)), 0),
+      rdds.map((rdd) => rdd.node),
+    ),
   );
 }
 

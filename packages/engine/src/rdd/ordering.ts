@@ -21,7 +21,12 @@ import {
   throwInvalidAt,
 } from "./arguments.js";
 import { concat } from "./collecting.js";
-import { estimatedPartitions, type Partitioning, requirePartitioning } from "./default-partitioner.js";
+import {
+  estimatedPartitions,
+  markDefaultCount,
+  type Partitioning,
+  requirePartitioning,
+} from "./default-partitioner.js";
 import type { RDD } from "./rdd.js";
 import { baseOf, derive, RddBase } from "./rdd-base.js";
 import type { ActionOptions } from "./rdd-context.js";
@@ -65,7 +70,8 @@ function createSortPartitioner(
 ): RangePartitioner {
   const { numPartitions, compare } = options;
   const source = { node, keyOf: undefined, sameCount: numPartitions === undefined };
-  return new RangePartitioner(numPartitions ?? estimatedPartitions(rdd), source, ascending, compare);
+  const partitioner = new RangePartitioner(numPartitions ?? estimatedPartitions(rdd), source, ascending, compare);
+  return numPartitions === undefined ? markDefaultCount(partitioner) : partitioner;
 }
 
 export abstract class Ordering<T> extends RddBase {

@@ -13,6 +13,7 @@ import {
   type ScalarType,
   type StructType,
   tupleType,
+  typeOfPart,
   UNKNOWN_TYPE,
   type ValueType,
 } from "./type.js";
@@ -218,12 +219,14 @@ function typeOfLiteral(value: unknown): ValueType {
 
 /** Text is converted to the first alternative that is not a string. If that fails, it remains a string. */
 function unionOf(alternatives: readonly ValueType[], side: Side): ValueType {
+  const json = alternatives.find((type) => type.kind === "unknown" && type.isJson === true);
+  if (json !== undefined && alternatives.every(holdsOnlyJson)) return { ...json, ...presenceOf(alternatives) };
   const known = alternatives.filter(({ kind }) => kind !== "unknown");
   const kinds = [...new Set(known.map(({ kind }) => (isNumeric(kind) ? "number" : kind)))];
   const hasSeveralKinds = known.some(({ kind }) => kind !== known[0]?.kind);
   const hasSeveralShapes = known.length > 1 && known.some(({ kind }) => isNested(kind));
   const isAmbiguous = hasSeveralShapes || (hasSeveralKinds && side === "out");
-  const merged = hasSeveralShapes && side === "in" && known.every(isClosedStruct) ? unionOfStructs(known) : undefined;
+  const merged = hasSeveralShapes ? unionOfShapes(known, side) : undefined;
   const preferred = known.find(({ kind }) => kind !== "string") ?? known[0] ?? UNKNOWN_TYPE;
   // A stored type fits a union only if all alternatives have it.
   const storedOf = (type: ValueType) => (type as ScalarType).stored;
@@ -233,25 +236,78 @@ function unionOf(alternatives: readonly ValueType[], side: Side): ValueType {
   return {
     ...(isAmbiguous ? (merged ?? { kind: "unknown", alternatives: kinds }) : single),
     allowsString: known.some((type) => type.kind === "string" || type.allowsString === true),
+    ...presenceOf(alternatives),
+  };
+}
+
+function presenceOf(alternatives: readonly ValueType[]): { isNullable: boolean; isOptional: boolean } {
+  return {
     isNullable: alternatives.some((type) => type.isNullable === true),
     isOptional: alternatives.some((type) => type.isOptional === true),
   };
 }
 
-function isClosedStruct(type: ValueType): type is StructType {
-  return type.kind === "struct" && type.otherFields === undefined && type.isTuple !== true;
+/** A union of objects has the fields of all of them. A union that contains itself, as `z.json()` does, is free-form. */
+function unionOfShapes(known: readonly ValueType[], side: Side): ValueType | undefined {
+  if (known.every(side === "in" ? isClosedStruct : isObjectType)) return unionOfStructs(known as StructType[], side);
+  const isRecursive = known.some((type) => {
+    const part = type.kind === "list" ? type.item : typeOfPart(type, "value");
+    return part.kind === "unknown" && part.levelsUp === 1;
+  });
+  return isRecursive && known.every(holdsOnlyJson) ? jsonOf(known) : undefined;
 }
 
-/** Has the fields of all alternatives. A field whose kind differs among them is not converted. */
-function unionOfStructs(structs: readonly StructType[]): StructType {
+function jsonOf(alternatives: readonly ValueType[]): ValueType {
+  return { kind: "unknown", isJson: true, alternatives: [...new Set(alternatives.map(({ kind }) => kind))] };
+}
+
+/** Whether JSON text reproduces the values. Those of an `unknown` part are checked when they are saved. */
+function holdsOnlyJson(type: ValueType): boolean {
+  if (type.kind === "struct") return type.fields.every((field) => holdsOnlyJson(field.type));
+  if (type.kind === "list") return type.isSet !== true && holdsOnlyJson(type.item);
+  if (type.kind === "map") return type.isObject === true && holdsOnlyJson(type.value);
+  if (type.kind === "unknown") return type.opaque === undefined;
+  return type.kind !== "bigint" && type.kind !== "date" && type.kind !== "bytes";
+}
+
+function isObjectType(type: ValueType): type is StructType {
+  return type.kind === "struct" && type.isTuple !== true;
+}
+
+function isClosedStruct(type: ValueType): type is StructType {
+  return isObjectType(type) && type.otherFields === undefined;
+}
+
+function unionOfStructs(structs: readonly StructType[], side: Side): StructType {
   const all = structs.flatMap(({ fields }) => fields);
   const fields = Array.from(new Set(all.map(({ name }) => name)), (name): Field => {
     const types = all.filter((field) => field.name === name).map(({ type }) => type);
-    const type = types.every(({ kind }) => kind === types[0]?.kind) ? unionOf(types, "in") : UNKNOWN_TYPE;
     const isOptional = types.length < structs.length || types.some((one) => one.isOptional === true);
-    return { name, type: { ...type, isOptional } };
+    return { name, type: { ...unionOfFields(types, side), isOptional } };
   });
-  return { kind: "struct", fields };
+  const keepsOthers = structs.some(({ otherFields }) => otherFields === "kept");
+  return { kind: "struct", fields, ...(keepsOthers && { otherFields: "kept" }) };
+}
+
+/** Returns one type for a field that several objects have. If its kind differs among them, it is not converted. */
+function unionOfFields(types: readonly ValueType[], side: Side): ValueType {
+  const [first = UNKNOWN_TYPE] = types;
+  if (types.length === 1) return first;
+  const presence = presenceOf(types);
+  if (first.kind === "list" && types.every(({ kind }) => kind === "list")) {
+    const items = types.map((type) => typeOfPart(type, "item"));
+    return { ...first, item: unionOfFields(items, side), ...presence };
+  }
+  if (first.kind === "map" && types.every(({ kind }) => kind === "map")) {
+    const values = types.map((type) => typeOfPart(type, "value"));
+    return { ...first, value: unionOfFields(values, side), ...presence };
+  }
+  if (types.every(({ kind }) => kind === first.kind)) return unionOf(types, side);
+  if (types.every(({ kind }) => isNumeric(kind))) return { kind: "number", ...presence };
+  // A field that is null in some objects has the type that it has in the others.
+  if (types.some(({ kind }) => kind === "unknown")) return side === "in" ? UNKNOWN_TYPE : unionOf(types, side);
+  if (types.every(holdsOnlyJson)) return { ...jsonOf(types), ...presence };
+  return side === "in" ? UNKNOWN_TYPE : unionOf(types, side);
 }
 
 function intersectionOf(left: ValueType, right: ValueType): ValueType {

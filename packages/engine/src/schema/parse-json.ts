@@ -3,8 +3,8 @@ import { isRecord } from "./values.js";
 /** A string or a number. Matching strings keeps the digits in them from being taken for numbers. */
 const STRING_OR_NUMBER = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
 const LONG_INTEGER = /^-?\d{16,}$/;
-/** Most documents have no value that begins with 16 digits, and are parsed only once. */
-const MAY_HAVE_LONG_INTEGER = /(?:^|[:,[])\s*-?\d{16}/;
+/** Deeper values are not visited, and their text is searched instead. */
+const DEPTH_MAX = 100;
 const BIGINT_MARKER = "\u0000bigint";
 
 /**
@@ -15,7 +15,7 @@ const BIGINT_MARKER = "\u0000bigint";
  */
 export function parseJson(text: string): unknown {
   const rounded: unknown = JSON.parse(text);
-  if (!MAY_HAVE_LONG_INTEGER.test(text)) return rounded;
+  if (!mayBeRounded(rounded, 0)) return rounded;
   // A reviver cannot see the digits of a number before Node 21.
   const marked = text.replace(STRING_OR_NUMBER, (token) =>
     LONG_INTEGER.test(token) && !Number.isSafeInteger(Number(token))
@@ -26,4 +26,17 @@ export function parseJson(text: string): unknown {
   return JSON.parse(marked, (_, value: unknown) =>
     isRecord(value) && BIGINT_MARKER in value ? BigInt(value[BIGINT_MARKER] as string) : value,
   );
+}
+
+/** Most documents have no number beyond 2^53, and are parsed only once. Visiting values is quicker than searching the text. */
+function mayBeRounded(value: unknown, depth: number): boolean {
+  if (typeof value === "number") return Math.abs(value) > Number.MAX_SAFE_INTEGER;
+  if (typeof value !== "object" || value === null) return false;
+  if (depth > DEPTH_MAX) return true;
+  if (Array.isArray(value)) return value.some((item) => mayBeRounded(item, depth + 1));
+  for (const name in value) {
+    const field = (value as Record<string, unknown>)[name];
+    if (typeof field !== "string" && mayBeRounded(field, depth + 1)) return true;
+  }
+  return false;
 }

@@ -12,6 +12,8 @@ export interface Destination {
   readonly holds: "text" | "json" | "columns";
   /** Whether "columns" include objects without fields. */
   readonly hasEmptyStructs?: boolean;
+  /** Whether "columns" include free-form JSON, as which an object without fields is then stored too. */
+  readonly hasJson?: boolean;
 }
 
 /**
@@ -45,8 +47,9 @@ function rowProblem(type: ValueType, destination: Destination): string | undefin
   return isObject ? undefined : describeType(type);
 }
 
-function fieldProblem(type: ValueType, { holds, hasEmptyStructs }: Destination): string | undefined {
+function fieldProblem(type: ValueType, { holds, hasEmptyStructs, hasJson }: Destination): string | undefined {
   if (type.kind === "unknown") {
+    if (type.isJson === true && hasJson === true) return undefined;
     if (type.opaque !== undefined) return holds === "json" && type.hasToJson === true ? undefined : type.opaque;
     const kinds = type.alternatives ?? [];
     const isStorable = holds === "json" || (holds === "text" ? !kinds.some(isNested) : kinds.length < 2);
@@ -54,7 +57,9 @@ function fieldProblem(type: ValueType, { holds, hasEmptyStructs }: Destination):
   }
   if (holds === "text" && isNested(type.kind)) return describeType(type);
   const isEmpty = type.kind === "struct" && type.fields.length === 0 && type.otherFields !== "kept";
-  return isEmpty && holds === "columns" && hasEmptyStructs !== true ? "an object without fields" : undefined;
+  return isEmpty && holds === "columns" && hasEmptyStructs !== true && hasJson !== true
+    ? "an object without fields"
+    : undefined;
 }
 
 function describeType(type: ValueType): string {

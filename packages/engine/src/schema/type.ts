@@ -38,6 +38,8 @@ export interface ScalarType extends Flags {
   readonly isWide?: boolean;
   /** The different kinds of a union whose kind is therefore `unknown`. */
   readonly alternatives?: readonly ValueType["kind"][];
+  /** @internal Whether an `unknown` type is free-form JSON, which files store as text. It needs no inference. */
+  readonly isJson?: boolean;
   /** Names the values of an `unknown` type that no column can hold, such as "a function". */
   readonly opaque?: string;
   /** Whether these values have a `toJSON` method. */
@@ -154,9 +156,9 @@ export function combineTypes(
   return combine(type, other);
 }
 
-/** Whether the type or a type nested in it has this kind. */
+/** Whether the type or a type nested in it has this kind. Free-form JSON does not count as `unknown`. */
 export function containsKind(type: ValueType, kind: ValueType["kind"]): boolean {
-  if (type.kind === kind) return true;
+  if (type.kind === kind) return type.kind !== "unknown" || type.isJson !== true;
   if (type.kind === "struct") return type.fields.some((field) => containsKind(field.type, kind));
   if (type.kind === "map") return containsKind(type.key, kind) || containsKind(type.value, kind);
   return type.kind === "list" && containsKind(type.item, kind);
@@ -171,7 +173,7 @@ export function completeType<T extends ValueType>(type: T, other: ValueType): T 
 }
 
 function complete(first: ValueType, second: ValueType): ValueType {
-  if (first.kind === "unknown") return second;
+  if (first.kind === "unknown") return first.isJson === true ? first : second;
   if (first.kind === "struct" && second.kind === "struct") {
     const types = new Map(first.fields.map(({ name, type }) => [name, type]));
     for (const { name, type } of second.fields) types.set(name, complete(types.get(name) ?? UNKNOWN_TYPE, type));

@@ -16,11 +16,13 @@ const NODE_BYTES = 90 << 20;
  * pages.
  */
 const SLOT_BYTES = 72 << 20;
+/** The peak of a spilling job varies by this much between runs, with the moments at which garbage is collected. */
+const MARGIN_BYTES_PER_SLOT = 16 << 20;
 /** With less, tasks would mostly spill. As a result, two slots exceed a budget below 256 MiB by more than usual. */
-const MANAGED_FRACTION_MIN = 0.35;
+const MANAGED_FRACTION_MIN = 0.25;
 
 export function managedBudget(slots: number, budgetBytes: number): number {
   const left =
-    budgetBytes + Math.max(budgetBytes * EXCESS_FRACTION, EXCESS_BYTES_MIN) - NODE_BYTES - slots * SLOT_BYTES;
+    budgetBytes + Math.max(budgetBytes * EXCESS_FRACTION, EXCESS_BYTES_MIN) - NODE_BYTES - slots * (SLOT_BYTES + MARGIN_BYTES_PER_SLOT);
   return Math.floor(Math.min(budgetBytes, Math.max(left, budgetBytes * MANAGED_FRACTION_MIN)));
 }

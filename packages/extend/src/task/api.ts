@@ -1,5 +1,6 @@
 /** The part of `volley/extend` that is available both on the driver and in tasks. */
 
+export { compiledSchema } from "@volley/engine/closure/zod-schemas.js";
 export { defineErrors } from "@volley/engine/lib/errors.js";
 export { INT32_MAX } from "@volley/engine/lib/int32.js";
 export { KeyMap } from "@volley/engine/lib/key-map.js";

@@ -7,6 +7,7 @@ import { isUtf8 } from "node:buffer";
 import type { Data, DataType, Field, Table, Vector } from "apache-arrow";
 import { VolleyError } from "volley";
 import { childPath, decimalText, timeReader, typeOfPart, UNKNOWN_TYPE, type ValueType } from "volley/extend";
+import { isJsonColumn, parseDeclaredJson } from "../json/json-columns.js";
 import { loadArrow } from "./load-arrow.js";
 import { nanosecondsPerTick } from "./time-units.js";
 
@@ -105,10 +106,12 @@ function presentValueReader(data: Data, path: string, origin: Origin, requested:
   if (is.isUtf8(type) || is.isLargeUtf8(type)) {
     // Arrow's getter drops a leading U+FEFF from each string.
     const bytes = Buffer.from(values.buffer, values.byteOffset, values.byteLength);
+    const isJson = isJsonColumn(requested);
     return (index) => {
       const [start, end] = [Number(valueOffsets[index]), Number(valueOffsets[index + 1])];
       const text = bytes.toString("utf8", start, end);
-      if (!text.includes("\ufffd") || isUtf8(bytes.subarray(start, end))) return text;
+      if (!text.includes("\ufffd") || isUtf8(bytes.subarray(start, end)))
+        return isJson ? parseDeclaredJson(text) : text;
       throw origin.invalid(`field ${JSON.stringify(path)} has a string that is not valid UTF-8`);
     };
   }

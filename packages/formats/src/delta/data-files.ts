@@ -4,13 +4,16 @@ import { VolleyError } from "volley";
 import {
   type Batch,
   childPath,
+  combineTypes,
   entriesOf,
   type Field,
   fieldOf,
   isRecord,
+  type StructType,
   type TaskOutput,
   type ValueType,
 } from "volley/extend";
+import { isJsonColumn } from "../json/json-columns.js";
 import { parquetWriter } from "../parquet/parquet-writer.js";
 import type { TableField, TableType } from "../table/table-snapshot.js";
 import { storedTypeOf } from "../table/table-types.js";
@@ -23,17 +26,23 @@ import { lacksColumn } from "./new-columns.js";
 import { partitionOf, textOfValue } from "./partition-values.js";
 import type { DeltaFileLayout, DeltaPartitionOfFile, WrittenDeltaFile } from "./transaction-types.js";
 
-/** `validate` applies the user's schema to a row. */
+/** `validate` applies the user's schema to a row. `rowType` is what is known of the rows. */
 export async function writeDataFiles(
   validate: (row: unknown) => unknown,
   batches: AsyncIterable<Batch<unknown>>,
   output: TaskOutput,
-  layout: DeltaFileLayout,
+  { layout, rowType }: { readonly layout: DeltaFileLayout; readonly rowType: StructType },
 ): Promise<WrittenDeltaFile[]> {
   const { stored, partitionColumns } = layout;
+  const { fields: columns } = combineTypes(
+    { kind: "struct", fields: stored.map(checkedField) },
+    rowType,
+    (column, field) =>
+      column.kind === "string" && isJsonColumn(field) ? { ...field, forbidsNull: column.forbidsNull === true } : column,
+  ) as StructType;
   const parquet = await parquetWriter(
     {
-      columns: stored.map(checkedField),
+      columns,
       partitionBy: partitionColumns.map(({ name }) => name),
       compression: undefined,
     },

@@ -54,6 +54,7 @@ export function deltaTypeOf(type: ValueType): TableType {
     case "decimal":
       return { kind: "decimal", precision: type.precision, scale: type.scale };
     default: {
+      if (type.isJson === true) return { kind: "primitive", name: "string" };
       const stored = type.stored && (NAMES_OF_STORED[type.stored] ?? type.stored);
       return { kind: "primitive", name: type.opaque ?? stored ?? NAMES_OF_KINDS[type.kind] };
     }

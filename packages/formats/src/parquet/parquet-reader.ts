@@ -47,7 +47,9 @@ export function* readParquet(range: FileRange, context: ReadContext, view: Parqu
   try {
     const metadata = decoding(input.path, () => mapMetadata(readFooter(input)));
     const cursors: ColumnCursor[] = [];
-    const columns = mapColumns(columnsOf(input, metadata, cursors, context.isInlined === true));
+    const columns = mapColumns(
+      columnsOf(input, metadata, cursors, context.isInlined === true, view.mapColumns !== undefined),
+    );
     // An empty RDD that was saved without a schema has no columns, and is compatible with any other file.
     if (columns.length === 0) return;
     const build = rowBuilder(range.file, columns, context);
@@ -94,10 +96,11 @@ function columnsOf(
   metadata: FileMetaData,
   cursors: ColumnCursor[],
   isInlined: boolean,
+  isTable = false,
 ): Column<undefined>[] {
   const annotated = decoding(input.path, () => parquetSchema(metadata));
   const root = schemaForDecoding(annotated);
-  const file = { path: input.path, checkCalendar: calendarCheck(input.path, metadata) };
+  const file = { path: input.path, checkCalendar: calendarCheck(input.path, metadata), isTable };
   return annotated.children.map((node, index) => {
     const decoder = decoding(input.path, () => decoderOf(node, file));
     const open = (type: ValueType) => {

@@ -9,15 +9,16 @@ import {
   decimalColumnType,
   decimalText,
   isTemporal,
+  parseJson,
   tickOf,
   ticksOfTime,
   timeReader,
   typeOfPart,
-  typeOfStored,
   UNKNOWN_TYPE,
   unscaledDecimal,
   type ValueType,
 } from "volley/extend";
+import { isJsonColumn, JSON_TYPE, parseDeclaredJson } from "../json/json-columns.js";
 import { decodingError, unsupportedFile } from "../read/random-access.js";
 import type { CalendarCheck } from "./legacy-calendar.js";
 import { plainTypeOf } from "./stored-elements.js";
@@ -44,6 +45,8 @@ export interface TableElement extends SchemaElement {
 export interface DecodedFile {
   readonly path: string;
   readonly checkCalendar: CalendarCheck;
+  /** Whether the file belongs to a Delta or Iceberg table. */
+  readonly isTable: boolean;
 }
 
 const TEXT_ANNOTATIONS = new Set<unknown>(["UTF8", "STRING", "ENUM", "JSON"]);
@@ -186,8 +189,12 @@ function structDecoder({ children, element }: SchemaTree, file: DecodedFile, req
 function scalarDecoder(node: SchemaTree, file: DecodedFile, requested: ValueType): ValueDecoder {
   const { element } = node;
   const annotation = annotationOf(element);
+  if (annotation === "JSON" && !file.isTable)
+    return { type: "json", stored: JSON_TYPE, convert: requested.kind === "string" ? undefined : parseJson };
+  // Table formats have no JSON type, so only the user's schema says that a column is free-form.
+  const parsesText = file.isTable && isJsonColumn(requested);
   if (TEXT_ANNOTATIONS.has(annotation))
-    return { type: "string", stored: annotation === "JSON" ? typeOfStored("json") : { kind: "string" } };
+    return { type: "string", stored: { kind: "string" }, convert: parsesText ? parseDeclaredJson : undefined };
   if (annotation === "NULL") return { type: "null", stored: UNKNOWN_TYPE };
   if (annotation === "DECIMAL") {
     const { precision = 0, scale = 0 } = element.logical_type?.type === "DECIMAL" ? element.logical_type : element;

@@ -54,7 +54,7 @@ function elementsOf({ name, type, fieldId }: Field, repetition: "OPTIONAL" | "RE
 export function leafElement(type: LeafType): Element {
   if (type.kind === "decimal") return decimalElement(type);
   // DuckDB needs the older annotation too.
-  if (type.stored === "json") return { ...STORED_ELEMENTS.json, converted_type: "JSON" };
+  if (type.stored === "json" || type.isJson === true) return { ...STORED_ELEMENTS.json, converted_type: "JSON" };
   return type.stored === undefined ? SCALAR_ELEMENTS[type.kind] : STORED_ELEMENTS[type.stored];
 }
 

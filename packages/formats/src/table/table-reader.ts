@@ -1,17 +1,11 @@
 /** Reads the data files of a Delta or Iceberg table in tasks. */
 
-import type { BadRecordsOption } from "volley";
 import type { FileRange } from "volley/extend";
 import { readParquet } from "../parquet/parquet-reader.js";
-import { BadRecords } from "../read/bad-records.js";
-import type { RowOptions } from "../read/format-reader.js";
+import { type ReadSettings, readContext } from "../read-task.js";
 import { deletedRows } from "./deleted-rows.js";
 import type { DataFile, RowRange, TableField } from "./table-snapshot.js";
 import { tableView } from "./table-view.js";
-
-export interface TableSettings extends RowOptions {
-  readonly badRecords: BadRecordsOption;
-}
 
 export interface TablePartition {
   /** Their files are `DataFile`s. */
@@ -20,12 +14,12 @@ export interface TablePartition {
 }
 
 export function* readTablePartition(
-  settings: TableSettings,
+  settings: ReadSettings,
   { ranges, columns }: TablePartition,
   _partition: number,
   usedFields?: readonly string[],
 ): Generator<unknown> {
-  const context = { ...settings, usedFields, reference: undefined, badRecords: new BadRecords(settings.badRecords) };
+  const context = { ...readContext(settings, usedFields), reference: undefined };
   const onlyCounts = usedFields?.length === 0 && settings.type === undefined && settings.columns === undefined;
   for (const range of ranges) {
     const file: DataFile = range.file;

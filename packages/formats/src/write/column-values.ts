@@ -3,6 +3,7 @@
 import {
   bytesOf,
   describeKind,
+  isRecord,
   isTemporal,
   isUnicode,
   isValidDate,
@@ -13,6 +14,7 @@ import {
   unscaledDecimal,
   type ValueType,
 } from "volley/extend";
+import { isJsonColumn, jsonTextOf } from "../json/json-columns.js";
 import { LONE_SURROGATE, rowMismatch } from "./row-mismatch.js";
 
 type Encoder = (value: unknown) => unknown;
@@ -71,6 +73,7 @@ const PROBLEMS: Partial<Record<ValueType["kind"], string>> = {
 /** The returned function returns undefined for a value that does not fit. Dates and decimals become integers. */
 export function scalarEncoder(type: LeafType): Encoder {
   if (type.kind === "decimal") return (value) => unscaledDecimal(value, type.precision, type.scale);
+  if (type.isJson === true) return jsonTextOf;
   return (type.stored && storedEncoder(type.stored)) ?? SCALAR_ENCODERS[type.kind];
 }
 
@@ -80,6 +83,8 @@ export function valueMismatch(path: string, type: ValueType, value: unknown): Er
 }
 
 function problemOf(type: ValueType, value: unknown): string {
+  if (isJsonColumn(type))
+    return "a JSON column holds only null, booleans, finite numbers, strings, arrays and plain objects. Convert it with map first";
   if ("stored" in type && type.stored !== "json") {
     const hint =
       type.stored === "date"
@@ -90,6 +95,8 @@ function problemOf(type: ValueType, value: unknown): string {
     return `its column has the type ${type.stored}, which cannot hold that exactly${hint}`;
   }
   if (type.kind === "string" && typeof value === "string") return LONE_SURROGATE;
+  if (type.kind === "string" && (isRecord(value) || Array.isArray(value)))
+    return "expected a string, the type of its column. To store it as JSON text, declare it as z.json() in a schema";
   if (type.kind === "struct" && type.isTuple === true) return `expected an array of ${type.fields.length} elements`;
   return PROBLEMS[type.kind] ?? `expected ${describeKind(type.kind)}, the type of its column`;
 }

@@ -8,6 +8,7 @@ import { zodRegistry } from "@volley/engine/closure/zod-schemas.js";
 import type { CaptureRun } from "../capture-run.js";
 import type { GraphNode } from "../graph.js";
 import { urlOf } from "../inspector/function-urls.js";
+import { entryRef, exportsOfFile, type ModuleRef } from "../modules/module-refs.js";
 import { namedClass } from "../packages/package-state.js";
 
 interface Internals {
@@ -34,9 +35,23 @@ export function captureZodSchema(run: CaptureRun, node: GraphNode, value: object
   // `z.instanceof` sets these after the constructor has run. Readers and writers find the column's type by the class.
   const added = bag?.Class === undefined ? undefined : { bag, check };
   run.graph.reach(added, node, { kind: "silent" });
-  node.description = { kind: NODE.schema, slots: [schemaClass, def, described, added, ...schemasIn(def)] };
+  const compiler = compilerBeside(constr);
+  const compile = compiler && run.graph.addSynthetic(run.moduleDescription(compiler), node, { kind: "silent" });
+  node.description = { kind: NODE.schema, slots: [schemaClass, def, described, added, compile, ...schemasIn(def)] };
   node.hard = [schemaClass];
   return true;
+}
+
+const classToCompiler = new WeakMap<Function, ModuleRef | undefined>();
+
+/** Finds `z.compile` in the module that the user has imported a schema's class from. Older versions lack it. */
+function compilerBeside(schemaClass: Function): ModuleRef | undefined {
+  if (!classToCompiler.has(schemaClass)) {
+    const entry = entryRef(schemaClass);
+    const exported = Array.from((entry && exportsOfFile(entry.specifier))?.values() ?? []);
+    classToCompiler.set(schemaClass, exported.find(({ path }) => path.at(-1) === "compile"));
+  }
+  return classToCompiler.get(schemaClass);
 }
 
 function internalsOf(value: object): Internals | undefined {

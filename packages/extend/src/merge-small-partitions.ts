@@ -1,0 +1,121 @@
+/**
+ * Lets one task read several adjacent partitions of a small shuffle, so that a save writes few files. See "Small results" in
+ * docs/guide/formats.md, and Spark's CoalesceShufflePartitions.
+ */
+
+import { isExchange } from "@volley/engine/compiler/lineage-traversal.js";
+import type { PartitionOperator } from "@volley/engine/compiler/operator.js";
+import { defineOperator, operatorOf } from "@volley/engine/compiler/operator-registry.js";
+import type { PlanMetadata } from "@volley/engine/compiler/plan-metadata.js";
+import { CallSite } from "@volley/engine/lib/call-site.js";
+import type { RddNode } from "@volley/engine/lineage/node.js";
+import type { Partitioner } from "@volley/engine/lineage/partitioner.js";
+import { StorageLevel } from "@volley/engine/lineage/storage-level.js";
+import { count } from "@volley/engine/operators/actions/count.js";
+import { hasDefaultCount } from "@volley/engine/rdd/default-partitioner.js";
+import type { RDD } from "@volley/engine/rdd/rdd.js";
+import { baseOf, derive } from "@volley/engine/rdd/rdd-base.js";
+import { isOptimized } from "./optimizations.js";
+import { awaitMapStage } from "./shuffle-blocks.js";
+
+/** A task reads about this many shuffled bytes at most, unless one partition has more. */
+const TASK_BYTES_MAX = 16 << 20;
+/** Besides those that process single rows, these operators compute a partition from the same partition of each parent. */
+const KEEPS_PARTITIONS = new Set(
+  `mapPartitions mapPartitionsWithIndex mapPartitionsAsync mapAsync join cogroup subtractByKey commonKeys combineLocally
+  groupLocally distinctLocally`.split(/\s+/),
+);
+
+interface Params {
+  /** Returns the first partition of each task, followed by the number of partitions. */
+  readonly findBounds: NonNullable<PartitionOperator<unknown>["prepare"]>;
+}
+
+/** The bounds are prepared once, so that retries read the same partitions. Each partition keeps its own pipeline. */
+const mergeOperator = defineOperator<Params, PartitionOperator<Params>>({
+  kind: "extend.mergeSmallPartitions",
+  label: "CoalescedRDD",
+  shape: "partition",
+  countsAtRunTime: true,
+  codeParams: () => undefined,
+  prepare: (node, tools) => node.params.findBounds(node, tools),
+  partitions: (node, metadata) => metadata.prepared<number[]>(node).length - 1,
+  inputs(node, task, metadata) {
+    const [from = 0, until = 0] = metadata.prepared<number[]>(node).slice(task, task + 2);
+    return [Array.from({ length: until - from }, (_, at) => ({ input: 0, partition: from + at }))];
+  },
+  emit: (e, next) => e.scanInput(0, next),
+});
+
+/**
+ * Returns an RDD with the same rows in the same order. If they come from shuffles whose number of partitions the user has not
+ * chosen, its action first runs their map stages, and then merges partitions by their measured size. Every slot keeps a task,
+ * because the functions after the shuffle may be slow.
+ *
+ * @example await saveFiles(mergeSmallPartitions(totals, "save"), "out", write)
+ */
+export function mergeSmallPartitions<T>(rdd: RDD<T>, method: string): RDD<T> {
+  const { services, node: root } = baseOf(rdd);
+  const isStored = (node: RddNode) => {
+    const { storageLevel, checkpointed } = services.settingsOf(node);
+    return storageLevel !== StorageLevel.NONE || checkpointed !== undefined;
+  };
+  const exchanges = isOptimized(rdd.context, "mergeSmallPartitions") ? exchangesBefore(root, isStored) : [];
+  const known = services.knownPartitions(root) ?? Number.POSITIVE_INFINITY;
+  if (exchanges.length === 0 || known <= services.defaultParallelism) return rdd;
+
+  const site = new CallSite(method);
+  const findBounds: Params["findBounds"] = async (_, tools) => {
+    const partitions = tools.metadata.numPartitions(root);
+    const unmerged = Array.from({ length: partitions + 1 }, (_, partition) => partition);
+    if (partitions <= services.defaultParallelism || !haveCount(exchanges, partitions, tools.metadata)) return unmerged;
+    const waiting = awaitMapStage(services.nodeFactoryAt(site), root);
+    await tools.prepared(waiting);
+    await tools.run(waiting, count(), [0], "writing its shuffle");
+    const sizes = new Array<number>(partitions).fill(0);
+    for (const { id } of exchanges) {
+      const bytes = services.shuffleSizes(id, partitions);
+      // An executor has just been lost.
+      if (bytes === undefined) return unmerged;
+      for (const [partition, size] of bytes.entries()) sizes[partition] = sizes[partition]! + size;
+    }
+    return boundsOf(sizes, services.defaultParallelism);
+  };
+  return derive(rdd, site, (make, parent) => make(mergeOperator.kind, [parent], { findBounds }));
+}
+
+/** Returns the shuffles that all rows of the last stage come from, or none if its partitions must stay as they are. */
+function exchangesBefore(root: RddNode, isStored: (node: RddNode) => boolean): RddNode[] {
+  const exchanges: RddNode[] = [];
+  const nodes = new Set([root]);
+  for (const node of nodes) {
+    if (isStored(node)) return [];
+    if (isExchange(node)) {
+      if (!hasDefaultCount((node.params as { partitioner?: Partitioner }).partitioner)) return [];
+      exchanges.push(node);
+    } else if (operatorOf(node).shape === "row" || KEEPS_PARTITIONS.has(node.kind)) {
+      for (const input of node.inputs) nodes.add(input);
+    } else return [];
+  }
+  return exchanges;
+}
+
+function haveCount(nodes: readonly RddNode[], partitions: number, metadata: PlanMetadata): boolean {
+  return nodes.every((node) => metadata.numPartitions(node) === partitions);
+}
+
+/** Divides the bytes evenly among the tasks. A partition belongs to the task in whose share it begins. */
+function boundsOf(sizes: readonly number[], slots: number): number[] {
+  const total = sizes.reduce((sum, size) => sum + size, 0);
+  const share = Math.max(1, total / Math.max(slots, Math.ceil(total / TASK_BYTES_MAX)));
+  const bounds = [0];
+  let [before, task] = [0, 0];
+  for (const [partition, size] of sizes.entries()) {
+    if (size > 0 && Math.floor(before / share) > task) {
+      task = Math.floor(before / share);
+      bounds.push(partition);
+    }
+    before += size;
+  }
+  return [...bounds, sizes.length];
+}

@@ -1,0 +1,59 @@
+/** Columns whose values are free-form JSON. Files hold them as text, and rows as parsed values. */
+
+import { isRecord, parseJson, type StructType, typeOfPart, type ValueType } from "volley/extend";
+
+export const JSON_TYPE: ValueType = { kind: "unknown", isJson: true, isNullable: true };
+
+/** Ends the recursion for circular values. */
+const DEPTH_MAX = 512;
+
+export function isJsonColumn(type: ValueType): boolean {
+  return type.kind === "unknown" && type.isJson === true;
+}
+
+/** Returns the text of a value, or undefined if reading that text would not return an equal value, as for a Date. */
+export function jsonTextOf(value: unknown): string | undefined {
+  return isJsonValue(value, 0) ? JSON.stringify(value) : undefined;
+}
+
+function isJsonValue(value: unknown, depth: number): boolean {
+  if (value === null || typeof value === "string" || typeof value === "boolean") return true;
+  if (typeof value !== "object" || depth > DEPTH_MAX) return Number.isFinite(value);
+  if (Array.isArray(value)) return !value.includes(undefined) && value.every((item) => isJsonValue(item, depth + 1));
+  if (!isRecord(value) || typeof value.toJSON === "function") return false;
+  return Object.values(value).every((field) => field === undefined || isJsonValue(field, depth + 1));
+}
+
+/** Reads a text column that the user's schema declares free-form. Text that is not JSON is a string, which is valid too. */
+export function parseDeclaredJson(text: string): unknown {
+  try {
+    return parseJson(text);
+  } catch {
+    // Another writer has stored plain text.
+    return text;
+  }
+}
+
+/** Parquet and Delta have no struct without fields, so a field that is always `{}` becomes a JSON column. */
+export function withoutEmptyStructs(row: StructType): StructType {
+  const replace = (type: ValueType): ValueType => {
+    if (type.kind === "list") return { ...type, item: replace(type.item) };
+    if (type.kind === "map") return { ...type, value: replace(type.value) };
+    if (type.kind !== "struct") return type;
+    return type.fields.length === 0 ? JSON_TYPE : withoutEmptyStructs(type);
+  };
+  return { ...row, fields: row.fields.map((field) => ({ ...field, type: replace(field.type) })) };
+}
+
+/** Returns a value with null for its JSON columns, whose contents have no common type and must not be inferred. */
+export function withoutJsonValues(value: unknown, type: ValueType): unknown {
+  if (isJsonColumn(type)) return null;
+  if (type.kind === "list" && Array.isArray(value)) return value.map((item) => withoutJsonValues(item, type.item));
+  if (type.kind === "map" && value instanceof Map)
+    return new Map(Array.from(value, ([key, item]) => [key, withoutJsonValues(item, type.value)]));
+  if ((type.kind !== "struct" && type.kind !== "map") || !isRecord(value)) return value;
+  const fields = Object.entries(value);
+  return Object.fromEntries(
+    fields.map(([name, field]) => [name, withoutJsonValues(field, typeOfPart(type, { name }))]),
+  );
+}
