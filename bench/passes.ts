@@ -1,5 +1,8 @@
 /** Measures the gain of each optimization: the time of a whole job with only that optimization disabled, over the time with all enabled. */
 
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { type RDD, VolleyContext, type VolleyOptions } from "volley";
 import { SqlSession } from "volley/sql";
 import { z } from "zod";
@@ -12,6 +15,8 @@ type Job = (vc: VolleyContext) => Promise<() => Promise<unknown>>;
 
 const ROWS = 1_000_000;
 const RUNS = 3;
+const OUTPUT = mkdtempSync(join(tmpdir(), "volley-bench-"));
+process.on("exit", () => rmSync(OUTPUT, { recursive: true }));
 
 const orders = (vc: VolleyContext) =>
   vc
@@ -93,6 +98,23 @@ const JOBS: Record<Name, Job> = {
     const sql = `SELECT max(md5((f.id + k.id)::VARCHAR)) AS last
       FROM facts f JOIN keys k ON CASE WHEN f.id % 20 = 0 THEN f.id ELSE 7 END = k.id`;
     return () => session.sql(sql).collect();
+  },
+  mergeSmallPartitions: async (vc) => {
+    const totals = vc
+      .range(0, ROWS, 1, 500)
+      .map((id): [number, number] => [id % 200, id])
+      .reduceByKey((a, b) => a + b)
+      .map(([key, total]) => ({ key, total }));
+    return () => totals.saveAsParquetFile(join(OUTPUT, "totals"), { mode: "overwrite" });
+  },
+  zodCompiler: async (vc) => {
+    await generateData("events.json", 1);
+    const schema = EVENT.extend({
+      url: z.string().regex(/^https:/),
+      sku: z.string().transform((sku) => sku.slice(4)),
+      coupon: z.union([z.null(), z.string().min(4)]),
+    }).refine((event) => event.price >= 0);
+    return () => vc.jsonFile(dataPath("events.json", 1), { schema }).count();
   },
   spreadRewrite: onCached(orders, (rdd) =>
     rdd

@@ -2,10 +2,37 @@
 import { renameSync } from "node:fs";
 import { sized } from "./workload.ts";
 
-export const SHOP_FILES = ["events.json", "events.csv", "events.parquet", "users.json"] as const;
+export const SHOP_FILES = [
+  "events.json",
+  "events.csv",
+  "events.parquet",
+  "users.json",
+  "nested.json",
+  "nested.parquet",
+] as const;
 export type ShopFile = (typeof SHOP_FILES)[number];
 
+/** Events of six types, like those of GitHub Archive, with optional objects, lists of objects and 75 leaf fields. */
+function nestedQuery(scale: number): string {
+  const person = (
+    id: string,
+  ) => `{id: (${id})::int, login: 'user' || (${id}), url: 'https://example.com/users/' || (${id}),
+    admin: (${id}) % 50 = 0, plan: ['free', 'pro'][1 + (${id}) % 2]}`;
+  const thread = (
+    type: number,
+  ) => `case when i % 6 = ${type} then {number: (i % 9000)::int, title: 'Title ' || md5(i::text),
+    state: ['open', 'closed'][1 + i % 5 % 2], comments: (i % 17)::int, body: repeat(md5((i * 3)::text), 4), user: ${person("i * 31 % 20011")},
+    labels: list_transform(range(i % 4), lambda k: {name: 'label' || k, color: md5(k::text)[1:6]})} end`;
+  return `select i::int as id, ['Push', 'Issue', 'PullRequest', 'Comment', 'Review', 'Release'][1 + i % 6] as type,
+      ${person("i * 7919 % 30011")} as actor, case when i % 3 = 0 then ${person("i % 701")} end as org,
+      {id: (i * 613 % 49999)::int, name: 'repo' || (i * 613 % 49999)} as repo,
+      {commits: case when i % 6 = 0 then list_transform(range(1 + i % 5), lambda k: {sha: md5((i + k)::text), additions: ((i + k) % 300)::int}) end,
+        issue: ${thread(1)}, pull: ${thread(2)}, comment: ${thread(3)}, review: ${thread(4)}, release: ${thread(5)}} as payload
+    from range(${sized(100_000, scale)}) t(i)`;
+}
+
 function query(file: ShopFile, scale: number): string {
+  if (file.startsWith("nested.")) return nestedQuery(scale);
   const users = sized(100_000, scale);
   if (file === "users.json")
     return `select i::int as id, 'user' || i || '@example.com' as email, ['free', 'plus', 'pro'][1 + i % 3] as plan
@@ -26,7 +53,7 @@ export async function saveShopFile(file: ShopFile, path: string, scale: number):
   const select =
     format === "parquet"
       ? rows
-      : `select * ${file === "users.json" ? "" : "replace (strftime(time, '%Y-%m-%dT%H:%M:%S.%gZ') as time)"} from (${rows})`;
+      : `select * ${!file.startsWith("events.") ? "" : "replace (strftime(time, '%Y-%m-%dT%H:%M:%S.%gZ') as time)"} from (${rows})`;
   // Loaded on use, so that it does not count towards the memory of a measured process.
   const { DuckDBInstance } = await import("@duckdb/node-api");
   const duckdb = await DuckDBInstance.create(":memory:");

@@ -300,6 +300,15 @@ object Workloads {
     }.mkString(" ")
   }
 
+  def nested(b: Bench): String = withOutput { output =>
+    val spark = SparkSession.builder().getOrCreate()
+    val additions = "coalesce(aggregate(payload.commits, 0L, (sum, c) -> sum + c.additions), 0)"
+    def sumOf(path: String) = rounded(spark.read.parquet(path).selectExpr(s"double(sum(actor.id + $additions))").head().getDouble(0))
+    val stored = b.time("sum a field of Parquet")(sumOf(b.files(0)))
+    b.time("JSON to Parquet")(spark.read.json(b.files(1)).write.parquet(output))
+    s"$stored ${sumOf(output)}"
+  }
+
   val workloads: Map[String, Bench => String] = Map(
     "whole-process" -> wholeProcess _,
     "empty-job" -> emptyJob _,
@@ -318,6 +327,7 @@ object Workloads {
     "parquet-columns" -> parquetColumns _,
     "etl" -> etl _,
     "first-program" -> firstProgram _,
+    "nested" -> nested _,
     "page-rank" -> pageRank _,
     "k-means" -> kMeans _,
     "csv-scan" -> csvScan _,

@@ -76,6 +76,14 @@ const WORKLOADS = {
     }
     return answers.join(" ");
   },
+  nested: (time) =>
+    withOutput("events.parquet", async (output) => {
+      const sum = "sum(actor.id + coalesce(list_sum(list_transform(payload.commits, lambda c: c.additions)), 0))";
+      const sumOf = async (path) => rounded(Number(await row(`SELECT ${sum} FROM ${path}`)));
+      const given = await time("sum a field of Parquet", () => sumOf(file(0)));
+      await time("JSON to Parquet", () => db.run(`COPY (FROM read_json(${file(1)})) TO ${output}`));
+      return `${given} ${await sumOf(output)}`;
+    }),
   closures: async () =>
     rounded(
       Number(

@@ -94,3 +94,30 @@ export const firstProgram: Workload = {
       return answers.join(" ");
     }),
 };
+
+interface NestedEvent {
+  readonly actor: { readonly id: number };
+  readonly payload: { readonly commits: readonly { readonly additions: number }[] | null };
+}
+
+export const nested: Workload = {
+  id: "w19",
+  name: "nested",
+  title: "W19 100,000 nested events",
+  goal: { "sum a field of Parquet": 1, "JSON to Parquet": 1 },
+  dataSets: ["nested.parquet", "nested.json"],
+  volley: ({ vc, file, time }) =>
+    inDirectory(async (directory) => {
+      const sumOf = (path: string) =>
+        vc
+          .parquetFile<NestedEvent>(path)
+          .map(({ actor, payload }) =>
+            (payload.commits ?? []).reduce((sum, commit) => sum + commit.additions, actor.id),
+          )
+          .sum();
+      const output = join(directory, "events");
+      const given = await time("sum a field of Parquet", () => sumOf(file("nested.parquet")));
+      await time("JSON to Parquet", () => vc.jsonFile(file("nested.json")).saveAsParquetFile(output));
+      return `${rounded(given)} ${rounded(await sumOf(output))}`;
+    }),
+};

@@ -4,7 +4,7 @@ import { collect } from "./collect.ts";
 import { csvScan } from "./csv-scan.ts";
 import { distinct } from "./distinct.ts";
 import { emptyJob } from "./empty-job.ts";
-import { etl, firstProgram } from "./everyday.ts";
+import { etl, firstProgram, nested } from "./everyday.ts";
 import { groupByKey } from "./group-by-key.ts";
 import { join } from "./join.ts";
 import { kMeans } from "./k-means.ts";
@@ -49,4 +49,5 @@ export const WORKLOADS: readonly Workload[] = [
   parquetColumns,
   etl,
   firstProgram,
+  nested,
 ];

@@ -50,8 +50,8 @@ export interface VolleyOptions {
   readonly speculation?: boolean | undefined;
   /** Makes `Math.random` in tasks, and sampling without an explicit seed, reproducible across runs. By default each application has a random seed. */
   readonly seed?: number | undefined;
-  /** Set to `false` to switch off every optimization, or to `{ disable: [names] }` to switch off some: byteScan, lateMaterialization, columnPruning, bufferReuse, scalarReplacement, arrayPooling, spreadRewrite, stringDictionaries, inlineDecoding, sharedSortKeys, sqlChecks, skewJoin. Results are the same either way. Default: `true`. */
-  readonly optimize?: boolean | { disable: readonly ("byteScan" | "lateMaterialization" | "columnPruning" | "bufferReuse" | "scalarReplacement" | "arrayPooling" | "spreadRewrite" | "stringDictionaries" | "inlineDecoding" | "sharedSortKeys" | "sqlChecks" | "skewJoin")[] } | undefined;
+  /** Set to `false` to switch off every optimization, or to `{ disable: [names] }` to switch off some: byteScan, lateMaterialization, columnPruning, bufferReuse, scalarReplacement, arrayPooling, spreadRewrite, stringDictionaries, inlineDecoding, sharedSortKeys, sqlChecks, skewJoin, mergeSmallPartitions, zodCompiler. Results are the same either way. Default: `true`. */
+  readonly optimize?: boolean | { disable: readonly ("byteScan" | "lateMaterialization" | "columnPruning" | "bufferReuse" | "scalarReplacement" | "arrayPooling" | "spreadRewrite" | "stringDictionaries" | "inlineDecoding" | "sharedSortKeys" | "sqlChecks" | "skewJoin" | "mergeSmallPartitions" | "zodCompiler")[] } | undefined;
   /** How concurrent jobs share free slots: FIFO gives priority to the earliest job, and FAIR gives each job a share. Default: `"FIFO"`. */
   readonly schedulingMode?: "FIFO" | "FAIR" | undefined;
   /** The address at which executors reach the driver. Defaults to this host's name for `external`, to the address that leads to the cluster manager on other clusters, and to 127.0.0.1 for local masters, where a non-loopback address requires `tls` or `insecure: true`. */

@@ -23,6 +23,9 @@ const MANAGED_FRACTION_MIN = 0.25;
 
 export function managedBudget(slots: number, budgetBytes: number): number {
   const left =
-    budgetBytes + Math.max(budgetBytes * EXCESS_FRACTION, EXCESS_BYTES_MIN) - NODE_BYTES - slots * (SLOT_BYTES + MARGIN_BYTES_PER_SLOT);
+    budgetBytes +
+    Math.max(budgetBytes * EXCESS_FRACTION, EXCESS_BYTES_MIN) -
+    NODE_BYTES -
+    slots * (SLOT_BYTES + MARGIN_BYTES_PER_SLOT);
   return Math.floor(Math.min(budgetBytes, Math.max(left, budgetBytes * MANAGED_FRACTION_MIN)));
 }

@@ -49,7 +49,10 @@ function compilerBeside(schemaClass: Function): ModuleRef | undefined {
   if (!classToCompiler.has(schemaClass)) {
     const entry = entryRef(schemaClass);
     const exported = Array.from((entry && exportsOfFile(entry.specifier))?.values() ?? []);
-    classToCompiler.set(schemaClass, exported.find(({ path }) => path.at(-1) === "compile"));
+    classToCompiler.set(
+      schemaClass,
+      exported.find(({ path }) => path.at(-1) === "compile"),
+    );
   }
   return classToCompiler.get(schemaClass);
 }

@@ -1,0 +1,166 @@
+/** Nested records, unions, free-form JSON and small results, with DuckDB as the other engine. */
+
+import { readdirSync } from "node:fs";
+import { DuckDBConnection } from "@duckdb/node-api";
+import { afterAll, describe, expect, it } from "vitest";
+import { VolleyContext } from "volley";
+import { z } from "zod";
+import { failureOf, startFixture } from "./kit.ts";
+
+const { vc, newPath, put } = await startFixture();
+const duckdb = await DuckDBConnection.create();
+afterAll(() => duckdb.closeSync());
+
+async function query(sql: string): Promise<unknown[]> {
+  return (await duckdb.runAndReadAll(sql)).getRowObjectsJS();
+}
+
+function partsOf(directory: string): string[] {
+  return readdirSync(directory).filter((name) => name.endsWith(".parquet"));
+}
+
+describe("nested Parquet", () => {
+  const ROWS = `select i::int as id,
+    case when i % 7 > 0 then {a: case when i % 3 > 0 then i::int end, b: {c: 'é' || i % 5, d: i % 2 = 0}} end as s,
+    case when i % 5 > 0 then list_transform(range(i % 4 + (i % 1000 = 1)::int * 3000),
+      lambda k: case when k % 3 < 2 then {k: k::int, l: list_transform(range(k % 3), lambda m: md5((i + m)::text))} end) end as l
+    from range(6000) t(i)`;
+
+  it.each(["v1", "v2"])("reads and writes the rows that DuckDB wrote with the encodings of %s", async (version) => {
+    const [path, copy] = [newPath(".parquet"), newPath()];
+    await query(`copy (${ROWS}) to '${path}' (parquet_version ${version}, row_group_size 2048)`);
+    expect(await vc.parquetFile(path).collect()).toEqual(await query(ROWS));
+    const parts = vc.parquetFile<{ id: number }>(path).map((row) => ({ ...row, part: row.id % 3 }));
+    await parts.saveAsParquetFile(copy, { partitionBy: ["part"] });
+    expect(await query(`select * exclude part from '${copy}/*/*.parquet' order by id`)).toEqual(await query(ROWS));
+  });
+
+  it("reads 12 million levels and dictionary indices of a small file with a small executor", async () => {
+    const path = newPath(".parquet");
+    const fields = Array.from({ length: 60 }, (_, at) => `f${at}: (i % 2)::int`);
+    await query(`copy (select {counts: {${fields}}} as s from range(100000) t(i)) to '${path}'`);
+    await using small = await VolleyContext.create({ master: "local", executorMemoryMiB: 256, maxTaskAttempts: 1 });
+    const rows = small.parquetFile<{ s: { counts: { f59: number } } }>(path);
+    expect(await rows.map(({ s }) => s.counts.f59).sum()).toBe(50_000);
+  });
+});
+
+const FORMATS = [
+  ["saveAsParquetFile", "parquetFile"],
+  ["saveAsArrowFile", "arrowFile"],
+  ["saveAsDeltaTable", "deltaTable"],
+] as const;
+
+describe.each(FORMATS)("%s", (save, read) => {
+  it("stores every variant of a union of objects, whichever comes first", async () => {
+    const schema = z.discriminatedUnion("type", [
+      z.object({
+        type: z.literal("sale"),
+        id: z.int(),
+        ref: z.number(),
+        items: z.array(z.object({ sku: z.string() })),
+      }),
+      z.object({
+        type: z.literal("refund"),
+        id: z.number(),
+        ref: z.string(),
+        items: z.array(z.object({ at: z.date() })),
+      }),
+    ]);
+    const rows = Array.from({ length: 3000 }, (_, id): z.infer<typeof schema> => {
+      if (id < 2999) return { type: "sale", id, ref: 12, items: [{ sku: "a" }] };
+      return { type: "refund", id: 0.5, ref: "12", items: [{ at: new Date(5) }] };
+    });
+    const path = newPath();
+    await vc.parallelize(rows, 1)[save](path, { schema });
+    expect(await vc[read](path, { schema }).collect()).toEqual(rows);
+  });
+
+  it("keeps free-form JSON, also in an append and beside a field that is inferred", async () => {
+    const values = [{}, { a: [1, "2", null, {}], b: { c: 0.1 } }, "12", 12, null, [[]], "", { a: true }];
+    const rows = values.map((payload, id) => ({ id, payload, all: [payload], other: id }));
+    const schema = z.object({ id: z.int(), payload: z.json(), all: z.array(z.json()), other: z.unknown() });
+    const path = newPath();
+    await vc.parallelize(rows.slice(0, 6), 2)[save](path, { schema });
+    await vc.parallelize(rows.slice(6), 1)[save](path, { schema, mode: "append" });
+    expect(
+      await vc[read](path, { schema })
+        .sortBy(({ id }) => id)
+        .collect(),
+    ).toEqual(rows);
+  });
+});
+
+describe("a JSON column of Parquet", () => {
+  it("is read as values, or as text if the schema says so, and stays JSON in a copy", async () => {
+    const [path, copy] = [newPath(".parquet"), newPath()];
+    await query(`copy (select '{"id": 12345678901234567891}'::json as payload) to '${path}'`);
+    expect(await vc.parquetFile(path).collect()).toEqual([{ payload: { id: 12345678901234567891n } }]);
+    const texts = vc.parquetFile(path, { schema: z.object({ payload: z.string() }) });
+    expect(await texts.collect()).toEqual([{ payload: '{"id": 12345678901234567891}' }]);
+    for (const rows of [texts, vc.parquetFile(path)]) {
+      await rows.saveAsParquetFile(copy, { mode: "overwrite" });
+      const stored = await query(`select typeof(payload) as type, payload->>'id' as id from '${copy}/*.parquet'`);
+      expect(stored).toEqual([{ type: "JSON", id: "12345678901234567891" }]);
+    }
+  });
+
+  it("stores a field that is {} in the first rows, and rejects a value that JSON would change", async () => {
+    const path = newPath();
+    const rows = (last: unknown) => vc.range(0, 5000, 1, 1).map((id) => ({ id, tags: id < 4999 ? {} : { last } }));
+    await rows("a").saveAsParquetFile(path);
+    expect(await query(`select tags->>'last' as last from '${path}/*.parquet' offset 4999`)).toEqual([{ last: "a" }]);
+    const error = await failureOf(rows(new Date(0)).saveAsParquetFile(newPath()));
+    expect([error.code, error.message]).toEqual(["INVALID_DATA", expect.stringMatching(/"tags".*a JSON column holds/)]);
+  });
+
+  it("is advised for an object whose keys are ids", async () => {
+    const warnings: string[] = [];
+    vc.addListener({ onLog: ({ message }) => void warnings.push(message) });
+    await vc
+      .range(0, 1001, 1, 1)
+      .map((id) => ({ votes: { [`user${id}`]: 1 } }))
+      .saveAsParquetFile(newPath());
+    await expect.poll(() => warnings.join()).toMatch(/more than 1000 columns.*"votes".*z\.json\(\)/);
+  });
+});
+
+describe("a small result of a shuffle", () => {
+  const pairs = () => vc.range(0, 2000, 1, 40).map((n): [number, number] => [n % 20, 1]);
+  const add = (a: number, b: number) => a + b;
+
+  it("becomes one file per slot, in order, and partition functions still see each partition", async () => {
+    const path = newPath();
+    const rows = pairs()
+      .reduceByKey(add)
+      .mapPartitionsWithIndex((partition, totals) => Array.from(totals, ([key, sum]) => ({ partition, key, sum })));
+    await rows.saveAsParquetFile(path);
+    expect(partsOf(path)).toHaveLength(2);
+    expect(await query(`from '${path}/*.parquet'`)).toEqual(await rows.collect());
+  });
+
+  it("keeps the partitions that the user chose, and writes at most one file without rows", async () => {
+    const [chosen, empty] = [newPath(), newPath()];
+    const schema = z.object({ key: z.number() });
+    const keys = pairs()
+      .reduceByKey(add, 4)
+      .map(([key]) => ({ key }));
+    await keys.saveAsParquetFile(chosen);
+    await keys.filter(() => false).saveAsParquetFile(empty, { schema });
+    expect([partsOf(chosen).length, partsOf(empty).length]).toEqual([4, 1]);
+  });
+});
+
+it("zod's compiler changes neither rows nor bad records", async () => {
+  const schema = z.object({ n: z.number().refine((n) => n > 0), s: z.string().transform((s) => s.length) });
+  const path = put("compiled.json", '{"n":1,"s":"ab"}\n{"n":-1,"s":"a"}\n');
+  await using plain = await VolleyContext.create({ master: "local", optimize: { disable: ["zodCompiler"] } });
+  const [compiled, interpreted] = await Promise.all(
+    [vc, plain].map(async (context) => {
+      const badRecords = context.collectionAccumulator<{ reason: string }>();
+      return [await context.jsonFile(path, { schema, badRecords }).collect(), badRecords.value];
+    }),
+  );
+  expect(compiled).toEqual([[{ n: 1, s: 2 }], [expect.objectContaining({ reason: expect.stringContaining('"n"') })]]);
+  expect(compiled).toEqual(interpreted);
+});
