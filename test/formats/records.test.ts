@@ -5,6 +5,7 @@ import { DuckDBConnection } from "@duckdb/node-api";
 import { afterAll, describe, expect, it } from "vitest";
 import { VolleyContext } from "volley";
 import { z } from "zod";
+import { warningsOf } from "../kit/warnings.ts";
 import { failureOf, startFixture } from "./kit.ts";
 
 const { vc, newPath, put } = await startFixture();
@@ -115,8 +116,7 @@ describe("a JSON column of Parquet", () => {
   });
 
   it("is advised for an object whose keys are ids", async () => {
-    const warnings: string[] = [];
-    vc.addListener({ onLog: ({ message }) => void warnings.push(message) });
+    const warnings = warningsOf(vc);
     await vc
       .range(0, 1001, 1, 1)
       .map((id) => ({ votes: { [`user${id}`]: 1 } }))

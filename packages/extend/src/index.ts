@@ -82,13 +82,13 @@ export { tableRoot } from "@volley/storage/listing/table-logs.js";
 /** @internal */
 export { requestText } from "@volley/storage/request-text.js";
 /** @internal */
+export { adaptToSizes } from "./adapt-to-sizes.js";
+/** @internal */
 export { declareListings, listingsOfRdd } from "./input-listings.js";
 /** @internal */
 export { withLinePositions } from "./line-positions.js";
 /** @internal */
 export { checkAsyncOptions, mapValuesAsync, parseRetryOptions } from "./map-values-async.js";
-/** @internal */
-export { mergeSmallPartitions } from "./merge-small-partitions.js";
 /** @internal */
 export { isOptimized } from "./optimizations.js";
 /** @internal */

@@ -1,12 +1,13 @@
 /**
- * Lets one task read several adjacent partitions of a small shuffle, so that a save writes few files. See "Small results" in
- * docs/guide/formats.md, and Spark's CoalesceShufflePartitions.
+ * Lets one task read several adjacent partitions of a small shuffle, so that a save writes few files. See "Small results and
+ * small joins" in docs/guide/formats.md, and Spark's CoalesceShufflePartitions.
  */
 
 import { isExchange } from "@volley/engine/compiler/lineage-traversal.js";
 import type { PartitionOperator } from "@volley/engine/compiler/operator.js";
 import { defineOperator, operatorOf } from "@volley/engine/compiler/operator-registry.js";
 import type { PlanMetadata } from "@volley/engine/compiler/plan-metadata.js";
+import type { PrepareTools } from "@volley/engine/compiler/prepare-tools.js";
 import { CallSite } from "@volley/engine/lib/call-site.js";
 import type { RddNode } from "@volley/engine/lineage/node.js";
 import type { Partitioner } from "@volley/engine/lineage/partitioner.js";
@@ -15,6 +16,7 @@ import { count } from "@volley/engine/operators/actions/count.js";
 import { hasDefaultCount } from "@volley/engine/rdd/default-partitioner.js";
 import type { RDD } from "@volley/engine/rdd/rdd.js";
 import { baseOf, derive } from "@volley/engine/rdd/rdd-base.js";
+import type { RddServices } from "@volley/engine/rdd/rdd-context.js";
 import { isOptimized } from "./optimizations.js";
 import { awaitMapStage } from "./shuffle-blocks.js";
 
@@ -56,11 +58,7 @@ const mergeOperator = defineOperator<Params, PartitionOperator<Params>>({
  */
 export function mergeSmallPartitions<T>(rdd: RDD<T>, method: string): RDD<T> {
   const { services, node: root } = baseOf(rdd);
-  const isStored = (node: RddNode) => {
-    const { storageLevel, checkpointed } = services.settingsOf(node);
-    return storageLevel !== StorageLevel.NONE || checkpointed !== undefined;
-  };
-  const exchanges = isOptimized(rdd.context, "mergeSmallPartitions") ? exchangesBefore(root, isStored) : [];
+  const exchanges = isOptimized(rdd.context, "mergeSmallPartitions") ? exchangesBefore(services, root) : [];
   const known = services.knownPartitions(root) ?? Number.POSITIVE_INFINITY;
   if (exchanges.length === 0 || known <= services.defaultParallelism) return rdd;
 
@@ -69,27 +67,45 @@ export function mergeSmallPartitions<T>(rdd: RDD<T>, method: string): RDD<T> {
     const partitions = tools.metadata.numPartitions(root);
     const unmerged = Array.from({ length: partitions + 1 }, (_, partition) => partition);
     if (partitions <= services.defaultParallelism || !haveCount(exchanges, partitions, tools.metadata)) return unmerged;
-    const waiting = awaitMapStage(services.nodeFactoryAt(site), root);
-    await tools.prepared(waiting);
-    await tools.run(waiting, count(), [0], "writing its shuffle");
-    const sizes = new Array<number>(partitions).fill(0);
-    for (const { id } of exchanges) {
-      const bytes = services.shuffleSizes(id, partitions);
-      // An executor has just been lost.
-      if (bytes === undefined) return unmerged;
-      for (const [partition, size] of bytes.entries()) sizes[partition] = sizes[partition]! + size;
-    }
-    return boundsOf(sizes, services.defaultParallelism);
+    const sizes = await measureShuffle(services, root, exchanges, tools, site);
+    return sizes === undefined ? unmerged : boundsOf(sizes, services.defaultParallelism);
   };
   return derive(rdd, site, (make, parent) => make(mergeOperator.kind, [parent], { findBounds }));
 }
 
+/** Whether a node is cached or checkpointed, so that its own partitions must be computed. */
+export function isStored(services: RddServices, node: RddNode): boolean {
+  const { storageLevel, requestedCheckpoint, checkpointed } = services.settingsOf(node);
+  return storageLevel !== StorageLevel.NONE || requestedCheckpoint !== "no" || checkpointed !== undefined;
+}
+
+/**
+ * Runs the map stages that `reader` needs, and returns the bytes that `exchanges` have in each partition. Returns undefined if
+ * an executor has just been lost.
+ */
+export async function measureShuffle(
+  services: RddServices,
+  reader: RddNode,
+  exchanges: readonly RddNode[],
+  tools: PrepareTools,
+  site: CallSite,
+): Promise<number[] | undefined> {
+  await tools.run(awaitMapStage(services.nodeFactoryAt(site), reader), count(), [0], "measuring a shuffle");
+  const sizes = new Array<number>(tools.metadata.numPartitions(reader)).fill(0);
+  for (const { id } of exchanges) {
+    const bytes = services.shuffleSizes(id, sizes.length);
+    if (bytes === undefined) return undefined;
+    for (const [partition, size] of bytes.entries()) sizes[partition] = sizes[partition]! + size;
+  }
+  return sizes;
+}
+
 /** Returns the shuffles that all rows of the last stage come from, or none if its partitions must stay as they are. */
-function exchangesBefore(root: RddNode, isStored: (node: RddNode) => boolean): RddNode[] {
+function exchangesBefore(services: RddServices, root: RddNode): RddNode[] {
   const exchanges: RddNode[] = [];
   const nodes = new Set([root]);
   for (const node of nodes) {
-    if (isStored(node)) return [];
+    if (isStored(services, node)) return [];
     if (isExchange(node)) {
       if (!hasDefaultCount((node.params as { partitioner?: Partitioner }).partitioner)) return [];
       exchanges.push(node);

@@ -2,6 +2,7 @@
 
 import { type DeltaCommit, type RDD, type SaveDeltaOptions, StorageLevel } from "volley";
 import {
+  adaptToSizes,
   type Batch,
   CallSite,
   checkOptions,
@@ -10,7 +11,6 @@ import {
   fieldOf,
   isRecord,
   mapBatchesAsync,
-  mergeSmallPartitions,
   type Planner,
   requireStorable,
   type StructType,
@@ -73,7 +73,8 @@ export async function saveDelta(
   if (batch === undefined) checkDeltaSave(method, options);
   const schema = new GivenOptions(method, options).schema();
   const transaction = new DeltaTransaction(call, { name: "WRITE", options, batch });
-  const findRowType = rowTypeFinder(rdd, { format: "parquet", schema }, method);
+  const rows = site.attribute(() => adaptToSizes(rdd, method));
+  const findRowType = rowTypeFinder(rows, { format: "parquet", schema }, method);
   // A batch is cached, so all of its rows can be examined. A field that the first ones lack would stop the query for good.
   const allTypes = batch && !schema && mapBatchesAsync(rdd, inferFields.bind(undefined, undefined), { name: method });
   const layoutFor = (given: StructType) => {
@@ -98,7 +99,7 @@ export async function saveDelta(
       if (!isNew || (!createsTable && (await site.attribute(() => rdd.isEmpty())))) return await transaction.commit();
     }
     const write = writeDataFiles.bind(undefined, validated.bind(undefined, schema));
-    return await site.attribute(() => transaction.write(mergeSmallPartitions(rdd, method), write, prepare));
+    return await site.attribute(() => transaction.write(rows, write, prepare));
   } catch (error) {
     throw withCallSite(error, site);
   }

@@ -2,6 +2,7 @@
 
 import type { FileFormat, RDD, SaveMode, SaveOptions, VolleyContext } from "volley";
 import {
+  adaptToSizes,
   checkOptions,
   completeType,
   containsKind,
@@ -9,7 +10,6 @@ import {
   type Destination,
   type Field,
   mapBatchesAsync,
-  mergeSmallPartitions,
   type Planner,
   requireActionOptions,
   requireStorable,
@@ -64,13 +64,13 @@ export async function saveRecords(
     ? singleFileSettings(saveSettings(format, given), path, given)
     : saveSettings(format, given);
   // Without the shuffle, the whole last stage would run in one task.
-  const rdd = singleFile ? rows.coalesce(1, true) : mergeSmallPartitions(rows, given.method);
+  const rdd = singleFile ? rows.coalesce(1, true) : adaptToSizes(rows, given.method);
   await saveFiles(rdd, path, inferAndWritePartition.bind(undefined, settings), {
     name: given.method,
     mode: options.mode,
     signal: options.signal,
     singleFile,
-    prepare: layoutFinder(rdd, path, options.mode, settings, given, rows),
+    prepare: layoutFinder(rdd, path, options.mode, settings, given, singleFile ? rows : rdd),
   });
 }
 

@@ -294,6 +294,7 @@ export class JobRunner {
         });
         return ran.map((partition) => results.get(partition) ?? []);
       },
+      describe: (node, index) => capture.describe(node, index),
       putSource: (node, slices) => this.#putSource(node, sliceReader(slices), slices.length),
     };
     return tools;

@@ -13,6 +13,7 @@ export const OPTIMIZATION_NAMES = [
   "sqlChecks",
   "skewJoin",
   "mergeSmallPartitions",
+  "broadcastSmallSide",
   "zodCompiler",
 ] as const;
 

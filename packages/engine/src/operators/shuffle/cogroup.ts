@@ -52,9 +52,11 @@ interface JoinSides {
   /** Whether to keep keys that have no match on the other side. */
   readonly keepLeft: boolean;
   readonly keepRight: boolean;
+  /** Whether an inner join builds its table from the left side. */
+  readonly buildsLeft?: boolean;
 }
 
-type JoinParams = CogroupParams & JoinSides;
+export type JoinParams = CogroupParams & JoinSides;
 
 const joinOperator = defineOperator<JoinParams>({
   kind: "join",
@@ -65,12 +67,17 @@ const joinOperator = defineOperator<JoinParams>({
   emit: emitHashJoin,
 });
 
-/** Every task reads the whole right side, which has one partition, and probes it with one partition of the left. */
+/** Every task reads all partitions of the small side, and probes them with one partition of the other. */
 const broadcastJoinOperator = defineOperator<JoinSides>({
   kind: "broadcastJoin",
   label: "BroadcastJoinRDD",
   shape: "partition",
-  inputs: (_, partition) => [[{ input: 0, partition }], [{ input: 1, partition: 0 }]],
+  partitions: ({ inputs, params }, metadata) => metadata.numPartitions(inputs[params.buildsLeft === true ? 1 : 0]!),
+  inputs: ({ inputs, params }, partition, metadata) =>
+    inputs.map((parent, input) => {
+      if (input !== (params.buildsLeft === true ? 0 : 1)) return [{ input, partition }];
+      return Array.from({ length: metadata.numPartitions(parent) }, (_, each) => ({ input, partition: each }));
+    }),
   emit: emitHashJoin,
 });
 
@@ -102,7 +109,7 @@ function emitProbe<P>(
  */
 function emitHashJoin<P extends JoinSides>(e: OperatorEmitter<P>, next: EmitNext): void {
   const { keepLeft, keepRight } = e.params;
-  const buildsLeft = keepRight && !keepLeft;
+  const buildsLeft = e.params.buildsLeft === true || (keepRight && !keepLeft);
   emitProbe(
     e,
     { buildInput: buildsLeft ? 0 : 1, hasValues: true, isOuter: keepLeft && keepRight },
@@ -184,6 +191,14 @@ export function broadcastJoin(make: NodeFactory, left: RddNode, small: RddNode, 
   const gathered = partitionBy(make, small, new HashPartitioner(1), { separateKeys: true });
   const params: JoinSides = { keepLeft, keepRight: false };
   return make(broadcastJoinOperator.kind, [left, gathered], params, { partitioner: left.partitioner });
+}
+
+/** Computes the rows of a `join` node from the shuffle of only one side, which must not be a side that it preserves. */
+export function broadcastShuffledSide(make: NodeFactory, join: RddNode, small: 0 | 1): RddNode {
+  const { keepLeft, keepRight } = join.params as JoinParams;
+  const sides = join.inputs.map((exchange, side) => (side === small ? exchange : exchange.inputs[0]!));
+  const params: JoinSides = { keepLeft, keepRight, buildsLeft: small === 0 };
+  return make(broadcastJoinOperator.kind, sides, params);
 }
 
 /** Keeps the left rows whose key does not appear on the right. */
